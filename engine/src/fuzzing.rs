@@ -37,7 +37,7 @@ pub fn import_history(folder: &Path, file: &[u8]) -> usize {
     let offer = store.history_offers().expect("the offer").remove(0);
     let import = || {
         // A storage error would be retried forever.
-        let imported = store.import(&offer, 0, &parts, (&me, NOW_MS));
+        let imported = store.import(&offer, 0, &parts, &me, NOW_MS);
         assert!(matches!(imported, Ok(Some(_))));
         checked_messages(&store)
     };

@@ -12,7 +12,7 @@ pub(crate) struct Backoff {
 }
 
 impl Backoff {
-    /// The backoff that starts at `now_ms`, after `failures` earlier ones in a row.
+    /// Starts a backoff at `now_ms`. Its length doubles with each of the earlier `failures`.
     pub(crate) fn after(failures: u32, now_ms: u64) -> Self {
         Self {
             until_ms: now_ms.saturating_add(doubled_ms(BACKOFF_FIRST_MS, failures, BACKOFF_MAX_MS)),
@@ -20,7 +20,8 @@ impl Backoff {
         }
     }
 
-    /// Whether it isn't over. A clock that was set back must not make it longer.
+    /// Whether the backoff is still running. A clock that was set back can't extend it beyond
+    /// [`BACKOFF_MAX_MS`].
     pub(crate) const fn lasts(self, now_ms: u64) -> bool {
         now_ms < self.until_ms && self.until_ms - now_ms <= BACKOFF_MAX_MS
     }

@@ -24,14 +24,14 @@ pub(crate) fn timeout_until(due_ms: Option<u64>, now_ms: u64, min: Duration) -> 
 
 /// The inputs that every actor accepts, through the state that it shares with its handle.
 pub(crate) trait Control: Send + Sync + 'static {
-    /// Asks the actor to end. It drops `closed` once its store is closed; without one, it ends
-    /// without committing the inputs of its current batch.
+    /// Asks the actor to stop. The actor drops `closed` once its store is closed. With `None`, it
+    /// stops without committing its current batch of inputs.
     fn stop(&self, closed: Option<oneshot::Sender<()>>);
 
     /// Reports a change of network or clock.
     fn notify(&self, notice: Notice);
 
-    /// Forwards changes of network or clock until the result is dropped.
+    /// Forwards network and clock changes to the actor until the returned guard is dropped.
     fn monitor(self: &Arc<Self>, clock: &Arc<dyn Clock>) -> Watching {
         let shared = Arc::downgrade(self);
         monitor::watch(Arc::clone(clock), move |notice| {

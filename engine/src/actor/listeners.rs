@@ -1,8 +1,8 @@
-//! What listeners are told, as hints.
+//! Event queues for the listeners of an actor.
 //!
-//! An event is a hint: it says where to look, and what is there is read. So two equal ones
-//! are one, and a listener that is slow costs a bounded amount of memory. An event is told
-//! after the commit that it follows from.
+//! An event only names the state that changed, and the listener then reads that state. Equal events
+//! can therefore be coalesced, which bounds the memory that a slow listener costs. An event is
+//! delivered after the commit that caused it.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
@@ -11,7 +11,7 @@ use tokio::sync::Notify;
 
 use crate::os::mutex::lock;
 
-/// The events for one listener, from the call on that made this.
+/// One listener's stream of events, starting at the time it subscribed.
 pub struct Events<E> {
     queue: Arc<Queue<E>>,
 }
@@ -44,7 +44,7 @@ impl<E> Queue<E> {
 }
 
 impl<E> Events<E> {
-    /// The next event; `None` once nothing is told any more. Loses nothing when dropped early.
+    /// Waits for the next event. Returns `None` once the stream is closed and empty. Cancel safe.
     pub async fn next(&mut self) -> Option<E> {
         loop {
             let changed = self.queue.changed.notified();
@@ -62,11 +62,11 @@ impl<E> Events<E> {
     }
 }
 
-/// Who listens.
+/// The listeners of one actor.
 ///
-/// Invariant: what is told reaches nobody before [`Self::publish`], which follows once what the
-/// events lead to can be seen. Whoever looked at once would see the state before, and nothing
-/// would ever tell them to look again.
+/// Events are held back until [`Self::publish`], which the actor calls once the new state is
+/// readable. A listener that was notified earlier could read the old state and would never be
+/// notified again.
 pub(crate) struct Listeners<E> {
     queues: Mutex<Vec<Weak<Queue<E>>>>,
     pending: Mutex<Vec<E>>,
@@ -82,7 +82,6 @@ impl<E> Default for Listeners<E> {
 }
 
 impl<E: Clone + PartialEq> Listeners<E> {
-    /// Adds one.
     pub(crate) fn listen(&self) -> Events<E> {
         let queue = Arc::new(Queue::new());
         self.lock().push(Arc::downgrade(&queue));
@@ -109,7 +108,7 @@ impl<E: Clone + PartialEq> Listeners<E> {
         }
     }
 
-    /// Nothing will be told any more.
+    /// Delivers the pending events and ends every listener's stream.
     pub(crate) fn close(&self) {
         self.publish();
         self.each(|state| state.is_closed = true);
@@ -136,7 +135,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn equal_events_are_one_and_a_closed_queue_is_read_to_its_end() {
+    async fn equal_events_are_coalesced_and_queued_events_survive_close() {
         let listeners = Listeners::default();
         let (mut one, gone) = (listeners.listen(), listeners.listen());
         drop(gone);

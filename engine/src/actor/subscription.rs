@@ -1,6 +1,6 @@
 //! The handle that ends a registration.
 
-/// A registered handler or listener. Dropping it changes nothing; [`Self::cancel`] ends it.
+/// A registered handler or listener. Call [`Self::cancel`] to unregister it; dropping doesn't.
 pub struct Subscription(Box<dyn FnOnce() + Send + Sync>);
 
 impl Subscription {
@@ -9,7 +9,7 @@ impl Subscription {
         Self(Box::new(end))
     }
 
-    /// Ends the registration. A call that runs already is not interrupted.
+    /// Unregisters the handler or listener. A call that is already running is not interrupted.
     pub fn cancel(self) {
         (self.0)();
     }

@@ -1,8 +1,8 @@
 //! The thread of an actor: of a group, of the links or of the wormholes.
 //!
-//! Invariant: the thread doesn't outlive its handle. SQLCipher frees its keys and its heap when
-//! the process ends, whoever still uses them, so a program that ended beside a thread that was
-//! closing its store would crash.
+//! The thread must not outlive its handle. SQLCipher frees its keys and its heap at process exit,
+//! even if they are in use, so the program would crash if it exited while the thread was still
+//! closing its store.
 
 use std::sync::Mutex;
 use std::thread::{self, JoinHandle};
@@ -13,13 +13,13 @@ use crate::core::error::StorageFault;
 use crate::db::encrypted::reserve_heap;
 use crate::os::mutex::lock;
 
-/// The part of a handle that waits for the actor's end. The handle asks for that end first.
+/// Joins the actor's thread when dropped. The owning handle must ask the actor to stop first.
 #[derive(Default)]
 pub(crate) struct ActorThread(Mutex<Option<JoinHandle<()>>>);
 
 impl ActorThread {
-    /// Calls `open` on a new thread, returns the handle that it made, and leaves the thread to
-    /// run what came with it. Where `open` fails, the thread is gone on return.
+    /// Calls `open` on a new thread. Returns the handle from `open`, while the thread goes on to
+    /// call the `Run` closure. If `open` fails, the thread has exited when this returns.
     pub(crate) async fn start<Handle, Run, Error>(
         name: &str,
         open: impl FnOnce() -> Result<(Handle, Run), Error> + Send + 'static,
@@ -36,7 +36,7 @@ impl ActorThread {
                 reserve_heap();
                 match open() {
                     Ok((handle, run)) => {
-                        // If nobody waits any more, the dropped handle ends the actor.
+                        // If the caller is gone, this drops the handle, which stops the actor.
                         drop(opened.send(Ok(handle)));
                         run();
                     }
@@ -44,7 +44,7 @@ impl ActorThread {
                 }
             })
             .map_err(|_| StorageFault::Unavailable)?;
-        // Who gives up here doesn't wait: the keychain may be asking a person.
+        // Cancelling here doesn't join the thread, which may be blocked on a keychain prompt.
         let opened = is_opened.await;
         match opened.unwrap_or_else(|_| Err(StorageFault::Unavailable.into())) {
             Ok(handle) => {
@@ -58,7 +58,7 @@ impl ActorThread {
         }
     }
 
-    /// Waits until the thread is gone, without holding up the runtime.
+    /// Joins the thread without blocking the async runtime.
     pub(crate) async fn ended(&self) {
         let taken = Self(Mutex::new(lock(&self.0).take()));
         drop(tokio::task::spawn_blocking(|| drop(taken)).await);
@@ -67,10 +67,10 @@ impl ActorThread {
 
 impl Drop for ActorThread {
     fn drop(&mut self) {
-        // A handler may hold the last handle, and the actor itself lets handlers go.
+        // Never join the current thread: the actor may drop a handler that holds the last handle.
         let is_other = |thread: &JoinHandle<()>| thread.thread().id() != thread::current().id();
         if let Some(thread) = lock(&self.0).take().filter(is_other) {
-            // A panic in it was told where it happened.
+            // If the thread panicked, the panic hook has already reported it.
             drop(thread.join());
         }
     }
@@ -82,7 +82,7 @@ mod tests {
 
     use super::*;
 
-    /// Its actor drops what it is sent, and ends with the channel.
+    /// A handle whose actor drops every input and stops when the channel closes.
     struct Handle {
         inputs: mpsc::Sender<Self>,
         thread: ActorThread,
@@ -107,7 +107,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn nothing_of_an_actor_is_left_when_its_handle_is_dropped() {
+    async fn dropping_the_handle_joins_the_actor_thread() {
         for _ in 0..100 {
             let store = Arc::new(());
             let held = Arc::clone(&store);

@@ -1,13 +1,11 @@
-//! A file that SQLCipher encrypts, as every database of this crate is one.
+//! Creates, opens and migrates SQLCipher databases.
 //!
-//! Owns how such a file is made, opened and brought to a version; what is in it is the
-//! business of the store that uses it ([`crate::group`], [`crate::link`]). One file in WAL
-//! mode, `synchronous=FULL` with `fullfsync`, `secure_delete=ON`, foreign keys on, 0600 in a
-//! directory of 0700, held under an exclusive lock by one connection.
+//! Each store ([`crate::group`], [`crate::link`]) defines its own schema. A database is one file in
+//! WAL mode, with `synchronous=FULL`, `fullfsync`, `secure_delete=ON` and foreign keys. It has mode
+//! 0600 in a directory of mode 0700, and one connection holds an exclusive lock on it.
 //!
-//! The key is 32 random bytes. It reaches SQLCipher through its key function
-//! (`sqlite3_key_v2`, which `rusqlite` wraps as [`Connection::key`]) in the `x'…'` form that
-//! stands for a raw key; it is never part of an SQL statement, and the text is erased.
+//! The key is 32 random bytes. It is passed to `sqlite3_key_v2` ([`Connection::key`]) in the raw
+//! key syntax `x'…'`. It is never part of an SQL statement, and its hex form is zeroed after use.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -22,20 +20,20 @@ use super::{OpenFault, Queries, begin, fault, io_fault};
 use crate::core::error::StorageFault;
 use crate::os::durable_file;
 
-/// How long an opener waits for another one to let go of the file.
+/// How long opening waits for another connection to release the file's lock.
 const BUSY_TIMEOUT: Duration = Duration::from_millis(if cfg!(test) { 20 } else { 5_000 });
 
-/// How many statements stay prepared: about as many as there are.
+/// The capacity of the prepared statement cache, roughly the number of distinct statements.
 const STATEMENTS_KEPT: usize = 96;
 
 /// The WAL file is cut back to this size after a checkpoint.
 const WAL_BYTES_MAX: i64 = 4 * 1024 * 1024;
 
-/// Waits until SQLCipher is ready. It sets itself up after SQLite counts as ready, so of threads
-/// that open the first files of a process at once, all but one could find no cipher.
+/// Initializes SQLCipher, once per process. SQLCipher finishes its setup after SQLite reports being
+/// initialized, so threads that race to open the first databases could otherwise find no cipher.
 ///
-/// Every store of this crate does this before it opens. A program that has something else that
-/// uses SQLite, such as a relay, calls it before that.
+/// Every store of this crate calls this before it opens. If your program has another user of
+/// SQLite, such as an embedded relay, call this before starting it.
 pub fn settle_cipher() {
     static INITIALIZED: Once = Once::new();
     INITIALIZED.call_once(|| {
@@ -86,14 +84,14 @@ pub(crate) fn open_migrated(
     Ok(connection)
 }
 
-/// Connects to the file under its key, alone, and leaves its WAL alone when it closes.
+/// Opens the file with its key in exclusive locking mode, with the checkpoint on close disabled.
 pub(crate) fn connect(path: &Path, key: &[u8; 32]) -> Result<Connection, OpenFault> {
     settle_cipher();
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
     let connection = Connection::open_with_flags(path, flags).map_err(fault)?;
-    // Until the version is known to be ours, closing must not touch the file either.
+    // Closing must not modify the file until its version is known to be supported.
     set_checkpoint_on_close(&connection, false)?;
-    // Its own log would go to the standard error of whoever uses this crate.
+    // SQLCipher would otherwise log to the host program's standard error.
     connection
         .pragma_update(None, "cipher_log_level", "NONE")
         .map_err(fault)?;
@@ -115,8 +113,8 @@ pub(crate) fn connect(path: &Path, key: &[u8; 32]) -> Result<Connection, OpenFau
     Ok(connection)
 }
 
-/// Makes an empty file that only its owner may read, where there is none: SQLite would make
-/// it readable for all.
+/// Creates an empty file that only its owner can read, unless the file exists. SQLite would create
+/// it world-readable.
 fn make_file(path: &Path) -> Result<(), OpenFault> {
     match durable_file::private()
         .write(true)
@@ -129,7 +127,7 @@ fn make_file(path: &Path) -> Result<(), OpenFault> {
     }
 }
 
-/// The form in which the key function takes a raw key.
+/// Formats a key in SQLCipher's raw key syntax, `x'…'`.
 pub(crate) fn key_text(key: &[u8; 32]) -> Zeroizing<String> {
     // The exact capacity, so that growing never leaves a copy of the key behind.
     let mut text = Zeroizing::new(String::with_capacity(67));
@@ -151,7 +149,7 @@ pub(crate) fn set_checkpoint_on_close(
     set.map(drop).map_err(fault)
 }
 
-/// Makes the connection what the module says, once the file is known to be ours.
+/// Sets the durability and safety pragmas. This may write, so check the file's version first.
 pub(crate) fn configure(connection: &Connection) -> rusqlite::Result<()> {
     connection.set_prepared_statement_cache_capacity(STATEMENTS_KEPT);
     let mode: String =
@@ -170,13 +168,13 @@ pub(crate) fn integer(value: u64) -> i64 {
     i64::try_from(value).unwrap_or(i64::MAX)
 }
 
-/// A number as it was stored.
+/// Converts a stored integer back to `u64`. A negative value means that the store is damaged.
 pub(crate) fn number(value: i64) -> Result<u64, StorageFault> {
     u64::try_from(value).map_err(|_| StorageFault::Damaged)
 }
 
-/// The version of the store in the file, 0 where there is none yet. The first read of the
-/// file: a wrong key and a store that is open elsewhere show here.
+/// Reads the schema version, which is 0 for an empty database. This is the first read of the file,
+/// so it is where a wrong key or another connection's lock is detected.
 fn stored_version(connection: &Connection) -> Result<u32, StorageFault> {
     let tables: i64 = connection.value("SELECT count(*) FROM sqlite_master", [])?;
     if tables == 0 {
@@ -190,7 +188,7 @@ fn stored_version(connection: &Connection) -> Result<u32, StorageFault> {
         .ok_or(StorageFault::Damaged)
 }
 
-/// The version of the store; one that `scripts` don't lead to yet is refused.
+/// Reads the schema version, and fails if it is newer than the migration `scripts` support.
 pub(crate) fn version(connection: &Connection, scripts: &[&str]) -> Result<u32, OpenFault> {
     let known = u32::try_from(scripts.len()).unwrap_or(u32::MAX);
     match stored_version(connection)? {
@@ -199,7 +197,7 @@ pub(crate) fn version(connection: &Connection, scripts: &[&str]) -> Result<u32, 
     }
 }
 
-/// Migrates a store of version `found` in one transaction, which `finish` completes.
+/// Migrates a store from version `found` in one transaction. `finish` runs just before the commit.
 pub(crate) fn migrate(
     connection: &mut Connection,
     scripts: &[&str],
@@ -215,8 +213,8 @@ pub(crate) fn migrate(
     transaction.commit().map_err(fault)
 }
 
-/// Runs those of `scripts` that a store of version `found` hasn't seen, and notes the version
-/// that they lead to. Script *n* leads from version *n* to *n* + 1.
+/// Runs the migration scripts that a store of version `found` still needs, and records the new
+/// version. Script *n* migrates from version *n* to *n* + 1.
 pub(crate) fn run_scripts(
     scripts: &[&str],
     transaction: &Transaction<'_>,
@@ -235,7 +233,7 @@ pub(crate) fn run_scripts(
 /// Simulates a full disk: the file may not grow. `false` ends it.
 #[cfg(test)]
 pub(crate) fn fill_disk(connection: &Connection, is_full: bool) {
-    // Pages that are free already could still be used.
+    // Remove the free pages first, because SQLite could still write to them.
     connection.execute_batch("VACUUM").unwrap();
     let pages: i64 = connection
         .pragma_query_value(None, "page_count", |row| row.get(0))

@@ -1,4 +1,4 @@
-//! What is wrong with a store, in the words that reach a person.
+//! Maps SQLite and I/O errors to the storage faults that are reported to the user.
 
 use std::io;
 
@@ -9,18 +9,14 @@ use crate::core::error::StorageFault;
 /// Why a store can't be opened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum OpenFault {
-    /// It can't be used.
     Storage(StorageFault),
-    /// Its version is below the floor: it can't be migrated any more, only reset.
+    /// The store is older than the oldest version that can be migrated, so it can only be reset.
     Outdated {
-        /// The version that was found.
         found: u32,
     },
-    /// It was written by a newer version.
+    /// A newer release wrote the store. `known` is the newest version that this one supports.
     TooNew {
-        /// The version that was found.
         found: u32,
-        /// The newest version that is known.
         known: u32,
     },
 }
@@ -31,7 +27,7 @@ impl From<StorageFault> for OpenFault {
     }
 }
 
-/// Sorts an error of SQLite. Its text may name the path and is dropped.
+/// Classifies an SQLite error. Its message is discarded, because it may contain the file's path.
 pub(crate) fn fault(error: rusqlite::Error) -> StorageFault {
     let code = error.sqlite_error_code();
     tracing::debug!(?code, "the store failed");
@@ -40,12 +36,12 @@ pub(crate) fn fault(error: rusqlite::Error) -> StorageFault {
         Some(ErrorCode::NotADatabase | ErrorCode::DatabaseCorrupt) => StorageFault::Damaged,
         Some(ErrorCode::DatabaseBusy | ErrorCode::DatabaseLocked) => StorageFault::InUse,
         Some(_) => StorageFault::Unavailable,
-        // What was read isn't of the type that was written.
+        // The error is from rusqlite, typically because a stored value has an unexpected type.
         None => StorageFault::Damaged,
     }
 }
 
-/// Sorts an error of the file system.
+/// Classifies a file system error.
 pub(crate) fn io_fault(error: &io::Error) -> StorageFault {
     match error.kind() {
         io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => StorageFault::Full,

@@ -7,11 +7,10 @@ use super::io_fault;
 use crate::core::error::StorageFault;
 use crate::os::durable_file;
 
-/// How many damaged files are kept; beyond that nothing is repaired.
+/// The maximum number of damaged copies of one database. Once it is reached, repairs fail.
 const KEPT_MAX: u32 = 100;
 
-/// Whether there is a store at `path`. An empty file is the trace of a creation that
-/// was cut short, and holds nothing.
+/// Whether there is a store at `path`. An empty file, left by an interrupted creation, isn't one.
 pub(crate) fn exists(path: &Path) -> Result<bool, StorageFault> {
     match fs::metadata(path) {
         Ok(found) => Ok(found.len() > 0),
@@ -20,15 +19,15 @@ pub(crate) fn exists(path: &Path) -> Result<bool, StorageFault> {
     }
 }
 
-/// Leaves no store at `path`. The one that was there is kept as a damaged one is.
+/// Moves the store at `path` aside, to the next free `.damaged-N` name.
 pub(crate) fn retire(path: &Path) -> Result<(), StorageFault> {
-    copy(path, &free_place(path)?)
+    copy(path, &next_damaged_path(path)?)
         .and_then(|()| remove(path))
         .map_err(|error| io_fault(&error))
 }
 
-/// Where the next damaged file of this name is kept.
-pub(crate) fn free_place(path: &Path) -> Result<PathBuf, StorageFault> {
+/// Returns the first unused path of the form `PATH.damaged-N`.
+pub(crate) fn next_damaged_path(path: &Path) -> Result<PathBuf, StorageFault> {
     (1..=KEPT_MAX)
         .map(|number| beside(path, &format!(".damaged-{number}")))
         .find(|kept| !kept.exists())
@@ -55,8 +54,8 @@ pub(crate) fn copy(from: &Path, to: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Puts the new database in place. The old WAL goes first: it would be played into any file
-/// of that name.
+/// Replaces the database at `path` with `fresh`. The old WAL is removed first, because SQLite would
+/// replay it into the new file.
 pub(crate) fn put(fresh: &Path, path: &Path) -> io::Result<()> {
     for wal in ["-wal", "-shm"] {
         durable_file::remove_unsynced(&beside(fresh, wal))?;

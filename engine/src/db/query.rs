@@ -1,4 +1,4 @@
-//! The shapes of SQL statement that all three stores use. Statements are cached.
+//! Query helpers for the group, link and wormhole stores. Prepared statements are cached.
 
 use rusqlite::types::FromSql;
 use rusqlite::{Connection, OptionalExtension as _, Params, Row, Transaction, TransactionBehavior};
@@ -67,8 +67,8 @@ pub(crate) trait Queries {
         self.optional(sql, params)?.ok_or(StorageFault::Damaged)
     }
 
-    /// Moves the WAL into the file and empties it, so that it holds nothing of deleted rows. If
-    /// that fails, closing the connection does it.
+    /// Checkpoints and truncates the WAL, so that it keeps no copy of deleted rows. A failure is
+    /// only logged, because closing the connection checkpoints too.
     fn truncate_wal(&self);
 }
 

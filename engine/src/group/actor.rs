@@ -1,8 +1,8 @@
 //! The thread that owns a group: its store, its keys and its state machine.
 //!
-//! Inputs arrive on one channel. The actor feeds a batch of them to the machine (`core::device`),
-//! drains one step and commits it in one transaction. Only then does it reply and run the effects.
-//! It holds no rule of delivery, pairing or membership.
+//! Inputs arrive on one channel. The actor feeds a batch of them to the state machine
+//! (`core::device`), takes the resulting `Step` and commits it in one transaction. Only then does
+//! it reply and run the effects. All rules of delivery, pairing and membership are in `core`.
 //!
 //! Invariants:
 //! - nothing is pushed, acknowledged, answered or emitted before the commit that it follows from.
@@ -61,26 +61,25 @@ use crate::os::clock::Clock;
 /// How many inputs may share one commit.
 const INPUTS_AT_ONCE_MAX: usize = 64;
 
-/// How long a run of the handler that was started ahead of the commit is waited for, and how
-/// long an input may wait for others to share its commit.
-const HANDLER_TIMEOUT: Duration = Duration::from_millis(1);
+/// How long a batch waits for the outcome of a message handler that was started before the commit.
+const RUN_AHEAD_TIMEOUT: Duration = Duration::from_millis(1);
+/// How long a batch may collect inputs before it is committed.
 const TURN_MAX: Duration = Duration::from_millis(10);
 
-/// After how long without a write the store's WAL is given back.
+/// How long after the last write the actor runs idle maintenance and truncates the WAL.
 const TIDY_AFTER: Duration = Duration::from_secs(5);
 
-/// How long after a failed computation of pairing words the next one begins.
-const WORDS_PAUSE: Duration = Duration::from_secs(2);
+/// The delay before a failed computation of pairing words is retried.
+const WORDS_RETRY_DELAY: Duration = Duration::from_secs(2);
 
-/// Computes pairing words; `None` where the memory for it isn't there.
+/// Computes pairing words. Returns `None` if Argon2id can't allocate its memory.
 type ComputeWords = fn(&WordsRequest) -> Option<[String; 4]>;
 
-/// The end of the actor, with who waits for it.
+/// A request to stop the actor. `closed` is dropped once the store is closed, to wake the caller.
 struct End {
     closed: Option<oneshot::Sender<()>>,
 }
 
-/// The owner of one group.
 struct Actor {
     inputs: Receiver<Input>,
     shared: Arc<Shared>,
@@ -90,27 +89,26 @@ struct Actor {
     relay: Option<RelayPlaces>,
     sessions: Sessions,
     runs: Runs,
-    /// Counts the machines that were built and the identities they had; reports for an earlier
-    /// one are dropped.
+    /// Incremented when the state machine is rebuilt or the identity changes. Background tasks tag
+    /// their results with it, so that outdated results can be ignored.
     generation: u64,
-    /// After the store failed: until when the group backs off, and how often in a row it failed.
-    /// Kept until something was really written, so that a disk that stays full is met at
-    /// growing intervals.
+    /// The backoff after a storage failure. Only a successful write clears it, so a disk that stays
+    /// full is retried at growing intervals.
     backoff: Option<Backoff>,
     jumps: ClockJumps,
     _monitor: Watching,
-    /// Whether a run of the handler was started ahead of the next commit.
+    /// Whether the message handler was started early, before the current batch's commit.
     is_ahead: bool,
-    /// Whether something was written without a sync, and no acknowledgement's commit is near.
-    owes_sync: bool,
-    /// When the WAL of the store is given back, unless something is written before.
+    /// Whether the WAL has unsynced writes from an offline send, which no commit will sync soon.
+    needs_sync: bool,
+    /// When idle maintenance is due. Every write postpones it.
     tidy_at: Option<Instant>,
-    /// Words that nobody computes yet.
+    /// Requests for pairing words whose computation hasn't started.
     words: VecDeque<WordsRequest>,
-    /// Whether words are being computed.
     is_computing: bool,
     compute: ComputeWords,
-    /// The machine is ahead of the store and can't be built anew yet, for this reason.
+    /// Set to the storage fault while the state machine has changes that failed to commit and it
+    /// couldn't yet be rebuilt from the store.
     stale: Option<StorageFault>,
 }
 
@@ -118,7 +116,7 @@ impl Actor {
     /// Runs until the group is closed.
     fn run(mut self) {
         self.commit(Vec::new());
-        // Even the shortest run erases what expired while the group was closed.
+        // Erase the messages that expired while the group was closed, even if it is closed at once.
         while self.expire() {}
         let end = loop {
             let first = self.wait();
@@ -129,19 +127,19 @@ impl Actor {
         self.shared.end();
         self.runs.abandon_all();
         self.sessions.end();
-        // The store is free before anybody is told that the group is closed.
+        // Release the store's lock before reporting that the group is closed.
         drop(self.group);
         drop(end.closed);
     }
 
-    /// Waits for an input. Where none waits already, nobody minds if what followed the last
-    /// `send` is synced; the next one finds it done.
+    /// Waits for the next input or timer. If the actor is idle, it first syncs the WAL, so that the
+    /// next send doesn't pay for the previous one's unsynced writes.
     fn wait(&mut self) -> Option<Input> {
-        if self.owes_sync {
+        if self.needs_sync {
             if let Ok(input) = self.inputs.try_recv() {
                 return Some(input);
             }
-            self.owes_sync = false;
+            self.needs_sync = false;
             if let Err(fault) = self.group.store.sync_wal() {
                 tracing::debug!(%fault, "the WAL is synced with the next commit instead");
             }
@@ -149,12 +147,13 @@ impl Actor {
         self.inputs.recv_timeout(self.input_timeout()).ok()
     }
 
-    /// Takes an input and those that wait behind it, and commits them together.
+    /// Processes one batch: feeds `first` and the inputs queued behind it to the state machine, and
+    /// commits them together. Returns `Some` if the actor must stop.
     fn turn(&mut self, first: Option<Input>) -> Option<End> {
         if !self.is_backing_off() {
-            self.revive();
+            self.restore_if_stale();
         }
-        self.look_at_clock(Instant::now());
+        self.check_clock(Instant::now());
         let begun = Instant::now();
         let mut answers = Vec::new();
         let mut next = first;
@@ -169,34 +168,34 @@ impl Actor {
                         closed: Some(closed),
                     });
                 }
-                // These see what is committed, and so all that was called before them.
+                // The next three inputs use the store, so all earlier inputs are committed first.
                 Input::Query(query) => {
-                    self.revive();
+                    self.restore_if_stale();
                     self.commit(std::mem::take(&mut answers));
-                    self.ask(query);
+                    self.run_query(query);
                 }
                 Input::StoredCall(call) => {
-                    self.revive();
-                    // Even while the group backs off: what the machine knows has to be in the
-                    // store.
+                    self.restore_if_stale();
+                    // A dummy answer forces the commit even during a backoff, because the call
+                    // needs the store and the state machine to agree.
                     answers.push(Box::new(drop));
                     self.commit(std::mem::take(&mut answers));
                     answers.extend(self.feed_stored(call));
                 }
                 Input::SetRelay { from, to, answer } => {
-                    self.revive();
+                    self.restore_if_stale();
                     self.commit(std::mem::take(&mut answers));
-                    let is_meant = from.is_none() || self.relay == from;
-                    let moved = is_meant.then(|| self.set_relay(to)).transpose();
-                    // Who looked for it may be gone by now.
+                    let is_current = from.is_none() || self.relay == from;
+                    let moved = is_current.then(|| self.set_relay(to)).transpose();
+                    // The caller may have stopped waiting.
                     let _ = answer.send(moved.map(|moved| moved.is_some()));
                 }
                 Input::IssueListener => self.report_issues(),
-                Input::Network(notice) => self.take_notice(notice),
+                Input::Network(notice) => self.handle_notice(notice),
                 input => answers.extend(self.feed(input)),
             }
             taken += 1;
-            // One that is taken out of the channel is lost unless it is fed, too.
+            // Check the batch limits before receiving, because a received input can't be put back.
             let has_room = taken < INPUTS_AT_ONCE_MAX && begun.elapsed() < TURN_MAX;
             let may_wait = answers.is_empty();
             next = has_room.then(|| self.next_input(may_wait)).flatten();
@@ -217,8 +216,8 @@ impl Actor {
         None
     }
 
-    /// Starts the sessions afresh where nobody can tell whether they live.
-    fn look_at_clock(&mut self, now: Instant) {
+    /// Reconnects after a clock jump, such as a system sleep, which may have killed the sessions.
+    fn check_clock(&mut self, now: Instant) {
         if self.jumps.has_jumped(now, self.clock.now_ms()) {
             tracing::debug!("the clock jumped; starting the sessions afresh");
             self.renew_sessions();
@@ -230,7 +229,7 @@ impl Actor {
         self.sessions.renew();
     }
 
-    fn take_notice(&mut self, notice: Notice) {
+    fn handle_notice(&mut self, notice: Notice) {
         match notice.network {
             Some(NetworkChange::Renew) => self.renew_sessions(),
             Some(NetworkChange::Hurry) => self.sessions.hurry(),
@@ -238,8 +237,8 @@ impl Actor {
         }
     }
 
-    /// The next input that shares the commit: one that waits or, while nobody waits for an
-    /// answer, the outcome of a run that is started ahead.
+    /// Returns the next input of the current batch. If none is queued and `may_wait` is set (no
+    /// caller is waiting for the commit), waits briefly for a message handler that runs ahead.
     fn next_input(&mut self, may_wait: bool) -> Option<Input> {
         if let Ok(input) = self.inputs.try_recv() {
             return Some(input);
@@ -247,11 +246,11 @@ impl Actor {
         if !may_wait || !(self.run_ahead() || self.is_ahead) {
             return None;
         }
-        self.inputs.recv_timeout(HANDLER_TIMEOUT).ok()
+        self.inputs.recv_timeout(RUN_AHEAD_TIMEOUT).ok()
     }
 
-    /// Starts the handler on the next message before what was handled is committed: one
-    /// commit per message would make a full inbox as slow as the disk.
+    /// Starts the handler on the next message before the previous ones are committed, and returns
+    /// whether it did. Otherwise, reading a full inbox would cost one disk sync per message.
     fn run_ahead(&mut self) -> bool {
         if self.stale.is_some() || self.is_backing_off() {
             return false;
@@ -262,7 +261,7 @@ impl Actor {
         };
         self.start_run(run, message);
         self.sessions
-            .release_places(self.group.device.inbox_waiting());
+            .release_permits(self.group.device.inbox_waiting());
         self.is_ahead = true;
         true
     }
@@ -277,11 +276,11 @@ impl Actor {
         }
     }
 
-    /// Gives one input to the machine; a call leaves its answer for after the commit.
+    /// Passes one input to the state machine. For a call, returns the reply to send after commit.
     fn feed(&mut self, input: Input) -> Option<Answer> {
         if matches!(input, Input::Call(_)) {
-            // Somebody who asks is worth a try at any time.
-            self.revive();
+            // An explicit call retries a failed store at once, even during a backoff.
+            self.restore_if_stale();
         }
         let now_ms = self.clock.now_ms();
         let device = &mut self.group.device;
@@ -300,7 +299,7 @@ impl Actor {
                 generation,
                 request,
                 words,
-            } => self.take_words(generation, request, words),
+            } => self.handle_words(generation, request, words),
             Input::Session { generation, report } if generation == self.generation => {
                 self.feed_report(report, now_ms);
             }
@@ -311,38 +310,38 @@ impl Actor {
                 self.sessions.register(None);
                 device.handle_reconnect();
             }
-            // Of a machine that is gone, or only meant to wake this one.
+            // The input is outdated, or its only purpose was to wake the actor.
             _ => {}
         }
         None
     }
 
-    /// Asks something of the store.
-    fn ask(&mut self, query: Query) {
+    /// Runs a query. If it wrote to the store, schedules idle maintenance.
+    fn run_query(&mut self, query: Query) {
         let written = self.group.store.rows_written();
         let fault = query(&self.group.store, &self.group.device);
         if self.group.store.rows_written() != written {
             self.tidy_at = Instant::now().checked_add(TIDY_AFTER);
         }
         if let Some(fault) = fault {
-            self.meet_fault(fault);
+            self.handle_query_fault(fault);
         }
     }
 
-    /// Gives the machine a call with what the store holds; nothing else waits to be written.
+    /// Runs a call that reads the store. All earlier inputs must already be committed.
     fn feed_stored(&mut self, call: StoredCall) -> Option<Answer> {
         let now_ms = self.clock.now_ms();
         match call(&self.group.store, &mut self.group.device, now_ms) {
             Ok(answer) => Some(answer),
             Err(fault) => {
-                self.meet_fault(fault);
+                self.handle_query_fault(fault);
                 None
             }
         }
     }
 
-    /// A question showed what is wrong with the store.
-    fn meet_fault(&mut self, fault: StorageFault) {
+    /// Starts a repair if a query found the store damaged. Other faults only fail that query.
+    fn handle_query_fault(&mut self, fault: StorageFault) {
         if fault == StorageFault::Damaged && self.stale.is_none() {
             self.rebuild(fault);
         }
@@ -354,7 +353,8 @@ impl Actor {
             Report::Connection(connection) => device.handle_connection(connection),
             Report::Started(session) => {
                 device.handle_session_started(session);
-                // A program that only sends would exit before its marker comes back.
+                // Detect copies of this device by sending a run marker to its own inbox. A program
+                // that only sends skips this, because it would exit before the marker comes back.
                 if !device.receives_for_sending() {
                     device.handle_look_for_copy();
                 }
@@ -371,7 +371,7 @@ impl Actor {
                 envelope,
                 place,
             } => {
-                self.sessions.take_place(place);
+                self.sessions.hold_permit(place);
                 device.handle_deliver(session, blob, envelope);
             }
             Report::BadFrame => device.handle_bad_frame(now_ms),
@@ -383,16 +383,17 @@ impl Actor {
             }
             Report::Registration(rejection) => device.handle_registration(rejection),
             Report::TrueSealRelay(key) => {
-                // If this fails, the next run tries both dialects again.
+                // This is only a cache. Without it, the next start probes both relay dialects.
                 let _ = self.group.store.set_trueseal_relay(key);
             }
         }
     }
 
-    /// Drains the machine, commits, answers and runs the effects.
+    /// Commits the state machine's pending changes, replies to the callers and runs the effects.
     fn commit(&mut self, mut answers: Vec<Answer>) {
         self.is_ahead = false;
-        // Every query follows a call of this, also while nothing can be written.
+        // Every query is preceded by `commit`, so setting the time here keeps expired messages
+        // hidden even while the store can't be written.
         self.group.store.set_time(self.clock.now_ms());
         if let Some(fault) = self.stale {
             answers
@@ -416,19 +417,19 @@ impl Actor {
             .drain(now_ms, &mut OsRng, &self.group.store);
         match self.group.commit(&step) {
             Ok(applied) => {
-                self.owes_sync &= !applied.has_written;
+                self.needs_sync &= !applied.has_written;
                 self.note_write(&applied);
-                self.show();
+                self.publish_view();
                 for answer in answers {
                     answer(Ok(()));
                 }
-                // Acknowledgements go before a goal that ends their session, and pushes after
-                // the one that says where to.
+                // Order matters: acknowledge before a new goal can end the session, and push only
+                // after the sessions know the current relay.
                 self.acknowledge(&step);
                 if step.restarts_identity() {
                     self.start_sessions().retire();
                 }
-                self.aim();
+                self.update_goals();
                 self.run_effects(step, &applied);
             }
             Err(fault) => {
@@ -440,10 +441,10 @@ impl Actor {
         }
     }
 
-    /// Answers what was sent as soon as it is durable, before anything is sealed. Returns
-    /// whether the machine goes on.
+    /// Commits a step that contains only sends, and replies as soon as they are durable, before any
+    /// envelope is sealed. Returns `false` if a write failed and the state machine was discarded.
     fn commit_sends(&mut self, step: Step, mut answers: Vec<Answer>) -> bool {
-        // Else the commit of its acknowledgement would come right after and sync it along.
+        // When online, the commit of the relay's acknowledgement follows soon and syncs the WAL.
         let is_offline = self.group.device.connection() != Connection::Connected;
         let store = &mut self.group.store;
         let committed = match store.begin_send(&step.changes) {
@@ -451,7 +452,7 @@ impl Actor {
                 for answer in answers.drain(..) {
                     answer(Ok(()));
                 }
-                self.owes_sync = is_offline;
+                self.needs_sync = is_offline;
                 store.finish_send(&step.changes)
             }
             Ok(false) => store.apply(&step.changes, None),
@@ -481,19 +482,19 @@ impl Actor {
         }
     }
 
-    /// Brings the public view up to date with the machine.
-    fn show(&self) {
+    /// Publishes the state machine's current state for the handle's synchronous getters.
+    fn publish_view(&self) {
         let view = View::of(&self.group.device, self.relay.clone());
         self.shared.set_view(view);
         self.shared.set_relay_state(self.group.device.relay_state());
     }
 
-    /// Brings the goals of the sessions up to date with the machine.
-    fn aim(&mut self) {
+    /// Updates which relay the sessions use, whether they receive and how much they may read.
+    fn update_goals(&mut self) {
         let device = &self.group.device;
-        self.sessions.release_places(device.inbox_waiting());
+        self.sessions.release_permits(device.inbox_waiting());
         let relay = self.relay.as_ref().map(RelayPlaces::current);
-        self.sessions.aim(relay, device);
+        self.sessions.update_goals(relay, device);
     }
 
     fn acknowledge(&self, step: &Step) {
@@ -527,7 +528,7 @@ impl Actor {
                     self.words.push_back(request);
                     self.compute_words();
                 }
-                // Done before the others.
+                // `commit` has already run these effects.
                 Effect::RestartIdentity | Effect::Acknowledge { .. } => {}
             }
         }
@@ -537,7 +538,7 @@ impl Actor {
         }
     }
 
-    /// Tells the listeners of issues what no listener was told.
+    /// Emits the stored delivery issues that haven't been reported yet, if there is a listener.
     fn report_issues(&self) {
         while self.shared.notices.has_issue_listener() {
             let Ok(issues) = self.group.store.unreported_issues() else {
@@ -549,15 +550,15 @@ impl Actor {
             for stored in issues {
                 self.shared.notices.raise(stored.issue);
             }
-            // If it fails they are told again, which is better than not at all.
+            // If marking fails, the issues are reported again later, which beats losing them.
             if self.group.store.mark_reported(last).is_err() {
                 return;
             }
         }
     }
 
-    /// Starts the next computation of words that are still of use, unless one goes on: each
-    /// takes tens of MiB, and strangers ask for them.
+    /// Starts computing the next pairing words that are still needed. Only one computation runs at
+    /// a time, because each takes tens of MiB and devices outside the group can trigger them.
     fn compute_words(&mut self) {
         if self.is_computing {
             return;
@@ -581,8 +582,8 @@ impl Actor {
         });
     }
 
-    /// A computation ended. One that failed is done again after those that wait.
-    fn take_words(&mut self, generation: u64, request: WordsRequest, words: Option<[String; 4]>) {
+    /// Handles a finished computation of pairing words. A failed one goes to the back of the queue.
+    fn handle_words(&mut self, generation: u64, request: WordsRequest, words: Option<[String; 4]>) {
         self.is_computing = false;
         if generation == self.generation {
             match words {
@@ -606,26 +607,27 @@ impl Actor {
             self.group.device.handle_session_stale();
         }
         self.relay = Some(relay);
-        self.show();
-        self.aim();
+        self.publish_view();
+        self.update_goals();
         Ok(())
     }
 
-    /// Builds a new machine from the store, and backs off before it may do anything.
+    /// Recovers from a storage fault: starts a backoff, cancels everything in flight and tries to
+    /// rebuild the state machine from the store.
     fn rebuild(&mut self, fault: StorageFault) {
         self.back_off();
         tracing::warn!(%fault, "a step could not be written; starting over from the store");
         if fault == StorageFault::Damaged {
-            self.group.want_repair();
+            self.group.request_repair();
         }
         self.runs.abandon_all();
         self.start_sessions().end();
         self.stale = Some(fault);
-        self.revive();
+        self.restore_if_stale();
     }
 
-    /// Starts sessions afresh and returns those before; nothing that was begun by now reaches
-    /// the machine any more.
+    /// Replaces the sessions and returns the old ones. This starts a new generation, so the results
+    /// of all work in flight will be ignored.
     fn start_sessions(&mut self) -> Sessions {
         self.words.clear();
         self.generation = self.generation.saturating_add(1);
@@ -633,8 +635,8 @@ impl Actor {
         std::mem::replace(&mut self.sessions, fresh)
     }
 
-    /// Builds the machine anew if the one there is ahead of the store.
-    fn revive(&mut self) {
+    /// Rebuilds the state machine from the store if a storage fault has left it stale.
+    fn restore_if_stale(&mut self) {
         if self.stale.is_none() {
             return;
         }
@@ -645,13 +647,14 @@ impl Actor {
                 self.stale = None;
                 let has_handler = self.shared.handler().is_some();
                 self.group.device.handle_handler_set(has_handler);
-                self.show();
-                // The sessions are gone, and so may be an open window: no step says so.
+                self.publish_view();
+                // The rebuild ended the sessions and may have changed the pairing state. The new
+                // state machine emits no events for that.
                 let connection = self.group.device.connection();
                 let notices = &self.shared.notices;
                 notices.emit(Event::ConnectionChanged(connection));
                 notices.emit(Event::PairingChanged);
-                // A store that was repaired says so.
+                // A repair leaves a `StoreRepaired` issue to report.
                 self.report_issues();
             }
             Err(fault) => {
@@ -663,7 +666,6 @@ impl Actor {
         }
     }
 
-    /// Begins a backoff that is longer than the one before.
     fn back_off(&mut self) {
         let failures = self.backoff.map_or(0, |backoff| backoff.failures);
         self.backoff = Some(Backoff::after(failures, self.clock.now_ms()));
@@ -674,7 +676,7 @@ impl Actor {
         self.backoff.is_some_and(|backoff| backoff.lasts(now_ms))
     }
 
-    /// How long to wait for an input.
+    /// The time until the next deadline: the end of a backoff, a timer, an expiry or maintenance.
     fn input_timeout(&self) -> Duration {
         let now_ms = self.clock.now_ms();
         let due = match self.backoff {
@@ -687,7 +689,7 @@ impl Actor {
         let wait = timeout_until(due, now_ms, Duration::from_millis(1));
         let tidy = self.tidy_at.map(|due| {
             due.saturating_duration_since(Instant::now())
-                .max(HANDLER_TIMEOUT)
+                .max(RUN_AHEAD_TIMEOUT)
         });
         tidy.map_or(wait, |tidy| tidy.min(wait))
     }
@@ -697,9 +699,9 @@ fn words_of(request: &WordsRequest) -> Option<[String; 4]> {
     match pairing_words(&request.admitter, &request.joiner, &request.secret) {
         Ok(words) => Some(words.as_array().map(str::to_owned)),
         Err(error) => {
-            // Too little memory at the moment: trying at once would be no better.
+            // The cause is a lack of memory, so an immediate retry would fail too.
             tracing::error!(%error, "no pairing words");
-            std::thread::sleep(WORDS_PAUSE);
+            std::thread::sleep(WORDS_RETRY_DELAY);
             None
         }
     }

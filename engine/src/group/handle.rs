@@ -1,8 +1,7 @@
-//! The handle that a program uses for one group.
+//! [`Engine`], the public handle of one group.
 //!
-//! Owns the public calls and nothing else: each becomes an input of the group's actor
-//! (`actor.rs`) and answers once what it asked for is durable. Never touches the
-//! store, a key or a socket itself.
+//! Its methods send inputs to the group's actor (`group/actor.rs`) and return once their changes
+//! are durable. The handle never touches the store, a key or a socket itself.
 //!
 //! Invariants:
 //! - one actor per handle's group; clones share it;
@@ -50,18 +49,18 @@ mod search;
 mod text;
 mod unread_from_phones;
 
-/// Which versions this program speaks. A package version never implies the others.
+/// The versions of this crate and of its two protocols, which are numbered independently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Versions {
     /// The version of this crate.
     pub package: &'static str,
-    /// The Transport Version.
+    /// The version of the protocol between a device and its relay.
     pub transport: u16,
-    /// The End-to-End Version.
+    /// The version of the end-to-end protocol between devices.
     pub end_to_end: u16,
 }
 
-/// Says which versions this program speaks.
+/// Returns the versions of this crate and of the protocols that it speaks.
 #[must_use]
 pub const fn versions() -> Versions {
     Versions {
@@ -71,21 +70,27 @@ pub const fn versions() -> Versions {
     }
 }
 
-/// A device was admitted only a moment ago. If two members each admit a device and leave at the
-/// same time, the group splits: the two newcomers never learn of each other.
+/// A warning that a device was admitted only recently. If two members each admit a device and leave
+/// at the same time, the group splits, because the two newcomers never learn of each other.
 #[derive(Clone, PartialEq, Eq)]
 pub struct LeavingWarning {
-    /// The name of the device that was let in.
+    /// The name of the admitted device.
     pub newcomer: String,
-    /// Whether that is this device itself.
+    /// Whether the admitted device is this one.
     pub is_me: bool,
-    /// From when on there is nothing to warn of.
+    /// When the warning expires, in Unix ms.
     pub until_ms: u64,
 }
 
 redacted_debug!(LeavingWarning(..));
 
-/// One group on this device. Cheap to clone; clones share the group.
+/// A handle to one group on this device. It is cheap to clone, and clones share the group.
+///
+/// After [`Self::open`], register a handler with [`Self::on_message`]. Pair devices with
+/// [`Self::start_pairing`] and [`Self::join`], then send with [`Self::write_text`].
+///
+/// Each stored message has a *position*, which orders the history on this device only. Methods that
+/// list messages cap their `limit` at [`PAGE_ROWS_MAX`].
 ///
 /// The group closes when [`Self::close`] is called or the last clone is dropped, which blocks
 /// until the store is closed. A message handler that holds a clone keeps it open.
@@ -97,11 +102,11 @@ pub struct Engine {
 }
 
 impl Engine {
-    /// Opens a group, makes it when the profile has none of that namespace yet, and connects
-    /// in the background.
+    /// Opens the group, creating its keys and database on first use. The connection to the relay is
+    /// made in the background.
     ///
-    /// Without a message handler, it sends without reading its inbox, and so never learns that a
-    /// member was removed. [`Self::open_on_demand`] always reads first.
+    /// Without a message handler, the engine sends without reading its inbox, and so never learns
+    /// that a member was removed. [`Self::open_on_demand`] always reads the inbox first.
     ///
     /// Must be called inside a tokio runtime: the sessions and handlers run there.
     ///
@@ -121,8 +126,8 @@ impl Engine {
         })
     }
 
-    /// Ends both sessions and closes the store; what is queued stays queued. A handler that
-    /// runs is abandoned and its message comes again. Closing twice is fine.
+    /// Disconnects and closes the store. Queued messages stay on disk for the next start. A running
+    /// handler is cancelled, and its message will be delivered again. Closing twice is harmless.
     pub async fn close(&self) {
         self.actor.close().await;
     }
@@ -135,44 +140,44 @@ impl Engine {
         self.clock.now_ms()
     }
 
-    /// Where this device stands in its group.
+    /// Returns this device's membership status.
     #[must_use]
     pub fn status(&self) -> Status {
         self.actor.view().status
     }
 
-    /// This device as a member.
+    /// Returns this device's own id, name and keys.
     #[must_use]
     pub fn me(&self) -> Member {
         self.actor.view().me.clone()
     }
 
-    /// The other members.
+    /// Returns the group's members, excluding this device.
     #[must_use]
     pub fn members(&self) -> Vec<Member> {
         self.actor.view().members.clone()
     }
 
-    /// The current manifest's version and hash. Devices that agree about their group have the
-    /// same; the hash tells nothing else, and belongs in no log.
+    /// Returns the version and hash of the current manifest (the signed member list). They are
+    /// equal on devices that agree about the membership. Don't log the hash.
     #[must_use]
     pub fn manifest(&self) -> Option<(u64, ManifestHash)> {
         self.actor.view().manifest
     }
 
-    /// How the relay is reached for receiving.
+    /// Returns the state of the connection on which this device receives from the relay.
     #[must_use]
     pub fn connection(&self) -> Connection {
         self.actor.view().connection
     }
 
-    /// Why the last attempt to send found no relay; `None` once one was found.
+    /// Returns why the last attempt to send couldn't reach the relay, or `None` if it could.
     #[must_use]
     pub fn push_failure(&self) -> Option<ConnectFailure> {
         self.actor.push_failure()
     }
 
-    /// What pairing looks like at the moment.
+    /// Returns the open pairing window with its join requests, and this device's own pending join.
     #[must_use]
     pub fn pairing(&self) -> PairingState {
         self.actor.view().pairing.clone()
@@ -184,30 +189,30 @@ impl Engine {
         self.actor.view().join_refusal
     }
 
-    /// The largest body that [`Self::send`] takes.
+    /// Returns the size of the largest body that [`Self::send`] accepts.
     #[must_use]
     pub fn max_payload_bytes(&self) -> usize {
         self.actor.view().max_payload_bytes
     }
 
-    /// Connects now instead of after the current delay, and tries to send what waits.
+    /// Connects to the relay now, skipping any backoff, and retries the queued messages.
     pub fn reconnect(&self) {
         self.actor.reconnect();
     }
 
-    /// Looks at the clock now: for a program that knows that time has jumped.
+    /// Makes the engine read its clock and run the timers that are due. Call it after a clock jump.
     pub fn wake(&self) {
         self.actor.wake();
     }
 
-    /// What the group is called, if it has a name.
+    /// Returns the group's name, if it has one.
     #[must_use]
     pub fn group_name(&self) -> Option<String> {
         self.actor.view().group_name.clone()
     }
 
-    /// Gives the group another name, which is cleaned, and tells the other members. Durable on
-    /// return. Of two names that are given at the same time all devices take the same one.
+    /// Renames the group for all members. The name is sanitized, and is durable on return. If two
+    /// members rename the group concurrently, all devices converge on the same name.
     ///
     /// # Errors
     ///
@@ -218,8 +223,11 @@ impl Engine {
             .await
     }
 
-    /// Registers the one message handler, which starts receiving. It may run again for a
-    /// message after a crash or after it failed.
+    /// Registers the handler for incoming messages and starts receiving, which pairing needs too. A
+    /// group has at most one handler.
+    ///
+    /// A message is stored and acknowledged after the handler returns. The handler may be called
+    /// again for the same message after a crash or after it returned an error.
     ///
     /// # Errors
     ///
@@ -231,8 +239,9 @@ impl Engine {
         self.actor.set_handler(Arc::new(handler))
     }
 
-    /// Registers a listener of events. Those from before the first listener are told to it.
-    /// Listeners run one after the other on a thread of their own and delay no message.
+    /// Registers a listener of events. The first listener also gets the events emitted since
+    /// opening, except those about messages. Listeners run one at a time on a dedicated thread, so
+    /// a slow one doesn't delay messages.
     pub fn on_event<L>(&self, listener: L) -> Subscription
     where
         L: Fn(Event) + Send + Sync + 'static,
@@ -240,8 +249,8 @@ impl Engine {
         self.actor.events().listen(listener)
     }
 
-    /// Registers a listener of delivery issues. Those that nobody was told yet, of this run
-    /// or an earlier one, are told to it.
+    /// Registers a listener of delivery issues, such as a failed send or an unreadable blob. It
+    /// also gets the stored issues that no listener has seen, even from before a restart.
     pub fn on_delivery_issue<L>(&self, listener: L) -> Subscription
     where
         L: Fn(DeliveryIssue) + Send + Sync + 'static,
@@ -262,19 +271,24 @@ impl Engine {
             .await
     }
 
-    /// Opens a pairing window, in place of an open one, and returns its token.
+    /// Opens a pairing window, during which other devices can ask to join, and returns the token
+    /// that they pass to [`Self::join`]. Each request arrives as [`Event::JoinRequested`].
+    ///
+    /// The window replaces any open one. It has no timeout: [`Self::accept`] or
+    /// [`Self::cancel_pairing`] closes it.
     ///
     /// # Errors
     ///
-    /// [`EngineError::NotMember`] outside `notJoined` and `member`, or
-    /// [`EngineError::Closed`].
+    /// [`EngineError::NotMember`] unless the status is [`Status::NotJoined`] or [`Status::Member`],
+    /// or [`EngineError::Closed`].
     pub async fn start_pairing(&self) -> Result<PairingToken, EngineError> {
         self.actor
             .call(|device, now_ms, rng| device.handle_start_pairing(now_ms, rng))
             .await
     }
 
-    /// Admits the device that made a request.
+    /// Admits the device that made a join request, and closes the pairing window. The user should
+    /// first check that both devices show the same four pairing words.
     ///
     /// # Errors
     ///
@@ -289,7 +303,7 @@ impl Engine {
             .await
     }
 
-    /// Dismisses a request, and sends its device a refusal.
+    /// Rejects a join request, and sends the requesting device a refusal.
     ///
     /// # Errors
     ///
@@ -311,7 +325,9 @@ impl Engine {
             .await
     }
 
-    /// Asks to join the group of the device that made `token`.
+    /// Asks to join the group of the device that created `token`, and returns once the request is
+    /// queued. Show the user the words from [`Self::pairing`], then call [`Self::confirm_words`].
+    /// The status becomes [`Status::Member`] after the other device accepts.
     ///
     /// # Errors
     ///
@@ -323,7 +339,7 @@ impl Engine {
             .await
     }
 
-    /// Takes the request to join back.
+    /// Cancels this device's pending join.
     ///
     /// # Errors
     ///
@@ -334,7 +350,8 @@ impl Engine {
             .await
     }
 
-    /// The person said that the four words are the same on both screens.
+    /// Confirms, on the joining device, that both devices show the same four pairing words. Until
+    /// then, this device's messages stay in its outbox.
     ///
     /// # Errors
     ///
@@ -345,7 +362,7 @@ impl Engine {
             .await
     }
 
-    /// The person said that the words differ: the join is cancelled, or the group left.
+    /// Reports that the pairing words differ. Cancels the join or, if already admitted, leaves.
     ///
     /// # Errors
     ///
@@ -370,8 +387,8 @@ impl Engine {
             .await
     }
 
-    /// Leaves the group; done once the relay has taken the news. After
-    /// [`EngineError::ManifestAwaited`] it leaves by itself as soon as it can.
+    /// Starts leaving the group, which completes once the relay has the notices for the members.
+    /// After [`EngineError::ManifestAwaited`], the device leaves by itself as soon as it can.
     ///
     /// # Errors
     ///
@@ -383,7 +400,7 @@ impl Engine {
             .await
     }
 
-    /// Ends the group for everybody; done once the relay has taken the news.
+    /// Starts ending the group for all members, which completes once the relay has their notices.
     ///
     /// # Errors
     ///
@@ -394,7 +411,7 @@ impl Engine {
             .await
     }
 
-    /// Forgets the group on this computer without waiting for the relay.
+    /// Completes [`Self::leave`] or [`Self::destroy_group`] locally, without waiting for the relay.
     ///
     /// # Errors
     ///
@@ -404,7 +421,7 @@ impl Engine {
         self.actor.call(|device, _, _| device.handle_forget()).await
     }
 
-    /// Up to `limit` messages after `position`, oldest first; 0 stands before all.
+    /// Returns up to `limit` messages after `position`, oldest first. Pass 0 to start at the first.
     ///
     /// # Errors
     ///
@@ -422,7 +439,7 @@ impl Engine {
             .await
     }
 
-    /// Up to `limit` messages before `position` (`None`: the newest), oldest first.
+    /// Returns up to `limit` messages just before `position` (`None`: the newest), oldest first.
     ///
     /// # Errors
     ///
@@ -440,7 +457,7 @@ impl Engine {
             .await
     }
 
-    /// One message of the history.
+    /// Returns the stored message with this id, including its delivery states.
     ///
     /// # Errors
     ///
@@ -454,8 +471,8 @@ impl Engine {
             .await
     }
 
-    /// Up to `before` messages before `position` and up to `after` from there on, oldest first:
-    /// the surroundings of what a search found.
+    /// Returns up to `before` messages before `position` and up to `after` starting at it, oldest
+    /// first. Use it to show a search hit in context.
     ///
     /// # Errors
     ///
@@ -474,7 +491,7 @@ impl Engine {
             .await
     }
 
-    /// How many messages the history holds.
+    /// Returns the number of messages in the history.
     ///
     /// # Errors
     ///
@@ -483,8 +500,8 @@ impl Engine {
         self.actor.query(|store, _| store.message_count()).await
     }
 
-    /// Deletes a message on this device. One of which no copy has left isn't sent any more;
-    /// otherwise the copies that wait still go, so that all members get the same.
+    /// Deletes a message on this device only. If no copy has reached the relay yet, sending is
+    /// cancelled. Otherwise the remaining copies are still sent, so that all members get it.
     ///
     /// # Errors
     ///
@@ -503,13 +520,13 @@ impl Engine {
             .await
     }
 
-    /// Sends an own message once more, to those members at which it failed; there it waits
-    /// again. Members that have it are not shown it twice.
+    /// Queues one of this device's messages again for the members whose delivery failed. A member
+    /// that already has the message doesn't see it twice.
     ///
     /// # Errors
     ///
-    /// [`EngineError::NotMember`], [`EngineError::MemberNotFound`] where it failed at none of
-    /// the present members, [`EngineError::Storage`] or [`EngineError::Closed`].
+    /// [`EngineError::NotMember`], [`EngineError::MemberNotFound`] if the message is unknown or
+    /// failed for no current member, [`EngineError::Storage`] or [`EngineError::Closed`].
     pub async fn retry(&self, id: MessageId) -> Result<(), EngineError> {
         self.actor
             .call_with(
@@ -525,7 +542,7 @@ impl Engine {
             .await
     }
 
-    /// What was written and not sent; empty if nothing was.
+    /// Returns the saved draft, or an empty string if there is none.
     ///
     /// # Errors
     ///
@@ -534,8 +551,7 @@ impl Engine {
         self.actor.query(|store, _| store.draft()).await
     }
 
-    /// Keeps what was written and not sent; at most [`DRAFT_BYTES_MAX`] bytes of it. It goes
-    /// with the group.
+    /// Saves a draft, truncated to [`DRAFT_BYTES_MAX`] bytes. It is deleted when the group ends.
     ///
     /// [`DRAFT_BYTES_MAX`]: crate::core::history::DRAFT_BYTES_MAX
     ///
@@ -548,8 +564,8 @@ impl Engine {
             .await
     }
 
-    /// Up to `limit` delivery issues, newest first. Many are asked for page by page, so that the
-    /// group does something else in between.
+    /// Returns up to `limit` delivery issues, newest first. They are read in pages, so that a long
+    /// list doesn't block the group.
     ///
     /// # Errors
     ///
@@ -573,8 +589,8 @@ impl Engine {
         Ok(found)
     }
 
-    /// Up to `limit` lines of who came and went in the group before `position` (`None`: the
-    /// newest), as this device saw it, newest first. Like the messages it outlives the group.
+    /// Returns up to `limit` entries before `position` (`None`: the newest) from this device's log
+    /// of added and departed members, newest first. The log is kept after the group ends.
     ///
     /// # Errors
     ///
@@ -589,8 +605,8 @@ impl Engine {
             .await
     }
 
-    /// How this device stands with the others: what can't be repaired shows here. Nothing
-    /// outside a group.
+    /// Returns whether the other members appear to know this device, or whether it is cut off and
+    /// may have to pair again. Returns `None` outside a group.
     ///
     /// # Errors
     ///
@@ -609,8 +625,8 @@ impl Engine {
             .await
     }
 
-    /// What speaks against leaving now, so that a program can ask first: a device was let in
-    /// only a moment ago. `None` where nothing does.
+    /// Returns a warning if a device was admitted so recently that leaving could split the group.
+    /// Call it before [`Self::leave`], so that the user can decide to wait.
     ///
     /// # Errors
     ///
@@ -630,7 +646,7 @@ impl Engine {
         }))
     }
 
-    /// How many delivery issues there are.
+    /// Returns the number of stored delivery issues.
     ///
     /// # Errors
     ///
@@ -639,7 +655,7 @@ impl Engine {
         self.actor.query(|store, _| store.issue_count()).await
     }
 
-    /// Takes one delivery issue off the list. Returns whether it was there.
+    /// Deletes one delivery issue, and returns whether it existed.
     ///
     /// # Errors
     ///
@@ -650,7 +666,7 @@ impl Engine {
             .await
     }
 
-    /// Takes all delivery issues off the list.
+    /// Deletes all delivery issues.
     ///
     /// # Errors
     ///
@@ -659,8 +675,8 @@ impl Engine {
         self.actor.change_store(Store::remove_all_issues).await
     }
 
-    /// Everything up to `position` has been read. Never goes back, and never beyond the last
-    /// message there is.
+    /// Marks all messages up to `position` as read, and sends read receipts if they are enabled.
+    /// The read position never moves back or beyond the last message.
     ///
     /// # Errors
     ///
@@ -680,7 +696,7 @@ impl Engine {
             .await
     }
 
-    /// The position up to which everything has been read.
+    /// Returns the position up to which messages are marked as read.
     ///
     /// # Errors
     ///
@@ -689,7 +705,7 @@ impl Engine {
         self.actor.query(|store, _| store.read_position()).await
     }
 
-    /// How many messages of others have not been read.
+    /// Returns the number of unread messages from other members.
     ///
     /// # Errors
     ///
@@ -698,8 +714,8 @@ impl Engine {
         self.actor.query(|store, _| store.unread()).await
     }
 
-    /// How many copies of messages the relay hasn't got yet, control messages among them: a
-    /// program that is about to end can wait for 0.
+    /// Returns how many copies (one per message and recipient, including control messages) haven't
+    /// reached the relay yet. A program that is about to exit can wait until this is 0.
     ///
     /// # Errors
     ///

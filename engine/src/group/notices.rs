@@ -28,7 +28,7 @@ type EventListener = Arc<dyn Fn(Event) + Send + Sync>;
 type ConversationListener = Arc<dyn Fn(ConversationEvent) + Send + Sync>;
 type IssueListener = Arc<dyn Fn(DeliveryIssue) + Send + Sync>;
 
-/// The way from the actor to the listeners. Cheap to clone.
+/// The queue from the actor to the listener thread. Cheap to clone.
 #[derive(Clone)]
 pub(crate) struct Notices {
     shared: Arc<Shared>,
@@ -43,14 +43,13 @@ struct Shared {
 #[derive(Default)]
 struct State {
     queue: VecDeque<Notice>,
-    /// The messages that the queue says have changed: each once, however far behind the
-    /// listeners are.
+    /// The ids that have a `MessageChanged` event in the queue, so that each is queued only once.
     changed: BTreeSet<MessageId>,
     event_listeners: BTreeMap<u64, EventListener>,
     issue_listeners: BTreeMap<u64, IssueListener>,
     conversation_listeners: BTreeMap<u64, ConversationListener>,
     listeners_made: u64,
-    /// Events wait until there was a first listener.
+    /// Whether an event listener was ever registered. Until then, events stay queued.
     had_event_listener: bool,
     is_closed: bool,
 }
@@ -74,13 +73,12 @@ impl Notices {
         Ok(notices)
     }
 
-    /// Emits an event.
     pub(crate) fn emit(&self, event: Event) {
         self.shared.lock().add_event(event);
         self.shared.changed.notify_one();
     }
 
-    /// Emits what a commit changed in the history, to those who listen now.
+    /// Emits the changes that a commit made to the message history to the current listeners.
     pub(crate) fn report(&self, applied: &Applied) {
         if applied.changed.is_empty() && applied.events.is_empty() {
             return;
@@ -97,7 +95,6 @@ impl Notices {
         self.shared.changed.notify_one();
     }
 
-    /// Adds a listener of changes to the history.
     pub(crate) fn listen_to_conversation(
         &self,
         listener: impl Fn(ConversationEvent) + Send + Sync + 'static,
@@ -109,18 +106,16 @@ impl Notices {
         self.subscription(move |state| state.conversation_listeners.remove(&id))
     }
 
-    /// Tells a delivery issue to those who listen now.
+    /// Emits a delivery issue to the current listeners.
     pub(crate) fn raise(&self, issue: DeliveryIssue) {
         self.shared.lock().queue.push_back(Notice::Issue(issue));
         self.shared.changed.notify_one();
     }
 
-    /// Whether anybody listens to delivery issues.
     pub(crate) fn has_issue_listener(&self) -> bool {
         !self.shared.lock().issue_listeners.is_empty()
     }
 
-    /// Adds a listener of events.
     pub(crate) fn listen(&self, listener: impl Fn(Event) + Send + Sync + 'static) -> Subscription {
         let mut state = self.shared.lock();
         let id = state.next_id();
@@ -131,7 +126,6 @@ impl Notices {
         self.subscription(move |state| state.event_listeners.remove(&id))
     }
 
-    /// Adds a listener of delivery issues.
     pub(crate) fn listen_to_issues(
         &self,
         listener: impl Fn(DeliveryIssue) + Send + Sync + 'static,
@@ -149,13 +143,14 @@ impl Notices {
     ) -> Subscription {
         let shared = Arc::clone(&self.shared);
         Subscription::new(move || {
-            // It may hold the group, whose end needs the lock.
+            // Drop the listener outside the lock. It may own the last `Engine`, and closing the
+            // group takes the same lock.
             let listener = remove(&mut shared.lock());
             drop(listener);
         })
     }
 
-    /// Lets the thread end once what waits is told.
+    /// Makes the listener thread exit once it has dispatched the queued notices.
     pub(crate) fn close(&self) {
         self.shared.lock().is_closed = true;
         self.shared.changed.notify_one();
@@ -169,12 +164,12 @@ impl Shared {
 
     fn run(&self) {
         while let Some(call) = self.next() {
-            // A listener that panics has broken itself, and must not break the others.
+            // A panicking listener must not kill the thread that all listeners share.
             if catch_unwind(AssertUnwindSafe(call)).is_err() {
                 tracing::error!("a listener panicked");
             }
         }
-        // What the listeners hold, perhaps the group itself, is let go.
+        // Drop the listeners outside the lock, because one of them may own the last `Engine`.
         let mut state = self.lock();
         let listeners = (
             take(&mut state.event_listeners),
@@ -185,7 +180,8 @@ impl Shared {
         drop(listeners);
     }
 
-    /// Waits for something to tell; `None` when nothing will come any more.
+    /// Blocks until a notice can be dispatched. Returns `None` once the queue is closed and
+    /// drained.
     fn next(&self) -> Option<Box<dyn FnOnce()>> {
         let mut state = self.lock();
         loop {
@@ -218,7 +214,7 @@ impl State {
             | Event::ConnectionChanged(_)
             | Event::PairingChanged
             | Event::GroupRenamed => true,
-            // Who listens later reads the history instead.
+            // Don't queue these for a future listener, which can read the history instead.
             Event::MessageStored { .. } | Event::MessageChanged { .. }
                 if !self.had_event_listener =>
             {
@@ -246,7 +242,7 @@ impl State {
         self.queue.push_back(Notice::Event(event));
     }
 
-    /// The next call of listeners, if anything may be told yet.
+    /// Removes the first notice that can be dispatched, and returns a closure that dispatches it.
     fn take(&mut self) -> Option<Box<dyn FnOnce()>> {
         let may_emit = |notice: &Notice| match notice {
             Notice::Event(_) => self.had_event_listener,
@@ -296,7 +292,7 @@ mod tests {
     }
 
     #[test]
-    fn early_events_wait_for_the_first_listener_and_states_only_as_their_latest() {
+    fn early_events_reach_the_first_listener_with_state_events_coalesced() {
         let notices = Notices::start().unwrap();
         notices.emit(status(Status::PendingJoin));
         notices.emit(Event::ConnectionChanged(Connection::Connecting));
@@ -354,7 +350,7 @@ mod tests {
     }
 
     #[test]
-    fn a_listener_that_is_behind_hears_of_each_changed_message_once() {
+    fn message_changed_events_are_coalesced_for_a_slow_listener() {
         let notices = Notices::start().unwrap();
         let (told, tells) = mpsc::channel();
         let (go_on, may_go_on) = mpsc::channel::<()>();
@@ -368,8 +364,8 @@ mod tests {
         let id = |number| MessageId::from_bytes([number; 32]);
         notices.emit(Event::MessageChanged { id: id(0) });
         assert_eq!(tells.recv_timeout(TIMEOUT).unwrap(), id(0));
-        // It is busy with that one, while seven steps of two others are told, and one more
-        // of its own: that isn't what it reads now, so it is told again.
+        // While the listener is blocked on message 0, messages 1 and 2 change seven times. Message
+        // 0 changes again too, and must be reported again because the listener may have read it.
         for number in [1, 2, 1, 1, 2, 0, 2, 1] {
             notices.emit(Event::MessageChanged { id: id(number) });
         }

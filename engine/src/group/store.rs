@@ -1,16 +1,15 @@
-//! Session State: the encrypted database of one group.
+//! The encrypted database of one group.
 //!
-//! Owns the file, its encryption, its versions and every SQL statement. Decides nothing:
-//! what is written follows from the core's [`Change`](crate::core::step::Change)s and a few
-//! settings of the shell.
+//! This module contains the group's migrations and all its SQL. It makes no decisions: it writes
+//! the state machine's [`Change`](crate::core::step::Change)s and a few local settings.
 //!
-//! Layout: `schema_1.sql` and what follows it, in a file as [`encrypted`] makes it.
+//! The schema is in `store/schema_*.sql`. [`encrypted`] describes the file's settings.
 //!
 //! Invariants:
 //! - [`Store::apply`] writes all changes of a step in one transaction or none;
 //! - a store of a newer version is refused and not one byte of it changes;
 //! - a wrong key or a damaged file is an error and never causes a reset;
-//! - the message history, the issues and the label survive a wipe.
+//! - the message history, the delivery issues and the group's name survive a wipe.
 
 mod actions;
 mod apply;
@@ -67,13 +66,12 @@ use crate::db::encrypted::{configure, connect};
 use crate::db::{OpenFault, Queries, encrypted, fault, integer, io_fault, number};
 use crate::keys::IdentityId;
 
-/// The open store of one group.
 pub(crate) struct Store {
     connection: Connection,
     path: PathBuf,
-    /// Whether a `send` may have left its row in `sent`: what follows goes before every other
-    /// write of the machine.
-    has_left: bool,
+    /// Whether the table `sent` may hold an unfinished send, which must be finished before the
+    /// state machine's next write. See `store/sent.rs`.
+    has_pending_sends: bool,
     /// The earliest time for the next VACUUM.
     next_vacuum: Option<Instant>,
     /// Reads hide the messages that have expired by this time.
@@ -81,12 +79,12 @@ pub(crate) struct Store {
 }
 
 impl Store {
-    /// Opens the store at `path`, or makes it with `first` as the identity in use.
+    /// Opens the store at `path`, or creates it with `first` as its identity.
     pub(crate) fn open(path: &Path, key: &[u8; 32], first: &IdentityId) -> Result<Self, OpenFault> {
         Self::open_above(FLOOR, path, key, first)
     }
 
-    /// As [`Store::open`], with stores below version `floor` as [`OpenFault::Outdated`].
+    /// Like [`Store::open`], but fails with [`OpenFault::Outdated`] below version `floor`.
     pub(crate) fn open_above(
         floor: u32,
         path: &Path,
@@ -97,32 +95,32 @@ impl Store {
         let mut store = Self {
             connection,
             path: path.to_owned(),
-            has_left: true,
+            has_pending_sends: true,
             next_vacuum: None,
             now_ms: 0,
         };
         schema::migrate(&mut store.connection, found, first)?;
-        match store.finish_sends_left() {
-            // The group opens all the same; they go before the next write.
+        match store.finish_pending_sends() {
+            // A full disk doesn't prevent opening. The next write finishes the pending sends first.
             Err(StorageFault::Full) => tracing::warn!("what was sent last can't be written yet"),
             finished => finished?,
         }
         Ok(store)
     }
 
-    /// Closes the file and keeps nothing of it: whatever is asked from here on fails.
-    pub(crate) fn let_go(&mut self) -> Result<(), StorageFault> {
+    /// Closes the file by swapping in an empty in-memory database, so all later queries fail.
+    pub(crate) fn close_file(&mut self) -> Result<(), StorageFault> {
         self.connection = Connection::open_in_memory().map_err(fault)?;
         Ok(())
     }
 
-    /// Which identity is in use.
+    /// The id of the device's current identity in the key store.
     pub(crate) fn identity(&self) -> Result<IdentityId, StorageFault> {
         let identity = self.connection.value("SELECT identity FROM device", [])?;
         Ok(IdentityId::from_bytes(identity))
     }
 
-    /// The relay of the group.
+    /// The configured address of the group's relay.
     pub(crate) fn relay(&self) -> Result<Option<RelayAddress>, StorageFault> {
         let sql = "SELECT relay FROM device";
         let text: Option<String> = self.connection.value(sql, [])?;
@@ -130,15 +128,15 @@ impl Store {
             .transpose()
     }
 
-    /// Where the relay of the group was found, if that isn't at its address.
+    /// The address at which discovery found the relay, if it differs from the configured one.
     pub(crate) fn relay_found(&self) -> Result<Option<RelayAddress>, StorageFault> {
         let sql = "SELECT relay_found FROM device";
         let text: Option<String> = self.connection.value(sql, [])?;
-        // One that can't be read is found again, if need be.
+        // An invalid address is ignored, because discovery can find the relay again.
         Ok(text.and_then(|text| RelayAddress::parse(&text).ok()))
     }
 
-    /// The key of the relay that last answered in TrueSeal's dialect.
+    /// The key of the relay that was last found to speak the TrueSeal dialect of the protocol.
     pub(crate) fn trueseal_relay(&self) -> Result<Option<NoisePublic>, StorageFault> {
         let key: Option<_> = self
             .connection
@@ -152,7 +150,7 @@ impl Store {
             .write(sql, [key.as_ref().map(NoisePublic::as_bytes)])
     }
 
-    /// Keeps the relay of the group, and where it was found.
+    /// Saves the relay's configured and discovered addresses.
     pub(crate) fn set_relay(
         &self,
         relay: &RelayAddress,
@@ -167,7 +165,7 @@ impl Store {
 
 #[cfg(test)]
 impl Store {
-    /// Plays a store that can't be read. `false` ends it.
+    /// Simulates an unreadable store by renaming the table `device`. `false` undoes it.
     pub(crate) fn hide_tables(&self, is_hidden: bool) {
         let (from, to) = if is_hidden {
             ("device", "hidden")
@@ -178,10 +176,9 @@ impl Store {
         self.connection.execute_batch(&sql).unwrap();
     }
 
-    /// The present version.
     pub(crate) const VERSION: u32 = schema::VERSION;
 
-    /// Plays a store of another version, without looking at what is in it.
+    /// Overwrites the stored version number without changing the schema.
     pub(crate) fn set_version(path: &Path, key: &[u8; 32], version: u32) {
         let connection = connect(path, key).unwrap();
         encrypted::set_checkpoint_on_close(&connection, true).unwrap();
@@ -190,7 +187,7 @@ impl Store {
             .unwrap();
     }
 
-    /// Plays a full disk: the file may not grow. `false` ends it.
+    /// Simulates a full disk, on which the file can't grow. `false` undoes it.
     pub(crate) fn fill_disk(&self, is_full: bool) {
         encrypted::fill_disk(&self.connection, is_full);
     }

@@ -263,8 +263,8 @@ impl Transfers {
             let (count, offer) = (messages.len() as u32, offer.clone());
             let (me, now_ms) = (engine.me().id, engine.now_ms());
             let actor = engine.actor();
-            let import = actor
-                .change_store(move |store| store.import(&offer, done, &messages, (&me, now_ms)));
+            let import =
+                actor.change_store(move |store| store.import(&offer, done, &messages, &me, now_ms));
             actor
                 .events()
                 .report(&import.await?.ok_or(TransferError::Unknown)?);

@@ -29,31 +29,26 @@ use crate::net::session::dialect::DialectMemory;
 use crate::net::session::push::PushFailure;
 use crate::os::mutex::lock;
 
-/// The one message handler.
 pub(crate) type MessageHandler =
     Arc<dyn Fn(Message) -> BoxFuture<Result<(), HandlerError>> + Send + Sync>;
 
-/// Answers a call, given what became of the commit.
+/// Replies to a caller, given the result of the commit.
 pub(super) type Answer = Box<dyn FnOnce(Result<(), EngineError>) + Send>;
 
-/// Runs a call on the machine.
+/// A call on the state machine. The `u64` is the current time in Unix ms.
 pub(super) type Call = Box<dyn FnOnce(&mut Device, u64, &mut OsRng) -> Answer + Send>;
 
-/// Runs a call on the machine with what the store holds at that moment, or says why that
-/// can't be read.
+/// A call on the state machine that reads the store first. Fails if the store can't be read.
 pub(super) type StoredCall =
     Box<dyn FnOnce(&Store, &mut Device, u64) -> Result<Answer, StorageFault> + Send>;
 
-/// Works on the committed state, without the machine; says what failed.
+/// Runs on the committed state and can't change the state machine. Returns any storage fault.
 pub(super) type Query = Box<dyn FnOnce(&Store, &Device) -> Option<StorageFault> + Send>;
 
-/// What the actor can be given.
+/// A message on the actor's channel.
 pub(super) enum Input {
-    /// A call on the machine.
     Call(Call),
-    /// A call on the machine that rests on what the store holds.
     StoredCall(StoredCall),
-    /// Something for the store alone.
     Query(Query),
     /// Changes the relay; with `from`, only if that is still the current one. Answers whether it
     /// was changed.
@@ -64,9 +59,9 @@ pub(super) enum Input {
     },
     /// A message handler was set or cancelled.
     HandlerSet(bool),
-    /// Receive from now on, whether or not there is something to send.
+    /// Keep a Receive Session open from now on, even when there is nothing to send.
     KeepReceiving,
-    /// Somebody listens to delivery issues now.
+    /// A listener of delivery issues was registered, so report the unreported ones.
     IssueListener,
     /// A run of the message handler ended.
     HandlerDone {
@@ -74,27 +69,30 @@ pub(super) enum Input {
         run: HandlerRun,
         outcome: Result<(), HandlerError>,
     },
-    /// Pairing words were computed, or couldn't be.
+    /// A computation of pairing words finished. `words` is `None` if it failed.
     Words {
         generation: u64,
         request: WordsRequest,
         words: Option<[String; 4]>,
     },
-    /// A session has something to say.
-    Session { generation: u64, report: Report },
+    /// A report from a relay session.
+    Session {
+        generation: u64,
+        report: Report,
+    },
     /// Register with the relay again. The sender is dropped after the attempt.
     Register(oneshot::Sender<()>),
-    /// Answer once the relay has delivered all that it holds.
+    /// Reply once the relay has delivered every blob in the inbox.
     Drain(oneshot::Sender<()>),
-    /// Connect now.
+    /// Connect to the relay now, skipping the backoff.
     Reconnect,
-    /// Look at the clock.
+    /// Read the clock and run the timers that are due.
     Wake,
     /// The network or the clock changed.
     Network(Notice),
-    /// Close the group.
+    /// Commit and stop. The sender is dropped once the store is closed.
     Close(oneshot::Sender<()>),
-    /// Nobody holds the group any more.
+    /// The last handle was dropped: stop without committing the current batch.
     Abandon,
 }
 
@@ -102,7 +100,7 @@ pub(super) enum Input {
 pub(crate) struct Shared {
     inputs: Sender<Input>,
     view: Mutex<Arc<View>>,
-    /// What of the view the search for the relay follows.
+    /// The part of the view that relay discovery watches.
     route: watch::Sender<RelayRoute>,
     relay_state: watch::Sender<RelayState>,
     handler: Mutex<Option<MessageHandler>>,
@@ -110,7 +108,7 @@ pub(crate) struct Shared {
     pub(super) notices: Notices,
     pub(super) push_failure: PushFailure,
     pub(super) dialect: DialectMemory,
-    /// Of the Receive Session; a new machine goes on with them.
+    /// The Receive Session's failure count. It is kept here so that its backoff survives a rebuild.
     pub(super) receive_failures: Failures,
 }
 
@@ -130,7 +128,7 @@ impl Shared {
         }
     }
 
-    /// Gives the actor an input; nothing happens once it is gone.
+    /// Sends the actor an input. Does nothing if the actor has stopped.
     pub(super) fn input(&self, input: Input) {
         drop(self.inputs.send(input));
     }
@@ -154,7 +152,7 @@ impl Shared {
             .send_if_modified(|now| std::mem::replace(now, state) != *now);
     }
 
-    /// No call is answered from now on, and what the handler holds is let go.
+    /// Marks the group as closed, drops the message handler and stops the listener thread.
     pub(super) fn end(&self) {
         self.is_closed.store(true, Ordering::SeqCst);
         drop(lock(&self.handler).take());
@@ -166,7 +164,7 @@ impl Shared {
     }
 }
 
-/// Where a group's relay is, and how it is reached.
+/// The addresses of a group's relay and the state of the connection to it.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) struct RelayRoute {
     pub(crate) places: Option<RelayPlaces>,
@@ -196,18 +194,17 @@ impl Control for Shared {
 pub(crate) type ActorHandle = ActorRef<Shared>;
 
 impl ActorHandle {
-    /// Gives the actor any input.
     #[cfg(test)]
     pub(super) fn shared_input(&self, input: Input) {
         self.shared.input(input);
     }
 
-    /// The committed state.
+    /// Returns the group's state as of the last commit, without waiting for the actor.
     pub(crate) fn view(&self) -> Arc<View> {
         Arc::clone(&lock(&self.shared.view))
     }
 
-    /// Where the relay is and how it is reached, and what becomes of both.
+    /// Subscribes to changes of the relay's addresses and of the connection state.
     pub(crate) fn routes(&self) -> watch::Receiver<RelayRoute> {
         self.shared.route.subscribe()
     }
@@ -216,25 +213,25 @@ impl ActorHandle {
         self.shared.relay_state.subscribe()
     }
 
-    /// Events and their listeners.
     pub(crate) fn events(&self) -> &Notices {
         &self.shared.notices
     }
 
-    /// Reports that the member history has a new line.
+    /// Emits `MembersChanged`, so that listeners notice a new entry in the member history.
     pub(crate) fn report_members(&self) {
         self.events()
             .emit(Event::MembersChanged(self.view().members.clone()));
     }
 
-    /// Why the last attempt to push, or to read the inbox before that, found no relay.
+    /// Why the last attempt to push, or to read the inbox before pushing, couldn't reach the relay.
     pub(crate) fn push_failure(&self) -> Option<ConnectFailure> {
         let catching_up = self.view().catch_up_failure;
         catching_up.or_else(|| self.shared.push_failure.last())
     }
 
-    /// Runs a call and answers once its changes are durable. What couldn't be written is the
-    /// answer to a refused call, too: one that is refused for now leaves a wish behind.
+    /// Runs `run` on the state machine and returns once its changes are durable. A commit error
+    /// takes precedence over an error from `run`, because even a refused call can write: a leave
+    /// that has to wait is recorded for later.
     pub(crate) async fn call<T: Send + 'static>(
         &self,
         run: impl FnOnce(&mut Device, u64, &mut OsRng) -> Result<T, EngineError> + Send + 'static,
@@ -243,7 +240,7 @@ impl ActorHandle {
         self.shared
             .input(Input::Call(Box::new(move |device, now_ms, rng| {
                 let result = run(device, now_ms, rng);
-                // A caller that has gone away takes no answer; the call stands.
+                // If the caller has stopped waiting, the call still takes effect.
                 Box::new(move |committed: Result<(), EngineError>| {
                     drop(reply.send(committed.and(result)));
                 })
@@ -251,7 +248,7 @@ impl ActorHandle {
         answer.await.unwrap_or(Err(EngineError::Closed))
     }
 
-    /// Runs a call that can't be refused.
+    /// Like [`Self::call`], for a closure that can't fail.
     pub(crate) async fn change(
         &self,
         run: impl FnOnce(&mut Device, u64, &mut OsRng) + Send + 'static,
@@ -263,17 +260,17 @@ impl ActorHandle {
         .await
     }
 
-    /// Runs a call on the machine that rests on a row of the store, in one input: whatever was
-    /// called before is committed when the row is read, and nothing comes in between.
+    /// Reads the store with `read` and passes the result to `run` on the state machine, atomically.
+    /// All earlier calls are committed before the read, and no input runs between the two closures.
     pub(crate) async fn call_with<S, T: Send + 'static>(
         &self,
-        ask: impl FnOnce(&Store) -> Result<S, StorageFault> + Send + 'static,
+        read: impl FnOnce(&Store) -> Result<S, StorageFault> + Send + 'static,
         run: impl FnOnce(&mut Device, S, u64) -> Result<T, EngineError> + Send + 'static,
     ) -> Result<T, EngineError> {
         let (reply, answer) = oneshot::channel();
         self.shared
             .input(Input::StoredCall(Box::new(move |store, device, now_ms| {
-                let stored = match ask(store) {
+                let stored = match read(store) {
                     Ok(stored) => stored,
                     Err(fault) => {
                         drop(reply.send(Err(fault.into())));
@@ -288,15 +285,15 @@ impl ActorHandle {
         answer.await.unwrap_or(Err(EngineError::Closed))
     }
 
-    /// Asks something of the committed state. Writes nothing that the machine reads.
+    /// Runs `read` on the committed state. It must not write rows that the state machine uses.
     pub(crate) async fn query<T: Send + 'static>(
         &self,
-        ask: impl FnOnce(&Store, &Device) -> Result<T, StorageFault> + Send + 'static,
+        read: impl FnOnce(&Store, &Device) -> Result<T, StorageFault> + Send + 'static,
     ) -> Result<T, EngineError> {
         let (reply, answer) = oneshot::channel();
         self.shared
             .input(Input::Query(Box::new(move |store, device| {
-                let result = ask(store, device);
+                let result = read(store, device);
                 let fault = result.as_ref().err().copied();
                 drop(reply.send(result));
                 fault
@@ -307,7 +304,7 @@ impl ActorHandle {
         }
     }
 
-    /// Changes what stands in the store alone: the machine never reads it. Durable on return.
+    /// Writes rows that the state machine never reads, such as the draft. Durable on return.
     pub(crate) async fn change_store<T: Send + 'static>(
         &self,
         run: impl FnOnce(&Store) -> Result<T, StorageFault> + Send + 'static,
@@ -327,7 +324,6 @@ impl ActorHandle {
         answered.await.unwrap_or(Err(EngineError::Closed))
     }
 
-    /// Registers the message handler.
     pub(crate) fn set_handler(&self, handler: MessageHandler) -> Result<Subscription, EngineError> {
         if self.shared.is_closed() {
             return Err(EngineError::Closed);
@@ -341,14 +337,14 @@ impl ActorHandle {
         self.shared.input(Input::HandlerSet(true));
         let shared = Arc::clone(&self.shared);
         Ok(Subscription::new(move || {
-            // It may hold the group, whose end needs the lock.
+            // Drop the handler outside the lock. It may own the last `Engine`, and closing the
+            // group takes the same lock.
             let handler = lock(&shared.handler).take();
             drop(handler);
             shared.input(Input::HandlerSet(false));
         }))
     }
 
-    /// Registers a listener of delivery issues.
     pub(crate) fn listen_to_issues(
         &self,
         listener: impl Fn(DeliveryIssue) + Send + Sync + 'static,
@@ -365,24 +361,21 @@ impl ActorHandle {
         drop(attempted.await);
     }
 
-    /// Waits until the relay has delivered all that it holds. `false` without a Receive Session.
+    /// Waits until the relay has delivered the whole inbox. Returns `false` if there is no session.
     pub(crate) async fn drain_relay(&self) -> bool {
         let (waiter, drained) = oneshot::channel();
         self.shared.input(Input::Drain(waiter));
         drained.await.is_ok()
     }
 
-    /// Receives from now on.
     pub(crate) fn keep_receiving(&self) {
         self.shared.input(Input::KeepReceiving);
     }
 
-    /// Connects now.
     pub(crate) fn reconnect(&self) {
         self.shared.input(Input::Reconnect);
     }
 
-    /// Looks at the clock.
     pub(crate) fn wake(&self) {
         self.shared.input(Input::Wake);
     }

@@ -1,4 +1,4 @@
-//! A group as it lies on this device: store, keys and the machine built from them.
+//! Opens, commits to and repairs a group's local state: its store, keys and state machine.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -23,40 +23,39 @@ use crate::keys::{GroupKeys, IdentityId, KeyItemName, KeyStore, KeyStoreError};
 use crate::os::durable_file;
 use crate::profile::database_path;
 
-/// Everything of a group that its actor owns.
 pub(super) struct Group {
     pub(super) store: Store,
     pub(super) device: Device,
     keys: GroupKeys,
     identity: IdentityId,
-    home: KeyHome,
+    home: KeyLocation,
     path: PathBuf,
     name: String,
     settings: Settings,
     repair: Repair,
-    /// The store was too old and started afresh, under another identity.
+    /// Whether opening reset a store that was too old to migrate, which also replaces the identity.
     pub(super) is_reset: bool,
 }
 
-/// Whether the store is to be repaired while the group is open. Once is tried: what doesn't
-/// help by then doesn't help a second time, and each time keeps a copy of the file.
+/// The progress of repairing the store while the group is open. There is only one attempt, because
+/// a second would do no better and each attempt leaves a copy of the file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Repair {
     NotTried,
     Wanted,
-    /// The file was let go of and has to be opened again.
+    /// The database was closed for the repair and must be reopened.
     Closed,
     Tried,
 }
 
 /// Where the keys of the group are kept.
-struct KeyHome {
+struct KeyLocation {
     store: Arc<dyn KeyStore>,
     item: KeyItemName,
     profile: ProfileId,
 }
 
-impl KeyHome {
+impl KeyLocation {
     fn load(&self) -> Result<Option<GroupKeys>, KeyStoreError> {
         let item = self.store.load(&self.item)?;
         item.map(|item| GroupKeys::decode(&item, &self.profile))
@@ -69,13 +68,13 @@ impl KeyHome {
 }
 
 impl Group {
-    /// Opens the group, or makes it. Blocks: on the key store, the disk and the keychain's
-    /// questions.
+    /// Opens or creates the group. Blocks on the disk and on the key store, which may show a
+    /// prompt.
     pub(super) fn open(options: &OpenOptions, now_ms: u64) -> Result<Self, OpenError> {
         Self::open_above(FLOOR, options, now_ms)
     }
 
-    /// As [`Group::open`], where stores below version `floor` start afresh.
+    /// Like [`Group::open`], but resets a store whose version is below `floor`.
     pub(super) fn open_above(
         floor: u32,
         options: &OpenOptions,
@@ -84,7 +83,7 @@ impl Group {
         durable_file::create_private_directory(&options.directory)
             .map_err(|error| db::io_fault(&error))?;
         let path = database_path(&options.directory, &options.namespace);
-        let home = KeyHome {
+        let home = KeyLocation {
             store: Arc::clone(&options.key_store),
             item: KeyItemName::group(&options.profile_id, &options.namespace),
             profile: options.profile_id,
@@ -102,12 +101,12 @@ impl Group {
             now_ms,
         };
         let (opened, is_reset) = match opening.open_or_repair(&keys) {
-            Err(Unopened::Outdated) => (opening.reset(&home, &mut keys)?, true),
+            Err(OpenFailure::Outdated) => (opening.reset(&home, &mut keys)?, true),
             opened => (opened?, false),
         };
         let (mut store, identity, mut device) = opened;
-        // A change of identity that was cut short after its commit: the old one goes now. If
-        // it can't, it goes at another start; nothing uses it.
+        // An interrupted identity change leaves an unused identity in the key store, so remove it.
+        // If saving fails, a later start tries again.
         let is_cut_short = keys.keep_only(&identity);
         let runs = begin_run(&mut store, &mut keys, now_ms);
         if is_cut_short || runs.is_some() {
@@ -135,26 +134,26 @@ impl Group {
         })
     }
 
-    /// The store turned out to be damaged: it is repaired when the machine is built anew, or
-    /// at the next start where that was tried already.
-    pub(super) fn want_repair(&mut self) {
+    /// Requests a repair of the damaged store. It runs when the state machine is rebuilt or, if a
+    /// repair was already tried since opening, at the next start.
+    pub(super) fn request_repair(&mut self) {
         salvage::want(&self.path);
         if self.repair == Repair::NotTried {
             self.repair = Repair::Wanted;
         }
     }
 
-    /// Repairs the store if that is wanted, and opens it again.
+    /// Repairs and reopens the store, if a repair was requested.
     pub(super) fn repair(&mut self, now_ms: u64) -> Result<(), StorageFault> {
         let key = self.keys.database_key();
         if self.repair == Repair::Wanted {
-            self.store.let_go()?;
+            self.store.close_file()?;
             self.repair = Repair::Closed;
-            let is_whole =
+            let is_usable =
                 |store: &Store| build_from(store, &self.keys, &self.name, self.settings, now_ms);
             let repaired =
                 salvage::repair(FLOOR, &self.path, key, &self.identity, now_ms, |store| {
-                    is_whole(store).is_ok_and(|(identity, _)| identity == self.identity)
+                    is_usable(store).is_ok_and(|(identity, _)| identity == self.identity)
                 });
             tracing::info!(is_repaired = repaired.is_ok(), "a repair while open");
         }
@@ -172,7 +171,7 @@ impl Group {
         Ok(())
     }
 
-    /// The relay of the group: the one given now, or the one that the store names.
+    /// Returns the group's relay. A `given` address replaces the stored one if they differ.
     pub(super) fn resolve_relay(
         &self,
         given: Option<RelayAddress>,
@@ -190,7 +189,7 @@ impl Group {
         }
     }
 
-    /// Writes a step: all of it or nothing.
+    /// Writes a step's changes in one transaction.
     pub(super) fn commit(&mut self, step: &Step) -> Result<Applied, StorageFault> {
         let replaced = step.changes.iter().find_map(|change| match change {
             Change::IdentityReplaced(secrets) => Some(secrets.clone()),
@@ -202,7 +201,8 @@ impl Group {
         }
     }
 
-    /// Writes a step that changes the identity: key store, database, key store.
+    /// Commits a step that replaces the identity. The new keys are saved before the commit and the
+    /// old ones removed after it, so a crash never leaves the database without its identity's keys.
     fn commit_identity(
         &mut self,
         step: &Step,
@@ -223,15 +223,15 @@ impl Group {
         if applied.is_ok()
             && let Err(error) = self.home.save(&self.keys)
         {
-            // The next start does it: the database names the fresh one.
+            // The database names the new identity, so the next start removes the old one.
             tracing::warn!(%error, "the old identity can't be removed yet");
         }
         applied
     }
 
-    /// Builds the machine anew from the store; what is in memory only is taken over.
+    /// Rebuilds the state machine from the store, carrying over the state that is never persisted.
     pub(super) fn restore(&mut self, now_ms: u64) -> Result<(), StorageFault> {
-        self.store.finish_sends_left()?;
+        self.store.finish_pending_sends()?;
         let secrets = self
             .keys
             .identity(&self.identity)
@@ -244,7 +244,7 @@ impl Group {
     }
 }
 
-/// What of a group doesn't depend on its keys, while it is opened.
+/// The parameters for opening a group, apart from its keys.
 struct Opening<'a> {
     floor: u32,
     path: &'a Path,
@@ -253,43 +253,41 @@ struct Opening<'a> {
     now_ms: u64,
 }
 
-/// The store, the identity that it names, and the machine that was built from it.
 type Opened = (Store, IdentityId, Device);
 
-/// Why a group isn't open.
-enum Unopened {
-    /// Its store is below the floor.
+enum OpenFailure {
+    /// The store is too old to migrate and must be reset.
     Outdated,
-    /// Anything else.
     Failed(OpenError),
 }
 
-impl From<OpenError> for Unopened {
+impl From<OpenError> for OpenFailure {
     fn from(error: OpenError) -> Self {
         Self::Failed(error)
     }
 }
 
-impl From<Unopened> for OpenError {
-    fn from(unopened: Unopened) -> Self {
-        match unopened {
-            // Only one that shows again after it was emptied.
-            Unopened::Outdated => StorageFault::Unavailable.into(),
-            Unopened::Failed(error) => error,
+impl From<OpenFailure> for OpenError {
+    fn from(failure: OpenFailure) -> Self {
+        match failure {
+            // This is reached only if the store is still outdated after a reset.
+            OpenFailure::Outdated => StorageFault::Unavailable.into(),
+            OpenFailure::Failed(error) => error,
         }
     }
 }
 
 impl Opening<'_> {
-    fn open_or_repair(&self, keys: &GroupKeys) -> Result<Opened, Unopened> {
+    fn open_or_repair(&self, keys: &GroupKeys) -> Result<Opened, OpenFailure> {
         salvage::finish(self.path).map_err(OpenError::from)?;
         if salvage::is_wanted(self.path) {
-            // Where it fails, opening says why.
+            // A failed repair can be ignored here, because `open` below reports any remaining
+            // fault.
             let repaired = self.repair(keys);
             tracing::info!(is_repaired = repaired.is_ok(), "a repair was wanted");
         }
         match self.open(keys) {
-            Err(Unopened::Failed(OpenError::Storage(StorageFault::Damaged))) => {
+            Err(OpenFailure::Failed(OpenError::Storage(StorageFault::Damaged))) => {
                 self.repair(keys)?;
                 self.open(keys)
             }
@@ -297,12 +295,12 @@ impl Opening<'_> {
         }
     }
 
-    fn open(&self, keys: &GroupKeys) -> Result<Opened, Unopened> {
+    fn open(&self, keys: &GroupKeys) -> Result<Opened, OpenFailure> {
         let first = first_of(keys)?;
         salvage::finish(self.path).map_err(OpenError::from)?;
         let opened = Store::open_above(self.floor, self.path, keys.database_key(), &first);
         let store = opened.map_err(|fault| match fault {
-            OpenFault::Outdated { .. } => Unopened::Outdated,
+            OpenFault::Outdated { .. } => OpenFailure::Outdated,
             fault => OpenError::from(fault).into(),
         })?;
         let (identity, device) = self.build(&store, keys)?;
@@ -314,15 +312,15 @@ impl Opening<'_> {
     }
 
     fn repair(&self, keys: &GroupKeys) -> Result<(), OpenError> {
-        let is_whole = |store: &Store| self.build(store, keys).is_ok();
+        let is_usable = |store: &Store| self.build(store, keys).is_ok();
         let (key, first) = (keys.database_key(), first_of(keys)?);
-        salvage::repair(self.floor, self.path, key, &first, self.now_ms, is_whole)
+        salvage::repair(self.floor, self.path, key, &first, self.now_ms, is_usable)
             .map_err(OpenError::from)
     }
 
-    /// Starts a store that is too old afresh, under another identity: key store, database,
-    /// key store, as for every change of identity.
-    fn reset(&self, home: &KeyHome, keys: &mut GroupKeys) -> Result<Opened, OpenError> {
+    /// Resets a store that is too old to migrate, and gives the device a new identity. The writes
+    /// have the same crash-safe order as in [`Group::commit_identity`].
+    fn reset(&self, home: &KeyLocation, keys: &mut GroupKeys) -> Result<Opened, OpenError> {
         let in_use = first_of(keys)?;
         let fresh = keys.add_identity(&in_use, DeviceSecrets::generate(&mut OsRng), &mut OsRng);
         keys.forget_last_run();
@@ -340,9 +338,9 @@ fn first_of(keys: &GroupKeys) -> Result<IdentityId, OpenError> {
     Ok(first.id)
 }
 
-/// The keys of the group. Fresh ones are made and saved only where there is no store: over
-/// an existing one they would put everything in it out of reach.
-fn find_keys(home: &KeyHome, path: &Path) -> Result<GroupKeys, OpenError> {
+/// Loads the group's keys. New keys are generated only if there is no store yet, because they
+/// couldn't decrypt an existing one.
+fn find_keys(home: &KeyLocation, path: &Path) -> Result<GroupKeys, OpenError> {
     let exists = db::file::exists(path)?;
     match home.load()? {
         // Keys without a store are reused, not replaced: their store may only be unreachable for
@@ -351,16 +349,16 @@ fn find_keys(home: &KeyHome, path: &Path) -> Result<GroupKeys, OpenError> {
         None if exists => Err(OpenError::KeysMissing),
         None => {
             let keys = GroupKeys::generate(&mut OsRng);
-            // Before the store, so that no store is ever without its key.
+            // Save the keys before the store is created, so that no store exists without its key.
             home.save(&keys)?;
             Ok(keys)
         }
     }
 }
 
-/// Marks this run in store and keys, and says so where the keys name one that the store
-/// doesn't have: then another store was used with them since. Nothing here keeps a group from
-/// opening: on a full disk it is only not looked for.
+/// Records a new run marker in the store and in `keys`, and returns it with the earlier markers. If
+/// the store lacks the last marker in `keys`, it is an older copy, and `StoreRestored` is raised.
+/// On a storage fault this returns `None`, and the group opens without copy detection.
 fn begin_run(
     store: &mut Store,
     keys: &mut GroupKeys,
@@ -395,7 +393,7 @@ fn secrets_of(keys: &GroupKeys, identity: &IdentityId) -> Result<DeviceSecrets, 
     Ok(found.secrets.clone())
 }
 
-/// The machine of the identity that the store names.
+/// Builds the state machine for the identity that the store names.
 fn build_from(
     store: &Store,
     keys: &GroupKeys,

@@ -12,34 +12,34 @@ use crate::db::OpenFault;
 use crate::keys::{KeyStore, KeyStoreError};
 use crate::os::clock::Clock;
 
-/// What a group is opened with.
+/// The options for [`Engine::open`](crate::Engine::open).
 pub struct OpenOptions {
-    /// The directory of the profile: its database stands there.
+    /// The profile's directory, which holds the group's database. It is created if it is missing.
     pub directory: PathBuf,
-    /// Which group of the profile.
+    /// Identifies the group within the profile. Each namespace has its own database and keys.
     pub namespace: Namespace,
-    /// The profile that the keys belong to.
+    /// The profile that the keys belong to. Pass the same id every time the group is opened.
     pub profile_id: ProfileId,
-    /// The relay from now on; `None` keeps the one that the group's store names.
+    /// The relay to use. It replaces the stored address; `None` keeps the stored one.
     pub relay: Option<RelayAddress>,
-    /// The name that this device shows to others. Cleaned before use.
+    /// The name that other members see for this device. It is sanitized before use.
     pub device_name: String,
-    /// Where the keys are.
+    /// Holds the device's identity and the key of the database.
     pub key_store: Arc<dyn KeyStore>,
-    /// What time it is.
+    /// The source of wall-clock time.
     pub clock: Arc<dyn Clock>,
-    /// A lower limit for bodies than the protocol's; a higher one is clamped.
+    /// An optional limit on the size of a message body. It can only lower the protocol's limit.
     pub max_payload_bytes: Option<usize>,
 }
 
-/// Why a group can't be opened. Its data is as it was. The text is safe to log.
+/// Why a group can't be opened. The group's data is unchanged. The message is safe to log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum OpenError {
-    /// The key store could not be asked, or what it holds is damaged.
+    /// The key store is unavailable, or its entry for the group is damaged.
     #[error("the keys can't be read: {0}")]
     KeyStore(#[from] KeyStoreError),
-    /// The group's store is there and the key store has no keys for it. A fresh identity is
-    /// never made up over an existing store.
+    /// The group's store exists, but the key store has no keys for it. The engine never generates
+    /// new keys for an existing store.
     #[error("the keys of an existing group are missing")]
     KeysMissing,
     /// The store can't be used: not readable, full, damaged, or open elsewhere.
@@ -56,7 +56,7 @@ pub enum OpenError {
 }
 
 impl OpenError {
-    /// A stable name for each kind.
+    /// Returns a stable, machine-readable code for the error.
     #[must_use]
     pub const fn code(self) -> &'static str {
         match self {

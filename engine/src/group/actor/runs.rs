@@ -1,4 +1,4 @@
-//! Runs of the message handler.
+//! Runs the application's message handler as tokio tasks. A *run* is one call of the handler.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -18,8 +18,8 @@ pub(super) struct Runs {
 }
 
 impl Runs {
-    /// Starts a run and reports its outcome as an input. False without a handler: nothing
-    /// started then.
+    /// Spawns the handler on `message`. The outcome reaches the actor as [`Input::HandlerDone`].
+    /// Returns `false` if no handler is registered.
     pub(super) fn start(
         &mut self,
         runtime: &Handle,
@@ -49,19 +49,17 @@ impl Runs {
         true
     }
 
-    /// Takes a finished run off the list; false if it was abandoned.
+    /// Forgets a finished run. Returns `false` if it was abandoned, so its outcome must be ignored.
     pub(super) fn finish(&mut self, run: HandlerRun) -> bool {
         self.running.remove(&run).is_some()
     }
 
-    /// Cancels a run.
     pub(super) fn abandon(&mut self, run: HandlerRun) {
         if let Some(task) = self.running.remove(&run) {
             task.abort();
         }
     }
 
-    /// Cancels every run.
     pub(super) fn abandon_all(&mut self) {
         for task in std::mem::take(&mut self.running).into_values() {
             task.abort();
@@ -69,7 +67,7 @@ impl Runs {
     }
 }
 
-// Inside the task, so that a handler that panics before its first await is caught as well.
+// Calls the handler inside the task, so that a panic before its first await is caught as well.
 async fn call(handler: MessageHandler, message: Message) -> Result<(), HandlerError> {
     handler(message).await
 }

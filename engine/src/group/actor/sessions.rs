@@ -1,4 +1,4 @@
-//! The actor's side of the sessions.
+//! Controls the tasks that talk to the relay: the receiver, the pusher and the registrar.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, mpsc};
@@ -22,12 +22,12 @@ use crate::net::session::registrar::{Job, Registrar, Waiter};
 use crate::net::session::{QueuePlace, ReceiveGoal, Report, Reporter, Route};
 use crate::net::timing::Timing;
 
-/// How long closing waits for the relay to learn of a changed plan. Otherwise a command that
+/// How long closing waits for a changed [`AccessPlan`] to reach the relay. Otherwise a command that
 /// removes a member would exit before it has revoked that member's tokens.
 const REGISTRATION_GRACE: Duration = Duration::from_secs(1);
 
-/// The sessions of one machine under one identity: another one gets sessions of its own, so
-/// that they never share a connection and nothing of one reaches the other.
+/// The relay sessions of one state machine and identity. They are replaced when either changes, so
+/// two identities never share a connection and old reports never reach a new state machine.
 pub(super) struct Sessions {
     goals: watch::Sender<ReceiveGoal>,
     commands: UnboundedSender<ReceiveCommand>,
@@ -38,39 +38,40 @@ pub(super) struct Sessions {
     pusher: AbortHandle,
     jobs: UnboundedSender<Job>,
     registrar: AbortHandle,
-    /// What the registrar was given last.
+    /// The relay and access plan that were last passed to the registrar.
     plan: Option<(RelayAddress, AccessPlan)>,
-    /// Disconnects once the registrar has tried to send the last change of the plan.
+    /// This channel disconnects once the registrar has tried to send the latest access plan.
     registering: Option<mpsc::Receiver<()>>,
-    /// Places of the blobs that the machine hasn't decided, in the order of delivery.
-    places: VecDeque<QueuePlace>,
-    aim: Option<Aim>,
-    /// Whether copies waited for the inbox at the last [`Self::aim`].
+    /// The receive queue's permits for the blobs that are still unprocessed, in order of delivery.
+    permits: VecDeque<QueuePlace>,
+    target: Option<Target>,
+    /// Whether, at the last [`Self::update_goals`], outgoing copies waited for the inbox to be
+    /// read.
     had_held_copies: bool,
     report: Reporter,
 }
 
-/// What the goals were derived from last.
+/// The inputs of the last [`Sessions::update_goals`], kept to detect changes.
 #[derive(PartialEq, Eq)]
-struct Aim {
+struct Target {
     wants_receive: bool,
     relay: Option<RelayAddress>,
 }
 
 impl Sessions {
-    /// Starts both, with nowhere to go yet.
+    /// Spawns the tasks. They stay idle until [`Self::update_goals`] gives them a relay.
     pub(super) fn start(runtime: &Handle, shared: &Arc<Shared>, generation: u64) -> Self {
         let reporter = Arc::clone(shared);
         let report: Reporter =
             Arc::new(move |report| reporter.input(Input::Session { generation, report }));
-        let (goals, goals_of) = watch::channel(ReceiveGoal::Idle(None));
-        let (commands, orders_of) = unbounded_channel();
-        let (relays, relays_of) = watch::channel(None);
-        let (pushes, pushes_of) = unbounded_channel();
+        let (goals, goals_rx) = watch::channel(ReceiveGoal::Idle(None));
+        let (commands, commands_rx) = unbounded_channel();
+        let (relays, relays_rx) = watch::channel(None);
+        let (pushes, pushes_rx) = unbounded_channel();
         let hurry = Arc::new(Notify::new());
         let receiver = Receiver {
-            goals: goals_of,
-            commands: orders_of,
+            goals: goals_rx,
+            commands: commands_rx,
             hurry: Arc::clone(&hurry),
             failures: shared.receive_failures.clone(),
             report: Arc::clone(&report),
@@ -78,12 +79,12 @@ impl Sessions {
             dialect: shared.dialect.clone(),
             timing: Timing::default(),
         };
-        let (jobs, jobs_of) = unbounded_channel();
+        let (jobs, jobs_rx) = unbounded_channel();
         let registrar = Registrar::new(Arc::clone(&report), Dialler::Network, Timing::default());
         let failure = shared.push_failure.clone();
         let pusher = Pusher {
-            relays: relays_of,
-            pushes: pushes_of,
+            relays: relays_rx,
+            pushes: pushes_rx,
             report: Arc::clone(&report),
             failure,
             registrar: jobs.clone(),
@@ -93,7 +94,7 @@ impl Sessions {
         };
         let receiver = Some(runtime.spawn(receiver.run()).abort_handle());
         let pusher = runtime.spawn(pusher.run()).abort_handle();
-        let places = VecDeque::new();
+        let permits = VecDeque::new();
         Self {
             goals,
             commands,
@@ -103,54 +104,55 @@ impl Sessions {
             receiver,
             pusher,
             jobs,
-            registrar: runtime.spawn(registrar.run(jobs_of)).abort_handle(),
+            registrar: runtime.spawn(registrar.run(jobs_rx)).abort_handle(),
             plan: None,
             registering: None,
-            places,
-            aim: None,
+            permits,
+            target: None,
             had_held_copies: false,
             report,
         }
     }
 
-    /// Sends both where the machine wants them. Nothing happens while that is the same.
-    pub(super) fn aim(&mut self, relay: Option<&RelayAddress>, device: &Device) {
+    /// Points the tasks at `relay`, and starts or stops receiving as `device` requires. Sessions
+    /// whose goal is unchanged keep running.
+    pub(super) fn update_goals(&mut self, relay: Option<&RelayAddress>, device: &Device) {
         if let Some(relay) = relay {
-            self.follow_plan(relay, device);
+            self.update_plan(relay, device);
         }
-        // A new message doesn't wait out the backoff of the Receive Session.
+        // A new message needs the inbox read first, so skip the Receive Session's backoff.
         let had_held_copies =
             std::mem::replace(&mut self.had_held_copies, device.has_held_copies());
         if !had_held_copies && device.catch_up_failure().is_some() {
             self.hurry();
         }
-        let aim = Aim {
+        let target = Target {
             wants_receive: device.wants_receive_session(),
             relay: relay.cloned(),
         };
-        if self.aim.as_ref() == Some(&aim) {
+        if self.target.as_ref() == Some(&target) {
             return;
         }
-        let goal = match &aim.relay {
+        let goal = match &target.relay {
             None => ReceiveGoal::Idle(Some(ConnectFailure::NoRelay)),
-            Some(_) if !aim.wants_receive => ReceiveGoal::Idle(Some(ConnectFailure::NoHandler)),
+            Some(_) if !target.wants_receive => ReceiveGoal::Idle(Some(ConnectFailure::NoHandler)),
             Some(relay) => ReceiveGoal::Connect(Arc::new(Route {
                 relay: relay.clone(),
                 device: device.secrets().noise.clone(),
             })),
         };
         self.goals.send_replace(goal);
-        // A push session goes on while the relay stays, whatever becomes of receiving.
-        let is_same = |last: &Aim| last.relay == aim.relay;
-        if !self.aim.as_ref().is_some_and(is_same) {
-            self.relays.send_replace(aim.relay.clone());
+        // Notify the pusher only if the relay changed, because that ends its current session.
+        let is_same = |last: &Target| last.relay == target.relay;
+        if !self.target.as_ref().is_some_and(is_same) {
+            self.relays.send_replace(target.relay.clone());
         }
-        self.aim = Some(aim);
+        self.target = Some(target);
     }
 
-    /// The first plan is most likely on the relay already, so it waits for a Receive Session or
-    /// a refused push. A change is sent at once.
-    fn follow_plan(&mut self, relay: &RelayAddress, device: &Device) {
+    /// Passes the access plan to the registrar. A changed plan is sent at once. The first plan is
+    /// probably on the relay already, so it waits for a Receive Session or a refused push.
+    fn update_plan(&mut self, relay: &RelayAddress, device: &Device) {
         let plan = device.access_plan(*relay.public_key());
         if self
             .plan
@@ -171,7 +173,7 @@ impl Sessions {
         }
     }
 
-    /// Sends the plan again, because the relay may have lost it or have been upgraded.
+    /// Sends the access plan again, because the relay may have lost it or have been upgraded.
     pub(super) fn register(&self, waiter: Option<Waiter>) {
         drop(self.jobs.send(Job::Register(waiter)));
     }
@@ -183,20 +185,19 @@ impl Sessions {
         }
     }
 
-    /// Starts both afresh, whatever they are doing: after a sleep of the computer nobody can
-    /// tell whether the other side is still there. To be sent anywhere anew ends what there
-    /// is, and begins without the delay after a failure.
+    /// Reconnects the receiver and the pusher, whose connections may be dead after a system sleep
+    /// or a network change. Marking their goals as changed ends the sessions and skips any backoff.
     pub(super) fn renew(&self) {
         self.goals.send_modify(|_| {});
         self.relays.send_modify(|_| {});
     }
 
-    /// Connects now instead of after the current delay.
+    /// Makes the receiver connect now, skipping its backoff.
     pub(super) fn hurry(&self) {
         self.hurry.notify_one();
     }
 
-    // A session that is gone takes no orders; that is what the core expects.
+    // A command for a session that has ended is dropped, as the state machine expects.
 
     pub(super) fn acknowledge(&self, session: SessionId, blob: u64) {
         let _ = self
@@ -212,7 +213,7 @@ impl Sessions {
         let _ = self.commands.send(ReceiveCommand::Drain(waiter));
     }
 
-    /// Sends [`Report::Drained`] behind the last blob that waits on the relay.
+    /// Sends [`Report::Drained`] to the actor once the relay has delivered the whole inbox.
     pub(super) fn report_drained(&self, runtime: &Handle, session: SessionId) {
         let ((waiter, drained), report) = (oneshot::channel(), Arc::clone(&self.report));
         self.drain(waiter);
@@ -227,28 +228,28 @@ impl Sessions {
         drop(self.pushes.send(push));
     }
 
-    /// Holds the place of a delivered blob.
-    pub(super) fn take_place(&mut self, place: QueuePlace) {
-        self.places.push_back(place);
+    /// Holds a delivered blob's queue permit, which limits how far the receiver reads ahead.
+    pub(super) fn hold_permit(&mut self, place: QueuePlace) {
+        self.permits.push_back(place);
     }
 
-    /// Gives up the places of all but the last `waiting` blobs.
-    pub(super) fn release_places(&mut self, waiting: usize) {
-        let decided = self.places.len().saturating_sub(waiting);
-        self.places.drain(..decided);
+    /// Releases the queue permits of all blobs but the last `waiting`, which are still unprocessed.
+    pub(super) fn release_permits(&mut self, waiting: usize) {
+        let decided = self.permits.len().saturating_sub(waiting);
+        self.permits.drain(..decided);
     }
 
-    /// Ends both, once the acknowledgements that wait are written. What they still report is
-    /// of an earlier machine.
+    /// Stops the tasks, but lets the receiver write its pending acknowledgements first. Its
+    /// remaining reports carry an old generation and are ignored.
     pub(super) fn retire(mut self) {
         self.goals.send_replace(ReceiveGoal::Idle(None));
-        // It goes by itself when it finds that nobody gives it goals any more.
+        // Detach the receiver so that `Drop` doesn't abort it. It exits when `goals` is dropped.
         drop(self.receiver.take());
     }
 
-    /// Ends both.
+    /// Aborts all three tasks at once.
     pub(super) fn end(&mut self) {
-        self.places.clear();
+        self.permits.clear();
         if let Some(receiver) = &self.receiver {
             receiver.abort();
         }

@@ -27,10 +27,10 @@ pub(crate) async fn start(
     options: OpenOptions,
     receiving: Receiving,
 ) -> Result<ActorHandle, OpenError> {
-    let (inputs, inputs_of) = mpsc::channel();
+    let (inputs, inputs_rx) = mpsc::channel();
     let runtime = Handle::current();
     ActorHandle::spawn("sealpost-group", move || {
-        let mut actor = Actor::build(options, runtime, inputs, inputs_of)?;
+        let mut actor = Actor::build(options, runtime, inputs, inputs_rx)?;
         actor.group.device.handle_receiving(receiving);
         Ok((Arc::clone(&actor.shared), move || actor.run()))
     })
@@ -42,20 +42,20 @@ impl Actor {
         options: OpenOptions,
         runtime: Handle,
         inputs: Sender<Input>,
-        inputs_of: Receiver<Input>,
+        inputs_rx: Receiver<Input>,
     ) -> Result<Self, OpenError> {
         let now_ms = options.clock.now_ms();
         let group = Group::open(&options, now_ms)?;
-        Self::of(group, options, runtime, inputs, inputs_of)
+        Self::of(group, options, runtime, inputs, inputs_rx)
     }
 
-    /// The actor of a group that is open.
+    /// Builds the actor for a group that is already open.
     pub(super) fn of(
         group: Group,
         options: OpenOptions,
         runtime: Handle,
         inputs: Sender<Input>,
-        inputs_of: Receiver<Input>,
+        inputs_rx: Receiver<Input>,
     ) -> Result<Self, OpenError> {
         let clock = options.clock;
         let relay = group.resolve_relay(options.relay)?;
@@ -74,7 +74,7 @@ impl Actor {
         let sessions = Sessions::start(&runtime, &shared, 0);
         let monitor = shared.monitor(&clock);
         Ok(Self {
-            inputs: inputs_of,
+            inputs: inputs_rx,
             shared,
             clock,
             runtime,
@@ -87,7 +87,7 @@ impl Actor {
             jumps: ClockJumps::new(Instant::now(), opened_ms),
             _monitor: monitor,
             is_ahead: false,
-            owes_sync: false,
+            needs_sync: false,
             tidy_at: Instant::now().checked_add(TIDY_AFTER),
             words: VecDeque::new(),
             is_computing: false,

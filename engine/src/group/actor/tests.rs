@@ -24,7 +24,7 @@ use crate::profile::database_path;
 
 const NOW_MS: u64 = 1_790_812_800_000;
 
-/// What of a group survives its actor.
+/// The directory, key store and clock of a group, which outlive its actor.
 struct Home {
     directory: tempfile::TempDir,
     profile: ProfileId,
@@ -117,7 +117,7 @@ async fn a_cancelled_subscription_that_held_the_last_handle_ends_without_a_deadl
 async fn every_call_of_a_burst_is_answered() {
     let home = Home::new();
     let actor = Arc::new(home.open().await.unwrap());
-    // Holds the actor, so that the calls pile up behind it.
+    // Block the actor, so that the calls queue up.
     let (release, released) = mpsc::channel::<()>();
     let holder = Arc::clone(&actor);
     let held = tokio::spawn(async move {
@@ -148,7 +148,7 @@ async fn fill_disk(actor: &ActorHandle, is_full: bool) {
 }
 
 #[tokio::test]
-async fn a_full_disk_refuses_what_it_can_not_keep_and_recovers() {
+async fn call_fails_on_a_full_disk_and_succeeds_once_there_is_space() {
     let home = Home::new();
     let actor = home.open().await.unwrap();
     rename(&actor, "before".to_owned()).await.unwrap();
@@ -172,7 +172,7 @@ async fn a_full_disk_refuses_what_it_can_not_keep_and_recovers() {
 }
 
 #[tokio::test]
-async fn an_identity_changes_in_the_order_that_leaves_no_gap() {
+async fn identity_changes_only_after_the_key_store_saves_the_new_keys() {
     let home = Home::new();
     let mut group = Group::open(&options(&home), NOW_MS).unwrap();
     let before = group.device.keys();
@@ -181,7 +181,7 @@ async fn an_identity_changes_in_the_order_that_leaves_no_gap() {
         changes: vec![Change::GroupWiped, Change::IdentityReplaced(fresh.clone())],
         effects: Vec::new(),
     };
-    // The key store doesn't take the new one: nothing changes.
+    // If the key store refuses the new identity, nothing changes.
     home.keys.fail_with(Some(KeyStoreError::Locked));
     assert_eq!(group.commit(&step()).err(), Some(StorageFault::Unavailable));
     home.keys.fail_with(None);
@@ -213,12 +213,12 @@ fn options(home: &Home) -> OpenOptions {
 }
 
 #[tokio::test]
-async fn a_start_finishes_a_change_of_identity_on_the_side_that_the_store_names() {
+async fn interrupted_identity_change_keeps_the_identity_that_the_store_names() {
     let home = Home::new();
     let actor = home.open().await.unwrap();
     let me = actor.view().me.keys;
     actor.close().await;
-    // Interrupted after the first of the three writes: the new one was never used.
+    // Simulate a crash after the new keys were saved, but before the database commit.
     let mut keys = home.group_keys();
     let first = keys.identities()[0].id;
     let secrets = sealpost_protocol::key::DeviceSecrets::generate(&mut OsRng);
@@ -228,7 +228,7 @@ async fn a_start_finishes_a_change_of_identity_on_the_side_that_the_store_names(
     assert_eq!(actor.view().me.keys, me);
     assert!(home.group_keys().identity(&second).is_none());
     actor.close().await;
-    // Interrupted after the second: the store names the new one.
+    // Simulate a crash after the database commit, but before the old keys were removed.
     home.save_keys(&keys);
     let mut store = Store::open(&home.database(), keys.database_key(), &first).unwrap();
     let changes = [Change::IdentityReplaced(secrets.clone())];
@@ -250,7 +250,7 @@ async fn keys_that_were_saved_before_a_store_was_made_are_used_for_it() {
 }
 
 #[tokio::test]
-async fn a_store_that_names_an_identity_nobody_has_is_refused() {
+async fn open_fails_if_the_stored_identity_is_missing_from_the_key_store() {
     let home = Home::new();
     home.open().await.unwrap().close().await;
     let old = home.group_keys();
@@ -267,7 +267,7 @@ async fn a_store_that_names_an_identity_nobody_has_is_refused() {
 }
 
 #[tokio::test]
-async fn a_damaged_item_is_refused_at_every_start_and_never_replaced() {
+async fn damaged_key_item_fails_every_open_and_is_never_replaced() {
     for has_store in [false, true] {
         let home = Home::new();
         if has_store {
@@ -285,7 +285,7 @@ async fn a_damaged_item_is_refused_at_every_start_and_never_replaced() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn issues_from_before_the_first_listener_are_told_to_it_even_after_a_restart() {
+async fn unreported_issues_reach_the_first_listener_after_a_restart() {
     let home = Home::new();
     let actor = home.open().await.unwrap();
     let bad_frame = || Input::Session {
@@ -317,7 +317,7 @@ async fn issues_from_before_the_first_listener_are_told_to_it_even_after_a_resta
 }
 
 #[tokio::test]
-async fn reports_for_an_earlier_machine_are_dropped() {
+async fn session_reports_of_another_generation_are_ignored() {
     let home = Home::new();
     let actor = home.open().await.unwrap();
     actor.shared_input(Input::Session {
@@ -334,7 +334,7 @@ async fn reports_for_an_earlier_machine_are_dropped() {
 }
 
 #[test]
-fn a_sleep_and_a_clock_that_was_set_are_noticed_once() {
+fn each_clock_jump_is_detected_once() {
     let began = Instant::now();
     let mut jumps = ClockJumps::new(began, NOW_MS);
     let mut look = |awake_s, clock_s: u64| {
@@ -352,7 +352,7 @@ fn a_sleep_and_a_clock_that_was_set_are_noticed_once() {
 }
 
 #[tokio::test]
-async fn a_group_without_relay_or_handler_says_so() {
+async fn group_without_a_relay_reports_no_relay() {
     let home = Home::new();
     let actor = home.open().await.unwrap();
     let expected = Connection::Disconnected(Some(crate::core::status::ConnectFailure::NoRelay));
@@ -364,7 +364,7 @@ async fn a_group_without_relay_or_handler_says_so() {
 }
 
 #[tokio::test]
-async fn the_clock_is_asked_when_the_actor_is_woken() {
+async fn wake_runs_the_timers_that_are_due() {
     let home = Home::new();
     let actor = home.open().await.unwrap();
     let kept = |until| Change::MessageHandled {
@@ -389,7 +389,7 @@ async fn the_clock_is_asked_when_the_actor_is_woken() {
     );
     home.clock.advance(61 * 24 * 3_600_000);
     actor.wake();
-    // The end of a turn is when time is looked at.
+    // Timers run at the end of a batch, so wait for one to finish.
     rename(&actor, "x".to_owned()).await.unwrap();
     assert_eq!(
         actor.query(move |store, _| is_handled(store)).await,
@@ -397,12 +397,12 @@ async fn the_clock_is_asked_when_the_actor_is_woken() {
     );
 }
 
-/// An actor without a thread of its own.
-fn still_actor(home: &Home) -> Actor {
-    let (inputs, inputs_of) = mpsc::channel();
-    let mut actor = Actor::build(options(home), Handle::current(), inputs, inputs_of).unwrap();
+/// Builds an actor without a thread. The test drives it by calling `turn`.
+fn manual_actor(home: &Home) -> Actor {
+    let (inputs, inputs_rx) = mpsc::channel();
+    let mut actor = Actor::build(options(home), Handle::current(), inputs, inputs_rx).unwrap();
     actor.commit(Vec::new());
-    // These tests are not about what waits for a quiet moment.
+    // Disable idle maintenance, which these tests don't cover.
     actor.tidy_at = None;
     actor
 }
@@ -417,9 +417,9 @@ fn naming_call(name: &'static str) -> (Input, Receiver<Result<(), EngineError>>)
 }
 
 #[tokio::test]
-async fn a_store_that_can_not_be_read_is_asked_at_growing_intervals_and_for_a_call() {
+async fn unreadable_store_is_retried_with_backoff_and_on_every_call() {
     let home = Home::new();
-    let mut actor = still_actor(&home);
+    let mut actor = manual_actor(&home);
     actor.group.store.hide_tables(true);
     actor.rebuild(StorageFault::Unavailable);
     for pause_s in [1, 2, 4, 8] {
@@ -447,9 +447,9 @@ async fn a_store_that_can_not_be_read_is_asked_at_growing_intervals_and_for_a_ca
 }
 
 #[tokio::test]
-async fn only_a_step_that_wrote_something_ends_the_row_of_failures() {
+async fn only_a_successful_write_resets_the_backoff() {
     let home = Home::new();
-    let mut actor = still_actor(&home);
+    let mut actor = manual_actor(&home);
     for failures in 1..4 {
         actor.rebuild(StorageFault::Full);
         assert_eq!(
@@ -457,7 +457,7 @@ async fn only_a_step_that_wrote_something_ends_the_row_of_failures() {
             Some(failures)
         );
         home.clock.advance(BACKOFF_MAX_MS);
-        // A sweep that finds nothing, and an empty step.
+        // Neither a purge that deletes no rows nor an empty step counts as a write.
         for _ in 0..2 {
             actor.turn(None);
         }
@@ -479,9 +479,9 @@ async fn only_a_step_that_wrote_something_ends_the_row_of_failures() {
 }
 
 #[tokio::test]
-async fn a_rebuilt_machine_keeps_the_open_window_and_says_what_changed() {
+async fn rebuild_keeps_the_pairing_window_and_emits_state_events() {
     let home = Home::new();
-    let mut actor = still_actor(&home);
+    let mut actor = manual_actor(&home);
     let now_ms = home.clock.now_ms();
     let window = |actor: &Actor| {
         let window = actor.group.device.pairing().window?;
@@ -512,9 +512,9 @@ async fn a_rebuilt_machine_keeps_the_open_window_and_says_what_changed() {
 }
 
 #[tokio::test]
-async fn what_the_sessions_of_an_old_identity_say_is_not_of_the_new_one() {
+async fn session_reports_of_a_replaced_identity_are_ignored() {
     let home = Home::new();
-    let mut actor = still_actor(&home);
+    let mut actor = manual_actor(&home);
     let mut post = crate::core::rig::Post::group(2);
     actor.group.device = post.rigs.remove(0).device;
     let (before, old) = (actor.group.device.keys(), actor.generation);
@@ -546,7 +546,7 @@ async fn words_are_computed_one_at_a_time_and_again_after_a_failure() {
     }
 
     let home = Home::new();
-    let mut actor = still_actor(&home);
+    let mut actor = manual_actor(&home);
     actor.compute = compute;
     let other = sealpost_protocol::key::DeviceSecrets::generate(&mut OsRng).keys();
     let secret = sealpost_protocol::token::PairingSecret::generate(&mut OsRng);
@@ -554,7 +554,7 @@ async fn words_are_computed_one_at_a_time_and_again_after_a_failure() {
     let device = &mut actor.group.device;
     device.handle_join(&token, NOW_MS).unwrap();
     actor.commit(Vec::new());
-    // Of no use to anybody: never computed.
+    // These requests belong to no current join, so they must never be computed.
     let effects = (7..12).map(|number| {
         Effect::ComputeWords(WordsRequest {
             target: crate::core::step::WordsTarget::Join(number),
@@ -583,10 +583,10 @@ async fn words_are_computed_one_at_a_time_and_again_after_a_failure() {
     );
 }
 
-/// What a thread keeps for itself until it is gone: given back only when somebody says so.
-struct ThreadsOwn(std::cell::OnceCell<(mpsc::Sender<()>, Receiver<()>)>);
+/// A thread-local whose destructor blocks the thread's exit until the test releases it.
+struct ExitBlocker(std::cell::OnceCell<(mpsc::Sender<()>, Receiver<()>)>);
 
-impl Drop for ThreadsOwn {
+impl Drop for ExitBlocker {
     fn drop(&mut self) {
         if let Some((begun, released)) = self.0.get() {
             let _ = begun.send(());
@@ -595,12 +595,12 @@ impl Drop for ThreadsOwn {
     }
 }
 
-/// Otherwise a program that ends right after it has closed its groups gives back what the
-/// database's cryptography holds while the thread does, too.
+/// Otherwise, a program that exits right after `close` would free SQLCipher's state while the
+/// actor's thread is still freeing it too.
 #[tokio::test]
-async fn a_closed_groups_thread_is_gone_with_all_it_kept() {
+async fn close_waits_for_the_thread_local_destructors() {
     thread_local! {
-        static OWN: ThreadsOwn = const { ThreadsOwn(std::cell::OnceCell::new()) };
+        static OWN: ExitBlocker = const { ExitBlocker(std::cell::OnceCell::new()) };
     }
     let home = Home::new();
     let actor = home.open().await.unwrap();
@@ -616,7 +616,7 @@ async fn a_closed_groups_thread_is_gone_with_all_it_kept() {
         .await
     };
     assert!(!is_closed().await);
-    // By now the group has answered, and its thread hasn't given back what it kept.
+    // The actor has closed its store by now, but its thread is still running destructors.
     begun.recv_timeout(TIMEOUT).unwrap();
     assert!(!is_closed().await);
     release.send(()).unwrap();
@@ -624,8 +624,8 @@ async fn a_closed_groups_thread_is_gone_with_all_it_kept() {
 }
 
 /// An actor whose device is in a group of two.
-fn still_member(home: &Home) -> Actor {
-    let mut actor = still_actor(home);
+fn manual_member(home: &Home) -> Actor {
+    let mut actor = manual_actor(home);
     let mut post = crate::core::rig::Post::group(2);
     actor.group.device = post.rigs.remove(0).device;
     actor
@@ -645,9 +645,9 @@ fn sending_call(text: &'static [u8]) -> (Input, Receiver<Result<(), EngineError>
 }
 
 #[tokio::test]
-async fn a_send_is_told_with_its_position_and_pushed_in_the_same_turn() {
+async fn send_emits_its_position_and_is_pushed_in_the_same_turn() {
     let home = Home::new();
-    let mut actor = still_member(&home);
+    let mut actor = manual_member(&home);
     let (told, tells) = mpsc::channel();
     let listener = move |event| drop(told.send(event));
     let _subscription = actor.shared.notices.listen(listener);
@@ -672,10 +672,10 @@ async fn a_send_is_told_with_its_position_and_pushed_in_the_same_turn() {
 }
 
 #[tokio::test]
-async fn what_was_answered_is_there_although_the_rest_could_not_be_written() {
+async fn confirmed_send_survives_a_failure_to_write_its_remaining_rows() {
     let home = Home::new();
-    let mut actor = still_member(&home);
-    // The row of the short way can be written, the rows that follow from it can't.
+    let mut actor = manual_member(&home);
+    // The fast path's row in `sent` can be written, but finishing the send fails.
     actor.group.store.hide_tables(true);
     let (call, answer) = sending_call(b"one");
     actor.turn(Some(call));
@@ -691,9 +691,9 @@ async fn what_was_answered_is_there_although_the_rest_could_not_be_written() {
 }
 
 #[tokio::test]
-async fn a_quiet_group_indexes_its_texts_and_gives_the_log_back() {
+async fn idle_group_indexes_its_texts_and_truncates_the_wal() {
     let home = Home::new();
-    let mut actor = still_member(&home);
+    let mut actor = manual_member(&home);
     let (call, _answer) = sending_call(b"one");
     actor.turn(Some(call));
     assert!(actor.tidy_at.is_some());
@@ -706,7 +706,7 @@ async fn a_quiet_group_indexes_its_texts_and_gives_the_log_back() {
     let mut log = home.database().into_os_string();
     log.push("-wal");
     assert_eq!(std::fs::metadata(&log).unwrap().len(), 0);
-    // So does one in which only something was read.
+    // A query that writes, such as marking messages as read, schedules the maintenance too.
     let (done, is_done) = mpsc::channel();
     let query = move |store: &Store, _: &crate::core::device::Device| {
         done.send(store.mark_read(1)).unwrap();

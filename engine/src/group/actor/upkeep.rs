@@ -1,5 +1,5 @@
-//! What the actor does to its store between inputs: expiring messages, queueing the actions that
-//! new members have missed, and tidying when idle.
+//! The actor's maintenance between inputs: expiring messages, queueing the edits and deletions that
+//! new members have missed, and tidying the store when idle.
 
 use std::time::Instant;
 
@@ -11,7 +11,7 @@ impl Actor {
         self.group.store.next_expiry_ms().ok().flatten()
     }
 
-    /// Deletes the next messages that have expired, and returns whether there were any.
+    /// Deletes the next batch of expired messages, and returns whether there were any.
     pub(super) fn expire(&mut self) -> bool {
         if self.stale.is_some() || self.is_backing_off() {
             return false;
@@ -33,8 +33,8 @@ impl Actor {
         true
     }
 
-    /// Queues the edits and deletions that passed-on histories lack. If the store can't be read or
-    /// written, they stay listed for the next turn.
+    /// Queues the edits and deletions that are missing from the history that a new member received.
+    /// After a storage fault they stay in the store, and the next batch tries again.
     pub(super) fn queue_missed_actions(&mut self) {
         while self.stale.is_none() && !self.is_backing_off() {
             let missed = self.group.store.missed_actions().unwrap_or_default();
@@ -48,14 +48,14 @@ impl Actor {
         }
     }
 
-    /// Once nothing was written for a while, does step by step what waited for that, and gives
-    /// the WAL of the store back, so that a group in the tray neither holds space nor writes.
+    /// Runs one step of idle maintenance, if it is due. After the last step, vacuums if needed and
+    /// truncates the WAL, so that an idle group wastes no disk space and stops writing.
     pub(super) fn tidy(&mut self) {
         let now = Instant::now();
         if self.tidy_at.is_none_or(|due| due > now) {
             return;
         }
-        // One that fails is taken up again after the next write.
+        // A failed step counts as the last one. It is retried after the next write.
         if self.group.store.tidy_step().unwrap_or(true) {
             self.tidy_at = self.group.store.vacuum(now).unwrap_or(None);
             self.group.store.truncate_wal();

@@ -1,4 +1,4 @@
-//! What can be asked of a group at any time, without waiting for its actor.
+//! A snapshot of a group's state that can be read without waiting for the actor.
 
 use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::manifest::ManifestHash;
@@ -28,13 +28,12 @@ pub(crate) struct View {
     pub(crate) group_name: Option<String>,
     pub(crate) relay: Option<RelayPlaces>,
     pub(crate) max_payload_bytes: usize,
-    /// How often what the device sent to itself came back.
+    /// How many times the run marker that this device sends to its own inbox has come back.
     pub(crate) own_returns: u64,
     pub(crate) options: Options,
 }
 
 impl View {
-    /// Reads it off the machine.
     pub(super) fn of(device: &Device, relay: Option<RelayPlaces>) -> Self {
         Self {
             status: device.status(),
@@ -55,8 +54,8 @@ impl View {
     }
 }
 
-/// Shows a copy that is in flight as such: the store only knows that it waits. It may have gone
-/// out under any of the message's ids.
+/// Changes deliveries from `Waiting` to `Sending` if their push is in flight, which only the state
+/// machine knows. A resent message has several ids, so all of them are checked.
 pub(crate) fn with_sending<M>(
     mut found: M,
     store: &Store,

@@ -1,4 +1,4 @@
-//! Waits for the messages that the relay holds, before writing or in a program that runs briefly.
+//! Waits for the relay to deliver the inbox, before sending or in a short-lived program.
 
 use std::time::Duration;
 
@@ -12,15 +12,15 @@ use crate::core::timing::CATCH_UP_MS_MAX;
 use crate::group::{OpenError, OpenOptions};
 use crate::net::timing::probe_timeout;
 
-/// No event reports that a blob was decided without becoming a message.
+/// Catching up has to poll, because a blob that doesn't become a message emits no event.
 const POLL_INTERVAL: Duration = Duration::from_millis(2);
 
 const CATCH_UP_TIMEOUT: Duration = Duration::from_millis(CATCH_UP_MS_MAX);
 
 impl Engine {
     /// Like [`Self::open`], but no message is sent before the inbox has been read, so the caller
-    /// must register a handler. That alone doesn't start receiving. Something to send,
-    /// [`Self::wait_for_inbox`] and [`Self::keep_receiving`] do.
+    /// must register a handler. Receiving starts only when there is something to send, or on a call
+    /// to [`Self::wait_for_inbox`] or [`Self::keep_receiving`].
     ///
     /// # Errors
     ///
@@ -29,13 +29,13 @@ impl Engine {
         Self::start(options, Receiving::OnDemand).await
     }
 
-    /// Makes a group from [`Self::open_on_demand`] receive until it is closed. The timer of a
-    /// message that arrived before this call waits for [`Self::mark_listed`], 30 days at most.
+    /// Makes a group from [`Self::open_on_demand`] receive until it is closed. For disappearing
+    /// messages that arrived earlier, the timer starts at [`Self::mark_listed`] or after 30 days.
     pub fn keep_receiving(&self) {
         self.actor.keep_receiving();
     }
 
-    /// Notes that the messages at `positions` were shown, which starts the timers that wait for it.
+    /// Records that the user has seen the messages at `positions`, which starts deferred timers.
     ///
     /// # Errors
     ///
@@ -48,10 +48,10 @@ impl Engine {
     }
 
     /// Waits until the inbox has been read since the device last connected, so that the next
-    /// message gets the current members and timer. Connecting gets a few seconds, and fetching
-    /// [`CATCH_UP_MS_MAX`].
+    /// message uses the current member list and timer. Connecting times out after a few seconds,
+    /// and fetching after [`CATCH_UP_MS_MAX`].
     ///
-    /// Returns `Current`, `Overdue` or `Offline`; the last also without a group or a handler.
+    /// Returns `Current`, `Overdue` or `Offline`. Without a group or a handler, it is `Offline`.
     pub async fn wait_for_inbox(&self) -> InboxState {
         let mut states = self.watch_relay_state();
         let demand = self.actor.call(|device, _, _| {
@@ -63,7 +63,7 @@ impl Engine {
             let seen = states.borrow_and_update().inbox;
             let limit = match seen {
                 InboxState::Connecting => probe_timeout(),
-                // The machine has its own deadline, but it stands still while its store fails.
+                // A fallback: the state machine's own deadline doesn't fire while the store fails.
                 InboxState::Fetching => CATCH_UP_TIMEOUT + probe_timeout(),
                 outcome => return outcome,
             };
@@ -72,7 +72,7 @@ impl Engine {
                 let noted = self
                     .actor
                     .change(|device, _, _| device.handle_connect_timeout());
-                // If this fails, the next caller waits again.
+                // If the timeout can't be recorded, the next caller simply waits again.
                 let _ = noted.await;
                 break;
             }
@@ -80,8 +80,8 @@ impl Engine {
         InboxState::Offline
     }
 
-    /// Like [`Self::wait_for_inbox`], but relies on no earlier outcome: a device that is offline
-    /// connects now, and one that is connected waits for what has reached the relay meanwhile.
+    /// Like [`Self::wait_for_inbox`], but ignores the previous result. An offline device reconnects
+    /// now, and a connected one waits for any blobs that have reached the relay since.
     pub async fn recheck_inbox(&self) -> InboxState {
         match self.relay_state().inbox {
             InboxState::Offline => self.reconnect(),
@@ -93,14 +93,14 @@ impl Engine {
         self.wait_for_inbox().await
     }
 
-    /// Waits until all that the relay held at the call is handled and stored. Returns `false` if
-    /// there is no message handler, the relay can't be reached, or it takes more than a few seconds.
+    /// Waits until every message that is now on the relay is handled and stored. Returns `false` if
+    /// there is no handler, the relay is unreachable, or it takes more than a few seconds.
     pub async fn catch_up(&self) -> bool {
         matches!(timeout(probe_timeout(), self.drain()).await, Ok(Ok(true)))
     }
 
     async fn drain(&self) -> Result<bool, EngineError> {
-        // A query follows the commit of all earlier inputs, and so the start of the session.
+        // A query runs after all earlier inputs are committed, so it sees a newly set handler.
         let wants_session = self
             .actor
             .query(|_, device| Ok(device.wants_receive_session()));

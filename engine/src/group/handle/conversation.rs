@@ -23,13 +23,13 @@ use crate::core::history::Details;
 use crate::core::message::{AppMessageId, MessageHandle};
 use crate::group::store::Store;
 
-/// How long [`Engine::flush_receipts`] waits for the relay, and how often it looks.
+/// How long [`Engine::flush_receipts`] waits for the relay.
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
 const POLL_INTERVAL: Duration = Duration::from_millis(2);
 
 impl Engine {
-    /// Registers a listener of changes to the history. It is called like those of
-    /// [`Self::on_event`], which also get a `MessageChanged` for each changed message.
+    /// Registers a listener of reactions, edits, deletions and receipts. It runs on the same thread
+    /// as the listeners of [`Self::on_event`], which get a `MessageChanged` for each such change.
     pub fn on_conversation_event<L>(&self, listener: L) -> Subscription
     where
         L: Fn(ConversationEvent) + Send + Sync + 'static,
@@ -37,7 +37,7 @@ impl Engine {
         self.actor.events().listen_to_conversation(listener)
     }
 
-    /// The details of the messages at `positions`.
+    /// Returns the quotes, reactions, receipts and expiry times of the messages at `positions`.
     ///
     /// # Errors
     ///
@@ -51,7 +51,7 @@ impl Engine {
             .await
     }
 
-    /// Like [`Self::write_once`], for an answer to the message at `position`.
+    /// Like [`Self::write_once`], but sends `message` as a reply to the message at `position`.
     ///
     /// # Errors
     ///
@@ -90,7 +90,7 @@ impl Engine {
         written.await
     }
 
-    /// Sets this device's one reaction to a message, or with `None` takes it back.
+    /// Sets this device's reaction to a message, replacing any earlier one. `None` removes it.
     ///
     /// # Errors
     ///
@@ -106,7 +106,7 @@ impl Engine {
         .await
     }
 
-    /// Replaces the text of an own message, for the members that it was sent or passed on to.
+    /// Edits a text that this device wrote. Only members that were given the original get the edit.
     ///
     /// # Errors
     ///
@@ -125,7 +125,7 @@ impl Engine {
         edited.await?
     }
 
-    /// Deletes an own message here and on the members' devices.
+    /// Deletes a message that this device wrote, both here and on the other members' devices.
     ///
     /// # Errors
     ///
@@ -180,13 +180,13 @@ impl Engine {
         self.actor.query(|store, _| store.cleared_ms()).await
     }
 
-    /// The group's timer, and which receipts this device sends.
+    /// Returns the group's timer for disappearing messages, and which receipts this device sends.
     #[must_use]
     pub fn options(&self) -> Options {
         self.actor.view().options
     }
 
-    /// Sets how long every member keeps the group's future messages; `None` for ever.
+    /// Makes future messages disappear on all devices after `lifetime_s` seconds (`None`: never).
     ///
     /// # Errors
     ///
@@ -208,11 +208,12 @@ impl Engine {
             .await
     }
 
-    /// Sends the receipts that wait for their batch, for a program that is about to exit. Waits a
-    /// second at most for the relay.
+    /// Sends the pending receipts now instead of batching them. Call it before the program exits.
+    /// It waits at most one second for the relay.
     pub async fn flush_receipts(&self) {
         let flush = async {
-            // Receipts wait for the inbox, as messages do. A closed engine fails the next call.
+            // Receipts aren't sent while the inbox is being fetched. An error here means that the
+            // engine is closed, which the next call reports.
             let mut states = self.watch_relay_state();
             let _ = states
                 .wait_for(|state| state.inbox != InboxState::Fetching)
@@ -233,7 +234,7 @@ impl Engine {
             }
             Ok::<(), EngineError>(())
         };
-        // Their authors ask for receipts that don't arrive.
+        // A failure is harmless, because an author requests any receipt that doesn't arrive.
         let _ = timeout(FLUSH_TIMEOUT, flush).await;
     }
 
@@ -254,7 +255,7 @@ impl Engine {
         admitted.await
     }
 
-    /// Fails if [`Self::rename_device`] would.
+    /// Checks whether [`Self::rename_device`] would accept `name`, without changing anything.
     ///
     /// # Errors
     ///

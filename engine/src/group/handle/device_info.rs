@@ -1,4 +1,4 @@
-//! What members tell each other about themselves: their phones, and whether they host the relay.
+//! Device info, which members share about themselves: their phones and whether they host the relay.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,7 +1,7 @@
-//! The delivery issues with junk counted instead of listed.
+//! Lists and dismisses delivery issues, with junk summarized as a count.
 //!
-//! Junk is what anybody who knows a device's key can cause: `unreadable.*`, `unauthorized`, and
-//! `heldForUpgrade` for an End-to-End Version that no member has announced.
+//! *Junk* is any issue that an outsider who knows a device's public key can cause: `unreadable.*`,
+//! `unauthorized`, and `heldForUpgrade` for an End-to-End Version that no member has announced.
 
 use sealpost_protocol::limit::END_TO_END_VERSION;
 
@@ -11,7 +11,7 @@ use crate::core::error::EngineError;
 use crate::core::history::{IssueSummary, PAGE_ROWS_MAX, StoredIssue};
 
 impl Engine {
-    /// Counts the delivery issues.
+    /// Counts the delivery issues by category: junk, blobs held for an upgrade, and all others.
     ///
     /// # Errors
     ///
@@ -43,7 +43,8 @@ impl Engine {
         }
     }
 
-    /// Dismisses all junk. Returns whether there was any.
+    /// Dismisses the junk, meaning the issues that outsiders can cause. Returns whether any
+    /// existed.
     ///
     /// # Errors
     ///
@@ -54,8 +55,8 @@ impl Engine {
             .await
     }
 
-    /// Dismisses an issue and, if it is one of [`IssueSummary::held`], all of those. Returns
-    /// whether it was there.
+    /// Dismisses an issue, and returns whether it existed. If it is counted in
+    /// [`IssueSummary::held`], all other issues counted there are dismissed with it.
     ///
     /// # Errors
     ///
@@ -66,7 +67,7 @@ impl Engine {
             .await
     }
 
-    /// Dismisses the newest `count` issues `unauthorized`.
+    /// Dismisses the newest `count` issues that have the code `unauthorized`.
     ///
     /// # Errors
     ///

@@ -10,7 +10,7 @@ use crate::core::history::StoredMessage;
 use crate::group::actor::with_sending;
 
 impl Engine {
-    /// The offers among the messages at `positions`.
+    /// Returns the file offers in the messages at `positions`. Other messages are skipped.
     ///
     /// # Errors
     ///

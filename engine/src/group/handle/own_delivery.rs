@@ -1,9 +1,8 @@
-//! A delivery of the device to itself, over the sessions that run anyway.
+//! A round-trip test in which the device sends to its own inbox over its normal sessions.
 //!
-//! What is sent is the marker of this run (see `core::run_marker`), which the device sends to
-//! itself at the beginning of every session: the machine knows it again, shows it to nobody and
-//! stores nothing. So it goes the whole way of a message, through the relay and the device's
-//! own inbox, and neither a session nor a message is disturbed.
+//! The payload is the run marker (see `core::run_marker`), which the device also sends to itself
+//! when a session starts. It takes the same route as a message, but the state machine recognizes it
+//! and neither shows nor stores it.
 
 use std::time::Duration;
 
@@ -13,20 +12,18 @@ use super::Engine;
 use crate::core::diagnosis::RelayStepFailure;
 use crate::core::status::{ConnectFailure, Connection};
 
-/// How often it is looked whether it is back.
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
-/// How long a session may take to come up before that is the trouble.
-const CONNECT_MAX: Duration = Duration::from_secs(5);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl Engine {
-    /// Sends something to this device's own inbox and waits until it is back. Only a member of
-    /// a group can, and only while a message handler is registered; it never ends by itself
-    /// where the relay delivers nothing.
+    /// Tests the relay by sending a marker to this device's own inbox and waiting for it. The
+    /// device must be a member and have a message handler. Apply your own timeout: if the relay
+    /// delivers nothing, this never returns.
     ///
     /// # Errors
     ///
-    /// Why there is no session with the relay, or that the group was closed.
+    /// Fails if the relay can't be reached within five seconds, or if the group is closed.
     pub async fn deliver_to_itself(&self) -> Result<(), RelayStepFailure> {
         self.wait_until_connected().await?;
         let sent = self.actor.call(|device, _, _| {
@@ -36,7 +33,7 @@ impl Engine {
         });
         let before = sent.await.map_err(|_| ConnectFailure::Lost)?;
         while self.actor.view().own_returns == before {
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
         Ok(())
     }
@@ -45,10 +42,10 @@ impl Engine {
         self.reconnect();
         let connected = async {
             while self.connection() != Connection::Connected {
-                sleep(LOOK_EVERY).await;
+                sleep(POLL_INTERVAL).await;
             }
         };
-        if timeout(CONNECT_MAX, connected).await.is_ok() {
+        if timeout(CONNECT_TIMEOUT, connected).await.is_ok() {
             return Ok(());
         }
         Err(match self.connection() {

@@ -1,4 +1,4 @@
-//! The group's access to a private relay, and why the relay doesn't take its copies.
+//! The group's access to a private relay, and the relay's reasons for refusing messages.
 
 use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::key::NoisePublic;
@@ -11,9 +11,9 @@ use crate::core::relay_access::RelayState;
 use crate::net::timing::probe_timeout;
 
 impl Engine {
-    /// Keeps an access token for the relay with the key `relay`, in place of an earlier token.
-    /// Durable on return. While that is the group's relay, this device registers the members
-    /// there and gives them a token with which they can add more.
+    /// Saves an access token for the private relay with the key `relay`, replacing any earlier
+    /// token. Durable on return. While the group uses that relay, this device registers the members
+    /// there and gives them a token with which they can register more.
     ///
     /// # Errors
     ///
@@ -28,7 +28,7 @@ impl Engine {
             .await
     }
 
-    /// Why the relay doesn't serve the group, and whose copies it hasn't taken.
+    /// Returns why the relay refuses the group or some recipients, if it does, and the inbox state.
     #[must_use]
     pub fn relay_state(&self) -> RelayState {
         self.actor.relay_states().borrow().clone()
@@ -37,12 +37,12 @@ impl Engine {
     /// Like [`Self::relay_state`], after asking the relay again. Takes a few seconds at most.
     pub async fn refresh_relay_state(&self) -> RelayState {
         let _ = timeout(probe_timeout(), self.actor.register()).await;
-        // A query follows the commit of the relay's answer.
+        // This empty query waits until the actor has committed the relay's response.
         let _ = self.actor.query(|_, _| Ok(())).await;
         self.relay_state()
     }
 
-    /// Follows [`Self::relay_state`]. The receiver doesn't keep the group open.
+    /// Subscribes to changes of [`Self::relay_state`]. The receiver doesn't keep the group open.
     #[must_use]
     pub fn watch_relay_state(&self) -> watch::Receiver<RelayState> {
         self.actor.relay_states()

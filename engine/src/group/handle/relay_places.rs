@@ -1,4 +1,4 @@
-//! The relay of a group: the address that was given, and where it was found.
+//! The addresses of a group's relay: the configured one, and the one that discovery found.
 
 use sealpost_protocol::address::RelayAddress;
 
@@ -7,14 +7,14 @@ use crate::core::error::EngineError;
 use crate::core::finding::RelayPlaces;
 
 impl Engine {
-    /// The relay of the group, once it has one: the address to show and to give to others.
+    /// Returns the relay address to display and share, if the group has a relay.
     #[must_use]
     pub fn relay(&self) -> Option<RelayAddress> {
         let places = self.relay_places()?;
         Some(places.for_others().clone())
     }
 
-    /// The address of the relay, and where it was found if that is elsewhere.
+    /// Returns the relay's configured address and, if it has moved, its discovered address.
     #[must_use]
     pub fn relay_places(&self) -> Option<RelayPlaces> {
         self.actor.view().relay.clone()
@@ -33,9 +33,8 @@ impl Engine {
         self.actor.set_relay(None, places).await.map(drop)
     }
 
-    /// Remembers where the relay of the group was found, and connects to it there, if it is
-    /// still the one that was looked for: what a person chose meanwhile stays. Returns whether
-    /// it is remembered; durable then.
+    /// Saves a discovered relay address and connects to it, unless the relay is no longer `from`
+    /// because the user chose another during discovery. Returns whether `to` was saved.
     pub(crate) async fn move_relay(
         &self,
         from: RelayPlaces,

@@ -10,8 +10,8 @@ use crate::core::error::EngineError;
 use crate::core::roster::MemberChange;
 
 impl Engine {
-    /// What the other members have announced. A member that is missing runs release 0.1, or its
-    /// announcement hasn't arrived yet.
+    /// Returns the features that each other member supports. A member without an entry runs release
+    /// 0.1, or its announcement hasn't arrived yet.
     ///
     /// # Errors
     ///

@@ -9,8 +9,8 @@ use crate::core::history::{PAGE_ROWS_MAX, SearchHit};
 use crate::group::store::{Query, Store};
 
 impl Engine {
-    /// Up to `limit` messages before `before` (`None`: the newest) that contain every word of
-    /// `text`, ignoring case and accents, newest first. Fewer than `limit` are all.
+    /// Returns up to `limit` messages before position `before` (`None`: the newest) that contain
+    /// every word of `text`, ignoring case and accents, newest first. A short page is the last one.
     ///
     /// # Errors
     ///
@@ -49,15 +49,15 @@ impl Engine {
             return Ok(Vec::new());
         };
         let limit = limit.min(PAGE_ROWS_MAX);
-        let (mut hits, mut rest) = (Vec::new(), before);
-        // In steps, so that other calls are answered in between.
+        let (mut hits, mut next_before) = (Vec::new(), before);
+        // Search in several queries, so that the actor can handle other calls in between.
         while hits.len() < limit {
             let (asked, room) = (Arc::clone(&query), limit.saturating_sub(hits.len()));
-            let step = move |store: &Store, _: &Device| store.search(&asked, rest, room);
+            let step = move |store: &Store, _: &Device| store.search(&asked, next_before, room);
             let found = self.actor().query(step).await?;
             hits.extend(found.hits);
-            rest = found.rest;
-            if rest.is_none() {
+            next_before = found.next_before;
+            if next_before.is_none() {
                 break;
             }
         }

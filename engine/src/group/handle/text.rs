@@ -1,12 +1,10 @@
-//! Texts that the person writes: on this device, or on a phone of it.
+//! Sends texts that the user wrote on this device or on one of its linked phones.
 //!
-//! Owns where a text goes. In a group it goes to the other members. A group that begins has
-//! nobody else yet, and what is written in it is kept here, for this device and its phones: it
-//! goes to nobody, those who come later neither.
+//! A device that hasn't paired yet only stores its texts, for itself and its phones. They aren't
+//! sent when members join later.
 //!
-//! Owns that each text of a phone is taken once. It comes over its link at least once, and the
-//! program may stop between taking it and saying that it was handled; the id that the phone
-//! gave it tells the second time from the first.
+//! A link delivers a phone's text at least once, because the program may crash between storing and
+//! acknowledging it. The id that the phone chose is used to drop the duplicate.
 
 use rand_core::OsRng;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
@@ -18,7 +16,7 @@ use crate::core::error::EngineError;
 use crate::core::message::AppMessageId;
 
 impl Engine {
-    /// Whether the group begins here: nobody but this device is in it, and never was.
+    /// Returns whether this device has never been in a group with another, and isn't joining one.
     #[must_use]
     pub fn is_group_of_one(&self) -> bool {
         self.actor().view().is_group_of_one
@@ -36,8 +34,9 @@ impl Engine {
 
     /// Sends a text to the group. This is the method to use for texts.
     ///
-    /// On return the text is on disk, and the engine pushes it whenever the relay is reachable. It
-    /// asks for receipts and follows the group's timer. A group of one only stores it.
+    /// On return the text is on disk, and the engine pushes it whenever the relay is reachable. The
+    /// text requests receipts and disappears if the group has a timer. Before the first pairing
+    /// ([`Self::is_group_of_one`]), it is only stored.
     ///
     /// # Errors
     ///

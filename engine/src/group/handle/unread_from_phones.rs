@@ -1,7 +1,7 @@
-//! What this device's phones wrote and nobody has read on this device.
+//! Tracks the messages from this device's linked phones that the user hasn't read on this device.
 //!
-//! These are own messages, so [`Engine::unread`] doesn't count them and [`Engine::mark_read`], which
-//! a phone calls too, leaves them unread.
+//! They count as this device's own messages, so [`Engine::unread`] excludes them.
+//! [`Engine::mark_read`] leaves them unread, because it is also called when the phone shows them.
 
 use super::Engine;
 use crate::core::error::EngineError;
@@ -19,7 +19,7 @@ impl Engine {
             .await
     }
 
-    /// Marks those up to `position` as read.
+    /// Marks the messages from this device's phones as read, up to `position`.
     ///
     /// # Errors
     ///

@@ -1,4 +1,4 @@
-//! Merges reactions, edits and deletions with the history.
+//! Applies *actions* (reactions, edits and deletions) to the message history.
 //!
 //! The result doesn't depend on their order: a deletion is final, and otherwise the highest version
 //! wins, then the greater text. An action whose target hasn't arrived is kept and applied later.
@@ -19,16 +19,16 @@ use crate::core::error::StorageFault;
 use crate::core::message::AppMessageId;
 use crate::db::{Queries as _, fault, integer, number};
 
-/// How many actions of one sender wait for their targets, and how many bytes of them. Beyond that
-/// the oldest are dropped.
+/// The per-sender limits on actions whose target message hasn't arrived, as a count and in bytes.
+/// Beyond them, the oldest actions are dropped.
 pub(super) const EARLY_ACTIONS_MAX: i64 = 1_000;
 pub(super) const EARLY_BYTES_MAX: i64 = 1 << 20;
 
-/// An action and who sent it.
-struct Sent<'a> {
-    sender: &'a MemberId,
-    name: &'a str,
-    body: &'a Body,
+/// The member that sent an action, with its name at the time.
+#[derive(Clone, Copy)]
+pub(super) struct Sender<'a> {
+    pub(super) id: &'a MemberId,
+    pub(super) name: &'a str,
 }
 
 /// The stored message that an action concerns.
@@ -61,8 +61,8 @@ pub(super) fn store(
     }
     match (target, named) {
         (Some(target), _) => {
-            let (sender, name) = (&from.id, from.name.as_str());
-            apply(connection, &Sent { sender, name, body }, &target, applied)
+            let (id, name) = (&from.id, from.name.as_str());
+            apply(connection, Sender { id, name }, body, &target, applied)
         }
         (None, Some((author, app_id))) => {
             if matches!(action, Action::Delete { .. }) {
@@ -91,14 +91,14 @@ pub(super) fn apply_early(
     }
     for (sender, name, body) in early {
         if let Some(target) = find(connection, author, app_id)? {
-            let (sender, name, body) = (&member(sender)?, &name, &Body::decode(&body));
-            apply(connection, &Sent { sender, name, body }, &target, applied)?;
+            let (id, name, body) = (&member(sender)?, &name, &Body::decode(&body));
+            apply(connection, Sender { id, name }, body, &target, applied)?;
         }
     }
     Ok(())
 }
 
-/// Drops the actions whose target can't arrive any more, or would have disappeared.
+/// Drops the waiting actions whose target message can no longer arrive, or would have expired.
 pub(super) fn purge_early(connection: &Connection, now_ms: u64) -> Result<(), StorageFault> {
     connection.write(
         "DELETE FROM early_action WHERE until_ms < ?1",
@@ -109,7 +109,7 @@ pub(super) fn purge_early(connection: &Connection, now_ms: u64) -> Result<(), St
 pub(super) fn set_reaction(
     connection: &Connection,
     position: u64,
-    (member, name): (&MemberId, &str),
+    sender: Sender<'_>,
     version: u64,
     emoji: &str,
 ) -> Result<bool, StorageFault> {
@@ -119,8 +119,8 @@ pub(super) fn set_reaction(
              WHERE (?4, ?5) > (version, emoji)",
         params![
             integer(position),
-            member.as_str(),
-            name,
+            sender.id.as_str(),
+            sender.name,
             integer(version),
             emoji
         ],
@@ -144,18 +144,16 @@ fn find(
 
 fn apply(
     connection: &Connection,
-    sent: &Sent<'_>,
+    sender: Sender<'_>,
+    body: &Body,
     target: &Target,
     applied: &mut Applied,
 ) -> Result<(), StorageFault> {
-    let (version, position) = (sent.body.attributes.version, target.position);
-    let event = match &sent.body.kind {
+    let (version, position) = (body.attributes.version, target.position);
+    let event = match &body.kind {
         BodyKind::Action(Action::React { emoji, .. }) => {
-            let (by, emoji) = (
-                (sent.sender, sent.name),
-                emoji.as_deref().unwrap_or_default(),
-            );
-            set_reaction(connection, position, by, version, emoji)?
+            let emoji = emoji.as_deref().unwrap_or_default();
+            set_reaction(connection, position, sender, version, emoji)?
                 .then_some(ConversationEvent::Reacted(position))
         }
         BodyKind::Action(Action::Edit { text, .. }) => {
@@ -228,7 +226,7 @@ fn keep_early(
     )
 }
 
-/// Returns whether there were any.
+/// Deletes the actions that wait for this message, and returns whether there were any.
 fn forget_early(
     connection: &Connection,
     author: &MemberId,

@@ -19,23 +19,23 @@ use crate::core::step::{Change, HeldBlob, JoinRecord, OutboxBody, OutboxKind, Ou
 use crate::db::{Queries, begin, fault, integer, number};
 use crate::keys::IdentityId;
 
-/// The stored numbers of the kinds of outbox messages: those of their tags on the wire.
+/// The values of the column `outbox_message.kind`. They equal the message tags on the wire.
 pub(super) const KIND_PAIR: u8 = 1;
 pub(super) const KIND_SYNC: u8 = 2;
 pub(super) const KIND_REVOKE: u8 = 3;
 pub(super) const KIND_GROUP_MANIFEST: u8 = 4;
 
-/// What came of the changes.
+/// The result of a commit, from which the actor emits events.
 #[derive(Debug, Default)]
 pub(crate) struct Applied {
-    /// The message rows that were really added, with the positions they got.
+    /// The ids and positions of the inserted messages. Ignored duplicates aren't listed.
     pub(crate) stored: Vec<(MessageId, u64)>,
     /// Whether any row was added, changed or removed.
     pub(crate) has_written: bool,
     /// The messages that were confirmed, edited, reacted to or deleted.
     pub(crate) changed: Vec<MessageId>,
     pub(crate) events: Vec<ConversationEvent>,
-    /// Whether a text was deleted, of which the WAL still has copies.
+    /// Whether a text was deleted. The WAL still has copies of it and must be truncated.
     pub(super) has_erased: bool,
 }
 
@@ -50,13 +50,13 @@ impl Store {
         if changes.is_empty() {
             return Ok(Applied::default());
         }
-        if self.has_left {
-            self.finish_sends_left()?;
+        if self.has_pending_sends {
+            self.finish_pending_sends()?;
         }
         self.apply_after(changes, identity, |_| Ok(()))
     }
 
-    /// Writes `changes` in one transaction, after what `first` does in it.
+    /// Runs `first` and then writes `changes`, all in one transaction.
     pub(super) fn apply_after(
         &mut self,
         changes: &[Change],
@@ -78,7 +78,6 @@ impl Store {
         Ok(applied)
     }
 
-    /// Counts up with every row that is written.
     pub(crate) fn rows_written(&self) -> i64 {
         rows_written(&self.connection).unwrap_or_default()
     }
@@ -109,7 +108,8 @@ fn write(
         Change::LeaveWanted(wants) => run("UPDATE device SET wants_leave = ?1", &[wants]),
         Change::SeenSaved(at_ms) => run("UPDATE device SET seen_ms = ?1", &[&integer(*at_ms)]),
         Change::SequenceSaved(last) => {
-            // Never back: a number that comes again may be taken for the message that had it.
+            // Never decrease it: recipients could drop a message with a reused number as a
+            // duplicate.
             let sql = "UPDATE device SET last_sequence = max(last_sequence, ?1)";
             run(sql, &[&integer(*last)])
         }
@@ -209,7 +209,7 @@ fn write(
         Change::GroupWiped => wipe::wipe(transaction),
         Change::IdentityReplaced(_) => match identity {
             Some(id) => run("UPDATE device SET identity = ?1", &[id.as_bytes()]),
-            // Without its keys in the key store an identity must not come into use.
+            // Refuse to switch to an identity whose keys weren't saved in the key store.
             None => Err(StorageFault::Damaged),
         },
     }
@@ -261,15 +261,16 @@ fn add_outbox(
     )
 }
 
-/// Adds a row of the history with its deliveries, unless it is there under either id or was
-/// deleted. It replaces a passed-on copy.
+/// Inserts a message and its deliveries, unless it was deleted or its Message ID or app id already
+/// exists. If the existing row came from a passed-on history, this message replaces it.
 fn store_message(
     transaction: &Transaction<'_>,
     message: &NewMessage,
     applied: &mut Applied,
 ) -> Result<(), StorageFault> {
     let body = Body::decode(&message.body);
-    // A message without a counter may be from release 0.1, which states no lifetime.
+    // A message without a serial may be from release 0.1, which sends no lifetime, so it gets the
+    // group's current timer (`?10`).
     let sql = "INSERT INTO message
                    (id, own, author, author_name, app_id, body, sent_at_ms, stored_at_ms, expires_at_ms)
                SELECT ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8,
@@ -379,7 +380,7 @@ fn change_delivery(
         DeliveryState::OnRelay { at_ms } => (None, Some(integer(at_ms))),
         DeliveryState::Failed(failure) => (Some(failure.code()), None),
         DeliveryState::Waiting | DeliveryState::Withdrawn => (None, None),
-        // Not a state that lasts: after a restart the copy waits again.
+        // `Sending` is never stored, because after a restart the copy is waiting again.
         DeliveryState::Sending => return Ok(()),
     };
     transaction.write(

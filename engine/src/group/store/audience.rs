@@ -1,8 +1,10 @@
-//! The audience of an own message: the members that may be sent its text.
+//! Tracks the *audience* of each message that this device wrote: the members that may get its
+//! edits.
 //!
-//! They are its recipients, and whoever this device or a member of the audience has passed it on
-//! to. A notice from anybody else has no effect, so nobody gets a text by claiming to have it. Such
-//! a notice is stored all the same, because the one that vouches for its sender may arrive later.
+//! The audience starts as the original recipients. When a device passes the message on to a new
+//! member, it *vouches* for that member in a history notice. Only notices from this device or from
+//! the audience count, so nobody gets a text by claiming to have it. Other notices are stored too,
+//! because their sender may join the audience later.
 
 use std::collections::BTreeSet;
 
@@ -19,10 +21,11 @@ use crate::core::message::AppMessageId;
 use crate::core::timing::{RESEND_HISTORY_MAX, RESENDS_AT_ONCE_MAX};
 use crate::db::{Queries as _, fault, integer, number};
 
-/// For how many members one voucher is believed per message. It bounds the work for a notice.
+/// How many members one device can add to a message's audience. This bounds the work per notice.
 const VOUCHED_MEMBERS_MAX: i64 = 128;
 
-/// Records a notice about own messages, and lists the actions that their new readers have missed.
+/// Records that this device's messages were passed on to a new member, and adds the edits and
+/// deletions that the member lacks to the table `missed_action`.
 pub(super) fn store_notice(
     connection: &Connection,
     from: &SigningPublic,
@@ -72,7 +75,8 @@ fn vouch(
         .try_for_each(|member| add_missed(connection, member, counter))
 }
 
-/// A deletion holds no text, so it needs no voucher.
+/// Schedules the deletions of the `gone` messages for `member`. A deletion reveals no text, so the
+/// audience isn't checked.
 fn add_missed_deletions(
     connection: &Connection,
     member: &SigningPublic,
@@ -153,7 +157,7 @@ impl Store {
             && self.is_unexpired(position)?)
     }
 
-    /// The next actions to queue. Those for a member that this device doesn't know yet wait.
+    /// Returns the next batch of missed actions to send, skipping members that aren't known yet.
     pub(crate) fn missed_actions(&self) -> Result<Vec<MissedAction>, StorageFault> {
         let sql = "SELECT member, counter
                    FROM peer CROSS JOIN missed_action INDEXED BY missed_action_waiting USING (member)

@@ -1,8 +1,7 @@
-//! The history of a group on its way into a backup, and out of one into a new store.
+//! Reads a group's history for a backup, and restores it into a new store.
 //!
-//! Owns what of the rows is kept and which of it a store takes: a backup may come from
-//! anywhere, so ids, names and codes are checked as if they came from a stranger. A restored
-//! history is that of a device that sends nothing any more: what waited is withdrawn.
+//! A backup is untrusted input, so its ids, names and codes are validated. A restored history is
+//! never sent, so deliveries that were still pending become `Withdrawn`.
 
 use std::path::Path;
 
@@ -26,42 +25,38 @@ use crate::db::{OpenFault, Queries as _, fault, integer, number};
 use crate::keys::IdentityId;
 use crate::os::durable_file;
 
-/// How many rows a page has, and how many bytes of bodies: it is what a question of the window
-/// may have to wait, and what a backup holds in memory.
+/// The maximum rows and body bytes in one page. They bound a backup's memory use and how long it
+/// blocks other calls to the group.
 const PAGE_ROWS: i64 = 500;
 const PAGE_BODY_BYTES: usize = 1024 * 1024;
 
-/// How many rows share a commit of a restore, and how many bytes of bodies.
+/// A restore commits after this many rows or body bytes, whichever comes first.
 const COMMIT_ROWS: usize = 1_000;
 const COMMIT_BODY_BYTES: usize = 4 * 1024 * 1024;
 
-/// The last moment that a calendar has, in Unix ms. A file may say anything of its times, and
-/// those who show them count on a date.
+/// The latest time that a JavaScript `Date` can represent, in Unix ms. Times from a backup are
+/// clamped to it, so that front ends can always display them.
 pub(crate) const TIME_MS_MAX: u64 = 8_640_000_000_000_000;
 
-/// How many characters of an id stand for a name of which nothing can be seen.
+/// How many characters of the Member ID replace a name that has no visible characters.
 const NAME_OF_ID_CHARS: usize = 8;
 
-/// Where a history begins and ends.
+/// A summary of a group's history, read at the start of a backup.
 pub(crate) struct BackupHead {
-    /// What the group is called.
     pub(crate) name: Option<String>,
-    /// Up to where it was read.
     pub(crate) read_position: u64,
     /// The position of the newest message, 0 if there is none.
     pub(crate) last_position: u64,
-    /// How many messages there are.
     pub(crate) messages: u64,
 }
 
 impl Store {
-    /// What the group is called; nothing where that can't be read any more.
+    /// The group's name, or `None` if it has none or a salvaged store has lost that row.
     pub(crate) fn label(&self) -> Result<Option<String>, StorageFault> {
         let label = self.connection.optional("SELECT label FROM device", [])?;
         Ok(label.flatten())
     }
 
-    /// Where the history begins and ends.
     pub(crate) fn backup_head(&self) -> Result<BackupHead, StorageFault> {
         let (name, read, last, messages): (_, i64, i64, i64) = self.connection.tuple(
             "SELECT label, read_position, (SELECT coalesce(max(position), 0) FROM message),
@@ -82,7 +77,7 @@ impl Store {
         after: u64,
         last: u64,
     ) -> Result<Vec<MessagePart>, StorageFault> {
-        // A record has no deferred timer, so the timer of an unlisted message starts now in it.
+        // A backup record can't express a deferred timer, so it gets a timer that starts now.
         let (messages, now_ms) = (self.unexpired()?, integer(self.now_ms));
         let mut statement = self
             .connection
@@ -185,7 +180,7 @@ impl Store {
     }
 }
 
-/// A number that is never negative; one that is comes from damage.
+/// Reads an unsigned column. A negative value means that the store is damaged.
 fn unsigned(row: &Row<'_>, column: usize) -> rusqlite::Result<u64> {
     let value: i64 = row.get(column)?;
     u64::try_from(value).map_err(|_| rusqlite::Error::IntegralValueOutOfRange(column, value))
@@ -228,12 +223,11 @@ fn delivery_part(delivery: &Delivery, receipts: &[Receipt]) -> DeliveryPart {
     }
 }
 
-/// Why a history isn't in its new store.
+/// Why a history couldn't be restored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum NotTaken {
-    /// What was to be written isn't what a backup of this program has.
+    /// The backup contains an invalid record.
     Nonsense,
-    /// The store can't be written.
     Storage(StorageFault),
 }
 
@@ -248,16 +242,17 @@ pub(crate) struct HistoryWriter {
     store: Store,
     rows: usize,
     bytes: usize,
-    /// Up to where the old device had read, in positions of the backup.
+    /// The old device's read position, as a position in the backup.
     read_position: u64,
-    /// The position of the last message in the backup, and in the new store.
+    /// The last message's position in the backup. The `_here` fields are positions in the new
+    /// store.
     last: u64,
     last_here: u64,
     read_here: u64,
 }
 
 impl HistoryWriter {
-    /// Makes the store.
+    /// Creates the store and begins the first transaction.
     pub(crate) fn open(
         path: &Path,
         key: &[u8; 32],
@@ -269,7 +264,7 @@ impl HistoryWriter {
             OpenFault::Storage(fault) => fault,
             OpenFault::TooNew { .. } | OpenFault::Outdated { .. } => StorageFault::Unavailable,
         })?;
-        // The file is synced as a whole before it counts.
+        // Commits needn't sync, because `finish` syncs the whole file before it is used.
         store
             .connection
             .pragma_update(None, "synchronous", "OFF")
@@ -277,7 +272,7 @@ impl HistoryWriter {
             .map_err(fault)?;
         let group = group.and_then(|name| GroupName::received(name, 0));
         store.connection.write(
-            // It is history: nothing is ever added to it.
+            // `was_member` keeps the restored history from accepting texts as a new group of one.
             "UPDATE device SET label = ?1, was_member = 1",
             [group.map(|group| group.text)],
         )?;
@@ -292,8 +287,8 @@ impl HistoryWriter {
         })
     }
 
-    /// Adds a message. They come in the order of their positions and get new ones without
-    /// gaps, so that no file can use up the numbers that come after them.
+    /// Adds a message. Messages must arrive in order of position. They are renumbered without gaps,
+    /// so that a crafted backup can't exhaust the range of positions.
     pub(crate) fn message(&mut self, message: &MessagePart) -> Result<(), NotTaken> {
         let id = id(&message.id)?;
         let author = MemberId::parse(&message.author).ok_or(NotTaken::Nonsense)?;
@@ -315,14 +310,14 @@ impl HistoryWriter {
                 clean_name(&message.author_name, &author),
                 app_id,
                 message.body,
-                moment(message.sent_at_ms),
-                moment(message.stored_at_ms),
-                message.expires_at_ms.map(moment),
+                clamp_time(message.sent_at_ms),
+                clamp_time(message.stored_at_ms),
+                message.expires_at_ms.map(clamp_time),
                 message.passed_on_by.as_deref().and_then(name::clean),
             ],
         )?;
         if added == 0 {
-            // The same message twice.
+            // The backup contains this message twice.
             return Ok(());
         }
         self.last_here = position;
@@ -346,11 +341,11 @@ impl HistoryWriter {
 
     fn delivery(&self, position: u64, place: usize, part: &DeliveryPart) -> Result<(), NotTaken> {
         let member = MemberId::parse(&part.member).ok_or(NotTaken::Nonsense)?;
-        let at_ms = part.at_ms.map(moment);
+        let at_ms = part.at_ms.map(clamp_time);
         let state = delivery_state(&part.state, part.failure.as_deref(), at_ms)
             .map_err(|_| NotTaken::Nonsense)?;
         let state = match state {
-            // This device sends nothing of it any more.
+            // A backup has no outbox, so these copies will never be sent.
             DeliveryState::Waiting | DeliveryState::Sending => DeliveryState::Withdrawn,
             state => state,
         };
@@ -366,14 +361,14 @@ impl HistoryWriter {
                 state.code(),
                 part.failure,
                 at_ms,
-                part.delivered_at_ms.map(moment),
-                part.read_at_ms.map(moment),
+                part.delivered_at_ms.map(clamp_time),
+                part.read_at_ms.map(clamp_time),
             ],
         )?;
         Ok(())
     }
 
-    /// Adds an issue, as told already. One that this version doesn't know is left out.
+    /// Adds a delivery issue, marked as already reported. An issue with an unknown code is skipped.
     pub(crate) fn issue(&mut self, part: &IssuePart) -> Result<(), NotTaken> {
         let message = part.message.as_deref().map(id).transpose()?;
         let detail = part.detail.as_deref();
@@ -381,12 +376,12 @@ impl HistoryWriter {
         else {
             return Ok(());
         };
-        let issue = tamed(issue);
+        let issue = sanitize_issue(issue);
         self.store.connection.run(
             "INSERT INTO delivery_issue (at_ms, code, message, version, detail, told)
                  VALUES (?1, ?2, ?3, ?4, ?5, 1)",
             params![
-                moment(part.at_ms),
+                clamp_time(part.at_ms),
                 issue.code(),
                 issue.message().map(MessageId::as_bytes),
                 issue.version(),
@@ -396,7 +391,7 @@ impl HistoryWriter {
         self.count_row()
     }
 
-    /// Adds a line of the membership history.
+    /// Adds an entry to the membership history.
     pub(crate) fn note(&mut self, part: &NotePart) -> Result<(), NotTaken> {
         let (member, noise) = (id_bytes(&part.member)?, id_bytes::<32>(&part.noise)?);
         let issuer = part.issuer.as_deref().map(id_bytes::<32>).transpose()?;
@@ -407,7 +402,7 @@ impl HistoryWriter {
                      issuer_name, version, is_me, by_me)
                  VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)",
             params![
-                moment(part.seen_ms),
+                clamp_time(part.seen_ms),
                 part.is_added,
                 member,
                 noise,
@@ -432,7 +427,7 @@ impl HistoryWriter {
             )
             .and_then(|_| connection.execute_batch("COMMIT"))
             .map_err(fault)?;
-        // All of it is in the one file then, and that is what is synced.
+        // Checkpoint the WAL first, because only the main file is synced below.
         let blocked: i64 = connection.value("PRAGMA wal_checkpoint(TRUNCATE)", [])?;
         if blocked != 0 {
             return Err(StorageFault::Unavailable.into());
@@ -463,13 +458,13 @@ fn id(bytes: &[u8]) -> Result<MessageId, NotTaken> {
     id_bytes(bytes).map(MessageId::from_bytes)
 }
 
-/// A time that has a date.
-pub(super) fn moment(ms: u64) -> i64 {
+/// Clamps an untrusted time to [`TIME_MS_MAX`] and converts it for SQLite.
+pub(super) fn clamp_time(ms: u64) -> i64 {
     integer(ms.min(TIME_MS_MAX))
 }
 
-/// An issue whose text can be shown and whose time has a date.
-fn tamed(issue: DeliveryIssue) -> DeliveryIssue {
+/// Sanitizes the text and clamps the time in an untrusted issue, so that it can be displayed.
+fn sanitize_issue(issue: DeliveryIssue) -> DeliveryIssue {
     match issue {
         DeliveryIssue::HandlerGaveUp { message, error } => DeliveryIssue::HandlerGaveUp {
             message,
@@ -482,7 +477,7 @@ fn tamed(issue: DeliveryIssue) -> DeliveryIssue {
     }
 }
 
-/// A name as this program would have stored it.
+/// Sanitizes an untrusted name. If nothing visible remains, uses the start of the owner's id.
 pub(super) fn clean_name(raw: &str, owner: &MemberId) -> String {
     let derived = || owner.as_str().chars().take(NAME_OF_ID_CHARS).collect();
     name::clean(raw).unwrap_or_else(derived)

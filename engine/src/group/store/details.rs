@@ -1,4 +1,4 @@
-//! Reads what is known of a message beside its [`StoredMessage`].
+//! Reads the details that [`StoredMessage`] lacks, such as quotes, reactions and receipts.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,6 @@ use crate::core::history::{Details, Reaction, Receipt, StoredMessage};
 use crate::db::{Queries as _, fault, integer, number};
 
 impl Store {
-    /// The details of the messages at `positions`.
     pub(crate) fn details(
         &self,
         positions: impl IntoIterator<Item = u64>,
@@ -51,7 +50,7 @@ impl Store {
         Ok(found)
     }
 
-    /// How other devices name the message at `position`.
+    /// Returns the author and app id by which other devices identify the message at `position`.
     pub(crate) fn reference(&self, position: u64) -> Result<Option<MessageRef>, StorageFault> {
         let sql = "SELECT author, app_id FROM message WHERE position = ?1 AND app_id IS NOT NULL";
         let row = self

@@ -11,7 +11,6 @@ use super::Store;
 use crate::core::error::StorageFault;
 use crate::db::Queries as _;
 
-/// One member's row.
 #[derive(Default)]
 pub(crate) struct StoredDeviceInfo {
     pub(crate) info: DeviceInfo,
@@ -39,7 +38,6 @@ impl Store {
         Ok(infos)
     }
 
-    /// Replaces a member's row.
     pub(crate) fn set_device_info(
         &self,
         member: &MemberId,

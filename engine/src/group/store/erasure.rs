@@ -24,10 +24,10 @@ const CLEARED_AT_ONCE: i64 = 200;
 /// rewrite the same index pages again and again.
 const EXPIRED_AT_ONCE: i64 = 4_000;
 
-/// The size of the bodies that expire in one transaction, all of which is zeroed through the WAL.
+/// The total size of the bodies that expire in one transaction. Zeroing them grows the WAL as much.
 const EXPIRED_BYTES_AT_ONCE: u64 = 8 << 20;
 
-/// SQLite's default page cache, and the one that holds all pages that an expiry changes, in KiB.
+/// Page cache sizes in KiB: SQLite's default, and one that fits all pages of an expiry transaction.
 const CACHE_KIB: i64 = 2_000;
 const EXPIRY_CACHE_KIB: i64 = 16_000;
 
@@ -39,8 +39,8 @@ const VACUUM_INTERVAL: Duration = Duration::from_secs(600);
 
 /// Deletes a message. It leaves a tombstone, so that no copy and no repeated send revives it.
 ///
-/// The tombstone of a passed-on message that has expired by `now_ms` names nobody. The admitter
-/// chose that expiry, and must not be able to suppress the author's own copy with it.
+/// If a passed-on message has expired by `now_ms`, its tombstone has no author and blocks nothing.
+/// The admitter chose that expiry, and must not be able to suppress the author's own copy with it.
 pub(super) fn delete(
     connection: &Connection,
     position: u64,
@@ -98,7 +98,7 @@ impl Store {
         found.map(number).transpose()
     }
 
-    /// The next positions of messages that have expired.
+    /// Returns the positions of the next batch of expired messages.
     pub(crate) fn expired(&self, now_ms: u64) -> Result<Vec<u64>, StorageFault> {
         let sql = "SELECT position, length(body) FROM message WHERE expires_at_ms <= ?1 LIMIT ?2";
         let values = params![integer(now_ms), EXPIRED_AT_ONCE];
@@ -119,11 +119,11 @@ impl Store {
     /// cache within a transaction has to be encrypted and decrypted again.
     pub(crate) fn set_expiry_cache(&self, is_on: bool) {
         let kib = if is_on { EXPIRY_CACHE_KIB } else { CACHE_KIB };
-        // Either size works.
+        // A failure can be ignored, because the cache size only affects performance.
         let _ = self.connection.pragma_update(None, "cache_size", -kib);
     }
 
-    /// The next positions of messages up to `last`.
+    /// Returns the positions of the next batch of messages to clear, up to and including `last`.
     pub(crate) fn positions_through(&self, last: u64) -> Result<Vec<u64>, StorageFault> {
         let sql = "SELECT position FROM message WHERE position <= ?1 ORDER BY position LIMIT ?2";
         let read = |row: &rusqlite::Row<'_>| number(row.get(0).map_err(fault)?);
@@ -131,7 +131,7 @@ impl Store {
             .all(sql, params![integer(last), CLEARED_AT_ONCE], read)
     }
 
-    /// Begins to clear the history, and returns the last position that is to go.
+    /// Starts clearing the history, and returns the position of the last message to delete.
     pub(crate) fn begin_clearing(&self, now_ms: u64) -> Result<u64, StorageFault> {
         let transaction = self.connection.unchecked_transaction().map_err(fault)?;
         // Erasing the index entry by entry would take far longer.
@@ -149,7 +149,7 @@ impl Store {
         number(self.connection.value("SELECT cleared_ms FROM device", [])?)
     }
 
-    /// Vacuums the file if a deletion asks for that. Returns when to call it again, if it is too soon.
+    /// Vacuums the file after a deletion. If the last VACUUM was too recent, returns when to retry.
     pub(crate) fn vacuum(&mut self, now: Instant) -> Result<Option<Instant>, StorageFault> {
         let sql = "SELECT wants_vacuum AND (page_count - freelist_count) * page_size <= ?1
                    FROM device, pragma_page_count, pragma_freelist_count, pragma_page_size";

@@ -1,7 +1,8 @@
-//! The timer of a message with files waits for their transfer, which deleting it would cancel.
+//! Delays a disappearing message's timer until its files are transferred, as expiry would cancel
+//! that.
 //!
-//! Such a message is stored with the longest wait added to its lifetime. So the wait ends even if
-//! nothing ever starts the timer.
+//! The message is stored with the maximum delay added to its lifetime, so it still expires if the
+//! timer is never started.
 
 use rusqlite::params;
 use sealpost_protocol::body::{Body, BodyKind};
@@ -14,7 +15,7 @@ use crate::core::error::StorageFault;
 use crate::core::message::NewMessage;
 use crate::db::{Queries as _, integer};
 
-/// The seconds for which a message is kept at most, if it states a lifetime.
+/// Returns a message's lifetime plus the maximum delay for its files, or `None` without a lifetime.
 pub(super) fn kept_seconds(message: &NewMessage, body: &Body) -> Option<i64> {
     let lifetime_s = u64::from(body.attributes.lifetime_s?);
     let offered_ms = match &body.kind {
@@ -24,15 +25,15 @@ pub(super) fn kept_seconds(message: &NewMessage, body: &Body) -> Option<i64> {
     let wait_ms = match message.own {
         true if message.recipients.is_empty() => 0,
         true => offered_ms.min(TRANSFER_LIFE_MS_MAX),
-        // The sender chooses when its offer expires.
+        // The sender controls the offer's expiry time, so a received offer gets a lower cap.
         false => offered_ms.min(TRANSFER_LIFE_MS),
     };
     Some(integer(lifetime_s + wait_ms / 1_000))
 }
 
 impl Store {
-    /// Starts the timer of a message whose transfer has ended, unless it has none or that runs. The
-    /// timer of an unlisted message keeps waiting for its listing, but no longer for the transfer.
+    /// Starts a message's timer after its transfer has ended, unless it has none or it is running.
+    /// A timer that is deferred until the message is shown (`unlisted.rs`) stays deferred.
     pub(crate) fn start_timer(&self, position: u64, now_ms: u64) -> Result<Applied, StorageFault> {
         let sql = "SELECT body FROM message WHERE position = ?1";
         let body: Option<Vec<u8>> = self.connection.optional(sql, [integer(position)])?;

@@ -1,4 +1,4 @@
-//! The message history: pages of it, one message of it, and what of it was read.
+//! Queries on the message history, the draft and the read position.
 
 use rusqlite::{Row, params};
 use sealpost_protocol::body::{Body, BodyKind};
@@ -46,7 +46,7 @@ impl Store {
         Ok(found)
     }
 
-    /// The message called `id`, under whichever of its ids.
+    /// Finds a message by its original id or by an id under which it was resent.
     pub(crate) fn message(&self, id: &MessageId) -> Result<Option<StoredMessage>, StorageFault> {
         let messages = self.unexpired()?;
         let sql = format!(
@@ -70,15 +70,14 @@ impl Store {
         Ok(found)
     }
 
-    /// How many messages there are.
     pub(crate) fn message_count(&self) -> Result<u64, StorageFault> {
         let messages = self.unexpired()?;
         let sql = format!("SELECT count(*) FROM {messages}");
         number(self.connection.value(&sql, [])?)
     }
 
-    /// The Message ID under which an author's message with this id in its body is kept, or
-    /// for an own message, was.
+    /// Looks up a Message ID by author and app id (the id inside the body). This device's own
+    /// messages are found even after deletion, so that a repeated write doesn't send them again.
     pub(crate) fn message_of_app_id(
         &self,
         author: &MemberId,
@@ -93,7 +92,7 @@ impl Store {
         Ok(id.map(MessageId::from_bytes))
     }
 
-    /// What of a message has to be known to delete it or to send it once more.
+    /// Reads the data that the state machine needs to delete or resend the message at `position`.
     pub(crate) fn message_handle(
         &self,
         position: u64,
@@ -123,7 +122,8 @@ impl Store {
         }))
     }
 
-    /// The Message IDs of a message's edits in the outbox, which hold its text too.
+    /// Returns the ids of a message's queued edits. They contain text, so deleting cancels them
+    /// too.
     fn waiting_edits(&self, position: u64) -> Result<Vec<MessageId>, StorageFault> {
         let Some(message) = self.reference(position)? else {
             return Ok(Vec::new());
@@ -139,7 +139,7 @@ impl Store {
         Ok(edits.into_iter().flatten().collect())
     }
 
-    /// The Message IDs under which a message was sent once more.
+    /// Returns the additional Message IDs under which a message was resent.
     pub(crate) fn resent_ids(&self, position: u64) -> Result<Vec<MessageId>, StorageFault> {
         let sql = "SELECT id FROM resend WHERE position = ?1";
         self.connection.all(sql, [integer(position)], |row| {
@@ -147,13 +147,12 @@ impl Store {
         })
     }
 
-    /// What was written and not sent; empty if nothing was.
     pub(crate) fn draft(&self) -> Result<String, StorageFault> {
         let text = self.connection.optional("SELECT text FROM draft", [])?;
         Ok(text.unwrap_or_default())
     }
 
-    /// Keeps what was written and not sent.
+    /// Saves the draft, truncated to [`DRAFT_BYTES_MAX`]. An empty text deletes it.
     pub(crate) fn set_draft(&self, text: &str) -> Result<(), StorageFault> {
         let end = text.floor_char_boundary(DRAFT_BYTES_MAX);
         let text = text.get(..end).unwrap_or_default();
@@ -164,20 +163,19 @@ impl Store {
         self.connection.write(sql, [text])
     }
 
-    /// Everything up to `position` was read.
+    /// Advances the read position to `position`, but not beyond the last message.
     pub(crate) fn mark_read(&self, position: u64) -> Result<(), StorageFault> {
         let sql = "UPDATE device SET read_position = max(read_position,
                      min(?1, (SELECT coalesce(max(position), 0) FROM message)))";
         self.connection.write(sql, [integer(position)])
     }
 
-    /// The position up to which everything was read.
     pub(crate) fn read_position(&self) -> Result<u64, StorageFault> {
         let sql = "SELECT read_position FROM device";
         number(self.connection.value(sql, [])?)
     }
 
-    /// How many messages of others were not read.
+    /// Counts the unread messages from other members, excluding a passed-on history.
     pub(crate) fn unread(&self) -> Result<u64, StorageFault> {
         let sql = "SELECT count(*) FROM message
                  WHERE own = 0 AND position > (SELECT read_position FROM device)
@@ -185,7 +183,7 @@ impl Store {
         number(self.connection.value(sql, [])?)
     }
 
-    /// How many copies of messages, control messages among them, wait in the outbox.
+    /// Counts the outbox entries: one per message and recipient, including control messages.
     pub(crate) fn outbox_copies(&self) -> Result<u64, StorageFault> {
         let sql = "SELECT count(*) FROM outbox_entry";
         number(self.connection.value(sql, [])?)

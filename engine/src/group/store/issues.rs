@@ -1,4 +1,4 @@
-//! The list of delivery issues: kept until dismissed, told to a listener once.
+//! Stores delivery issues. Each is reported to the listeners once and kept until it is dismissed.
 //!
 //! Anybody who knows a device's key can cause some issues, as fast as the relay lets blobs through.
 //! When the list is full, old rows of that kind are merged before any other row is dropped. A
@@ -13,28 +13,28 @@ use crate::core::history::{IssueSummary, PAGE_ROWS_MAX, RepeatedIssue, StoredIss
 use crate::core::issue::DeliveryIssue;
 use crate::db::{Queries as _, fault, integer, number};
 
-/// How many rows are kept.
 const ISSUES_MAX: i64 = 10_000;
 
-/// How many rows are merged at once, so that few blobs of a flood pay for a scan.
+/// How many rows are merged at once. A large batch keeps table scans rare during a flood.
 const MERGED_ROWS: i64 = 2_000;
 
-/// Held blobs are merged by version up to this one. Otherwise a flood with distinct versions
-/// would leave nothing to merge.
+/// Held blobs are merged per version, and all versions from this one up count as one. Otherwise a
+/// flood with distinct versions would leave nothing to merge.
 const MERGED_VERSION_MAX: u32 = 255;
 
-/// Selects the issues that anybody can cause.
+/// An SQL condition for the issues that anybody who knows the device's public key can cause.
 const UNAUTHENTICATED: &str =
     "(code GLOB 'unreadable.*' OR code IN ('unauthorized', 'heldForUpgrade'))";
 
 /// Selects the held blobs whose version is at most `?1`.
 const HELD: &str = "(code = 'heldForUpgrade' AND version <= ?1)";
 
-/// How many blobs the selected rows stand for.
+/// An SQL aggregate that counts blobs. A merged row has its count in `detail`; any other counts 1.
 const BLOB_COUNT: &str = "sum(coalesce(CAST(detail AS INTEGER), 1))";
 
-/// Selects the rows that no listener was told. They are told in order, so this reads no others.
-const UNTOLD: &str =
+/// Selects the unreported issues. Issues are reported in order, so a range of ids avoids a full
+/// scan.
+const UNREPORTED: &str =
     "id > coalesce((SELECT id FROM delivery_issue WHERE told ORDER BY id DESC LIMIT 1), 0)";
 
 const COLUMNS: &str = "id, at_ms, code, message, version, detail";
@@ -105,7 +105,7 @@ impl Store {
         self.issues_where("TRUE", before, limit)
     }
 
-    /// As [`Self::issues`], without those that anybody can cause.
+    /// Like [`Self::issues`], but excludes the [`UNAUTHENTICATED`] ones.
     pub(crate) fn individual_issues(
         &self,
         before: Option<u64>,
@@ -114,7 +114,8 @@ impl Store {
         self.issues_where(&format!("NOT {UNAUTHENTICATED}"), before, limit)
     }
 
-    /// Counts the issues. Held blobs above `announced_version` are junk.
+    /// Counts the issues by category. A blob held for a version above `announced_version`, the
+    /// highest that any member supports, counts as junk.
     pub(crate) fn issue_summary(
         &self,
         announced_version: u32,
@@ -142,13 +143,13 @@ impl Store {
         })
     }
 
-    /// Takes the junk off the list. Returns whether there was any.
+    /// Deletes the issues that [`Self::issue_summary`] counts as junk. Returns whether any existed.
     pub(crate) fn remove_junk(&self, announced_version: u32) -> Result<bool, StorageFault> {
         let sql = format!("DELETE FROM delivery_issue WHERE {UNAUTHENTICATED} AND NOT {HELD}");
         Ok(self.connection.run(&sql, [announced_version])? > 0)
     }
 
-    /// As [`Self::remove_issue`]; a held blob of an announced version takes all others along.
+    /// Like [`Self::remove_issue`], but if the issue matches [`HELD`], deletes all that match.
     pub(crate) fn remove_with_repeats(
         &self,
         id: u64,
@@ -162,7 +163,7 @@ impl Store {
         Ok(self.connection.run(&sql, values)? > 0 || self.remove_issue(id)?)
     }
 
-    /// Takes the newest `count` issues `unauthorized` off the list.
+    /// Deletes the newest `count` issues that have the code `unauthorized`.
     pub(crate) fn remove_unauthorized(&self, count: u64) -> Result<(), StorageFault> {
         let sql = "DELETE FROM delivery_issue WHERE id IN (SELECT id FROM delivery_issue
                        WHERE code = 'unauthorized' ORDER BY id DESC LIMIT ?1)";
@@ -184,27 +185,26 @@ impl Store {
             .all(&sql, [integer(before.unwrap_or(u64::MAX)), limit], read)
     }
 
-    /// Up to a page of issues that no listener was told, oldest first.
+    /// Returns up to one page of the issues that no listener has seen, oldest first.
     pub(crate) fn unreported_issues(&self) -> Result<Vec<StoredIssue>, StorageFault> {
         let sql = format!(
-            "SELECT {COLUMNS} FROM delivery_issue WHERE {UNTOLD} ORDER BY id LIMIT {PAGE_ROWS_MAX}"
+            "SELECT {COLUMNS} FROM delivery_issue WHERE {UNREPORTED} ORDER BY id LIMIT {PAGE_ROWS_MAX}"
         );
         self.connection.all(&sql, [], read)
     }
 
-    /// Marks the issues up to `id` as told.
+    /// Marks the issues up to and including `id` as reported.
     pub(crate) fn mark_reported(&self, id: u64) -> Result<(), StorageFault> {
-        let sql = format!("UPDATE delivery_issue SET told = 1 WHERE {UNTOLD} AND id <= ?1");
+        let sql = format!("UPDATE delivery_issue SET told = 1 WHERE {UNREPORTED} AND id <= ?1");
         self.connection.write(&sql, [integer(id)])
     }
 
-    /// How many issues there are.
     pub(crate) fn issue_count(&self) -> Result<u64, StorageFault> {
         let sql = "SELECT count(*) FROM delivery_issue";
         number(self.connection.value(sql, [])?)
     }
 
-    /// Takes an issue off the list. Returns whether it was there.
+    /// Deletes an issue, and returns whether it existed.
     pub(crate) fn remove_issue(&self, id: u64) -> Result<bool, StorageFault> {
         let sql = "DELETE FROM delivery_issue WHERE id = ?1";
         self.connection
@@ -212,7 +212,6 @@ impl Store {
             .map(|removed| removed > 0)
     }
 
-    /// Takes all issues off the list.
     pub(crate) fn remove_all_issues(&self) -> Result<(), StorageFault> {
         let sql = "DELETE FROM delivery_issue";
         self.connection.write(sql, [])

@@ -1,4 +1,4 @@
-//! The tables of the membership rule: one row per fact, as the core counts them.
+//! Persists the state of `core::membership` and the history of added and departed members.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -87,14 +87,14 @@ pub(super) fn write(
     }
 }
 
-/// How many lines of the membership history are kept: the oldest go first. A member can make
-/// others come and go as often as it likes.
+/// How many entries of the membership history are kept; the oldest are dropped. The limit is needed
+/// because a member can add and remove devices as often as it likes.
 pub(super) const NOTES_MAX: i64 = 10_000;
 
 const NOTE_COLUMNS: &str =
     "seen_ms, is_added, member, noise, name, issuer, issuer_name, version, is_me, by_me, id";
 
-/// A line of the membership history.
+/// Appends an entry to the membership history, and drops the entries beyond [`NOTES_MAX`].
 pub(super) fn note(
     transaction: &Transaction<'_>,
     note: &MembershipNote,
@@ -119,8 +119,7 @@ pub(super) fn note(
 }
 
 impl Store {
-    /// Up to `limit` lines of the membership history before `before` (`None`: the newest),
-    /// newest first.
+    /// Returns up to `limit` history entries before `before` (`None`: the newest), newest first.
     pub(crate) fn membership_history(
         &self,
         before: Option<u64>,
@@ -134,7 +133,7 @@ impl Store {
         self.connection.all(&sql, [before], read_note)
     }
 
-    /// The newest line that says who let somebody in, unless it is older.
+    /// Returns the newest entry since `since_ms` in which one device admitted another.
     pub(crate) fn last_admission_since(
         &self,
         since_ms: u64,
@@ -147,7 +146,7 @@ impl Store {
         Ok(found.pop().map(|stored| stored.note))
     }
 
-    /// Whether the history holds a message of a member.
+    /// Whether the history contains a message written by `member`.
     pub(crate) fn has_message_of(&self, member: &MemberId) -> Result<bool, StorageFault> {
         let sql = "SELECT EXISTS (SELECT 1 FROM message WHERE author = ?1)";
         self.connection.value(sql, [member.as_str()])
@@ -202,7 +201,7 @@ pub(super) fn wipe(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
         .map_err(fault)
 }
 
-/// Adds the rows up to the state they stand for.
+/// Loads the membership state from its tables.
 pub(super) fn read(connection: &Connection) -> Result<MembershipSnapshot, StorageFault> {
     let root = connection.optional("SELECT hash FROM membership_root", [])?;
     let hash_of =

@@ -1,4 +1,4 @@
-//! The messages that offer files, and the offers of histories.
+//! Queries for file offers, including the hidden offers that carry a history to a new member.
 
 use rusqlite::{Connection, Row, params};
 use sealpost_protocol::body::Body;
@@ -16,35 +16,35 @@ use crate::db::{Queries as _, fault, integer, number};
 /// the protobuf key of an offer's field, and only narrows the search: [`Body::decode`] decides.
 pub(super) const IS_OFFER: &str = "substr(body, 19, 1) = x'22'";
 
-/// How a member has gone from the group.
+/// How a former member departed from the group.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Departure {
-    /// It left, or was gone before this device knew of it.
+    /// The member left, or was already gone when this device learned of it.
     Left,
     /// Another member removed it.
     Removed,
 }
 
-/// What identifies an offer, without its body.
+/// An offer's metadata, without its body.
 pub(crate) struct OfferRow {
     pub(crate) position: u64,
     pub(crate) is_own: bool,
     pub(crate) is_history: bool,
     pub(crate) has_timer: bool,
-    /// For an own history, its recipient.
+    /// The offer's author or, for a history that this device sends, its recipient.
     pub(crate) author: MemberId,
     /// Set if `author` is no longer a member.
     pub(crate) departure: Option<Departure>,
     pub(crate) app_id: AppMessageId,
     pub(crate) stored_at_ms: u64,
-    /// Whether it came from this device's admitter, which can have forged it.
+    /// Whether the offer came in a passed-on history, so that the admitter could have forged it.
     pub(crate) is_passed_on: bool,
     /// Whether it has replaced a passed-on message that offered other files.
     pub(crate) replaces_offer: bool,
 }
 
-/// Notes that `message` has replaced the passed-on message at `position`, which had `passed_on` as
-/// its body.
+/// Schedules a transfer cleanup after the author's `message` replaced the body `passed_on` at
+/// `position`, if either offers files. Also records whether the two offers differ.
 pub(super) fn note_replaced(
     connection: &Connection,
     position: i64,
@@ -64,7 +64,7 @@ pub(super) fn note_replaced(
 }
 
 impl Store {
-    /// A page of the offers from `position` on, oldest first. Some may turn out malformed.
+    /// Returns a page of offers from `position` on, oldest first. Their bodies aren't validated.
     pub(crate) fn offer_rows(
         &self,
         position: u64,
@@ -109,7 +109,7 @@ impl Store {
         Ok(next.filter(|row| row.position == position))
     }
 
-    /// How many messages are offers. Some may turn out malformed.
+    /// Counts the messages that look like offers, without validating their bodies.
     pub(crate) fn offer_count(&self) -> Result<u64, StorageFault> {
         let messages = self.unexpired()?;
         let sql = format!("SELECT count(*) FROM {messages} WHERE {IS_OFFER}");

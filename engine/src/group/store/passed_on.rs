@@ -1,7 +1,7 @@
-//! The history that an admitter passes on to a new device: its offer, and its messages.
+//! Stores a *passed-on* history: the earlier messages that a new device gets from its admitter.
 //!
-//! The admitter can write anything into it. So its messages are marked, get Message IDs that no
-//! real message has, and rank below every edit and reaction that a member sends.
+//! The admitter can forge any of them. They are therefore marked, get Message IDs that no real
+//! message has, and are overridden by every edit and reaction that a member sends.
 
 use rusqlite::{Connection, Row, params};
 use sealpost_protocol::body::Body;
@@ -12,7 +12,7 @@ use sealpost_protocol::name::DeviceName;
 use sha2::{Digest as _, Sha256};
 
 use super::apply::Applied;
-use super::backup::{clean_name, moment};
+use super::backup::{clamp_time, clean_name};
 use super::offers::Departure;
 use super::{Store, actions, receipts, roster, search};
 use crate::core::backup_record::MessagePart;
@@ -22,13 +22,13 @@ use crate::core::error::StorageFault;
 use crate::core::roster::{MemberChange, MemberChangeKind};
 use crate::db::{Queries as _, fault, integer, number};
 
-/// A history that is on its way.
+/// A history that is being sent or received.
 #[derive(Clone)]
 pub(crate) struct HistoryOffer {
-    /// Names its transfer.
+    /// The offer's position, which identifies its transfer.
     pub(crate) position: u64,
     pub(crate) is_own: bool,
-    /// The other device.
+    /// The recipient if this device sends the history, and otherwise the sender.
     pub(crate) member: SigningPublic,
     pub(crate) name: DeviceName,
     pub(crate) messages: u32,
@@ -78,7 +78,7 @@ fn messages_in(body: &[u8]) -> u32 {
 }
 
 impl Store {
-    /// The histories that are on their way, oldest first.
+    /// Returns the histories that are being sent or received, oldest first.
     pub(crate) fn history_offers(&self) -> Result<Vec<HistoryOffer>, StorageFault> {
         let sql = "SELECT position, own, member, name, body FROM history_offer ORDER BY position";
         self.connection.all(sql, [], |row: &Row<'_>| {
@@ -97,8 +97,8 @@ impl Store {
         })
     }
 
-    /// The position after which the last `HISTORY_MESSAGES_MAX` messages since `since_ms` begin, and
-    /// the last position.
+    /// Returns the positions `(after, last]` of the messages to pass on: those stored since
+    /// `since_ms`, but only the newest `HISTORY_MESSAGES_MAX`.
     pub(crate) fn history_range(&self, since_ms: u64) -> Result<(u64, u64), StorageFault> {
         let sql = "SELECT coalesce(min(position), 1) - 1, coalesce(max(position), 0) FROM
                        (SELECT position FROM message WHERE stored_at_ms >= ?1
@@ -108,14 +108,15 @@ impl Store {
         Ok((number(after)?, number(last)?))
     }
 
-    /// Adds messages of a received history, of which `done` came before. Adding one twice changes
-    /// nothing. `None` if the history was cleared, the admitter was removed or the group has ended.
+    /// Imports the next batch of a received history, following `done` earlier messages. Idempotent.
+    /// Returns `None` if the history was cleared, the admitter was removed or the group has ended.
     pub(crate) fn import(
         &self,
         offer: &HistoryOffer,
         done: u32,
         messages: &[MessagePart],
-        (me, now_ms): (&MemberId, u64),
+        me: &MemberId,
+        now_ms: u64,
     ) -> Result<Option<Applied>, StorageFault> {
         let sql = "SELECT EXISTS (SELECT 1 FROM history_offer WHERE position = ?1)";
         let is_offered: bool = self.connection.value(sql, [integer(offer.position)])?;
@@ -127,20 +128,15 @@ impl Store {
             .saturating_sub(offer.messages.saturating_sub(done).into());
         let transaction = self.connection.unchecked_transaction().map_err(fault)?;
         let mut applied = Applied::default();
+        let import = Import { offer, now_ms };
         for (position, message) in (first..offer.position).zip(messages) {
             let is_expired = message.expires_at_ms.is_some_and(|at_ms| at_ms <= now_ms);
             if !is_expired && message.author != me.as_str() {
-                add(
-                    &transaction,
-                    position,
-                    message,
-                    (&offer.name, now_ms),
-                    &mut applied,
-                )?;
+                add(&transaction, position, message, &import, &mut applied)?;
             }
         }
         transaction.commit().map_err(fault)?;
-        // A deletion may have waited for one of the messages.
+        // A deletion that arrived earlier may have erased one of the imported messages.
         if applied.has_erased {
             self.truncate_wal();
         }
@@ -148,7 +144,7 @@ impl Store {
         Ok(Some(applied))
     }
 
-    /// Replaces an offer by a line of the member history.
+    /// Deletes a history offer, and records its outcome in the member history.
     pub(crate) fn finish_history(
         &self,
         offer: &HistoryOffer,
@@ -173,12 +169,18 @@ impl Store {
     }
 }
 
-/// Skips a message that is malformed, deleted or here already.
+/// The history that is being imported, and the time of the import.
+struct Import<'a> {
+    offer: &'a HistoryOffer,
+    now_ms: u64,
+}
+
+/// Inserts one passed-on message, unless it is malformed, was deleted or already exists.
 fn add(
     connection: &Connection,
     position: u64,
     part: &MessagePart,
-    (admitter, now_ms): (&DeviceName, u64),
+    import: &Import<'_>,
     applied: &mut Applied,
 ) -> Result<(), StorageFault> {
     let (Some(author), Some((app_id, body))) = (
@@ -205,10 +207,10 @@ fn add(
             clean_name(&part.author_name, &author),
             app_id,
             body,
-            moment(part.sent_at_ms),
-            moment(part.stored_at_ms.min(now_ms)),
-            part.expires_at_ms.map(moment),
-            admitter.as_str(),
+            clamp_time(part.sent_at_ms),
+            clamp_time(part.stored_at_ms.min(import.now_ms)),
+            part.expires_at_ms.map(clamp_time),
+            import.offer.name.as_str(),
         ],
     )?;
     if added > 0 {
@@ -229,8 +231,9 @@ pub(super) fn add_reactions(
         if let Some(member) =
             MemberId::parse(&reaction.member).filter(|_| is_emoji(&reaction.emoji))
         {
-            let name = clean_name(&reaction.name, &member);
-            actions::set_reaction(connection, position, (&member, &name), 0, &reaction.emoji)?;
+            let name = &clean_name(&reaction.name, &member);
+            let sender = actions::Sender { id: &member, name };
+            actions::set_reaction(connection, position, sender, 0, &reaction.emoji)?;
         }
     }
     Ok(())

@@ -19,7 +19,7 @@ use crate::core::receipts::Peer;
 use crate::core::timing::{READ_RECEIPT_MESSAGES_MAX, RESEND_HISTORY_MAX};
 use crate::db::{Queries as _, fault, integer, number};
 
-/// Records the counter of an own message, if it has one.
+/// Records the receipt counter of a message that this device wrote, if it has one.
 pub(super) fn count_message(
     connection: &Connection,
     body: &[u8],
@@ -28,7 +28,7 @@ pub(super) fn count_message(
     count(connection, counted(body), Some(position), None)
 }
 
-/// Keeps an own action to be sent again. An edit replaces the earlier edits of its message.
+/// Saves an action from this device for resending. An edit replaces earlier edits of its message.
 pub(super) fn count_action(
     connection: &Connection,
     body: &[u8],
@@ -124,7 +124,7 @@ impl Store {
         let sql = "SELECT counter, checksum FROM counted ORDER BY counter DESC LIMIT 1";
         let (counter, checksum) = self.connection.tuples(sql)?.pop().unwrap_or_default();
         let peers = self.connection.tuples("SELECT member, state FROM peer")?;
-        // A state that can't be read starts anew, which at worst repeats some messages.
+        // A peer state that can't be decoded is dropped, which at worst resends some messages.
         let peers = peers
             .into_iter()
             .filter_map(|(member, state): (_, Vec<u8>)| {
@@ -155,7 +155,7 @@ impl Store {
         counter: u64,
         member: &MemberId,
     ) -> Result<Option<Resendable>, StorageFault> {
-        // Both a message and its edit have a position.
+        // Rows with a position are messages or edits. They contain text, so check the audience.
         let sql = "SELECT position FROM counted WHERE counter = ?1 AND position IS NOT NULL";
         if let Some(position) = self.connection.optional(sql, [integer(counter)])?
             && !self.may_be_sent(number(position)?, member)?

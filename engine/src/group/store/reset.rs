@@ -16,8 +16,8 @@ use crate::db::{OpenFault, Queries, begin, fault};
 use crate::keys::IdentityId;
 
 impl Store {
-    /// Empties the store at `path` and makes it anew with `fresh` as the identity in use: all
-    /// in one transaction, and so that it is listed until somebody has seen it. Refuses one that isn't below `floor`.
+    /// Drops and recreates all tables in one transaction, with `fresh` as the identity, and adds a
+    /// `StoreReset` issue to inform the user. Fails unless the store's version is below `floor`.
     pub(crate) fn reset(
         floor: u32,
         path: &Path,
@@ -42,7 +42,7 @@ impl Store {
                 .map_err(fault)?;
         }
         schema::make(&transaction, fresh)?;
-        // Nobody can say any more whether there was a group.
+        // The old data is unreadable, so assume that the device has been in a group.
         transaction.write("UPDATE device SET was_member = 1", [])?;
         issues::add(&transaction, now_ms, &DeliveryIssue::StoreReset)?;
         transaction.commit().map_err(fault)?;
@@ -50,7 +50,7 @@ impl Store {
     }
 }
 
-/// A table that is left; those that own others go first.
+/// Returns the next table to drop. Virtual tables come first, because they own shadow tables.
 fn next_table(connection: &Connection) -> Result<Option<String>, StorageFault> {
     connection.optional(
         "SELECT name FROM pragma_table_list

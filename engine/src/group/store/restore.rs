@@ -1,4 +1,4 @@
-//! Reads back everything that the machine needs to go on.
+//! Loads the [`Snapshot`] from which the state machine is rebuilt.
 
 use rusqlite::Connection;
 use sealpost_protocol::control_message::RefusalReason;
@@ -55,12 +55,12 @@ impl Store {
             held: held(connection)?,
             membership,
         };
-        self.add_sends_left(&mut snapshot)?;
+        self.add_pending_sends(&mut snapshot)?;
         Ok(snapshot)
     }
 }
 
-/// The group's name, and whether it was given on this device.
+/// Reads the group's name, and whether this device set it.
 fn group_name(connection: &Connection) -> Result<(Option<GroupName>, bool), StorageFault> {
     let (text, version, is_mine): (Option<String>, i64, bool) =
         connection.tuple("SELECT label, label_version, label_is_mine FROM device", [])?;

@@ -1,4 +1,4 @@
-//! The tables `pin` and `member_change`, and the group's access token.
+//! Stores the members' pinned keys and names, the log of their changes, and the relay access token.
 
 use rusqlite::{Row, Transaction, params};
 use sealpost_protocol::access::AccessToken;
@@ -15,7 +15,7 @@ use crate::core::history::PAGE_ROWS_MAX;
 use crate::core::roster::{MemberChange, MemberChangeKind, Pin, Roster};
 use crate::db::{Queries as _, fault, integer, number};
 
-/// How many lines of history one member has, so that its renames can't push out those of others.
+/// The limit on history entries per member, so that one member's renames can't evict the others'.
 const CHANGES_PER_MEMBER_MAX: i64 = 100;
 
 pub(super) fn save_pin(transaction: &Transaction<'_>, pin: &Pin) -> Result<(), StorageFault> {
@@ -66,7 +66,7 @@ pub(super) fn note(
 }
 
 impl Store {
-    /// Reads the pins and the access token.
+    /// Reads the pins, the access token and the conversation state.
     pub(crate) fn roster(&self) -> Result<Roster, StorageFault> {
         let sql = "SELECT member, noise, name, listed_noise, listed_name, announcement, sequence,
                        sent FROM pin";
@@ -87,7 +87,7 @@ impl Store {
         })
     }
 
-    /// The newest `limit` lines of the history of pins, but a page at most, newest first.
+    /// Returns up to `limit` entries of the member history, at most one page, newest first.
     pub(crate) fn member_changes(&self, limit: usize) -> Result<Vec<MemberChange>, StorageFault> {
         let sql = "SELECT seen_ms, member, name, kind, other_name, number FROM member_change
                    ORDER BY id DESC LIMIT ?1";

@@ -1,4 +1,4 @@
-//! The runs of this device on this store: what tells a store from its copies.
+//! Stores a random marker for each time the group was opened, to detect copies of the store.
 
 use std::collections::BTreeSet;
 
@@ -7,12 +7,12 @@ use crate::core::error::StorageFault;
 use crate::core::run_marker::RunMarker;
 use crate::db::Queries as _;
 
-/// How many runs are kept. A marker comes back from the relay within its life at most; a
-/// device that started more often than this meanwhile may take its own for a copy's.
+/// How many run markers are kept. If the device restarts more often than this while one of its
+/// markers waits on the relay, it mistakes that marker for one from a copy of the device.
 const RUNS_MAX: i64 = 4_096;
 
 impl Store {
-    /// The runs that were made on this store.
+    /// Returns the markers of the runs that have used this store.
     pub(crate) fn runs(&self) -> Result<BTreeSet<RunMarker>, StorageFault> {
         let rows = self.connection.tuples("SELECT marker FROM run")?;
         Ok(rows
@@ -21,7 +21,7 @@ impl Store {
             .collect())
     }
 
-    /// Notes a run. Durable on return.
+    /// Records a run's marker and drops those beyond [`RUNS_MAX`]. Durable on return.
     pub(crate) fn add_run(&self, run: &RunMarker) -> Result<(), StorageFault> {
         let sql = "INSERT INTO run (marker) VALUES (?1)";
         self.connection.run(sql, [run.as_bytes()])?;

@@ -25,54 +25,56 @@ use crate::core::error::StorageFault;
 use crate::core::issue::DeliveryIssue;
 use crate::core::step::Change;
 use crate::db::encrypted::is_outdated;
-use crate::db::file::{beside, copy, free_place, put, remove};
+use crate::db::file::{beside, copy, next_damaged_path, put, remove};
 use crate::db::{OpenFault, Queries, fault, io_fault};
 use crate::keys::IdentityId;
 use crate::os::durable_file;
 
-/// How often the file is opened anew in the search for readable rows between damaged pages.
+/// After this many read failures, the search for readable rows between damaged pages stops.
 const FAILURES_MAX: u32 = 2_000;
 
-/// Ends the name of the file that asks for a repair at the next start.
-const MARK: &str = ".repair-wanted";
+/// The suffix of the marker file that requests a repair at the next start.
+const MARKER: &str = ".repair-wanted";
 
-/// What the mark holds once the new store is complete and only has to be put in place.
+/// The marker file's content once the repaired store is complete and only needs to be renamed.
 const READY: &[u8] = b"ready";
 
-/// Ends the name of the new store until it is put in place.
+/// The suffix of the repaired store until it replaces the damaged one.
 const FRESH: &str = ".repair";
 
-/// The tables that an earlier version set aside and that are moved in steps (schema.rs), and
-/// what their names end with meanwhile.
+/// The tables that the migration from version 3 moves in batches (`schema.rs`). Rows that haven't
+/// been moved yet are in a table whose name ends in [`MOVED_FROM`].
 const MOVED: [&str; 2] = ["outbox_message", "outbox_entry"];
 const MOVED_FROM: &str = "_3";
 
-/// Repairs the store at `path`, if `is_whole` says that the group can go on from the result.
+/// Replaces the store at `path` with its readable rows, provided that `is_usable` accepts the
+/// result.
 pub(crate) fn repair(
     floor: u32,
     path: &Path,
     key: &[u8; 32],
     first: &IdentityId,
     now_ms: u64,
-    is_whole: impl FnOnce(&Store) -> bool,
+    is_usable: impl FnOnce(&Store) -> bool,
 ) -> Result<(), OpenFault> {
-    let kept = free_place(path)?;
+    let kept = next_damaged_path(path)?;
     let fresh = beside(path, FRESH);
     let mut outcome = copy(path, &kept)
         .and_then(|()| remove(&fresh))
         .map_err(|error| io_fault(&error).into())
-        .and_then(|()| take_over(floor, &kept, &fresh, key, first, now_ms, is_whole).map(drop))
+        .and_then(|()| copy_readable(floor, &kept, &fresh, key, first, now_ms, is_usable).map(drop))
         .and_then(|()| make_ready(path).map_err(|error| io_fault(&error).into()));
     if outcome.is_err() {
-        // Asked for once, whatever came of it. First: without the new store it must not be ready.
-        drop(durable_file::remove(&beside(path, MARK)));
-        // What can't be removed is only in the way of the next attempt, which does it first.
+        // A failed repair isn't retried. Remove the marker first, so that it never says `READY`
+        // while the new store is missing.
+        drop(durable_file::remove(&beside(path, MARKER)));
+        // Leftover files are harmless: the next attempt clears its destination first.
         drop(remove(&fresh));
         drop(remove(&kept));
     } else {
         outcome = finish(path).map_err(OpenFault::from);
     }
-    // Reading left an empty WAL beside the kept file, where it had none.
+    // Opening the damaged copy creates an empty WAL if it had none, so remove that.
     let wal = beside(&kept, "-wal");
     if fs::metadata(&wal).is_ok_and(|found| found.len() == 0) {
         drop(durable_file::remove_unsynced(&wal));
@@ -80,25 +82,25 @@ pub(crate) fn repair(
     outcome
 }
 
-/// Says that the new store only has to be put in place: all of it is in its file.
+/// Writes `READY` to the marker file. Fails if part of the new store is still in its WAL.
 fn make_ready(path: &Path) -> io::Result<()> {
     let wal = beside(&beside(path, FRESH), "-wal");
     if fs::metadata(&wal).is_ok_and(|found| found.len() > 0) {
         return Err(io::Error::other("the new store has a log"));
     }
-    durable_file::replace(&beside(path, MARK), READY)
+    durable_file::replace(&beside(path, MARKER), READY)
 }
 
-/// Puts a repaired store in place, where a stop or a fault has kept it from there. Until that
-/// is done the store must not be opened: the file may be the damaged one, without its WAL.
+/// Moves a repaired store into place, if one is ready. Call it before opening the store: after an
+/// interrupted repair, `path` may be the damaged file without its WAL.
 pub(crate) fn finish(path: &Path) -> Result<(), StorageFault> {
-    let mark = beside(path, MARK);
+    let mark = beside(path, MARKER);
     let finished = match fs::read(&mark) {
-        Ok(said) if said == READY => {
+        Ok(content) if content == READY => {
             let fresh = beside(path, FRESH);
             let put = match fresh.try_exists() {
                 Ok(true) => put(&fresh, path),
-                // It is in place.
+                // The rename has already happened, so only the marker is left to remove.
                 found => found.map(drop),
             };
             put.and_then(|()| durable_file::remove(&mark))
@@ -109,25 +111,24 @@ pub(crate) fn finish(path: &Path) -> Result<(), StorageFault> {
     finished.map_err(|error| io_fault(&error))
 }
 
-/// Asks for a repair at the next start: the damage showed while the store was open.
+/// Requests a repair at the next start, for damage that was found while the store was open.
 pub(crate) fn want(path: &Path) {
-    // On a full or broken disk it shows again.
-    drop(fs::write(beside(path, MARK), b""));
+    // If the marker can't be written, a later read will detect the damage again.
+    drop(fs::write(beside(path, MARKER), b""));
 }
 
-/// Whether a repair was asked for.
 pub(crate) fn is_wanted(path: &Path) -> bool {
-    beside(path, MARK).exists()
+    beside(path, MARKER).exists()
 }
 
-fn take_over(
+fn copy_readable(
     floor: u32,
     kept: &Path,
     fresh: &Path,
     key: &[u8; 32],
     first: &IdentityId,
     now_ms: u64,
-    is_whole: impl FnOnce(&Store) -> bool,
+    is_usable: impl FnOnce(&Store) -> bool,
 ) -> Result<u32, OpenFault> {
     let mut source = Source::open(kept, key)?;
     source.check_version(floor)?;
@@ -165,8 +166,8 @@ fn take_over(
              COMMIT; PRAGMA foreign_keys = ON;",
         )
         .map_err(fault)?;
-    target.finish_sends_left()?;
-    if !is_whole(&target) {
+    target.finish_pending_sends()?;
+    if !is_usable(&target) {
         return Err(StorageFault::Damaged.into());
     }
     let repaired = Change::IssueAdded {
@@ -178,8 +179,8 @@ fn take_over(
     Ok(source.failures)
 }
 
-/// Copies what can be read of the store at `path` into a new one in the folder `scratch`, and
-/// leaves `path` as it is. Says whether there is anything that can't be read.
+/// Copies the readable rows of the store at `path` into a new store in the folder `scratch`,
+/// without changing `path`. Returns the new store, and whether anything was unreadable.
 pub(crate) fn read_out(
     path: &Path,
     key: &[u8; 32],
@@ -188,8 +189,8 @@ pub(crate) fn read_out(
     now_ms: u64,
 ) -> Result<(Store, bool), OpenFault> {
     let fresh = beside(path, FRESH);
-    let is_ready = fs::read(beside(path, MARK)).is_ok_and(|said| said == READY);
-    // A repaired store that a stop kept from its place is the one that counts.
+    let is_ready = fs::read(beside(path, MARKER)).is_ok_and(|content| content == READY);
+    // If a repair was interrupted just before its rename, read the repaired store instead.
     let from = if is_ready && fresh.exists() {
         &fresh
     } else {
@@ -197,19 +198,19 @@ pub(crate) fn read_out(
     };
     let (kept, read) = (scratch.join("kept.db"), scratch.join("read.db"));
     copy(from, &kept).map_err(|error| io_fault(&error))?;
-    let failures = take_over(FLOOR, &kept, &read, key, first, now_ms, |_| true)?;
-    // Its place is on another disk, perhaps a small one.
+    let failures = copy_readable(FLOOR, &kept, &read, key, first, now_ms, |_| true)?;
+    // Free the space early, because `scratch` may be on a small disk.
     drop(remove(&kept));
     let store = Store::open(&read, key, first)?;
-    // Under another key, or without its first page, a store reads as an empty one.
+    // With a wrong key or a damaged first page, nothing is copied. Report that as an error.
     if failures > 0 && store.identity().is_err() && store.message_count()? == 0 {
         return Err(StorageFault::Damaged.into());
     }
     Ok((store, failures > 0))
 }
 
-/// No position of a message that is lost is given to another one: what was read, withdrawn and
-/// shown goes by positions.
+/// Raises the position counter above every position that is still referenced. Otherwise a new
+/// message could reuse a lost message's position and inherit its read or delivery state.
 const KEEP_POSITIONS: &str = "
     INSERT INTO sqlite_sequence (name, seq) SELECT 'message', 0
         WHERE NOT EXISTS (SELECT 1 FROM sqlite_sequence WHERE name = 'message');
@@ -219,11 +220,10 @@ const KEEP_POSITIONS: &str = "
         (SELECT coalesce(max(position), 0) FROM counted),
         (SELECT coalesce(max(position), 0) FROM resend)) WHERE name = 'message';";
 
-/// A table and how its rows are reached.
 #[derive(Clone)]
 struct Table {
     name: String,
-    /// What it is called in the damaged file.
+    /// The table's name in the damaged file.
     source: String,
     columns: Vec<String>,
     has_rowid: bool,
@@ -232,7 +232,7 @@ struct Table {
 }
 
 impl Table {
-    /// Its rows that an earlier version wrote and that aren't moved yet.
+    /// The same table, read from the version 3 table whose rows a migration hasn't moved yet.
     fn before_it_moved(&self) -> Self {
         Self {
             source: format!("{}{MOVED_FROM}", self.name),
@@ -241,7 +241,7 @@ impl Table {
     }
 }
 
-/// The tables to copy. Those of the search are refilled from the messages.
+/// Lists the tables to copy. The search tables are left out, because they are rebuilt later.
 fn tables(connection: &Connection) -> rusqlite::Result<Vec<Table>> {
     let mut statement = connection.prepare(
         "SELECT name, wr FROM pragma_table_list
@@ -298,28 +298,28 @@ impl<'a> Source<'a> {
         })
     }
 
-    /// Refuses what was written by a newer version, or by one that is too old. Where the version
-    /// is what was damaged, the rest may not be.
+    /// Fails if the store is too new or too old. An unreadable version is accepted, because the
+    /// other tables may be intact.
     fn check_version(&mut self, floor: u32) -> Result<(), OpenFault> {
         match schema::version(&self.connection) {
             Ok(found) if is_outdated(found, floor) => Err(OpenFault::Outdated { found }),
             Err(too_new @ OpenFault::TooNew { .. }) => Err(too_new),
             Ok(_) => Ok(()),
-            Err(_) => self.open_anew(),
+            Err(_) => self.reopen(),
         }
     }
 
-    fn open_anew(&mut self) -> Result<(), OpenFault> {
+    fn reopen(&mut self) -> Result<(), OpenFault> {
         self.failures = self.failures.saturating_add(1);
         self.connection = connect(self.path, self.key)?;
         Ok(())
     }
 
-    /// Takes over how far the numbers of rows have come, so that none is given twice.
+    /// Copies the `AUTOINCREMENT` counters, so that no row id is reused.
     fn copy_sequences(&mut self, target: &Connection) -> Result<(), OpenFault> {
         let sql = "SELECT name, seq FROM sqlite_sequence";
         let Ok(found) = self.connection.tuples::<(String, i64)>(sql) else {
-            return self.open_anew();
+            return self.reopen();
         };
         for (name, seq) in found {
             for sql in [
@@ -334,10 +334,10 @@ impl<'a> Source<'a> {
         Ok(())
     }
 
-    /// Copies from both ends up to what can't be read, then looks in between.
+    /// Copies a table from both ends up to the first unreadable rows, then bisects the gap.
     fn copy_table(&mut self, table: &Table, target: &Connection) -> Result<(), OpenFault> {
         let order = &table.order;
-        let Some(table) = &self.shared_part(table) else {
+        let Some(table) = &self.common_columns(table) else {
             return Ok(());
         };
         let (last, is_all) = self.copy(table, target, &format!("ORDER BY {order}"))?;
@@ -357,10 +357,10 @@ impl<'a> Source<'a> {
         Ok(())
     }
 
-    /// The columns that the damaged file has, too: one of an earlier version lacks some, or the
-    /// whole table. `None` where there is nothing to copy.
-    fn shared_part(&self, table: &Table) -> Option<Table> {
-        // Where even that can't be read, the rows are tried and fail one by one.
+    /// Restricts `table` to the columns that the damaged file has, since it may have an older
+    /// schema. Returns `None` if the file lacks the table.
+    fn common_columns(&self, table: &Table) -> Option<Table> {
+        // If the column list is unreadable, assume that all columns exist and try the rows anyway.
         let there = names(&self.connection, &table.source, "cid >= 0").ok();
         let is_there = |column: &String| there.as_ref().is_none_or(|there| there.contains(column));
         let columns = table.columns.iter().filter(|column| is_there(column));
@@ -371,7 +371,7 @@ impl<'a> Source<'a> {
         })
     }
 
-    /// Copies what can be read of the rows from `low` to `high`.
+    /// Copies the readable rows with ids from `low` to `high`, halving the range after a failure.
     fn search(
         &mut self,
         table: &Table,
@@ -393,8 +393,8 @@ impl<'a> Source<'a> {
         self.search(table, target, middle.saturating_add(1), high)
     }
 
-    /// Copies rows until one can't be read. Returns the row id of the last one, and whether
-    /// that was all.
+    /// Copies rows until one is unreadable. Returns the id of the last copied row, and whether all
+    /// selected rows were copied.
     fn copy(
         &mut self,
         table: &Table,
@@ -424,17 +424,17 @@ impl<'a> Source<'a> {
         };
         match read() {
             Ok(()) => Ok((last, true)),
-            // A row that the new store doesn't take isn't what was written.
+            // A constraint violation means a damaged source row. Any other write error is fatal.
             Err(Fault::Write(error)) if !is_refused(&error) => Err(fault(error).into()),
             Err(_) => {
-                self.open_anew()?;
+                self.reopen()?;
                 Ok((last, false))
             }
         }
     }
 }
 
-/// Which side a row failed on.
+/// Whether a row failed to be read from the damaged store or to be written to the new one.
 enum Fault {
     Read,
     Write(rusqlite::Error),

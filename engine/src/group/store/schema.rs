@@ -1,9 +1,9 @@
-//! The versions of the store and the way from each to the next.
+//! The schema migrations of a group's store.
 //!
-//! Script *n* leads from version *n* to *n* + 1; version 0 is a file without tables. All
-//! scripts that are needed run in one transaction; what may be large is set aside by it under
-//! another name and moved in steps, before anything is read, by this start or the next. A store below the floor can't be migrated
-//! and is reset; the floor is the first version, so there is none yet.
+//! Script *n* migrates from version *n* to *n* + 1, and version 0 is an empty database. All pending
+//! scripts run in one transaction. They only rename a table that may be large; its rows are then
+//! moved in batches before the store is used, resuming after a crash. A store older than [`FLOOR`]
+//! is reset instead of migrated, which applies to no version yet.
 
 use rusqlite::{Connection, Transaction, params};
 
@@ -32,20 +32,19 @@ pub(super) const MIGRATIONS: [&str; 13] = [
 #[cfg(test)]
 pub(super) const VERSION: u32 = MIGRATIONS.len() as u32;
 
-/// The oldest version that is migrated. It moves only with a release that resets what is
-/// older, and says so.
+/// The oldest version that can be migrated. Raising it resets older stores, so a release that does
+/// so must announce it.
 pub(crate) const FLOOR: u32 = 1;
 
-/// The version of the store, read under its key. The first read of the file: a wrong key
-/// and a store that is open elsewhere show here.
+/// Reads the schema version. Fails on a wrong key, a locked file or a version that is too new.
 pub(super) fn version(connection: &Connection) -> Result<u32, OpenFault> {
     encrypted::version(connection, &MIGRATIONS)
 }
 
-/// How many messages of an outbox are moved at once. A body has up to 60 KiB.
+/// How many outbox messages a migration moves per transaction. A body has up to 60 KiB.
 const MESSAGES_AT_ONCE: i64 = 100;
 
-/// Brings a store of version `found` to the present one.
+/// Migrates a store from version `found` to the current version.
 pub(super) fn migrate(
     connection: &mut Connection,
     found: u32,
@@ -56,7 +55,7 @@ pub(super) fn migrate(
     Ok(())
 }
 
-/// Moves the next messages of the outbox that version 3 wrote. Returns whether there are none.
+/// Moves one batch of the version 3 outbox to the current tables. Returns `true` when it is done.
 pub(super) fn move_outbox(connection: &mut Connection) -> Result<bool, StorageFault> {
     let is_there: bool = connection.value(
         "SELECT EXISTS (SELECT 1 FROM sqlite_master WHERE name = 'outbox_message_3')",
@@ -97,7 +96,7 @@ fn move_rows(transaction: &Transaction<'_>) -> rusqlite::Result<()> {
     Ok(())
 }
 
-/// Makes the tables of an earlier version, to see what becomes of such a store.
+/// Creates the schema of an earlier version, for testing migrations.
 #[cfg(test)]
 pub(super) fn make_earlier(
     version: usize,
@@ -126,14 +125,13 @@ pub(super) fn fill_earlier_outbox(
     connection.execute_batch(&fill).unwrap();
 }
 
-/// Plays a stop right after the tables of that store were set aside.
+/// Simulates a crash while migrating from version 3, before any outbox rows have been moved.
 #[cfg(test)]
 pub(super) fn begin_migration(connection: &mut Connection, first: &IdentityId) {
     migrate_by(&MIGRATIONS, connection, 3, first).unwrap();
 }
 
-/// Brings a store of version `found` to the one that `scripts` lead to: all the way or not at
-/// all.
+/// Runs the `scripts` that a store of version `found` needs, in one transaction.
 fn migrate_by(
     scripts: &[&str],
     connection: &mut Connection,
@@ -145,7 +143,7 @@ fn migrate_by(
     })
 }
 
-/// Makes everything anew in an emptied store.
+/// Creates the current schema and the device's row in an empty database.
 pub(super) fn make(transaction: &Transaction<'_>, first: &IdentityId) -> Result<(), StorageFault> {
     encrypted::run_scripts(&MIGRATIONS, transaction, 0)?;
     add_device(transaction, 0, first)
@@ -174,7 +172,7 @@ mod tests {
         "ALTER TABLE device ADD COLUMN mood TEXT; UPDATE device SET mood = 'new';";
     const BROKEN: &str = "CREATE TABLE half (id INTEGER) STRICT; INSERT INTO nowhere VALUES (1);";
 
-    /// A store of an earlier version, with something in it.
+    /// Creates a store of an earlier version, with a group name and a sequence number.
     fn store_of(version: usize) -> Connection {
         let mut connection = Connection::open_in_memory().unwrap();
         migrate_by(&MIGRATIONS[..version], &mut connection, 0, &FIRST).unwrap();
@@ -202,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn what_becomes_of_a_store_depends_on_its_version_and_the_floor() {
+    fn version_check_detects_outdated_and_too_new_stores() {
         use encrypted::is_outdated;
         for floor in FLOOR..=VERSION {
             assert!(!is_outdated(0, floor), "nothing is lost there");
@@ -229,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn every_earlier_version_is_brought_to_the_present_one_and_keeps_its_rows() {
+    fn every_earlier_version_migrates_and_keeps_its_rows() {
         let mut newest = store_of(MIGRATIONS.len());
         migrate(&mut newest, VERSION, &FIRST).unwrap();
         let fresh = schema_of(&newest);
@@ -250,11 +248,11 @@ mod tests {
     }
 
     #[test]
-    fn no_request_of_an_earlier_version_becomes_a_refused_one() {
+    fn migration_never_marks_a_pending_join_as_refused() {
         let join = "INSERT INTO pending_join
                 (one, admitter_noise, admitter_signing, secret, confirmed)
             VALUES (1, zeroblob(32), zeroblob(32), zeroblob(32), 0);";
-        // Of a message of an earlier group, say, that is deleted: no other row knows it.
+        // An issue whose message exists in no other table, such as a deleted one of an old group.
         let issue = "INSERT INTO delivery_issue (at_ms, code, message)
             VALUES (1, 'sendFailed.malformed', zeroblob(32));";
         let waits = "INSERT INTO outbox_message (sequence, kind, sent_at_ms, body)
@@ -273,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn a_store_of_an_earlier_version_in_which_something_happened_was_in_a_group() {
+    fn migration_infers_was_member_from_phase_and_history() {
         let message =
             "INSERT INTO message (id, own, author, author_name, body, sent_at_ms, stored_at_ms)
             VALUES (zeroblob(32), 1, 'a', 'A', x'00', 1, 1);";
@@ -317,7 +315,7 @@ mod tests {
             })
             .unwrap();
         assert_eq!(mood, "new");
-        // For this version it is too new now.
+        // The extra migration has made the store too new for this release.
         let newer = OpenFault::TooNew {
             found: next,
             known: VERSION,

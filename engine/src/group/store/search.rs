@@ -1,17 +1,16 @@
 //! Search in the message history.
 //!
-//! Owns the table `search`: the three-letter pieces of every folded text and of its sender's
-//! name (`folding.rs`). It only says which messages are worth a look; each is folded again and
-//! compared, so what is answered never rests on it. Terms of one or two letters have no such piece:
-//! for them the messages themselves are looked at.
+//! The table `search` is a trigram index of each text and its sender's name, folded to ignore case
+//! and accents (`core::folding`). It only selects candidates, each of which is then matched in
+//! full. If all terms are shorter than a trigram, the messages are scanned instead.
 //!
 //! Erasing a text from that index costs many times as much as deleting its message, and messages
 //! with a timer are all erased, often together. Their folded texts are therefore in the plain table
 //! `search_expiring`, which a search scans.
 //!
-//! A text is added after its message, in steps while nothing else goes on. Neither `send` nor a
-//! full inbox pays for it, and an old store is taken up the same way. A search writes nothing, so
-//! that a full disk doesn't keep it: messages behind the index are looked at themselves.
+//! Messages are indexed in batches while the group is idle, so sending and receiving don't pay for
+//! it. A search scans the messages that aren't indexed yet. It never writes, so it also works on a
+//! full disk.
 
 use std::collections::BTreeSet;
 
@@ -24,59 +23,57 @@ use crate::core::folding::Folded;
 use crate::core::history::{PAGE_ROWS_MAX, SearchHit, StoredMessage};
 use crate::db::{Queries as _, fault, integer, number};
 
-/// How many texts one step adds, and how many bytes of them: what a step takes is what a
-/// question of the window may have to wait.
+/// The maximum rows and text bytes per indexing step, which bound how long it blocks other calls.
 const STEP_ROWS_MAX: i64 = 200;
 const STEP_BYTES_MAX: usize = 256 * 1_024;
 
-/// How many messages one step of a search looks at.
-const LOOK_ROWS_MAX: i64 = 500;
+/// How many candidate messages one search step examines.
+const SCAN_ROWS_MAX: i64 = 500;
 
-/// How much of a question is taken: bytes, terms, and pieces that the index is asked for.
+/// Limits on a query's bytes, terms and trigrams. Anything beyond them is ignored.
 const QUERY_BYTES_MAX: usize = 1_024;
 const TERMS_MAX: usize = 16;
-const PIECES_MAX: usize = 24;
+const TRIGRAMS_MAX: usize = 24;
 
-/// How many places of each term are named in a text.
-const PLACES_MAX: usize = 100;
+/// How many matches of each term are reported per message.
+const MATCHES_MAX: usize = 100;
 
-/// Letters in a piece.
-const PIECE: usize = 3;
+const TRIGRAM_CHARS: usize = 3;
 
-/// An expression for the last position that either table holds, or 0.
+/// An SQL expression for the highest position in `search` or `search_expiring`, or 0.
 const LAST_INDEXED: &str = "max((SELECT coalesce(max(id), 0) FROM search_docsize),
     (SELECT coalesce(max(position), 0) FROM search_expiring))";
 
-/// What is looked for: messages that hold every term.
+/// A parsed search query. A message matches if it contains every term.
 pub(crate) struct Query {
     terms: Vec<String>,
-    /// For the index; `None` where no term is long enough.
-    pieces: Option<String>,
+    /// The FTS5 `MATCH` expression, or `None` if no term is long enough to have a trigram.
+    trigrams: Option<String>,
     /// Whether a term may be in the sender's name instead of the text.
     matches_senders: bool,
 }
 
-/// What one step of a search found.
+/// The result of one search step.
 pub(crate) struct Found {
-    /// Newest first.
+    /// The matching messages, newest first.
     pub(crate) hits: Vec<SearchHit>,
-    /// Before which position the next step looks on; `None` at the end.
-    pub(crate) rest: Option<u64>,
+    /// The `before` position for the next step, or `None` if the search is complete.
+    pub(crate) next_before: Option<u64>,
 }
 
 impl Query {
-    /// Reads a question; `None` where it holds nothing to look for.
+    /// Parses a search query. Returns `None` if it has no terms.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let end = text.floor_char_boundary(QUERY_BYTES_MAX);
         let folded = Folded::of(text.get(..end)?);
         let terms: BTreeSet<&str> = folded.text().split_whitespace().take(TERMS_MAX).collect();
         let terms: Vec<String> = terms.into_iter().map(str::to_owned).collect();
-        let pieces: BTreeSet<String> = terms.iter().flat_map(|term| pieces_of(term)).collect();
-        let pieces: Vec<String> = pieces.into_iter().take(PIECES_MAX).collect();
+        let trigrams: BTreeSet<String> = terms.iter().flat_map(|term| trigrams_of(term)).collect();
+        let trigrams: Vec<String> = trigrams.into_iter().take(TRIGRAMS_MAX).collect();
         let is_any = !terms.is_empty();
         is_any.then(|| Self {
             terms,
-            pieces: (!pieces.is_empty()).then(|| pieces.join(" AND ")),
+            trigrams: (!trigrams.is_empty()).then(|| trigrams.join(" AND ")),
             matches_senders: false,
         })
     }
@@ -89,13 +86,13 @@ impl Query {
         }
     }
 
-    /// Where the terms stand in the text of a message that matches all of them, in order.
+    /// Returns the sorted byte ranges of the matches in the text, or `None` unless all terms match.
     fn places(&self, message: &StoredMessage) -> Option<Vec<std::ops::Range<usize>>> {
         let folded = Folded::of(message.content.text()?);
         let sender = self.matches_senders.then(|| Folded::of(&sender(message)));
         let mut places = Vec::new();
         for term in &self.terms {
-            let found = folded.find(term, PLACES_MAX);
+            let found = folded.find(term, MATCHES_MAX);
             let is_sender = sender
                 .as_ref()
                 .is_some_and(|name| name.text().contains(term));
@@ -105,7 +102,7 @@ impl Query {
             places.extend(found);
         }
         places.sort_by_key(|place| (place.start, place.end));
-        // Terms may overlap; what is marked may not.
+        // Merge overlapping and adjacent ranges, so that they can be highlighted.
         places.dedup_by(|next, last| {
             let is_joined = next.start <= last.end;
             if is_joined {
@@ -123,16 +120,16 @@ fn sender(message: &StoredMessage) -> String {
     format!("{} {phone}", message.author_name)
 }
 
-/// The pieces of a term as the index is asked for them.
-fn pieces_of(term: &str) -> Vec<String> {
+/// Returns a term's trigrams as quoted FTS5 strings.
+fn trigrams_of(term: &str) -> Vec<String> {
     let letters: Vec<char> = term.chars().collect();
     letters
-        .windows(PIECE)
-        // It would end the question.
-        .filter(|piece| !piece.contains(&'\0'))
-        .map(|piece| {
-            let piece: String = piece.iter().collect();
-            format!("\"{}\"", piece.replace('"', "\"\""))
+        .windows(TRIGRAM_CHARS)
+        // A NUL would terminate the `MATCH` expression.
+        .filter(|trigram| !trigram.contains(&'\0'))
+        .map(|trigram| {
+            let trigram: String = trigram.iter().collect();
+            format!("\"{}\"", trigram.replace('"', "\"\""))
         })
         .collect()
 }
@@ -149,8 +146,8 @@ fn index(connection: &Connection, message: &StoredMessage) -> Result<(), Storage
     connection.write(sql, params![position, folded.text()])
 }
 
-/// Brings the index up to date with a message that was edited or added among older ones, unless the
-/// index has yet to reach it.
+/// Reindexes a message that was edited or inserted among older ones. Does nothing if background
+/// indexing hasn't reached its position yet.
 pub(super) fn reindex(connection: &Connection, position: u64) -> Result<(), StorageFault> {
     let sql = format!(
         "SELECT {COLUMNS} FROM message
@@ -158,7 +155,7 @@ pub(super) fn reindex(connection: &Connection, position: u64) -> Result<(), Stor
     );
     let found = connection.all(&sql, [integer(position)], read_message)?;
     for message in found {
-        // The author's copy of a passed-on message may belong in the other table.
+        // Delete from both tables: replacing a passed-on message may add or remove its timer.
         for sql in [
             "DELETE FROM search WHERE rowid = ?1",
             "DELETE FROM search_expiring WHERE position = ?1",
@@ -178,7 +175,7 @@ pub(super) fn empty(connection: &Connection) -> Result<(), StorageFault> {
 }
 
 impl Store {
-    /// Adds the next texts to the index. Returns whether it holds all of them now.
+    /// Indexes the next batch of messages. Returns `true` if there was nothing left to index.
     pub(crate) fn index_step(&self) -> Result<bool, StorageFault> {
         let next = self.unindexed()?;
         if next.is_empty() {
@@ -192,7 +189,7 @@ impl Store {
         Ok(false)
     }
 
-    /// The next messages that the index doesn't hold: those behind the last one it does.
+    /// Returns the next batch of messages after the last indexed one.
     fn unindexed(&self) -> Result<Vec<StoredMessage>, StorageFault> {
         let mut statement = self
             .connection
@@ -214,7 +211,7 @@ impl Store {
         Ok(found)
     }
 
-    /// One step of a search: up to `limit` messages before `before` that hold all of it.
+    /// Runs one search step, which finds up to `limit` matches before position `before`.
     pub(crate) fn search(
         &self,
         query: &Query,
@@ -222,8 +219,8 @@ impl Store {
         limit: usize,
     ) -> Result<Found, StorageFault> {
         let before = before.map_or(i64::MAX, integer);
-        match &query.pieces {
-            Some(pieces) => {
+        match &query.trigrams {
+            Some(trigrams) => {
                 if let Some(found) = self.search_unindexed(query, before, limit)? {
                     return Ok(found);
                 }
@@ -237,9 +234,9 @@ impl Store {
                      ORDER BY position DESC LIMIT ?2"
                 );
                 let longest = query.terms.iter().max_by_key(|term| term.len());
-                self.look(
+                self.scan(
                     &sql,
-                    &[&before, &LOOK_ROWS_MAX, pieces, &longest],
+                    &[&before, &SCAN_ROWS_MAX, trigrams, &longest],
                     query,
                     limit,
                 )
@@ -249,13 +246,13 @@ impl Store {
                     "SELECT {COLUMNS} FROM message WHERE position < ?1
                      ORDER BY position DESC LIMIT ?2"
                 );
-                self.look(&sql, &[&before, &LOOK_ROWS_MAX], query, limit)
+                self.scan(&sql, &[&before, &SCAN_ROWS_MAX], query, limit)
             }
         }
     }
 
-    /// The same among the messages that the index doesn't hold yet; `None` where there are none
-    /// before `before`.
+    /// Runs one search step over the messages that aren't indexed yet. Returns `None` if there are
+    /// none before position `before`.
     fn search_unindexed(
         &self,
         query: &Query,
@@ -273,13 +270,15 @@ impl Store {
             "SELECT {COLUMNS} FROM message WHERE position < ?1 AND position > ?3
              ORDER BY position DESC LIMIT ?2"
         );
-        let mut found = self.look(&sql, &[&before, &LOOK_ROWS_MAX, &indexed], query, limit)?;
-        // Then those of the index.
-        found.rest = found.rest.or(Some(number(indexed)?.saturating_add(1)));
+        let mut found = self.scan(&sql, &[&before, &SCAN_ROWS_MAX, &indexed], query, limit)?;
+        // After the last unindexed message, the next step continues in the index.
+        found.next_before = found
+            .next_before
+            .or(Some(number(indexed)?.saturating_add(1)));
         Ok(Some(found))
     }
 
-    fn look(
+    fn scan(
         &self,
         sql: &str,
         values: &[&dyn rusqlite::ToSql],
@@ -297,10 +296,10 @@ impl Store {
             last = Some(number(row.get(0).map_err(fault)?)?);
             hits.extend(self.hit(row, query)?);
         }
-        let is_cut = hits.len() >= limit || seen >= LOOK_ROWS_MAX;
+        let is_cut = hits.len() >= limit || seen >= SCAN_ROWS_MAX;
         Ok(Found {
             hits,
-            rest: last.filter(|_| is_cut),
+            next_before: last.filter(|_| is_cut),
         })
     }
 

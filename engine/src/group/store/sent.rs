@@ -1,16 +1,15 @@
-//! The short way of one `send`: one row that makes it durable, the rows that follow from it
-//! right after.
+//! The fast path for a single send, which makes the message durable by writing one row.
 //!
-//! Owns the table `sent`. A message touches nine pages of the database, and each is encrypted
-//! and authenticated before the WAL is synced; its caller waits for one page and the sync. The
-//! rest is written after the answer and needs no sync of its own: a crash in between, of the
-//! program or of the computer, leaves the row, and the next start writes the rest from it.
+//! Storing a message touches nine database pages, each of which must be encrypted before the WAL is
+//! synced. Instead, [`Store::begin_send`] commits one row to the table `sent`, and the caller gets
+//! its reply. [`Store::finish_send`] then writes the history and outbox rows without a sync. In
+//! between, the send is *pending*. After a crash, the next start finishes it from its row.
 //!
 //! Invariants:
-//! - nothing else of the machine is written between the two: what was left, say on a full disk,
-//!   goes before the next write or fails it, and a machine that is built meanwhile knows of it;
-//! - the rest and the removal of the row are one transaction, so a message is written once;
-//! - everything else that the store writes is synced, whatever becomes of the rest.
+//! - a pending send is finished before the state machine's next write, or that write fails;
+//! - a state machine that is rebuilt in the meantime includes the pending send;
+//! - finishing a send deletes its `sent` row in the same transaction, so it is stored only once;
+//! - every other commit is synced, even if finishing a send fails.
 
 use std::path::{Path, PathBuf};
 
@@ -29,8 +28,8 @@ use crate::db::{Queries as _, fault, integer, io_fault, number};
 use crate::os::durable_file;
 
 impl Store {
-    /// If `changes` are those of one `send`, makes them durable and returns `true`; then
-    /// [`Self::finish_send`] has to follow. Otherwise writes nothing.
+    /// If `changes` are exactly one send, makes it durable and returns `true`. The caller must then
+    /// call [`Self::finish_send`]. Otherwise writes nothing and returns `false`.
     pub(crate) fn begin_send(&mut self, changes: &[Change]) -> Result<bool, StorageFault> {
         let Some((sequence, row)) = only_send(changes) else {
             return Ok(false);
@@ -39,11 +38,11 @@ impl Store {
         else {
             return Ok(false);
         };
-        if self.has_left {
-            self.finish_sends_left()?;
+        if self.has_pending_sends {
+            self.finish_pending_sends()?;
         }
-        // First: of a write that fails it isn't known whether it is there.
-        self.has_left = true;
+        // Set the flag first, because a write that reports an error may still have been committed.
+        self.has_pending_sends = true;
         let sql = "INSERT INTO sent (sequence, id, author, name, app_id, at_ms, recipients, body)
                  VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)";
         self.connection.run(
@@ -62,16 +61,16 @@ impl Store {
         Ok(true)
     }
 
-    /// Writes the rows of a `send` that was begun, unsynced: the next commit pays for it, which
-    /// is soon where a relay answers, or [`Self::sync_wal`].
+    /// Writes the history and outbox rows of a pending send, without syncing. The next commit or
+    /// [`Self::sync_wal`] syncs them.
     pub(crate) fn finish_send(&mut self, changes: &[Change]) -> Result<Applied, StorageFault> {
         let sequence = only_send(changes).map(|(sequence, _)| integer(sequence));
         self.sync_commits(false)?;
         let applied = self.apply_after(changes, None, |transaction| {
             transaction.write("DELETE FROM sent WHERE sequence = ?1", [sequence])
         });
-        // Where it fails nothing was lost yet, and the machine is built anew.
-        self.has_left = applied.is_err();
+        // A failure loses nothing, because the row stays in `sent` to be finished later.
+        self.has_pending_sends = applied.is_err();
         self.sync_commits(true)?;
         applied
     }
@@ -82,13 +81,13 @@ impl Store {
         durable_file::sync(&wal_path(&self.path)).map_err(|error| io_fault(&error))
     }
 
-    /// Writes the rows of the `send`s that a stop or a fault kept from being finished.
-    pub(crate) fn finish_sends_left(&mut self) -> Result<(), StorageFault> {
-        self.has_left = true;
+    /// Finishes the sends that a crash or a storage fault left in the table `sent`.
+    pub(crate) fn finish_pending_sends(&mut self) -> Result<(), StorageFault> {
+        self.has_pending_sends = true;
         self.sync_commits(true)?;
-        let left = self.sends_left()?;
+        let left = self.pending_sends()?;
         if left.is_empty() {
-            self.has_left = false;
+            self.has_pending_sends = false;
             return Ok(());
         }
         let changes: Vec<Change> = left
@@ -98,16 +97,16 @@ impl Store {
         self.apply_after(&changes, None, |transaction| {
             transaction.write("DELETE FROM sent", [])
         })?;
-        self.has_left = false;
+        self.has_pending_sends = false;
         Ok(())
     }
 
-    /// Adds what is left to what the machine is built from: it is sent, though not written.
-    pub(super) fn add_sends_left(&self, snapshot: &mut Snapshot) -> Result<(), StorageFault> {
-        if !self.has_left {
+    /// Adds the pending sends to `snapshot`. They are durable, but not yet in the outbox tables.
+    pub(super) fn add_pending_sends(&self, snapshot: &mut Snapshot) -> Result<(), StorageFault> {
+        if !self.has_pending_sends {
             return Ok(());
         }
-        for (sequence, row) in self.sends_left()? {
+        for (sequence, row) in self.pending_sends()? {
             for change in changes_of(sequence, row) {
                 match change {
                     Change::SequenceSaved(last) => {
@@ -124,13 +123,13 @@ impl Store {
         Ok(())
     }
 
-    fn sends_left(&self) -> Result<Vec<(u64, NewMessage)>, StorageFault> {
+    fn pending_sends(&self) -> Result<Vec<(u64, NewMessage)>, StorageFault> {
         let sql = "SELECT sequence, id, author, name, app_id, at_ms, recipients, body
                  FROM sent ORDER BY sequence";
         self.connection.all(sql, [], read)
     }
 
-    /// Whether a commit returns only once it is on the disk.
+    /// Sets whether each commit waits for its data to reach the disk.
     fn sync_commits(&self, is_synced: bool) -> Result<(), StorageFault> {
         let mode = if is_synced { "FULL" } else { "NORMAL" };
         self.connection
@@ -145,7 +144,7 @@ fn wal_path(path: &Path) -> PathBuf {
     name.into()
 }
 
-/// The number and the row of the message, if that is all that `changes` say.
+/// Returns the sequence number and the message if `changes` are exactly those of one send.
 fn only_send(changes: &[Change]) -> Option<(u64, &NewMessage)> {
     let [
         Change::SequenceSaved(sequence),
@@ -175,7 +174,7 @@ fn only_send(changes: &[Change]) -> Option<(u64, &NewMessage)> {
     is_send.then_some((*sequence, row))
 }
 
-/// What [`only_send`] has read.
+/// Reconstructs the changes of one send. This is the inverse of [`only_send`].
 fn changes_of(sequence: u64, row: NewMessage) -> Vec<Change> {
     let mut queued = Vec::new();
     if !row.recipients.is_empty() {

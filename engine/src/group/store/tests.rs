@@ -116,7 +116,7 @@ fn outbox_message(sequence: u64) -> OutboxMessage {
     }
 }
 
-/// A bit of everything that a machine may write before it is in a group.
+/// A sample of the changes that the state machine can write before it is in a group.
 pub(super) fn some_changes() -> Vec<Change> {
     let join = JoinRecord {
         admitter: keys(3),
@@ -165,7 +165,7 @@ pub(super) fn some_changes() -> Vec<Change> {
 }
 
 #[test]
-fn what_was_written_is_read_back_after_a_restart() {
+fn committed_changes_survive_a_restart() {
     let home = Home::new();
     home.open().apply(&some_changes(), None).unwrap();
     let store = home.open();
@@ -203,7 +203,7 @@ fn what_was_written_is_read_back_after_a_restart() {
 }
 
 #[test]
-fn nothing_of_a_step_remains_when_its_commit_did_not_happen() {
+fn uncommitted_step_is_rolled_back() {
     let home = Home::new();
     let mut store = home.open();
     store.apply(&[Change::SequenceSaved(1)], None).unwrap();
@@ -240,7 +240,7 @@ fn a_process_that_dies_in_a_transaction_leaves_the_last_commit() {
     transaction
         .execute("UPDATE device SET last_sequence = 2", [])
         .unwrap();
-    // What is on the disk at this moment is what a killed process leaves.
+    // Copying the files now gives the state that a killed process would leave.
     for (path, bytes) in home.bytes() {
         fs::write(copy.directory.path().join(path.file_name().unwrap()), bytes).unwrap();
     }
@@ -302,7 +302,7 @@ fn a_wrong_key_and_a_damaged_file_are_faults_and_never_a_reset() {
 }
 
 #[test]
-fn a_store_without_a_version_is_damaged_and_an_unfinished_one_is_finished() {
+fn store_without_a_version_is_damaged_and_an_empty_file_is_initialized() {
     let home = Home::new();
     let store = home.open();
     store
@@ -376,7 +376,7 @@ fn is_the_owners_alone(path: &Path) -> bool {
     fs::metadata(path).unwrap().permissions().mode() & 0o777 == 0o600
 }
 
-/// Elsewhere it is the profile's folder that others can't open.
+/// On other platforms, the permissions of the profile's folder protect the file.
 #[cfg(not(unix))]
 fn is_the_owners_alone(path: &Path) -> bool {
     path.is_file()
@@ -444,7 +444,7 @@ fn pages_are_in_order_from_both_ends() {
 }
 
 #[test]
-fn deliveries_move_on_their_own_and_are_withdrawn_by_a_wipe() {
+fn deliveries_change_independently_and_a_wipe_withdraws_waiting_ones() {
     let home = Home::new();
     let mut store = home.open();
     let moved = |seed, state| Change::DeliveryChanged {
@@ -479,7 +479,7 @@ fn deliveries_move_on_their_own_and_are_withdrawn_by_a_wipe() {
 }
 
 #[test]
-fn a_wipe_takes_the_group_and_leaves_what_the_person_read() {
+fn wipe_deletes_the_group_state_and_keeps_messages_and_issues() {
     let home = Home::new();
     let mut store = home.open();
     store.apply(&some_changes(), None).unwrap();
@@ -513,7 +513,7 @@ fn a_wipe_takes_the_group_and_leaves_what_the_person_read() {
 }
 
 #[test]
-fn issues_are_kept_until_told_and_listed_until_dismissed() {
+fn issues_stay_unreported_until_marked_and_listed_until_dismissed() {
     let home = Home::new();
     let mut store = home.open();
     let issue = |failure| {
@@ -537,7 +537,7 @@ fn issues_are_kept_until_told_and_listed_until_dismissed() {
 }
 
 #[test]
-fn old_dedup_rows_go_and_young_ones_stay() {
+fn purge_deletes_only_expired_dedup_rows() {
     let home = Home::new();
     let mut store = home.open();
     let handled = |number, keep_until_ms| Change::MessageHandled {
@@ -556,7 +556,7 @@ fn old_dedup_rows_go_and_young_ones_stay() {
 }
 
 #[test]
-fn the_relay_is_kept() {
+fn relay_addresses_survive_a_restart() {
     let home = Home::new();
     let store = home.open();
     assert!(store.relay().unwrap().is_none());
@@ -567,7 +567,7 @@ fn the_relay_is_kept() {
     let store = home.open();
     assert!(store.relay().unwrap() == Some(relay.clone()));
     assert!(store.relay_found().unwrap() == Some(found));
-    // Another relay was found nowhere yet.
+    // Setting a relay without a discovered address clears the old one.
     store.set_relay(&relay, None).unwrap();
     drop(store);
     assert!(home.open().relay_found().unwrap().is_none());
@@ -615,7 +615,7 @@ fn listed(seed: u64) -> manifest::Member {
     }
 }
 
-/// Every kind of row of the membership rule, and what takes it away again.
+/// Changes that insert every kind of membership row, and delete the kinds that can be deleted.
 fn membership_changes(root: &SignedManifest, other: &SignedManifest) -> Vec<Change> {
     use MembershipChange as M;
     let key = |seed| keys(seed).signing;
@@ -682,7 +682,7 @@ fn membership_changes(root: &SignedManifest, other: &SignedManifest) -> Vec<Chan
 }
 
 #[test]
-fn the_membership_rule_finds_its_rows_again() {
+fn membership_state_survives_a_restart_and_is_deleted_by_a_wipe() {
     let home = Home::new();
     let (root, other) = (manifest(1, &[1, 2]), manifest(2, &[1, 2, 3]));
     let key = |seed| keys(seed).signing;
@@ -749,7 +749,7 @@ fn manifests_that_wait_for_the_admission_keep_their_order() {
 
 #[test]
 #[ignore = "slow"]
-fn who_came_and_went_is_listed_in_pages_within_a_bound_and_outlives_the_group() {
+fn membership_history_is_paged_bounded_and_survives_a_wipe() {
     let home = Home::new();
     let mut store = home.open();
     let note = |seen_ms| MembershipNote {

@@ -1,4 +1,4 @@
-//! What the transfers need to know to clean up after messages that are gone.
+//! The state that `transfer::cleanup` needs to delete the files of deleted messages.
 
 use rusqlite::params;
 
@@ -7,7 +7,7 @@ use crate::core::error::StorageFault;
 use crate::db::{Queries as _, integer, number};
 
 impl Store {
-    /// How many changes the transfers have yet to follow. Triggers count them.
+    /// How many changes, such as deleted offers, await a transfer cleanup. SQL triggers count them.
     pub(crate) fn cleanups_due(&self) -> Result<u64, StorageFault> {
         number(
             self.connection
@@ -15,7 +15,7 @@ impl Store {
         )
     }
 
-    /// The transfers have followed `count` changes.
+    /// Records that a cleanup has handled `count` changes.
     pub(crate) fn finish_cleanups(&self, count: u64) -> Result<(), StorageFault> {
         let sql = "UPDATE device SET cleanups_due = max(cleanups_due - ?1, 0)";
         self.connection.write(sql, [integer(count)])
@@ -46,7 +46,7 @@ impl Store {
         )
     }
 
-    /// All that [`Self::set_partial_save`] has recorded, in the order of its arguments.
+    /// Returns `(label, folder, partial_label)` for each row of [`Self::set_partial_save`].
     pub(crate) fn partial_saves(&self) -> Result<Vec<(String, String, String)>, StorageFault> {
         self.connection
             .tuples("SELECT label, folder, partial_label FROM partial_save")

@@ -1,6 +1,6 @@
-//! The table `transfer_request`: what the relay still has to be asked about transfers.
+//! The table `transfer_request`: queued requests that delete or release transfers on the relay.
 //!
-//! A request outlives its message. It holds nothing that opens the transfer's contents.
+//! A request outlives its message, but holds no key that could decrypt the files.
 
 use rusqlite::params;
 use sealpost_protocol::key::SigningPublic;
@@ -16,7 +16,7 @@ const REQUESTS_AT_ONCE: i64 = 32;
 
 /// A request that ends a transfer on the relay.
 pub(crate) enum TransferRequest {
-    /// Ends an own transfer for everybody.
+    /// Deletes a transfer that this device uploaded, for all recipients.
     Delete {
         secret: UploadSecret,
         sealed_bytes: u64,
@@ -38,8 +38,8 @@ impl TransferRequest {
 }
 
 impl Store {
-    /// Keeps requests for as long as a relay can keep a transfer. One that comes with a member is
-    /// due once that member is removed, and any other at once.
+    /// Queues requests, which expire after the maximum lifetime of a transfer. A request paired
+    /// with a member becomes due when that member is removed. All others are due at once.
     pub(crate) fn add_transfer_requests(
         &self,
         requests: &[(TransferRequest, Option<SigningPublic>)],

@@ -8,13 +8,14 @@ use crate::core::error::StorageFault;
 use crate::db::{Queries as _, integer};
 
 impl Store {
-    /// Hides from all later reads what has expired at `now_ms`.
+    /// Sets the current time. Later reads hide the messages that have expired by then.
     pub(crate) const fn set_time(&mut self, now_ms: u64) {
         self.now_ms = now_ms;
     }
 
-    /// What to select from instead of the table `message`. It names the latest expiry instead of
-    /// the time, so that statements stay cached.
+    /// Returns an SQL table expression for the unexpired messages. It embeds the latest expiry that
+    /// has passed instead of the current time, so the SQL rarely changes and statements stay
+    /// cached.
     pub(super) fn unexpired(&self) -> Result<String, StorageFault> {
         let sql = "SELECT max(expires_at_ms) FROM message WHERE expires_at_ms <= ?1";
         let latest: Option<i64> = self.connection.value(sql, [integer(self.now_ms)])?;

@@ -1,7 +1,8 @@
-//! The timers of messages that were fetched only so that the device could send.
+//! Defers the timers of disappearing messages that were fetched only to catch up before sending.
 //!
-//! Nobody has seen such a message, so its timer starts when it is first listed, or after
-//! [`UNLISTED_MS_MAX`]. Until then its row has the later expiry time, and `unlisted_lifetime_ms`.
+//! The user hasn't seen such a message, so its timer starts when it is first listed, or after
+//! [`UNLISTED_MS_MAX`]. Until then, `expires_at_ms` includes that maximum delay and
+//! `unlisted_lifetime_ms` holds the lifetime.
 
 use rusqlite::{Connection, params};
 use sealpost_protocol::message_id::MessageId;

@@ -1,4 +1,4 @@
-//! The table `unread_from_phone`: what this device's phones wrote and nobody has read here.
+//! The table `unread_from_phone`: messages from linked phones that are unread on this device.
 
 use rusqlite::Connection;
 use sealpost_protocol::body::Body;

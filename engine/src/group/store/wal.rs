@@ -1,10 +1,9 @@
-//! The write-ahead log of the store.
+//! Idle maintenance, and how the store keeps its WAL small.
 //!
-//! Nothing can keep it from being moved into the file: the store is held under an exclusive
-//! lock, so no other program reads it, and its own reads end before the next write. It
-//! therefore never grows far beyond one checkpoint interval and the largest transaction; what
-//! could make a huge one is done in steps: by the store (`wipe.rs`, `search.rs`, `schema.rs`),
-//! and by the machine where copies are taken back or grow too old
+//! No reader can block a checkpoint: the exclusive lock keeps other programs out, and the store's
+//! own reads end before its next write. The WAL therefore stays near one checkpoint interval plus
+//! the largest transaction. Large jobs are split into batches, both by the store (`wipe.rs`,
+//! `search.rs`, `schema.rs`) and by the state machine when it withdraws or expires outbox entries
 //! ([`crate::core::timing::COPIES_REMOVED_AT_ONCE_MAX`]).
 
 use super::Store;
@@ -12,8 +11,8 @@ use crate::core::error::StorageFault;
 use crate::db::Queries as _;
 
 impl Store {
-    /// Does the next part of what waits for a quiet moment. Returns whether that was all; what
-    /// fails keeps nothing else from being done.
+    /// Runs one batch of idle maintenance, and returns `true` if no work is left. A job that fails
+    /// doesn't block the others; its error is returned once they are done.
     pub(crate) fn tidy_step(&self) -> Result<bool, StorageFault> {
         let mut failed = None;
         for step in [Self::clear_step, Self::withdraw_step, Self::index_step] {
@@ -26,7 +25,7 @@ impl Store {
         failed.map_or(Ok(true), Err)
     }
 
-    /// Moves the WAL into the file and leaves it empty. If that fails, it stays as it is.
+    /// Checkpoints and truncates the WAL. A failure is only logged.
     pub(crate) fn truncate_wal(&self) {
         self.connection.truncate_wal();
     }
@@ -44,9 +43,9 @@ mod tests {
     use crate::keys::IdentityId;
 
     const KEY: [u8; 32] = [7; 32];
-    const LOG_BYTES_MAX: u64 = 64 * 1_024 * 1_024;
+    const WAL_BYTES_MAX: u64 = 64 * 1_024 * 1_024;
 
-    fn log_bytes(database: &Path) -> u64 {
+    fn wal_bytes(database: &Path) -> u64 {
         let mut path = database.as_os_str().to_owned();
         path.push("-wal");
         fs::metadata(path).unwrap().len()
@@ -65,12 +64,12 @@ mod tests {
     }
 
     #[test]
-    fn the_log_stays_small_whoever_tries_to_read_and_is_given_back_when_it_is_quiet() {
+    fn wal_stays_small_despite_a_second_reader_and_can_be_truncated() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("group.db");
         let first = IdentityId::from_bytes([1; 16]);
         let mut store = Store::open(&path, &KEY, &first).unwrap();
-        // One that would hold the WAL if it could begin.
+        // This reader would block checkpoints if it could start a transaction.
         let reader = rusqlite::Connection::open(&path).unwrap();
         let key = super::super::key_text(&KEY);
         reader.key(None::<&str>, key.as_bytes(), false).unwrap();
@@ -82,39 +81,39 @@ mod tests {
         assert!(read.is_err(), "the store is held alone");
         // Far more pages than a checkpoint interval has.
         write(&mut store, 3_000);
-        let busy = log_bytes(&path);
-        assert!(busy > 0 && busy <= LOG_BYTES_MAX, "{busy}");
+        let busy = wal_bytes(&path);
+        assert!(busy > 0 && busy <= WAL_BYTES_MAX, "{busy}");
         store.truncate_wal();
-        assert_eq!(log_bytes(&path), 0);
-        // What only looks writes nothing.
+        assert_eq!(wal_bytes(&path), 0);
+        // Neither a read nor a change that matches no row writes to the WAL.
         store.unread().unwrap();
         let purge = Change::HandledPurged { before_ms: 1 };
         assert!(!store.apply(&[purge], None).unwrap().has_written);
-        assert_eq!(log_bytes(&path), 0);
+        assert_eq!(wal_bytes(&path), 0);
     }
 
     #[test]
     #[ignore = "slow"]
-    fn an_outbox_of_an_earlier_version_is_moved_in_steps_that_a_stop_only_delays() {
+    fn outbox_migration_runs_in_batches_and_resumes_after_a_crash() {
         const MESSAGES: u32 = 1_050;
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("group.db");
         let first = IdentityId::from_bytes([1; 16]);
         fs::write(&path, b"").unwrap();
         let mut old = connect(&path, &KEY).unwrap();
-        // As large as the WAL may be; a transaction for all of it would be twice that.
+        // The outbox is about as large as the WAL limit. One transaction would write twice that.
         schema::fill_earlier_outbox(&mut old, &first, MESSAGES, 60_000);
         configure(&old).unwrap();
         schema::begin_migration(&mut old, &first);
-        let mut largest = log_bytes(&path);
+        let mut largest = wal_bytes(&path);
         for _ in 0..5 {
             assert!(!schema::move_outbox(&mut old).unwrap());
-            largest = largest.max(log_bytes(&path));
+            largest = largest.max(wal_bytes(&path));
         }
         drop(old);
         let store = Store::open(&path, &KEY, &first).unwrap();
-        largest = largest.max(log_bytes(&path));
-        assert!(largest <= LOG_BYTES_MAX, "{largest}");
+        largest = largest.max(wal_bytes(&path));
+        assert!(largest <= WAL_BYTES_MAX, "{largest}");
         assert_eq!(store.outbox_copies(), Ok(u64::from(MESSAGES)));
         let read = |row: &rusqlite::Row<'_>| Ok((row.get(0)?, row.get(1)?));
         let (messages, bytes): (u32, u32) = store

@@ -1,10 +1,9 @@
-//! The end of a group in its store, without one huge transaction.
+//! Wipes the state of a group that has ended, without one huge transaction.
 //!
-//! Owns what a wipe removes, and how: a full outbox is only set aside, under another name, and
-//! messages that waited are marked by one number. That commits in a moment, all or nothing;
-//! what was set aside is deleted in steps afterwards, while nothing else goes on, and after a
-//! restart too. One transaction for all of it would be as large as the outbox, and so would
-//! the WAL.
+//! Deleting a full outbox at once would grow the WAL to the size of the outbox. So the wipe only
+//! renames the outbox tables, and marks all pending deliveries as withdrawn by setting one
+//! position, `withdrawn_to`. That is fast and atomic. Idle maintenance then deletes the renamed
+//! tables and updates the deliveries in batches, resuming after a restart.
 
 use rusqlite::{Transaction, params};
 
@@ -17,7 +16,7 @@ use crate::db::{Queries as _, fault};
 const MESSAGES_AT_ONCE: i64 = 200;
 const DELIVERIES_AT_ONCE: i64 = 2_000;
 
-/// Stands between the name of a table that was set aside and what makes the name its own.
+/// Separates a renamed outbox table's original name from its random suffix.
 const ASIDE: &str = "_aside_";
 
 /// Ends the group on this device. The message history and its tombstones are kept.
@@ -45,7 +44,7 @@ pub(super) fn wipe(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
     membership::wipe(transaction)
 }
 
-/// Gives the outbox another name and makes an empty one in its place.
+/// Renames the outbox tables for later deletion, and creates empty ones in their place.
 fn set_outbox_aside(transaction: &Transaction<'_>) -> rusqlite::Result<()> {
     let is_empty: bool = transaction.query_row(
         "SELECT NOT EXISTS (SELECT 1 FROM outbox_message)",
@@ -57,7 +56,7 @@ fn set_outbox_aside(transaction: &Transaction<'_>) -> rusqlite::Result<()> {
     }
     let mark: String =
         transaction.query_row("SELECT lower(hex(randomblob(8)))", [], |row| row.get(0))?;
-    // Both names change before a new table refers to one of them: references follow a name.
+    // Rename both tables before creating either, because SQLite rewrites foreign keys on a rename.
     let tables = ["outbox_entry", "outbox_message"];
     let mut made = Vec::new();
     for table in tables {
@@ -79,8 +78,8 @@ fn set_outbox_aside(transaction: &Transaction<'_>) -> rusqlite::Result<()> {
 }
 
 impl Store {
-    /// Removes the next part of what a wipe set aside. Returns whether nothing is left. An
-    /// outbox that can't be cleared doesn't keep the next one.
+    /// Deletes one batch from the outboxes that wipes have renamed, and returns `true` if none is
+    /// left. If one outbox can't be cleared, the next one is tried.
     pub(super) fn clear_step(&self) -> Result<bool, StorageFault> {
         let mut failed = None;
         for messages in self.outboxes_aside()? {
@@ -99,7 +98,7 @@ impl Store {
             .all(sql, [], |row| row.get(0).map_err(fault))
     }
 
-    /// The copies go with their messages.
+    /// Deletes one batch of messages, which cascades to their entries. Drops the tables once empty.
     fn clear_outbox(&self, messages: &str) -> Result<(), StorageFault> {
         let sql = format!(
             "DELETE FROM {messages} WHERE sequence IN
@@ -110,7 +109,7 @@ impl Store {
             return Ok(());
         }
         let entries = messages.replacen("outbox_message", "outbox_entry", 1);
-        // Both or neither; of two that an earlier program dropped one by one, one may be gone.
+        // Drop both tables atomically. An earlier release didn't, so one may already be missing.
         let transaction = self.connection.unchecked_transaction().map_err(fault)?;
         transaction
             .execute_batch(&format!(
@@ -120,8 +119,8 @@ impl Store {
         transaction.commit().map_err(fault)
     }
 
-    /// Writes down of the next messages what reading them says already: that they wait no more.
-    /// Returns whether that was all.
+    /// Stores `Withdrawn` for one batch of the deliveries that a wipe cancelled. Reads already
+    /// derive that state from `withdrawn_to`. Returns `true` if none is left.
     pub(super) fn withdraw_step(&self) -> Result<bool, StorageFault> {
         let sql = "SELECT withdrawn_to > 0 FROM device";
         let marked: bool = self.connection.value(sql, [])?;

@@ -1,5 +1,4 @@
-//! What takes a full outbox away does so in steps: the group goes on in between, and the WAL of
-//! its store stays small.
+//! A full outbox is emptied in batches, so the group stays responsive and the WAL stays small.
 
 use sealpost_protocol::limit::OUTBOX_LIFE_MS;
 use sealpost_protocol::message_id::MessageId;
@@ -16,20 +15,20 @@ const ROWS: u64 = 6_000;
 const BODY_BYTES: usize = 3_000;
 
 /// The outbox alone is larger than this several times over.
-const LOG_BYTES_MAX: u64 = 6 * 1_024 * 1_024;
+const WAL_BYTES_MAX: u64 = 6 * 1_024 * 1_024;
 
-/// A copy takes four rows with it, and an issue of its own at most.
+/// Removing one copy writes four rows, plus at most one delivery issue.
 const ROWS_WRITTEN_AT_ONCE_MAX: i64 = 6 * COPIES_REMOVED_AT_ONCE_MAX as i64;
 
-/// A device in a group of two, with as many messages for the other as there are rows.
+/// Builds an actor in a group of two, with `ROWS` messages queued for the other member.
 fn full_actor(home: &Home) -> Actor {
     full_actor_of(home, 2, |_| NOW_MS)
 }
 
-/// A device in a group of several, with as many messages for each other as there are rows, each
-/// sent when that says.
+/// Builds an actor in a group of `devices`, with `ROWS` messages queued for each other member.
+/// `sent_at_ms` maps a sequence number to the message's timestamp.
 fn full_actor_of(home: &Home, devices: usize, sent_at_ms: fn(u64) -> u64) -> Actor {
-    let mut actor = still_actor(home);
+    let mut actor = manual_actor(home);
     let rig = Post::group(devices).rigs.remove(0);
     let peers = rig.device.members();
     let me = rig.device.me();
@@ -76,7 +75,7 @@ fn full_actor_of(home: &Home, devices: usize, sent_at_ms: fn(u64) -> u64) -> Act
     actor
 }
 
-fn log_bytes(home: &Home) -> u64 {
+fn wal_bytes(home: &Home) -> u64 {
     let mut log = home.database().into_os_string();
     log.push("-wal");
     std::fs::metadata(log).unwrap().len()
@@ -97,8 +96,8 @@ fn states(store: &Store) -> Vec<DeliveryState> {
     found
 }
 
-/// Lets everything happen that is due. Returns the number of turns.
-fn run_down(home: &Home, actor: &mut Actor) -> usize {
+/// Runs the actor until no timer is due, and returns the number of turns.
+fn run_until_idle(home: &Home, actor: &mut Actor) -> usize {
     let is_due = |actor: &Actor| actor.group.device.next_wakeup() <= Some(home.clock.now_ms());
     let mut turns = 0;
     while turns == 0 || is_due(actor) {
@@ -110,8 +109,8 @@ fn run_down(home: &Home, actor: &mut Actor) -> usize {
             written <= ROWS_WRITTEN_AT_ONCE_MAX,
             "{written} rows at once"
         );
-        let log = log_bytes(home);
-        assert!(log <= LOG_BYTES_MAX, "a log of {log} bytes");
+        let log = wal_bytes(home);
+        assert!(log <= WAL_BYTES_MAX, "a log of {log} bytes");
         turns += 1;
     }
     turns
@@ -126,19 +125,19 @@ fn check_taken(actor: &Actor, turns: usize, expected: DeliveryState, in_flight: 
 }
 
 #[tokio::test]
-async fn copies_for_a_removed_member_are_taken_back_in_steps() {
+async fn copies_for_a_removed_member_are_withdrawn_in_batches() {
     let home = Home::new();
     let mut actor = full_actor(&home);
     let device = &mut actor.group.device;
     let peer = device.members().remove(0).id;
     device.handle_remove(&peer, NOW_MS).unwrap();
-    let turns = run_down(&home, &mut actor);
+    let turns = run_until_idle(&home, &mut actor);
     check_taken(&actor, turns, DeliveryState::Withdrawn, 0);
 }
 
 #[tokio::test]
 #[ignore = "slow"]
-async fn a_group_that_is_left_or_destroyed_takes_its_messages_back_in_steps() {
+async fn leaving_or_destroying_withdraws_queued_messages_in_batches() {
     for ends_for_all in [false, true] {
         let home = Home::new();
         let mut actor = full_actor(&home);
@@ -148,20 +147,20 @@ async fn a_group_that_is_left_or_destroyed_takes_its_messages_back_in_steps() {
         } else {
             device.handle_leave(NOW_MS).unwrap();
         }
-        let turns = run_down(&home, &mut actor);
+        let turns = run_until_idle(&home, &mut actor);
         check_taken(&actor, turns, DeliveryState::Withdrawn, 0);
-        // What tells the other of it waits, and nothing else.
+        // Only the notice that the group was left or destroyed remains queued.
         assert_eq!(actor.group.store.outbox_copies(), Ok(1));
     }
 }
 
 #[tokio::test]
-async fn messages_that_grew_old_together_expire_in_steps() {
+async fn full_outbox_expires_in_batches() {
     let home = Home::new();
     let mut actor = full_actor(&home);
     home.clock.advance(OUTBOX_LIFE_MS);
-    let turns = run_down(&home, &mut actor);
-    // One is in flight, and stays until its answer.
+    let turns = run_until_idle(&home, &mut actor);
+    // One copy is in flight, and doesn't expire before the relay answers.
     let expired = DeliveryState::Failed(SendFailure::Expired);
     check_taken(&actor, turns, expired, 1);
     assert_eq!(actor.group.store.issue_count(), Ok(ROWS - 1));
@@ -169,22 +168,22 @@ async fn messages_that_grew_old_together_expire_in_steps() {
 
 #[tokio::test]
 #[ignore = "slow"]
-async fn what_goes_for_different_reasons_at_once_shares_the_steps() {
+async fn withdrawn_and_expired_copies_share_one_batch_limit() {
     let home = Home::new();
-    // The first ones are in flight and young.
+    // Messages with odd sequence numbers, including the one in flight, don't expire yet.
     let mut actor = full_actor_of(&home, 4, |sequence| NOW_MS + sequence % 2);
     home.clock.advance(OUTBOX_LIFE_MS);
     let device = &mut actor.group.device;
     let peer = device.members().remove(0).id;
     device.handle_remove(&peer, home.clock.now_ms()).unwrap();
-    let turns = run_down(&home, &mut actor);
+    let turns = run_until_idle(&home, &mut actor);
     let half = usize::try_from(ROWS).unwrap() / 2;
     let states = states(&actor.group.store);
     assert_eq!(states.len(), 6 * half);
     let count = |state| states.iter().filter(|other| **other == state).count();
     let withdrawn = count(DeliveryState::Withdrawn);
     let expired = count(DeliveryState::Failed(SendFailure::Expired));
-    // What is too old for the one who is gone may go as either.
+    // An expired copy for the removed member may end as either withdrawn or expired.
     assert!(withdrawn >= half && expired >= 2 * half);
     assert_eq!(withdrawn + expired, 4 * half);
     assert!(

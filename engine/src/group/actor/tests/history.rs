@@ -1,4 +1,4 @@
-//! Calls that rest on a row of the history.
+//! Tests of the calls that read a stored message before they run.
 
 use sealpost_protocol::frame::Refusal;
 
@@ -38,7 +38,7 @@ fn deleting_call() -> (Input, Receiver<Result<(), EngineError>>) {
 
 /// An actor with one message, which failed at the only other member.
 fn with_failed_message(home: &Home) -> Actor {
-    let mut actor = still_member(home);
+    let mut actor = manual_member(home);
     let (call, answer) = sending_call(b"one");
     actor.turn(Some(call));
     assert_eq!(answer.recv_timeout(TIMEOUT).unwrap(), Ok(()));
@@ -81,7 +81,7 @@ async fn a_retry_after_a_delete_sends_nothing() {
 }
 
 #[tokio::test]
-async fn a_delete_after_a_retry_knows_its_copies() {
+async fn delete_after_a_retry_sees_the_resent_id() {
     let home = Home::new();
     let mut actor = with_failed_message(&home);
     let (retry, retried) = retrying_call();
@@ -99,7 +99,7 @@ async fn a_delete_after_a_retry_knows_its_copies() {
 }
 
 #[tokio::test]
-async fn a_copy_that_goes_out_once_more_shows_as_sending() {
+async fn resent_copy_in_flight_shows_as_sending() {
     let home = Home::new();
     let mut actor = with_failed_message(&home);
     let (retry, retried) = retrying_call();

@@ -1,4 +1,4 @@
-//! Pairing where a step can't be written.
+//! Tests of pairing when a commit fails.
 
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::key::DeviceSecrets;
@@ -11,8 +11,8 @@ use crate::core::rig::words;
 use crate::core::step::{SessionId, WordsTarget};
 
 /// An actor with an open window and a request that can be accepted.
-fn asked_actor(home: &Home) -> Actor {
-    let mut actor = still_actor(home);
+fn actor_with_request(home: &Home) -> Actor {
+    let mut actor = manual_actor(home);
     let now_ms = home.clock.now_ms();
     let device = &mut actor.group.device;
     let token = device.handle_start_pairing(now_ms, &mut OsRng).unwrap();
@@ -38,9 +38,9 @@ fn asked_actor(home: &Home) -> Actor {
 }
 
 #[tokio::test]
-async fn an_acceptance_that_can_not_be_written_leaves_the_window_as_it_was() {
+async fn failed_commit_of_an_accept_leaves_the_pairing_window_unchanged() {
     let home = Home::new();
-    let mut actor = asked_actor(&home);
+    let mut actor = actor_with_request(&home);
     let now_ms = home.clock.now_ms();
     let requests = |actor: &Actor| {
         let window = actor.group.device.pairing().window?;

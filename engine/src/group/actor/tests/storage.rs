@@ -1,4 +1,4 @@
-//! Stores that are held by others, and stores that break while they are open.
+//! Tests of stores that are locked, damaged or outdated.
 
 use std::fs;
 
@@ -13,7 +13,7 @@ use crate::core::device::Device;
 use crate::core::event::Member;
 use crate::core::message::NewMessage;
 
-/// As many as one page of the history has.
+/// Exactly one page of the history.
 const MESSAGES: u64 = 1_000;
 
 fn message(number: u64) -> NewMessage {
@@ -58,7 +58,7 @@ fn hold(home: &Home) -> Store {
     Store::open(&home.database(), keys.database_key(), &first).unwrap()
 }
 
-/// Damages pages in the middle of the file, in place, under whoever has it open.
+/// Corrupts three pages in the middle of the file, even while the store is open.
 #[cfg(unix)]
 fn damage(home: &Home) {
     use std::os::unix::fs::FileExt as _;
@@ -87,7 +87,7 @@ async fn issues(actor: &ActorHandle) -> Vec<DeliveryIssue> {
 
 #[cfg(unix)]
 #[tokio::test(flavor = "multi_thread")]
-async fn damage_under_an_open_group_is_said_and_repaired_and_costs_what_it_hit() {
+async fn damage_while_open_is_reported_and_repaired_losing_only_damaged_rows() {
     let home = Home::new();
     let me = make_history(&home).await;
     let actor = home.open().await.unwrap();
@@ -96,7 +96,7 @@ async fn damage_under_an_open_group_is_said_and_repaired_and_costs_what_it_hit()
     damage(&home);
     let damaged = Err(EngineError::Storage(StorageFault::Damaged));
     assert_eq!(history(&actor).await, damaged);
-    // The same group goes on: nobody has to start anything again.
+    // The group has repaired itself without being reopened.
     let kept = history(&actor).await.unwrap();
     assert!(kept.is_sorted());
     let lost = usize::try_from(MESSAGES).unwrap() - kept.len();
@@ -109,12 +109,12 @@ async fn damage_under_an_open_group_is_said_and_repaired_and_costs_what_it_hit()
     assert_eq!(actor.view().me.keys, me);
     assert_eq!(actor.view().group_name.as_deref(), Some("after"));
     assert_eq!(history(&actor).await.unwrap(), kept);
-    // The copy of the store is no other device's, and once is enough.
+    // The repaired store isn't mistaken for a restored copy, and isn't repaired a second time.
     assert_eq!(issues(&actor).await, [repaired]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn damage_that_shows_again_is_repaired_at_the_next_start_and_not_for_ever() {
+async fn repeated_damage_is_repaired_once_while_open_and_once_at_the_next_start() {
     let home = Home::new();
     let me = make_history(&home).await;
     let actor = home.open().await.unwrap();
@@ -144,7 +144,7 @@ async fn damage_that_shows_again_is_repaired_at_the_next_start_and_not_for_ever(
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_store_that_another_program_holds_is_in_use_and_whole_when_it_lets_go() {
+async fn locked_store_fails_as_in_use_and_opens_intact_once_released() {
     let home = Home::new();
     let me = make_history(&home).await;
     let holder = hold(&home);
@@ -164,7 +164,7 @@ async fn a_store_that_another_program_holds_is_in_use_and_whole_when_it_lets_go(
     assert_eq!(issues(&actor).await, []);
 }
 
-/// A store of an earlier version than this.
+/// The oldest supported version in these tests, which makes version 1 outdated.
 const FLOOR: u32 = 2;
 
 /// Makes a group whose store is below the floor, and returns its keys.
@@ -180,15 +180,15 @@ fn open_above_floor(home: &Home) -> Result<Group, OpenError> {
 }
 
 #[tokio::test]
-async fn a_store_below_the_floor_starts_afresh_under_another_identity_and_says_so() {
+async fn outdated_store_is_reset_with_a_new_identity_and_reported() {
     let home = Home::new();
     let me = make_outdated(&home).await;
     let group = open_above_floor(&home).unwrap();
     assert!(group.is_reset);
-    let (inputs, inputs_of) = mpsc::channel();
+    let (inputs, inputs_rx) = mpsc::channel();
     let runtime = Handle::current();
-    let actor = Actor::of(group, options(&home), runtime, inputs, inputs_of).unwrap();
-    // Nobody listens yet: it waits for the first who does.
+    let actor = Actor::of(group, options(&home), runtime, inputs, inputs_rx).unwrap();
+    // The event was emitted without a listener, so it is queued for the first one.
     let (told, tells) = mpsc::channel();
     let _subscription = actor
         .shared
@@ -205,20 +205,20 @@ async fn a_store_below_the_floor_starts_afresh_under_another_identity_and_says_s
     assert_eq!(actor.group.store.messages_after(0, 9).unwrap(), []);
     assert_eq!(home.group_keys().identities().len(), 1);
     drop(actor);
-    // Once: from here on it is a store like any other.
+    // The next start doesn't reset the store again.
     let group = open_above_floor(&home).unwrap();
     assert!(!group.is_reset);
     assert_eq!(group.device.keys(), fresh);
     drop(group);
     let actor = home.open().await.unwrap();
     assert_eq!(actor.view().me.keys, fresh);
-    // And listed until somebody has seen it.
+    // The issue stays listed until it is dismissed.
     assert_eq!(issues(&actor).await, [DeliveryIssue::StoreReset]);
 }
 
 #[tokio::test]
-async fn a_reset_that_is_cut_short_is_done_at_the_next_start() {
-    // After the first of the three writes.
+async fn interrupted_reset_completes_at_the_next_start() {
+    // Simulate a crash after the new keys were saved, but before the store was reset.
     let home = Home::new();
     make_outdated(&home).await;
     let mut keys = home.group_keys();
@@ -230,7 +230,7 @@ async fn a_reset_that_is_cut_short_is_done_at_the_next_start() {
     assert!(group.is_reset);
     assert_ne!(group.device.keys(), secrets.keys(), "that one never was");
     drop(group);
-    // After the second: the store names the fresh one.
+    // Simulate a crash after the store was reset, but before the old keys were removed.
     let home = Home::new();
     make_outdated(&home).await;
     let mut keys = home.group_keys();
@@ -247,7 +247,7 @@ async fn a_reset_that_is_cut_short_is_done_at_the_next_start() {
 }
 
 #[tokio::test]
-async fn nothing_is_reset_without_its_key_or_above_the_floor() {
+async fn reset_is_refused_with_a_wrong_key_or_a_supported_version() {
     let home = Home::new();
     let me = make_outdated(&home).await;
     let keys = home.group_keys();
@@ -260,7 +260,7 @@ async fn nothing_is_reset_without_its_key_or_above_the_floor() {
     let refused = open_above_floor(&home).err();
     assert_eq!(refused, Some(OpenError::Storage(StorageFault::Damaged)));
     assert!(fs::read(home.database()).unwrap() == before, "left alone");
-    // Where the floor is lower, it is none below it.
+    // With a lower floor the store isn't outdated, so the reset is refused.
     let key = keys.database_key();
     Store::reset(FLOOR - 1, &home.database(), key, &first, NOW_MS).unwrap_err();
     assert!(fs::read(home.database()).unwrap() == before, "left alone");
@@ -272,42 +272,42 @@ async fn nothing_is_reset_without_its_key_or_above_the_floor() {
 }
 
 #[tokio::test]
-async fn what_follows_an_offline_send_is_synced_once_nobody_waits() {
+async fn wal_is_synced_when_idle_after_an_offline_send() {
     let home = Home::new();
-    let mut actor = still_member(&home);
+    let mut actor = manual_member(&home);
     actor
         .group
         .device
         .handle_connection(Connection::Disconnected(None));
-    // What else is due writes, and syncs, by itself.
+    // The first turn also commits other pending work, which syncs the WAL.
     let (call, _answer) = sending_call(b"none");
     actor.turn(Some(call));
     let (call, _answer) = sending_call(b"one");
     actor.turn(Some(call));
-    assert!(actor.owes_sync);
+    assert!(actor.needs_sync);
     let (call, _answer) = sending_call(b"two");
     actor.shared.input(call);
     let next = actor.wait().unwrap();
-    assert!(actor.owes_sync, "the next one goes first");
+    assert!(actor.needs_sync, "the next one goes first");
     actor.turn(Some(next));
-    assert!(actor.owes_sync);
-    // Nobody waits: not for long, so that the test doesn't either.
+    assert!(actor.needs_sync);
+    // No input is queued now. Make a timer due, so that `wait` returns at once.
     actor.tidy_at = Some(Instant::now());
     assert!(actor.wait().is_none());
-    assert!(!actor.owes_sync);
-    // The commit of an acknowledgement is near where there is a relay.
+    assert!(!actor.needs_sync);
+    // When connected, the commit of the relay's acknowledgement will sync the WAL instead.
     let device = &mut actor.group.device;
     device.handle_connection(Connection::Connected);
     let (call, _answer) = sending_call(b"three");
     actor.turn(Some(call));
-    assert!(!actor.owes_sync);
+    assert!(!actor.needs_sync);
 }
 
 #[tokio::test]
-async fn a_refused_call_whose_wish_could_not_be_kept_says_so() {
+async fn commit_error_takes_precedence_over_the_error_of_a_refused_call() {
     let home = Home::new();
     let actor = home.open().await.unwrap();
-    // Enough rows to need another page, and a refusal, as of a leave that has to wait.
+    // Writes enough rows to need another page, then fails like a leave that has to wait.
     fn refuse(device: &mut Device, now_ms: u64) -> Result<(), EngineError> {
         (0..200).for_each(|_| device.handle_bad_frame(now_ms));
         Err(EngineError::ManifestAwaited)

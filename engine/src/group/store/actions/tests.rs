@@ -104,8 +104,8 @@ fn shown(store: &Store) -> Conversation {
         .collect()
 }
 
-/// Turns random numbers into each sender's changes, and into what they mean in that order. Edits
-/// and deletions are aimed at anybody's messages.
+/// Turns random choices into each sender's changes, and the conversation that results from applying
+/// them in order. Edits and deletions may target another sender's messages.
 fn script(choices: &[(u64, u8, prop::sample::Index)]) -> (Vec<(u64, Change)>, Conversation) {
     let (mut changes, mut expected) = (Vec::new(), Conversation::new());
     let mut written: Vec<(u64, u64, MessageId)> = Vec::new();

@@ -39,7 +39,7 @@ fn notice(from: u64, to: u64, version: u64) -> Change {
     Change::HistoryNoticeStored(keys(from).signing, Box::new(notice.unwrap()))
 }
 
-/// The devices for which `change` has the action queued.
+/// Applies `change`, and returns the devices for which the missed action is then queued.
 fn queued_after(store: &mut Store, change: Change) -> Vec<u64> {
     store.apply(&[change], None).unwrap();
     let missed = store.missed_actions().unwrap();

@@ -20,7 +20,7 @@ fn issues_are_counted_and_dismissed_beyond_a_page() {
     let rest = store.issues(page.last().map(|issue| issue.id), 9).unwrap();
     let ids: Vec<u64> = rest.iter().map(|issue| issue.id).collect();
     assert_eq!(ids, [5, 4, 3, 2, 1]);
-    // The oldest is on no first page, and can be dismissed all the same.
+    // The oldest issue isn't on the first page, but can still be dismissed.
     assert_eq!(store.remove_issue(1), Ok(true));
     assert_eq!(store.remove_issue(1), Ok(false));
     assert_eq!(store.issue_count().unwrap(), many as u64 - 1);

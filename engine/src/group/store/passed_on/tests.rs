@@ -35,7 +35,7 @@ fn part(row: NewMessage) -> MessagePart {
 /// This device is device 1.
 fn import(store: &Store, offer: &HistoryOffer, parts: &[MessagePart]) {
     store
-        .import(offer, 0, parts, (&member(1).id, 5_000))
+        .import(offer, 0, parts, &member(1).id, 5_000)
         .unwrap()
         .unwrap();
 }
@@ -181,7 +181,7 @@ fn clearing_or_the_end_of_the_group_stops_an_import() {
         let parts = [part(text(2, 1, "late"))];
         assert!(
             store
-                .import(&offer, 0, &parts, (&member(1).id, 5_000))
+                .import(&offer, 0, &parts, &member(1).id, 5_000)
                 .unwrap()
                 .is_none()
         );

@@ -8,7 +8,7 @@ use crate::core::rows::Rows;
 use crate::core::step::Change;
 use crate::group::store::tests::{Home, keys, message, secrets, snapshot, some_changes};
 
-/// What a machine is built from, and what a person sees.
+/// Asserts that the store and the in-memory model have the same snapshot, history and issue count.
 fn compare(store: &Store, rows: &Rows, after: &str) {
     let (found, expected) = (snapshot(store), rows.snapshot());
     let standing = |of: &Snapshot| {
@@ -35,7 +35,7 @@ fn compare(store: &Store, rows: &Rows, after: &str) {
     };
     assert_eq!(entries(&found), entries(&expected), "{after}");
     let history = store.messages_after(0, 100).unwrap();
-    // In the same order; only the disk leaves numbers out.
+    // Compare ids instead of positions, because only SQLite leaves gaps in the positions.
     let ids: Vec<MessageId> = history.iter().map(|row| row.id).collect();
     let expected: Vec<MessageId> = rows.rows.values().map(|row| row.id).collect();
     assert_eq!(ids, expected, "{after}");
@@ -48,7 +48,7 @@ fn compare(store: &Store, rows: &Rows, after: &str) {
     assert_eq!(store.issue_count(), Ok(rows.issues.len() as u64), "{after}");
 }
 
-/// One batch after another, each with what it does.
+/// A sequence of batches of changes, each with a label for failure messages.
 fn batches() -> Vec<(&'static str, Vec<Change>)> {
     let (mine, theirs, last) = (
         message(1, true, &[3, 4]),
@@ -113,9 +113,9 @@ fn batches() -> Vec<(&'static str, Vec<Change>)> {
     ]
 }
 
-/// The tests of the machines and the simulation rest on rows in memory.
+/// The state machine's tests and the simulation use the in-memory `Rows` in place of the store.
 #[test]
-fn a_change_means_on_the_disk_what_it_means_in_memory() {
+fn store_and_in_memory_model_agree_after_each_batch() {
     let home = Home::new();
     let mut store = home.open();
     let name = snapshot(&store).name;

@@ -14,7 +14,7 @@ const KEY: [u8; 32] = [7; 32];
 const FIRST: IdentityId = IdentityId::from_bytes([1; 16]);
 const PAGE_BYTES: usize = 4_096;
 const MESSAGES: u8 = 200;
-/// Rows of this size fit on one page at most.
+/// The maximum number of test messages on one database page.
 const ROWS_PER_PAGE: usize = 12;
 
 fn message(number: u8) -> NewMessage {
@@ -69,8 +69,8 @@ fn orphans(store: &Store) -> i64 {
     store.connection.query_row(sql, [], read).unwrap()
 }
 
-/// A store whose machine can be built: what a group asks of it, in short.
-fn is_whole(store: &Store) -> bool {
+/// Whether a state machine could be built from the store; a simplified form of the group's check.
+fn is_usable(store: &Store) -> bool {
     let secrets = DeviceSecrets::generate(&mut rand_core::OsRng);
     let name = DeviceName::derived(&secrets.keys().signing);
     store.identity() == Ok(FIRST) && store.snapshot(secrets, name).is_ok()
@@ -96,7 +96,7 @@ fn whichever_page_is_damaged_readable_rows_stay_and_the_old_file_is_kept() {
         store.apply(&changes, None).unwrap();
     }
     store.mark_read(u64::from(MESSAGES)).unwrap();
-    // Only the schema, its version and the row that says who this device is can't be done without.
+    // A repair needs only the schema, its version and the device's row.
     let sql = "SELECT rootpage - 1 FROM sqlite_schema WHERE name IN ('store_version', 'device')";
     let read = |row: &rusqlite::Row<'_>| Ok(row.get::<_, u32>(0).unwrap() as usize);
     let essential = store.connection.all(sql, [], read).unwrap();
@@ -109,7 +109,7 @@ fn whichever_page_is_damaged_readable_rows_stay_and_the_old_file_is_kept() {
         bytes[page * PAGE_BYTES + 100..][..64].fill(0xa5);
         fs::write(&path, &bytes).unwrap();
         let before = bytes_of(directory.path());
-        match repair(FLOOR, &path, &KEY, &FIRST, 9, is_whole) {
+        match repair(FLOOR, &path, &KEY, &FIRST, 9, is_usable) {
             Err(fault) => {
                 assert_eq!(fault, OpenFault::Storage(StorageFault::Damaged));
                 assert!(
@@ -124,7 +124,7 @@ fn whichever_page_is_damaged_readable_rows_stay_and_the_old_file_is_kept() {
                 let kept = beside(&path, ".damaged-1");
                 assert!(fs::read(&kept).unwrap() == bytes);
                 let mut store = Store::open(&path, &KEY, &FIRST).unwrap();
-                assert!(is_whole(&store));
+                assert!(is_usable(&store));
                 let history = history(&store);
                 assert_eq!(orphans(&store), 0, "page {page}");
                 let next = [Change::MessageStored(message(MESSAGES))];
@@ -141,7 +141,7 @@ fn whichever_page_is_damaged_readable_rows_stay_and_the_old_file_is_kept() {
         }
     }
     assert!(pages > 40, "only {pages} pages");
-    // A damaged root takes its table along.
+    // A damaged root page loses its whole table.
     assert!(nearly_all >= repaired - 2, "{nearly_all} of {repaired}");
 }
 
@@ -163,11 +163,11 @@ fn rows_between_damaged_pages_are_found() {
             bytes[page * PAGE_BYTES + 100..][..64].fill(0xa5);
         }
         fs::write(&path, bytes).unwrap();
-        repair(FLOOR, &path, &KEY, &FIRST, 9, is_whole).ok()?;
+        repair(FLOOR, &path, &KEY, &FIRST, 9, is_usable).ok()?;
         fs::remove_file(beside(&path, ".damaged-1")).unwrap();
         Some(history(&Store::open(&path, &KEY, &FIRST).unwrap()))
     };
-    // The pages that hold a few rows from the midst of the history.
+    // Find the leaf pages that hold rows from the middle of the history.
     let mut leaves = Vec::new();
     for page in 1..good.len() / PAGE_BYTES {
         let Some(history) = history_without(&[page]) else {
@@ -195,7 +195,7 @@ fn a_wrong_key_repairs_nothing_and_changes_nothing() {
     let before = bytes_of(directory.path());
     want(&path);
     assert!(is_wanted(&path));
-    repair(FLOOR, &path, &[8; 32], &FIRST, 9, is_whole).unwrap_err();
+    repair(FLOOR, &path, &[8; 32], &FIRST, 9, is_usable).unwrap_err();
     assert!(bytes_of(directory.path()) == before);
 }
 
@@ -232,7 +232,7 @@ fn a_damaged_store_of_an_earlier_version_is_repaired_into_the_present_one() {
         let last = bytes.len() - PAGE_BYTES;
         bytes[last + 100..][..64].fill(0xa5);
         fs::write(&path, bytes).unwrap();
-        repair(FLOOR, &path, &KEY, &FIRST, 9, is_whole).unwrap();
+        repair(FLOOR, &path, &KEY, &FIRST, 9, is_usable).unwrap();
         let store = Store::open(&path, &KEY, &FIRST).unwrap();
         let left = history(&store).len();
         assert!(left + ROWS_PER_PAGE >= usize::from(MESSAGES), "{left}");
@@ -264,7 +264,7 @@ fn crash_damaged(path: &Path) {
 }
 
 #[test]
-fn a_repair_that_stops_while_the_new_store_is_put_in_place_loses_nothing_that_was_read() {
+fn repair_interrupted_during_the_replacement_loses_no_salvaged_rows() {
     type Stop = fn(&Path);
     let stops: [Stop; 4] = [
         |_| (),
@@ -278,7 +278,7 @@ fn a_repair_that_stops_while_the_new_store_is_put_in_place_loses_nothing_that_wa
         crash_damaged(&path);
         let (kept, fresh) = (beside(&path, ".damaged-1"), beside(&path, FRESH));
         copy(&path, &kept).unwrap();
-        take_over(FLOOR, &kept, &fresh, &KEY, &FIRST, 9, is_whole).unwrap();
+        copy_readable(FLOOR, &kept, &fresh, &KEY, &FIRST, 9, is_usable).unwrap();
         make_ready(&path).unwrap();
         stop(&path);
         finish(&path).unwrap();
@@ -289,13 +289,13 @@ fn a_repair_that_stops_while_the_new_store_is_put_in_place_loses_nothing_that_wa
             Some(&u64::from(MESSAGES)),
             "{place}"
         );
-        // A mark that comes back brings nothing else back.
+        // A marker that reappears after the repair must not roll the store back.
         let mut next = message(MESSAGES + 1);
         next.sent_at_ms += 1;
         store.apply(&[Change::MessageStored(next)], None).unwrap();
         let expected = history(&store);
         drop(store);
-        fs::write(beside(&path, MARK), READY).unwrap();
+        fs::write(beside(&path, MARKER), READY).unwrap();
         finish(&path).unwrap();
         assert_eq!(
             history(&Store::open(&path, &KEY, &FIRST).unwrap()),
@@ -305,27 +305,27 @@ fn a_repair_that_stops_while_the_new_store_is_put_in_place_loses_nothing_that_wa
 }
 
 #[test]
-fn a_new_store_that_is_not_all_in_its_file_is_not_put_in_place() {
+fn repaired_store_with_a_non_empty_wal_is_not_marked_ready() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("trueseal_a.db");
     fs::write(beside(&beside(&path, FRESH), "-wal"), b"").unwrap();
     make_ready(&path).unwrap();
-    fs::remove_file(beside(&path, MARK)).unwrap();
+    fs::remove_file(beside(&path, MARKER)).unwrap();
     fs::write(beside(&beside(&path, FRESH), "-wal"), b"frames").unwrap();
     make_ready(&path).unwrap_err();
     assert!(!is_wanted(&path));
 }
 
 #[test]
-fn a_store_that_can_not_be_put_in_place_is_not_opened_and_tried_again() {
+fn failed_replacement_is_an_error_until_a_retry_succeeds() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("trueseal_a.db");
     crash_damaged(&path);
-    // Something that can't be removed is in the way of the second step.
+    // A directory named like the `-shm` file can't be removed, which blocks the replacement.
     let way = beside(&path, "-shm");
     fs::create_dir(&way).unwrap();
     want(&path);
-    repair(FLOOR, &path, &KEY, &FIRST, 9, is_whole).unwrap_err();
+    repair(FLOOR, &path, &KEY, &FIRST, 9, is_usable).unwrap_err();
     assert!(beside(&path, ".damaged-1").exists() && beside(&path, FRESH).exists());
     finish(&path).unwrap_err();
     fs::remove_dir(way).unwrap();
@@ -350,14 +350,14 @@ fn a_store_of_another_version_is_not_repaired_and_no_byte_of_it_changes() {
         Store::set_version(&path, &KEY, version);
         let before = bytes_of(directory.path());
         want(&path);
-        let refused = repair(floor, &path, &KEY, &FIRST, 9, is_whole);
+        let refused = repair(floor, &path, &KEY, &FIRST, 9, is_usable);
         assert_eq!(refused, Err(expected));
         assert!(bytes_of(directory.path()) == before, "{version}");
     }
 }
 
 #[test]
-fn an_outbox_that_is_half_moved_to_this_version_is_repaired_whole() {
+fn repair_keeps_all_rows_of_a_half_migrated_outbox() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("trueseal_a.db");
     fs::write(&path, b"").unwrap();
@@ -366,13 +366,13 @@ fn an_outbox_that_is_half_moved_to_this_version_is_repaired_whole() {
     schema::begin_migration(&mut old, &FIRST);
     assert!(!schema::move_outbox(&mut old).unwrap());
     drop(old);
-    repair(FLOOR, &path, &KEY, &FIRST, 9, is_whole).unwrap();
+    repair(FLOOR, &path, &KEY, &FIRST, 9, is_usable).unwrap();
     let store = Store::open(&path, &KEY, &FIRST).unwrap();
     assert_eq!(store.outbox_copies(), Ok(250));
 }
 
 #[test]
-fn what_was_deleted_stays_so_over_a_repair() {
+fn tombstones_survive_a_repair() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("trueseal_a.db");
     let mut store = Store::open(&path, &KEY, &FIRST).unwrap();
@@ -384,13 +384,13 @@ fn what_was_deleted_stays_so_over_a_repair() {
     ];
     store.apply(&changes, None).unwrap();
     drop(store);
-    repair(FLOOR, &path, &KEY, &FIRST, 9, is_whole).unwrap();
+    repair(FLOOR, &path, &KEY, &FIRST, 9, is_usable).unwrap();
     let store = Store::open(&path, &KEY, &FIRST).unwrap();
     assert!(store.is_deleted(&author, &app_id).unwrap());
 }
 
 #[test]
-fn what_is_read_out_of_a_damaged_store_changes_nothing_of_it() {
+fn read_out_leaves_the_damaged_store_unchanged() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("trueseal_a.db");
     let mut store = Store::open(&path, &KEY, &FIRST).unwrap();
@@ -404,7 +404,7 @@ fn what_is_read_out_of_a_damaged_store_changes_nothing_of_it() {
     let (mut whole, mut partly, mut nothing) = (0, 0, 0);
     for page in (0..pages).step_by(3).chain([pages]) {
         let mut bytes = good.clone();
-        // The last round is that of a store that nothing is wrong with.
+        // The last iteration tests an undamaged store.
         if page < pages {
             bytes[page * PAGE_BYTES + 100..][..64].fill(0xa5);
         }
@@ -430,6 +430,6 @@ fn what_is_read_out_of_a_damaged_store_changes_nothing_of_it() {
         }
     }
     assert!(whole > 0 && partly > 12, "{whole} {partly}");
-    // The page of the key, and those that say which tables there are.
+    // Only damage to the first page or to a schema page makes the whole store unreadable.
     assert!((1..=3).contains(&nothing), "{nothing}");
 }

@@ -6,13 +6,13 @@ use crate::group::store::actions::tests::text;
 use crate::group::store::tests::message;
 use crate::keys::IdentityId;
 
-struct Shelf {
+struct Fixture {
     _folder: tempfile::TempDir,
     store: Store,
     count: u64,
 }
 
-impl Shelf {
+impl Fixture {
     fn new() -> Self {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("group.db");
@@ -57,9 +57,9 @@ impl Shelf {
             let found = self.store.search(&query, before, limit).unwrap();
             assert!(found.hits.len() <= limit);
             hits.extend(found.hits.iter().map(|hit| hit.message.position));
-            match found.rest {
+            match found.next_before {
                 None => return hits,
-                rest => before = rest,
+                next_before => before = next_before,
             }
         }
     }
@@ -72,12 +72,12 @@ impl Shelf {
 
 #[test]
 fn texts_are_found_in_every_script_and_spelling() {
-    let mut shelf = Shelf::new();
-    let german = shelf.add("Die Haustür an der Langen Straße");
-    let chinese = shelf.add("明天在東京見面");
-    let greek = shelf.add("Ο ΟΔΥΣΣΕΥΣ");
-    let russian = shelf.add("Встреча в Четверг");
-    let french = shelf.add("Le cafe\u{301} est ferme\u{301}");
+    let mut fixture = Fixture::new();
+    let german = fixture.add("Die Haustür an der Langen Straße");
+    let chinese = fixture.add("明天在東京見面");
+    let greek = fixture.add("Ο ΟΔΥΣΣΕΥΣ");
+    let russian = fixture.add("Встреча в Четверг");
+    let french = fixture.add("Le cafe\u{301} est ferme\u{301}");
     for (asked, found) in [
         ("TÜR", german),
         ("strasse", german),
@@ -92,22 +92,22 @@ fn texts_are_found_in_every_script_and_spelling() {
         ("cafe est", french),
         ("haustur", german),
     ] {
-        assert_eq!(shelf.find(asked), [found], "{asked}");
+        assert_eq!(fixture.find(asked), [found], "{asked}");
     }
     for nothing in ["東見", "haustür café", "\"AND\"", "x OR e*"] {
-        assert!(shelf.find(nothing).is_empty(), "{nothing}");
+        assert!(fixture.find(nothing).is_empty(), "{nothing}");
     }
     assert!(Query::parse(" \u{3000}\n").is_none());
 }
 
 #[test]
-fn what_is_found_is_marked_in_the_text_as_it_stands() {
-    let mut shelf = Shelf::new();
+fn match_ranges_refer_to_the_original_text() {
+    let mut fixture = Fixture::new();
     let text = "Straßenbahn, STRASSEN, strasse";
-    shelf.add(text);
-    shelf.index();
+    fixture.add(text);
+    fixture.index();
     let query = Query::parse("strasse ass").unwrap();
-    let found = shelf.store.search(&query, None, 10).unwrap();
+    let found = fixture.store.search(&query, None, 10).unwrap();
     let marked: Vec<&str> = found.hits[0]
         .places
         .iter()
@@ -117,8 +117,8 @@ fn what_is_found_is_marked_in_the_text_as_it_stands() {
 }
 
 #[test]
-fn hits_come_in_pages_newest_first_and_go_with_their_messages() {
-    let mut shelf = Shelf::new();
+fn hits_are_paged_newest_first_and_exclude_deleted_messages() {
+    let mut fixture = Fixture::new();
     let mut all = Vec::new();
     for number in 0..700 {
         let text = if number % 7 == 0 {
@@ -126,22 +126,22 @@ fn hits_come_in_pages_newest_first_and_go_with_their_messages() {
         } else {
             "some other text"
         };
-        let position = shelf.add(text);
+        let position = fixture.add(text);
         if number % 7 == 0 {
             all.push(position);
         }
     }
     all.reverse();
-    shelf.index();
-    // With the index, and without it: "w" is no piece.
+    fixture.index();
+    // The first query uses the index. "w" is shorter than a trigram, so it scans.
     for asked in ["same WORDS", "w"] {
-        assert_eq!(shelf.find_by(asked, 8), all, "{asked}");
+        assert_eq!(fixture.find_by(asked, 8), all, "{asked}");
     }
     let gone = all.remove(3);
     let delete = Change::MessageDeleted { position: gone };
-    shelf.store.apply(&[delete], None).unwrap();
-    assert_eq!(shelf.find("same words"), all);
-    let left: i64 = shelf
+    fixture.store.apply(&[delete], None).unwrap();
+    assert_eq!(fixture.find("same words"), all);
+    let left: i64 = fixture
         .store
         .connection
         .query_row(
@@ -154,63 +154,67 @@ fn hits_come_in_pages_newest_first_and_go_with_their_messages() {
 }
 
 #[test]
-fn a_search_finds_all_however_far_the_index_is_and_writes_nothing() {
-    let mut shelf = Shelf::new();
+fn search_is_complete_with_a_partial_index_and_writes_nothing() {
+    let mut fixture = Fixture::new();
     let mut all = Vec::new();
-    for number in 0..LOOK_ROWS_MAX * 2 + 100 {
+    for number in 0..SCAN_ROWS_MAX * 2 + 100 {
         let text = if number % 90 == 0 {
             "rare words"
         } else {
             "usual"
         };
-        let position = shelf.add(text);
+        let position = fixture.add(text);
         if number % 90 == 0 {
             all.push(position);
         }
     }
     all.reverse();
-    shelf.store.fill_disk(true);
+    fixture.store.fill_disk(true);
     let mut is_indexed = false;
     for step in 0.. {
-        let written = shelf.store.rows_written();
+        let written = fixture.store.rows_written();
         for limit in [1, 5, 100] {
-            assert_eq!(shelf.find_by("rare word", limit), all, "after {step} steps");
+            assert_eq!(
+                fixture.find_by("rare word", limit),
+                all,
+                "after {step} steps"
+            );
         }
-        assert_eq!(shelf.store.rows_written(), written);
+        assert_eq!(fixture.store.rows_written(), written);
         if is_indexed {
             assert!(step > 5);
             break;
         }
-        shelf.store.fill_disk(false);
-        is_indexed = shelf.store.index_step().unwrap();
+        fixture.store.fill_disk(false);
+        is_indexed = fixture.store.index_step().unwrap();
     }
 }
 
 #[test]
-fn an_old_store_is_taken_up_in_steps_and_what_is_no_text_is_passed_over() {
-    let mut shelf = Shelf::new();
+fn backlog_is_indexed_in_batches_despite_non_text_bodies() {
+    let mut fixture = Fixture::new();
     for _ in 0..STEP_ROWS_MAX * 2 {
-        shelf.add("old");
+        fixture.add("old");
     }
-    shelf.add_body(b"not a message".to_vec());
-    shelf.add(&"large ".repeat(10_000));
-    let last = shelf.add("the last one");
-    let steps = shelf.index();
+    fixture.add_body(b"not a message".to_vec());
+    fixture.add(&"large ".repeat(10_000));
+    let last = fixture.add("the last one");
+    let steps = fixture.index();
     assert!(steps >= 3, "{steps}");
-    assert_eq!(shelf.index(), 0);
-    assert_eq!(shelf.find("last"), [last]);
-    // The newest one goes, and the next one is found all the same.
+    assert_eq!(fixture.index(), 0);
+    assert_eq!(fixture.find("last"), [last]);
+    // After the last indexed message is deleted, the next message is still indexed.
     let delete = Change::MessageDeleted { position: last };
-    shelf.store.apply(&[delete], None).unwrap();
-    let next = shelf.add("the last one");
+    fixture.store.apply(&[delete], None).unwrap();
+    let next = fixture.add("the last one");
     assert!(next > last);
-    assert_eq!(shelf.find("last one"), [next]);
+    assert_eq!(fixture.find("last one"), [next]);
 }
 
 #[test]
-fn a_question_is_data_and_never_a_command() {
-    let mut shelf = Shelf::new();
-    let position = shelf.add("say \"hello\" NEAR(a, b) col:x* -- ^");
+fn fts_syntax_in_a_query_is_matched_literally() {
+    let mut fixture = Fixture::new();
+    let position = fixture.add("say \"hello\" NEAR(a, b) col:x* -- ^");
     for asked in [
         "\"hello\"",
         "near(a,",
@@ -220,29 +224,29 @@ fn a_question_is_data_and_never_a_command() {
         "'",
         "* ^ --",
     ] {
-        let found = shelf.find(asked);
+        let found = fixture.find(asked);
         let holds = asked
             .split_whitespace()
             .all(|term| "say \"hello\" near(a, b) col:x* -- ^".contains(term));
         assert_eq!(found == [position], holds, "{asked}");
     }
     let long = "very long question ".repeat(1_000);
-    assert!(shelf.find(&long).is_empty());
+    assert!(fixture.find(&long).is_empty());
 }
 
 #[test]
 fn pages_list_texts_with_and_without_a_timer_in_one_order() {
-    let mut shelf = Shelf::new();
+    let mut fixture = Fixture::new();
     let row = |number| Change::MessageStored(text(2, number, "needle"));
-    shelf
+    fixture
         .store
         .apply(&Vec::from_iter((1..=1_200).map(row)), None)
         .unwrap();
     let sql = "UPDATE message SET expires_at_ms = 9000 WHERE position % 3 > 0";
-    shelf.store.connection.write(sql, []).unwrap();
-    shelf.index();
+    fixture.store.connection.write(sql, []).unwrap();
+    fixture.index();
     assert_eq!(
-        shelf.find_by("needle", PAGE_ROWS_MAX),
+        fixture.find_by("needle", PAGE_ROWS_MAX),
         Vec::from_iter((1..=1_200).rev())
     );
 }

@@ -3,14 +3,14 @@ use crate::core::history::StoredMessage;
 use crate::core::step::Snapshot;
 use crate::group::store::tests::{Home, message, snapshot};
 
-/// What `send` leaves behind, for some recipients.
+/// Returns the changes of one send to `recipients`.
 fn send(number: u8, recipients: &[u64]) -> Vec<Change> {
     let mut row = message(number, true, recipients);
     row.stored_at_ms = row.sent_at_ms;
     changes_of(u64::from(number), row)
 }
 
-/// Everything that the changes lead to.
+/// Returns the stored history, the outbox state and the outbox bodies, for comparison.
 fn outcome(store: &Store) -> (Vec<StoredMessage>, String, Vec<Option<Vec<u8>>>) {
     let Snapshot {
         last_sequence,
@@ -38,7 +38,7 @@ fn synchronous(store: &Store) -> i64 {
 const FULL: i64 = 2;
 
 #[test]
-fn a_send_is_the_same_by_the_short_way_and_after_a_stop_in_the_middle_of_it() {
+fn fast_path_stores_the_same_rows_as_apply_even_after_a_crash() {
     for recipients in [&[][..], &[3], &[3, 4, 5]] {
         let expected = {
             let home = Home::new();
@@ -55,7 +55,7 @@ fn a_send_is_the_same_by_the_short_way_and_after_a_stop_in_the_middle_of_it() {
         let applied = store.finish_send(&first).unwrap();
         assert_eq!(applied.stored, [(message(1, true, &[]).id, 1)]);
         assert!(store.begin_send(&send(2, recipients)).unwrap());
-        // The power goes: what was never synced may be gone, what was answered is there.
+        // Simulate a crash before `finish_send`. The send was confirmed, so it must survive.
         drop(store);
         let store = home.open();
         assert_eq!(outcome(&store), expected);
@@ -65,7 +65,7 @@ fn a_send_is_the_same_by_the_short_way_and_after_a_stop_in_the_middle_of_it() {
 }
 
 #[test]
-fn only_one_send_and_nothing_else_takes_the_short_way() {
+fn fast_path_rejects_anything_but_a_single_send() {
     let home = Home::new();
     let mut store = home.open();
     let two = [send(1, &[3]), send(2, &[3])]
@@ -92,12 +92,12 @@ fn only_one_send_and_nothing_else_takes_the_short_way() {
         Vec::new(),
     ] {
         assert!(!store.begin_send(&changes).unwrap());
-        assert!(store.sends_left().unwrap().is_empty());
+        assert!(store.pending_sends().unwrap().is_empty());
     }
 }
 
 #[test]
-fn every_other_commit_is_synced_whatever_becomes_of_the_rest() {
+fn full_sync_is_restored_even_if_finish_send_fails() {
     let home = Home::new();
     let mut store = home.open();
     assert_eq!(synchronous(&store), FULL);
@@ -111,15 +111,15 @@ fn every_other_commit_is_synced_whatever_becomes_of_the_rest() {
     store.hide_tables(true);
     store.finish_send(&second).unwrap_err();
     assert_eq!(synchronous(&store), FULL);
-    store.finish_sends_left().unwrap_err();
+    store.finish_pending_sends().unwrap_err();
     store.hide_tables(false);
-    // Before the machine is built anew, all of it is there.
-    store.finish_sends_left().unwrap();
+    // Finishing the pending sends, as a rebuild does, recovers the second message.
+    store.finish_pending_sends().unwrap();
     assert_eq!(store.messages_after(0, 100).unwrap().len(), 2);
     assert_eq!(snapshot(&store).last_sequence, 2);
 }
 
-/// A store with one message whose rest finds no room.
+/// Returns a store with one pending send that can't be finished because the disk is full.
 fn left_on_a_full_disk(home: &Home) -> Store {
     let mut store = home.open();
     let large = large(send(1, &[3]));
@@ -129,7 +129,7 @@ fn left_on_a_full_disk(home: &Home) -> Store {
     store
 }
 
-/// With a body that needs pages of its own.
+/// Enlarges the body in `changes`, so that storing it needs new pages.
 fn large(mut changes: Vec<Change>) -> Vec<Change> {
     for change in &mut changes {
         match change {
@@ -147,7 +147,7 @@ fn ids(store: &Store) -> Vec<MessageId> {
 }
 
 #[test]
-fn what_was_left_goes_before_every_other_write_or_fails_it() {
+fn pending_send_is_finished_before_any_other_write_or_fails_it() {
     let issue = crate::core::issue::DeliveryIssue::Unauthorized;
     let others = [
         vec![Change::IssueAdded { at_ms: 1, issue }],
@@ -166,7 +166,7 @@ fn what_was_left_goes_before_every_other_write_or_fails_it() {
         assert!(ids(&store).is_empty());
         store.fill_disk(false);
         write(&mut store).unwrap();
-        assert!(store.sends_left().unwrap().is_empty());
+        assert!(store.pending_sends().unwrap().is_empty());
         assert_eq!(ids(&store)[0], message(1, true, &[]).id, "in order");
         let expected = outcome(&store);
         drop(store);
@@ -175,31 +175,31 @@ fn what_was_left_goes_before_every_other_write_or_fails_it() {
 }
 
 #[test]
-fn a_machine_that_is_built_meanwhile_knows_of_what_was_left() {
+fn snapshot_includes_pending_sends() {
     let home = Home::new();
     let mut store = left_on_a_full_disk(&home);
     let (_, before, bodies) = outcome(&store);
     assert_eq!(snapshot(&store).last_sequence, 1);
     assert_eq!(bodies[1].as_ref().map(Vec::len), Some(50_000));
     store.fill_disk(false);
-    store.finish_sends_left().unwrap();
+    store.finish_pending_sends().unwrap();
     let (_, after, bodies_after) = outcome(&store);
     assert_eq!((before, bodies), (after, bodies_after));
 }
 
 #[test]
-fn what_was_left_neither_sets_the_numbers_back_nor_outlives_the_group() {
+fn pending_send_neither_lowers_the_sequence_number_nor_survives_a_wipe() {
     let home = Home::new();
     let mut store = home.open();
     store.begin_send(&send(1, &[3])).unwrap();
-    // As an earlier program let it come to: later numbers before it.
-    store.has_left = false;
+    // Simulate an earlier release, which could write later sends before finishing a pending one.
+    store.has_pending_sends = false;
     store.apply(&send(2, &[3]), None).unwrap();
     drop(store);
     let mut store = home.open();
     assert_eq!(snapshot(&store).last_sequence, 2);
     store.begin_send(&send(3, &[3])).unwrap();
-    store.has_left = false;
+    store.has_pending_sends = false;
     store.apply(&[Change::GroupWiped], None).unwrap();
     drop(store);
     let store = home.open();

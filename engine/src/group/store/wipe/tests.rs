@@ -9,15 +9,15 @@ const ROWS: u64 = 6_000;
 const BODY_BYTES: usize = 3_000;
 
 /// The outbox alone is larger than this several times over.
-const LOG_BYTES_MAX: u64 = 6 * 1_024 * 1_024;
+const WAL_BYTES_MAX: u64 = 6 * 1_024 * 1_024;
 
-fn log_bytes(home: &Home) -> u64 {
+fn wal_bytes(home: &Home) -> u64 {
     let mut path = home.path().into_os_string();
     path.push("-wal");
     fs::metadata(path).unwrap().len()
 }
 
-/// One message for each row, with one copy.
+/// Returns the changes that store one message and queue it for one recipient.
 fn queued(sequence: u64) -> [Change; 3] {
     let mut row = message(0, true, &[3]);
     let mut id = [0; 32];
@@ -65,22 +65,22 @@ fn states(store: &Store) -> Vec<DeliveryState> {
     found
 }
 
-/// Whether nothing is left to do.
+/// Runs one cleanup batch, and returns `true` if no work is left.
 fn step(store: &Store) -> Result<bool, StorageFault> {
     Ok(store.clear_step()? && store.withdraw_step()?)
 }
 
 #[test]
 #[ignore = "slow"]
-fn a_full_outbox_goes_in_steps_that_a_stop_only_delays_and_the_log_stays_small() {
+fn wiped_outbox_is_deleted_in_batches_across_restarts_with_a_small_wal() {
     let home = Home::new();
     let mut store = home.open();
     fill(&mut store);
     store.truncate_wal();
     let before = tables(&store);
     store.apply(&[Change::GroupWiped], None).unwrap();
-    let mut largest = log_bytes(&home);
-    // Over at once, as far as anybody can see.
+    let mut largest = wal_bytes(&home);
+    // Reads see the wipe at once, before any cleanup.
     assert!(snapshot(&store).outbox_messages.is_empty());
     assert_eq!(store.outbox_copies().unwrap(), 0);
     let withdrawn = vec![DeliveryState::Withdrawn; usize::try_from(ROWS).unwrap()];
@@ -94,7 +94,7 @@ fn a_full_outbox_goes_in_steps_that_a_stop_only_delays_and_the_log_stays_small()
     store.apply(&changes, None).unwrap();
     let mut steps = 0;
     while !step(&store).unwrap() {
-        largest = largest.max(log_bytes(&home));
+        largest = largest.max(wal_bytes(&home));
         steps += 1;
         if steps % 10 == 0 {
             drop(store);
@@ -102,7 +102,7 @@ fn a_full_outbox_goes_in_steps_that_a_stop_only_delays_and_the_log_stays_small()
         }
     }
     assert!(steps > 30, "{steps}");
-    assert!(largest <= LOG_BYTES_MAX, "{largest}");
+    assert!(largest <= WAL_BYTES_MAX, "{largest}");
     assert_eq!(tables(&store), before);
     let rows = states(&store);
     assert_eq!(rows[..withdrawn.len()], withdrawn);
@@ -110,7 +110,7 @@ fn a_full_outbox_goes_in_steps_that_a_stop_only_delays_and_the_log_stays_small()
     let left = snapshot(&store);
     assert_eq!(left.outbox_entries.len(), 1);
     assert_eq!(left.outbox_messages[0].sequence, next);
-    // A second end of a group meets nothing of the first.
+    // A second wipe is cleaned up just as completely.
     store.apply(&[Change::GroupWiped], None).unwrap();
     while !step(&store).unwrap() {}
     assert_eq!(tables(&store), before);
@@ -119,7 +119,7 @@ fn a_full_outbox_goes_in_steps_that_a_stop_only_delays_and_the_log_stays_small()
 
 #[test]
 #[ignore = "slow"]
-fn what_was_handled_goes_at_once_and_fits_in_half_a_log() {
+fn wiping_300_000_dedup_rows_writes_at_most_32_mib_to_the_wal() {
     const HANDLED: u32 = 300_000;
     const HALF_A_LOG: u64 = 32 * 1_024 * 1_024;
     let home = Home::new();
@@ -139,7 +139,7 @@ fn what_was_handled_goes_at_once_and_fits_in_half_a_log() {
     };
     assert!(pages(&store) > 3_000, "{} pages", pages(&store));
     store.apply(&[Change::GroupWiped], None).unwrap();
-    assert!(log_bytes(&home) <= HALF_A_LOG, "{}", log_bytes(&home));
+    assert!(wal_bytes(&home) <= HALF_A_LOG, "{}", wal_bytes(&home));
     let is_empty = "SELECT NOT EXISTS (SELECT 1 FROM handled)";
     let is_empty: bool = store
         .connection
@@ -149,7 +149,7 @@ fn what_was_handled_goes_at_once_and_fits_in_half_a_log() {
 }
 
 #[test]
-fn an_outbox_that_is_half_gone_or_in_the_way_keeps_nothing_else_from_going() {
+fn broken_wiped_outbox_does_not_block_other_maintenance() {
     let home = Home::new();
     let mut store = home.open();
     let before = tables(&store);
@@ -161,7 +161,7 @@ fn an_outbox_that_is_half_gone_or_in_the_way_keeps_nothing_else_from_going() {
     }
     let aside = store.outboxes_aside().unwrap();
     assert_eq!(aside.len(), 3);
-    // One lost a table to a stop between the two, one can't be cleared.
+    // One renamed outbox has lost a table, as after a crash, and another can't be cleared.
     let entries = aside[1].replacen("outbox_message", "outbox_entry", 1);
     let block = format!(
         "DROP TABLE {entries};
