@@ -115,7 +115,7 @@ fn batches() -> Vec<(&'static str, Vec<Change>)> {
 
 /// The state machine's tests and the simulation use the in-memory `Rows` in place of the store.
 #[test]
-fn store_and_in_memory_model_agree_after_each_batch() {
+fn store_and_in_memory_rows_agree_after_each_batch() {
     let home = Home::new();
     let mut store = home.open();
     let name = snapshot(&store).name;
