@@ -1,34 +1,33 @@
-//! The pure core of the engine: everything that can be subtly wrong, without doing any of it.
+//! The engine's state machines and value types, without I/O.
 //!
-//! Owns the machines of one group. Never reads a clock, draws randomness of its own, touches
-//! a socket, a file or the database: time and randomness are arguments, look-ups go through
-//! [`step::Lookup`], and what is to be done leaves as values ([`step::Step`]).
+//! Nothing here uses a clock, the system RNG, a socket, a file or the database. Time and randomness
+//! are arguments, a group's stored data is read through [`step::Lookup`], and writes and effects
+//! are returned as a [`step::Step`]. The *shell* is the calling code, which performs the I/O.
 //!
-//! | part | file |
+//! | Topic | Modules |
 //! |---|---|
-//! | the whole machine, its inputs and questions | [`device`] |
-//! | what goes out, when again | `outbox` |
-//! | what comes in, one at a time | `inbox`, `held` |
-//! | windows, requests, joins | `pairing` |
-//! | who is a member | [`membership`] |
-//! | each member's pinned key and name | [`roster`] |
-//! | registration and delivery tokens | [`relay_access`] |
-//! | whether the inbox was read before sending | [`catch_up`] |
-//! | how long there was no relay | `absence` |
-//! | what the group is called | [`group_name`] |
-//! | replies, reactions, edits, deletions and timers | [`conversation`] |
-//! | what a member has, and what it is sent again | [`receipts`] |
+//! | a group's state machine, its output, an in-memory store | [`device`], [`step`], [`rows`] |
+//! | sending and retrying; reading the inbox before sending | `outbox`; [`catch_up`] |
+//! | receiving; blobs that need a newer version | `inbox`; `held` |
+//! | receipts, and resending lost messages | [`receipts`] |
+//! | replies, reactions, deletions and timers; merging edits | [`conversation`]; `edit` |
 //! | uploading and downloading files | [`transfer`] |
-//! | what a phone is shown, and what it sends | [`phone_feed`] |
-//! | what each change means, in memory | [`rows`] |
-//! | a link with a phone or another computer | [`link`] |
-//! | a mailbox that two sides meet in by a code | [`wormhole`] |
-//! | which address of a host is tried when | `dialling` |
-//! | where a silent relay is looked for | [`finding`], [`neighbourhood`] |
-//! | when connections are to be made anew | `uplink` |
-//! | what is likely to be wrong with a relay | [`diagnosis`] |
-//! | an invitation or a text handed over by a code | [`hand_over`] |
-//! | what crosses the edge | [`step`], [`event`], [`message`], [`issue`], [`error`], [`status`] |
+//! | pairing windows and join requests | `pairing` |
+//! | who is a member; each member's pinned key and name | [`membership`]; [`roster`] |
+//! | the group's name | [`group_name`] |
+//! | registration and delivery tokens | [`relay_access`] |
+//! | detecting a long time offline, or a copied profile | `absence`, [`run_marker`] |
+//! | links with a phone or computer; the data that a phone sees | [`link`]; [`phone_feed`] |
+//! | Magic Wormhole; sending an invitation or a text with it | [`wormhole`]; [`hand_over`] |
+//! | scheduling connection attempts; reacting to network changes | `dialling`; `uplink` |
+//! | finding a relay that has moved; relays announced by mDNS | [`finding`]; [`neighbourhood`] |
+//! | the likely cause of a failed relay test | [`diagnosis`] |
+//! | values reported to the app | [`event`], [`message`], [`issue`], [`error`], [`status`] |
+//! | results of history queries; normalising text for search | [`history`]; `folding` |
+//! | the records in a backup | `backup_record` |
+//! | identifiers of a profile and its groups | `profile_id`, [`namespace`] |
+//! | the URL of a relay's web port | [`relay_url`] |
+//! | timeouts, backoff and limits | [`timing`] |
 
 mod absence;
 pub(crate) mod backup_record;

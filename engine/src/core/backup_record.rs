@@ -3,7 +3,6 @@
 //! Each is a protobuf message whose field numbers are never reused. A history that is passed on to
 //! a new member uses [`MessagePart`] too. Values are validated when they are written to a store.
 
-/// Any record.
 #[derive(Clone, PartialEq, prost::Message)]
 #[prost(skip_debug)]
 pub(crate) struct Record {
@@ -11,7 +10,6 @@ pub(crate) struct Record {
     pub(crate) kind: Option<Kind>,
 }
 
-/// What a record is about.
 #[derive(Clone, PartialEq, prost::Oneof)]
 #[prost(skip_debug)]
 pub(crate) enum Kind {
@@ -29,7 +27,6 @@ pub(crate) enum Kind {
     End(EndPart),
 }
 
-/// What is kept of the profile.
 #[derive(Clone, PartialEq, prost::Message)]
 #[prost(skip_debug)]
 pub(crate) struct ProfilePart {
@@ -37,15 +34,15 @@ pub(crate) struct ProfilePart {
     pub(crate) made_at_ms: u64,
     #[prost(string, optional, tag = "2")]
     pub(crate) device_name: Option<String>,
-    /// An object in JSON: settings of the shell, by their keys.
+    /// The front end's settings, as a JSON object.
     #[prost(string, tag = "3")]
     pub(crate) settings: String,
-    /// How many messages the whole backup has, to show how far a restore is.
+    /// The number of messages in the whole backup, for showing the progress of a restore.
     #[prost(uint64, tag = "4")]
     pub(crate) messages: u64,
 }
 
-/// The head of a group.
+/// The record that starts a group's section of the backup.
 #[derive(Clone, PartialEq, prost::Message)]
 #[prost(skip_debug)]
 pub(crate) struct GroupPart {
@@ -55,7 +52,6 @@ pub(crate) struct GroupPart {
     pub(crate) read_position: u64,
 }
 
-/// A message of the history.
 #[derive(Clone, PartialEq, prost::Message)]
 #[prost(skip_debug)]
 pub(crate) struct MessagePart {
@@ -79,7 +75,7 @@ pub(crate) struct MessagePart {
     pub(crate) stored_at_ms: u64,
     #[prost(message, repeated, tag = "10")]
     pub(crate) deliveries: Vec<DeliveryPart>,
-    /// The ids under which it was sent once more.
+    /// The ids under which the message was resent.
     #[prost(bytes = "vec", repeated, tag = "11")]
     pub(crate) resent: Vec<Vec<u8>>,
     #[prost(uint64, optional, tag = "12")]
@@ -91,7 +87,7 @@ pub(crate) struct MessagePart {
 }
 
 impl MessagePart {
-    /// Without what only this device knows of it.
+    /// Clears the fields that are local to this device, before passing the message to a new member.
     pub(crate) fn for_new_device(self) -> Self {
         Self {
             author: self.author,
@@ -106,7 +102,6 @@ impl MessagePart {
     }
 }
 
-/// A member's reaction to a message.
 #[derive(Clone, PartialEq, prost::Message)]
 #[prost(skip_debug)]
 pub(crate) struct ReactionPart {
@@ -118,7 +113,7 @@ pub(crate) struct ReactionPart {
     pub(crate) emoji: String,
 }
 
-/// How far an own message got to one recipient.
+/// The delivery state of an outgoing message for one recipient.
 #[derive(Clone, PartialEq, prost::Message)]
 #[prost(skip_debug)]
 pub(crate) struct DeliveryPart {
@@ -155,7 +150,7 @@ pub(crate) struct IssuePart {
     pub(crate) detail: Option<String>,
 }
 
-/// A line of the membership history.
+/// An entry of the membership history.
 #[derive(Clone, PartialEq, prost::Message)]
 #[prost(skip_debug)]
 pub(crate) struct NotePart {

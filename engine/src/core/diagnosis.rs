@@ -1,11 +1,10 @@
-//! What is likely to be wrong with a relay, from what its test found.
+//! Derives the likely cause of a failed relay test from the facts that the test gathered.
 //!
-//! Owns the steps of the test, how each can fail, and the one rule that turns what was found
-//! into the likely cause. Pure: whoever gathers the facts looks names up and opens sockets, and
-//! this decides. Never names an address, a key or a host.
+//! Defines the test's steps and their failures. The caller resolves names and opens sockets. A
+//! diagnosis never contains an address, a key or a host name.
 //!
-//! A cause is a guess that the facts bear out, never more than they do: where several are equally
-//! likely, the cause is the one that names them all in its sentence (`noAnswer`, `noAnswerNear`,
+//! A cause claims no more than the facts support. If several explanations are equally likely, the
+//! result is a cause whose message mentions them all (`noAnswer`, `noAnswerNear`,
 //! `clientIsolation`, `behindVpn`).
 
 mod cause;
@@ -47,7 +46,7 @@ pub enum RelayStep {
     Receive,
     /// The same over the device's own sessions, to its own inbox.
     Own,
-    /// Ask the web door.
+    /// Send a request to the web port.
     Web,
 }
 
@@ -122,7 +121,7 @@ pub enum RelayStepFailure {
         /// Whose is off.
         of: ClockOf,
     },
-    /// The web door's certificate isn't trusted here.
+    /// This computer doesn't trust the web port's TLS certificate.
     Certificate,
 }
 
@@ -159,7 +158,7 @@ pub struct Facts {
     pub receive: PortFact,
     /// The push port.
     pub push: PortFact,
-    /// The web door's port.
+    /// The result of connecting to the web port.
     pub web: PortFact,
     /// Whether the relay has shown its key, at whichever of its ports.
     pub relay_shown: bool,
@@ -201,7 +200,7 @@ fn of_connection(step: RelayStep, failure: ConnectFailure, facts: &Facts) -> Cau
         _ => Door::Receive,
     };
     match failure {
-        // The relay has shown that it is there since: what is wrong is the way of this session.
+        // The relay has answered since, so the fault is in this session's connection.
         ConnectFailure::NoAnswer | ConnectFailure::Refused | ConnectFailure::SomethingElse
             if step == RelayStep::Own && facts.relay_shown =>
         {
@@ -210,7 +209,7 @@ fn of_connection(step: RelayStep, failure: ConnectFailure, facts: &Facts) -> Cau
         ConnectFailure::NameNotFound if !facts.network.has_network => Cause::NoNetwork,
         ConnectFailure::NameNotFound => Cause::NameUnknown,
         ConnectFailure::WrongKey => Cause::KeyChanged,
-        // A port that took the connection and then was silent is no firewall's.
+        // A firewall wouldn't have accepted the connection, so another program is listening.
         ConnectFailure::NoAnswer if facts.port(door) == PortFact::Open => {
             of_program(door, facts.program.unwrap_or(Program::Silent))
         }

@@ -1,8 +1,7 @@
-//! In which order, and when, the addresses of one host are tried.
+//! Schedules connection attempts to the addresses of one host (RFC 8305, "Happy Eyeballs").
 //!
-//! Owns the schedule (RFC 8305, "Happy Eyeballs"): the families take turns, the next address
-//! is tried a moment after the one before, beside it, and at once when one has failed. Opens
-//! nothing: it is told what happens and says what to begin.
+//! IPv4 and IPv6 addresses alternate. Each attempt starts a short delay after the previous one and
+//! runs in parallel with it, or starts immediately when one fails. The caller opens the sockets.
 
 use std::collections::VecDeque;
 use std::net::SocketAddr;
@@ -16,7 +15,7 @@ pub(crate) struct Attempts {
 }
 
 impl Attempts {
-    /// Begins at `now_ms` with these addresses, in the order in which the system prefers them.
+    /// Creates the schedule. `addresses` must be in the system's order of preference.
     pub(crate) fn new(addresses: Vec<SocketAddr>, stagger_ms: u64, now_ms: u64) -> Self {
         Self {
             waiting: taking_turns(addresses),
@@ -37,25 +36,24 @@ impl Attempts {
         Some(address)
     }
 
-    /// One of those that were begun has failed: the next needn't wait for it.
+    /// Records that a running attempt failed, which makes the next attempt due immediately.
     pub(crate) fn handle_failed(&mut self, now_ms: u64) {
         self.running = self.running.saturating_sub(1);
         self.next_ms = now_ms;
     }
 
-    /// When the next one is to be begun, whatever becomes of the others.
+    /// When the next attempt is due, or `None` if every address has been tried.
     pub(crate) fn next_wakeup(&self) -> Option<u64> {
         (!self.waiting.is_empty()).then_some(self.next_ms)
     }
 
-    /// Whether all have failed.
+    /// Whether the attempts on all addresses have failed.
     pub(crate) fn is_over(&self) -> bool {
         self.running == 0 && self.waiting.is_empty()
     }
 }
 
-/// The addresses, each once, with the two families taking turns; the family that the system
-/// prefers begins.
+/// Removes duplicates and alternates IPv4 and IPv6, starting with the first address's family.
 fn taking_turns(addresses: Vec<SocketAddr>) -> VecDeque<SocketAddr> {
     let mut once = Vec::with_capacity(addresses.len());
     for address in addresses {
@@ -125,8 +123,7 @@ mod tests {
     }
 
     proptest! {
-        /// Every address is tried once, none later than its place in the order says, and it is
-        /// over when all have failed and no sooner.
+        /// Each address is tried once and on schedule, and dialling ends only when all have failed.
         #[test]
         fn every_address_is_tried_once_and_in_time(
             hosts in proptest::collection::vec((any::<bool>(), 0..6_u8), 1..12),

@@ -9,7 +9,7 @@ use super::status::Status;
 /// Why a call of the engine failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub enum EngineError {
-    /// The relay address isn't one.
+    /// The relay address is malformed.
     #[error("invalid relay address")]
     InvalidRelayAddress,
     /// The namespace has characters or a length that aren't allowed.
@@ -30,10 +30,10 @@ pub enum EngineError {
     /// The device already belongs to a group.
     #[error("already in a group")]
     AlreadyInGroup,
-    /// The pairing token is damaged, or this device's own.
+    /// The pairing token is malformed, or was issued by this device.
     #[error("invalid pairing token")]
     InvalidPairingToken,
-    /// The pairing window that the request came to is closed.
+    /// The pairing window that received the join request has closed.
     #[error("pairing is closed")]
     PairingClosed,
     /// The group has removed this device before; it can only come back with new keys.
@@ -48,23 +48,23 @@ pub enum EngineError {
         /// The largest number of members.
         max: usize,
     },
-    /// The group has removed so many devices that it admits nobody any more, ever.
+    /// The group has reached its lifetime limit of removed devices, and can't admit any more.
     #[error("the group has removed {max} devices and admits nobody any more")]
     GroupWornOut {
         /// The largest number of removed devices.
         max: usize,
     },
-    /// The other members' manifests list this device no more, or not yet; that is settled
-    /// when theirs and its own have met.
+    /// This device hasn't been removed, but the manifests that it knows don't make it a member.
+    /// That can change when it exchanges manifests with the other members.
     #[error("this device is not listed in the group at the moment")]
     NotListed,
-    /// No manifest that this device knows can carry the change; one that is on its way will.
+    /// No known manifest is a suitable parent for the change. Retry after the next one arrives.
     #[error("no known manifest can carry the change at the moment")]
     ManifestAwaited,
-    /// The group has no manifest version left, so that its members can't change any more.
+    /// The manifest version has reached its maximum, so the membership can't change any more.
     #[error("the group has no manifest version left")]
     VersionsExhausted,
-    /// Nothing that can be seen is left of the group's name.
+    /// The group name contains no visible characters.
     #[error("nothing of the group's name can be seen")]
     GroupNameEmpty,
     /// Nobody in the group has that id.
@@ -116,16 +116,16 @@ impl EngineError {
 /// What is wrong with the store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Error)]
 pub enum StorageFault {
-    /// It couldn't be read or written, for a reason that isn't one of the others.
+    /// Reading or writing failed for a reason that no other variant covers.
     #[error("unavailable")]
     Unavailable,
     /// The disk is full.
     #[error("full")]
     Full,
-    /// Its content isn't what was written.
+    /// The stored data is corrupt.
     #[error("damaged")]
     Damaged,
-    /// Another program holds it.
+    /// Another process has locked the store.
     #[error("in use")]
     InUse,
     /// The sequence numbers are used up, so nothing more can be sent.

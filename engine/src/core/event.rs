@@ -1,7 +1,7 @@
 //! What the engine reports to the app, apart from messages and delivery issues.
 //!
-//! Owns the event values and the values that events and queries share: members, join requests, the
-//! state of pairing. An event is emitted only after the commit that it follows from.
+//! Also defines the types that events and queries share: members, join requests and the pairing
+//! state. An event is emitted only after the change that caused it has been committed.
 
 use sealpost_protocol::key::{DeviceKeys, MemberId};
 use sealpost_protocol::manifest;
@@ -12,7 +12,7 @@ use sealpost_protocol::token::PairingToken;
 use super::status::{Connection, Status, StatusReason};
 use super::timing;
 
-/// Something that happened.
+/// A change in a group that the engine reports to the app.
 #[derive(Clone, Debug)]
 pub enum Event {
     /// The status changed.
@@ -26,40 +26,40 @@ pub enum Event {
     MembersChanged(Vec<Member>),
     /// A device asks to join through the open pairing window.
     JoinRequested(JoinRequest),
-    /// A device asked under the code of a window that is closed. Told once for each code. The
-    /// device is sent a refusal, and needs a new invitation.
+    /// A device asked to join with the token of a closed pairing window. This is emitted once per
+    /// token. The device is sent a refusal, and needs a new invitation.
     StaleRequest {
         /// The name that the device gives itself.
         name: DeviceName,
-        /// What became of the code.
+        /// Why the token is no longer valid.
         spent: Spent,
     },
-    /// The Receive Session came up, went away, or changed its reason.
+    /// The receive session connected or disconnected, or the reason for its failure changed.
     ConnectionChanged(Connection),
-    /// An admission by this device came to nothing.
+    /// A device that this device admitted didn't become a member after all.
     AdmissionDropped {
-        /// The name of the device that isn't a member after all.
+        /// The name of the admitted device.
         name: DeviceName,
-        /// Why.
+        /// Why the admission was dropped.
         reason: AdmissionDropped,
     },
     /// [`PairingState`] changed.
     PairingChanged,
-    /// The group has another name.
+    /// The group's name changed.
     GroupRenamed,
     /// A message row was added at this position.
     MessageStored {
         /// The position of the row in the message history.
         position: u64,
     },
-    /// The delivery states of an own message changed, or a message was deleted.
+    /// The delivery states of an outgoing message changed, or a message was deleted.
     MessageChanged {
         /// The message.
         id: MessageId,
     },
 }
 
-/// Why an admission came to nothing.
+/// Why an admitted device didn't become a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum AdmissionDropped {
     /// Concurrent admissions filled the group.
@@ -79,12 +79,12 @@ impl AdmissionDropped {
     }
 }
 
-/// How the code of a pairing window was used up.
+/// Why the token of a pairing window is no longer valid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Spent {
-    /// Another device was let in with it.
+    /// Another device was admitted with the token.
     Accepted,
-    /// Its window was closed: by the person, by its time, or by a newer one.
+    /// The window was closed by the user, expired, or was replaced by a newer one.
     Closed,
 }
 
@@ -106,12 +106,12 @@ pub struct Member {
     pub id: MemberId,
     /// The name that the current manifest gives the device.
     pub name: DeviceName,
-    /// Both public keys, for the compare code.
+    /// Both public keys, from which the code that users compare is derived.
     pub keys: DeviceKeys,
 }
 
 impl Member {
-    /// The member as a manifest lists it.
+    /// Converts an entry of a manifest's member list.
     #[must_use]
     pub fn of(listed: &manifest::Member) -> Self {
         Self {
@@ -122,56 +122,56 @@ impl Member {
     }
 }
 
-/// Names a join request within one run of the engine. Never used twice, so that a request
-/// of an earlier window can't be mistaken for one of the open window.
+/// Identifies a join request until the engine closes. Ids aren't reused, so a request from an
+/// earlier pairing window can't be mistaken for one from the open window.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct JoinRequestId(pub u64);
 
 /// A device that asks to join.
 #[derive(Clone, PartialEq, Eq)]
 pub struct JoinRequest {
-    /// Names the request in `accept` and `dismiss`.
+    /// The id with which to accept or dismiss the request.
     pub id: JoinRequestId,
     /// The name that the device gives itself.
     pub name: DeviceName,
     /// The four words that both screens show.
     pub words: [String; 4],
-    /// The member, perhaps this device, whose name looks like this one. Either is only what
-    /// its device says.
+    /// The name of a member (possibly this device) that could be confused with `name`. Devices
+    /// choose their own names, so neither name proves an identity.
     pub looks_like: Option<DeviceName>,
 }
 
 redacted_debug!(JoinRequest { id });
 
-/// What pairing looks like at the moment.
+/// The current state of pairing, both as the admitting and as the joining device.
 #[derive(Clone, Debug, Default)]
 pub struct PairingState {
-    /// The open window of the admitting side.
+    /// The open pairing window, if this device is inviting another.
     pub window: Option<PairingWindow>,
-    /// The join of the joining side, until its words are confirmed and the admission is here.
+    /// This device's attempt to join, until it is admitted and the user has confirmed the words.
     pub join: Option<PairingJoin>,
 }
 
-/// An open pairing window.
+/// A period during which this device accepts join requests that carry its token.
 #[derive(Clone, Debug)]
 pub struct PairingWindow {
-    /// What the joining device needs to be given.
+    /// The token to pass to the joining device.
     pub token: PairingToken,
     /// When the window was opened. The app, not the engine, closes it when its time is up.
     pub opened_at_ms: u64,
-    /// Requests whose words are known, in the order of arrival.
+    /// The join requests whose four words have been computed, in order of arrival.
     pub requests: Vec<JoinRequest>,
 }
 
 impl PairingWindow {
-    /// When whoever shows the code has to close the window.
+    /// The time at which the app must close the window, in Unix ms.
     #[must_use]
     pub const fn closes_at_ms(&self) -> u64 {
         self.opened_at_ms.saturating_add(timing::PAIRING_WINDOW_MS)
     }
 
-    /// Whether that time has come. A clock that was set back before the opening counts as
-    /// well: nothing says how long the window was open.
+    /// Whether the window has expired. It also counts as expired if the clock was set back to
+    /// before it opened, because its age is then unknown.
     #[must_use]
     pub const fn is_over(&self, now_ms: u64) -> bool {
         now_ms >= self.closes_at_ms() || now_ms < self.opened_at_ms
@@ -181,20 +181,20 @@ impl PairingWindow {
 /// A join that isn't finished.
 #[derive(Clone, PartialEq, Eq)]
 pub struct PairingJoin {
-    /// The four words; `None` for the moment that computing them takes.
+    /// The four words to compare, or `None` while they are being computed.
     pub words: Option<[String; 4]>,
-    /// Whether the person said that the words are the same on both screens.
+    /// Whether the user has confirmed that both screens show the same words.
     pub confirmed: bool,
-    /// How far it has come.
+    /// The progress of the join request.
     pub progress: JoinProgress,
-    /// The device behind the invitation.
+    /// The keys of the device that issued the invitation.
     pub admitter: DeviceKeys,
 }
 
 /// How far a join has come, as far as the joining side can know.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum JoinProgress {
-    /// The request waits here and is tried again: no relay is reached, or it has no room.
+    /// The request is queued for a retry, because the relay is unreachable or full.
     Queued,
     /// The request is on its way to the relay.
     Sending,

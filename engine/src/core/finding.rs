@@ -1,29 +1,27 @@
-//! How a relay that went silent is found again.
+//! Searches for a relay that has become unreachable at its current address.
 //!
 //! Decides which address is tried when, and which is remembered. It is pure: its inputs are the
 //! state of the connection, the announcements with the relay's key and the result of each attempt,
 //! and its output is the next address to try. It is never given an announcement with another key.
 //!
-//! A relay has one address that somebody gave, and beside it perhaps one at which it was found.
-//! The one that was given is never forgotten: a name or a public address works again when this
-//! computer leaves the network on which the relay announced itself, and so does an address of
-//! another network (10.8.0.5) when this computer is back there, through a VPN say.
+//! A relay has a *given* address, from an invitation or the user, and may have a second one at
+//! which it was found. The given address is never forgotten, because it may work again when this
+//! computer changes networks or connects to a VPN.
 //!
-//! A relay in a member's app may also have a public address, which that member has sent. It is tried
-//! after the local ones, and left for the given one when the network changes.
+//! A relay in a member's app may also have a public address, which that member has sent. It is
+//! tried after the local ones. When the network changes, the given address is preferred again.
 //!
-//! Whoever announces without end decides where to, within the bounds of [`near`], and never how
-//! often: services take turns, an address that failed backs off, and so does the whole search after
-//! any of them.
+//! A flood of announcements can influence which addresses are tried, within the bounds of [`near`],
+//! but not how often. Services take turns, and each failure backs off both that address and the
+//! search as a whole.
 //!
 //! Invariants:
-//! - nothing is used before the relay proved its key there;
-//! - while the present address answers, no other one is used, unless it is the public one;
-//! - one address is tried at a time, and one that failed only after a growing pause, whether it
-//!   is announced anew or not; announced ones together back off, too;
-//! - an address that nobody gave, sent or announced is never tried;
-//! - one that names an interface of this computer is given to nobody, and gives way to one that
-//!   doesn't as soon as the relay proves its key there.
+//! - an address is used only after the relay has proved its key there;
+//! - while the current address answers, no other is used, unless the current one is public;
+//! - one address is tried at a time, and announcing a failed one again doesn't reset its backoff;
+//! - only addresses that were given, sent by a member or announced are tried;
+//! - an address with an IPv6 zone is never shared with other devices, and is replaced as soon as
+//!   the relay proves its key at an address without one.
 
 mod near;
 
@@ -463,7 +461,7 @@ impl Finding {
         }
     }
 
-    /// When something is to be done without anything happening.
+    /// When the next attempt is due, if no other input arrives first.
     pub(crate) fn next_wakeup(&self, now_ms: u64) -> Option<u64> {
         match self.plan(now_ms) {
             Plan::Try(_) => Some(now_ms),

@@ -1,27 +1,24 @@
-//! One spelling for texts that a person holds for the same.
+//! Normalises (*folds*) text for search, and maps matches back to the original text.
 //!
-//! Owns how texts are compared in a search: composed and decomposed forms, wide and narrow
-//! ones, large and small letters of every script, and letters with and without an accent are
-//! alike. Remembers which part of the text each folded part came from. Never looks at the
-//! language: a Turkish dotless i is an i without its dot here.
+//! Folding removes differences in Unicode composition, character width, case and accents. It
+//! ignores the locale, so a Turkish dotless i matches an ordinary i.
 //!
-//! A text is folded cluster by cluster, a letter with the marks on it, so that a part of a
-//! folded text is the folded part, and what is stored and what is asked for can't differ.
+//! Each cluster (a letter with its combining marks) is folded independently of its neighbours, so a
+//! search term folds the same way on its own as inside a stored text.
 
 use std::ops::Range;
 
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
-/// A folded text and the way back.
+/// A folded text, with a map from its byte offsets to those of the original.
 pub(crate) struct Folded {
     text: String,
-    /// Where the clusters begin in the folded text, and which part of the original they are.
+    /// For each cluster, its offset in the folded text and its byte range in the original.
     clusters: Vec<(usize, Range<usize>)>,
 }
 
 impl Folded {
-    /// Folds a text.
     pub(crate) fn of(text: &str) -> Self {
         let mut folded = Self {
             text: String::with_capacity(text.len()),
@@ -40,12 +37,11 @@ impl Folded {
         folded
     }
 
-    /// The folded text.
     pub(crate) fn text(&self) -> &str {
         &self.text
     }
 
-    /// Up to `limit` places of the original, in bytes, at which a folded term stands.
+    /// Returns up to `limit` matches of the already folded `term`, as byte ranges of the original.
     pub(crate) fn find(&self, term: &str, limit: usize) -> Vec<Range<usize>> {
         let places = self.text.match_indices(term).take(limit);
         places
@@ -73,7 +69,7 @@ impl Folded {
             [byte] if byte.is_ascii() => self.text.push(char::from(byte.to_ascii_lowercase())),
             _ => {
                 let letters = cluster.nfkc().flat_map(fold_case).nfkd().enumerate();
-                // An accent that stands alone is all that there is to find.
+                // Keep an accent that has no base letter, or it couldn't be searched for.
                 let plain = letters.filter(|(place, letter)| *place == 0 || !is_accent(*letter));
                 let plain = plain.map(|(_, letter)| without_stroke(letter));
                 self.text.extend(plain.nfkc());
@@ -91,7 +87,7 @@ const fn is_accent(letter: char) -> bool {
     )
 }
 
-/// Unicode doesn't decompose these letters.
+/// Removes the stroke from letters for which Unicode defines no decomposition.
 const fn without_stroke(letter: char) -> char {
     match letter {
         'ø' => 'o',
@@ -102,8 +98,8 @@ const fn without_stroke(letter: char) -> char {
     }
 }
 
-/// Letter by letter, without its surroundings: a sigma is one wherever it stands. By way of
-/// the large letters, because ß has two of them; and small before that, because ẞ is one.
+/// Folds case without context, so that final and ordinary sigma match. Going through upper case
+/// turns ß into ss, and lower-casing first does the same for ẞ.
 fn fold_case(letter: char) -> impl Iterator<Item = char> {
     letter
         .to_lowercase()
@@ -111,8 +107,8 @@ fn fold_case(letter: char) -> impl Iterator<Item = char> {
         .flat_map(char::to_lowercase)
 }
 
-/// Whether it belongs to the letter before: a mark, the later parts of a Hangul syllable, or
-/// the sound marks of narrow kana.
+/// Whether `letter` continues the previous cluster: a combining mark, a Hangul vowel or final
+/// consonant, or a half-width kana sound mark.
 fn is_joined(letter: char) -> bool {
     matches!(letter, '\u{1160}'..='\u{11ff}' | '\u{ff9e}' | '\u{ff9f}') || is_combining_mark(letter)
 }

@@ -1,15 +1,14 @@
-//! Handing something over by a code: an invitation, or a text.
+//! Transfers an invitation or a text to another device by a short code (`docs/wire/wormhole.md`).
 //!
-//! Owns what is said over a wormhole by the side that gives and the side that takes, and how
-//! it ends. It is fed what the wormhole tells and answers with what to say there; it never
-//! connects and never waits. A code that is lost, be it by a restart, is never taken up again:
-//! the other side waits in vain until its time is over. `docs/wire/wormhole.md`.
+//! This state machine serves both the sender and the receiver. It takes a wormhole's events and
+//! returns the messages to send, without I/O. An interrupted transfer is never resumed, even after
+//! a restart; the other side then times out.
 //!
 //! Invariants:
-//! - nothing is said before the other side has shown that it has the same code;
-//! - the giving side is told "received" only after [`HandOver::keep`]: what was taken is safe;
-//! - it ends once, and says how;
-//! - what was taken isn't held any longer than until the end.
+//! - nothing is sent before the other side has proved that it has the same code;
+//! - the receiver acknowledges only after [`HandOver::keep`], when the content is safe;
+//! - a transfer ends exactly once, and reports its outcome;
+//! - the received content is dropped from memory when the transfer ends.
 
 use std::fmt;
 

@@ -1,7 +1,4 @@
-//! The message history and the list of delivery issues, as they are read.
-//!
-//! Owns the value types of the queries. The rows themselves are the store's; what becomes a
-//! row is the core's decision.
+//! The results of queries for a group's messages, membership history and delivery issues.
 
 use std::ops::Range;
 
@@ -15,11 +12,11 @@ use crate::core::issue::{DeliveryIssue, SendFailure};
 use crate::core::message::{AppMessageId, DeliveryState};
 use crate::core::step::MembershipNote;
 
-/// The most rows that one query answers.
+/// The maximum number of rows that one query returns.
 pub const PAGE_ROWS_MAX: usize = 1_000;
 
-/// The longest draft that is kept, in bytes: twice the longest message, so that one that is too
-/// long can be shortened another day.
+/// The maximum size of a saved draft, in bytes. It is twice the message limit, so that the user can
+/// save an oversized draft and shorten it later.
 pub const DRAFT_BYTES_MAX: usize = 2 * BODY_BYTES_MAX;
 
 /// A message that a search found.
@@ -27,7 +24,7 @@ pub const DRAFT_BYTES_MAX: usize = 2 * BODY_BYTES_MAX;
 pub struct SearchHit {
     /// The message.
     pub message: StoredMessage,
-    /// Where in its text what was looked for stands: ranges of bytes, in order and apart.
+    /// The byte ranges of the matches in the message's text, sorted and non-overlapping.
     pub places: Vec<Range<usize>>,
 }
 
@@ -36,7 +33,7 @@ redacted_debug!(SearchHit(..));
 /// One message of a group's history.
 #[derive(Clone, PartialEq, Eq)]
 pub struct StoredMessage {
-    /// The place in the history: grows in the order of storing and is never used twice.
+    /// The position in the history. Positions increase in storage order and are never reused.
     pub position: u64,
     /// The Message ID.
     pub id: MessageId,
@@ -46,46 +43,46 @@ pub struct StoredMessage {
     pub author: MemberId,
     /// The author's name when the message was stored.
     pub author_name: String,
-    /// The id that the message carries itself, the same in every copy of it; nothing where its
-    /// body can't be read.
+    /// The id inside the body, which all copies share, or `None` if the body can't be decoded.
     pub app_id: Option<AppMessageId>,
-    /// The author's phone that it was written on, where it was written on one.
+    /// The name of the author's linked phone, if the message was written on one.
     pub via: Option<String>,
-    /// What it says.
+    /// The decoded content.
     pub content: Content,
-    /// When the author says it was sent.
+    /// When the message was sent, in Unix ms by the author's clock.
     pub sent_at_ms: u64,
     /// When this device stored it.
     pub stored_at_ms: u64,
-    /// For an own message, how far it got to each recipient.
+    /// For an outgoing message, the delivery state for each recipient.
     pub deliveries: Vec<Delivery>,
 }
 
-/// What is known of a message beside its [`StoredMessage`], whose text includes all edits.
+/// Further data about a [`StoredMessage`]. Edits are already applied to that message's text.
 #[derive(Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Details {
-    /// Whether it answers another message.
+    /// Whether the message is a reply.
     pub is_reply: bool,
-    /// That message, without its deliveries, if this device has it.
+    /// The message that was replied to, without its deliveries, if this device has it.
     pub quoted: Option<StoredMessage>,
     /// Whether its author has changed the text.
     pub is_edited: bool,
-    /// One per member at most, oldest first.
+    /// The reactions, oldest first. Each member has at most one.
     pub reactions: Vec<Reaction>,
-    /// When this device deletes it.
+    /// When this device will delete the message, in Unix ms, if it is a disappearing one.
     pub expires_at_ms: Option<u64>,
-    /// The name of the admitter that passed it on. Only that device vouches for it.
+    /// If the message came with the history that this device received on joining, the name of the
+    /// admitting device. Only that device vouches for the message's authenticity.
     pub passed_on_by: Option<String>,
-    /// Whether recipients can confirm it. A text at the size limit has no room to ask for that.
+    /// Whether the message requests receipts. A text at the size limit has no room for the request.
     pub wants_receipt: bool,
-    /// For an own message, the recipients that have confirmed it.
+    /// For an outgoing message, the receipts that have arrived.
     pub receipts: Vec<Receipt>,
 }
 
 redacted_debug!(Details(..));
 
-/// The messages that this device's phones wrote, as far as they weren't read on this device.
+/// The messages from this device's linked phones that haven't been read on this device.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct UnreadFromPhones {
@@ -101,7 +98,7 @@ pub struct UnreadFromPhones {
 pub struct Reaction {
     /// The member.
     pub member: MemberId,
-    /// Its name at the time.
+    /// The member's name when it reacted.
     pub name: String,
     /// One emoji.
     pub emoji: String,
@@ -109,29 +106,29 @@ pub struct Reaction {
 
 redacted_debug!(Reaction(..));
 
-/// A recipient has stored an own message. The times are those at which its receipts arrived.
+/// A recipient's confirmation that it has stored an outgoing message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Receipt {
     /// The recipient.
     pub member: MemberId,
-    /// When it confirmed the message.
+    /// When the delivery receipt arrived, in Unix ms.
     pub delivered_at_ms: u64,
-    /// When it said that the message was read, if it did.
+    /// When the read receipt arrived, in Unix ms, if there was one.
     pub read_at_ms: Option<u64>,
 }
 
-/// What a message says.
+/// The content of a stored message.
 #[derive(Clone, PartialEq, Eq)]
 pub enum Content {
     /// A text.
     Text(String),
-    /// Something that this version can't show. It is kept.
+    /// Content that this release can't show. The body stays in the store.
     Unknown,
 }
 
 impl Content {
-    /// Reads the body of a message. A file offer reads as its names, sizes and caption.
+    /// Decodes a message body. A file offer becomes a text with its file names, sizes and caption.
     #[must_use]
     pub fn of(body: &[u8]) -> Self {
         Self::of_kind(Body::decode(body).kind)
@@ -145,7 +142,7 @@ impl Content {
         }
     }
 
-    /// The text, where it is one.
+    /// Returns the text, or `None` for unknown content.
     #[must_use]
     pub fn text(&self) -> Option<&str> {
         match self {
@@ -164,35 +161,34 @@ impl From<AppMessage> for Content {
     }
 }
 
-/// How far an own message got on its way to one recipient.
+/// The delivery of an outgoing message to one recipient.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Delivery {
     /// The recipient.
     pub member: MemberId,
     /// The recipient's name when the message was sent.
     pub name: String,
-    /// How far it got.
+    /// The state of this recipient's copy.
     pub state: DeliveryState,
 }
 
-/// How far an own message is as a whole. Says no more than is known of its copies.
+/// A summary of an outgoing message's delivery states over all recipients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Progress {
-    /// The state of the copy that the person has to know of: one that failed, or the least
-    /// advanced.
+    /// The state to show: that of a failed copy if there is one, otherwise the least advanced.
     pub state: DeliveryState,
     /// How many copies are on the relay.
     pub on_relay: usize,
-    /// How many copies there are; who left the group meanwhile isn't counted.
+    /// The number of copies, excluding those withdrawn because the recipient left the group.
     pub total: usize,
     /// When the first copy got onto the relay.
     pub on_relay_at_ms: Option<u64>,
-    /// Why the first of those that failed did.
+    /// The reason of the first failed copy, if any has failed.
     pub failure: Option<SendFailure>,
 }
 
 impl Progress {
-    /// The progress of a message; nothing of one to nobody.
+    /// Summarises `deliveries`. Returns `None` if there are none, or all were withdrawn.
     #[must_use]
     pub fn of(deliveries: &[Delivery]) -> Option<Self> {
         let states = || {
@@ -217,7 +213,7 @@ impl Progress {
     }
 }
 
-/// The order in which the states of copies stand for the whole: a failure needs the person.
+/// The lowest-ranked state represents the message. A failure is lowest, as the user must act on it.
 const fn advance(state: DeliveryState) -> u8 {
     match state {
         DeliveryState::Failed(_) => 0,
@@ -227,29 +223,29 @@ const fn advance(state: DeliveryState) -> u8 {
     }
 }
 
-/// A line of the membership history: somebody came or went.
+/// An entry of the membership history: a device joined or left the group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredNote {
-    /// The place in the history: grows in the order of what was seen, and is never used twice.
+    /// The entry's position. Positions increase in the order of observation and are never reused.
     pub position: u64,
-    /// Who came or went, by whose hand.
+    /// Which device was added or removed, and by which member.
     pub note: MembershipNote,
 }
 
-/// What a line of the membership history says.
+/// The kind of change that an entry of the membership history records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum NoteKind {
-    /// It made the group.
+    /// The device created the group.
     Created,
-    /// It was let in.
+    /// Another member admitted the device.
     Added,
-    /// It was in the group before this device could see by whose hand.
+    /// The device is a member, but this device doesn't know who admitted it.
     Found,
-    /// It left.
+    /// The device left the group.
     Left,
-    /// Another device removed it.
+    /// Another member removed the device.
     Removed,
-    /// It is no member after all: whoever had let it in had been removed by then.
+    /// The device's admission is void, because its admitter had already been removed.
     Void,
 }
 
@@ -269,7 +265,7 @@ impl NoteKind {
 }
 
 impl MembershipNote {
-    /// What the line says.
+    /// Returns the kind of change that this entry records.
     #[must_use]
     pub fn kind(&self) -> NoteKind {
         let by = self.by.as_ref();
@@ -285,10 +281,10 @@ impl MembershipNote {
     }
 }
 
-/// A delivery issue of the past.
+/// A delivery issue as recorded in the store.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredIssue {
-    /// Names the row in [`crate::Engine::dismiss_issue`].
+    /// The id to pass to [`crate::Engine::dismiss_issue`].
     pub id: u64,
     /// When it happened.
     pub at_ms: u64,
@@ -300,7 +296,7 @@ pub struct StoredIssue {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct IssueSummary {
-    /// Blobs that nothing ties to a member.
+    /// Issues about blobs that can't be attributed to any member.
     pub junk: Option<RepeatedIssue>,
     /// Blobs that wait for an End-to-End Version that a member has announced.
     pub held: Option<RepeatedIssue>,
@@ -310,7 +306,7 @@ pub struct IssueSummary {
     pub announced_version: u32,
 }
 
-/// Issues that are shown as one.
+/// Several issues of one class, which are shown as a single entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct RepeatedIssue {

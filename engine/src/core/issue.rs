@@ -13,47 +13,47 @@ use sealpost_protocol::message_id::MessageId;
 pub enum DeliveryIssue {
     /// A blob couldn't be used.
     Unreadable(Unreadable),
-    /// A message came from somebody who may not send it.
+    /// A message came from a device that isn't allowed to send it.
     Unauthorized,
     /// A blob of a newer End-to-End Version waits on the relay for an upgrade.
     HeldForUpgrade {
-        /// The version that the blob names; unauthenticated.
+        /// The version that the blob claims to have. It isn't authenticated.
         version: u32,
     },
     /// The message handler failed at every attempt.
     HandlerGaveUp {
         /// The message.
         message: MessageId,
-        /// What the handler said at the last attempt.
+        /// The error that the handler returned on its last attempt.
         error: HandlerError,
     },
     /// A message won't reach at least one of its recipients.
     SendFailed {
         /// The message.
         message: MessageId,
-        /// Why.
+        /// Why sending failed.
         failure: SendFailure,
     },
-    /// Two different messages of one author bear one id, and the second can't be shown: the
-    /// author's device exists twice.
+    /// Two different messages from one author have the same id, which means that the author's
+    /// device was cloned. The second message can't be shown.
     IdReused {
         /// The id of the second message.
         message: MessageId,
     },
     /// Another program uses the keys of this device: its profile was copied.
     DeviceCopied,
-    /// The store is older than the keys: it was restored or is a copy, and another one was
-    /// used since.
+    /// The store is out of date: it is a restored backup or a copy, and the same keys have since
+    /// been used with another store.
     StoreRestored,
-    /// The store was damaged; what could be read of it was taken over into a new one.
+    /// The store was corrupt, and its readable data was copied into a new one.
     StoreRepaired,
-    /// The store was of a version that can't be read any more and started afresh: this device
-    /// is in the group no longer, and its history is gone.
+    /// The store's format was too old to read, so the store was reset. This device is no longer in
+    /// the group, and its history is lost.
     StoreReset,
-    /// The device was without its relay for longer than a relay keeps messages, and what was
-    /// sent in between may never come.
+    /// The device was disconnected for longer than a relay keeps messages, so messages that were
+    /// sent to it in that time may have expired.
     AwayTooLong {
-        /// The last time at which it had its relay, in Unix ms.
+        /// When the device was last connected to its relay, in Unix ms.
         since_ms: u64,
     },
 }
@@ -79,7 +79,7 @@ impl DeliveryIssue {
         "awayTooLong",
     ];
 
-    /// The stable name of the issue: with its detail where the detail is an enum.
+    /// The stable name of the issue. A nested reason follows a dot, as in `sendFailed.expired`.
     #[must_use]
     pub const fn code(&self) -> &'static str {
         match self {
@@ -104,7 +104,7 @@ impl DeliveryIssue {
         }
     }
 
-    /// The message that the issue is about, where it is about one.
+    /// The id of the affected message, if the issue concerns one.
     #[must_use]
     pub const fn message(&self) -> Option<&MessageId> {
         match self {
@@ -122,7 +122,7 @@ impl DeliveryIssue {
         }
     }
 
-    /// The text of the handler's error or the start of the absence, for the store.
+    /// The value of the store's detail column: the handler's error text, or `since_ms`.
     #[must_use]
     pub fn detail(&self) -> Option<Cow<'_, str>> {
         match self {
@@ -143,7 +143,7 @@ impl DeliveryIssue {
         }
     }
 
-    /// The version that a held blob names, for the store.
+    /// The version of a [`Self::HeldForUpgrade`] issue, which is stored in its own column.
     #[must_use]
     pub const fn version(&self) -> Option<u32> {
         match self {
@@ -152,7 +152,7 @@ impl DeliveryIssue {
         }
     }
 
-    /// Reads an issue back from its stored columns; `None` if they don't fit together.
+    /// Rebuilds a stored issue. Returns `None` if `code` is unknown or a required value is missing.
     #[must_use]
     pub fn from_columns(
         code: &str,
@@ -191,13 +191,13 @@ impl DeliveryIssue {
 /// Why a blob couldn't be used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Unreadable {
-    /// Its bytes aren't a message for this device.
+    /// The blob isn't a valid envelope for this device.
     Malformed,
-    /// Its sender runs a version that is no longer read.
+    /// The sender uses a protocol version that is no longer supported.
     SenderOutdated,
-    /// It is older than the Replay Window.
+    /// The message is older than the replay window, in which duplicates can be detected.
     Expired,
-    /// It waited for an upgrade and was pushed out by later ones.
+    /// The blob was held until an upgrade, but was evicted to make room for later ones.
     DroppedWhileHeld,
 }
 
@@ -206,9 +206,9 @@ pub enum Unreadable {
 pub enum SendFailure {
     /// The relay accepts only smaller messages.
     TooLarge,
-    /// The relay can't read what was pushed.
+    /// The relay rejected the push as malformed.
     Malformed,
-    /// It couldn't be handed to the relay for 30 days.
+    /// The message couldn't be pushed to the relay within 30 days.
     Expired,
 }
 
@@ -226,15 +226,15 @@ impl SendFailure {
         }
     }
 
-    /// Reads a stored name back.
+    /// Parses a name returned by [`Self::code`].
     #[must_use]
     pub fn from_code(code: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|failure| failure.code() == code)
     }
 }
 
-/// What a message handler says when it fails. The text is the app's own and may hold
-/// anything, so it is shown only where it is asked for by [`HandlerError::as_str`].
+/// The error that a message handler returns. The app's text may contain private data, so `Debug`
+/// and `Display` omit it; read it with [`HandlerError::as_str`].
 #[derive(Clone, PartialEq, Eq, Default, thiserror::Error)]
 #[error("the message handler failed")]
 pub struct HandlerError(String);
@@ -243,7 +243,7 @@ impl HandlerError {
     /// The most bytes of a handler's text that are kept.
     pub const BYTES_MAX: usize = 1024;
 
-    /// Takes the text, cut to [`HandlerError::BYTES_MAX`] bytes at a character.
+    /// Creates an error, truncating `text` to [`HandlerError::BYTES_MAX`] at a character boundary.
     #[must_use]
     pub fn new(text: &str) -> Self {
         let (kept, _) = text.split_at(text.floor_char_boundary(Self::BYTES_MAX));

@@ -6,15 +6,15 @@
 //!
 //! | part | file |
 //! |---|---|
-//! | the machine of a link: inputs, claim, how it ends | `machine` |
-//! | sending and acknowledging; the rows that wait | `sending`, `outbox` |
-//! | receiving and pruning; what was accepted before | `receiving`, `accepted` |
-//! | a clock that was set | `clock` |
-//! | watches | `watching` |
-//! | what an answer means for the next try | `retry` |
-//! | erasing the mailbox of a link that is over | `erasure` |
-//! | from a scanned code to a link | [`pairing`] |
-//! | what crosses the edge; delays and bounds | [`step`], [`timing`] |
+//! | a link's state machine: inputs, claiming the mailbox, ending | `machine` |
+//! | sending and acknowledging; the queue of outgoing messages | `sending`, `outbox` |
+//! | receiving and pruning; deduplication | `receiving`, `accepted` |
+//! | jumps of the system clock | `clock` |
+//! | subscriptions to changes in the mailbox | `watching` |
+//! | retries and backoff | `retry` |
+//! | erasing the mailbox of a link that has ended | `erasure` |
+//! | creating a link from a scanned code | [`pairing`] |
+//! | input and output types; delays and limits | [`step`], [`timing`] |
 
 mod accepted;
 mod clock;

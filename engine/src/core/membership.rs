@@ -1,21 +1,22 @@
 //! Who belongs to the group: the convergent membership rule (`docs/wire/membership.md`).
 //!
-//! Owns the known manifests of one group and everything that follows from them: the members
-//! (the *view*), the current manifest (the *winner*), the manifests to issue and to send,
-//! the merge timer. It is pure: no clock, no IO, no randomness of its own. It never opens
-//! envelopes, never decides what becomes of messages, and never wipes anything.
+//! From a group's known manifests, this state machine derives the members (the *view*), the current
+//! manifest (the *winner*) and the manifests to issue and send. It performs no I/O, and leaves
+//! envelopes, messages and wiping to its caller.
 //!
-//! Membership is a two-phase set: removals only grow and win; additions come from whole
-//! member lists of manifests whose issuer has authority. Whoever sees that the current
-//! manifest doesn't state the view issues one merge, after a delay that depends on its rank.
+//! Membership is a two-phase set: removals are permanent and win over additions. A manifest adds
+//! every key that it lists if its issuer has *authority*, that is, was validly admitted itself. If
+//! the current manifest differs from the view, a member issues a *merge* that lists the view.
+//!
+//! A device's *anchor* is the manifest that admitted it, which it sends to other members as a
+//! *hello*. A manifest is *parked* if it is stored but not accepted. Of two manifests, the
+//! *greater* has the higher version or, on a tie, the lower hash.
 //!
 //! Invariants:
-//! - every change of the rows is handed out by [`Membership::drain`], and a machine restored
-//!   from the rows is equal to the one that goes on, but for the merge timer;
-//! - an issued manifest states the issuer's whole view, plus or minus the change, and is in the
-//!   rows of the same step; the one exception is a leave where the view lacks the device or is
-//!   too long, which states its parent's list and may name keys that this device knows to be
-//!   removed;
+//! - [`Membership::drain`] returns every change to the stored state, and a machine restored from
+//!   that state equals the running one, except for the merge timer;
+//! - an issued manifest lists the issuer's whole view with the change applied, and is stored in the
+//!   same step. The exception is a leave from a view that lacks this device or is too large;
 //! - parked manifests never influence view, winner or removals;
 //! - nothing is ever sent to a device that no accepted manifest lists.
 //!
@@ -37,8 +38,8 @@
 //!   for that merge;
 //! - a newcomer is sent the child of a removal proof before the parent, so that it never treats the
 //!   removed device as a member or sends it a hello;
-//! - a merge closes unconfirmed (limbo) keys only if all of them are due, and each device does so
-//!   at a different time;
+//! - a merge removes (*closes*) unconfirmed keys only if all of them are due, and each device does
+//!   so at a different time;
 //! - an unconfirmed key is queried first, and answers if it counts the querying device as a member;
 //! - a device that is itself unconfirmed leaves after fifteen days;
 //! - manifests from a removed admitter are not trusted as history, but the anchor's ancestors are,
@@ -90,32 +91,31 @@ use view::Standing;
 
 /// The membership machine of one group.
 ///
-/// - `genesis`, `anchored`, `restore` make one;
-/// - `handle_*` tell it what happened, `issue_*` what the person wants;
-/// - after each of these, `drain` it fully, commit the changes, then act on the effects.
+/// Create it with `genesis`, `anchored` or `restore`. The `handle_*` methods take events, and the
+/// `issue_*` methods take the user's commands. After each call, [`drain`](Self::drain) the machine,
+/// commit the changes, and then run the effects.
 #[derive(Clone, Debug)]
 pub struct Membership {
     me: DeviceKeys,
-    /// Invariant: in `known`, and its root.
+    /// The first manifest that this device held. It always equals `known.root()`.
     root: SignedManifest,
     known: MembershipSnapshot,
-    /// Invariant: between calls, what `view::compute` says of `known`.
+    /// The cached result of `view::compute` for `known`. It is up to date between calls.
     standing: Standing,
     timer: MergeTimer,
-    /// What each member was answered with in this run, by the hashes.
+    /// The manifests last sent in answer to each member's query, to avoid repeating an answer.
     answers: BTreeMap<SigningPublic, Vec<ManifestHash>>,
-    /// True once this device left by itself, as nobody counted it in.
     gave_up: bool,
-    /// True once this device issued its leave: its own removal is then no news.
+    /// Whether this device chose to leave, in which case no `Removed` effect is emitted.
     leaves: bool,
     changes: Vec<MembershipChange>,
     effects: Vec<MembershipEffect>,
 }
 
-/// Why rows can't be restored.
+/// Why a [`Membership`] can't be restored from a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RestoreError {
-    /// The first manifest of the group is not among the rows.
+    /// The snapshot lacks its root manifest.
     #[error("the first manifest of the group is missing")]
     RootMissing,
 }
@@ -158,11 +158,12 @@ impl Membership {
         membership
     }
 
-    /// Goes on from the rows. Drain it: what a newer version of the rule finds is a change.
+    /// Restores the machine from its stored state. Drain it afterwards, because a newer release may
+    /// derive further changes from the same manifests.
     ///
     /// # Errors
     ///
-    /// If the rows don't hold the group's first manifest.
+    /// If the snapshot lacks its root manifest.
     pub fn restore(
         me: DeviceKeys,
         known: MembershipSnapshot,
@@ -201,7 +202,7 @@ impl Membership {
         }
     }
 
-    /// Hands out the changes to commit and the effects to act on after it.
+    /// Returns the pending changes to commit, and the effects to run after the commit.
     #[must_use]
     pub fn drain(&mut self) -> (Vec<MembershipChange>, Vec<MembershipEffect>) {
         (
@@ -210,7 +211,7 @@ impl Membership {
         )
     }
 
-    /// The members, this device included while the others count it in.
+    /// The current members. They include this device unless it is removed or unconfirmed.
     #[must_use]
     pub const fn view(&self) -> &BTreeMap<SigningPublic, Member> {
         &self.standing.view
@@ -218,7 +219,7 @@ impl Membership {
 
     /// Whether this device is a member in its own view.
     ///
-    /// While it is not, without being removed, its messages are held: others would drop them.
+    /// An unlisted device that hasn't been removed holds its messages, as others would drop them.
     #[must_use]
     pub fn is_listed(&self) -> bool {
         self.view().contains_key(&self.me.signing)
@@ -230,13 +231,13 @@ impl Membership {
         self.known.tombs.contains_key(&self.me.signing)
     }
 
-    /// Whether this device left by itself, because it was in limbo for long.
+    /// Whether this device left automatically, because it stayed unconfirmed for too long.
     #[must_use]
     pub const fn gave_up(&self) -> bool {
         self.gave_up
     }
 
-    /// The current manifest: the greatest one by a member.
+    /// The current manifest: the highest-ranked one whose issuer is still a member.
     #[must_use]
     pub fn current(&self) -> &SignedManifest {
         let winner = self.standing.winner;
@@ -245,7 +246,7 @@ impl Membership {
             .unwrap_or(&self.root)
     }
 
-    /// The greatest manifest that counts, whether or not its issuer is still a member.
+    /// The highest-ranked manifest issued with authority, even if its issuer is no longer a member.
     #[must_use]
     pub fn tip(&self) -> &SignedManifest {
         let tip = self.standing.tip;
@@ -253,32 +254,32 @@ impl Membership {
             .unwrap_or(&self.root)
     }
 
-    /// The group.
+    /// The group's id.
     #[must_use]
     pub fn group_id(&self) -> GroupId {
         self.root.group_id()
     }
 
-    /// Keys that accepted manifests list, that nobody removed, and that nobody with
-    /// authority admitted.
+    /// The unconfirmed keys: those that an accepted manifest lists, but that were neither admitted
+    /// by a device with authority nor removed.
     #[must_use]
     pub const fn limbo(&self) -> &BTreeSet<SigningPublic> {
         &self.standing.limbo
     }
 
-    /// Whether any manifest this device ever accepted lists the key: who may revoke.
+    /// Whether an accepted manifest has ever listed `key`. Such a key may destroy the group.
     #[must_use]
     pub fn has_ever_held(&self, key: &SigningPublic) -> bool {
         self.known.held.contains(key)
     }
 
-    /// The rows as they stand; what the drained changes add up to.
+    /// The durable state, with all changes so far applied.
     #[must_use]
     pub const fn snapshot(&self) -> &MembershipSnapshot {
         &self.known
     }
 
-    /// The only way to change the rows.
+    /// Applies a change and queues it for the store. All changes to `known` must go through here.
     fn record(&mut self, change: MembershipChange) {
         self.known.apply(&change);
         self.changes.push(change);
@@ -288,7 +289,7 @@ impl Membership {
         self.effects.push(MembershipEffect::Send { to, manifest });
     }
 
-    /// Brings everything that follows from the rows up to date; after every change of them.
+    /// Recomputes the view and everything that depends on it. Call this after storing a manifest.
     fn refresh(&mut self, now_ms: u64) {
         let before = std::mem::take(&mut self.standing);
         let was_removed = self.is_removed();
@@ -315,7 +316,7 @@ impl Membership {
         self.standing = standing;
     }
 
-    /// Keeps who was ever listed, also for when the manifest is folded away.
+    /// Records the keys in newly accepted manifests, so that `has_ever_held` survives compaction.
     fn remember_listed(&mut self, before: &Standing) {
         let fresh = self.standing.accepted.difference(&before.accepted);
         let listed: BTreeSet<_> = fresh

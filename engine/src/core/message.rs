@@ -1,6 +1,6 @@
-//! Messages as they cross the edge of the core: to a handler, and into the message history.
+//! The message types that the core passes to the message handler and to the store.
 //!
-//! Owns the value types only. Bodies never appear in `Debug` output.
+//! Message bodies never appear in `Debug` output.
 
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::message_id::MessageId;
@@ -15,11 +15,11 @@ pub type AppMessageId = [u8; 16];
 /// A received message on its way to the message handler.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Message {
-    /// Stable across every re-delivery.
+    /// The message's id, which stays the same if the message is delivered again.
     pub id: MessageId,
     /// The author as listed at the time of handling.
     pub from: Member,
-    /// When the author says it was sent.
+    /// When the message was sent, in Unix ms by the author's clock.
     pub sent_at_ms: u64,
     /// The bytes given to `send`.
     pub body: Vec<u8>,
@@ -36,57 +36,55 @@ pub struct NewMessage {
     pub own: bool,
     /// The author.
     pub author: MemberId,
-    /// The author's name at the time.
+    /// The author's name when the message was stored.
     pub author_name: DeviceName,
     /// The id inside the body, where the body could be decoded; unique per author.
     pub app_id: Option<AppMessageId>,
-    /// The body as it was sent. Kept whole, so that a later version can show what this one
-    /// can't.
+    /// The unmodified body, so that a later release can show content that this one can't decode.
     pub body: Vec<u8>,
-    /// When the author says it was sent.
+    /// When the message was sent, in Unix ms by the author's clock.
     pub sent_at_ms: u64,
     /// When this device stored it.
     pub stored_at_ms: u64,
-    /// For an own message, who it goes to; every delivery starts as
-    /// [`DeliveryState::Waiting`].
+    /// The recipients of an outgoing message. Each delivery starts as [`DeliveryState::Waiting`].
     pub recipients: Vec<Member>,
 }
 
 redacted_debug!(NewMessage(..));
 
-/// What of a message in the history has to be known to delete it or to send it once more.
+/// The data needed to delete or resend a stored message.
 #[derive(Clone, PartialEq, Eq)]
 pub struct MessageHandle {
-    /// Its place in the history.
+    /// The message's position in the history.
     pub position: u64,
-    /// Its Message ID, and those under which it was sent once more.
+    /// The original message id, and the ids under which the message was resent.
     pub ids: Vec<MessageId>,
     /// Its body.
     pub body: Vec<u8>,
-    /// The recipients at which it failed.
+    /// The recipients for which sending failed.
     pub failed: Vec<MemberId>,
-    /// Whether a copy of it is on the relay or was.
+    /// Whether at least one copy has reached the relay.
     pub has_left: bool,
 }
 
 redacted_debug!(MessageHandle(..));
 
-/// How far an own message got on its way to one recipient. This is what the relay
-/// confirms; the recipient's own receipts are in [`crate::core::history::Details`].
+/// The progress of an outgoing message towards one recipient, as far as the relay confirms it. The
+/// recipient's receipts are in [`crate::core::history::Details`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum DeliveryState {
     /// In the outbox.
     Waiting,
-    /// Pushed, and not answered yet. Never stored: after a restart it is waiting again.
+    /// Pushed, but not yet acknowledged. This isn't stored, so a restart reverts it to `Waiting`.
     Sending,
     /// The relay stored it.
     OnRelay {
-        /// When the relay's answer was committed here.
+        /// When this device committed the relay's acknowledgement, in Unix ms.
         at_ms: u64,
     },
     /// It won't be sent to this recipient.
     Failed(SendFailure),
-    /// It was taken back because the recipient left the group, or this device did.
+    /// Sending was cancelled because the recipient or this device left the group.
     Withdrawn,
 }
 

@@ -1,4 +1,4 @@
-//! The name of one group's part of a profile.
+//! The local name that identifies a group within a profile.
 //!
 //! A namespace selects one identity and at most one group. It is chosen by this program, reveals
 //! nothing about its group, and is safe as part of a file name on every platform.
@@ -8,8 +8,7 @@ use rand_core::{CryptoRng, RngCore};
 /// Longest namespace, in bytes.
 pub const NAMESPACE_BYTES_MAX: usize = 64;
 
-/// Letters of a fresh namespace: no two that differ only in case, because some file systems
-/// don't tell them apart.
+/// The characters of generated namespaces. They have one case, as some file systems ignore case.
 const ALPHABET: &[u8; 32] = b"abcdefghijklmnopqrstuvwxyz234567";
 
 /// A checked namespace: `[A-Za-z0-9_-]{1,64}`.
@@ -37,9 +36,8 @@ impl Namespace {
         }
     }
 
-    /// Makes the namespace of the `place`-th group of a profile. The leading number keeps a
-    /// sorted listing in the order of creation; the rest is random, so that a group that was
-    /// deleted and one that was made afterwards never share a name.
+    /// Generates the namespace for a profile's `place`-th group. The numeric prefix sorts groups by
+    /// creation, and the random suffix stops a new group from reusing a deleted group's name.
     #[must_use]
     pub fn fresh(place: u32, rng: &mut (impl RngCore + CryptoRng)) -> Self {
         let mut random = [0_u8; 16];

@@ -1,13 +1,12 @@
 //! Which relays have announced themselves on the local network.
 //!
-//! Owns the list that is made of announcements: one entry for each key, with the addresses in
-//! the order in which they are worth trying, and beside it what is announced with the keys of
-//! relays that groups of this device look for. Believes nothing: what is listed is what somebody
-//! said, and the relay has to prove its key before anything is sent to it.
+//! Keeps one entry per relay key, with the most promising addresses first, and separately tracks
+//! the *wanted* relays that this device's groups use. Announcements aren't authenticated, so a
+//! relay has to prove its key before anything is sent to it.
 //!
-//! Invariants: what one network can put into the list is bounded; no entry names this computer
-//! itself, nobody, or a group of computers; services with the key of a wanted relay have places
-//! that no other key can take, and the one that is called as a relay calls itself always has one.
+//! Invariants: the list is bounded; it contains no loopback, unspecified or multicast address; each
+//! wanted key has slots that other keys can't take, and the service with the relay's standard
+//! instance name always gets one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
@@ -29,7 +28,7 @@ pub struct FoundRelay {
     pub name: String,
     /// Its key and the address that is the most likely to work.
     pub relay: RelayAddress,
-    /// Where its web door is, if it announces one.
+    /// The URL of the relay's web port, if it announces one.
     pub web: Option<RelayUrl>,
     /// Its addresses, the most likely one first, as many as are listed.
     pub addresses: Vec<RelayAddress>,

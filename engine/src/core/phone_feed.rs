@@ -1,4 +1,4 @@
-//! What a phone is shown of this device's groups, and what becomes of what it sends.
+//! Decides which group data a linked phone is sent, and handles the phone's requests.
 //!
 //! Sits between the groups' history and the link to one phone. It decides which states and pages
 //! are sent, when and how large, and what a message from the phone causes. It reads neither history
@@ -7,20 +7,20 @@
 //!
 //! | part | file |
 //! |---|---|
-//! | the pages: which messages, and how large | `page` |
-//! | what waits to go, and whether there is room | `states` |
-//! | what comes from the phone | `request` |
-//! | what comes from the phone about files | `files` |
-//! | its replies, reactions, edits and deletions | `conversation` |
-//! | which of its messages are out of date | `check` |
+//! | selecting the messages that fit in a page | `page` |
+//! | queueing state updates until the link has room | `states` |
+//! | the phone's requests | `request` |
+//! | the phone's requests about files | `files` |
+//! | the phone's replies, reactions, edits and deletions | `conversation` |
+//! | finding outdated messages on the phone | `check` |
 //! | which groups a phone sees | `sharing` |
 //!
 //! Invariants:
 //! - a body has at most [`BODY_BYTES_MAX`] bytes, whatever the messages hold;
-//! - never more than [`ROWS_MAX`] states wait to be collected, so a phone in a drawer never
-//!   fills its 64 slots, and what it finds there at the end is the newest;
-//! - of a group that isn't shared nothing goes out, and nothing of the phone goes in;
-//! - a message of the phone that is handled twice does what it does once.
+//! - at most [`ROWS_MAX`] state updates wait to be fetched, so a phone that stays offline never
+//!   fills its 64 mailbox slots, and ends up with the newest state when it returns;
+//! - a phone can neither read from nor write to a group that isn't shared with it;
+//! - handling a message from the phone is idempotent.
 
 mod check;
 mod conversation;

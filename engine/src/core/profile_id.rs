@@ -2,7 +2,7 @@
 
 use rand_core::{CryptoRng, RngCore};
 
-/// The random id of a profile: it ties key items to the directory they belong to.
+/// The random id of a profile, which ties entries in the key store to the profile's directory.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ProfileId([u8; 16]);
 
@@ -13,7 +13,7 @@ impl ProfileId {
         hex::encode(self.0)
     }
 
-    /// Reads an id back.
+    /// Parses the output of [`Self::to_text`].
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let mut id = [0; 16];

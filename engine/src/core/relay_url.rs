@@ -1,46 +1,46 @@
-//! The address of a relay's web door.
+//! The URL of a relay's web port.
 //!
-//! Owns its text: `http://` or `https://`, a host, perhaps a port and a path that a reverse
-//! proxy takes off again. Anything else in it is refused with the part named. Never connects.
+//! A URL consists of `http://` or `https://`, a host, an optional port, and an optional path prefix
+//! that a reverse proxy strips. Anything else is rejected with an error that names the faulty part.
 
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::limit::WEB_PORT;
 
-/// The most bytes that an address may have: it has to fit into a code that is scanned.
+/// The maximum length of a URL, which has to fit into a QR code.
 const TEXT_BYTES_MAX: usize = 512;
 
-/// Where the web door of a relay is.
+/// The validated base URL of a relay's web port.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RelayUrl {
     is_tls: bool,
     host: String,
     port: u16,
-    /// Empty, or from a slash on without one at the end.
+    /// Either empty, or a path with a leading slash and no trailing one.
     path: String,
 }
 
-/// Why a text is no address of a web door.
+/// Why a text isn't a valid [`RelayUrl`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RelayUrlError {
-    /// It is too long.
+    /// The URL is longer than 512 bytes.
     #[error("the address is too long")]
     TooLong,
     /// It begins with neither `http://` nor `https://`.
     #[error("the address begins with neither http:// nor https://")]
     Scheme,
-    /// The host is missing or can't be one.
+    /// The host is missing or invalid.
     #[error("the host of the address can't be one")]
     Host,
-    /// The port is no number from 1 to 65535.
+    /// The port isn't a number from 1 to 65535.
     #[error("the port of the address is no port")]
     Port,
-    /// There is something in the path that doesn't belong there, or a query, or a fragment.
+    /// The path contains an invalid character, or the URL has a query or a fragment.
     #[error("the path of the address can't be used")]
     Path,
 }
 
 impl RelayUrlError {
-    /// A stable name for each part.
+    /// The stable name of the error.
     #[must_use]
     pub const fn code(self) -> &'static str {
         match self {
@@ -54,7 +54,7 @@ impl RelayUrlError {
 }
 
 impl RelayUrl {
-    /// Reads an address.
+    /// Parses a full URL, ignoring surrounding whitespace.
     ///
     /// # Errors
     ///
@@ -83,8 +83,8 @@ impl RelayUrl {
         })
     }
 
-    /// Reads what a person typed for a relay: an address, or host and port, or a host alone,
-    /// which has its web door at the usual port then. A relay's own address will do too.
+    /// Parses user input: a URL, `host:port`, a bare host or a [`RelayAddress`]. The last two imply
+    /// the default web port.
     ///
     /// # Errors
     ///
@@ -108,11 +108,11 @@ impl RelayUrl {
         }
     }
 
-    /// Where a relay usually has its web door.
+    /// Returns the `http` URL of the default web port on the relay's host.
     ///
     /// # Errors
     ///
-    /// The host of the relay can't stand in such an address.
+    /// The host of the relay can't be part of a URL.
     pub fn of_relay(relay: &RelayAddress) -> Result<Self, RelayUrlError> {
         let host = relay.host();
         if host.contains(':') {
@@ -135,7 +135,7 @@ impl RelayUrl {
         })
     }
 
-    /// As short as [`Self::read_typed`] understands it: what a person reads out.
+    /// Returns the shortest form that [`Self::read_typed`] accepts, for a user to read aloud.
     #[must_use]
     pub fn to_spoken(&self) -> String {
         let is_usual = !self.is_tls && self.port == WEB_PORT && self.path.is_empty();
@@ -146,7 +146,7 @@ impl RelayUrl {
         }
     }
 
-    /// The mailbox server of the relay, as Magic Wormhole programs are told it.
+    /// Returns the WebSocket URL of the relay's mailbox server, for Magic Wormhole clients.
     #[must_use]
     pub fn to_server(&self) -> String {
         let scheme = if self.is_tls { "wss" } else { "ws" };
@@ -159,7 +159,7 @@ impl RelayUrl {
         self.is_tls
     }
 
-    /// The host, an IPv6 address without its brackets.
+    /// The host name or IP address. An IPv6 address has no brackets.
     #[must_use]
     pub fn host(&self) -> &str {
         &self.host
@@ -171,13 +171,13 @@ impl RelayUrl {
         self.port
     }
 
-    /// What stands before `/v1`.
+    /// The path prefix that precedes `/v1` in requests. It may be empty.
     #[must_use]
     pub fn path(&self) -> &str {
         &self.path
     }
 
-    /// Host and port as a `Host` header has them.
+    /// Formats the host and port for a `Host` header, omitting the scheme's default port.
     #[must_use]
     pub fn authority(&self) -> String {
         let host = if self.host.contains(':') {
@@ -192,7 +192,7 @@ impl RelayUrl {
         }
     }
 
-    /// The address as text: what [`Self::parse`] reads back.
+    /// Formats the full URL, in a form that [`Self::parse`] accepts.
     #[must_use]
     pub fn to_text(&self) -> String {
         let scheme = if self.is_tls { "https" } else { "http" };

@@ -1,11 +1,10 @@
-//! Where a device stands in its group, and how well it reaches its relay.
+//! A device's membership status, and the state of its connection to the relay.
 //!
-//! Owns the values of status, status reason and connection, with the stable codes under which they
-//! are stored and shown. The transitions between them are in [`super::device`].
+//! Each value has a stable code for storage and display. The transitions are in [`super::device`].
 
 use std::fmt;
 
-/// Where the device stands in its group, as the app sees it.
+/// The device's membership status, as reported to the app.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Status {
     /// The device belongs to no group.
@@ -14,9 +13,9 @@ pub enum Status {
     PendingJoin,
     /// The device is in a group.
     Member,
-    /// The device leaves, or was removed, and its last manifests are still on their way.
+    /// The device has left or was removed, and is still sending its last manifests.
     Leaving,
-    /// The group is being destroyed and the last messages that say so are on their way.
+    /// The group is being destroyed, and the device is still notifying the other members.
     Destroying,
 }
 
@@ -51,15 +50,15 @@ pub enum StatusReason {
     Left,
     /// Another member removed this device.
     Removed,
-    /// Whoever let this device in had been removed by then, so that its admission came to
-    /// nothing. It has to pair again, with a device that is in the group.
+    /// The admission is void, because the admitting device had already been removed. This device
+    /// has to pair again, with a current member.
     AdmissionVoid,
-    /// Others were let in at the same time, and this device came last: the group was full. It
-    /// has to pair again once somebody has made room.
+    /// Concurrent admissions exceeded the member limit, and this device was dropped as a late
+    /// arrival. It has to pair again once the group has room.
     GroupFull,
     /// The group was destroyed.
     Destroyed,
-    /// The store was older than this version can read and was started afresh.
+    /// The store was reset because its format was too old to read.
     StoreReset,
 }
 
@@ -80,7 +79,7 @@ impl StatusReason {
     }
 }
 
-/// The stored form of [`Status`]: it also says how a group that ends came to end.
+/// The stored form of [`Status`], which also records why a group is ending.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Phase {
     /// No group.
@@ -100,7 +99,7 @@ pub enum Ending {
     Left,
     /// Another member removed this device.
     Removed,
-    /// The others closed this device's admission, because its admitter had been removed.
+    /// This device's admission is void, because the admitting device had already been removed.
     Void,
     /// The others dropped this device's admission, because the group was full.
     Full,
@@ -109,7 +108,7 @@ pub enum Ending {
 }
 
 impl Ending {
-    /// The reason given once the wipe is done.
+    /// The reason to report once the group's data has been wiped.
     #[must_use]
     pub const fn reason(self) -> StatusReason {
         match self {
@@ -135,7 +134,7 @@ impl Phase {
         Self::Ending(Ending::Destroyed),
     ];
 
-    /// What the app is told.
+    /// The status that is reported to the app in this phase.
     #[must_use]
     pub const fn status(self) -> Status {
         match self {
@@ -170,23 +169,23 @@ impl Phase {
         }
     }
 
-    /// Reads a stored name back.
+    /// Parses a name returned by [`Self::code`].
     #[must_use]
     pub fn from_code(code: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|phase| phase.code() == code)
     }
 }
 
-/// How the device reaches its relay: the state of its Receive Session.
+/// The state of the receive session, the connection on which the relay delivers blobs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Connection {
     /// Dialling or in the handshake.
     Connecting,
     /// A Receive Session is up.
     Connected,
-    /// No Receive Session; with the reason of the last attempt where one is known.
+    /// There is no receive session. Contains the reason for the last failure, if it is known.
     Disconnected(Option<ConnectFailure>),
-    /// The relay answered that it speaks only other Transport Versions.
+    /// The relay supports none of this device's transport versions.
     RelayVersionUnsupported {
         /// Lowest version that the relay speaks.
         min: u16,
@@ -208,16 +207,16 @@ impl Connection {
     }
 }
 
-/// Why no session with the relay came about, or why it ended. Each has a text of its own.
+/// Why a session with the relay couldn't be established, or why it ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ConnectFailure {
     /// The relay's host name can't be looked up.
     NameNotFound,
-    /// The computer answered that nothing listens there.
+    /// The host refused the connection.
     Refused,
     /// Nothing answered in time, or the network can't be reached.
     NoAnswer,
-    /// Something answered that isn't a relay.
+    /// The program listening on the port isn't a relay.
     SomethingElse,
     /// A relay answered that doesn't hold the expected key.
     WrongKey,

@@ -6,68 +6,68 @@ pub const BACKOFF_FIRST_MS: u64 = 1_000;
 /// The longest delay after failed pushes.
 pub const BACKOFF_MAX_MS: u64 = 300_000;
 
-/// How far a delay is moved at random, in per cent to either side.
+/// The jitter of the push backoff, in per cent in either direction.
 pub const JITTER_PERCENT: u64 = 20;
 
 /// How many pushes may be unanswered at once, over all recipients.
 pub const PUSHES_IN_FLIGHT_MAX: usize = 32;
 
-/// How many copies are given up or taken back in one step, for whatever reasons. Each takes its rows with it, and a
-/// body has up to 60 KiB: all of a full outbox at once would be a transaction as large as that.
+/// How many copies one step may remove from the outbox. A body can have 60 KiB, so clearing a full
+/// outbox in one step would make a very large transaction.
 pub const COPIES_REMOVED_AT_ONCE_MAX: usize = 200;
 
 /// How long pushes pause after the relay refused the Transport Version. The refusal isn't
 /// authenticated, so it is not treated as final.
 pub const VERSION_RETRY_MS: u64 = 300_000;
 
-/// After how many temporary refusals of the copy that goes first the others stop waiting for
-/// it: a newcomer whose inbox is full mustn't hold up a group.
+/// After this many temporary refusals of a copy that must be sent first (a newcomer's manifest),
+/// other copies stop waiting for it. Otherwise one full inbox could block the whole group.
 pub const FIRST_COPY_REFUSALS_MAX: u32 = 4;
 
-/// How long the marker of this run stays unacknowledged: whoever else is connected under the
-/// same key reads it meanwhile, and the relay deletes it at the first acknowledgement.
+/// How long a device waits before acknowledging its own run marker. The relay deletes an
+/// acknowledged blob, so this gives a clone that uses the same keys time to read the marker too.
 pub const MARKER_HOLD_MS: u64 = 5_000;
 
-/// How long messages wait for the inbox to be read, from the start of a Receive Session.
+/// How long after connecting outgoing messages may wait for the inbox to be read.
 pub const CATCH_UP_MS_MAX: u64 = 30_000;
 
-/// How long a message's timer waits for its first listing: as long as a relay could have kept it.
+/// How long a disappearing message's timer may be deferred because the app hasn't listed it yet.
 pub(crate) const UNLISTED_MS_MAX: u64 = sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
 
-/// How often expired entries, dedup rows and held blobs are looked for.
+/// The interval between sweeps for expired outbox entries, deduplication rows and held blobs.
 pub const SWEEP_INTERVAL_MS: u64 = 3_600_000;
 
-/// The delay after the first failed attempt of a message handler; it doubles with each.
+/// The delay after a message handler's first failure. It doubles with each further failure.
 pub const HANDLER_DELAY_FIRST_MS: u64 = 1_000;
 
 /// The longest delay between two attempts of a message handler.
 pub const HANDLER_DELAY_MAX_MS: u64 = 8_000;
 
-/// How long a run of the message handler that outlived its session may hold up the blobs of
-/// the next one, before it is taken to hang. The relay delivers what waits first, so its own
-/// blob comes before that if there still is one.
+/// How long a handler call that began in an earlier session may block the current session's blobs
+/// before it is abandoned as hung. The relay delivers older blobs first, so the call's own blob, if
+/// it still exists, is redelivered before then.
 pub const RUN_IN_THE_WAY_MS: u64 = 60_000;
 
 /// `heldForUpgrade` is raised at most once per version in this time.
 pub const HELD_ISSUE_INTERVAL_MS: u64 = 60_000;
 
-/// For how many versions that interval is remembered; beyond it nothing is raised.
+/// How many versions [`HELD_ISSUE_INTERVAL_MS`] is tracked for. Further versions raise no issue.
 pub const HELD_ISSUE_VERSIONS_MAX: usize = 16;
 
-/// How many delivered blobs may wait for their decision before the shell stops reading.
+/// How many received blobs may await processing before the shell stops reading from the relay.
 pub const INBOX_WAITING_MAX: usize = 256;
 
 /// How long a pairing window stays open. The front end that shows the code (the app or the command
 /// line) closes it after this time; the state machine never does.
 pub const PAIRING_WINDOW_MS: u64 = 600_000;
 
-/// How many spent pairing secrets are remembered, to tell who comes too late from who guesses.
+/// How many secrets of closed pairing windows are kept, to distinguish late requests from guesses.
 pub const SPENT_WINDOWS_MAX: usize = 8;
 
 /// How many requests with the secret of one closed window are answered with a refusal.
 pub(crate) const LATE_REQUESTS_MAX: usize = 16;
 
-/// How long a relay that answered at another address is given to answer at its present one.
+/// The timeout for rechecking a relay's current address after it has answered at another one.
 pub(crate) const FINDING_RECHECK_MS: u64 = 1_000;
 
 /// How long a local address may take to answer when the relay also has a public one.
@@ -79,8 +79,7 @@ pub(crate) const FINDING_PUBLIC_MAX: usize = 4;
 /// How many join requests may be open at once.
 pub const JOIN_REQUESTS_MAX: usize = 32;
 
-/// How many dismissed join requests a window remembers, so that a repeated blob doesn't ask
-/// again.
+/// How many dismissed join requests are remembered, so that a duplicate doesn't prompt again.
 pub const JOIN_REQUESTS_DISMISSED_MAX: usize = 256;
 
 /// How long after an admission leaving asks for confirmation. If two members each admit a device
@@ -88,71 +87,69 @@ pub const JOIN_REQUESTS_DISMISSED_MAX: usize = 256;
 /// others have usually learnt of each other.
 pub const LEAVING_WARNING_MS: u64 = 10 * 60 * 1_000;
 
-/// The longest name of a group that is taken from another member, in bytes.
+/// The longest group name that is accepted from another member, in bytes.
 pub const GROUP_NAME_BYTES_MAX: usize = 256;
 
 /// The greatest version of a group's name that release 0.1 accepts. Later releases add the Unix
 /// time in ms to it.
 pub const GROUP_NAME_VERSION_MAX: u64 = (1 << 53) - 1;
 
-/// How long a relay is silent before it is looked for elsewhere.
+/// How long a relay must be unreachable before other addresses are tried.
 pub const SILENT_BEFORE_FINDING_MS: u64 = 3_000;
 
-/// How long after a trial of an address in vain the next one follows, at first and at most.
+/// The initial backoff before a relay address that failed is tried again.
 pub const FINDING_PAUSE_FIRST_MS: u64 = 5_000;
-/// See [`FINDING_PAUSE_FIRST_MS`].
+/// The limit up to which [`FINDING_PAUSE_FIRST_MS`] doubles.
 pub const FINDING_PAUSE_MAX_MS: u64 = 60_000;
 
-/// How long after a trial of any announced address in vain the next announced one is tried, at
-/// first and at most: whoever announces without end decides where to, and not how often.
+/// The initial backoff shared by all announced addresses after any of them fails. It stops a flood
+/// of mDNS announcements from raising the rate of connection attempts.
 pub const FINDING_ANY_PAUSE_FIRST_MS: u64 = 1_000;
-/// See [`FINDING_ANY_PAUSE_FIRST_MS`].
+/// The limit up to which [`FINDING_ANY_PAUSE_FIRST_MS`] doubles.
 pub const FINDING_ANY_PAUSE_MAX_MS: u64 = 5_000;
 
-/// How many addresses that were tried in vain are remembered.
+/// How many failed relay addresses are remembered for their backoff.
 pub const FINDING_FAILED_MAX: usize = 256;
 
-/// How often in a row a relay with which a session is up has to keep silent before it is looked
-/// for elsewhere, and how far apart.
+/// How many connection attempts of a liveness probe must fail before other addresses are tried. A
+/// relay is probed when its session seems to be up, but it is announced only at other addresses.
 ///
-/// With a single probe, one refused connection would make a device leave a live relay.
+/// With a single attempt, one refused connection would make a device leave a live relay.
 pub const FINDING_DOUBTS: u32 = 3;
-/// See [`FINDING_DOUBTS`].
+/// The interval between the connection attempts of one liveness probe.
 pub const FINDING_DOUBTS_APART_MS: u64 = 1_500;
 
-/// How long after the last question of one liveness probe the next liveness probe may begin.
+/// The minimum time between the last attempt of one liveness probe and the start of the next.
 pub const FINDING_DOUBT_AGAIN_MS: u64 = 60_000;
 
-/// How many addresses are tried after a liveness probe that held.
+/// How many other addresses are tried after the relay has failed a liveness probe.
 pub const FINDING_DOUBT_TRIALS_MAX: usize = 8;
 
-/// How long after a change of the network a session may take before the address that was given
-/// is tried beside it.
+/// How long reconnecting may take after a network change before the relay's configured address is
+/// tried in parallel.
 pub const FINDING_AFTER_CHANGE_MS: u64 = 1_000;
 
-/// For how long a change of the network explains that the relay isn't reached.
+/// How long after a network change a failure to reach the relay is attributed to that change.
 pub const FINDING_CHANGE_LASTS_MS: u64 = 15_000;
 
-/// After how long without any announcement the local network counts as quiet, so that other
-/// ways are offered.
+/// How long to wait for an mDNS announcement before offering other ways to choose a relay.
 pub const QUIET_AFTER_MS: u64 = 8_000;
 
-/// How long connecting to one port of a relay may take while it is tested. A system asks after
-/// one and three seconds again.
+/// The relay test's timeout for connecting to one port. It allows for the TCP retransmissions after
+/// one and three seconds.
 pub const RELAY_TEST_PORT_MS: u64 = 7_000;
 
-/// How long every other step of testing a relay may take. The whole has to name one fault
-/// within fifteen seconds.
+/// The timeout for every other step of the relay test, which must report a fault within 15 s.
 pub const RELAY_TEST_STEP_MS: u64 = 8_000;
 
-/// How long whatever answers at a port of a relay may take to greet. A relay does so at once, and
-/// who doesn't is asked what else it is within the same fifteen seconds.
+/// The relay test's timeout for the handshake. A relay responds immediately, so this is short
+/// enough to leave time for identifying another program on the port within the test's 15 s.
 pub const RELAY_TEST_GREETING_MS: u64 = 5_000;
 
-/// How long the web door of a relay may take to say what time it is.
+/// The relay test's timeout for reading the relay's clock from its web port.
 pub const RELAY_TEST_WEB_MS: u64 = 4_000;
 
-/// How long a program that isn't a relay gets to say what it is.
+/// The relay test's timeout for a probe that identifies another program on a relay's port.
 pub const RELAY_TEST_PROGRAM_MS: u64 = 1_000;
 
 /// How many announced relays are listed.
@@ -161,8 +158,8 @@ pub const ANNOUNCED_RELAYS_MAX: usize = 64;
 /// How many addresses of one announced relay are listed.
 pub const ANNOUNCED_ADDRESSES_MAX: usize = 8;
 
-/// How many services with the key of one relay that a group looks for are kept, beside those of
-/// all others.
+/// How many mDNS services are kept for each relay key that a group uses. They don't count towards
+/// [`ANNOUNCED_RELAYS_MAX`].
 pub const ANNOUNCED_SERVICES_MAX: usize = 16;
 
 /// How many addresses of one service are kept.
@@ -178,7 +175,7 @@ pub fn handler_delay_ms(attempts_failed: u32) -> u64 {
     )
 }
 
-/// The delay before the next push, before it is moved at random.
+/// The delay before a failed push is retried, without jitter.
 #[must_use]
 pub fn backoff_ms(failures: u32) -> u64 {
     doubled_ms(BACKOFF_FIRST_MS, failures, BACKOFF_MAX_MS)
@@ -187,16 +184,16 @@ pub fn backoff_ms(failures: u32) -> u64 {
 /// The first delay before a transfer tries again.
 pub(crate) const TRANSFER_RETRY_FIRST_MS: u64 = 250;
 
-/// The delay doubles up to this.
+/// The limit up to which [`TRANSFER_RETRY_FIRST_MS`] doubles.
 pub(crate) const TRANSFER_RETRY_MAX_MS: u64 = 10_000;
 
 /// After this many failed attempts, a transfer waits [`TRANSFER_RETRY_LATE_MS`] between them.
 pub(crate) const TRANSFER_QUICK_RETRIES: u32 = 60;
 
-/// The delay of a transfer that has been stuck for long.
+/// The retry delay of a transfer that has used up its [`TRANSFER_QUICK_RETRIES`].
 pub(crate) const TRANSFER_RETRY_LATE_MS: u64 = 120_000;
 
-/// How far those delays are moved at random, to either side.
+/// The jitter of a transfer's retry delays, in per cent in either direction.
 pub(crate) const TRANSFER_RETRY_JITTER_PERCENT: u64 = 20;
 
 /// The shortest time between two reports of a transfer's progress.
@@ -205,7 +202,7 @@ pub(crate) const TRANSFER_PROGRESS_MS: u64 = 200;
 /// The time over which a transfer's speed is averaged.
 pub(crate) const TRANSFER_SPEED_WINDOW_MS: u64 = 5_000;
 
-/// How long a receipt waits for further messages.
+/// How long a receipt is delayed, so that it can cover further messages.
 pub(crate) const RECEIPT_DELAY_MS: u64 = 200;
 
 /// The shortest time between two receipts to one author.
@@ -221,16 +218,16 @@ pub(crate) const RECEIPT_REQUEST_FIRST_MS: u64 = 5_000;
 /// The longest delay between two requests for a receipt.
 pub(crate) const RECEIPT_REQUEST_MAX_MS: u64 = 24 * 60 * 60 * 1_000;
 
-/// How many requests in a row a member gets that hasn't announced whether it sends receipts.
+/// How many consecutive receipt requests go to a member that isn't known to support receipts.
 pub(crate) const RECEIPT_PROBES_MAX: u32 = 12;
 
 /// How many messages one read receipt marks.
 pub(crate) const READ_RECEIPT_MESSAGES_MAX: u64 = 1_000;
 
-/// How often a lost message is sent again.
+/// How many times a lost message is resent.
 pub(crate) const RESEND_ATTEMPTS_MAX: u32 = 8;
 
-/// How many lost messages are on their way to one member at once.
+/// How many resent messages may be in flight to one member at once.
 pub(crate) const RESENDS_AT_ONCE_MAX: usize = 128;
 
 /// How many of the latest messages are sent again if they are lost.
@@ -242,7 +239,7 @@ pub(crate) fn doubled_ms(first_ms: u64, times: u32, most_ms: u64) -> u64 {
     first_ms.saturating_mul(factor).min(most_ms)
 }
 
-/// Moves a delay by up to `percent` per cent in either direction, as `random` selects.
+/// Applies jitter of up to `percent` per cent in either direction, derived from `random`.
 pub(crate) const fn jittered_ms(delay_ms: u64, percent: u64, random: u64) -> u64 {
     let spread_ms = delay_ms.saturating_mul(percent) / 100;
     let offset_ms = random % spread_ms.saturating_mul(2).saturating_add(1);
@@ -253,7 +250,7 @@ pub(crate) const fn jittered_ms(delay_ms: u64, percent: u64, random: u64) -> u64
 mod tests {
     use super::*;
 
-    /// A number of failures that overflows is no reason to hammer.
+    /// An overflow after many failures must not turn the backoff into rapid retries.
     #[test]
     fn a_delay_never_shrinks_however_often_it_is_doubled() {
         let delays: Vec<_> = (0..300)

@@ -1,33 +1,31 @@
-//! When the network around this computer changed so that connections are to be made anew.
+//! Decides when to reconnect after this computer's IP addresses have changed.
 //!
-//! Owns one rule: what to do after the list of addresses changed. Pure: it is given the list
-//! and the time, and answers. An address that is new may be a way that wasn't there before, and
-//! whoever waits tries at once; where one went and something is there again, nobody can tell
-//! which connections live, and all are made anew. A network that is gone says nothing: it may
-//! come back as it was.
+//! A new address may offer a new route, so connections in backoff retry immediately. After an
+//! address is lost, any connection may be dead, so all are reopened. Nothing is reported while the
+//! computer has no address at all.
 //!
-//! Invariant: however fast the network goes to and fro, something is told at most once in
-//! [`CHANGES_APART_MS`], and what happened in between isn't forgotten.
+//! However fast the network flaps, at most one change is reported per [`CHANGES_APART_MS`]. A
+//! change within that interval is reported later, not lost.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
-/// How far apart two changes are told at least.
+/// The minimum interval between two reported changes.
 pub(crate) const CHANGES_APART_MS: u64 = 5_000;
 
-/// What to do about the network.
+/// How connections should react to a network change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum NetworkChange {
-    /// Whoever waits before trying again tries now.
+    /// Connections in backoff retry immediately.
     Hurry,
-    /// Every connection is made anew.
+    /// Every connection is closed and reopened.
     Renew,
 }
 
 /// An address of this computer, with its interface.
 pub(crate) type Uplink = (String, IpAddr);
 
-/// The addresses by which this computer is in networks.
+/// Tracks this computer's addresses from one poll to the next.
 #[derive(Debug)]
 pub(crate) struct Uplinks {
     seen: BTreeSet<Uplink>,
@@ -37,7 +35,6 @@ pub(crate) struct Uplinks {
 }
 
 impl Uplinks {
-    /// Begins with these.
     pub(crate) const fn new(seen: BTreeSet<Uplink>) -> Self {
         Self {
             seen,
@@ -47,13 +44,13 @@ impl Uplinks {
         }
     }
 
-    /// The process stood still for a while, as in a sleep of the computer: nobody can tell which
-    /// connections live.
+    /// Records that the process was suspended, as in system sleep, so any connection may be dead.
     pub(crate) const fn handle_stillness(&mut self) {
         self.has_lost = true;
     }
 
-    /// The addresses as they are now, on a clock that only goes forward.
+    /// Records the current addresses and returns the change to report, if any. `at_ms` must come
+    /// from a monotonic clock.
     pub(crate) fn handle_look(
         &mut self,
         now: BTreeSet<Uplink>,
@@ -78,11 +75,10 @@ impl Uplinks {
     }
 }
 
-/// For how many looks after a change the routes of connections are looked at: a route follows its
-/// address.
+/// For how many polls after an address change routes are checked, as they may be updated later.
 const LOOKS_AFTER_CHANGE: u8 = 3;
 
-/// Says when a connection may have to take another route, by what it may go by.
+/// Decides when to check whether open connections would now take a different route.
 #[derive(Debug)]
 pub(crate) struct RouteChanges {
     seen: BTreeSet<Uplink>,
@@ -90,12 +86,11 @@ pub(crate) struct RouteChanges {
 }
 
 impl RouteChanges {
-    /// Begins with these.
     pub(crate) const fn new(seen: BTreeSet<Uplink>) -> Self {
         Self { seen, looks: 0 }
     }
 
-    /// What there is now; answers whether the ways are to be looked at.
+    /// Records the current addresses, and returns whether the routes should be checked now.
     pub(crate) fn handle_look(&mut self, now: BTreeSet<Uplink>) -> bool {
         if self.seen != now {
             self.seen = now;
@@ -117,7 +112,7 @@ mod tests {
         names.iter().map(named).collect()
     }
 
-    /// What is told of networks as they are at these seconds.
+    /// The changes that are reported for a series of polls, each a time in seconds and interfaces.
     fn told(looks: &[(u64, &[&str])]) -> Vec<(u64, NetworkChange)> {
         let (first, rest) = looks.split_first().unwrap();
         let mut watch = Uplinks::new(uplinks(first.1));
@@ -136,11 +131,11 @@ mod tests {
             (&[(0, &["a"][..]), (3, &["a"]), (6, &["a"])][..], &[][..]),
             (&[(0, &["a"]), (3, &[]), (9, &[])], &[]),
             (&[(0, &["a"]), (3, &[]), (60, &["a"])], &[(60, Renew)]),
-            // Another address, from one look to the next.
+            // The address is replaced between two polls.
             (&[(0, &["a"]), (3, &["bb"])], &[(3, Renew)]),
-            // The cable went, the Wi-Fi stays.
+            // The cable is unplugged, and Wi-Fi stays up.
             (&[(0, &["a", "bb"]), (3, &["bb"])], &[(3, Renew)]),
-            // A way that wasn't there: what works goes on working.
+            // A new address doesn't disturb working connections.
             (&[(0, &[]), (3, &["a"])], &[(3, Hurry)]),
             (&[(0, &["a"]), (3, &["a", "bb"])], &[(3, Hurry)]),
         ] {
@@ -151,7 +146,7 @@ mod tests {
     #[test]
     fn a_network_that_goes_to_and_fro_makes_no_storm_and_its_last_change_counts() {
         let on: &[&str] = &["a"];
-        // The only network, and a tunnel beside one that stays.
+        // First the only network flaps, then a tunnel next to a stable network.
         for (on, off) in [(on, &[][..]), (&["a", "tun"], on)] {
             let mut looks: Vec<(u64, &[&str])> = vec![(0, on)];
             for second in 1..=60 {
@@ -163,7 +158,7 @@ mod tests {
                 assert!(pair[1].0 - pair[0].0 >= CHANGES_APART_MS / 1_000);
             }
         }
-        // It came back too early after the last one told, and stays: that is told later.
+        // A change that comes too soon after the last report is reported later.
         let late = told(&[
             (0, on),
             (1, &[]),

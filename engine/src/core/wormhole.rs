@@ -1,4 +1,4 @@
-//! The machine of one wormhole: a mailbox that two sides meet in by a code, or keep for weeks.
+//! The state machine of a wormhole: a mailbox opened by a short code, or a *lasting*, stored one.
 //!
 //! Decides which commands are sent to a mailbox server and when, interprets the responses, numbers
 //! the messages and holds those that arrive early. Never opens a connection and never waits:
@@ -8,15 +8,15 @@
 //! | part | file |
 //! |---|---|
 //! | inputs, and how a wormhole ends | [`machine`] |
-//! | one connection: what is sent on it, in which order | `connection` |
-//! | what comes in, one at a time and in order | `receiving` |
-//! | the own messages that the peer may not have yet | `kept` |
+//! | the order of commands on one connection | `connection` |
+//! | receiving messages in order | `receiving` |
+//! | outgoing messages that the peer may not have yet | `kept` |
 //! | how a lasting wormhole begins, stops and ends | `lasting` |
-//! | what crosses between machine and shell | [`step`] |
+//! | input and output types | [`step`] |
 //!
-//! Invariants: a message of the peer is acknowledged only behind the commit of its effects; an
-//! own message is sent again bit for bit until its echo came, and in a lasting wormhole until the
-//! peer has it; one attempt at a code.
+//! Invariants: an incoming message is acknowledged only after its effects are committed; an
+//! outgoing message is resent unchanged until the server echoes it or, in a lasting wormhole, until
+//! the peer has it; a code allows only one attempt.
 
 mod connection;
 mod kept;

@@ -1,4 +1,4 @@
-//! The causes that there are, and the one of a port that can't be reached.
+//! The possible causes of a failed relay test, and the rule for an unreachable port.
 
 use sealpost_protocol::version::Unsupported;
 
@@ -65,13 +65,13 @@ pub enum Cause {
     RelayFault,
     /// The connection broke off on its way.
     CutOff,
-    /// The relay has no open web door.
+    /// The relay's web port is closed.
     WebDoorOff,
-    /// The web door's certificate isn't trusted here.
+    /// This computer doesn't trust the web port's TLS certificate.
     Certificate,
 }
 
-/// Where a cause is mended.
+/// The computer on which a problem has to be fixed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MendedAt {
     /// On this computer.
@@ -140,7 +140,7 @@ impl Cause {
         }
     }
 
-    /// Where it is mended.
+    /// The computer on which this problem has to be fixed.
     #[must_use]
     pub const fn mended_at(self) -> MendedAt {
         match self {
@@ -158,7 +158,7 @@ impl Cause {
         }
     }
 
-    /// The door that it is about, where it is about one.
+    /// The affected port, if the cause concerns a particular one.
     #[must_use]
     pub const fn door(self) -> Option<Door> {
         match self {
@@ -182,7 +182,7 @@ pub enum Door {
 }
 
 impl Door {
-    /// The stable name of the door.
+    /// The stable name of the port.
     #[must_use]
     pub const fn code(self) -> &'static str {
         match self {
@@ -272,7 +272,7 @@ impl ClockOf {
     }
 }
 
-/// Why a door can't be reached.
+/// The likely reason why one of the relay's ports is unreachable.
 pub(super) fn of_port(door: Door, facts: &Facts) -> Cause {
     let network = &facts.network;
     let computer_answers = [Door::Receive, Door::Push, Door::Web]
@@ -295,8 +295,8 @@ pub(super) fn of_port(door: Door, facts: &Facts) -> Cause {
     }
 }
 
-/// Why a door of a computer in the same network can't be reached: who is there answers when the
-/// network asks for it, whatever its firewall does.
+/// The likely reason why a port on the local network is unreachable. A host that is present answers
+/// ARP or neighbour discovery even if its firewall blocks the port.
 const fn of_neighbour(door: Door, neighbour: Neighbour) -> Cause {
     match neighbour {
         Neighbour::Present => Cause::Firewall(door),

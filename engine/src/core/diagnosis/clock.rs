@@ -1,4 +1,4 @@
-//! Whose clock is off, from everything that says what time it is.
+//! Compares the available time sources to decide which computer's clock is wrong.
 
 use super::{ClockOf, RelayStepFailure};
 

@@ -1,4 +1,4 @@
-//! Where the relay's address lies, as seen from this computer.
+//! Classifies the relay's address relative to this computer's networks.
 
 use std::net::IpAddr;
 use std::time::Duration;

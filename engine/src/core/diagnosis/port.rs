@@ -1,4 +1,4 @@
-//! What came of connecting to a port, and which of a host's addresses counts.
+//! The results of connecting to a port, and the choice of the most informative one for a host.
 
 use std::cmp::Reverse;
 use std::net::IpAddr;
@@ -59,8 +59,8 @@ impl PortFact {
     }
 }
 
-/// The address of a host that says most of why a port of it isn't reached; of several that say
-/// the same it is the nearest, whose surroundings are known.
+/// Picks the address whose result best explains why a port is unreachable. On a tie the nearest
+/// address wins, because more is known about its network.
 #[must_use]
 pub fn most_telling(
     tried: &[(IpAddr, PortFact)],

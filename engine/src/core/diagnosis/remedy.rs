@@ -1,24 +1,23 @@
-//! The commands that mend a cause, or show more of it, on each operating system.
+//! The shell commands that fix or investigate a problem, for each operating system.
 //!
-//! Owns commands only: they are the same in every language. What they do, and which setting of
-//! a program is meant, stands beside them in words.
+//! Commands are the same in every language. The texts that explain them are in `locales/`.
 
 use sealpost_protocol::address::RelayAddress;
 
 use super::{Cause, ClockOf, Door, MendedAt, System};
 
-/// A command for one operating system.
+/// A remedy: a shell command for one operating system.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mend {
-    /// Where it can be typed.
+    /// The operating system that the command is for.
     pub system: System,
     /// What to type.
     pub command: String,
 }
 
-/// The commands for a cause, with the ports of the relay and of its web door: for this computer's
-/// system alone where it is mended here, for all of them where the relay's computer is meant,
-/// whose system nobody knows.
+/// Returns the remedies for `cause`, with the relay's ports filled in. A local problem gets
+/// commands for the system `here`. A problem on the relay's computer gets commands for every
+/// system, because the relay's is unknown.
 #[must_use]
 pub fn mends(cause: Cause, relay: &RelayAddress, web_port: u16, here: System) -> Vec<Mend> {
     let systems = [System::Linux, System::Windows, System::Mac];

@@ -45,8 +45,8 @@ fn by_tunnel(place: Place) -> NetworkFacts {
     }
 }
 
-/// The facts of receive port, push port, web door and network, with the cause that the receive
-/// port has then.
+/// The facts about the receive, push and web ports and the network, and the expected cause for the
+/// receive port.
 type Row = (PortFact, PortFact, PortFact, NetworkFacts, Cause);
 
 fn each_has_its_cause(rows: &[Row]) {

@@ -1,12 +1,10 @@
-//! What the times in received messages say of this computer's clock.
+//! Detects from the timestamps of received messages that this computer's clock is behind.
 //!
-//! Owns one inference: a message can't be written after now, so an author whose newest message
-//! was is ahead of this computer. One such author may be wrong itself; when at least two say so
-//! and nobody says otherwise, it is this computer that is behind. That it is ahead can't be told
-//! from messages, which may have waited on the relay for days.
+//! A timestamp in the future shows that the author's clock is ahead of this one. One author may be
+//! wrong, so the newest messages of all authors, and of at least two, must agree. A local clock
+//! that is ahead can't be detected, because messages may wait on the relay for days.
 //!
-//! A message is a witness only for as long as it lies in the future: once the clock was set, or
-//! went on for as long as it was behind, nothing bears out any more that it is off.
+//! A message counts as evidence only while its timestamp is still in the future.
 
 use std::collections::BTreeMap;
 

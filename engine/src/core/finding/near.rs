@@ -1,9 +1,8 @@
 //! Which announced addresses may be those of a relay in the local network, and which public
 //! addresses lie outside it.
 //!
-//! Whoever announces chooses the address, and every device that looks for the
-//! relay connects there: an address that no network of this computer has could be anybody's, and
-//! a whole network of devices would be sent there together.
+//! Anybody can announce any address, and every device that searches for the relay connects to it.
+//! Without this filter, an attacker could direct all those devices at an arbitrary outside host.
 
 use std::net::IpAddr;
 

@@ -39,8 +39,7 @@ fn silence(finding: &mut Finding, now_ms: u64) {
     finding.handle_connection(NO_ANSWER, now_ms);
 }
 
-/// The addresses that are tried until then, with the times of their trials; each takes a moment
-/// and comes to nothing.
+/// Fails every attempt during `moments`, and returns the time and address of each.
 fn tried_in_vain(
     finding: &mut Finding,
     moments: std::ops::Range<u64>,
@@ -217,7 +216,7 @@ fn every_silence_counts_and_no_answer_of_a_relay_does() {
     }
 }
 
-/// One whose session is up, and which announces itself elsewhere only.
+/// A search whose relay has a session up, but is announced only at another address.
 fn doubted(now_ms: u64) -> Finding {
     let mut finding = finding("192.168.1.20");
     finding.handle_connection(Connection::Connected, now_ms);
@@ -699,7 +698,7 @@ proptest! {
                 prop_assert!(trial.is_none());
                 prop_assert!(named.contains(&address));
                 if address == *finding.places().current() {
-                    // A doubt: no more than so often in a minute.
+                    // A liveness probe makes a limited number of attempts per minute.
                     let (began, asked) = doubted.filter(|(began, _)| {
                         now_ms < began + FINDING_DOUBT_AGAIN_MS
                     }).unwrap_or((now_ms, 0));

@@ -1,4 +1,4 @@
-//! The ids that were accepted, so that what comes again isn't delivered again.
+//! Remembers the ids of accepted messages, so that duplicates aren't delivered again.
 
 use std::collections::{BTreeSet, VecDeque};
 

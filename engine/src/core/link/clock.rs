@@ -1,8 +1,6 @@
-//! A clock that was set while this program ran.
+//! Adjusts timestamps when the system clock jumps while the program is running.
 //!
-//! Owns what becomes of the times from which something's age is counted. A clock that was
-//! wrong and is set right makes nothing old: what was queued under the wrong one is as old as
-//! it was before, and isn't given up for it.
+//! Queued messages keep their age across a large jump, so correcting the clock doesn't expire them.
 
 use super::timing;
 

@@ -1,4 +1,4 @@
-//! What can be said about a link at a glance.
+//! A summary of a link's state, for display.
 
 use super::timing;
 

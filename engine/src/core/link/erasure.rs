@@ -1,7 +1,7 @@
 //! Erases the mailbox of a link that has ended.
 //!
-//! Owns one row of the erase queue: first the sealed `bye`, then the erase, tried for 30 days.
-//! It needs no key of the link: what it puts was sealed before the key was forgotten.
+//! Processes one row of the erase queue: sends the `bye`, then erases the mailbox, retrying for 30
+//! days. The `bye` was sealed before the link's key was deleted, so that key isn't needed.
 
 use rand_core::CryptoRngCore;
 

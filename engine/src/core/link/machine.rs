@@ -1,10 +1,10 @@
-//! The machine of one link: its inputs, and the order in which it asks.
+//! The state machine of one link: its inputs, and the order of its requests to the relay.
 //!
-//! Owns what both halves share: the claim, the one request that is unanswered, the backoff,
-//! and how the link ends. It asks the relay one thing at a time, so nothing overtakes.
+//! Holds the state that sending and receiving share: the mailbox claim, the pending request, the
+//! backoff and the link's end. Only one request is in flight at a time, so none can be reordered.
 //!
-//! Invariants: what a step writes commits before what it asks is asked; without a claim in
-//! this process nothing else is asked; a link that is over does nothing more.
+//! Invariants: a step's writes commit before its request is sent; each process claims the mailbox
+//! before any other request; a link that has ended does nothing more.
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::limit::{LINK_BODY_BYTES_MAX, LINK_COLLAPSE_BYTES_MAX};

@@ -1,6 +1,6 @@
-//! What a link is called on this device alone.
+//! The local identifier of a link.
 //!
-//! Random, never sent and nothing to do with the link's key or id, so that it may stand in a
+//! It is random, never sent, and unrelated to the link's key or id, so it can safely appear on a
 //! command line or in an event.
 
 use rand_core::{CryptoRng, RngCore};

@@ -1,10 +1,10 @@
-//! What one link has to send and hasn't had acknowledged, in order.
+//! The queue of a link's outgoing messages that haven't been acknowledged.
 //!
-//! Owns the rows in memory and which of them is next. It never talks to the relay. Every
-//! method says what it did as changes, so that memory and table stay one.
+//! Keeps the rows in memory and picks the next one to send. Every modification is also emitted as a
+//! change for the store, so that memory and the table stay consistent.
 //!
-//! Invariant: of several states under one key, only the newest one is ever *unsent*; older
-//! ones lie on the relay or go.
+//! Invariant: of several state messages with the same key, only the newest can be *unsent*. Older
+//! ones are either on the relay already or dropped.
 
 use std::collections::BTreeMap;
 

@@ -342,8 +342,8 @@ impl LinkPairing {
         matches!(self.phase, PairingPhase::Done | PairingPhase::Failed(_))
     }
 
-    /// The code's mailbox goes. Its row in the erase queue is there since the begin; from now
-    /// on, without this machine, it is carried out.
+    /// Ends the pairing with `failure`. The code's mailbox has been in the erase queue since the
+    /// pairing began, so the shell can erase it without this machine.
     fn fail(&mut self, failure: PairingFailure) {
         if self.is_over() {
             return;

@@ -1,8 +1,8 @@
 //! Sending: picks the next number, seals an envelope under it and handles the response.
 //!
-//! Invariants: the floor is durable before the PUT that needs it; a repeated PUT carries the
-//! same bytes under the same number; a pending envelope belongs to one row and is dropped as
-//! soon as another one is next; a full direction is never tried in a loop.
+//! Invariants: the sequence floor is durable before the PUT that needs it; a retried PUT has the
+//! same bytes and number; a pending envelope is dropped as soon as another outbox row is next; a
+//! full mailbox is never retried in a busy loop.
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::limit::LINK_LAST_MAX;

@@ -1,4 +1,4 @@
-//! The values that cross between the machine of a link and the shell around it.
+//! The input and output types of a link's state machine.
 //!
 //! As for groups ([`crate::core::step`]), the shell feeds one input, drains the [`LinkStep`],
 //! commits all its [`LinkChange`]s in **one** transaction and then runs its [`LinkEffect`]s in

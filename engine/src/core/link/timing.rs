@@ -32,7 +32,7 @@ pub const RETRY_AFTER_MAX_MS: u64 = HOUR_MS;
 /// How far a delay that the relay asks for is moved at random, in per cent to either side.
 pub const RETRY_AFTER_JITTER_PERCENT: u64 = 20;
 
-/// The delay after an answer that only a person can mend.
+/// The retry delay after an error that only the user or the relay's operator can fix.
 pub const CONFIGURATION_RETRY_MS: u64 = 5 * MINUTE_MS;
 
 /// How often a row tries the number after the one that is taken.

@@ -1,4 +1,4 @@
-//! Watches: when one is opened or reopened, and what its closing means.
+//! Opens and reopens *watches*: subscriptions on which the relay reports changes to a mailbox.
 //!
 //! Frames are only hints. The incoming direction is watched while the user is looking, and the
 //! outgoing direction only while it is full.

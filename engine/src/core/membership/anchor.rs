@@ -7,8 +7,8 @@ use super::bound::{BUFFERED_BY_ADMITTER_MAX, BUFFERED_MANIFESTS_MAX, BUFFERED_PE
 
 /// Whether a pending joiner takes this manifest as its anchor.
 ///
-/// It must be signed and sent by the device whose token was scanned, and list this device
-/// under both of its keys. Group and version are free.
+/// The manifest must be signed and sent by the device that issued the pairing token, and list both
+/// of this device's keys. Any group id and version are accepted.
 #[must_use]
 pub fn is_anchor(
     manifest: &SignedManifest,
@@ -22,12 +22,11 @@ pub fn is_anchor(
     author == admitter && manifest.issuer() == admitter && lists_me
 }
 
-/// Whether a pending joiner keeps one more manifest for when its anchor arrives. `kept` are the
-/// Envelope authors of those it keeps.
+/// Whether a joining device may buffer another manifest from `author` until its anchor arrives.
+/// `kept` yields the envelope author of each manifest that is already buffered.
 ///
-/// Until then it knows nobody but its admitter, whose manifests have room of their own. Of all
-/// others each has the same little room, so that one that sends without end, a device that was
-/// removed, doesn't crowd out what the members send.
+/// The admitter, the only device known so far, has a separate quota. Every other author has a small
+/// one, so that a flood from a removed device can't crowd out the members' manifests.
 #[must_use]
 pub fn has_room_before_anchor<'a>(
     kept: impl Iterator<Item = &'a SigningPublic>,

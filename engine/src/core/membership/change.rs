@@ -1,8 +1,7 @@
-//! What the membership machine gives out: durable changes and effects.
+//! The output of the membership state machine: durable changes and effects.
 //!
-//! A [`MembershipChange`] is one row to write; the rows add up to a
-//! [`MembershipSnapshot`](super::MembershipSnapshot), from which the machine is restored.
-//! A [`MembershipEffect`] is something to do or to tell once these rows are durable.
+//! Each [`MembershipChange`] is one write to the stored [`super::MembershipSnapshot`], from which
+//! the machine is restored. A [`MembershipEffect`] runs only once those writes are durable.
 
 use sealpost_protocol::key::{DeviceKeys, SigningPublic};
 use sealpost_protocol::manifest::{ManifestHash, Member, SignedManifest};
@@ -11,7 +10,7 @@ use sealpost_protocol::name::DeviceName;
 /// One durable change; all changes of a step are committed in one transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MembershipChange {
-    /// The first manifest held, once per group.
+    /// Sets the root, the first manifest that this device holds. This happens once per group.
     RootSet {
         /// Its hash; the manifest itself is stored by [`Self::ManifestStored`].
         hash: ManifestHash,
@@ -28,7 +27,7 @@ pub enum MembershipChange {
         /// Its hash.
         hash: ManifestHash,
     },
-    /// Adds a removal to a key's tomb. Tombs are never deleted.
+    /// Adds a removal to a key's tombstone. Tombstones are never deleted.
     RemovalStored {
         /// The removed key.
         key: SigningPublic,
@@ -37,62 +36,62 @@ pub enum MembershipChange {
         /// When this device first saw the key removed, Unix ms.
         since_ms: u64,
     },
-    /// Sets the first manifest that a device sent and that admitted it.
+    /// Records a device's hello: the first manifest that it sent in which another issuer lists it.
     HelloStored {
         /// The device.
         key: SigningPublic,
         /// The manifest.
         manifest: ManifestHash,
     },
-    /// Deletes a hello whose manifest is gone.
+    /// Deletes a device's `hello` entry, because compaction deleted the manifest.
     HelloDeleted {
         /// The device.
         key: SigningPublic,
     },
-    /// Sets the last manifest from a device that lists it and this device.
+    /// Records the latest manifest received from a device that lists both it and this device.
     SeenStored {
         /// The device.
         key: SigningPublic,
         /// The manifest.
         manifest: ManifestHash,
     },
-    /// Deletes a seen entry whose manifest is gone.
+    /// Deletes a device's `seen` entry, because compaction deleted the manifest.
     SeenDeleted {
         /// The device.
         key: SigningPublic,
     },
-    /// A key was found in limbo.
+    /// A key became unconfirmed: it is listed, but no device with authority admitted it.
     LimboStarted {
         /// The key.
         key: SigningPublic,
-        /// When, Unix ms.
+        /// When the key became unconfirmed, in Unix ms.
         since_ms: u64,
     },
-    /// A key is no longer in limbo.
+    /// A key is no longer unconfirmed.
     LimboEnded {
         /// The key.
         key: SigningPublic,
     },
-    /// Inserts or replaces a member folded in by a compaction.
+    /// Inserts or replaces a member in the base, the member list that survives compaction.
     BaseMemberStored {
         /// The member.
         member: Member,
     },
-    /// This key was greeted, asked or answered.
+    /// Records that this device has sent the key a hello, a query or an answer.
     HelloSent {
         /// The key.
         key: SigningPublic,
     },
-    /// A manifest held lists this key, so it may revoke the group.
+    /// Records that an accepted manifest lists the key, which entitles it to destroy the group.
     KeyHeld {
         /// The key.
         key: SigningPublic,
     },
 }
 
-/// Something to do, or to tell, after the step's changes are durable.
+/// An action to run, or an event to report, once the step's changes are durable.
 ///
-/// The order is the order to act in; for one recipient it is the order on the wire.
+/// Effects must run in order, and manifests for one recipient must be sent in that order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MembershipEffect {
     /// Queue this manifest for that device.
@@ -104,31 +103,31 @@ pub enum MembershipEffect {
     },
     /// The members or their records changed.
     ViewChanged,
-    /// A key entered the view. For the membership history.
+    /// A device became a member. This is recorded in the membership history.
     MemberAdded {
-        /// Who.
+        /// The new member.
         member: Member,
-        /// By whom; nothing where this device can't know it.
+        /// The device that admitted the member, if it is known.
         by: Option<Attribution>,
         /// When this device saw it, Unix ms.
         seen_ms: u64,
     },
-    /// A key left the view. For the membership history.
+    /// A device stopped being a member. This is recorded in the membership history.
     MemberRemoved {
-        /// Who.
+        /// The former member.
         member: Member,
-        /// By whom; nothing where no manifest removed it and its admission became void.
+        /// The device that removed the member, or `None` if its admission became void instead.
         by: Option<Attribution>,
         /// When this device saw it, Unix ms.
         seen_ms: u64,
     },
-    /// Somebody removed this device: push the queued manifests, then wipe. Once.
+    /// This device was removed: push the queued manifests, then wipe the group. Emitted only once.
     Removed,
-    /// An admission issued here gave way.
+    /// A device that this device admitted was dropped from the group again.
     AdmissionDropped {
         /// The name of the device that was admitted.
         name: DeviceName,
-        /// Why.
+        /// Why the admission was dropped.
         reason: AdmissionDropReason,
     },
 }
@@ -144,9 +143,9 @@ pub struct Attribution {
     pub version: u64,
 }
 
-/// Why an admission gave way.
+/// Why an admitted device was dropped from the group again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AdmissionDropReason {
-    /// Admissions at the same time exceeded the 32 members of a group.
+    /// Concurrent admissions exceeded the limit of 32 members.
     GroupFull,
 }

@@ -13,18 +13,18 @@ use sealpost_protocol::key::SigningPublic;
 
 use super::Membership;
 
-/// What a device sees of its place among the others.
+/// Whether the other members appear to regard this device as part of the group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Cohesion {
-    /// Nothing speaks against it.
+    /// There is no sign of a problem.
     Whole,
     /// The members' manifests don't list this device at the moment. Its messages wait.
     Unlisted,
-    /// Whoever let this device in had been removed by then. The others don't know it, and it
-    /// has to pair again with one of them.
+    /// This device's admitter had already been removed. The members don't recognise this device, so
+    /// it has to pair again with one of them.
     AdmissionVoid,
-    /// Whoever let this device in is gone, and none of those that are left was ever heard of.
-    /// They may be offline; or they don't know this device, and the group is torn.
+    /// This device's admitter is no longer a member, and no remaining member has sent it anything.
+    /// Either they are offline, or they don't know this device and the group has split.
     CutOff,
 }
 
@@ -42,7 +42,7 @@ impl Cohesion {
 }
 
 impl Membership {
-    /// How this device stands with the others. `heard` are those that wrote a message.
+    /// Checks for signs of being cut off. `heard` holds the devices from which a message arrived.
     #[must_use]
     pub fn cohesion(&self, heard: &BTreeSet<SigningPublic>) -> Cohesion {
         if self.is_admission_void() {
@@ -56,11 +56,10 @@ impl Membership {
         }
     }
 
-    /// Whether whoever let this device in had been removed by then, and nobody else did.
+    /// Whether this device was admitted only by a device that had already been removed.
     ///
-    /// Either this device knows that; or it never heard of the removal, and the merge that
-    /// closes its admission takes its admitter and itself out at once, which nobody does by
-    /// hand.
+    /// If this device never received that removal, it infers it from a manifest that removes both
+    /// itself and its admitter. Only a merge does that, as a user removes one device at a time.
     #[must_use]
     pub fn is_admission_void(&self) -> bool {
         self.standing.is_admission_void || self.is_closed_with_admitter()

@@ -1,4 +1,4 @@
-//! Folding old manifests into the base, so that the rows stay bounded.
+//! Bounds the stored state by copying the members into a base list and deleting old manifests.
 //!
 //! If compaction guesses wrong, the current manifest differs from the device's view, and a merge
 //! corrects that.
@@ -36,7 +36,7 @@ impl Membership {
         }
     }
 
-    /// The oldest manifests that nothing needs: first those that others build on.
+    /// Selects the manifests to delete: those with a known child first, and oldest first otherwise.
     fn foldable(&self) -> Vec<ManifestHash> {
         let kept = self.kept();
         let parents: BTreeSet<_> = self
@@ -61,7 +61,7 @@ impl Membership {
             .collect()
     }
 
-    /// Root, winner, and the proofs of the last removals.
+    /// The manifests that are never deleted: the root, the current one and recent removal proofs.
     fn kept(&self) -> BTreeSet<ManifestHash> {
         let proofs = self.known.proofs(self.view()).into_iter();
         proofs
@@ -70,7 +70,7 @@ impl Membership {
             .collect()
     }
 
-    /// A hello or seen entry says nothing without its manifest.
+    /// Deletes the `hello` and `seen` entries that refer to a deleted manifest.
     fn drop_dangling_letters(&mut self) {
         let manifests = &self.known.manifests;
         let hello = self.known.hello.iter();

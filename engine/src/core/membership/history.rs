@@ -1,4 +1,4 @@
-//! What a change of the view means to the person: who came, who went, by whose hand.
+//! Reports which members were added or removed, and by whom, for the membership history.
 
 use sealpost_protocol::key::SigningPublic;
 use sealpost_protocol::limit::GROUP_MEMBERS_MAX;
@@ -8,7 +8,7 @@ use super::view::{Standing, rank};
 use super::{AdmissionDropReason, Attribution, Membership, MembershipEffect};
 
 impl Membership {
-    /// Tells the difference between two standings.
+    /// Emits effects for the differences between the view in `before` and the current one.
     pub(super) fn report_history(&mut self, before: &Standing, was_removed: bool, now_ms: u64) {
         if before.view == self.standing.view && was_removed == self.is_removed() {
             return;
@@ -52,15 +52,14 @@ impl Membership {
         }
     }
 
-    /// Whether this device was removed because it came last into a group that was full.
+    /// Whether this device was removed because concurrent admissions exceeded the member limit.
     #[must_use]
     pub fn is_admission_dropped(&self) -> bool {
         self.made_room(&self.me.signing)
     }
 
-    /// Whether a key was removed because there were too many: every list that lacks it is
-    /// full, and somebody else's. Nobody removes a member by hand from more than a full group, so such a list has
-    /// a place that is free.
+    /// Whether `key` was removed to trim an overfull group: every manifest that removed it is full
+    /// and has another issuer. A user's removal, in contrast, leaves a free slot.
     fn made_room(&self, key: &SigningPublic) -> bool {
         let tomb = self.known.tombs.get(key);
         let removers = tomb.into_iter().flat_map(|tomb| &tomb.removals);
@@ -70,7 +69,7 @@ impl Membership {
         known.peek().is_some() && known.all(|list| list.issuer() != key && is_full(list))
     }
 
-    /// A member that had to go because the group was too big is news to its admitter.
+    /// Reports a member that was dropped from an overfull group, if this device admitted it.
     fn report_dropped_admission(&mut self, member: &Member) {
         let is_mine = self
             .admissions(&member.keys.signing)
@@ -83,7 +82,7 @@ impl Membership {
         }
     }
 
-    /// The first admission of a key; for this device, its anchor.
+    /// The issuer of the earliest manifest that admitted `key`, or of the root for this device.
     fn admitter(&self, key: &SigningPublic) -> Option<Attribution> {
         if *key == self.me.signing {
             return Some(self.attribution(&self.root));
@@ -94,7 +93,7 @@ impl Membership {
         first.map(|(_, manifest)| self.attribution(manifest))
     }
 
-    /// The first removal of a key that is still known.
+    /// The issuer of the earliest stored manifest that removed `key`.
     fn remover(&self, key: &SigningPublic) -> Option<Attribution> {
         let removals = self.known.tombs.get(key)?.removals.iter();
         let known = removals.filter_map(|hash| Some((hash, self.known.manifest(hash)?)));

@@ -1,4 +1,4 @@
-//! Issuing manifests: admit, remove, leave, and the one place that signs.
+//! Issues the manifests that admit a device, remove a member or leave the group.
 //!
 //! Every manifest states the issuer's whole view, plus or minus the change. It is sent to everybody
 //! that it or its parent lists; a recipient that lacks the parent is sent that afterwards.
@@ -14,13 +14,13 @@ use super::bound::{ANCESTORS_MAX, TOMBS_MAX, UNSENT_ANCESTORS_MAX};
 use super::view::rank;
 use super::{Membership, MembershipChange};
 
-/// Why a manifest can't be issued. Nothing has changed then.
+/// Why a manifest can't be issued. The membership is unchanged after such an error.
 #[derive(Debug, thiserror::Error)]
 pub enum IssueError {
     /// This device is not a member in its own view.
     #[error("this device is not listed in the group at the moment")]
     NotListed,
-    /// No known manifest can carry the change; a later one will.
+    /// No known manifest is a suitable parent for the change. Retry after the next one arrives.
     #[error("no known manifest can carry the change at the moment")]
     NoParent,
     /// The group has no room.
@@ -44,7 +44,7 @@ pub enum IssueError {
     /// The device to remove is not another member.
     #[error("the device is not another member of the group")]
     MemberUnknown,
-    /// No version is left.
+    /// The manifest version has reached its maximum.
     #[error("the group has no manifest version left")]
     VersionExhausted,
     /// The member list is not a valid one.
@@ -52,17 +52,17 @@ pub enum IssueError {
     Manifest(#[from] ManifestError),
 }
 
-/// How a leave begins.
+/// What the caller must do to finish leaving the group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Leave {
-    /// The others are told: push the queued manifests, then wipe.
+    /// A manifest announces the leave: push the queued manifests, then wipe the group.
     Issued,
-    /// There is nobody to tell: wipe at once.
+    /// There is no other member to notify: wipe the group immediately.
     Alone,
 }
 
 impl Membership {
-    /// Admits a device. For a member it repeats what the member may have missed.
+    /// Admits a device. If it is already a member, it is sent an admission and the history again.
     ///
     /// The newcomer is sent the manifest first, then history: its nearest ancestors and
     /// proofs of the last removals; only then everybody else gets the manifest.
@@ -112,7 +112,7 @@ impl Membership {
             return Err(IssueError::MemberUnknown);
         }
         if self.parent_listing(Some(key)).is_none() {
-            // Two that were admitted side by side: no manifest lists both yet.
+            // After concurrent admissions no manifest lists both devices, so issue one as a parent.
             self.issue_merge(None, self.view().clone(), secret, now_ms)?;
         }
         let parent = self.parent_listing(Some(key)).ok_or(IssueError::NoParent)?;
@@ -150,10 +150,9 @@ impl Membership {
         Ok(Leave::Issued)
     }
 
-    /// Leaves where the view without this device can't be stated: it is too long, or lacks this
-    /// device anyway, which leaves for whoever counts it in all the same. It rests on a manifest
-    /// that nobody knows, so that it removes nobody else, and names nobody but members: a puppet
-    /// that it named would be taken in by those who let this device in.
+    /// Leaves when the view is too large for a manifest, or lacks this device although others may
+    /// still regard it as a member. The parent is a placeholder, so the leave removes nobody else.
+    /// It lists only members, because devices that trust this one would admit any Sybil key in it.
     pub(super) fn issue_restating_leave(
         &mut self,
         secret: &SigningSecret,
@@ -182,8 +181,8 @@ impl Membership {
         Ok(Leave::Issued)
     }
 
-    /// A manifest that nobody is sent: this device beside its view. On a parent that nobody
-    /// knows, a leave removes nobody else whatever it lists.
+    /// Builds a placeholder parent that lists this device and as many members as fit. It is never
+    /// sent, so recipients can't derive removals by comparing the leave with its parent.
     fn unsent_parent(&self, secret: &SigningSecret) -> Option<SignedManifest> {
         let me = self.last_record(&self.me.signing)?;
         let others = self.view().iter();
@@ -197,7 +196,7 @@ impl Membership {
         Some(unsent)
     }
 
-    /// Issues a manifest for everybody, on a given parent or on the one for a plain change.
+    /// Signs, sends and stores a manifest of `members`. Chooses a parent if `parent` is `None`.
     pub(super) fn issue_merge(
         &mut self,
         parent: Option<SignedManifest>,
@@ -232,7 +231,7 @@ impl Membership {
         Ok(())
     }
 
-    /// Whether these are the keys of a member; half of them is an error.
+    /// Whether `keys` belong to a member. Fails if only one of the two keys matches.
     fn is_member(&self, keys: &DeviceKeys) -> Result<bool, IssueError> {
         let mut holders = self.view().values();
         let holder = holders
@@ -244,7 +243,8 @@ impl Membership {
         }
     }
 
-    /// A joiner takes only a manifest of its admitter, and has dropped what came before.
+    /// Resends an admission. A joiner accepts only a manifest issued by its admitter, so a new one
+    /// is issued unless the current manifest is this device's and is up to date.
     fn repeat_admission(
         &mut self,
         keys: &DeviceKeys,
@@ -264,10 +264,10 @@ impl Membership {
         Ok(())
     }
 
-    /// The parent of a new manifest: tip, else winner, else the greatest accepted one.
+    /// Chooses a new manifest's parent, trying the tip, the current manifest, then all accepted.
     ///
-    /// It must list this device and the target, and no key in limbo: leaving that one out
-    /// would remove it, and its real admission may still be on the way.
+    /// The parent must list this device and `target`. It must list no unconfirmed key, because the
+    /// child would remove that key by omitting it, while its admission may still be in transit.
     pub(super) fn parent_listing(&self, target: Option<&SigningPublic>) -> Option<SignedManifest> {
         [self.tip(), self.current()]
             .into_iter()
@@ -280,7 +280,7 @@ impl Membership {
             .cloned()
     }
 
-    /// The accepted manifests, greatest first.
+    /// The accepted manifests, highest version first.
     pub(super) fn accepted_descending(&self) -> impl Iterator<Item = &SignedManifest> {
         let accepted = self.standing.accepted.iter();
         let mut accepted: Vec<_> = accepted
@@ -317,7 +317,7 @@ impl Membership {
         Ok((manifest, recipients))
     }
 
-    /// Sends a newcomer its manifest and the history that it can't know.
+    /// Sends a newcomer its admission, then the nearest ancestors and proofs of recent removals.
     fn welcome(&mut self, keys: &DeviceKeys, manifest: &SignedManifest) {
         let ancestors = self.known.ancestors(manifest, ANCESTORS_MAX).into_iter();
         let proofs = self.known.proofs(self.view()).into_iter();
@@ -333,12 +333,11 @@ impl Membership {
         }
     }
 
-    /// Sends a manifest to its recipients, but for a newcomer that has been welcomed.
+    /// Sends a manifest to all `recipients` except `welcomed`, a newcomer that already has it.
     ///
-    /// A member that was never sent the parent gets it as well, and what that rests on: on a
-    /// parent that it doesn't know or can't judge, the manifest would remove nobody there. As
-    /// for a newcomer, the removal goes before what lists the removed device, so that it is
-    /// never taken for a member, not for a moment.
+    /// A member also gets the ancestors that it was never sent, because it can see a removal only
+    /// by comparing a manifest with an accepted parent. Children are sent before parents, so that
+    /// the recipient never briefly treats a removed device as a member.
     fn spread(
         &mut self,
         manifest: &SignedManifest,
@@ -358,7 +357,7 @@ impl Membership {
         }
     }
 
-    /// The ancestors, nearest first, back to the first one that a member was sent.
+    /// The ancestors of `manifest`, nearest first, stopping before the first that `key` was sent.
     pub(super) fn unsent_ancestors(
         &self,
         manifest: &SignedManifest,
@@ -372,7 +371,7 @@ impl Membership {
             .collect()
     }
 
-    /// Whether an issuer sent its manifest to this key: everybody that it or its parent lists.
+    /// Whether the issuer sent `manifest` to `key`. It did if the manifest or its parent lists it.
     fn was_sent(&self, manifest: &SignedManifest, key: &SigningPublic) -> bool {
         let parent = self.known.parent(manifest);
         manifest.lists(key) || parent.is_some_and(|parent| parent.lists(key))
@@ -386,7 +385,7 @@ impl Membership {
         self.refresh(now_ms);
     }
 
-    /// Whether a manifest lists exactly the members, as they are recorded.
+    /// Whether `manifest` lists exactly the current members, with the same keys and names.
     pub(super) fn states_view(&self, manifest: &SignedManifest) -> bool {
         manifest.members().iter().eq(self.view().values())
     }

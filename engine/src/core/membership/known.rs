@@ -1,12 +1,10 @@
-//! The rows that membership rests on, and the questions about descent they answer.
-//!
-//! Owns [`MembershipSnapshot`]: the known manifests and what is remembered about keys. It never
-//! judges a manifest; `view` does.
+//! The stored membership state, and queries about the ancestry of its manifests. Deciding which
+//! manifests to accept is left to `view`.
 //!
 //! Invariants:
 //! - it changes only through [`MembershipSnapshot::apply`], so the machine in memory and a
 //!   machine restored from its written changes can't differ;
-//! - a tomb, a removal in it and a held key are never deleted.
+//! - tombstones, their removals and the keys in `held` are never deleted.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,17 +23,17 @@ pub struct MembershipSnapshot {
     pub manifests: BTreeMap<ManifestHash, KnownManifest>,
     /// The removed keys, for the life of the group.
     pub tombs: BTreeMap<SigningPublic, Tomb>,
-    /// The first manifest each device sent that admitted it.
+    /// For each device, the first manifest that it sent in which another issuer lists it.
     pub hello: BTreeMap<SigningPublic, ManifestHash>,
     /// The last manifest from each device that lists it and this device.
     pub seen: BTreeMap<SigningPublic, ManifestHash>,
-    /// Since when each key is in limbo, Unix ms.
+    /// When each unconfirmed key became unconfirmed, in Unix ms.
     pub limbo_since: BTreeMap<SigningPublic, u64>,
-    /// Members folded in by compaction.
+    /// The members that compaction saved before it deleted old manifests.
     pub base: BTreeMap<SigningPublic, Member>,
-    /// Keys that this device wrote to of its own accord: with its anchor, or to ask.
+    /// The keys to which this device has sent a hello, a query or an answer.
     pub hello_sent: BTreeSet<SigningPublic>,
-    /// Keys that a manifest ever held lists.
+    /// The keys that an accepted manifest has ever listed.
     pub held: BTreeSet<SigningPublic>,
 }
 
@@ -48,7 +46,7 @@ pub struct KnownManifest {
     pub trusted: bool,
 }
 
-/// What is remembered of a removed key.
+/// The tombstone of a removed key.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Tomb {
     /// When this device first saw the key removed, Unix ms.
@@ -57,19 +55,18 @@ pub struct Tomb {
     pub removals: BTreeSet<ManifestHash>,
 }
 
-/// How one manifest lies to another, as far as the known parents tell.
+/// Whether one manifest descends from another, judging by the known parents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Descent {
-    /// It is the other, or descends from it.
+    /// The manifest is the other one, or descends from it.
     From,
-    /// It is known not to.
     NotFrom,
-    /// A missing parent hides it.
+    /// A manifest that is needed to decide is missing.
     Unknown,
 }
 
 impl MembershipSnapshot {
-    /// Takes one change; the only way in.
+    /// Applies one change. The state machine modifies the snapshot only through this method.
     pub fn apply(&mut self, change: &MembershipChange) {
         match change {
             MembershipChange::RootSet { hash } => self.root = Some(*hash),
@@ -134,7 +131,6 @@ impl MembershipSnapshot {
         self.manifest(&self.root?)
     }
 
-    /// The parent of a manifest, if known.
     pub(super) fn parent(&self, manifest: &SignedManifest) -> Option<&SignedManifest> {
         self.manifest(&manifest.parent()?)
     }
@@ -159,10 +155,10 @@ impl MembershipSnapshot {
             .collect()
     }
 
-    /// How `descendant` lies to `ancestor`.
+    /// Determines whether `descendant` descends from `ancestor`, by following parent links.
     ///
-    /// Versions grow along a lineage, so a walk that has come down to the ancestor's
-    /// version, or would with one more step, without meeting it can't meet it any more.
+    /// A parent has a lower version than its child, so the walk stops as soon as the next parent
+    /// isn't `ancestor` and can't have a higher version than `ancestor`.
     pub(super) fn descent(&self, descendant: &ManifestHash, ancestor: &ManifestHash) -> Descent {
         let Some(floor) = self.manifest(ancestor).map(SignedManifest::version) else {
             return Descent::Unknown;
@@ -183,11 +179,11 @@ impl MembershipSnapshot {
         Descent::From
     }
 
-    /// The proofs of the last removed keys, newest first: parent and child of one removal each.
+    /// Proofs of the latest removals, newest first: a parent with the key and a child without it.
     ///
-    /// A removal by one of the members goes before any other. Of what the removed device signed,
-    /// a newcomer takes what the list of the remover confirms, and who was removed may have left
-    /// as well, or had itself removed, by a list that names whom it likes.
+    /// A removal issued by a member is preferred. A newcomer accepts a removed device's admissions
+    /// as far as the removing manifest lists them too, and the removed device could have arranged a
+    /// leave or a removal that lists any keys it likes.
     pub(super) fn proofs(
         &self,
         members: &BTreeMap<SigningPublic, Member>,

@@ -1,4 +1,4 @@
-//! The merge timer: who states the view when the current manifest doesn't, and when.
+//! Schedules *merges*: manifests that list the members when the current manifest doesn't.
 //!
 //! A device that sees a mismatch waits for its rank times [`MERGE_DELAY_MS`] and a random
 //! part, so that usually one device issues the merge and the others see it in time. The
@@ -26,13 +26,13 @@ use super::unconfirmed::UnconfirmedStep;
 pub(super) struct MergeTimer {
     delay: Delay,
     online: bool,
-    /// The last time this device was told, Unix ms.
+    /// The latest time passed in by the caller, in Unix ms.
     pub(super) now_ms: u64,
-    /// How long this device was online with nothing left to read, in this run.
+    /// How long this device has been online with an empty inbox since it started.
     pub(super) drained_ms: u64,
-    /// Limbo keys that were closed.
+    /// Limits how many unconfirmed keys are removed per day.
     pub(super) closings: Daily,
-    /// Limbo keys that were asked.
+    /// Limits how many unconfirmed keys are queried per day.
     pub(super) questions: Daily,
 }
 
@@ -54,11 +54,11 @@ enum Delay {
     /// No merge is needed.
     #[default]
     Idle,
-    /// A merge is needed; its delay is drawn when the timer is handled next.
+    /// A merge is needed, and the next `handle_timer` call while online chooses its delay.
     Wanted,
-    /// So much is left, counted from a moment when the device was online.
+    /// The timer fires `left_ms` after `since_ms`, if the device stays online.
     Running { left_ms: u64, since_ms: u64 },
-    /// So much is left; the device is offline, or its inbox is not drained.
+    /// The countdown is paused, because the device is offline or has unprocessed blobs.
     Paused { left_ms: u64 },
 }
 
@@ -69,18 +69,17 @@ enum Merge {
         dropped: BTreeSet<SigningPublic>,
         parent: SignedManifest,
     },
-    /// Do something about keys that have been in limbo for long.
+    /// Query or remove keys that have been unconfirmed for too long.
     Unconfirmed(UnconfirmedStep),
-    /// State the view.
+    /// Issue a manifest that lists the current members.
     Restate,
 }
 
 impl Membership {
-    /// Tells the machine that time passed, or that the device went online or offline.
+    /// Advances the merge timer, and issues the merges that are due.
     ///
-    /// Call it at [`Self::next_timer`] and whenever `online_and_drained` changes: whether a
-    /// Receive Session is up and no delivered blob is waiting to be handled. Harmless at any
-    /// other time.
+    /// Call this at [`Self::next_timer`] and whenever `online_and_drained` changes. That flag means
+    /// that a receive session is up and no blob awaits processing. Extra calls are harmless.
     pub fn handle_timer(
         &mut self,
         now_ms: u64,
@@ -118,13 +117,13 @@ impl Membership {
         }
     }
 
-    /// Whether this device sees something that only a merge can mend.
+    /// Whether a merge, or a query to an unconfirmed key, is pending.
     #[must_use]
     pub fn is_unsatisfied(&self) -> bool {
         self.needed_merge(self.timer.now_ms).is_some()
     }
 
-    /// Wants a delay when a merge is needed, and none when it no longer is.
+    /// Arms the timer if a merge is needed, and cancels it otherwise.
     pub(super) fn follow_merge_need(&mut self, now_ms: u64) {
         self.timer.now_ms = now_ms;
         match (self.needed_merge(now_ms).is_some(), self.timer.delay) {
@@ -134,7 +133,7 @@ impl Membership {
         }
     }
 
-    /// Rank times T, and a random part of up to T.
+    /// Chooses a random delay within this device's time slot, so that members merge one at a time.
     fn draw_delay(&self, rng: &mut impl RngCore) -> u64 {
         let rank = u64::try_from(self.rank()).unwrap_or(u64::MAX);
         let random_ms = rng.next_u64().checked_rem(MERGE_DELAY_MS).unwrap_or(0);
@@ -142,7 +141,7 @@ impl Membership {
             .saturating_add(random_ms)
     }
 
-    /// This device's place among the members, shuffled anew by every current manifest.
+    /// This device's position in an order of the members that each current manifest reshuffles.
     fn rank(&self) -> usize {
         let current = self.current().hash();
         let place = |key: &SigningPublic| {
@@ -155,7 +154,7 @@ impl Membership {
         self.view().keys().filter(|key| place(key) < mine).count()
     }
 
-    /// Issues what is needed; usually one merge, and none if somebody else's arrived.
+    /// Issues the merges that are still needed when the timer fires, usually one.
     fn fire(&mut self, secret: &SigningSecret, now_ms: u64) {
         for _ in 0..MERGES_PER_FIRING_MAX {
             let issued = match self.needed_merge(now_ms) {
@@ -168,7 +167,7 @@ impl Membership {
                 Some(Merge::Restate) => self.issue_merge(None, self.view().clone(), secret, now_ms),
                 None => return,
             };
-            // Without a parent to build on somebody else must do it, or a later manifest helps.
+            // Without a suitable parent, wait for another member's merge or a later manifest.
             if issued.is_err() {
                 return;
             }
@@ -190,8 +189,8 @@ impl Membership {
         closing.or(restating).or_else(asking)
     }
 
-    /// The members that came last have to go. A device that is one of them leaves the merge
-    /// to the others.
+    /// Plans the merge that drops the newest members of an overfull group. Returns `None` if this
+    /// device is one of them, so that another member issues it.
     fn overflow(&self) -> Option<Merge> {
         let excess = self.view().len().saturating_sub(GROUP_MEMBERS_MAX);
         let mut latest: Vec<_> = self
@@ -261,12 +260,11 @@ impl MergeTimer {
     }
 }
 
-/// When something was done within the last day of this run, of which a day has room for so
-/// much.
+/// A rate limit of `most` actions in a sliding window of 24 hours. It isn't stored.
 #[derive(Clone, Debug)]
 pub(super) struct Daily {
     most: usize,
-    /// Oldest first.
+    /// The time of each recorded action, oldest first.
     times_ms: VecDeque<u64>,
 }
 
@@ -278,7 +276,7 @@ impl Daily {
         }
     }
 
-    /// How much was done within the last day.
+    /// The number of actions in the last 24 hours.
     pub(super) fn recent(&self, now_ms: u64) -> usize {
         let times = self.times_ms.iter();
         times
@@ -286,14 +284,13 @@ impl Daily {
             .count()
     }
 
-    /// So much was done.
     pub(super) fn remember(&mut self, count: usize, now_ms: u64) {
         self.times_ms
             .retain(|at_ms| now_ms < at_ms.saturating_add(DAY_MS));
         self.times_ms.extend(std::iter::repeat_n(now_ms, count));
     }
 
-    /// From when on there is room again.
+    /// The earliest time at which the limit allows another action, in Unix ms.
     pub(super) fn room_ms(&self) -> u64 {
         let before_last = self.most.saturating_sub(1);
         let oldest = self.times_ms.iter().rev().nth(before_last);

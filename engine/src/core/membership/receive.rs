@@ -1,4 +1,4 @@
-//! What becomes of a manifest that arrived, and whom a new member greets.
+//! Handles received manifests, and introduces this device to members that may not know it.
 //!
 //! A manifest is judged by its issuer, never by the Envelope's author. The author only shows that
 //! the sending device is alive and which manifest it holds.
@@ -15,7 +15,7 @@ use super::bound::{
 use super::view::{self, Standing};
 use super::{KnownManifest, Membership, MembershipChange};
 
-/// Why a manifest was refused loudly; all others that aren't taken are dropped in silence.
+/// Why a manifest was rejected with a delivery issue. Other unusable ones are dropped silently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ManifestRefused {
     /// It belongs to another group.
@@ -32,11 +32,11 @@ pub enum ManifestRefused {
 }
 
 impl Membership {
-    /// Takes, parks or drops a manifest. Acknowledge its Envelope in every case.
+    /// Accepts, parks or drops a manifest. The caller must acknowledge its envelope in every case.
     ///
     /// # Errors
     ///
-    /// If it is worth a delivery issue (`unauthorized`). Nothing has changed then.
+    /// If the manifest should be reported as an `unauthorized` issue. The state is then unchanged.
     pub fn handle_manifest(
         &mut self,
         author: &SigningPublic,
@@ -50,7 +50,7 @@ impl Membership {
             if is_news {
                 self.refresh(now_ms);
             } else {
-                // Who sent a known manifest can still matter: it may greet, or end a wait.
+                // Even a known manifest can show that its sender needs a hello, or is alive.
                 let before = self.standing.clone();
                 self.greet_newcomers(&before);
                 self.follow_merge_need(now_ms);
@@ -76,16 +76,16 @@ impl Membership {
         if self.known.manifests.contains_key(&manifest.hash()) {
             return true;
         }
-        // What this device issued it holds, unless it was folded away or forged with its key.
+        // An unknown manifest signed with this device's key was either compacted or forged.
         let is_mine = *manifest.issuer() == self.me.signing;
         !is_mine && self.is_heard(manifest.issuer(), now_ms) && !self.is_flooding(author, manifest)
     }
 
-    /// Whether the grace of an issuer lasts, or that of whoever brought it in.
+    /// Whether new manifests by `issuer` are still processed, which ends 30 days after its removal.
     ///
-    /// A key without authority has no grace of its own: a removed device could have one puppet
-    /// bring in the next, and each of them remove members for another thirty days. One that
-    /// nobody is known to have brought in is judged by its manifests alone.
+    /// A key without authority expires with the keys that introduced it. Otherwise a removed device
+    /// could chain Sybil keys, each able to remove members for another 30 days. A key with no known
+    /// introducer is judged by its manifests alone.
     fn is_heard(&self, issuer: &SigningPublic, now_ms: u64) -> bool {
         if self.is_over(issuer, now_ms) {
             return false;
@@ -101,8 +101,8 @@ impl Membership {
             || !self.brought_in_by(ended, |_| true).contains(issuer)
     }
 
-    /// The keys without authority that these list, that those list, and so on, through keys
-    /// that may hand on. Those with authority stand on their own.
+    /// The keys without authority that the issuers in `first` have listed, directly or through a
+    /// chain of such keys. A chain continues only through keys that satisfy `may_introduce`.
     fn brought_in_by(
         &self,
         first: Vec<&SigningPublic>,
@@ -113,7 +113,7 @@ impl Membership {
         loop {
             let before = brought.len();
             for known in self.accepted() {
-                // Whoever history lists was brought in by the device that sent it.
+                // Keys in trusted history count as introduced by the admitter, which sent it.
                 let is_history = known.trusted && listing.contains(self.root.issuer());
                 if is_history || listing.contains(known.manifest.issuer()) {
                     let listed = known.manifest.members().iter().map(|m| m.keys.signing);
@@ -131,7 +131,7 @@ impl Membership {
         self.known.tombs.contains_key(key)
     }
 
-    /// Whether a key was removed so long ago that nothing by it is taken any more.
+    /// Whether `key` was removed and its grace period has ended.
     fn is_over(&self, key: &SigningPublic, now_ms: u64) -> bool {
         let tomb = self.known.tombs.get(key);
         tomb.is_some_and(|tomb| now_ms.saturating_sub(tomb.since_ms) > REMOVED_ISSUER_GRACE_MS)
@@ -142,10 +142,10 @@ impl Membership {
         accepted.filter_map(|hash| self.known.manifests.get(hash))
     }
 
-    /// Whether a device outside the view sends one more manifest that can't be judged.
+    /// Whether a non-member sent a manifest that would be parked, with the limit already reached.
     ///
-    /// One that can be judged is taken from anybody, so that a full table can't keep out the
-    /// greeting of a member that this device hasn't heard of.
+    /// A manifest that would be accepted is exempt, so that a flood can't block the hello of a
+    /// member that this device doesn't know yet.
     fn is_flooding(&self, author: &SigningPublic, manifest: &SignedManifest) -> bool {
         if self.parked() < PARKED_MAX || self.view().contains_key(author) {
             return false;
@@ -164,7 +164,7 @@ impl Membership {
         known.saturating_sub(self.standing.accepted.len())
     }
 
-    /// Takes what arrived before the anchor, as if it arrived now.
+    /// Stores the manifests that were buffered while this device waited for its admission.
     pub(super) fn take_buffered(&mut self, buffered: Vec<(SigningPublic, SignedManifest)>) {
         let accepted = self.root.version();
         let most = BUFFERED_MANIFESTS_MAX.saturating_add(BUFFERED_BY_ADMITTER_MAX);
@@ -176,7 +176,7 @@ impl Membership {
         }
     }
 
-    /// Writes down a manifest and who sent it. Returns whether the manifest itself is news.
+    /// Stores a manifest and records its sender. Returns whether it is new, or newly trusted.
     fn take(&mut self, author: &SigningPublic, manifest: SignedManifest) -> bool {
         let hash = manifest.hash();
         let trusted = self.is_history(author, &manifest);
@@ -192,11 +192,11 @@ impl Membership {
         is_news
     }
 
-    /// Whether it is what came before the anchor: what the admitter sends of that kind, and
-    /// whatever the anchor descends from, for that it names itself, whoever sends it.
+    /// Whether `manifest` is trusted as history from before this device joined. It must be older
+    /// than the anchor, and either be sent by the admitter or be an ancestor of the anchor.
     ///
-    /// An admitter that was removed could have strangers accepted with it, for ever: what it
-    /// still sends is judged like anybody's. Authority never rests on history.
+    /// A removed admitter loses this trust, or it could get strangers' manifests accepted for ever.
+    /// Being trusted as history never gives a manifest's issuer authority.
     fn is_history(&self, author: &SigningPublic, manifest: &SignedManifest) -> bool {
         let is_earlier = manifest.version() < self.root.version();
         let is_told = author == self.root.issuer() && !self.is_tombed(author);
@@ -208,7 +208,7 @@ impl Membership {
         self.known.lineage(&self.root.hash()).contains(&hash)
     }
 
-    /// What a manifest tells about the device that sent it: see `hello` and `seen`.
+    /// The updates to the `hello` and `seen` entries of `author`, which sent `manifest`.
     fn letters(
         &self,
         author: &SigningPublic,
@@ -234,7 +234,7 @@ impl Membership {
         letters
     }
 
-    /// Sends the own anchor, once, to members that may not know of this device.
+    /// Sends this device's anchor (its admission) once to each member that may not know it.
     ///
     /// Those are the members that the anchor lists, but for the admitter; later every new
     /// member whose admission didn't list this device, and every member whose own anchor
@@ -257,7 +257,7 @@ impl Membership {
         }
     }
 
-    /// Whether a member is new here, and not by a manifest that told it of this device.
+    /// Whether `key` has just entered the view, and its admission may not have listed this device.
     fn is_news_to(&self, key: &SigningPublic, before: &Standing) -> bool {
         let is_new = !before.view.contains_key(key);
         is_new && (self.root.lists(key) || !self.was_admitted_beside_me(key))
@@ -270,13 +270,13 @@ impl Membership {
         anchor.is_some_and(|anchor| !anchor.lists(&self.me.signing))
     }
 
-    /// Whether a known manifest that lists this device added the key.
+    /// Whether a manifest that admitted `key` also lists this device.
     fn was_admitted_beside_me(&self, key: &SigningPublic) -> bool {
         self.admissions(key)
             .any(|(_, manifest)| manifest.lists(&self.me.signing))
     }
 
-    /// The accepted manifests that list a key which their parent, known, does not.
+    /// The accepted manifests that list `key`, and have either no parent or a known one without it.
     pub(super) fn admissions(
         &self,
         key: &SigningPublic,

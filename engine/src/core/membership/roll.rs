@@ -1,8 +1,7 @@
-//! The known manifests of one computation, with keys and manifests as small numbers.
+//! Numbers the known keys and manifests, so that `view` can work with bit sets.
 //!
-//! Owns [`Rolls`], the input of `view`, which asks hundreds of times who lists whom. Sets of
-//! numbers answer that quickly, whereas sets of keys would be compared byte by byte. It is rebuilt
-//! from the rows for each computation and holds no other state and no rule.
+//! Computing the view tests hundreds of times whether a manifest lists a key, which would be slow
+//! with byte-wise key comparisons. The [`ManifestIndex`] is rebuilt for each computation.
 
 use std::collections::BTreeMap;
 
@@ -12,12 +11,12 @@ use sealpost_protocol::manifest::{ManifestHash, Member, SignedManifest};
 use super::known::{KnownManifest, MembershipSnapshot};
 use super::view::rank;
 
-/// A set of small numbers: keys, or places of manifests.
+/// A set of key numbers or of manifest positions.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Numbers(Vec<u64>);
 
 impl Numbers {
-    /// Returns whether it is new.
+    /// Adds `number`, and returns whether it was absent before.
     pub(super) fn insert(&mut self, number: usize) -> bool {
         let (word, bit) = place(number);
         if self.0.len() <= word {
@@ -96,18 +95,18 @@ const fn place(number: usize) -> (usize, u64) {
     (number / WORD_BITS, 1 << (number % WORD_BITS))
 }
 
-/// One known manifest.
+/// A known manifest, with its keys and its parent replaced by their numbers.
 pub(super) struct Roll<'a> {
-    /// Its place in the ascending order.
+    /// The manifest's position among all known manifests, in ascending rank.
     pub(super) place: usize,
     pub(super) hash: ManifestHash,
     pub(super) known: &'a KnownManifest,
     pub(super) issuer: usize,
-    /// The place of its parent, if that is known.
+    /// The position of the parent, if the parent is known.
     pub(super) parent: Option<usize>,
-    /// Whom it lists.
+    /// The numbers of the keys that the manifest lists.
     pub(super) lists: Numbers,
-    /// The same, in the order of its members.
+    /// The same numbers as in `lists`, in the order of the manifest's member list.
     numbers: Vec<usize>,
 }
 
@@ -123,7 +122,7 @@ impl<'a> Roll<'a> {
     }
 }
 
-/// All known manifests in ascending order, and who has which number.
+/// All known manifests in ascending rank, and the mapping between keys and their numbers.
 pub(super) struct Rolls<'a> {
     ascending: Vec<Roll<'a>>,
     places: BTreeMap<ManifestHash, usize>,
@@ -167,8 +166,8 @@ impl<'a> Rolls<'a> {
         });
     }
 
-    /// The numbers of the members. Most of them the manifest before lists as well, in the same
-    /// order: those needn't be looked up.
+    /// Returns the number of each member. The previous manifest usually lists most of the same keys
+    /// in the same order, so walking both lists together avoids most map lookups.
     fn numbers_like_the_last(&mut self, manifest: &SignedManifest) -> Vec<usize> {
         let last: Vec<_> = self.ascending.last().map_or_else(Vec::new, |last| {
             let members = last.members();
@@ -195,12 +194,11 @@ impl<'a> Rolls<'a> {
         })
     }
 
-    /// The manifests, lowest first.
     pub(super) fn ascending(&self) -> impl DoubleEndedIterator<Item = &Roll<'a>> {
         self.ascending.iter()
     }
 
-    /// Those of them that are in a set, lowest first.
+    /// The manifests whose positions are in `places`, in ascending rank.
     pub(super) fn among<'s>(
         &'s self,
         places: &'s Numbers,
@@ -226,7 +224,7 @@ impl<'a> Rolls<'a> {
         lineage
     }
 
-    /// The number of a key that is listed, has issued something, or was folded in.
+    /// The number of `key`, or `None` if it appears neither in a manifest nor in the base.
     pub(super) fn number(&self, key: &SigningPublic) -> Option<usize> {
         self.numbers.get(key).copied()
     }

@@ -1,13 +1,13 @@
 //! Handles unconfirmed keys: listed in a manifest, but admitted by nobody with authority.
 //!
-//! Such a key (in *limbo*) may be a Sybil key of a removed device, a member whose admission is
-//! still in transit, or a device in another part of the group that counts this one as a member and
-//! would do so for ever unless notified. So no key is removed merely for being silent:
+//! Such a key may be a Sybil key of a removed device, a member whose admission is still in transit,
+//! or a device in another part of the group that counts this one as a member and would do so for
+//! ever unless notified. So no key is removed merely for being silent:
 //!
 //! - after half a day it is queried once: it is sent the current manifest, which doesn't list it. A
 //!   device that counts the sender as a member answers with the evidence for its own membership;
-//! - after a day, if the key was heard from, a merge on a manifest that lists it removes it
-//!   explicitly;
+//! - after a day, if the key was heard from, it is *closed*: removed explicitly by a merge whose
+//!   parent lists it;
 //! - a device that is itself unconfirmed leaves after fifteen days, once it has been online for
 //!   hours with an empty inbox. By then nobody with authority has admitted it, and the devices that
 //!   count it as a member may be unable to hear anybody else.
@@ -30,16 +30,16 @@ use super::bound::{
 };
 use super::{IssueError, Leave, Membership, MembershipChange, MembershipEffect};
 
-/// What to do about keys that have been in limbo for long.
+/// An action on keys that have been unconfirmed for too long.
 pub(super) enum UnconfirmedStep {
-    /// Remove those that a manifest lists with a merge on it.
+    /// Remove the unconfirmed keys that `parent` lists, by issuing a child without them.
     Close { parent: SignedManifest },
-    /// Ask these whether they live.
+    /// Query these devices for evidence of their membership.
     Ask { asked: Vec<DeviceKeys> },
 }
 
 impl Membership {
-    /// Keeps since when each key is in limbo.
+    /// Records when keys become unconfirmed, and deletes the record when they no longer are.
     pub(super) fn track_unconfirmed(&mut self, now_ms: u64) {
         let limbo = &self.standing.limbo;
         let known = &self.known.limbo_since;
@@ -64,9 +64,9 @@ impl Membership {
         }
     }
 
-    /// What has to be closed now.
+    /// Plans a merge that removes the unconfirmed keys that are due, within the daily limit.
     ///
-    /// A removed device that invents puppets could otherwise cause a merge for each.
+    /// Without the limit, a removed device could cause a merge for every Sybil key that it invents.
     pub(super) fn closing(&self, now_ms: u64) -> Option<UnconfirmedStep> {
         let closed = self.timer.closings.recent(now_ms);
         let room = CLOSINGS_PER_DAY_MAX.saturating_sub(closed);
@@ -76,8 +76,8 @@ impl Membership {
             .map(|(key, _)| key)
             .collect();
         let parents = due.iter().filter_map(|key| self.closing_parent(key, &due));
-        // One parent may list more than a day's worth, and a merge can't close a part of them:
-        // it would list the rest. It is then closed on a day of its own.
+        // A merge removes all unconfirmed keys in its parent, since listing one would admit it. A
+        // parent that exceeds the daily limit is therefore allowed if none were removed that day.
         let mut fitting =
             parents.filter(|parent| closed == 0 || self.unconfirmed_in(parent).count() <= room);
         fitting
@@ -85,9 +85,9 @@ impl Membership {
             .map(|parent| UnconfirmedStep::Close { parent })
     }
 
-    /// The limbo keys that are to be asked.
+    /// Plans queries to the unconfirmed keys that are due, within the daily limit.
     ///
-    /// Each question is many blobs, and a removed device may invent as many keys as it likes.
+    /// The limit exists because a query takes several blobs, and Sybil keys cost nothing to invent.
     pub(super) fn asking(&self, now_ms: u64) -> Option<UnconfirmedStep> {
         let room = QUESTIONS_PER_DAY_MAX.saturating_sub(self.timer.questions.recent(now_ms));
         let asked: Vec<_> = self
@@ -119,7 +119,7 @@ impl Membership {
         Ok(())
     }
 
-    /// Tells keys in limbo who the members are. Whoever counts this device in will answer.
+    /// Sends the current manifest as a query. Devices that regard this one as a member will answer.
     fn ask(&mut self, asked: Vec<DeviceKeys>) {
         let current = self.current().clone();
         for keys in asked {
@@ -133,12 +133,11 @@ impl Membership {
         }
     }
 
-    /// Answers a member that seems not to count this device in, with the greatest manifest of
-    /// each issuer that lists it, and with the own anchor.
+    /// Answers a member's query with evidence of this device's membership: the highest-ranked
+    /// manifest of each issuer that lists this device, followed by this device's anchor.
     ///
-    /// What speaks for this device goes before what makes it heard of. Each of the manifests
-    /// that a question consists of may be one, and so may each of an answer: the same answer is
-    /// not given twice.
+    /// The anchor goes last, as it shows that this device is alive and so allows its removal. Any
+    /// manifest in a query or an answer can look like a query, so an answer is never repeated.
     pub(super) fn answer(&mut self, author: &SigningPublic, hash: &ManifestHash, is_news: bool) {
         let is_greeted = self.known.hello_sent.contains(author);
         let asker = self.view().get(author).map(|member| member.keys);
@@ -168,8 +167,8 @@ impl Membership {
         }
     }
 
-    /// Whether a manifest that somebody sent is that one's last word, no greeting, and neither
-    /// lists this device nor removes it: whoever counts it in sends it nothing of that kind.
+    /// Whether a manifest is a query: it is newer than the last one seen from `author`, isn't its
+    /// hello, and neither lists nor removes this device. A recognised member is never sent that.
     fn is_question(&self, author: &SigningPublic, hash: &ManifestHash) -> bool {
         let me = &self.me.signing;
         let Some(known) = self
@@ -195,23 +194,23 @@ impl Membership {
             && !self.is_removed()
     }
 
-    /// The limbo keys that can be closed, and when they are.
+    /// The unconfirmed keys that may be removed, each with the time at which that is due.
     ///
-    /// A key that sent a manifest which a merge can build on lives, and can hear of its removal.
-    /// One that sent nothing may be admitted by something that is on its way for as long as its
-    /// author is offline: no time would be long enough.
+    /// Only a key that has sent an accepted manifest qualifies, as it is alive and will learn of
+    /// its removal. No timeout is safe for a silent key, because its admission may be delayed for
+    /// as long as the issuer is offline.
     fn closable(&self) -> impl Iterator<Item = (SigningPublic, u64)> {
         let heard = self.unconfirmed_after(CLOSE_AFTER_MS);
         heard.filter(|(key, _)| self.letters_of(key).next().is_some())
     }
 
-    /// The limbo keys that this device never wrote to, and when it does.
+    /// The unconfirmed keys that this device has never contacted, each with the time to query it.
     fn unasked(&self) -> impl Iterator<Item = (SigningPublic, u64)> {
         let limbo = self.unconfirmed_after(ASK_AFTER_MS);
         limbo.filter(|(key, _)| !self.known.hello_sent.contains(key))
     }
 
-    /// The other keys in limbo, and when they will have been there for so long.
+    /// The other unconfirmed keys, each with its deadline: `wait_ms` plus this device's offset.
     fn unconfirmed_after(&self, wait_ms: u64) -> impl Iterator<Item = (SigningPublic, u64)> {
         let wait_ms = wait_ms.saturating_add(self.spread_ms());
         let limbo = self.known.limbo_since.iter();
@@ -219,20 +218,20 @@ impl Membership {
         others.map(move |(key, since_ms)| (*key, since_ms.saturating_add(wait_ms)))
     }
 
-    /// This device's place in the half day over which the devices spread.
+    /// A delay of up to 12 hours, derived from this device's key, that staggers the devices.
     fn spread_ms(&self) -> u64 {
         let bytes = self.me.signing.as_bytes().iter().take(8);
         let number = bytes.fold(0_u64, |number, byte| (number << 8) | u64::from(*byte));
         number.checked_rem(CLOSE_SPREAD_MS).unwrap_or(0)
     }
 
-    /// The record of a key in the greatest accepted manifest that lists it.
+    /// The member entry for `key` in the highest-ranked accepted manifest that lists it.
     pub(super) fn last_record(&self, key: &SigningPublic) -> Option<Member> {
         let mut records = self.accepted_descending();
         records.find_map(|manifest| manifest.member(key)).cloned()
     }
 
-    /// The accepted manifests that a key sent as hello and seen.
+    /// The manifests in the `hello` and `seen` entries of `key`, if they are accepted.
     fn letters_of(&self, key: &SigningPublic) -> impl Iterator<Item = &SignedManifest> {
         let letters = [self.known.hello.get(key), self.known.seen.get(key)];
         letters
@@ -242,8 +241,8 @@ impl Membership {
             .filter_map(|hash| self.known.manifest(hash))
     }
 
-    /// A manifest that lists this device and the key, and no limbo key that isn't due: the
-    /// merge removes every limbo key that its parent lists.
+    /// Chooses the parent for a merge that removes `key`. It must list this device and `key`, and
+    /// all its unconfirmed keys must be `due`, because the merge removes every one of them.
     fn closing_parent(
         &self,
         key: &SigningPublic,
@@ -267,7 +266,7 @@ impl Membership {
         limbo.filter(|key| manifest.lists(key)).copied()
     }
 
-    /// When something is to be done about a limbo key next, after the time told last.
+    /// The next future time at which a query, a removal or a check for giving up is due.
     pub(super) fn next_unconfirmed_step(&self) -> Option<u64> {
         let now_ms = self.timer.now_ms;
         if !self.is_listed() {
@@ -281,26 +280,25 @@ impl Membership {
         steps.filter(|due_ms| *due_ms > now_ms).min()
     }
 
-    /// When this device leaves at the earliest, if it is in limbo itself.
+    /// The earliest time at which this device leaves, if it is itself unconfirmed.
     fn gives_up_ms(&self) -> Option<u64> {
         let since_ms = self.known.limbo_since.get(&self.me.signing)?;
         (!self.is_removed()).then(|| since_ms.saturating_add(GIVE_UP_AFTER_MS))
     }
 
-    /// When to look again whether this device leaves.
     fn next_give_up_look(&self) -> Option<u64> {
         let look_ms = self.timer.now_ms.saturating_add(DRAINED_STEP_MS);
         self.gives_up_ms().map(|due_ms| due_ms.max(look_ms))
     }
 
-    /// Leaves if nobody has let this device in for long, and nothing on its way to it can.
+    /// Leaves the group if this device has been unconfirmed for too long, and has read its inbox.
     pub(super) fn give_up_if_due(&mut self, secret: &SigningSecret, now_ms: u64) {
         let is_due = self.gives_up_ms().is_some_and(|due_ms| now_ms >= due_ms);
         if !is_due || self.timer.drained_ms < GIVE_UP_DRAINED_MS {
             return;
         }
         self.gave_up = true;
-        // Nobody else is left, or nothing to build on: then nobody can be told.
+        // If no leave can be issued, for lack of recipients or a parent, end the group locally.
         if !matches!(
             self.issue_restating_leave(secret, now_ms),
             Ok(Leave::Issued)

@@ -1,4 +1,4 @@
-//! What the known manifests say: authority, removals, view and current manifest.
+//! Derives authority, removals, the members and the current manifest from the known manifests.
 //!
 //! [`compute`] is a pure function of the rows and runs after every change. Its steps are numbered
 //! in this file. Removals only grow and always win; additions come from the whole member lists of
@@ -15,44 +15,42 @@ use super::bound::{LEAVES_PER_KEY_MAX, REMOVALS_PER_KEY_MAX};
 use super::known::{Descent, MembershipSnapshot};
 use super::roll::{Numbers, Roll, Rolls};
 
-/// What the known manifests say at this moment.
+/// The membership state that is derived from the known manifests.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Standing {
     /// Manifests taken as part of the group's history; all others are parked.
     pub(super) accepted: BTreeSet<ManifestHash>,
-    /// Accepted manifests whose issuer has authority, and that say something.
+    /// The accepted manifests whose issuer has authority and whose effective list isn't empty.
     pub(super) counting: BTreeSet<ManifestHash>,
     /// The keys with authority, removed ones included.
     pub(super) authority: BTreeSet<SigningPublic>,
     /// The members.
     pub(super) view: BTreeMap<SigningPublic, Member>,
-    /// Keys that accepted manifests list, that nobody removed and that nobody with
-    /// authority admitted.
+    /// Keys that an accepted manifest lists, but that have no authority and aren't removed.
     pub(super) limbo: BTreeSet<SigningPublic>,
-    /// The greatest counting manifest by a member: the current one.
+    /// The current manifest: the highest-ranked one in `counting` whose issuer is a member.
     pub(super) winner: Option<ManifestHash>,
-    /// The greatest counting manifest.
+    /// The highest-ranked manifest in `counting`.
     pub(super) tip: Option<ManifestHash>,
     /// The highest accepted version.
     pub(super) version: u64,
-    /// Whether this device owes its place to nobody but an admitter that had been removed.
+    /// Whether this device was admitted only by a device that had already been removed.
     pub(super) is_admission_void: bool,
 }
 
 /// A key and a manifest that removed it.
 pub(super) type Removal = (SigningPublic, ManifestHash);
 
-/// The order of manifests: the higher version, on a tie the lower hash.
+/// The sort key of manifests: the higher version ranks higher, and on a tie the lower hash.
 pub(super) type Rank = (u64, Reverse<ManifestHash>);
 
 type Tombs = BTreeMap<SigningPublic, BTreeSet<ManifestHash>>;
 
-/// The place of a manifest in the order of manifests.
 pub(super) fn rank(hash: &ManifestHash, manifest: &SignedManifest) -> Rank {
     (manifest.version(), Reverse(*hash))
 }
 
-/// Computes the standing, and the removals that the rows don't hold yet.
+/// Computes the derived state, and returns it with the removals that aren't stored yet.
 pub(super) fn compute(known: &MembershipSnapshot, me: &SigningPublic) -> (Standing, Vec<Removal>) {
     let mut computation = Computation::new(known, *me);
     let mut fresh = Vec::new();
@@ -69,29 +67,29 @@ pub(super) fn compute(known: &MembershipSnapshot, me: &SigningPublic) -> (Standi
     }
 }
 
-/// The rows, their manifests in ascending order, and the tombs found so far.
+/// The working state of [`compute`], including the tombstones found so far.
 struct Computation<'a> {
     known: &'a MembershipSnapshot,
     me: SigningPublic,
     rolls: Rolls<'a>,
     tombs: Tombs,
-    /// The keys in `tombs`, but for those that nothing known names.
+    /// The numbers of the keys in `tombs`. Keys that have no number are omitted.
     buried: Numbers,
 }
 
-/// Step 1: the accepted manifests, and everybody they list.
+/// The result of step 2: the accepted manifests, and all keys that they list.
 #[derive(Default)]
 struct Accepted {
     places: Numbers,
     listed: Numbers,
 }
 
-/// Step 2: the member lists that tombs have cut down. All others stand as they are.
+/// The result of step 1: the restricted member lists of removed issuers, by manifest position.
 struct Effective {
     cut: BTreeMap<usize, Numbers>,
 }
 
-/// Step 3: the keys with authority, and the manifests that count.
+/// The result of step 3: the keys with authority, and the manifests whose admissions count.
 struct Authority {
     keys: Numbers,
     counting: Numbers,
@@ -121,8 +119,8 @@ impl<'a> Computation<'a> {
         }
     }
 
-    /// Step 1: root and trusted history; children of accepted parents that list the
-    /// issuer; and, where the parent can't be judged, manifests by anybody ever listed.
+    /// Step 2: accepts the root, trusted history, and each child of an accepted parent that lists
+    /// its issuer. Without an accepted parent, any accepted manifest may list the issuer instead.
     fn accepted(&self, effective: &Effective) -> Accepted {
         let mut accepted = Accepted::default();
         loop {
@@ -163,8 +161,8 @@ impl<'a> Computation<'a> {
         parent.filter(|parent| accepted.places.contains(parent.place))
     }
 
-    /// Step 2: of what a removed issuer signed and its remover had not seen, only what the
-    /// remover's own list confirms stands.
+    /// Step 1: restricts the member lists of removed issuers. Unless a manifest is an ancestor of
+    /// the removal, it keeps only the keys that the removing manifest lists too.
     fn effective(&self) -> Effective {
         let mut lineages = BTreeMap::new();
         let mut cut = BTreeMap::new();
@@ -191,7 +189,7 @@ impl<'a> Computation<'a> {
         Effective { cut }
     }
 
-    /// A remover's list that was folded away confirms nothing any more.
+    /// Keeps only the keys that `removal` lists, or none if compaction has deleted that manifest.
     fn keep_confirmed(&self, left: &mut Numbers, removal: &ManifestHash) {
         match self.rolls.with_hash(removal) {
             Some(remover) => left.keep_all(&remover.lists),
@@ -199,7 +197,7 @@ impl<'a> Computation<'a> {
         }
     }
 
-    /// Step 3: from the root's members, through every manifest issued with authority.
+    /// Step 3: spreads authority from the root's members to all keys that they admit, transitively.
     fn authority(&self, accepted: &Accepted, effective: &Effective) -> Authority {
         let mut keys = self.first_authority();
         let mut counting = Numbers::default();
@@ -231,8 +229,8 @@ impl<'a> Computation<'a> {
         self.rolls.with_hash(&self.known.root?)
     }
 
-    /// The root's members, without those that its issuer admitted when it had already
-    /// been removed. A genesis has nobody before it, so all of its members stand.
+    /// The root's members, except those that its issuer admitted after being removed. No removal
+    /// can precede the group's first manifest, so all members of that one count.
     fn standing_members_of_root(&self, root: &Roll<'_>) -> Numbers {
         let mut members = root.lists.clone();
         if root.manifest().parent().is_some() && self.is_root_after_removal(root.manifest()) {
@@ -258,9 +256,9 @@ impl<'a> Computation<'a> {
         })
     }
 
-    /// Step 4: the removals of the lowest manifest that makes new ones.
+    /// Step 4: returns the new removals of the lowest-ranked manifest that has any.
     ///
-    /// One manifest at a time: a removal may void what a later one rests on.
+    /// Manifests are applied one at a time, because a removal can invalidate a later manifest.
     fn removals(&self, accepted: &Accepted, authority: &Numbers) -> Vec<Removal> {
         let rolls = self.rolls.among(&accepted.places);
         rolls
@@ -269,13 +267,13 @@ impl<'a> Computation<'a> {
             .unwrap_or_default()
     }
 
-    /// Whoever an accepted parent lists and its accepted child does not is removed, if the
-    /// issuer has authority or was removed itself. And an issuer that doesn't list itself
-    /// leaves: for that its own signature is enough, parent or not.
+    /// The new removals by one manifest. It removes the keys that only its accepted parent lists,
+    /// if its issuer has authority or is itself removed. An issuer that omits itself leaves the
+    /// group, whatever the parent.
     ///
-    /// A removed issuer that never had authority counts as well: whoever saw it as a member
-    /// has taken its removals, and all have to come to the same. It was brought in by a device
-    /// that could have removed the same members, and isn't heard for longer than that one.
+    /// A removed issuer counts even if it never had authority here, because devices that saw it as
+    /// a member have applied its removals, and all must converge. This grants no extra power: the
+    /// device that introduced it could remove the same members, and both expire together.
     fn removals_by(
         &self,
         roll: &Roll<'a>,
@@ -299,10 +297,10 @@ impl<'a> Computation<'a> {
             .collect()
     }
 
-    /// Whether a removal is one that the tombs lack and have room for.
+    /// Whether `removal` is new for the tombstone of `key`, and within that tombstone's limits.
     ///
-    /// A key's own leaves don't count towards the room for others' removals: whatever order a
-    /// device that leaves a hundred times has them arrive in, it is removed by the same hands.
+    /// Leaves have a separate limit, so that a device can't crowd out its removal by another member
+    /// by sending many leaves first.
     fn is_fresh(&self, key: &SigningPublic, removal: &ManifestHash) -> bool {
         let Some(removals) = self.tombs.get(key) else {
             return true;
@@ -331,7 +329,7 @@ impl<'a> Computation<'a> {
         }
     }
 
-    /// Steps 5 and 6: the view, limbo, the winner and the tip.
+    /// Step 5: derives the members, the unconfirmed keys, the current manifest and the tip.
     fn conclude(&self, accepted: &Accepted, authority: &Authority) -> Standing {
         let view = self.view(authority);
         let descending = || self.rolls.among(&authority.counting).rev();
@@ -357,11 +355,11 @@ impl<'a> Computation<'a> {
         self.rolls.among(places).map(|roll| roll.hash).collect()
     }
 
-    /// Everybody with authority whom nobody removed.
+    /// The members: all keys with authority that haven't been removed.
     ///
-    /// Where manifests differ in a member's noise key or name the greatest one decides, so
-    /// that all devices settle on the same record. A noise key belongs to one member: a
-    /// second claim to it is left out, for no manifest could list both.
+    /// If manifests disagree about a member's noise key or name, the highest-ranked one decides, so
+    /// that all devices agree. An entry whose noise key is already taken is skipped, because no
+    /// valid manifest could list both members.
     fn view(&self, authority: &Authority) -> BTreeMap<SigningPublic, Member> {
         let mut unrecorded = authority.keys.clone().without(&self.buried);
         let mut view = BTreeMap::new();

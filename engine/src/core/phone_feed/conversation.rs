@@ -1,4 +1,4 @@
-//! What a phone's reply, reaction, edit, deletion or check leads to.
+//! Handles a phone's replies, reactions, edits, deletions and checks for outdated messages.
 
 use sealpost_protocol::link::feed::{ConversationAction, ConversationRequest};
 

@@ -1,4 +1,4 @@
-//! What a phone's request about files leads to.
+//! Handles a phone's requests about files.
 
 use sealpost_protocol::link::feed::{FileRequest, parse_transfer_id};
 use sealpost_protocol::transfer::{FileOffer, TransferId, TransferSeed};

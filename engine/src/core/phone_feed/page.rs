@@ -1,4 +1,4 @@
-//! Messages as a phone gets them: as many of the newest as fit.
+//! Builds a page of messages for a phone, with as many of the newest as fit.
 
 use sealpost_protocol::link::feed::{
     Annotated, Annotations, Delivery as FeedDelivery, DeliveryState as FeedState, Details, Files,

@@ -1,4 +1,4 @@
-//! What a message of a phone leads to.
+//! Decides which action a request from a phone causes.
 
 use sealpost_protocol::link::feed::FromPhone;
 

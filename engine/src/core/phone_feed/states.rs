@@ -1,7 +1,7 @@
-//! The states that a phone is to have, and which of them may go out now.
+//! Queues state updates for a phone, and decides which may be sent now.
 //!
-//! Owns what was handed to the link last under each key, and what waits for room. What waits
-//! is only ever the newest: an offer takes the place of an older one under its key.
+//! For each key, tracks the state last passed to the link and the one that is waiting for room. A
+//! newer state replaces a waiting one with the same key.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -235,7 +235,7 @@ impl PhoneFeed {
                 return None;
             }
             let body = changed_items(group, state.messages.values().cloned()).encode();
-            // What doesn't fit beside the rest goes when that has been collected.
+            // A state that doesn't fit is sent once the phone has fetched the earlier ones.
             let is_handed = self.handed.get(&key) == Some(&digest(&body)) && held.is_some();
             (!is_handed).then_some(Outgoing { key, body })
         })

@@ -1,4 +1,4 @@
-//! The feed against a phone that collects when it likes.
+//! Tests of the feed with a phone that fetches at arbitrary times.
 
 use std::collections::{BTreeMap, BTreeSet};
 

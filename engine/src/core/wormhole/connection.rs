@@ -1,9 +1,9 @@
 //! One connection with the server: what is sent on it, and in which order.
 //!
-//! Owns what this connection has asked already. After `welcome`: `bind`, then the nameplate and
-//! the mailbox if they aren't known, `open` with a `ping` behind it, then every own message
-//! whose echo hasn't come, in order; of a wormhole by code, only the key exchange until the
-//! nameplate is released.
+//! Tracks the commands already sent on this connection. After `welcome` it sends `bind`, obtains
+//! the nameplate and the mailbox if they are unknown, and sends `open` and a `ping`. All outgoing
+//! messages that the server hasn't echoed follow in order. A wormhole opened by a code sends only
+//! the key exchange until its nameplate is released.
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::wormhole::Phase;

@@ -1,9 +1,8 @@
-//! How a lasting wormhole begins, is put off, stops and ends.
+//! How a lasting wormhole begins, backs off, stops and ends.
 //!
-//! A refusal puts it off: it is tried again later, and what is wrong shows as its trouble. What
-//! can't get better by itself stops it: its state stays as it is and nothing is said to the
-//! server, until a person ends it or tries again. It ends by a message that the peer gets like
-//! any other; this side leaves the mailbox once the peer has acknowledged it.
+//! After a refusal, the wormhole reports the problem and retries later. After a permanent error it
+//! stops: it keeps its state and sends nothing until the user ends it or retries. To end, it sends
+//! the peer a final message, and leaves the mailbox once the peer has acknowledged that.
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::wormhole::frame::{ClientFrame, Refusal};

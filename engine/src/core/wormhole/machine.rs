@@ -1,7 +1,7 @@
 //! The machine of one wormhole: its inputs, and how it ends.
 //!
-//! Invariants: it ends once; what ended it is saved with the step that found it; nothing that
-//! the server says makes it forget an own message whose echo hasn't come.
+//! Invariants: a wormhole ends only once, and the reason is saved in the step that detects it. No
+//! response from the server makes it discard an outgoing message that hasn't been echoed.
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::limit::WORMHOLE_FRAME_BYTES_MAX;

@@ -1,8 +1,7 @@
-//! The values that cross between the machine of a wormhole and the shell around it.
+//! The input and output types of a wormhole's state machine.
 //!
-//! As with every machine: the shell feeds one input, drains the step, commits its changes in
-//! one transaction and then carries out its effects in order. A wormhole that needn't outlive
-//! its process has nothing to commit, and its changes may be dropped.
+//! The shell feeds one input, drains the step, commits its changes in one transaction and then runs
+//! its effects in order. It may discard the changes of a wormhole that needn't survive a restart.
 
 use std::fmt;
 

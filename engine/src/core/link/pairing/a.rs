@@ -1,5 +1,6 @@
-//! A's answers: `hello` → `challenge`; `reveal` → the digits; confirmed → the new link, and
-//! `welcome` once its mailbox is claimed.
+//! Side A of a pairing, which shows the code. It answers `hello` with `challenge`, and shows the
+//! digits after `reveal`. Once the user confirms, it creates the link, claims the link's mailbox
+//! and sends `welcome`.
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::limit::{LINK_ENVELOPE_VERSION, LINK_PAIRING_MS};

@@ -1,5 +1,6 @@
-//! B's answers: `hello` with a commitment; the one `challenge` → `reveal` and the digits;
-//! confirmed here *and* a `welcome` that proves the exchange → the new link.
+//! Side B of a pairing, which scans the code. It sends `hello` with a commitment, answers one
+//! `challenge` with `reveal`, and shows the digits. It creates the link once the user has confirmed
+//! *and* a valid `welcome` has arrived.
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::limit::LINK_ENVELOPE_VERSION;

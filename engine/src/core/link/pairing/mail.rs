@@ -1,7 +1,7 @@
-//! The few envelopes of a pairing: one page after the other, one PUT after the other.
+//! Fetches and sends the envelopes of a pairing, one request at a time.
 //!
-//! Simpler than a link's: nothing is pruned, because the whole mailbox goes at the end, and
-//! nothing is kept over a restart. Envelopes that aren't authentic are passed over.
+//! Unlike a link, a pairing prunes nothing, because its whole mailbox is erased at the end, and
+//! keeps nothing across a restart. Envelopes that fail authentication are skipped.
 
 use std::collections::VecDeque;
 

@@ -1,7 +1,7 @@
-//! The values that cross between a pairing and the shell around it.
+//! The input and output types of the pairing state machine.
 //!
-//! The rules are those of [`crate::core::link::step`]. A pairing uses two mailboxes: that of
-//! the scanned code, and, once its person has confirmed, that of the link it makes.
+//! The rules of [`crate::core::link::step`] apply. A pairing uses two mailboxes: that of the
+//! scanned code and, once the user has confirmed, that of the new link.
 
 use sealpost_protocol::link::key::Direction;
 use sealpost_protocol::link::rotation::Digits;
@@ -41,8 +41,8 @@ pub enum PairingEffect {
     /// The link that began comes to nothing, because the other device never came over to it:
     /// unpair it.
     Withdraw,
-    /// The pairing is over: drop the machine, close its watches, and carry out
-    /// the code's row of the erase queue if it is still there. The last view tells how it went.
+    /// The pairing has ended: drop the machine, close its watches, and erase the code's mailbox if
+    /// it is still in the erase queue. The last view contains the outcome.
     End,
 }
 

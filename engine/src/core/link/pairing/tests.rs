@@ -256,7 +256,7 @@ impl Table {
         Ok(done)
     }
 
-    /// The shell carries out what a pairing that is over left in the erase queue.
+    /// Processes a finished pairing's entry in the erase queue, as the shell would.
     fn erase(&mut self, at: usize) {
         assert!(self.halves[at].has_ended);
         let keys = self.halves[at].pairing.keys.clone();

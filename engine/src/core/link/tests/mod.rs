@@ -1,4 +1,4 @@
-//! The link's machine against the relay's own rules.
+//! Tests of the link's state machine against the relay's real mailbox rules.
 
 mod ending;
 mod full;

@@ -1,4 +1,4 @@
-//! Two devices and a relay by its own rules, in one thread, and what a test does to them.
+//! A single-threaded fixture with two devices and the relay's real mailbox rules.
 
 use std::collections::VecDeque;
 
@@ -141,7 +141,7 @@ impl Device {
         ends
     }
 
-    /// Commits and carries out what the machine asks.
+    /// Commits the machine's pending changes and runs its effects.
     pub(super) fn settle(&mut self) {
         let Some(link) = &mut self.link else { return };
         let step = link.drain();

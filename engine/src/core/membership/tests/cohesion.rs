@@ -29,7 +29,7 @@ fn a_newcomer_whose_only_common_member_has_gone_is_cut_off_until_somebody_is_hea
     let mut group = joined(me, &anchor);
     let leave = manifest(3, Some(&anchor), &[b, me], a);
     take(&mut group, a, &leave);
-    // The other one may have let somebody in and left meanwhile: nobody would say so here.
+    // `b` may have admitted a device and left meanwhile, without this device being notified.
     assert_eq!(listed(&group, &people), [1, 2]);
     assert_eq!(cohesion(&group), Cohesion::CutOff);
     let heard = BTreeSet::from([b.key()]);
@@ -60,7 +60,7 @@ fn an_admission_by_a_removed_device_is_void_as_soon_as_that_is_known() {
     take(&mut group, &a, &manifest(2, Some(&base), &[&a], &a));
     assert!(!group.is_listed() && !group.is_removed());
     assert_eq!(cohesion(&group), Cohesion::AdmissionVoid);
-    // Somebody else counts this device in after all.
+    // Another member admits this device after all.
     take(&mut group, &a, &manifest(3, Some(&base), &[&a, &me], &a));
     assert_eq!(cohesion(&group), Cohesion::Whole);
 }
@@ -78,7 +78,7 @@ fn the_merge_that_closes_an_admission_is_told_from_a_removal() {
     take(&mut removed, &a, &manifest(3, Some(&anchor), &[&a, &b], &a));
     assert!(removed.is_removed() && !removed.is_admission_void());
 
-    // First the admitter, whose admission of this device was known, then this device.
+    // The admitter is removed by a member that knows this device, which is removed separately.
     let mut later = joined(&me, &anchor);
     let without_b = manifest(3, Some(&anchor), &[&a, &me], &a);
     take(&mut later, &a, &without_b);
@@ -106,7 +106,7 @@ fn a_void_joiner_that_leaves_removes_itself_and_nobody_else() {
     let told: BTreeSet<_> = sends.iter().map(|(to, _)| *to).collect();
     assert!(told.contains(&a.key()) && told.contains(&c.key()));
 
-    // One that has heard of the removal, and one that counts the joiner in.
+    // Check a member that knows of the removal, and one that still regards the joiner as a member.
     for knows in [true, false] {
         let mut other = joined(c, &base);
         take(&mut other, b, &anchor);

@@ -359,8 +359,8 @@ fn unlisted_device_issues_nothing() {
     assert!(matches!(removal, Err(IssueError::NotListed)));
 }
 
-/// What a removed device says of its own going is no proof while a member's word is there: its
-/// list would count for a newcomer, who has nothing else to judge it by.
+/// A removal by a member is a better proof than the removed device's own leave. A newcomer would
+/// have nothing to check the leave against, and would admit every key in it.
 #[test]
 fn newcomer_is_proven_a_removal_by_a_member_and_not_by_the_removed_device() {
     for seed in 0..20 {

@@ -1,4 +1,4 @@
-//! What happens to unconfirmed (limbo) keys, and to a device that is itself unconfirmed.
+//! What happens to unconfirmed keys, and to a device that is itself unconfirmed.
 
 use std::collections::BTreeSet;
 
@@ -37,7 +37,7 @@ fn torn(people: &[Person; 4]) -> Torn {
     }
 }
 
-/// The joiner, which has heard of the removal: nobody with authority let it in.
+/// The joiner's machine after it has learnt of its admitter's removal, and so is unconfirmed.
 fn in_limbo(torn: &Torn, [a, _, c, joiner]: &[Person; 4]) -> Membership {
     let mut group = joined(joiner, &torn.admission);
     take(&mut group, a, &manifest(2, Some(&torn.root), &[a, c], a));
@@ -47,7 +47,7 @@ fn in_limbo(torn: &Torn, [a, _, c, joiner]: &[Person; 4]) -> Membership {
     group
 }
 
-/// Hands over what one device sent another.
+/// Delivers the manifests in `sends` that are addressed to `to`.
 fn hand_over(
     sends: &[(sealpost_protocol::key::SigningPublic, SignedManifest)],
     from: &Person,
@@ -86,7 +86,7 @@ fn living_key_answers_and_only_then_is_closed_and_learns_it() {
     let people: [Person; 4] = Person::many();
     let [a, _, _, joiner] = &people;
     let mut torn = torn(&people);
-    // It came when it was offline, so its greeting never went out.
+    // The joiner was offline after its admission, so its hello was never sent.
     let mut other = joined(joiner, &torn.admission);
     pass(&mut torn.group, a, NOW_MS, NOW_MS + DAY_MS);
     let asked_ms = NOW_MS + DAY_MS;
@@ -103,7 +103,7 @@ fn living_key_answers_and_only_then_is_closed_and_learns_it() {
     assert!(other.is_removed());
 }
 
-/// `c` stated the admission before it heard of the removal, and only the joiner has it.
+/// `c` listed the joiner before it learnt of the removal, and only the joiner has that manifest.
 #[test]
 fn what_speaks_for_a_key_comes_with_its_answer_and_saves_it() {
     let people: [Person; 4] = Person::many();
@@ -138,7 +138,7 @@ fn question_by_a_stranger_or_about_the_past_is_not_answered() {
         &stranger,
         &manifest(7, Some(&root), &[a, b, c], a),
     );
-    // What the admitter tells of the past, and what a member's later word has overtaken.
+    // Neither history from the admitter nor a member's outdated manifest is a query.
     take(&mut group, b, &manifest(4, Some(&root), &[a, b, c], a));
     let last_word = manifest(8, Some(&admission), &[a, b, c, joiner], a);
     take(&mut group, a, &last_word);
@@ -186,7 +186,7 @@ fn device_in_limbo_leaves_after_fifteen_days_and_removes_nobody_else() {
     assert!(group.is_removed());
     let (_, effects) = group.drain();
     assert!(effects.contains(&MembershipEffect::Removed), "it wipes");
-    // Whoever counts it in is told, and removes nobody else.
+    // A device that regards the joiner as a member gets the leave, and removes only the joiner.
     let mut counting = joined(c, &torn.root);
     take(&mut counting, b, &torn.admission);
     assert_eq!(listed(&counting, &people), [0, 1, 2, 3]);
@@ -194,8 +194,8 @@ fn device_in_limbo_leaves_after_fifteen_days_and_removes_nobody_else() {
     assert_eq!(listed(&counting, &people), [0, 1, 2]);
 }
 
-/// `c` stated its admission after all, and that waits on the relay: nothing may be decided
-/// before it is read, however long ago the limbo began.
+/// A manifest in which `c` confirms the joiner is waiting on the relay. The joiner must read it
+/// before giving up, however long it has been unconfirmed.
 #[test]
 fn device_that_comes_back_after_weeks_reads_what_waits_before_it_leaves() {
     let people: [Person; 4] = Person::many();
@@ -281,7 +281,7 @@ fn question_of_many_manifests_is_answered_once() {
     assert_eq!(answers, 1);
 }
 
-/// Every manifest that lists it lists another key in limbo, which a leave mustn't name.
+/// Every manifest that lists the joiner lists another unconfirmed key, which a leave must omit.
 #[test]
 fn device_in_limbo_that_can_build_on_nothing_leaves_on_a_manifest_that_nobody_knows() {
     let people: [Person; 5] = Person::many();
@@ -294,7 +294,7 @@ fn device_in_limbo_that_can_build_on_nothing_leaves_on_a_manifest_that_nobody_kn
     take(&mut group, b, &before);
     take(&mut group, b, &root);
     take(&mut group, a, &manifest(3, Some(&root), &[a, c], a));
-    // One that lists `first` without authority for it.
+    // `first` is listed only by `b`, which had been removed.
     let _ = group.drain();
     pass(&mut group, joiner, NOW_MS, NOW_MS + 16 * DAY_MS);
     assert!(group.is_removed());
@@ -308,7 +308,7 @@ fn device_in_limbo_that_can_build_on_nothing_leaves_on_a_manifest_that_nobody_kn
     assert_eq!(gone, [&joiner.key()]);
 }
 
-/// The anchor names what it descends from; whoever sends that, it is history.
+/// The anchor identifies its ancestors by hash, so they can be trusted from any sender.
 #[test]
 fn what_the_anchor_descends_from_is_history_whoever_sends_it() {
     let people: [Person; 5] = Person::many();
@@ -320,7 +320,7 @@ fn what_the_anchor_descends_from_is_history_whoever_sends_it() {
     take(&mut group, d, &leave);
     take(&mut group, d, &root);
     assert!(group.snapshot().tombs.contains_key(&a.key()));
-    // Nothing else that isn't the admitter's is.
+    // Other manifests are trusted only if the admitter sends them.
     let forged = manifest(2, Some(&root), &[a, b, joiner], a);
     let foreign = manifest(1, None, &[a, d, joiner], d);
     take(&mut group, d, &foreign);

@@ -7,7 +7,7 @@ use super::{
     HOUR_MS, NOW_MS, Person, founded, joined, listed, manifest, pass, take, take_at, tick,
 };
 
-/// The longest delay of a device in a group of so many.
+/// The longest merge delay in a group of this size.
 fn longest_ms(members: u64) -> u64 {
     members * 20_000
 }
@@ -108,8 +108,8 @@ fn clock_that_jumps_back_only_delays() {
     assert_eq!(group.current().version(), 3);
 }
 
-/// `a` removed `b`, which had admitted `limbo` without `a`'s knowledge, and the limbo device
-/// has greeted `a`.
+/// `a` removed `b`, which had admitted `unconfirmed` without `a`'s knowledge. That device has sent
+/// `a` its hello.
 fn with_limbo(people: &[Person; 4]) -> (Membership, SignedManifest) {
     let [a, b, c, limbo] = people;
     let root = manifest(1, None, &[a, b, c], a);
@@ -163,7 +163,7 @@ fn limbo_key_that_was_never_heard_is_not_closed_however_long_its_admission_takes
     let [a, b, c, limbo] = &people;
     let root = manifest(1, None, &[a, b, c], a);
     let admission = manifest(2, Some(&root), &[a, b, c, limbo], b);
-    // `c` heard of the admission, stated it, and was offline from then on.
+    // `c` received the admission, confirmed it in a manifest, and then went offline.
     let real = manifest(3, Some(&admission), &[a, b, c, limbo], c);
     for days in [1, 14, 16, 31, 400] {
         let mut group = joined(a, &root);
@@ -230,7 +230,7 @@ fn more_than_sixteen_limbo_keys_of_one_manifest_take_one_merge_on_a_day_of_its_o
             &manifest(2, Some(&root), &[a, b, puppet], b),
         );
     }
-    // Whoever is due by then can be told, too.
+    // Every key sends a manifest, because silent keys are never removed.
     for puppet in &people[3..32] {
         take(&mut group, puppet, &manifest(2, Some(&root), &crowd, b));
     }
@@ -324,7 +324,7 @@ fn whoever_first_hears_of_an_overfull_group_by_its_merge_is_told_whom_it_let_in_
         .issue_admission(&mine.keys(), &mine.member.name, secret, NOW_MS)
         .expect("room");
     let _ = group.drain();
-    // Another device has let somebody in at the same time, met both, and made room.
+    // Another member admitted a device concurrently, saw both admissions and trimmed the group.
     let with_mine = group.current().clone();
     let full: Vec<&Person> = founders.iter().copied().chain([&people[32]]).collect();
     let merge = manifest(3, Some(&with_mine), &full, &people[1]);
@@ -359,7 +359,7 @@ fn a_removal_by_hand_while_the_group_is_overfull_is_no_dropped_admission() {
     }
     assert_eq!(group.view().len(), 33);
     let _ = group.drain();
-    // Somebody who doesn't know that removes the one that this device let in.
+    // A member that doesn't know of the overflow removes the device that this one admitted.
     let removal = manifest(5, Some(&with_mine), &founders, &people[5]);
     take(&mut group, &people[5], &removal);
     assert!(!group.view().contains_key(&mine.key()));
@@ -432,7 +432,7 @@ fn a_leave_of_an_overfull_group_waits_for_nothing_and_removes_nobody_else() {
     assert_eq!(told.len(), 33, "everybody else is told");
     assert!(!told.contains(&leaver.key()));
 
-    // Its admitter doesn't take it for one that had to make room.
+    // The leaver's admitter doesn't mistake the leave for a dropped admission.
     let mut remaining = overfull(other);
     for (_, sent) in sends.iter().filter(|(to, _)| *to == other.key()) {
         take(&mut remaining, leaver, sent);
@@ -459,7 +459,7 @@ fn one_firing_issues_six_merges_at_most() {
     group
         .issue_removal(&b.key(), &a.secrets.signing, NOW_MS)
         .expect("a member");
-    // Each puppet needs a merge of its own.
+    // Each Sybil key needs a merge of its own.
     for puppet in &people[2..12] {
         let void = manifest(2, Some(&root), &[a, b, puppet], b);
         take(&mut group, puppet, &void);

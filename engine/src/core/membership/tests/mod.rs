@@ -109,7 +109,7 @@ fn joined(me: &Person, root: &SignedManifest) -> Membership {
     group
 }
 
-/// Lets a machine take a manifest that is not refused.
+/// Delivers a manifest, and panics if it is refused.
 fn take(group: &mut Membership, author: &Person, manifest: &SignedManifest) {
     take_at(group, author, manifest, NOW_MS);
 }
@@ -144,7 +144,7 @@ fn listed(group: &Membership, people: &[Person]) -> Vec<usize> {
         .collect()
 }
 
-/// What was sent, to whom.
+/// The manifests that `effects` send, each with its recipient.
 fn sent(effects: &[MembershipEffect]) -> Vec<(SigningPublic, SignedManifest)> {
     let sends = effects.iter().filter_map(|effect| match effect {
         MembershipEffect::Send { to, manifest } => Some((to.signing, manifest.clone())),

@@ -39,7 +39,7 @@ fn history(rng: &mut ChaCha8Rng, people: &[Person], root: &SignedManifest) -> Ve
     for _ in 0..10 {
         let parent = history[below(rng, history.len())].clone();
         let members = listed_in(&parent, people);
-        // What this device itself signed it doesn't take from others.
+        // Device 0 issues nothing, because it drops unknown manifests signed with its own key.
         let issuers: Vec<usize> = members
             .iter()
             .copied()
@@ -66,7 +66,7 @@ fn history(rng: &mut ChaCha8Rng, people: &[Person], root: &SignedManifest) -> Ve
     history.split_off(1)
 }
 
-/// An insider that brings somebody in, unseen by its remover, and leaves again and again.
+/// A member admits a Sybil key concurrently with its own removal, and then issues many leaves.
 fn leaving_for_ever(people: &[Person], root: &SignedManifest) -> Vec<SignedManifest> {
     let (insider, remover, puppet) = (&people[1], &people[2], &people[FOUNDERS]);
     let others = || {
@@ -98,7 +98,7 @@ fn outcome(people: &[Person], root: &SignedManifest, known: &[SignedManifest]) -
     (view, group.limbo().clone(), group.current().hash())
 }
 
-/// Takes the manifests in some orders; all have to come to the same.
+/// Delivers the manifests in several orders, and asserts that the outcome is always the same.
 fn assert_order_is_nothing(rng: &mut ChaCha8Rng, people: &[Person], known: &[SignedManifest]) {
     let founders: Vec<&Person> = people[..FOUNDERS].iter().collect();
     let root = manifest(1, None, &founders, &people[0]);

@@ -117,7 +117,7 @@ fn removed_issuer_is_heard_for_thirty_days() {
     assert!(!group.view().contains_key(&c.key()), "but void");
 }
 
-/// `other` removed `gone`, which then brought in `puppet`.
+/// `other` removed `gone`, which then listed `sybil`.
 fn with_puppet(people: &[Person; 6]) -> (Membership, SignedManifest) {
     let [me, gone, other, puppet, ..] = people;
     let root = manifest(1, None, &[me, gone, other], me);
@@ -140,14 +140,14 @@ fn puppets_of_a_removed_device_remove_nobody_once_its_grace_has_ended() {
     let [me, gone, other, puppet, second, third] = &people;
     let end_ms = NOW_MS + 30 * DAY_MS;
 
-    // It leaves, and takes a member along.
+    // The Sybil key issues a leave that also omits a member.
     let (mut group, seed) = with_puppet(&people);
     let leave = manifest(9, Some(&seed), &[me], puppet);
     take_at(&mut group, puppet, &leave, end_ms + 1);
     assert_eq!(listed(&group, &people), [0, 2]);
     assert!(group.drain().0.is_empty(), "dropped");
 
-    // One brings in the next, and removes the last: none has a grace of its own.
+    // Each Sybil key lists the next one, but none gets a grace period of its own.
     let next = manifest(10, Some(&seed), &[me, gone, other, second], puppet);
     take_at(&mut group, puppet, &next, end_ms - DAY_MS);
     let last = manifest(11, Some(&next), &[me, other, second, third], second);
@@ -161,7 +161,7 @@ fn puppets_of_a_removed_device_remove_nobody_once_its_grace_has_ended() {
     }
     assert_eq!(listed(&group, &people), [0, 2]);
 
-    // What a removed device may do for thirty days its puppets may, too, as long as that.
+    // Within the grace period, a Sybil key can remove members just as the removed device can.
     let (mut group, seed) = with_puppet(&people);
     let leave = manifest(9, Some(&seed), &[me], puppet);
     take_at(&mut group, puppet, &leave, end_ms);
@@ -350,7 +350,7 @@ fn admitter_that_was_removed_can_make_no_history() {
     take(&mut group, b, &removal);
     assert_eq!(listed(&group, &people), [1, 2, 3]);
     let _ = group.drain();
-    // A key of its own, as old as it likes: lists that remove a member, or this device.
+    // The removed admitter sends backdated manifests by a Sybil key that remove `b` or this device.
     for later_ms in [0, 29 * DAY_MS, 400 * DAY_MS] {
         for victim in [b, me] {
             let old = manifest(1, None, &[stranger, victim, invented], stranger);
@@ -469,10 +469,10 @@ fn no_version_can_end_the_counting() {
         accepted: 1,
     };
     assert_eq!(refused, Err(jump));
-    // Beyond that the shape itself is none.
+    // A version above the maximum isn't a valid manifest at all.
     let members = vec![a.member.clone(), b.member.clone()];
     assert!(Manifest::new(super::group_id(), u64::MAX, None, members).is_err());
-    // An anchor may have any version: at the end nothing more can be issued, and says so.
+    // An anchor may have any version. At the maximum, issuing fails with an error.
     let anchor = manifest(last, Some(&root), &[&a, &b], &a);
     let mut group = joined(&b, &anchor);
     let secret = &b.secrets.signing;
@@ -534,7 +534,7 @@ fn older_equal_and_losing_manifests_are_taken_in_silence() {
     for manifest in [two, &third, &second] {
         take(&mut other, b, manifest);
     }
-    // Of one version the lower hash is current, in whatever order they come.
+    // Between equal versions the lower hash wins, whatever the order of arrival.
     let lower = third.hash().min(two.hash());
     assert_eq!(group.current().hash(), lower);
     assert_eq!(other.current().hash(), lower);
@@ -544,7 +544,7 @@ fn older_equal_and_losing_manifests_are_taken_in_silence() {
     assert!(!group.view().contains_key(&d.key()));
 }
 
-/// Whoever sends without end, before a device knows a single member, takes only its own room.
+/// An author that floods a joining device uses up only its own quota.
 #[test]
 fn flood_before_the_anchor_crowds_out_neither_the_admitter_nor_another() {
     let people: Vec<Person> = (0..150).map(Person::new).collect();

@@ -1,4 +1,4 @@
-//! Restoring: at any point, the rows written so far are the whole machine but its timer.
+//! At any point, the stored state is enough to restore the whole machine except its timer.
 
 use std::collections::VecDeque;
 
@@ -133,7 +133,7 @@ impl History {
     }
 
     fn leave(&mut self, who: usize) {
-        // A restored device knows that it is gone, but not by whose hand.
+        // No twin is compared, because a restored device doesn't know that it left voluntarily.
         let now_ms = self.now_ms;
         let device = &mut self.devices[who];
         if let Some(group) = &mut device.group {

@@ -298,7 +298,7 @@ fn descent_is_known_as_soon_as_versions_tell() {
     assert_eq!(descent(&beside), Descent::NotFrom);
 }
 
-/// A removed device that is known to be gone by its own leave signs another, earlier or later.
+/// A device that has already left signs a second leave, with a lower or a higher version.
 #[test]
 fn another_leave_of_a_removed_device_names_nobody_new() {
     let people: [Person; 4] = Person::many();

@@ -1,4 +1,4 @@
-//! How wormholes end: each way, with what the server is told.
+//! Each way in which a wormhole ends, and what it reports to the server.
 
 use sealpost_protocol::wormhole::{Application, WormholeCode};
 

@@ -1,4 +1,4 @@
-//! The re-ordering filter, and what a server's memory tells.
+//! The reordering filter, and detecting gaps from the state that the server keeps.
 
 use sealpost_protocol::wormhole::{Application, WormholeKey};
 

@@ -1,4 +1,4 @@
-//! What only happens to wormholes that last: servers that forget, states that stop, and ends.
+//! Lasting wormholes: servers that lose data, errors that stop a wormhole, and ending one.
 
 use super::super::step::{WormholeEnd, WormholeEvent};
 use super::super::{SendError, WormholeTrouble, timing};

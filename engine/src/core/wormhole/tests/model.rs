@@ -1,5 +1,5 @@
-//! Random histories: connections are lost, frames doubled and swapped, processes end between
-//! any two things they do. Whatever happens, each message arrives once, and in order.
+//! Random histories with lost connections, duplicated and reordered frames, and crashes at any
+//! point. Each message must still arrive exactly once and in order.
 
 use proptest::prelude::*;
 use sealpost_protocol::wormhole::{Application, WormholeKey};

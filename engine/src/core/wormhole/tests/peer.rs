@@ -86,7 +86,7 @@ impl Peer {
         peer
     }
 
-    /// Commits and carries out; a crash may come between.
+    /// Commits the pending changes and runs the effects, unless a simulated crash intervenes.
     pub(super) fn settle(&mut self, door: &mut Door, now_ms: u64) {
         let WormholeStep { changes, effects } = self.machine.drain();
         match self.crash.take() {

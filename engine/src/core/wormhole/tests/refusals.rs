@@ -1,4 +1,4 @@
-//! What the server has no room for, and what is longer than it takes.
+//! Messages that the server refuses because it is full or they are too long.
 
 use sealpost_protocol::wormhole::Application;
 
