@@ -169,8 +169,8 @@ pub struct Facts {
 }
 
 impl Facts {
-    const fn port(&self, door: Door) -> PortFact {
-        match door {
+    const fn port(&self, port: Door) -> PortFact {
+        match port {
             Door::Receive => self.receive,
             Door::Push => self.push,
             Door::Web => self.web,
@@ -194,7 +194,7 @@ pub fn diagnose(step: RelayStep, failure: RelayStepFailure, facts: &Facts) -> Ca
 }
 
 fn of_connection(step: RelayStep, failure: ConnectFailure, facts: &Facts) -> Cause {
-    let door = match step {
+    let port = match step {
         RelayStep::PushPort | RelayStep::Push => Door::Push,
         RelayStep::Web => Door::Web,
         _ => Door::Receive,
@@ -210,23 +210,26 @@ fn of_connection(step: RelayStep, failure: ConnectFailure, facts: &Facts) -> Cau
         ConnectFailure::NameNotFound => Cause::NameUnknown,
         ConnectFailure::WrongKey => Cause::KeyChanged,
         // A firewall wouldn't have accepted the connection, so another program is listening.
-        ConnectFailure::NoAnswer if facts.port(door) == PortFact::Open => {
-            of_program(door, facts.program.unwrap_or(Program::Silent))
+        ConnectFailure::NoAnswer if facts.port(port) == PortFact::Open => {
+            of_program(port, facts.program.unwrap_or(Program::Silent))
         }
         // It was open a moment ago.
-        ConnectFailure::Refused if facts.port(door) == PortFact::Open => Cause::RelayOff,
-        ConnectFailure::Refused | ConnectFailure::NoAnswer => of_port(door, facts),
-        ConnectFailure::SomethingElse => of_program(door, facts.program.unwrap_or(Program::Other)),
+        ConnectFailure::Refused if facts.port(port) == PortFact::Open => Cause::RelayOff,
+        ConnectFailure::Refused | ConnectFailure::NoAnswer => of_port(port, facts),
+        ConnectFailure::SomethingElse => of_program(port, facts.program.unwrap_or(Program::Other)),
         ConnectFailure::Unavailable => Cause::RelayBusy,
         ConnectFailure::Lost | ConnectFailure::NoRelay | ConnectFailure::NoHandler => Cause::CutOff,
     }
 }
 
-const fn of_program(door: Door, program: Program) -> Cause {
+const fn of_program(port: Door, program: Program) -> Cause {
     match program {
-        Program::OtherDoor => Cause::WrongPort(door),
+        Program::OtherDoor => Cause::WrongPort(port),
         Program::OtherRelay => Cause::KeyChanged,
-        program => Cause::OtherProgram { door, program },
+        program => Cause::OtherProgram {
+            door: port,
+            program,
+        },
     }
 }
 

@@ -18,7 +18,7 @@ impl Attempts {
     /// Creates the schedule. `addresses` must be in the system's order of preference.
     pub(crate) fn new(addresses: Vec<SocketAddr>, stagger_ms: u64, now_ms: u64) -> Self {
         Self {
-            waiting: taking_turns(addresses),
+            waiting: interleave_families(addresses),
             running: 0,
             next_ms: now_ms,
             stagger_ms,
@@ -54,7 +54,7 @@ impl Attempts {
 }
 
 /// Removes duplicates and alternates IPv4 and IPv6, starting with the first address's family.
-fn taking_turns(addresses: Vec<SocketAddr>) -> VecDeque<SocketAddr> {
+fn interleave_families(addresses: Vec<SocketAddr>) -> VecDeque<SocketAddr> {
     let mut once = Vec::with_capacity(addresses.len());
     for address in addresses {
         if !once.contains(&address) {
@@ -94,15 +94,15 @@ mod tests {
 
     #[test]
     fn the_families_take_turns_and_the_preferred_one_begins() {
-        let order = taking_turns(vec![v6(1), v6(2), v6(3), v4(1), v6(1), v4(2)]);
+        let order = interleave_families(vec![v6(1), v6(2), v6(3), v4(1), v6(1), v4(2)]);
         assert_eq!(order, [v6(1), v4(1), v6(2), v4(2), v6(3)]);
-        let order = taking_turns(vec![v4(1), v6(1)]);
+        let order = interleave_families(vec![v4(1), v6(1)]);
         assert_eq!(order, [v4(1), v6(1)]);
-        assert!(taking_turns(Vec::new()).is_empty());
+        assert!(interleave_families(Vec::new()).is_empty());
     }
 
     #[test]
-    fn a_silent_address_holds_the_next_up_for_a_moment_and_a_failed_one_not_at_all() {
+    fn next_attempt_starts_after_the_stagger_or_right_after_a_failure() {
         let mut attempts = Attempts::new(vec![v4(1), v4(2), v4(3)], STAGGER, 1_000);
         assert_eq!(attempts.next(1_000), Some(v4(1)));
         assert_eq!(attempts.next(1_249), None);
@@ -118,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn a_host_without_an_address_is_over_at_once() {
+    fn host_without_addresses_fails_immediately() {
         assert!(Attempts::new(Vec::new(), STAGGER, 0).is_over());
     }
 
@@ -133,7 +133,7 @@ mod tests {
                 .iter()
                 .map(|(is_v6, last)| if *is_v6 { v6((*last).into()) } else { v4(*last) })
                 .collect();
-            let expected = taking_turns(addresses.clone());
+            let expected = interleave_families(addresses.clone());
             let mut attempts = Attempts::new(addresses, STAGGER, 0);
             let (mut tried, mut running, mut failed) = (Vec::new(), 0, 0);
             for (step, fails) in (0_u64..).zip(failures) {

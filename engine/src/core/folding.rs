@@ -124,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn spellings_of_one_text_are_alike() {
+    fn equivalent_spellings_fold_to_the_same_text() {
         let alike = [
             ("Straße", "STRASSE"),
             ("Straße", "STRAẞE"),
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn every_letter_folds_like_its_large_and_its_small_form_and_for_good() {
+    fn folding_ignores_case_and_is_idempotent_for_every_letter() {
         let letters = char::MIN..=char::MAX;
         let cased = letters.filter(|letter| letter.is_lowercase() || letter.is_uppercase());
         for letter in cased.map(String::from) {
@@ -163,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_found_is_named_in_the_original() {
+    fn matches_map_to_ranges_of_the_original() {
         let text = "Die STRASSE nach Cafe\u{301}-Nord, 東京都";
         let found = |term: &str| -> Vec<&str> {
             let places = Folded::of(text).find(&fold(term), 10);
@@ -193,7 +193,7 @@ mod tests {
         }
 
         #[test]
-        fn places_are_parts_of_the_text(text in "\\PC{0,40}", term in "\\PC{1,2}") {
+        fn matches_are_valid_ranges_of_the_text(text in "\\PC{0,40}", term in "\\PC{1,2}") {
             for place in Folded::of(&text).find(&fold(&term), 100) {
                 prop_assert!(text.get(place).is_some());
             }

@@ -204,7 +204,7 @@ impl Progress {
             _ => None,
         });
         Some(Self {
-            state: states().min_by_key(|state| advance(*state))?,
+            state: states().min_by_key(|state| progress_rank(*state))?,
             on_relay: on_relay_at_ms.clone().count(),
             total: states().count(),
             on_relay_at_ms: on_relay_at_ms.min(),
@@ -214,7 +214,7 @@ impl Progress {
 }
 
 /// The lowest-ranked state represents the message. A failure is lowest, as the user must act on it.
-const fn advance(state: DeliveryState) -> u8 {
+const fn progress_rank(state: DeliveryState) -> u8 {
     match state {
         DeliveryState::Failed(_) => 0,
         DeliveryState::Waiting => 1,

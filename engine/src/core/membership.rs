@@ -264,7 +264,7 @@ impl Membership {
     /// by a device with authority nor removed.
     #[must_use]
     pub const fn limbo(&self) -> &BTreeSet<SigningPublic> {
-        &self.standing.limbo
+        &self.standing.unconfirmed
     }
 
     /// Whether an accepted manifest has ever listed `key`. Such a key may destroy the group.
@@ -301,7 +301,7 @@ impl Membership {
         self.track_unconfirmed(now_ms);
         self.report_history(&before, was_removed, now_ms);
         self.greet_newcomers(&before);
-        self.follow_merge_need(now_ms);
+        self.update_merge_timer(now_ms);
     }
 
     fn recompute(&mut self, now_ms: u64) {

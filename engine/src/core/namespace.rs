@@ -74,7 +74,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_grammar_is_kept_on_both_sides() {
+    fn valid_namespaces_parse_and_invalid_ones_are_rejected() {
         for good in ["a", "Default", "a_b-C9", &"x".repeat(64)] {
             assert_eq!(Namespace::parse(good).unwrap().as_str(), good);
         }

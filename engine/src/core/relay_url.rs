@@ -306,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn a_relay_is_named_as_people_type_it_and_said_as_short_as_it_can_be() {
+    fn typed_input_parses_and_round_trips_through_the_shortest_form() {
         let key = "38ab664bd86f77d7e66bdd9ae0792913a94fd8b33a1260027e4b46c1f4884c67";
         for (typed, url, spoken) in [
             ("192.0.2.7", "http://192.0.2.7:7703", "192.0.2.7"),

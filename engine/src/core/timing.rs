@@ -21,7 +21,7 @@ pub const COPIES_REMOVED_AT_ONCE_MAX: usize = 200;
 pub const VERSION_RETRY_MS: u64 = 300_000;
 
 /// After this many temporary refusals of a copy that must be sent first (a newcomer's manifest),
-/// other copies stop waiting for it. Otherwise one full inbox could block the whole group.
+/// other manifests stop waiting for it. Otherwise one full inbox could block the group.
 pub const FIRST_COPY_REFUSALS_MAX: u32 = 4;
 
 /// How long a device waits before acknowledging its own run marker. The relay deletes an

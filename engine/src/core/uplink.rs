@@ -76,29 +76,29 @@ impl Uplinks {
 }
 
 /// For how many polls after an address change routes are checked, as they may be updated later.
-const LOOKS_AFTER_CHANGE: u8 = 3;
+const POLLS_AFTER_CHANGE: u8 = 3;
 
 /// Decides when to check whether open connections would now take a different route.
 #[derive(Debug)]
 pub(crate) struct RouteChanges {
     seen: BTreeSet<Uplink>,
-    looks: u8,
+    polls: u8,
 }
 
 impl RouteChanges {
     pub(crate) const fn new(seen: BTreeSet<Uplink>) -> Self {
-        Self { seen, looks: 0 }
+        Self { seen, polls: 0 }
     }
 
     /// Records the current addresses, and returns whether the routes should be checked now.
     pub(crate) fn handle_look(&mut self, now: BTreeSet<Uplink>) -> bool {
         if self.seen != now {
             self.seen = now;
-            self.looks = LOOKS_AFTER_CHANGE;
+            self.polls = POLLS_AFTER_CHANGE;
         }
-        let is_restless = self.looks > 0;
-        self.looks = self.looks.saturating_sub(1);
-        is_restless
+        let should_check = self.polls > 0;
+        self.polls = self.polls.saturating_sub(1);
+        should_check
     }
 }
 
@@ -113,8 +113,8 @@ mod tests {
     }
 
     /// The changes that are reported for a series of polls, each a time in seconds and interfaces.
-    fn told(looks: &[(u64, &[&str])]) -> Vec<(u64, NetworkChange)> {
-        let (first, rest) = looks.split_first().unwrap();
+    fn reported(polls: &[(u64, &[&str])]) -> Vec<(u64, NetworkChange)> {
+        let (first, rest) = polls.split_first().unwrap();
         let mut watch = Uplinks::new(uplinks(first.1));
         rest.iter()
             .filter_map(|(at_s, names)| {
@@ -125,9 +125,9 @@ mod tests {
     }
 
     #[test]
-    fn a_network_that_comes_back_renews_and_one_that_is_gone_says_nothing() {
+    fn lost_address_causes_a_reconnect_only_once_a_network_is_up() {
         use NetworkChange::{Hurry, Renew};
-        for (looks, expected) in [
+        for (polls, expected) in [
             (&[(0, &["a"][..]), (3, &["a"]), (6, &["a"])][..], &[][..]),
             (&[(0, &["a"]), (3, &[]), (9, &[])], &[]),
             (&[(0, &["a"]), (3, &[]), (60, &["a"])], &[(60, Renew)]),
@@ -139,27 +139,27 @@ mod tests {
             (&[(0, &[]), (3, &["a"])], &[(3, Hurry)]),
             (&[(0, &["a"]), (3, &["a", "bb"])], &[(3, Hurry)]),
         ] {
-            assert_eq!(told(looks), expected, "{looks:?}");
+            assert_eq!(reported(polls), expected, "{polls:?}");
         }
     }
 
     #[test]
-    fn a_network_that_goes_to_and_fro_makes_no_storm_and_its_last_change_counts() {
+    fn flapping_is_rate_limited_and_the_last_change_is_reported() {
         let on: &[&str] = &["a"];
         // First the only network flaps, then a tunnel next to a stable network.
         for (on, off) in [(on, &[][..]), (&["a", "tun"], on)] {
-            let mut looks: Vec<(u64, &[&str])> = vec![(0, on)];
+            let mut polls: Vec<(u64, &[&str])> = vec![(0, on)];
             for second in 1..=60 {
-                looks.push((second, if second % 2 == 0 { on } else { off }));
+                polls.push((second, if second % 2 == 0 { on } else { off }));
             }
-            let changes = told(&looks);
+            let changes = reported(&polls);
             assert!((10..=12).contains(&changes.len()), "{changes:?}");
             for pair in changes.windows(2) {
                 assert!(pair[1].0 - pair[0].0 >= CHANGES_APART_MS / 1_000);
             }
         }
         // A change that comes too soon after the last report is reported later.
-        let late = told(&[
+        let late = reported(&[
             (0, on),
             (1, &[]),
             (2, on),
@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn a_process_that_stood_still_renews_once_a_network_is_there() {
+    fn suspended_process_reconnects_once_a_network_is_up() {
         let mut watch = Uplinks::new(uplinks(&["a"]));
         watch.handle_stillness();
         assert_eq!(watch.handle_look(uplinks(&[]), 200_000), None);
@@ -182,12 +182,12 @@ mod tests {
     }
 
     #[test]
-    fn ways_are_looked_at_after_a_change_and_not_while_nothing_changes() {
+    fn routes_are_checked_only_after_an_address_change() {
         let mut route_changes = RouteChanges::new(uplinks(&["a"]));
-        let mut look = |names: &[&str]| route_changes.handle_look(uplinks(names));
-        assert!((0..100).all(|_| !look(&["a"])));
-        let looks = [&["a", "bb"][..]; 5].map(&mut look);
-        assert_eq!(looks, [true, true, true, false, false]);
-        assert!(look(&["bb"]), "one that went is a change, too");
+        let mut poll = |names: &[&str]| route_changes.handle_look(uplinks(names));
+        assert!((0..100).all(|_| !poll(&["a"])));
+        let polls = [&["a", "bb"][..]; 5].map(&mut poll);
+        assert_eq!(polls, [true, true, true, false, false]);
+        assert!(poll(&["bb"]), "one that went is a change, too");
     }
 }

@@ -162,9 +162,9 @@ impl Cause {
     #[must_use]
     pub const fn door(self) -> Option<Door> {
         match self {
-            Self::WrongPort(door) | Self::OtherProgram { door, .. } | Self::Firewall(door) => {
-                Some(door)
-            }
+            Self::WrongPort(port)
+            | Self::OtherProgram { door: port, .. }
+            | Self::Firewall(port) => Some(port),
             _ => None,
         }
     }
@@ -273,23 +273,23 @@ impl ClockOf {
 }
 
 /// The likely reason why one of the relay's ports is unreachable.
-pub(super) fn of_port(door: Door, facts: &Facts) -> Cause {
+pub(super) fn of_port(port: Door, facts: &Facts) -> Cause {
     let network = &facts.network;
     let computer_answers = [Door::Receive, Door::Push, Door::Web]
         .into_iter()
-        .any(|other| other != door && facts.port(other).is_answer());
-    match facts.port(door) {
-        PortFact::Refused if door == Door::Web => Cause::WebDoorOff,
-        PortFact::Refused if facts.relay_shown => Cause::WrongPort(door),
+        .any(|other| other != port && facts.port(other).is_answer());
+    match facts.port(port) {
+        PortFact::Refused if port == Door::Web => Cause::WebDoorOff,
+        PortFact::Refused if facts.relay_shown => Cause::WrongPort(port),
         PortFact::Refused | PortFact::Unreachable if network.is_kept_in() => Cause::FirewallHere,
         PortFact::Refused => Cause::RelayOff,
         PortFact::Forbidden if network.has_tunnel => Cause::Vpn,
         PortFact::Forbidden => Cause::FirewallHere,
         PortFact::NoWay => Cause::NoNetwork,
-        _ if computer_answers || network.place == Place::Here => Cause::Firewall(door),
+        _ if computer_answers || network.place == Place::Here => Cause::Firewall(port),
         _ if !network.has_network => Cause::NoNetwork,
         _ if network.goes_astray() => Cause::Vpn,
-        _ if network.place == Place::SameNetwork => of_neighbour(door, network.neighbour),
+        _ if network.place == Place::SameNetwork => of_neighbour(port, network.neighbour),
         _ if network.place == Place::Private && network.by_tunnel => Cause::BehindVpn,
         _ => Cause::NoAnswer,
     }
@@ -297,9 +297,9 @@ pub(super) fn of_port(door: Door, facts: &Facts) -> Cause {
 
 /// The likely reason why a port on the local network is unreachable. A host that is present answers
 /// ARP or neighbour discovery even if its firewall blocks the port.
-const fn of_neighbour(door: Door, neighbour: Neighbour) -> Cause {
+const fn of_neighbour(port: Door, neighbour: Neighbour) -> Cause {
     match neighbour {
-        Neighbour::Present => Cause::Firewall(door),
+        Neighbour::Present => Cause::Firewall(port),
         Neighbour::Absent => Cause::ClientIsolation,
         Neighbour::Unknown | Neighbour::Unasked => Cause::NoAnswerNear,
     }

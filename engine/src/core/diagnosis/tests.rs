@@ -21,12 +21,12 @@ fn at(place: Place) -> NetworkFacts {
 }
 
 fn cause(step: RelayStep, facts: Facts) -> Cause {
-    let door = match step {
+    let port = match step {
         RelayStep::PushPort => Door::Push,
         RelayStep::Web => Door::Web,
         _ => Door::Receive,
     };
-    let failure = facts.port(door).failure().unwrap();
+    let failure = facts.port(port).failure().unwrap();
     diagnose(step, failure.into(), &facts)
 }
 
@@ -176,7 +176,7 @@ fn denied_local_network_permission_is_blamed_on_this_mac() {
 }
 
 #[test]
-fn the_push_port_and_the_web_door_have_causes_of_their_own() {
+fn the_push_port_and_the_web_port_have_causes_of_their_own() {
     let facts = |push, web| Facts {
         receive: PortFact::Open,
         push,
@@ -288,7 +288,7 @@ fn of_several_addresses_the_one_counts_that_says_most_and_then_the_nearest() {
 }
 
 #[test]
-fn a_neighbour_is_there_when_it_answers_and_absent_when_it_was_asked_for_in_vain() {
+fn neighbour_is_present_if_it_answers_and_absent_if_the_lookup_fails() {
     for (state, neighbour) in [
         (None, Neighbour::Unasked),
         (Some(0x01), Neighbour::Absent),
@@ -323,10 +323,13 @@ fn what_answers_and_is_no_relay_is_named() {
         Program::Closes,
         Program::Other,
     ] {
-        let door = Door::Receive;
+        let port = Door::Receive;
         assert_eq!(
             diagnose(RelayStep::Protocol, failure, &facts(program)),
-            Cause::OtherProgram { door, program }
+            Cause::OtherProgram {
+                door: port,
+                program
+            }
         );
     }
     assert_eq!(
@@ -623,13 +626,13 @@ fn no_two_steps_or_causes_share_a_code_and_every_step_needs_earlier_ones() {
 }
 
 #[test]
-fn commands_are_for_the_computer_that_has_to_be_mended() {
+fn commands_are_for_the_computer_that_needs_the_fix() {
     let key = sealpost_protocol::key::NoiseSecret::from_bytes([7; 32]).public();
     let relay = sealpost_protocol::address::RelayAddress::new(key, "relay.example", 7700, 7701);
     let relay = relay.unwrap();
     let of = |cause| mends(cause, &relay, 9_000, System::Linux);
     let systems = |cause: Cause| -> Vec<System> {
-        let mut systems: Vec<System> = of(cause).into_iter().map(|mend| mend.system).collect();
+        let mut systems: Vec<System> = of(cause).into_iter().map(|remedy| remedy.system).collect();
         systems.dedup();
         systems
     };
@@ -642,14 +645,14 @@ fn commands_are_for_the_computer_that_has_to_be_mended() {
     assert_eq!(systems(clock(ClockOf::Relay)), all);
     assert_eq!(systems(clock(ClockOf::Here)), [System::Linux]);
     assert_eq!(systems(Cause::NameUnknown), [System::Linux]);
-    for (door, ports) in [
+    for (port, ports) in [
         (Door::Receive, "7700,7701"),
         (Door::Push, "7700,7701"),
         (Door::Web, "9000"),
     ] {
-        let typed: Vec<String> = of(Cause::Firewall(door))
+        let typed: Vec<String> = of(Cause::Firewall(port))
             .into_iter()
-            .map(|mend| mend.command)
+            .map(|remedy| remedy.command)
             .collect();
         assert_eq!(typed[0], format!("sudo ufw allow {ports}/tcp"));
         assert!(typed.iter().all(|command| !command.contains("  ")));
@@ -662,8 +665,8 @@ fn remedies_cover_windows_block_rules_and_the_macos_permission() {
     let relay = sealpost_protocol::address::RelayAddress::new(key, "relay.example", 7700, 7701);
     let commands = |cause, system| -> Vec<String> {
         let all = mends(cause, relay.as_ref().unwrap(), 9_000, system).into_iter();
-        let own = all.filter(|mend| mend.system == system);
-        own.map(|mend| mend.command).collect()
+        let own = all.filter(|remedy| remedy.system == system);
+        own.map(|remedy| remedy.command).collect()
     };
     for cause in [FIREWALL, Cause::Firewall(Door::Web), Cause::NoAnswerNear] {
         let [unblock, allow] = commands(cause, System::Windows).try_into().unwrap();

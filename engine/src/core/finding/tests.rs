@@ -40,7 +40,7 @@ fn silence(finding: &mut Finding, now_ms: u64) {
 }
 
 /// Fails every attempt during `moments`, and returns the time and address of each.
-fn tried_in_vain(
+fn failed_attempts(
     finding: &mut Finding,
     moments: std::ops::Range<u64>,
     mut before: impl FnMut(&mut Finding, u64),
@@ -172,7 +172,7 @@ fn the_addresses_are_tried_in_the_order_in_which_they_are_given() {
         let mut finding = finding("192.168.1.7");
         silence(&mut finding, 0);
         announce(&mut finding, &order);
-        let tried = tried_in_vain(&mut finding, LATER..LATER + 5_000, |_, _| ());
+        let tried = failed_attempts(&mut finding, LATER..LATER + 5_000, |_, _| ());
         // The first ones at once, the next after a pause that grows.
         let times = [LATER, LATER + 1_000, LATER + 3_000];
         let expected: Vec<_> = times.into_iter().zip(order.map(at)).collect();
@@ -217,7 +217,7 @@ fn every_silence_counts_and_no_answer_of_a_relay_does() {
 }
 
 /// A search whose relay has a session up, but is announced only at another address.
-fn doubted(now_ms: u64) -> Finding {
+fn needing_probe(now_ms: u64) -> Finding {
     let mut finding = finding("192.168.1.20");
     finding.handle_connection(Connection::Connected, now_ms);
     announce(&mut finding, &["192.168.1.66"]);
@@ -286,7 +286,7 @@ fn a_relay_with_a_session_is_left_only_after_it_kept_silent_several_times() {
     for failure in [Failure::Refused, Failure::NoAnswer, Failure::SomethingElse] {
         for failures in 0..FINDING_DOUBTS {
             for answer in there {
-                let mut finding = doubted(LATER);
+                let mut finding = needing_probe(LATER);
                 let mut now_ms = LATER;
                 for _ in 0..failures {
                     assert_eq!(finding.next_trial(now_ms), Some(at("192.168.1.20")));
@@ -305,9 +305,9 @@ fn a_relay_with_a_session_is_left_only_after_it_kept_silent_several_times() {
 }
 
 #[test]
-fn after_a_doubt_in_vain_the_session_counts_again() {
-    let mut finding = doubted(LATER);
-    let mut later = |from, until| tried_in_vain(&mut finding, from..until, |_, _| ());
+fn session_is_kept_when_a_liveness_probe_finds_no_other_address() {
+    let mut finding = needing_probe(LATER);
+    let mut later = |from, until| failed_attempts(&mut finding, from..until, |_, _| ());
     let tried = later(LATER, 10 * LATER);
     let hosts: Vec<&str> = tried.iter().map(|(_, address)| address.host()).collect();
     let own = ["192.168.1.20"; FINDING_DOUBTS as usize];
@@ -360,7 +360,7 @@ fn announcing_without_end_decides_neither_how_often_nor_that_others_wait() {
             finding.handle_announced(forged.into_iter().chain([own]).collect());
         };
         let minutes = 10;
-        let tried = tried_in_vain(&mut finding, 0..minutes * 60_000, flood);
+        let tried = failed_attempts(&mut finding, 0..minutes * 60_000, flood);
         let of = |wanted: &str| -> Vec<u64> {
             let of = tried.iter().filter(|(_, address)| address.host() == wanted);
             of.map(|(at, _)| *at).collect()
@@ -388,7 +388,7 @@ fn what_failed_is_remembered_within_bounds() {
         let port = u16::try_from(now_ms / 5_000 % 60_000).unwrap() + 1;
         finding.handle_announced(vec![service("a", [at_port("192.168.1.66", port)])]);
     };
-    let tried = tried_in_vain(&mut finding, 0..4_000_000, ever_other);
+    let tried = failed_attempts(&mut finding, 0..4_000_000, ever_other);
     assert!(tried.len() > 2 * FINDING_FAILED_MAX);
     assert_eq!(finding.failed.len(), FINDING_FAILED_MAX);
 }
@@ -405,7 +405,7 @@ fn every_service_has_its_turn_whatever_the_others_are_called() {
         });
         let own = service("own", [at("192.168.1.9")]);
         finding.handle_announced(forged.chain([own]).collect());
-        let tried = tried_in_vain(&mut finding, 0..400_000, |_, _| ());
+        let tried = failed_attempts(&mut finding, 0..400_000, |_, _| ());
         let own = tried
             .iter()
             .position(|(_, one)| one.host() == "192.168.1.9");
@@ -449,7 +449,7 @@ fn a_session_that_is_up_again_in_a_moment_leaves_the_given_address_alone() {
     finding.handle_connection(Connection::Connecting, LATER + 10);
     assert_eq!(finding.next_trial(LATER + 500), None);
     finding.handle_connection(Connection::Connected, LATER + 500);
-    let tried = tried_in_vain(&mut finding, LATER + 500..LATER + 600_000, |_, _| ());
+    let tried = failed_attempts(&mut finding, LATER + 500..LATER + 600_000, |_, _| ());
     assert_eq!(tried, []);
     // A change that the session outlives says nothing of a silence that comes later.
     finding.handle_network_change(2 * LATER);
@@ -482,7 +482,7 @@ fn a_network_that_goes_to_and_fro_makes_no_storm() {
             finding.handle_connection(Connection::Connecting, now_ms);
         }
     };
-    let tried = tried_in_vain(&mut finding, 0..60_000, to_and_fro);
+    let tried = failed_attempts(&mut finding, 0..60_000, to_and_fro);
     let changes = usize::try_from(60_000 / CHANGES_APART_MS).unwrap();
     let given = tried.iter().filter(|(_, one)| one.host() == "home.example");
     assert_eq!(given.count(), changes);
@@ -557,14 +557,14 @@ fn an_address_with_an_interface_is_kept_while_nothing_else_proves_itself() {
     };
     let minutes = 10;
     let until = LATER + minutes * FINDING_DOUBT_AGAIN_MS;
-    let tried = tried_in_vain(&mut finding, LATER..until, ever_other);
+    let tried = failed_attempts(&mut finding, LATER..until, ever_other);
     // The given one and what is announced, once a minute.
     assert_eq!(tried.len(), usize::try_from(2 * minutes).unwrap());
     assert_eq!(finding.places().current(), &at("fe80::1%eth0"));
 }
 
 #[test]
-fn a_doubt_that_was_slept_through_is_not_followed_by_the_next_at_once() {
+fn liveness_probe_interrupted_by_sleep_still_delays_the_next() {
     let mut finding = finding("192.168.1.7");
     finding.handle_connection(Connection::Connected, 0);
     announce(&mut finding, &["192.168.1.9"]);
@@ -574,13 +574,13 @@ fn a_doubt_that_was_slept_through_is_not_followed_by_the_next_at_once() {
     finding.handle_tried(NO_ANSWER, awake);
     assert_eq!(finding.next_trial(awake), question);
     finding.handle_network_change(awake);
-    let rested = awake + FINDING_DOUBT_AGAIN_MS;
-    assert_eq!(finding.next_trial(rested - 1), None);
-    assert_eq!(finding.next_trial(rested), question);
+    let next_probe_ms = awake + FINDING_DOUBT_AGAIN_MS;
+    assert_eq!(finding.next_trial(next_probe_ms - 1), None);
+    assert_eq!(finding.next_trial(next_probe_ms), question);
 }
 
 #[test]
-fn a_public_address_that_works_is_not_doubted_for_what_is_announced_at_home() {
+fn local_announcements_cause_no_probe_of_a_working_public_address() {
     let mut finding = finding("203.0.113.9");
     finding.handle_connection(Connection::Connected, 0);
     announce(&mut finding, &["192.168.1.9"]);
@@ -624,7 +624,7 @@ fn for_a_relay_on_this_computer_no_network_is_asked() {
 
 /// Something that happens to a search.
 #[derive(Clone, Debug)]
-enum Happening {
+enum Event {
     Connection(u8),
     Announced(BTreeSet<u8>),
     Tried(bool),
@@ -632,13 +632,13 @@ enum Happening {
     Later(u64),
 }
 
-fn happenings() -> impl Strategy<Value = Vec<Happening>> {
+fn events() -> impl Strategy<Value = Vec<Event>> {
     let one = prop_oneof![
-        (0..4_u8).prop_map(Happening::Connection),
-        proptest::collection::btree_set(1..6_u8, 0..4).prop_map(Happening::Announced),
-        any::<bool>().prop_map(Happening::Tried),
-        Just(Happening::Network),
-        prop_oneof![0..3_000_u64, 0..120_000_u64].prop_map(Happening::Later),
+        (0..4_u8).prop_map(Event::Connection),
+        proptest::collection::btree_set(1..6_u8, 0..4).prop_map(Event::Announced),
+        any::<bool>().prop_map(Event::Tried),
+        Just(Event::Network),
+        prop_oneof![0..3_000_u64, 0..120_000_u64].prop_map(Event::Later),
     ];
     proptest::collection::vec(one, 0..120)
 }
@@ -647,66 +647,66 @@ proptest! {
     /// Whatever happens: only what was given or announced is tried, one at a time and not
     /// without pauses, and nothing is remembered that didn't prove itself.
     #[test]
-    fn nothing_is_tried_that_nobody_named(happenings in happenings(), is_name in any::<bool>()) {
+    fn nothing_is_tried_that_nobody_named(events in events(), is_name in any::<bool>()) {
         let first = if is_name { "relay.example" } else { "10.0.0.1" };
         let mut finding = finding(first);
         let mut now_ms = 0;
         let mut named = BTreeSet::from([at(first)]);
         let mut trial: Option<RelayAddress> = None;
-        let mut rests = BTreeMap::new();
-        let (mut all_rest, mut doubted) = (0, None);
-        for happening in happenings {
-            match happening {
-                Happening::Connection(0) => {
+        let mut backoffs = BTreeMap::new();
+        let (mut shared_backoff, mut probe) = (0, None);
+        for event in events {
+            match event {
+                Event::Connection(0) => {
                     finding.handle_connection(Connection::Connected, now_ms);
-                    rests.clear();
+                    backoffs.clear();
                 }
-                Happening::Connection(1) => finding.handle_connection(Connection::Connecting, now_ms),
-                Happening::Connection(_) => silence(&mut finding, now_ms),
-                Happening::Announced(hosts) => {
+                Event::Connection(1) => finding.handle_connection(Connection::Connecting, now_ms),
+                Event::Connection(_) => silence(&mut finding, now_ms),
+                Event::Announced(hosts) => {
                     let list: Vec<_> = hosts.iter().map(|n| at(&format!("10.0.0.{n}"))).collect();
                     named.extend(list.iter().cloned());
                     // One service for each, so that they come and go.
                     let list = list.into_iter().map(|one| service(one.host(), [one.clone()]));
                     finding.handle_announced(list.collect());
                 }
-                Happening::Network => {
+                Event::Network => {
                     finding.handle_network_change(now_ms);
-                    rests.clear();
+                    backoffs.clear();
                     trial = None;
                 }
-                Happening::Tried(has_proven) => {
+                Event::Tried(has_proven) => {
                     let answer = if has_proven { PROVEN } else { NO_ANSWER };
                     let places = finding.handle_tried(answer, now_ms);
                     if let Some(address) = trial.clone().filter(|_| !has_proven) {
                         if address != at(first) && address != *finding.places().current() {
-                            all_rest = now_ms + FINDING_ANY_PAUSE_FIRST_MS;
+                            shared_backoff = now_ms + FINDING_ANY_PAUSE_FIRST_MS;
                         }
-                        rests.insert(address, now_ms + FINDING_PAUSE_FIRST_MS);
+                        backoffs.insert(address, now_ms + FINDING_PAUSE_FIRST_MS);
                     }
                     if let Some(places) = places {
-                        rests.clear();
+                        backoffs.clear();
                         prop_assert!(has_proven);
                         prop_assert_eq!(Some(places.current()), trial.as_ref());
                         prop_assert_eq!(&places.given, &at(first));
                     }
                     trial = None;
                 }
-                Happening::Later(passed) => now_ms += passed,
+                Event::Later(passed) => now_ms += passed,
             }
             if let Some(address) = finding.next_trial(now_ms) {
                 prop_assert!(trial.is_none());
                 prop_assert!(named.contains(&address));
                 if address == *finding.places().current() {
                     // A liveness probe makes a limited number of attempts per minute.
-                    let (began, asked) = doubted.filter(|(began, _)| {
+                    let (began, asked) = probe.filter(|(began, _)| {
                         now_ms < began + FINDING_DOUBT_AGAIN_MS
                     }).unwrap_or((now_ms, 0));
                     prop_assert!(asked < FINDING_DOUBTS);
-                    doubted = Some((began, asked + 1));
+                    probe = Some((began, asked + 1));
                 } else {
-                    prop_assert!(rests.get(&address).is_none_or(|until| *until <= now_ms));
-                    prop_assert!(address == at(first) || all_rest <= now_ms);
+                    prop_assert!(backoffs.get(&address).is_none_or(|until| *until <= now_ms));
+                    prop_assert!(address == at(first) || shared_backoff <= now_ms);
                 }
                 trial = Some(address);
             }

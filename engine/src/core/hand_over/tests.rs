@@ -174,7 +174,7 @@ fn a_text_that_is_too_long_is_an_end_of_its_own() {
 }
 
 #[test]
-fn what_was_taken_is_held_no_longer_than_until_the_end_whatever_that_is() {
+fn received_content_is_dropped_however_the_hand_over_ends() {
     let ended = WormholeEvent::Ended(WormholeEnd::Refused);
     let ends: [fn(&mut HandOver) -> Vec<Action>; 3] = [HandOver::keep, HandOver::cancel, |takes| {
         takes.handle_send_error(SendError::Ended)

@@ -75,7 +75,7 @@ pub(super) const CLOSE_AFTER_MS: u64 = DAY_MS;
 pub(super) const CLOSE_SPREAD_MS: u64 = DAY_MS / 2;
 
 /// How many manifests, besides its anchor, a queried device sends as evidence of its membership.
-pub(super) const PLEAS_MAX: usize = 8;
+pub(super) const EVIDENCE_MAX: usize = 8;
 
 /// The grace period after a device's removal, during which its manifests are still processed.
 pub(super) const REMOVED_ISSUER_GRACE_MS: u64 = 30 * DAY_MS;

@@ -21,7 +21,7 @@ impl Membership {
         for hash in self.foldable() {
             self.record(MembershipChange::ManifestDeleted { hash });
         }
-        self.drop_dangling_letters();
+        self.drop_dangling_entries();
         true
     }
 
@@ -71,7 +71,7 @@ impl Membership {
     }
 
     /// Deletes the `hello` and `seen` entries that refer to a deleted manifest.
-    fn drop_dangling_letters(&mut self) {
+    fn drop_dangling_entries(&mut self) {
         let manifests = &self.known.manifests;
         let hello = self.known.hello.iter();
         let hello = hello.filter(|(_, hash)| !manifests.contains_key(hash));

@@ -41,7 +41,7 @@ impl Membership {
             .collect();
         for member in gone {
             let by = self.remover(&member.keys.signing);
-            if self.made_room(&member.keys.signing) {
+            if self.was_trimmed(&member.keys.signing) {
                 self.report_dropped_admission(member);
             }
             self.effects.push(MembershipEffect::MemberRemoved {
@@ -55,12 +55,12 @@ impl Membership {
     /// Whether this device was removed because concurrent admissions exceeded the member limit.
     #[must_use]
     pub fn is_admission_dropped(&self) -> bool {
-        self.made_room(&self.me.signing)
+        self.was_trimmed(&self.me.signing)
     }
 
     /// Whether `key` was removed to trim an overfull group: every manifest that removed it is full
     /// and has another issuer. A user's removal, in contrast, leaves a free slot.
-    fn made_room(&self, key: &SigningPublic) -> bool {
+    fn was_trimmed(&self, key: &SigningPublic) -> bool {
         let tomb = self.known.tombs.get(key);
         let removers = tomb.into_iter().flat_map(|tomb| &tomb.removals);
         let known = removers.filter_map(|hash| self.known.manifest(hash));

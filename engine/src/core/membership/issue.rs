@@ -91,7 +91,7 @@ impl Membership {
         let parent = self.parent_listing(None).ok_or(IssueError::NoParent)?;
         let (manifest, recipients) = self.sign(&parent, members, secret)?;
         self.welcome(keys, &manifest);
-        self.spread(&manifest, recipients, Some(keys));
+        self.broadcast(&manifest, recipients, Some(keys));
         self.keep_issued(manifest, now_ms);
         Ok(())
     }
@@ -145,7 +145,7 @@ impl Membership {
         let parent = self.parent_listing(None).ok_or(IssueError::NoParent)?;
         let (manifest, recipients) = self.sign(&parent, members, secret)?;
         self.leaves = true;
-        self.spread(&manifest, recipients, None);
+        self.broadcast(&manifest, recipients, None);
         self.keep_issued(manifest, now_ms);
         Ok(Leave::Issued)
     }
@@ -173,10 +173,10 @@ impl Membership {
             return Ok(Leave::Alone);
         }
         let (manifest, mut recipients) = self.sign(&parent, members, secret)?;
-        let others = self.view().keys().chain(&self.standing.limbo);
+        let others = self.view().keys().chain(&self.standing.unconfirmed);
         let others = others.filter(|key| **key != me);
         recipients.extend(others.filter_map(|key| Some(self.last_record(key)?.keys)));
-        self.spread(&manifest, recipients, None);
+        self.broadcast(&manifest, recipients, None);
         self.keep_issued(manifest, now_ms);
         Ok(Leave::Issued)
     }
@@ -207,7 +207,7 @@ impl Membership {
         let parent = parent.or_else(|| self.parent_listing(None));
         let parent = parent.ok_or(IssueError::NoParent)?;
         let (manifest, recipients) = self.sign(&parent, members, secret)?;
-        self.spread(&manifest, recipients, None);
+        self.broadcast(&manifest, recipients, None);
         self.keep_issued(manifest, now_ms);
         Ok(())
     }
@@ -259,7 +259,7 @@ impl Membership {
         let parent = self.parent_listing(None).ok_or(IssueError::NoParent)?;
         let (manifest, recipients) = self.sign(&parent, self.view().clone(), secret)?;
         self.welcome(keys, &manifest);
-        self.spread(&manifest, recipients, Some(keys));
+        self.broadcast(&manifest, recipients, Some(keys));
         self.keep_issued(manifest, now_ms);
         Ok(())
     }
@@ -275,7 +275,11 @@ impl Membership {
             .find(|manifest| {
                 manifest.lists(&self.me.signing)
                     && target.is_none_or(|key| manifest.lists(key))
-                    && !self.standing.limbo.iter().any(|key| manifest.lists(key))
+                    && !self
+                        .standing
+                        .unconfirmed
+                        .iter()
+                        .any(|key| manifest.lists(key))
             })
             .cloned()
     }
@@ -338,7 +342,7 @@ impl Membership {
     /// A member also gets the ancestors that it was never sent, because it can see a removal only
     /// by comparing a manifest with an accepted parent. Children are sent before parents, so that
     /// the recipient never briefly treats a removed device as a member.
-    fn spread(
+    fn broadcast(
         &mut self,
         manifest: &SignedManifest,
         recipients: BTreeSet<DeviceKeys>,

@@ -31,9 +31,9 @@ pub(super) struct MergeTimer {
     /// How long this device has been online with an empty inbox since it started.
     pub(super) drained_ms: u64,
     /// Limits how many unconfirmed keys are removed per day.
-    pub(super) closings: Daily,
+    pub(super) closings: DailyLimit,
     /// Limits how many unconfirmed keys are queried per day.
-    pub(super) questions: Daily,
+    pub(super) questions: DailyLimit,
 }
 
 impl Default for MergeTimer {
@@ -43,8 +43,8 @@ impl Default for MergeTimer {
             online: false,
             now_ms: 0,
             drained_ms: 0,
-            closings: Daily::new(CLOSINGS_PER_DAY_MAX),
-            questions: Daily::new(QUESTIONS_PER_DAY_MAX),
+            closings: DailyLimit::new(CLOSINGS_PER_DAY_MAX),
+            questions: DailyLimit::new(QUESTIONS_PER_DAY_MAX),
         }
     }
 }
@@ -88,7 +88,7 @@ impl Membership {
         rng: &mut impl RngCore,
     ) {
         self.timer.pass(now_ms, online_and_drained);
-        self.follow_merge_need(now_ms);
+        self.update_merge_timer(now_ms);
         if !online_and_drained {
             return;
         }
@@ -100,7 +100,7 @@ impl Membership {
         if self.timer.is_due() {
             self.timer.delay = Delay::Idle;
             self.fire(secret, now_ms);
-            self.follow_merge_need(now_ms);
+            self.update_merge_timer(now_ms);
         }
     }
 
@@ -124,7 +124,7 @@ impl Membership {
     }
 
     /// Arms the timer if a merge is needed, and cancels it otherwise.
-    pub(super) fn follow_merge_need(&mut self, now_ms: u64) {
+    pub(super) fn update_merge_timer(&mut self, now_ms: u64) {
         self.timer.now_ms = now_ms;
         match (self.needed_merge(now_ms).is_some(), self.timer.delay) {
             (true, Delay::Idle) => self.timer.delay = Delay::Wanted,
@@ -262,13 +262,13 @@ impl MergeTimer {
 
 /// A rate limit of `most` actions in a sliding window of 24 hours. It isn't stored.
 #[derive(Clone, Debug)]
-pub(super) struct Daily {
+pub(super) struct DailyLimit {
     most: usize,
     /// The time of each recorded action, oldest first.
     times_ms: VecDeque<u64>,
 }
 
-impl Daily {
+impl DailyLimit {
     const fn new(most: usize) -> Self {
         Self {
             most,

@@ -43,8 +43,8 @@ impl Membership {
         manifest: SignedManifest,
         now_ms: u64,
     ) -> Result<(), ManifestRefused> {
-        self.check_place(&manifest, self.standing.version)?;
-        if self.is_welcome(author, &manifest, now_ms) {
+        self.check_header(&manifest, self.standing.version)?;
+        if self.should_store(author, &manifest, now_ms) {
             let hash = manifest.hash();
             let is_news = self.take(author, manifest);
             if is_news {
@@ -53,7 +53,7 @@ impl Membership {
                 // Even a known manifest can show that its sender needs a hello, or is alive.
                 let before = self.standing.clone();
                 self.greet_newcomers(&before);
-                self.follow_merge_need(now_ms);
+                self.update_merge_timer(now_ms);
             }
             self.answer(author, &hash, is_news);
         }
@@ -61,7 +61,11 @@ impl Membership {
     }
 
     /// Checks group and version, the latter against the highest accepted one.
-    fn check_place(&self, manifest: &SignedManifest, accepted: u64) -> Result<(), ManifestRefused> {
+    fn check_header(
+        &self,
+        manifest: &SignedManifest,
+        accepted: u64,
+    ) -> Result<(), ManifestRefused> {
         if manifest.group_id() != self.group_id() {
             return Err(ManifestRefused::OtherGroup);
         }
@@ -72,13 +76,15 @@ impl Membership {
         Ok(())
     }
 
-    fn is_welcome(&self, author: &SigningPublic, manifest: &SignedManifest, now_ms: u64) -> bool {
+    fn should_store(&self, author: &SigningPublic, manifest: &SignedManifest, now_ms: u64) -> bool {
         if self.known.manifests.contains_key(&manifest.hash()) {
             return true;
         }
         // An unknown manifest signed with this device's key was either compacted or forged.
         let is_mine = *manifest.issuer() == self.me.signing;
-        !is_mine && self.is_heard(manifest.issuer(), now_ms) && !self.is_flooding(author, manifest)
+        !is_mine
+            && self.is_issuer_unexpired(manifest.issuer(), now_ms)
+            && !self.is_flooding(author, manifest)
     }
 
     /// Whether new manifests by `issuer` are still processed, which ends 30 days after its removal.
@@ -86,27 +92,28 @@ impl Membership {
     /// A key without authority expires with the keys that introduced it. Otherwise a removed device
     /// could chain Sybil keys, each able to remove members for another 30 days. A key with no known
     /// introducer is judged by its manifests alone.
-    fn is_heard(&self, issuer: &SigningPublic, now_ms: u64) -> bool {
-        if self.is_over(issuer, now_ms) {
+    fn is_issuer_unexpired(&self, issuer: &SigningPublic, now_ms: u64) -> bool {
+        if self.is_expired(issuer, now_ms) {
             return false;
         }
         let authority = &self.standing.authority;
-        let (ended, lasting): (Vec<_>, Vec<_>) =
-            authority.iter().partition(|key| self.is_over(key, now_ms));
+        let (ended, lasting): (Vec<_>, Vec<_>) = authority
+            .iter()
+            .partition(|key| self.is_expired(key, now_ms));
         authority.contains(issuer)
             || ended.is_empty()
             || self
-                .brought_in_by(lasting, |key| !self.is_over(key, now_ms))
+                .introduced_by(lasting, |key| !self.is_expired(key, now_ms))
                 .contains(issuer)
-            || !self.brought_in_by(ended, |_| true).contains(issuer)
+            || !self.introduced_by(ended, |_| true).contains(issuer)
     }
 
     /// The keys without authority that the issuers in `first` have listed, directly or through a
     /// chain of such keys. A chain continues only through keys that satisfy `may_introduce`.
-    fn brought_in_by(
+    fn introduced_by(
         &self,
         first: Vec<&SigningPublic>,
-        hands_on: impl Fn(&SigningPublic) -> bool,
+        may_introduce: impl Fn(&SigningPublic) -> bool,
     ) -> BTreeSet<SigningPublic> {
         let mut listing: BTreeSet<_> = first.into_iter().copied().collect();
         let mut brought = BTreeSet::new();
@@ -123,16 +130,16 @@ impl Membership {
             if brought.len() == before {
                 return brought;
             }
-            listing.extend(brought.iter().filter(|key| hands_on(key)));
+            listing.extend(brought.iter().filter(|key| may_introduce(key)));
         }
     }
 
-    fn is_tombed(&self, key: &SigningPublic) -> bool {
+    fn has_tombstone(&self, key: &SigningPublic) -> bool {
         self.known.tombs.contains_key(key)
     }
 
     /// Whether `key` was removed and its grace period has ended.
-    fn is_over(&self, key: &SigningPublic, now_ms: u64) -> bool {
+    fn is_expired(&self, key: &SigningPublic, now_ms: u64) -> bool {
         let tomb = self.known.tombs.get(key);
         tomb.is_some_and(|tomb| now_ms.saturating_sub(tomb.since_ms) > REMOVED_ISSUER_GRACE_MS)
     }
@@ -170,7 +177,7 @@ impl Membership {
         let most = BUFFERED_MANIFESTS_MAX.saturating_add(BUFFERED_BY_ADMITTER_MAX);
         for (author, manifest) in buffered.into_iter().take(most) {
             let is_mine = *manifest.issuer() == self.me.signing;
-            if !is_mine && self.check_place(&manifest, accepted).is_ok() {
+            if !is_mine && self.check_header(&manifest, accepted).is_ok() {
                 self.take(&author, manifest);
             }
         }
@@ -182,12 +189,12 @@ impl Membership {
         let trusted = self.is_history(author, &manifest);
         let known = self.known.manifests.get(&hash);
         let is_news = known.is_none_or(|known| trusted && !known.trusted);
-        let letters = self.letters(author, &hash, &manifest);
+        let changes = self.sender_changes(author, &hash, &manifest);
         if is_news {
             self.record(MembershipChange::ManifestStored { manifest, trusted });
         }
-        for letter in letters {
-            self.record(letter);
+        for change in changes {
+            self.record(change);
         }
         is_news
     }
@@ -199,8 +206,8 @@ impl Membership {
     /// Being trusted as history never gives a manifest's issuer authority.
     fn is_history(&self, author: &SigningPublic, manifest: &SignedManifest) -> bool {
         let is_earlier = manifest.version() < self.root.version();
-        let is_told = author == self.root.issuer() && !self.is_tombed(author);
-        is_earlier && (is_told || self.is_ancestor_of_root(manifest))
+        let is_from_admitter = author == self.root.issuer() && !self.has_tombstone(author);
+        is_earlier && (is_from_admitter || self.is_ancestor_of_root(manifest))
     }
 
     fn is_ancestor_of_root(&self, manifest: &SignedManifest) -> bool {
@@ -209,29 +216,29 @@ impl Membership {
     }
 
     /// The updates to the `hello` and `seen` entries of `author`, which sent `manifest`.
-    fn letters(
+    fn sender_changes(
         &self,
         author: &SigningPublic,
         hash: &ManifestHash,
         manifest: &SignedManifest,
     ) -> Vec<MembershipChange> {
-        let mut letters = Vec::new();
+        let mut changes = Vec::new();
         if !manifest.lists(author) || *author == self.me.signing {
-            return letters;
+            return changes;
         }
         if manifest.issuer() != author && !self.known.hello.contains_key(author) {
-            letters.push(MembershipChange::HelloStored {
+            changes.push(MembershipChange::HelloStored {
                 key: *author,
                 manifest: *hash,
             });
         }
         if manifest.lists(&self.me.signing) && self.known.seen.get(author) != Some(hash) {
-            letters.push(MembershipChange::SeenStored {
+            changes.push(MembershipChange::SeenStored {
                 key: *author,
                 manifest: *hash,
             });
         }
-        letters
+        changes
     }
 
     /// Sends this device's anchor (its admission) once to each member that may not know it.

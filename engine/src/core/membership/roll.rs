@@ -13,9 +13,9 @@ use super::view::rank;
 
 /// A set of key numbers or of manifest positions.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Numbers(Vec<u64>);
+pub(super) struct BitSet(Vec<u64>);
 
-impl Numbers {
+impl BitSet {
     /// Adds `number`, and returns whether it was absent before.
     pub(super) fn insert(&mut self, number: usize) -> bool {
         let (word, bit) = place(number);
@@ -79,7 +79,7 @@ impl Numbers {
     }
 }
 
-impl FromIterator<usize> for Numbers {
+impl FromIterator<usize> for BitSet {
     fn from_iter<I: IntoIterator<Item = usize>>(numbers: I) -> Self {
         let mut set = Self::default();
         for number in numbers {
@@ -96,7 +96,7 @@ const fn place(number: usize) -> (usize, u64) {
 }
 
 /// A known manifest, with its keys and its parent replaced by their numbers.
-pub(super) struct Roll<'a> {
+pub(super) struct Entry<'a> {
     /// The manifest's position among all known manifests, in ascending rank.
     pub(super) place: usize,
     pub(super) hash: ManifestHash,
@@ -105,12 +105,12 @@ pub(super) struct Roll<'a> {
     /// The position of the parent, if the parent is known.
     pub(super) parent: Option<usize>,
     /// The numbers of the keys that the manifest lists.
-    pub(super) lists: Numbers,
+    pub(super) lists: BitSet,
     /// The same numbers as in `lists`, in the order of the manifest's member list.
     numbers: Vec<usize>,
 }
 
-impl<'a> Roll<'a> {
+impl<'a> Entry<'a> {
     pub(super) const fn manifest(&self) -> &'a SignedManifest {
         &self.known.manifest
     }
@@ -123,39 +123,39 @@ impl<'a> Roll<'a> {
 }
 
 /// All known manifests in ascending rank, and the mapping between keys and their numbers.
-pub(super) struct Rolls<'a> {
-    ascending: Vec<Roll<'a>>,
+pub(super) struct ManifestIndex<'a> {
+    ascending: Vec<Entry<'a>>,
     places: BTreeMap<ManifestHash, usize>,
     keys: Vec<SigningPublic>,
     numbers: BTreeMap<SigningPublic, usize>,
 }
 
-impl<'a> Rolls<'a> {
+impl<'a> ManifestIndex<'a> {
     pub(super) fn new(known: &'a MembershipSnapshot) -> Self {
         let mut ascending: Vec<_> = known.manifests.iter().collect();
         ascending.sort_by_key(|(hash, known)| rank(hash, &known.manifest));
         let places = ascending.iter().enumerate();
-        let mut rolls = Self {
+        let mut index = Self {
             places: places.map(|(place, (hash, _))| (**hash, place)).collect(),
             ascending: Vec::with_capacity(ascending.len()),
             keys: Vec::new(),
             numbers: BTreeMap::new(),
         };
         for key in known.base.keys() {
-            rolls.give_number(key);
+            index.give_number(key);
         }
         for (hash, known) in ascending {
-            rolls.enter(*hash, known);
+            index.enter(*hash, known);
         }
-        rolls
+        index
     }
 
     fn enter(&mut self, hash: ManifestHash, known: &'a KnownManifest) {
         let manifest = &known.manifest;
-        let numbers = self.numbers_like_the_last(manifest);
+        let numbers = self.member_numbers(manifest);
         let issuer = self.give_number(manifest.issuer());
         let parent = manifest.parent();
-        self.ascending.push(Roll {
+        self.ascending.push(Entry {
             place: self.ascending.len(),
             hash,
             known,
@@ -168,7 +168,7 @@ impl<'a> Rolls<'a> {
 
     /// Returns the number of each member. The previous manifest usually lists most of the same keys
     /// in the same order, so walking both lists together avoids most map lookups.
-    fn numbers_like_the_last(&mut self, manifest: &SignedManifest) -> Vec<usize> {
+    fn member_numbers(&mut self, manifest: &SignedManifest) -> Vec<usize> {
         let last: Vec<_> = self.ascending.last().map_or_else(Vec::new, |last| {
             let members = last.members();
             members
@@ -194,32 +194,33 @@ impl<'a> Rolls<'a> {
         })
     }
 
-    pub(super) fn ascending(&self) -> impl DoubleEndedIterator<Item = &Roll<'a>> {
+    pub(super) fn ascending(&self) -> impl DoubleEndedIterator<Item = &Entry<'a>> {
         self.ascending.iter()
     }
 
     /// The manifests whose positions are in `places`, in ascending rank.
     pub(super) fn among<'s>(
         &'s self,
-        places: &'s Numbers,
-    ) -> impl DoubleEndedIterator<Item = &'s Roll<'a>> {
-        self.ascending().filter(|roll| places.contains(roll.place))
+        places: &'s BitSet,
+    ) -> impl DoubleEndedIterator<Item = &'s Entry<'a>> {
+        self.ascending()
+            .filter(|entry| places.contains(entry.place))
     }
 
-    pub(super) fn parent(&self, roll: &Roll<'a>) -> Option<&Roll<'a>> {
-        self.ascending.get(roll.parent?)
+    pub(super) fn parent(&self, entry: &Entry<'a>) -> Option<&Entry<'a>> {
+        self.ascending.get(entry.parent?)
     }
 
-    pub(super) fn with_hash(&self, hash: &ManifestHash) -> Option<&Roll<'a>> {
+    pub(super) fn with_hash(&self, hash: &ManifestHash) -> Option<&Entry<'a>> {
         self.ascending.get(*self.places.get(hash)?)
     }
 
     /// A manifest and its ancestors, as far as the parents are known.
-    pub(super) fn lineage(&self, of: &ManifestHash) -> Numbers {
-        let mut lineage = Numbers::default();
+    pub(super) fn lineage(&self, of: &ManifestHash) -> BitSet {
+        let mut lineage = BitSet::default();
         let mut next = self.with_hash(of);
-        while let Some(roll) = next.filter(|roll| lineage.insert(roll.place)) {
-            next = self.parent(roll);
+        while let Some(entry) = next.filter(|entry| lineage.insert(entry.place)) {
+            next = self.parent(entry);
         }
         lineage
     }
@@ -230,7 +231,7 @@ impl<'a> Rolls<'a> {
     }
 
     /// The key of each number.
-    pub(super) fn keys(&self, numbers: &Numbers) -> impl Iterator<Item = SigningPublic> {
+    pub(super) fn keys(&self, numbers: &BitSet) -> impl Iterator<Item = SigningPublic> {
         let keys = numbers.iter().filter_map(|number| self.keys.get(number));
         keys.copied()
     }

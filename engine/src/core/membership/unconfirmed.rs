@@ -26,7 +26,7 @@ use sealpost_protocol::manifest::{ManifestHash, Member, SignedManifest};
 
 use super::bound::{
     ASK_AFTER_MS, CLOSE_AFTER_MS, CLOSE_SPREAD_MS, CLOSINGS_PER_DAY_MAX, DRAINED_STEP_MS,
-    GIVE_UP_AFTER_MS, GIVE_UP_DRAINED_MS, PLEAS_MAX, QUESTIONS_PER_DAY_MAX,
+    EVIDENCE_MAX, GIVE_UP_AFTER_MS, GIVE_UP_DRAINED_MS, QUESTIONS_PER_DAY_MAX,
 };
 use super::{IssueError, Leave, Membership, MembershipChange, MembershipEffect};
 
@@ -41,14 +41,14 @@ pub(super) enum UnconfirmedStep {
 impl Membership {
     /// Records when keys become unconfirmed, and deletes the record when they no longer are.
     pub(super) fn track_unconfirmed(&mut self, now_ms: u64) {
-        let limbo = &self.standing.limbo;
+        let unconfirmed = &self.standing.unconfirmed;
         let known = &self.known.limbo_since;
         let ended: Vec<_> = known
             .keys()
-            .filter(|key| !limbo.contains(key))
+            .filter(|key| !unconfirmed.contains(key))
             .copied()
             .collect();
-        let begun: Vec<_> = limbo
+        let begun: Vec<_> = unconfirmed
             .iter()
             .filter(|key| !known.contains_key(key))
             .copied()
@@ -147,19 +147,19 @@ impl Membership {
             return;
         };
         let mut issuers = BTreeSet::from([self.me.signing]);
-        let pleas: Vec<_> = self
+        let evidence: Vec<_> = self
             .accepted_descending()
-            .filter(|plea| plea.lists(&self.me.signing) && **plea != self.root)
-            .filter(|plea| issuers.insert(*plea.issuer()))
-            .take(PLEAS_MAX)
+            .filter(|known| known.lists(&self.me.signing) && **known != self.root)
+            .filter(|known| issuers.insert(*known.issuer()))
+            .take(EVIDENCE_MAX)
             .cloned()
             .collect();
-        let answer: Vec<_> = pleas.iter().map(SignedManifest::hash).collect();
+        let answer: Vec<_> = evidence.iter().map(SignedManifest::hash).collect();
         if self.answers.get(author) == Some(&answer) {
             return;
         }
         self.answers.insert(*author, answer);
-        for manifest in pleas.into_iter().chain([self.root.clone()]) {
+        for manifest in evidence.into_iter().chain([self.root.clone()]) {
             self.send(keys, manifest);
         }
         if !is_greeted {
@@ -201,25 +201,25 @@ impl Membership {
     /// as long as the issuer is offline.
     fn closable(&self) -> impl Iterator<Item = (SigningPublic, u64)> {
         let heard = self.unconfirmed_after(CLOSE_AFTER_MS);
-        heard.filter(|(key, _)| self.letters_of(key).next().is_some())
+        heard.filter(|(key, _)| self.manifests_sent_by(key).next().is_some())
     }
 
     /// The unconfirmed keys that this device has never contacted, each with the time to query it.
     fn unasked(&self) -> impl Iterator<Item = (SigningPublic, u64)> {
-        let limbo = self.unconfirmed_after(ASK_AFTER_MS);
-        limbo.filter(|(key, _)| !self.known.hello_sent.contains(key))
+        let unconfirmed = self.unconfirmed_after(ASK_AFTER_MS);
+        unconfirmed.filter(|(key, _)| !self.known.hello_sent.contains(key))
     }
 
     /// The other unconfirmed keys, each with its deadline: `wait_ms` plus this device's offset.
     fn unconfirmed_after(&self, wait_ms: u64) -> impl Iterator<Item = (SigningPublic, u64)> {
-        let wait_ms = wait_ms.saturating_add(self.spread_ms());
-        let limbo = self.known.limbo_since.iter();
-        let others = limbo.filter(|(key, _)| **key != self.me.signing);
+        let wait_ms = wait_ms.saturating_add(self.offset_ms());
+        let unconfirmed = self.known.limbo_since.iter();
+        let others = unconfirmed.filter(|(key, _)| **key != self.me.signing);
         others.map(move |(key, since_ms)| (*key, since_ms.saturating_add(wait_ms)))
     }
 
     /// A delay of up to 12 hours, derived from this device's key, that staggers the devices.
-    fn spread_ms(&self) -> u64 {
+    fn offset_ms(&self) -> u64 {
         let bytes = self.me.signing.as_bytes().iter().take(8);
         let number = bytes.fold(0_u64, |number, byte| (number << 8) | u64::from(*byte));
         number.checked_rem(CLOSE_SPREAD_MS).unwrap_or(0)
@@ -232,9 +232,9 @@ impl Membership {
     }
 
     /// The manifests in the `hello` and `seen` entries of `key`, if they are accepted.
-    fn letters_of(&self, key: &SigningPublic) -> impl Iterator<Item = &SignedManifest> {
-        let letters = [self.known.hello.get(key), self.known.seen.get(key)];
-        letters
+    fn manifests_sent_by(&self, key: &SigningPublic) -> impl Iterator<Item = &SignedManifest> {
+        let hashes = [self.known.hello.get(key), self.known.seen.get(key)];
+        hashes
             .into_iter()
             .flatten()
             .filter(|hash| self.standing.accepted.contains(hash))
@@ -248,12 +248,12 @@ impl Membership {
         key: &SigningPublic,
         due: &BTreeSet<SigningPublic>,
     ) -> Option<SignedManifest> {
-        self.letters_of(key)
+        self.manifests_sent_by(key)
             .chain(self.accepted_descending())
             .filter(|manifest| manifest.lists(&self.me.signing) && manifest.lists(key))
             .find(|manifest| {
                 self.unconfirmed_in(manifest)
-                    .all(|limbo| due.contains(&limbo))
+                    .all(|unconfirmed| due.contains(&unconfirmed))
             })
             .cloned()
     }
@@ -262,15 +262,15 @@ impl Membership {
         &self,
         manifest: &SignedManifest,
     ) -> impl Iterator<Item = SigningPublic> {
-        let limbo = self.standing.limbo.iter();
-        limbo.filter(|key| manifest.lists(key)).copied()
+        let unconfirmed = self.standing.unconfirmed.iter();
+        unconfirmed.filter(|key| manifest.lists(key)).copied()
     }
 
     /// The next future time at which a query, a removal or a check for giving up is due.
     pub(super) fn next_unconfirmed_step(&self) -> Option<u64> {
         let now_ms = self.timer.now_ms;
         if !self.is_listed() {
-            return self.next_give_up_look().filter(|due_ms| *due_ms > now_ms);
+            return self.next_give_up_check().filter(|due_ms| *due_ms > now_ms);
         }
         let room_ms = self.timer.closings.room_ms();
         let closings = self.closable().map(|(_, due_ms)| due_ms.max(room_ms));
@@ -286,9 +286,9 @@ impl Membership {
         (!self.is_removed()).then(|| since_ms.saturating_add(GIVE_UP_AFTER_MS))
     }
 
-    fn next_give_up_look(&self) -> Option<u64> {
-        let look_ms = self.timer.now_ms.saturating_add(DRAINED_STEP_MS);
-        self.gives_up_ms().map(|due_ms| due_ms.max(look_ms))
+    fn next_give_up_check(&self) -> Option<u64> {
+        let check_ms = self.timer.now_ms.saturating_add(DRAINED_STEP_MS);
+        self.gives_up_ms().map(|due_ms| due_ms.max(check_ms))
     }
 
     /// Leaves the group if this device has been unconfirmed for too long, and has read its inbox.

@@ -13,7 +13,7 @@ use sealpost_protocol::manifest::{ManifestHash, Member, SignedManifest};
 
 use super::bound::{LEAVES_PER_KEY_MAX, REMOVALS_PER_KEY_MAX};
 use super::known::{Descent, MembershipSnapshot};
-use super::roll::{Numbers, Roll, Rolls};
+use super::roll::{BitSet, Entry, ManifestIndex};
 
 /// The membership state that is derived from the known manifests.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -27,7 +27,7 @@ pub(super) struct Standing {
     /// The members.
     pub(super) view: BTreeMap<SigningPublic, Member>,
     /// Keys that an accepted manifest lists, but that have no authority and aren't removed.
-    pub(super) limbo: BTreeSet<SigningPublic>,
+    pub(super) unconfirmed: BTreeSet<SigningPublic>,
     /// The current manifest: the highest-ranked one in `counting` whose issuer is a member.
     pub(super) winner: Option<ManifestHash>,
     /// The highest-ranked manifest in `counting`.
@@ -62,7 +62,7 @@ pub(super) fn compute(known: &MembershipSnapshot, me: &SigningPublic) -> (Standi
         if found.is_empty() {
             return (computation.conclude(&accepted, &authority), fresh);
         }
-        computation.bury(&found);
+        computation.add_tombstones(&found);
         fresh.extend(found);
     }
 }
@@ -71,51 +71,51 @@ pub(super) fn compute(known: &MembershipSnapshot, me: &SigningPublic) -> (Standi
 struct Computation<'a> {
     known: &'a MembershipSnapshot,
     me: SigningPublic,
-    rolls: Rolls<'a>,
+    index: ManifestIndex<'a>,
     tombs: Tombs,
     /// The numbers of the keys in `tombs`. Keys that have no number are omitted.
-    buried: Numbers,
+    removed: BitSet,
 }
 
 /// The result of step 2: the accepted manifests, and all keys that they list.
 #[derive(Default)]
 struct Accepted {
-    places: Numbers,
-    listed: Numbers,
+    places: BitSet,
+    listed: BitSet,
 }
 
 /// The result of step 1: the restricted member lists of removed issuers, by manifest position.
 struct Effective {
-    cut: BTreeMap<usize, Numbers>,
+    cut: BTreeMap<usize, BitSet>,
 }
 
 /// The result of step 3: the keys with authority, and the manifests whose admissions count.
 struct Authority {
-    keys: Numbers,
-    counting: Numbers,
+    keys: BitSet,
+    counting: BitSet,
 }
 
 impl Effective {
-    fn is_empty(&self, roll: &Roll<'_>) -> bool {
-        self.cut.get(&roll.place).is_some_and(Numbers::is_empty)
+    fn is_empty(&self, entry: &Entry<'_>) -> bool {
+        self.cut.get(&entry.place).is_some_and(BitSet::is_empty)
     }
 
-    fn members<'m>(&'m self, roll: &'m Roll<'_>) -> &'m Numbers {
-        self.cut.get(&roll.place).unwrap_or(&roll.lists)
+    fn members<'m>(&'m self, entry: &'m Entry<'_>) -> &'m BitSet {
+        self.cut.get(&entry.place).unwrap_or(&entry.lists)
     }
 }
 
 impl<'a> Computation<'a> {
     fn new(known: &'a MembershipSnapshot, me: SigningPublic) -> Self {
-        let rolls = Rolls::new(known);
+        let index = ManifestIndex::new(known);
         let tombs = known.tombs.iter();
-        let buried = known.tombs.keys().filter_map(|key| rolls.number(key));
+        let removed = known.tombs.keys().filter_map(|key| index.number(key));
         Self {
             known,
             me,
             tombs: tombs.map(|(key, t)| (*key, t.removals.clone())).collect(),
-            buried: buried.collect(),
-            rolls,
+            removed: removed.collect(),
+            index,
         }
     }
 
@@ -125,12 +125,12 @@ impl<'a> Computation<'a> {
         let mut accepted = Accepted::default();
         loop {
             let mut is_more = false;
-            for roll in self.rolls.ascending() {
-                if !accepted.places.contains(roll.place)
-                    && self.is_acceptable(roll, &accepted, effective)
+            for entry in self.index.ascending() {
+                if !accepted.places.contains(entry.place)
+                    && self.is_acceptable(entry, &accepted, effective)
                 {
-                    accepted.places.insert(roll.place);
-                    accepted.listed.add_all(&roll.lists);
+                    accepted.places.insert(entry.place);
+                    accepted.listed.add_all(&entry.lists);
                     is_more = true;
                 }
             }
@@ -140,24 +140,24 @@ impl<'a> Computation<'a> {
         }
     }
 
-    fn is_acceptable(&self, roll: &Roll<'_>, accepted: &Accepted, effective: &Effective) -> bool {
-        if roll.known.trusted || self.known.root == Some(roll.hash) {
+    fn is_acceptable(&self, entry: &Entry<'_>, accepted: &Accepted, effective: &Effective) -> bool {
+        if entry.known.trusted || self.known.root == Some(entry.hash) {
             return true;
         }
-        match self.accepted_parent(roll, accepted) {
+        match self.accepted_parent(entry, accepted) {
             Some(parent) => {
-                let is_later = roll.manifest().version() > parent.manifest().version();
-                parent.lists.contains(roll.issuer) && is_later
+                let is_later = entry.manifest().version() > parent.manifest().version();
+                parent.lists.contains(entry.issuer) && is_later
             }
             None => {
-                let stands = !self.buried.contains(roll.issuer) || !effective.is_empty(roll);
-                stands && accepted.listed.contains(roll.issuer)
+                let stands = !self.removed.contains(entry.issuer) || !effective.is_empty(entry);
+                stands && accepted.listed.contains(entry.issuer)
             }
         }
     }
 
-    fn accepted_parent(&self, roll: &Roll<'a>, accepted: &Accepted) -> Option<&Roll<'a>> {
-        let parent = self.rolls.parent(roll);
+    fn accepted_parent(&self, entry: &Entry<'a>, accepted: &Accepted) -> Option<&Entry<'a>> {
+        let parent = self.index.parent(entry);
         parent.filter(|parent| accepted.places.contains(parent.place))
     }
 
@@ -166,47 +166,47 @@ impl<'a> Computation<'a> {
     fn effective(&self) -> Effective {
         let mut lineages = BTreeMap::new();
         let mut cut = BTreeMap::new();
-        for roll in self.rolls.ascending() {
-            if !self.buried.contains(roll.issuer) {
+        for entry in self.index.ascending() {
+            if !self.removed.contains(entry.issuer) {
                 continue;
             }
-            let mut left = roll.lists.clone();
+            let mut left = entry.lists.clone();
             for removal in self
                 .tombs
-                .get(roll.manifest().issuer())
+                .get(entry.manifest().issuer())
                 .into_iter()
                 .flatten()
             {
                 let lineage = lineages
                     .entry(*removal)
-                    .or_insert_with(|| self.rolls.lineage(removal));
-                if !lineage.contains(roll.place) {
+                    .or_insert_with(|| self.index.lineage(removal));
+                if !lineage.contains(entry.place) {
                     self.keep_confirmed(&mut left, removal);
                 }
             }
-            cut.insert(roll.place, left);
+            cut.insert(entry.place, left);
         }
         Effective { cut }
     }
 
     /// Keeps only the keys that `removal` lists, or none if compaction has deleted that manifest.
-    fn keep_confirmed(&self, left: &mut Numbers, removal: &ManifestHash) {
-        match self.rolls.with_hash(removal) {
+    fn keep_confirmed(&self, left: &mut BitSet, removal: &ManifestHash) {
+        match self.index.with_hash(removal) {
             Some(remover) => left.keep_all(&remover.lists),
-            None => *left = Numbers::default(),
+            None => *left = BitSet::default(),
         }
     }
 
     /// Step 3: spreads authority from the root's members to all keys that they admit, transitively.
     fn authority(&self, accepted: &Accepted, effective: &Effective) -> Authority {
         let mut keys = self.first_authority();
-        let mut counting = Numbers::default();
+        let mut counting = BitSet::default();
         loop {
             let mut is_more = false;
-            for roll in self.rolls.among(&accepted.places) {
-                let counts = keys.contains(roll.issuer) && !effective.is_empty(roll);
-                if counts && counting.insert(roll.place) {
-                    keys.add_all(effective.members(roll));
+            for entry in self.index.among(&accepted.places) {
+                let counts = keys.contains(entry.issuer) && !effective.is_empty(entry);
+                if counts && counting.insert(entry.place) {
+                    keys.add_all(effective.members(entry));
                     is_more = true;
                 }
             }
@@ -216,28 +216,28 @@ impl<'a> Computation<'a> {
         }
     }
 
-    fn first_authority(&self) -> Numbers {
+    fn first_authority(&self) -> BitSet {
         let base = self.known.base.keys();
-        let mut first: Numbers = base.filter_map(|key| self.rolls.number(key)).collect();
+        let mut first: BitSet = base.filter_map(|key| self.index.number(key)).collect();
         if let Some(root) = self.root() {
             first.add_all(&self.standing_members_of_root(root));
         }
         first
     }
 
-    fn root(&self) -> Option<&Roll<'a>> {
-        self.rolls.with_hash(&self.known.root?)
+    fn root(&self) -> Option<&Entry<'a>> {
+        self.index.with_hash(&self.known.root?)
     }
 
     /// The root's members, except those that its issuer admitted after being removed. No removal
     /// can precede the group's first manifest, so all members of that one count.
-    fn standing_members_of_root(&self, root: &Roll<'_>) -> Numbers {
+    fn standing_members_of_root(&self, root: &Entry<'_>) -> BitSet {
         let mut members = root.lists.clone();
         if root.manifest().parent().is_some() && self.is_root_after_removal(root.manifest()) {
-            match self.rolls.parent(root) {
+            match self.index.parent(root) {
                 Some(parent) => members.keep_all(&parent.lists),
                 None => {
-                    let me = self.rolls.number(&self.me);
+                    let me = self.index.number(&self.me);
                     me.into_iter().for_each(|me| members.remove(me));
                 }
             }
@@ -259,10 +259,10 @@ impl<'a> Computation<'a> {
     /// Step 4: returns the new removals of the lowest-ranked manifest that has any.
     ///
     /// Manifests are applied one at a time, because a removal can invalidate a later manifest.
-    fn removals(&self, accepted: &Accepted, authority: &Numbers) -> Vec<Removal> {
-        let rolls = self.rolls.among(&accepted.places);
-        rolls
-            .map(|roll| self.removals_by(roll, accepted, authority))
+    fn removals(&self, accepted: &Accepted, authority: &BitSet) -> Vec<Removal> {
+        let entries = self.index.among(&accepted.places);
+        entries
+            .map(|entry| self.removals_by(entry, accepted, authority))
             .find(|removals| !removals.is_empty())
             .unwrap_or_default()
     }
@@ -276,24 +276,24 @@ impl<'a> Computation<'a> {
     /// device that introduced it could remove the same members, and both expire together.
     fn removals_by(
         &self,
-        roll: &Roll<'a>,
+        entry: &Entry<'a>,
         accepted: &Accepted,
-        authority: &Numbers,
+        authority: &BitSet,
     ) -> Vec<Removal> {
-        let issuer = roll.issuer;
-        let may_remove = authority.contains(issuer) || self.buried.contains(issuer);
-        let parent = self.accepted_parent(roll, accepted);
+        let issuer = entry.issuer;
+        let may_remove = authority.contains(issuer) || self.removed.contains(issuer);
+        let parent = self.accepted_parent(entry, accepted);
         let parent = parent.filter(|parent| may_remove && parent.lists.contains(issuer));
-        let mut gone = parent.map_or_else(Numbers::default, |parent| {
-            parent.lists.clone().without(&roll.lists)
+        let mut gone = parent.map_or_else(BitSet::default, |parent| {
+            parent.lists.clone().without(&entry.lists)
         });
-        if !roll.lists.contains(issuer) {
+        if !entry.lists.contains(issuer) {
             gone.insert(issuer);
         }
-        self.rolls
+        self.index
             .keys(&gone)
-            .filter(|key| self.is_fresh(key, &roll.hash))
-            .map(|key| (key, roll.hash))
+            .filter(|key| self.is_fresh(key, &entry.hash))
+            .map(|key| (key, entry.hash))
             .collect()
     }
 
@@ -320,11 +320,11 @@ impl<'a> Computation<'a> {
         }
     }
 
-    fn bury(&mut self, found: &[Removal]) {
+    fn add_tombstones(&mut self, found: &[Removal]) {
         for (key, removal) in found {
             self.tombs.entry(*key).or_default().insert(*removal);
-            if let Some(number) = self.rolls.number(key) {
-                self.buried.insert(number);
+            if let Some(number) = self.index.number(key) {
+                self.removed.insert(number);
             }
         }
     }
@@ -332,27 +332,30 @@ impl<'a> Computation<'a> {
     /// Step 5: derives the members, the unconfirmed keys, the current manifest and the tip.
     fn conclude(&self, accepted: &Accepted, authority: &Authority) -> Standing {
         let view = self.view(authority);
-        let descending = || self.rolls.among(&authority.counting).rev();
-        let tip = descending().next().map(|roll| roll.hash);
-        let winner = descending().find(|roll| view.contains_key(roll.manifest().issuer()));
-        let winner = winner.map(|roll| roll.hash);
-        let last = self.rolls.among(&accepted.places).next_back();
-        let limbo = accepted.listed.clone().without(&authority.keys);
+        let descending = || self.index.among(&authority.counting).rev();
+        let tip = descending().next().map(|entry| entry.hash);
+        let winner = descending().find(|entry| view.contains_key(entry.manifest().issuer()));
+        let winner = winner.map(|entry| entry.hash);
+        let last = self.index.among(&accepted.places).next_back();
+        let unconfirmed = accepted.listed.clone().without(&authority.keys);
         Standing {
             is_admission_void: self.is_admission_void(authority),
-            limbo: self.rolls.keys(&limbo.without(&self.buried)).collect(),
-            version: last.map_or(0, |roll| roll.manifest().version()),
+            unconfirmed: self
+                .index
+                .keys(&unconfirmed.without(&self.removed))
+                .collect(),
+            version: last.map_or(0, |entry| entry.manifest().version()),
             winner: winner.or(tip).or(self.known.root),
             tip,
             counting: self.hashes(&authority.counting),
-            authority: self.rolls.keys(&authority.keys).collect(),
+            authority: self.index.keys(&authority.keys).collect(),
             accepted: self.hashes(&accepted.places),
             view,
         }
     }
 
-    fn hashes(&self, places: &Numbers) -> BTreeSet<ManifestHash> {
-        self.rolls.among(places).map(|roll| roll.hash).collect()
+    fn hashes(&self, places: &BitSet) -> BTreeSet<ManifestHash> {
+        self.index.among(places).map(|entry| entry.hash).collect()
     }
 
     /// The members: all keys with authority that haven't been removed.
@@ -361,14 +364,14 @@ impl<'a> Computation<'a> {
     /// that all devices agree. An entry whose noise key is already taken is skipped, because no
     /// valid manifest could list both members.
     fn view(&self, authority: &Authority) -> BTreeMap<SigningPublic, Member> {
-        let mut unrecorded = authority.keys.clone().without(&self.buried);
+        let mut unrecorded = authority.keys.clone().without(&self.removed);
         let mut view = BTreeMap::new();
         let mut noise = BTreeSet::new();
-        let counting = self.rolls.among(&authority.counting).rev();
-        let listed = counting.chain(self.root()).flat_map(Roll::members);
+        let counting = self.index.among(&authority.counting).rev();
+        let listed = counting.chain(self.root()).flat_map(Entry::members);
         let base = self.known.base.values();
         let base =
-            base.filter_map(|member| Some((self.rolls.number(&member.keys.signing)?, member)));
+            base.filter_map(|member| Some((self.index.number(&member.keys.signing)?, member)));
         for (number, member) in listed.chain(base) {
             if unrecorded.is_empty() {
                 break;
@@ -383,7 +386,7 @@ impl<'a> Computation<'a> {
 
     fn is_admission_void(&self, authority: &Authority) -> bool {
         let root = self.known.root().filter(|root| root.parent().is_some());
-        let me = self.rolls.number(&self.me);
+        let me = self.index.number(&self.me);
         root.is_some_and(|root| self.is_root_after_removal(root))
             && !me.is_some_and(|me| authority.keys.contains(me))
     }

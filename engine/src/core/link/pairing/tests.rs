@@ -69,7 +69,7 @@ impl Half {
         self.pairing.view().digits.expect("digits").to_text()
     }
 
-    fn settle(&mut self) {
+    fn run_step(&mut self) {
         let step = self.pairing.drain();
         for change in step.changes {
             match change {
@@ -145,13 +145,13 @@ impl Table {
         for _ in 0..1_000 {
             let mut is_idle = true;
             for at in 0..self.halves.len() {
-                self.halves[at].settle();
+                self.halves[at].run_step();
                 while let Some(frame) = self.halves[at].frames.pop_front() {
                     is_idle = false;
                     let now_ms = self.now_ms.saturating_add_signed(self.halves[at].ahead_ms);
                     let half = &mut self.halves[at];
                     half.pairing.handle_watch(frame, now_ms, &mut self.rng);
-                    half.settle();
+                    half.run_step();
                 }
                 if let Some((mailbox, id, request)) = self.halves[at].requests.pop_front() {
                     is_idle = false;
@@ -160,7 +160,7 @@ impl Table {
                     let half = &mut self.halves[at];
                     half.pairing
                         .handle_answer(id, answer, now_ms, &mut self.rng);
-                    half.settle();
+                    half.run_step();
                 }
             }
             if is_idle {
@@ -172,7 +172,7 @@ impl Table {
 
     fn at(&mut self, at: usize, input: impl FnOnce(&mut LinkPairing, u64)) {
         input(&mut self.halves[at].pairing, self.now_ms);
-        self.halves[at].settle();
+        self.halves[at].run_step();
         self.run();
     }
 
@@ -632,7 +632,7 @@ fn a_stale_code_is_said_and_leaves_no_mailbox() {
 fn a_mailbox_of_another_token_is_an_error_of_the_pairing() {
     let mut table = Table::new();
     let late = table.scan("Phone");
-    table.halves[late].settle();
+    table.halves[late].run_step();
     let (_, id, _) = table.halves[late].requests.pop_front().unwrap();
     let answer = Answer::Refused(Refused {
         status: 403,
@@ -666,7 +666,7 @@ fn a_request_without_an_answer_is_asked_again() {
     let mut table = Table::new();
     let joining = table.scan("Phone");
     for _ in 0..4 {
-        table.halves[joining].settle();
+        table.halves[joining].run_step();
         let Some((_, id, _)) = table.halves[joining].requests.pop_front() else {
             panic!("it asks")
         };
@@ -709,27 +709,27 @@ fn a_pairing_comes_to_its_end_in_whatever_order_answers_and_frames_arrive() {
     use rand_core::RngCore as _;
 
     for seed in 0..200 {
-        let mut dice = ChaCha12Rng::seed_from_u64(seed);
+        let mut rng = ChaCha12Rng::seed_from_u64(seed);
         let mut table = Table::new();
         table.scan("Phone");
         let mut under_way = [None, None];
         for _ in 0..2_000 {
             table.now_ms += 100;
-            let (now_ms, at) = (table.now_ms, dice.next_u32() as usize % 2);
+            let (now_ms, at) = (table.now_ms, rng.next_u32() as usize % 2);
             let half = &mut table.halves[at];
             half.pairing.handle_timer(now_ms);
-            half.settle();
-            match dice.next_u32() % 4 {
+            half.run_step();
+            match rng.next_u32() % 4 {
                 0 => half.pairing.confirm(now_ms),
                 1 if let Some(frame) = half.frames.pop_front() => {
-                    half.pairing.handle_watch(frame, now_ms, &mut dice);
+                    half.pairing.handle_watch(frame, now_ms, &mut rng);
                 }
                 2 if let Some((id, answer)) = under_way[at].take() => {
-                    half.pairing.handle_answer(id, answer, now_ms, &mut dice);
+                    half.pairing.handle_answer(id, answer, now_ms, &mut rng);
                 }
                 3 if let Some((mailbox, id, request)) = half.requests.pop_front() => {
                     let answer = table.perform(at, mailbox, &request);
-                    let is_lost = dice.next_u32().is_multiple_of(8);
+                    let is_lost = rng.next_u32().is_multiple_of(8);
                     under_way[at] = Some((id, if is_lost { Answer::NoAnswer } else { answer }));
                 }
                 _ => {}

@@ -89,7 +89,7 @@ fn being_online_again_or_looked_at_tries_at_once() {
 }
 
 #[test]
-fn a_relay_that_asks_for_patience_gets_it() {
+fn retry_after_from_the_relay_is_honoured() {
     for (answer, least_ms, most_ms) in [
         (wait(503, Some(100)), 80_000, 120_000),
         (wait(429, Some(10)), 8_000, 12_000),

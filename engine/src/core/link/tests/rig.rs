@@ -142,7 +142,7 @@ impl Device {
     }
 
     /// Commits the machine's pending changes and runs its effects.
-    pub(super) fn settle(&mut self) {
+    pub(super) fn run_step(&mut self) {
         let Some(link) = &mut self.link else { return };
         let step = link.drain();
         if step.is_empty() || self.ends_here() {
@@ -155,7 +155,7 @@ impl Device {
             if self.ends_here() {
                 return;
             }
-            self.carry_out(effect);
+            self.run_effect(effect);
         }
     }
 
@@ -187,7 +187,7 @@ impl Device {
         }
     }
 
-    fn carry_out(&mut self, effect: LinkEffect) {
+    fn run_effect(&mut self, effect: LinkEffect) {
         match effect {
             LinkEffect::Request { id, request } => {
                 self.asked.push(request.clone());
@@ -247,7 +247,7 @@ impl Rig {
         link.start(now_ms, &mut self.rng);
         let device = self.device(role);
         device.link = Some(link);
-        device.settle();
+        device.run_step();
     }
 
     pub(super) fn restart(&mut self, role: Role) {
@@ -270,7 +270,7 @@ impl Rig {
         if let Some(link) = &mut device.link {
             input(link, now_ms, &mut self.rng);
         }
-        device.settle();
+        device.run_step();
     }
 
     /// Queues a message.

@@ -10,7 +10,7 @@ fn cohesion(group: &Membership) -> Cohesion {
 }
 
 #[test]
-fn a_group_in_order_is_whole_for_everybody() {
+fn healthy_group_is_whole_for_every_member() {
     let [a, b, me] = Person::many();
     let genesis = manifest(1, None, &[&a, &b], &a);
     let anchor = manifest(2, Some(&genesis), &[&a, &b, &me], &a);
@@ -39,7 +39,7 @@ fn a_newcomer_whose_only_common_member_has_gone_is_cut_off_until_somebody_is_hea
 }
 
 #[test]
-fn whoever_is_alone_is_not_cut_off() {
+fn sole_member_is_not_cut_off() {
     let [a, me] = Person::many();
     let old = manifest(1, None, &[&a], &a);
     let anchor = manifest(2, Some(&old), &[&a, &me], &a);
@@ -66,7 +66,7 @@ fn an_admission_by_a_removed_device_is_void_as_soon_as_that_is_known() {
 }
 
 #[test]
-fn the_merge_that_closes_an_admission_is_told_from_a_removal() {
+fn void_admission_is_distinguished_from_an_ordinary_removal() {
     let [a, b, me] = Person::many();
     let base = manifest(1, None, &[&a, &b], &a);
     let anchor = manifest(2, Some(&base), &[&a, &b, &me], &b);
@@ -103,8 +103,8 @@ fn a_void_joiner_that_leaves_removes_itself_and_nobody_else() {
     let (_, effects) = group.drain();
     let sends = super::sent(&effects);
     let leave = &sends.last().expect("the others are told").1;
-    let told: BTreeSet<_> = sends.iter().map(|(to, _)| *to).collect();
-    assert!(told.contains(&a.key()) && told.contains(&c.key()));
+    let notified: BTreeSet<_> = sends.iter().map(|(to, _)| *to).collect();
+    assert!(notified.contains(&a.key()) && notified.contains(&c.key()));
 
     // Check a member that knows of the removal, and one that still regards the joiner as a member.
     for knows in [true, false] {

@@ -73,9 +73,9 @@ fn members_survive_the_loss_of_the_manifests_that_admitted_them() {
     let mut group = long_lived(&people, 600);
     let snapshot = group.snapshot();
     assert!(snapshot.base.contains_key(&people[2].key()));
-    let letters = snapshot.hello.values().chain(snapshot.seen.values());
-    assert!(letters.clone().count() > 0);
-    for hash in letters {
+    let hashes = snapshot.hello.values().chain(snapshot.seen.values());
+    assert!(hashes.clone().count() > 0);
+    for hash in hashes {
         assert!(
             snapshot.manifests.contains_key(hash),
             "letters don't dangle"

@@ -161,7 +161,7 @@ fn removed_device_can_come_back_only_with_new_keys() {
 }
 
 #[test]
-fn half_known_keys_are_refused() {
+fn device_sharing_one_key_with_a_member_is_refused() {
     let [a, b, c] = Person::many();
     let mut group = founded(&a, &b);
     let mut half = c.clone();
@@ -294,27 +294,27 @@ fn member_that_was_not_sent_the_parent_gets_it_as_well() {
 }
 
 #[test]
-fn parent_never_lists_a_limbo_key() {
+fn parent_never_lists_an_unconfirmed_key() {
     let people: [Person; 5] = Person::many();
-    let [a, b, c, puppet, fresh] = &people;
+    let [a, b, c, sybil, fresh] = &people;
     let mut group = founded(a, b);
     admit(&mut group, a, c).expect("room");
     let shared = group.current().clone();
-    let void = manifest(9, Some(&shared), &[a, b, c, puppet], c);
+    let void = manifest(9, Some(&shared), &[a, b, c, sybil], c);
     group
         .issue_removal(&c.key(), &a.secrets.signing, NOW_MS)
         .expect("a member");
     take(&mut group, c, &void);
-    assert!(group.limbo().contains(&puppet.key()));
+    assert!(group.limbo().contains(&sybil.key()));
     admit(&mut group, a, fresh).expect("room");
     let parent = group.current().parent().expect("a parent");
     let parent = group.snapshot().manifest(&parent).expect("known");
-    assert!(!parent.lists(&puppet.key()));
-    assert!(!group.snapshot().tombs.contains_key(&puppet.key()));
+    assert!(!parent.lists(&sybil.key()));
+    assert!(!group.snapshot().tombs.contains_key(&sybil.key()));
 }
 
 #[test]
-fn leaver_tells_the_others_and_is_removed_without_news() {
+fn leave_notifies_the_others_and_emits_no_removed_effect() {
     let [a, b] = Person::many();
     let mut group = founded(&a, &b);
     let leave = group
@@ -362,12 +362,12 @@ fn unlisted_device_issues_nothing() {
 /// A removal by a member is a better proof than the removed device's own leave. A newcomer would
 /// have nothing to check the leave against, and would admit every key in it.
 #[test]
-fn newcomer_is_proven_a_removal_by_a_member_and_not_by_the_removed_device() {
+fn removal_proof_prefers_a_members_manifest_to_a_leave() {
     for seed in 0..20 {
         let people: Vec<Person> = (seed..seed + 5)
             .map(|n| Person::new(1_000 + n * 7))
             .collect();
-        let [a, b, rogue, puppet, newcomer] = &people[..] else {
+        let [a, b, rogue, sybil, newcomer] = &people[..] else {
             panic!("five people");
         };
         let root = manifest(1, None, &[a, b, rogue], a);
@@ -375,7 +375,7 @@ fn newcomer_is_proven_a_removal_by_a_member_and_not_by_the_removed_device() {
         group
             .issue_removal(&rogue.key(), &a.secrets.signing, NOW_MS)
             .expect("a member");
-        let leave = manifest(2, Some(&root), &[a, b, puppet], rogue);
+        let leave = manifest(2, Some(&root), &[a, b, sybil], rogue);
         take(&mut group, rogue, &leave);
         assert_eq!(listed(&group, &people), [0, 1]);
         let (keys, name) = (newcomer.keys(), &newcomer.member.name);

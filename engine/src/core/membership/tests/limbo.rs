@@ -13,13 +13,13 @@ use super::{
 const DAY_MS: u64 = 24 * HOUR_MS;
 
 /// `a` removed `b`, which had admitted `joiner` without `a`'s knowledge; `c` is a member too.
-struct Torn {
+struct Forked {
     root: SignedManifest,
     admission: SignedManifest,
     group: Membership,
 }
 
-fn torn(people: &[Person; 4]) -> Torn {
+fn forked(people: &[Person; 4]) -> Forked {
     let [a, b, c, joiner] = people;
     let root = manifest(1, None, &[a, b, c], a);
     let admission = manifest(2, Some(&root), &[a, b, c, joiner], b);
@@ -30,7 +30,7 @@ fn torn(people: &[Person; 4]) -> Torn {
     take(&mut group, b, &admission);
     assert!(group.limbo().contains(&joiner.key()));
     let _ = group.drain();
-    Torn {
+    Forked {
         root,
         admission,
         group,
@@ -38,10 +38,10 @@ fn torn(people: &[Person; 4]) -> Torn {
 }
 
 /// The joiner's machine after it has learnt of its admitter's removal, and so is unconfirmed.
-fn in_limbo(torn: &Torn, [a, _, c, joiner]: &[Person; 4]) -> Membership {
-    let mut group = joined(joiner, &torn.admission);
-    take(&mut group, a, &manifest(2, Some(&torn.root), &[a, c], a));
-    take(&mut group, a, &torn.root);
+fn unconfirmed_joiner(forked: &Forked, [a, _, c, joiner]: &[Person; 4]) -> Membership {
+    let mut group = joined(joiner, &forked.admission);
+    take(&mut group, a, &manifest(2, Some(&forked.root), &[a, c], a));
+    take(&mut group, a, &forked.root);
     assert!(!group.is_listed());
     let _ = group.drain();
     group
@@ -64,63 +64,63 @@ fn hand_over(
 fn silent_key_is_asked_once_within_a_day_and_never_removed_for_its_silence() {
     let people: [Person; 4] = Person::many();
     let [a, _, _, joiner] = &people;
-    let mut torn = torn(&people);
-    pass(&mut torn.group, a, NOW_MS, NOW_MS + DAY_MS / 2);
-    assert!(drained_sends(&mut torn.group).is_empty(), "not at once");
+    let mut forked = forked(&people);
+    pass(&mut forked.group, a, NOW_MS, NOW_MS + DAY_MS / 2);
+    assert!(drained_sends(&mut forked.group).is_empty(), "not at once");
     pass(
-        &mut torn.group,
+        &mut forked.group,
         a,
         NOW_MS + DAY_MS / 2,
         NOW_MS + 400 * DAY_MS,
     );
-    let sends = drained_sends(&mut torn.group);
+    let sends = drained_sends(&mut forked.group);
     let asked: Vec<_> = sends.iter().filter(|(to, _)| *to == joiner.key()).collect();
     let hashes: BTreeSet<_> = asked.iter().map(|(_, sent)| sent.hash()).collect();
     assert_eq!(asked.len(), hashes.len(), "once");
-    assert!(hashes.contains(&torn.group.current().hash()));
-    assert!(torn.group.limbo().contains(&joiner.key()));
+    assert!(hashes.contains(&forked.group.current().hash()));
+    assert!(forked.group.limbo().contains(&joiner.key()));
 }
 
 #[test]
-fn living_key_answers_and_only_then_is_closed_and_learns_it() {
+fn unconfirmed_key_that_answers_is_removed_and_notified() {
     let people: [Person; 4] = Person::many();
     let [a, _, _, joiner] = &people;
-    let mut torn = torn(&people);
+    let mut forked = forked(&people);
     // The joiner was offline after its admission, so its hello was never sent.
-    let mut other = joined(joiner, &torn.admission);
-    pass(&mut torn.group, a, NOW_MS, NOW_MS + DAY_MS);
+    let mut other = joined(joiner, &forked.admission);
+    pass(&mut forked.group, a, NOW_MS, NOW_MS + DAY_MS);
     let asked_ms = NOW_MS + DAY_MS;
-    let question = drained_sends(&mut torn.group);
+    let question = drained_sends(&mut forked.group);
     hand_over(&question, a, joiner, &mut other, asked_ms);
     let answer = drained_sends(&mut other);
     assert!(answer.iter().any(|(to, _)| *to == a.key()), "it answers");
-    hand_over(&answer, joiner, a, &mut torn.group, asked_ms);
-    pass(&mut torn.group, a, asked_ms, NOW_MS + 2 * DAY_MS);
-    assert!(torn.group.limbo().is_empty());
-    assert_eq!(listed(&torn.group, &people), [0, 2]);
-    let closing = drained_sends(&mut torn.group);
+    hand_over(&answer, joiner, a, &mut forked.group, asked_ms);
+    pass(&mut forked.group, a, asked_ms, NOW_MS + 2 * DAY_MS);
+    assert!(forked.group.limbo().is_empty());
+    assert_eq!(listed(&forked.group, &people), [0, 2]);
+    let closing = drained_sends(&mut forked.group);
     hand_over(&closing, a, joiner, &mut other, asked_ms);
     assert!(other.is_removed());
 }
 
 /// `c` listed the joiner before it learnt of the removal, and only the joiner has that manifest.
 #[test]
-fn what_speaks_for_a_key_comes_with_its_answer_and_saves_it() {
+fn answer_with_a_valid_admission_confirms_the_key() {
     let people: [Person; 4] = Person::many();
     let [a, b, c, joiner] = &people;
-    let mut torn = torn(&people);
-    let mut other = joined(joiner, &torn.admission);
-    let stated = manifest(3, Some(&torn.admission), &[a, b, c, joiner], c);
+    let mut forked = forked(&people);
+    let mut other = joined(joiner, &forked.admission);
+    let stated = manifest(3, Some(&forked.admission), &[a, b, c, joiner], c);
     take(&mut other, c, &stated);
     let _ = other.drain();
-    pass(&mut torn.group, a, NOW_MS, NOW_MS + DAY_MS);
-    let question = drained_sends(&mut torn.group);
+    pass(&mut forked.group, a, NOW_MS, NOW_MS + DAY_MS);
+    let question = drained_sends(&mut forked.group);
     hand_over(&question, a, joiner, &mut other, NOW_MS + DAY_MS);
     let answer = drained_sends(&mut other);
-    hand_over(&answer, joiner, a, &mut torn.group, NOW_MS + DAY_MS);
-    pass(&mut torn.group, a, NOW_MS + DAY_MS, NOW_MS + 40 * DAY_MS);
-    assert_eq!(listed(&torn.group, &people), [0, 2, 3]);
-    assert!(!torn.group.snapshot().tombs.contains_key(&joiner.key()));
+    hand_over(&answer, joiner, a, &mut forked.group, NOW_MS + DAY_MS);
+    pass(&mut forked.group, a, NOW_MS + DAY_MS, NOW_MS + 40 * DAY_MS);
+    assert_eq!(listed(&forked.group, &people), [0, 2, 3]);
+    assert!(!forked.group.snapshot().tombs.contains_key(&joiner.key()));
 }
 
 #[test]
@@ -170,11 +170,11 @@ fn devices_close_a_key_at_different_times() {
 }
 
 #[test]
-fn device_in_limbo_leaves_after_fifteen_days_and_removes_nobody_else() {
+fn unconfirmed_device_leaves_after_fifteen_days_and_removes_nobody_else() {
     let people: [Person; 4] = Person::many();
     let [_, b, c, joiner] = &people;
-    let torn = torn(&people);
-    let mut group = in_limbo(&torn, &people);
+    let forked = forked(&people);
+    let mut group = unconfirmed_joiner(&forked, &people);
     pass(&mut group, joiner, NOW_MS, NOW_MS + 15 * DAY_MS);
     assert!(!group.is_removed(), "not before");
     pass(
@@ -187,8 +187,8 @@ fn device_in_limbo_leaves_after_fifteen_days_and_removes_nobody_else() {
     let (_, effects) = group.drain();
     assert!(effects.contains(&MembershipEffect::Removed), "it wipes");
     // A device that regards the joiner as a member gets the leave, and removes only the joiner.
-    let mut counting = joined(c, &torn.root);
-    take(&mut counting, b, &torn.admission);
+    let mut counting = joined(c, &forked.root);
+    take(&mut counting, b, &forked.admission);
     assert_eq!(listed(&counting, &people), [0, 1, 2, 3]);
     hand_over(&sent(&effects), joiner, c, &mut counting, NOW_MS);
     assert_eq!(listed(&counting, &people), [0, 1, 2]);
@@ -197,17 +197,17 @@ fn device_in_limbo_leaves_after_fifteen_days_and_removes_nobody_else() {
 /// A manifest in which `c` confirms the joiner is waiting on the relay. The joiner must read it
 /// before giving up, however long it has been unconfirmed.
 #[test]
-fn device_that_comes_back_after_weeks_reads_what_waits_before_it_leaves() {
+fn device_offline_for_weeks_reads_its_inbox_before_giving_up() {
     let people: [Person; 4] = Person::many();
     let [a, b, c, joiner] = &people;
-    let torn = torn(&people);
-    let group = in_limbo(&torn, &people);
+    let forked = forked(&people);
+    let group = unconfirmed_joiner(&forked, &people);
     let back_ms = NOW_MS + 16 * DAY_MS;
     let rows = group.snapshot().clone();
     let mut group = Membership::restore(joiner.keys(), rows, back_ms).expect("its own rows");
     pass(&mut group, joiner, back_ms, back_ms + 5 * HOUR_MS);
     assert!(!group.is_removed());
-    let stated = manifest(3, Some(&torn.admission), &[a, b, c, joiner], c);
+    let stated = manifest(3, Some(&forked.admission), &[a, b, c, joiner], c);
     take_at(&mut group, c, &stated, back_ms + 5 * HOUR_MS);
     assert!(group.is_listed());
     pass(
@@ -223,8 +223,8 @@ fn device_that_comes_back_after_weeks_reads_what_waits_before_it_leaves() {
 fn clock_that_is_set_ahead_takes_no_device_out_of_its_group_at_once() {
     let people: [Person; 4] = Person::many();
     let [_, _, _, joiner] = &people;
-    let torn = torn(&people);
-    let mut group = in_limbo(&torn, &people);
+    let forked = forked(&people);
+    let mut group = unconfirmed_joiner(&forked, &people);
     tick(&mut group, joiner, NOW_MS, true);
     for step in 1..=3 {
         tick(&mut group, joiner, NOW_MS + step * 100 * DAY_MS, true);
@@ -233,7 +233,7 @@ fn clock_that_is_set_ahead_takes_no_device_out_of_its_group_at_once() {
 }
 
 #[test]
-fn only_sixteen_keys_in_limbo_are_asked_in_a_day() {
+fn only_sixteen_unconfirmed_keys_are_queried_in_a_day() {
     let people: Vec<Person> = (0..42).map(Person::new).collect();
     let (a, b) = (&people[0], &people[1]);
     let root = manifest(1, None, &[a, b], a);
@@ -241,8 +241,8 @@ fn only_sixteen_keys_in_limbo_are_asked_in_a_day() {
     group
         .issue_removal(&b.key(), &a.secrets.signing, NOW_MS)
         .expect("a member");
-    for puppet in &people[2..] {
-        take(&mut group, b, &manifest(2, Some(&root), &[a, b, puppet], b));
+    for sybil in &people[2..] {
+        take(&mut group, b, &manifest(2, Some(&root), &[a, b, sybil], b));
     }
     assert_eq!(group.limbo().len(), 40);
     let _ = group.drain();
@@ -266,10 +266,10 @@ fn only_sixteen_keys_in_limbo_are_asked_in_a_day() {
 fn question_of_many_manifests_is_answered_once() {
     let people: [Person; 4] = Person::many();
     let [a, b, c, joiner] = &people;
-    let torn = torn(&people);
-    let mut other = joined(joiner, &torn.admission);
+    let forked = forked(&people);
+    let mut other = joined(joiner, &forked.admission);
     let _ = other.drain();
-    let mut parent = torn.root;
+    let mut parent = forked.root;
     let mut answers = 0;
     for version in 3..10 {
         let question = manifest(version, Some(&parent), &[a, b, c], a);
@@ -283,7 +283,7 @@ fn question_of_many_manifests_is_answered_once() {
 
 /// Every manifest that lists the joiner lists another unconfirmed key, which a leave must omit.
 #[test]
-fn device_in_limbo_that_can_build_on_nothing_leaves_on_a_manifest_that_nobody_knows() {
+fn unconfirmed_device_without_a_suitable_parent_leaves_on_a_placeholder() {
     let people: [Person; 5] = Person::many();
     let [a, b, c, first, joiner] = &people;
     let root = manifest(1, None, &[a, b, c], a);
@@ -299,8 +299,8 @@ fn device_in_limbo_that_can_build_on_nothing_leaves_on_a_manifest_that_nobody_kn
     pass(&mut group, joiner, NOW_MS, NOW_MS + 16 * DAY_MS);
     assert!(group.is_removed());
     let sends = drained_sends(&mut group);
-    let told: BTreeSet<_> = sends.iter().map(|(to, _)| *to).collect();
-    assert!(told.contains(&c.key()));
+    let notified: BTreeSet<_> = sends.iter().map(|(to, _)| *to).collect();
+    assert!(notified.contains(&c.key()));
     let mut counting = joined(c, &admission);
     hand_over(&sends, joiner, c, &mut counting, NOW_MS);
     assert!(!counting.view().contains_key(&joiner.key()));
@@ -310,7 +310,7 @@ fn device_in_limbo_that_can_build_on_nothing_leaves_on_a_manifest_that_nobody_kn
 
 /// The anchor identifies its ancestors by hash, so they can be trusted from any sender.
 #[test]
-fn what_the_anchor_descends_from_is_history_whoever_sends_it() {
+fn ancestors_of_the_anchor_are_trusted_from_any_sender() {
     let people: [Person; 5] = Person::many();
     let [a, b, c, d, joiner] = &people;
     let root = manifest(1, None, &[a, b, c, d], a);

@@ -13,7 +13,7 @@ fn longest_ms(members: u64) -> u64 {
 }
 
 /// Two admissions on the same parent, as `a` sees them.
-fn torn(people: &[Person; 4]) -> (Membership, SignedManifest) {
+fn forked(people: &[Person; 4]) -> (Membership, SignedManifest) {
     let [a, b, c, d] = people;
     let mut group = founded(a, b);
     let root = group.current().clone();
@@ -27,7 +27,7 @@ fn torn(people: &[Person; 4]) -> (Membership, SignedManifest) {
 #[test]
 fn merge_states_the_view_to_everybody_after_the_delay() {
     let people: [Person; 4] = Person::many();
-    let (mut group, _) = torn(&people);
+    let (mut group, _) = forked(&people);
     let _ = group.drain();
     assert_eq!(group.next_timer(), None, "not online yet");
     tick(&mut group, &people[0], NOW_MS, true);
@@ -52,7 +52,7 @@ fn merge_states_the_view_to_everybody_after_the_delay() {
 #[test]
 fn delay_counts_only_while_online() {
     let people: [Person; 4] = Person::many();
-    let (mut group, _) = torn(&people);
+    let (mut group, _) = forked(&people);
     tick(&mut group, &people[0], NOW_MS, true);
     let left_ms = group.next_timer().expect("a timer runs") - NOW_MS;
     tick(&mut group, &people[0], NOW_MS + 1, false);
@@ -68,7 +68,7 @@ fn delay_counts_only_while_online() {
 fn somebody_else_s_merge_cancels_the_timer() {
     let people: [Person; 4] = Person::many();
     let [a, b, c, d] = &people;
-    let (mut group, _) = torn(&people);
+    let (mut group, _) = forked(&people);
     tick(&mut group, a, NOW_MS, true);
     let merge = manifest(3, Some(group.current()), &[a, b, c, d], b);
     take(&mut group, b, &merge);
@@ -99,7 +99,7 @@ fn ranks_differ_so_that_one_device_is_first() {
 #[test]
 fn clock_that_jumps_back_only_delays() {
     let people: [Person; 4] = Person::many();
-    let (mut group, _) = torn(&people);
+    let (mut group, _) = forked(&people);
     tick(&mut group, &people[0], NOW_MS, true);
     tick(&mut group, &people[0], NOW_MS - HOUR_MS, true);
     let due_ms = group.next_timer().expect("a timer runs");
@@ -110,47 +110,53 @@ fn clock_that_jumps_back_only_delays() {
 
 /// `a` removed `b`, which had admitted `unconfirmed` without `a`'s knowledge. That device has sent
 /// `a` its hello.
-fn with_limbo(people: &[Person; 4]) -> (Membership, SignedManifest) {
-    let [a, b, c, limbo] = people;
+fn with_unconfirmed(people: &[Person; 4]) -> (Membership, SignedManifest) {
+    let [a, b, c, unconfirmed] = people;
     let root = manifest(1, None, &[a, b, c], a);
     let mut group = joined(a, &root);
     group
         .issue_removal(&b.key(), &a.secrets.signing, NOW_MS)
         .expect("a member");
-    let void = manifest(2, Some(&root), &[a, b, c, limbo], b);
-    take(&mut group, limbo, &void);
-    assert!(group.limbo().contains(&limbo.key()));
+    let void = manifest(2, Some(&root), &[a, b, c, unconfirmed], b);
+    take(&mut group, unconfirmed, &void);
+    assert!(group.limbo().contains(&unconfirmed.key()));
     let _ = group.drain();
     (group, void)
 }
 
 #[test]
-fn limbo_key_is_closed_after_a_day() {
+fn unconfirmed_key_is_removed_after_a_day() {
     let people: [Person; 4] = Person::many();
-    let [a, _, _, limbo] = &people;
-    let (mut group, void) = with_limbo(&people);
+    let [a, _, _, unconfirmed] = &people;
+    let (mut group, void) = with_unconfirmed(&people);
     pass(&mut group, a, NOW_MS, NOW_MS + 24 * HOUR_MS);
-    assert!(group.limbo().contains(&limbo.key()), "not within a day");
+    assert!(
+        group.limbo().contains(&unconfirmed.key()),
+        "not within a day"
+    );
     pass(&mut group, a, NOW_MS + 24 * HOUR_MS, NOW_MS + 37 * HOUR_MS);
     assert_eq!(group.current().parent(), Some(void.hash()));
     assert_eq!(listed(&group, &people), [0, 2]);
-    assert!(group.snapshot().tombs.contains_key(&limbo.key()));
+    assert!(group.snapshot().tombs.contains_key(&unconfirmed.key()));
     let sends = super::drained_sends(&mut group);
-    assert!(sends.iter().any(|(to, _)| *to == limbo.key()), "it is told");
+    assert!(
+        sends.iter().any(|(to, _)| *to == unconfirmed.key()),
+        "it is told"
+    );
 
-    let mut other = joined(limbo, &void);
+    let mut other = joined(unconfirmed, &void);
     take(&mut other, a, group.current());
     assert!(other.is_removed());
 }
 
 #[test]
-fn limbo_key_whose_admission_arrives_is_not_closed() {
+fn unconfirmed_key_whose_admission_arrives_is_not_removed() {
     let people: [Person; 4] = Person::many();
-    let [a, _, c, limbo] = &people;
-    let (mut group, _) = with_limbo(&people);
+    let [a, _, c, unconfirmed] = &people;
+    let (mut group, _) = with_unconfirmed(&people);
     tick(&mut group, a, NOW_MS, true);
     let root = group.snapshot().root().expect("a root").clone();
-    let real = manifest(3, Some(&root), &[a, c, limbo], c);
+    let real = manifest(3, Some(&root), &[a, c, unconfirmed], c);
     take(&mut group, c, &real);
     assert!(group.limbo().is_empty());
     tick(&mut group, a, NOW_MS + 48 * HOUR_MS, true);
@@ -158,20 +164,20 @@ fn limbo_key_whose_admission_arrives_is_not_closed() {
 }
 
 #[test]
-fn limbo_key_that_was_never_heard_is_not_closed_however_long_its_admission_takes() {
+fn silent_unconfirmed_key_is_kept_however_long_its_admission_takes() {
     let people: [Person; 4] = Person::many();
-    let [a, b, c, limbo] = &people;
+    let [a, b, c, unconfirmed] = &people;
     let root = manifest(1, None, &[a, b, c], a);
-    let admission = manifest(2, Some(&root), &[a, b, c, limbo], b);
+    let admission = manifest(2, Some(&root), &[a, b, c, unconfirmed], b);
     // `c` received the admission, confirmed it in a manifest, and then went offline.
-    let real = manifest(3, Some(&admission), &[a, b, c, limbo], c);
+    let real = manifest(3, Some(&admission), &[a, b, c, unconfirmed], c);
     for days in [1, 14, 16, 31, 400] {
         let mut group = joined(a, &root);
         group
             .issue_removal(&b.key(), &a.secrets.signing, NOW_MS)
             .expect("a member");
         take(&mut group, b, &admission);
-        assert!(group.limbo().contains(&limbo.key()));
+        assert!(group.limbo().contains(&unconfirmed.key()));
         let mut now_ms = NOW_MS + days * 24 * HOUR_MS;
         tick(&mut group, a, now_ms, true);
         while let Some(due_ms) = group.next_timer() {
@@ -184,7 +190,7 @@ fn limbo_key_that_was_never_heard_is_not_closed_however_long_its_admission_takes
 }
 
 #[test]
-fn only_sixteen_limbo_keys_are_closed_in_a_day() {
+fn only_sixteen_unconfirmed_keys_are_removed_in_a_day() {
     let people: Vec<Person> = (0..30).map(Person::new).collect();
     let (a, b) = (&people[0], &people[1]);
     let root = manifest(1, None, &[a, b], a);
@@ -192,11 +198,11 @@ fn only_sixteen_limbo_keys_are_closed_in_a_day() {
     group
         .issue_removal(&b.key(), &a.secrets.signing, NOW_MS)
         .expect("a member");
-    for puppet in &people[2..] {
+    for sybil in &people[2..] {
         take(
             &mut group,
-            puppet,
-            &manifest(2, Some(&root), &[a, b, puppet], b),
+            sybil,
+            &manifest(2, Some(&root), &[a, b, sybil], b),
         );
     }
     assert_eq!(group.limbo().len(), 28);
@@ -213,7 +219,7 @@ fn only_sixteen_limbo_keys_are_closed_in_a_day() {
 }
 
 #[test]
-fn more_than_sixteen_limbo_keys_of_one_manifest_take_one_merge_on_a_day_of_its_own() {
+fn merge_that_removes_over_sixteen_unconfirmed_keys_is_the_only_one_that_day() {
     let people: Vec<Person> = (0..36).map(Person::new).collect();
     let (a, b) = (&people[0], &people[1]);
     let root = manifest(1, None, &[a, b], a);
@@ -223,16 +229,16 @@ fn more_than_sixteen_limbo_keys_of_one_manifest_take_one_merge_on_a_day_of_its_o
         .expect("a member");
     let crowd: Vec<&Person> = people[..32].iter().collect();
     take(&mut group, &people[2], &manifest(2, Some(&root), &crowd, b));
-    for puppet in &people[32..] {
+    for sybil in &people[32..] {
         take(
             &mut group,
-            puppet,
-            &manifest(2, Some(&root), &[a, b, puppet], b),
+            sybil,
+            &manifest(2, Some(&root), &[a, b, sybil], b),
         );
     }
     // Every key sends a manifest, because silent keys are never removed.
-    for puppet in &people[3..32] {
-        take(&mut group, puppet, &manifest(2, Some(&root), &crowd, b));
+    for sybil in &people[3..32] {
+        take(&mut group, sybil, &manifest(2, Some(&root), &crowd, b));
     }
     assert_eq!(group.limbo().len(), 34);
     let before = group.current().version();
@@ -255,7 +261,7 @@ fn more_than_sixteen_limbo_keys_of_one_manifest_take_one_merge_on_a_day_of_its_o
 }
 
 #[test]
-fn overfull_group_drops_who_came_last_and_tells_the_admitter() {
+fn overfull_group_drops_the_newest_members_and_notifies_the_admitter() {
     let people: Vec<Person> = (0..34).map(Person::new).collect();
     let founders: Vec<&Person> = people[..31].iter().collect();
     let root = manifest(1, None, &founders, &people[0]);
@@ -313,7 +319,7 @@ fn removed_device_merges_nothing() {
 }
 
 #[test]
-fn whoever_first_hears_of_an_overfull_group_by_its_merge_is_told_whom_it_let_in_in_vain() {
+fn admission_dropped_by_another_members_merge_is_reported() {
     let people: Vec<Person> = (0..34).map(Person::new).collect();
     let founders: Vec<&Person> = people[..31].iter().collect();
     let root = manifest(1, None, &founders, &people[0]);
@@ -428,9 +434,9 @@ fn a_leave_of_an_overfull_group_waits_for_nothing_and_removes_nobody_else() {
     assert!(matches!(left, Ok(Leave::Issued)));
     assert!(group.is_removed());
     let sends = super::drained_sends(&mut group);
-    let told: std::collections::BTreeSet<_> = sends.iter().map(|(to, _)| *to).collect();
-    assert_eq!(told.len(), 33, "everybody else is told");
-    assert!(!told.contains(&leaver.key()));
+    let notified: std::collections::BTreeSet<_> = sends.iter().map(|(to, _)| *to).collect();
+    assert_eq!(notified.len(), 33, "everybody else is told");
+    assert!(!notified.contains(&leaver.key()));
 
     // The leaver's admitter doesn't mistake the leave for a dropped admission.
     let mut remaining = overfull(other);
@@ -460,9 +466,9 @@ fn one_firing_issues_six_merges_at_most() {
         .issue_removal(&b.key(), &a.secrets.signing, NOW_MS)
         .expect("a member");
     // Each Sybil key needs a merge of its own.
-    for puppet in &people[2..12] {
-        let void = manifest(2, Some(&root), &[a, b, puppet], b);
-        take(&mut group, puppet, &void);
+    for sybil in &people[2..12] {
+        let void = manifest(2, Some(&root), &[a, b, sybil], b);
+        take(&mut group, sybil, &void);
     }
     let due_ms = NOW_MS + 36 * HOUR_MS;
     tick(&mut group, a, due_ms, true);

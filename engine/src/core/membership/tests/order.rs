@@ -68,13 +68,13 @@ fn history(rng: &mut ChaCha8Rng, people: &[Person], root: &SignedManifest) -> Ve
 
 /// A member admits a Sybil key concurrently with its own removal, and then issues many leaves.
 fn leaving_for_ever(people: &[Person], root: &SignedManifest) -> Vec<SignedManifest> {
-    let (insider, remover, puppet) = (&people[1], &people[2], &people[FOUNDERS]);
+    let (insider, remover, sybil) = (&people[1], &people[2], &people[FOUNDERS]);
     let others = || {
         let founders = people[..FOUNDERS].iter();
         founders.filter(|who| who.key() != insider.key())
     };
-    let everybody: Vec<&Person> = others().chain([insider, puppet]).collect();
-    let left: Vec<&Person> = others().chain([puppet]).collect();
+    let everybody: Vec<&Person> = others().chain([insider, sybil]).collect();
+    let left: Vec<&Person> = others().chain([sybil]).collect();
     let without_insider: Vec<&Person> = others().collect();
     let admission = manifest(2, Some(root), &everybody, insider);
     let leaves = (3_u64..).take(2 * REMOVALS_PER_KEY_MAX).map(|version| {
@@ -99,7 +99,7 @@ fn outcome(people: &[Person], root: &SignedManifest, known: &[SignedManifest]) -
 }
 
 /// Delivers the manifests in several orders, and asserts that the outcome is always the same.
-fn assert_order_is_nothing(rng: &mut ChaCha8Rng, people: &[Person], known: &[SignedManifest]) {
+fn assert_order_independent(rng: &mut ChaCha8Rng, people: &[Person], known: &[SignedManifest]) {
     let founders: Vec<&Person> = people[..FOUNDERS].iter().collect();
     let root = manifest(1, None, &founders, &people[0]);
     let expected = outcome(people, &root, known);
@@ -113,14 +113,14 @@ fn assert_order_is_nothing(rng: &mut ChaCha8Rng, people: &[Person], known: &[Sig
 }
 
 #[test]
-fn any_order_of_what_lasting_issuers_signed_gives_the_same_members() {
+fn manifests_by_founders_give_the_same_members_in_any_order() {
     let people: Vec<Person> = (0..8).map(Person::new).collect();
     let founders: Vec<&Person> = people[..FOUNDERS].iter().collect();
     let root = manifest(1, None, &founders, &people[0]);
     for seed in 0..60 {
         let mut rng = ChaCha8Rng::seed_from_u64(seed);
         let known = history(&mut rng, &people, &root);
-        assert_order_is_nothing(&mut rng, &people, &known);
+        assert_order_independent(&mut rng, &people, &known);
     }
 }
 
@@ -131,14 +131,14 @@ fn leaving_again_and_again_hides_no_removal_by_another() {
     let root = manifest(1, None, &founders, &people[0]);
     let mut rng = ChaCha8Rng::seed_from_u64(1);
     let known = leaving_for_ever(&people, &root);
-    assert_order_is_nothing(&mut rng, &people, &known);
+    assert_order_independent(&mut rng, &people, &known);
     let mut group = joined(&people[0], &root);
     for manifest in &known {
         take(&mut group, &people[3], manifest);
     }
-    let puppet = people[FOUNDERS].key();
+    let sybil = people[FOUNDERS].key();
     assert!(
-        !group.view().contains_key(&puppet),
+        !group.view().contains_key(&sybil),
         "its remover's list stands"
     );
     let tomb = &group.snapshot().tombs[&people[1].key()];

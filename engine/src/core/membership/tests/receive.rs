@@ -69,8 +69,8 @@ fn issuer_decides_and_the_author_does_not() {
     let admission = manifest(2, Some(group.current()), &[a, b, c], b);
     take(&mut group, stranger, &admission);
     assert_eq!(listed(&group, &people), [0, 1, 2]);
-    let puppet = manifest(3, Some(&admission), &[a, b, c, stranger], stranger);
-    take(&mut group, a, &puppet);
+    let sybil = manifest(3, Some(&admission), &[a, b, c, stranger], stranger);
+    take(&mut group, a, &sybil);
     assert_eq!(listed(&group, &people), [0, 1, 2]);
     assert!(
         !group.has_ever_held(&stranger.key()),
@@ -101,7 +101,7 @@ fn repeated_manifest_changes_nothing() {
 }
 
 #[test]
-fn removed_issuer_is_heard_for_thirty_days() {
+fn manifests_of_a_removed_issuer_are_stored_only_within_thirty_days() {
     let [a, b, c] = Person::many();
     let mut group = founded(&a, &b);
     group
@@ -118,8 +118,8 @@ fn removed_issuer_is_heard_for_thirty_days() {
 }
 
 /// `other` removed `gone`, which then listed `sybil`.
-fn with_puppet(people: &[Person; 6]) -> (Membership, SignedManifest) {
-    let [me, gone, other, puppet, ..] = people;
+fn with_sybil(people: &[Person; 6]) -> (Membership, SignedManifest) {
+    let [me, gone, other, sybil, ..] = people;
     let root = manifest(1, None, &[me, gone, other], me);
     let mut group = joined(me, &root);
     take(
@@ -127,32 +127,32 @@ fn with_puppet(people: &[Person; 6]) -> (Membership, SignedManifest) {
         other,
         &manifest(2, Some(&root), &[me, other], other),
     );
-    let seed = manifest(2, Some(&root), &[me, gone, other, puppet], gone);
+    let seed = manifest(2, Some(&root), &[me, gone, other, sybil], gone);
     take_at(&mut group, gone, &seed, NOW_MS + DAY_MS);
-    assert!(group.limbo().contains(&puppet.key()));
+    assert!(group.limbo().contains(&sybil.key()));
     let _ = group.drain();
     (group, seed)
 }
 
 #[test]
-fn puppets_of_a_removed_device_remove_nobody_once_its_grace_has_ended() {
+fn sybil_keys_of_a_removed_device_remove_nobody_after_its_grace_period() {
     let people: [Person; 6] = Person::many();
-    let [me, gone, other, puppet, second, third] = &people;
+    let [me, gone, other, sybil, second, third] = &people;
     let end_ms = NOW_MS + 30 * DAY_MS;
 
     // The Sybil key issues a leave that also omits a member.
-    let (mut group, seed) = with_puppet(&people);
-    let leave = manifest(9, Some(&seed), &[me], puppet);
-    take_at(&mut group, puppet, &leave, end_ms + 1);
+    let (mut group, seed) = with_sybil(&people);
+    let leave = manifest(9, Some(&seed), &[me], sybil);
+    take_at(&mut group, sybil, &leave, end_ms + 1);
     assert_eq!(listed(&group, &people), [0, 2]);
     assert!(group.drain().0.is_empty(), "dropped");
 
     // Each Sybil key lists the next one, but none gets a grace period of its own.
-    let next = manifest(10, Some(&seed), &[me, gone, other, second], puppet);
-    take_at(&mut group, puppet, &next, end_ms - DAY_MS);
+    let next = manifest(10, Some(&seed), &[me, gone, other, second], sybil);
+    take_at(&mut group, sybil, &next, end_ms - DAY_MS);
     let last = manifest(11, Some(&next), &[me, other, second, third], second);
     take_at(&mut group, second, &last, end_ms - DAY_MS);
-    for (issuer, parent) in [(puppet, &seed), (second, &next), (third, &last)] {
+    for (issuer, parent) in [(sybil, &seed), (second, &next), (third, &last)] {
         let removal = manifest(12, Some(parent), &[me, issuer], issuer);
         let leave = manifest(13, Some(parent), &[me], issuer);
         for late in [&removal, &leave] {
@@ -162,9 +162,9 @@ fn puppets_of_a_removed_device_remove_nobody_once_its_grace_has_ended() {
     assert_eq!(listed(&group, &people), [0, 2]);
 
     // Within the grace period, a Sybil key can remove members just as the removed device can.
-    let (mut group, seed) = with_puppet(&people);
-    let leave = manifest(9, Some(&seed), &[me], puppet);
-    take_at(&mut group, puppet, &leave, end_ms);
+    let (mut group, seed) = with_sybil(&people);
+    let leave = manifest(9, Some(&seed), &[me], sybil);
+    take_at(&mut group, sybil, &leave, end_ms);
     assert_eq!(listed(&group, &people), [0]);
 }
 
@@ -172,7 +172,7 @@ fn puppets_of_a_removed_device_remove_nobody_once_its_grace_has_ended() {
 fn newcomer_of_a_removed_device_is_heard_again_once_somebody_lists_it() {
     let people: [Person; 6] = Person::many();
     let [me, gone, other, newcomer, second, _] = &people;
-    let (mut group, seed) = with_puppet(&people);
+    let (mut group, seed) = with_sybil(&people);
     let later_ms = NOW_MS + 31 * DAY_MS;
     let unheard = manifest(
         3,
@@ -208,7 +208,7 @@ fn history_by_a_device_that_left_is_taken_before_anybody_lists_it() {
 }
 
 #[test]
-fn stranger_can_park_only_so_many_and_keeps_nobody_out() {
+fn parked_manifests_of_a_stranger_are_capped_and_block_no_member() {
     let people: [Person; 4] = Person::many();
     let [a, b, c, stranger] = &people;
     let mut group = founded(a, b);
@@ -336,7 +336,7 @@ fn history_is_trusted_from_the_admitter_alone() {
 }
 
 #[test]
-fn admitter_that_was_removed_can_make_no_history() {
+fn history_from_a_removed_admitter_is_not_trusted() {
     let people: [Person; 6] = Person::many();
     let [a, b, other, me, stranger, invented] = &people;
     let first = manifest(1, None, &[a, b, other], a);
@@ -390,7 +390,7 @@ fn newcomer_whose_admitter_is_removed_at_once_still_agrees_with_the_others() {
 }
 
 #[test]
-fn hello_is_the_first_and_seen_the_last() {
+fn hello_records_a_senders_first_manifest_and_seen_its_last() {
     let [a, b, c] = Person::many();
     let mut group = founded(&a, &b);
     let root = group.current().clone();
@@ -412,7 +412,7 @@ fn hello_is_the_first_and_seen_the_last() {
 }
 
 #[test]
-fn removed_device_is_told_once_and_everybody_hears_who_did_it() {
+fn own_removal_is_reported_once_and_names_the_remover() {
     let [a, b, c] = Person::many();
     let root = manifest(1, None, &[&a, &b, &c], &a);
     let mut group = joined(&c, &root);
@@ -457,7 +457,7 @@ fn admission_names_the_admitter() {
 }
 
 #[test]
-fn no_version_can_end_the_counting() {
+fn maximum_version_gives_errors_instead_of_overflowing() {
     let [a, b, c] = Person::many();
     let mut group = founded(&a, &b);
     let root = group.current().clone();
@@ -482,7 +482,7 @@ fn no_version_can_end_the_counting() {
 }
 
 #[test]
-fn only_so_many_manifests_are_kept_before_the_anchor() {
+fn manifests_buffered_before_the_anchor_are_capped() {
     let [a, b, me] = Person::many();
     let genesis = manifest(1, None, &[&a, &b], &a);
     let anchor = manifest(2, Some(&genesis), &[&a, &b, &me], &a);
@@ -500,7 +500,7 @@ fn only_so_many_manifests_are_kept_before_the_anchor() {
 }
 
 #[test]
-fn a_manifest_that_never_knew_this_device_removes_nobody_and_is_mended() {
+fn concurrent_manifest_without_this_device_removes_nobody_and_needs_a_merge() {
     let people: [Person; 4] = Person::many();
     let [a, b, me, other] = &people;
     let base = manifest(1, None, &[a, b], a);
@@ -516,7 +516,7 @@ fn a_manifest_that_never_knew_this_device_removes_nobody_and_is_mended() {
 }
 
 #[test]
-fn older_equal_and_losing_manifests_are_taken_in_silence() {
+fn older_equal_and_losing_manifests_are_accepted_without_error() {
     let people: [Person; 5] = Person::many();
     let [a, b, c, d, e] = &people;
     let mut group = founded(a, b);

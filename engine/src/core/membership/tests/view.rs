@@ -23,7 +23,7 @@ fn keys(people: &[&Person]) -> BTreeSet<SigningPublic> {
 }
 
 /// Rows to which the removals that compute finds have been added.
-fn settled(mut rows: MembershipSnapshot, me: &Person) -> (MembershipSnapshot, Standing) {
+fn with_removals(mut rows: MembershipSnapshot, me: &Person) -> (MembershipSnapshot, Standing) {
     let (standing, removals) = compute(&rows, &me.key());
     for (key, removal) in removals {
         rows.apply(&MembershipChange::RemovalStored {
@@ -60,7 +60,7 @@ fn child_by_somebody_its_parent_does_not_list_is_parked() {
     assert!(!standing.accepted.contains(&child.hash()));
     assert_eq!(members(&standing), keys(&[&a, &b]));
     assert!(
-        standing.limbo.is_empty(),
+        standing.unconfirmed.is_empty(),
         "parked manifests put nobody in limbo"
     );
 }
@@ -75,7 +75,7 @@ fn child_without_a_higher_version_is_parked() {
 }
 
 #[test]
-fn unknown_parent_is_forgiven_to_anybody_ever_listed() {
+fn manifest_with_unknown_parent_is_accepted_if_its_issuer_was_ever_listed() {
     let [a, b, c, stranger] = Person::many();
     let root = manifest(1, None, &[&a, &b], &a);
     let missing = manifest(2, Some(&root), &[&a, &b], &a);
@@ -97,7 +97,7 @@ fn trusted_history_is_accepted_whatever_its_issuer() {
         manifest: old.clone(),
         trusted: true,
     });
-    let (_, standing) = settled(rows, &c);
+    let (_, standing) = with_removals(rows, &c);
     assert!(standing.accepted.contains(&old.hash()));
     assert_eq!(
         members(&standing),
@@ -108,28 +108,28 @@ fn trusted_history_is_accepted_whatever_its_issuer() {
 
 #[test]
 fn removed_issuer_adds_only_what_the_remover_confirms() {
-    let [a, b, puppet, known] = Person::many();
+    let [a, b, sybil, known] = Person::many();
     let root = manifest(1, None, &[&a, &b], &a);
-    let bad = manifest(2, Some(&root), &[&a, &b, &puppet, &known], &b);
+    let bad = manifest(2, Some(&root), &[&a, &b, &sybil, &known], &b);
     let removal = manifest(2, Some(&root), &[&a, &known], &a);
-    let (_, standing) = settled(rows(&root, &[&bad, &removal]), &a);
+    let (_, standing) = with_removals(rows(&root, &[&bad, &removal]), &a);
     assert_eq!(members(&standing), keys(&[&a, &known]));
-    assert_eq!(standing.limbo, keys(&[&puppet]));
+    assert_eq!(standing.unconfirmed, keys(&[&sybil]));
 }
 
 #[test]
-fn what_the_remover_had_seen_stands() {
+fn admission_that_precedes_the_admitters_removal_stays_valid() {
     let [a, b, c] = Person::many();
     let root = manifest(1, None, &[&a, &b], &a);
     let admission = manifest(2, Some(&root), &[&a, &b, &c], &b);
     let removal = manifest(3, Some(&admission), &[&a, &c], &a);
-    let (_, standing) = settled(rows(&root, &[&admission, &removal]), &a);
+    let (_, standing) = with_removals(rows(&root, &[&admission, &removal]), &a);
     assert_eq!(members(&standing), keys(&[&a, &c]));
-    assert!(standing.limbo.is_empty());
+    assert!(standing.unconfirmed.is_empty());
 }
 
 #[test]
-fn remover_list_that_was_folded_away_confirms_nothing() {
+fn compacted_removal_confirms_no_admission() {
     let [a, b, c] = Person::many();
     let root = manifest(1, None, &[&a, &b], &a);
     let admission = manifest(2, Some(&root), &[&a, &b, &c], &b);
@@ -144,13 +144,13 @@ fn remover_list_that_was_folded_away_confirms_nothing() {
 }
 
 #[test]
-fn puppets_of_a_puppet_get_nothing() {
-    let [a, b, puppet, second] = Person::many();
+fn keys_listed_by_a_sybil_key_get_no_authority() {
+    let [a, b, sybil, second] = Person::many();
     let root = manifest(1, None, &[&a, &b], &a);
-    let bad = manifest(2, Some(&root), &[&a, &b, &puppet], &b);
-    let worse = manifest(3, Some(&bad), &[&puppet, &second], &puppet);
+    let bad = manifest(2, Some(&root), &[&a, &b, &sybil], &b);
+    let worse = manifest(3, Some(&bad), &[&sybil, &second], &sybil);
     let removal = manifest(2, Some(&root), &[&a], &a);
-    let (_, standing) = settled(rows(&root, &[&bad, &worse, &removal]), &a);
+    let (_, standing) = with_removals(rows(&root, &[&bad, &worse, &removal]), &a);
     assert_eq!(members(&standing), keys(&[&a]));
     assert!(!standing.counting.contains(&worse.hash()));
 }
@@ -161,16 +161,16 @@ fn joiner_admitted_after_its_admitter_was_removed_is_not_listed() {
     let base = manifest(1, None, &[&a, &b], &a);
     let anchor = manifest(2, Some(&base), &[&a, &b, &me], &b);
     let removal = manifest(2, Some(&base), &[&a], &a);
-    let (_, unknown) = settled(rows(&anchor, &[]), &me);
+    let (_, unknown) = with_removals(rows(&anchor, &[]), &me);
     assert_eq!(members(&unknown), keys(&[&a, &b, &me]));
     let mut rows = rows(&anchor, &[&removal]);
     rows.apply(&MembershipChange::ManifestStored {
         manifest: base,
         trusted: true,
     });
-    let (_, standing) = settled(rows, &me);
+    let (_, standing) = with_removals(rows, &me);
     assert_eq!(members(&standing), keys(&[&a]));
-    assert_eq!(standing.limbo, keys(&[&me]), "in limbo, not removed");
+    assert_eq!(standing.unconfirmed, keys(&[&me]), "in limbo, not removed");
 }
 
 #[test]
@@ -179,26 +179,26 @@ fn joiner_admitted_before_its_admitter_was_removed_stays() {
     let base = manifest(1, None, &[&a, &b], &a);
     let anchor = manifest(2, Some(&base), &[&a, &b, &me], &b);
     let removal = manifest(3, Some(&anchor), &[&a, &me], &a);
-    let (_, standing) = settled(rows(&anchor, &[&removal]), &me);
+    let (_, standing) = with_removals(rows(&anchor, &[&removal]), &me);
     assert_eq!(members(&standing), keys(&[&a, &me]));
 }
 
 #[test]
-fn all_members_of_a_genesis_stand() {
+fn genesis_members_stay_when_the_founder_is_removed() {
     let [a, b, c] = Person::many();
     let genesis = manifest(1, None, &[&a, &b, &c], &a);
     let removal = manifest(2, Some(&genesis), &[&b, &c], &b);
-    let (_, standing) = settled(rows(&genesis, &[&removal]), &c);
+    let (_, standing) = with_removals(rows(&genesis, &[&removal]), &c);
     assert_eq!(members(&standing), keys(&[&b, &c]));
 }
 
 #[test]
-fn removals_at_the_same_time_both_stand() {
+fn concurrent_removals_both_apply() {
     let [a, b, c] = Person::many();
     let root = manifest(1, None, &[&a, &b, &c], &a);
     let one = manifest(2, Some(&root), &[&a, &c], &a);
     let two = manifest(2, Some(&root), &[&b, &c], &b);
-    let (_, standing) = settled(rows(&root, &[&one, &two]), &c);
+    let (_, standing) = with_removals(rows(&root, &[&one, &two]), &c);
     assert_eq!(members(&standing), keys(&[&c]));
 }
 
@@ -207,7 +207,7 @@ fn stranger_removes_nobody() {
     let [a, b, stranger] = Person::many();
     let root = manifest(1, None, &[&a, &b], &a);
     let removal = manifest(2, Some(&root), &[&a, &stranger], &stranger);
-    let (rows, standing) = settled(rows(&root, &[&removal]), &a);
+    let (rows, standing) = with_removals(rows(&root, &[&removal]), &a);
     assert!(rows.tombs.is_empty());
     assert_eq!(members(&standing), keys(&[&a, &b]));
 }
@@ -220,7 +220,7 @@ fn removals_of_one_key_are_bounded() {
         .map(|version| manifest(version, Some(&root), &[&a], &a))
         .collect();
     let removals: Vec<_> = removals.iter().collect();
-    let (rows, standing) = settled(rows(&root, &removals), &a);
+    let (rows, standing) = with_removals(rows(&root, &removals), &a);
     let tomb = rows.tombs.get(&b.key()).expect("removed");
     assert_eq!(tomb.removals.len(), REMOVALS_PER_KEY_MAX);
     assert_eq!(members(&standing), keys(&[&a]));
@@ -232,7 +232,7 @@ fn leave_is_taken_without_its_parent() {
     let root = manifest(1, None, &[&a, &b, &c], &a);
     let missing = manifest(2, Some(&root), &[&a, &b, &c], &b);
     let leave = manifest(3, Some(&missing), &[&a, &b], &c);
-    let (_, standing) = settled(rows(&root, &[&leave]), &a);
+    let (_, standing) = with_removals(rows(&root, &[&leave]), &a);
     assert_eq!(members(&standing), keys(&[&a, &b]));
     assert_eq!(standing.tip, Some(leave.hash()));
     assert_eq!(
@@ -248,10 +248,10 @@ fn higher_version_wins_and_then_the_lower_hash() {
     let root = manifest(1, None, &[&a, &b], &a);
     let one = manifest(2, Some(&root), &[&a, &b, &c], &a);
     let two = manifest(2, Some(&root), &[&a, &b, &d], &b);
-    let (_, tied) = settled(rows(&root, &[&one, &two]), &a);
+    let (_, tied) = with_removals(rows(&root, &[&one, &two]), &a);
     assert_eq!(tied.winner, Some(one.hash().min(two.hash())));
     let three = manifest(3, Some(&one), &[&a, &b, &c, &d], &a);
-    let (_, merged) = settled(rows(&root, &[&one, &two, &three]), &a);
+    let (_, merged) = with_removals(rows(&root, &[&one, &two, &three]), &a);
     assert_eq!(merged.winner, Some(three.hash()));
 }
 
@@ -302,13 +302,13 @@ fn descent_is_known_as_soon_as_versions_tell() {
 #[test]
 fn another_leave_of_a_removed_device_names_nobody_new() {
     let people: [Person; 4] = Person::many();
-    let [a, b, rogue, puppet] = &people;
+    let [a, b, rogue, sybil] = &people;
     let root = manifest(1, None, &[a, b, rogue], a);
     let leave = manifest(50, Some(&root), &[a, b], rogue);
     for version in [2, 49, 51, 900] {
         let mut group = joined(a, &root);
         take(&mut group, rogue, &leave);
-        let other = manifest(version, Some(&root), &[a, b, puppet], rogue);
+        let other = manifest(version, Some(&root), &[a, b, sybil], rogue);
         take(&mut group, rogue, &other);
         assert_eq!(listed(&group, &people), [0, 1], "version {version}");
     }

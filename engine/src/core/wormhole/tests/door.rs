@@ -10,7 +10,7 @@ type Stored = (String, String, String, Option<u64>);
 
 /// The server.
 #[derive(Default)]
-pub(super) struct Door {
+pub(super) struct Server {
     /// Whether it knows numbers and deletes.
     pub(super) is_ours: bool,
     pub(super) stored: Vec<Stored>,
@@ -40,7 +40,7 @@ struct Conversation {
     out: Vec<String>,
 }
 
-impl Door {
+impl Server {
     /// A new one, with or without numbers and deletes.
     pub(super) fn new(is_ours: bool) -> Self {
         Self {

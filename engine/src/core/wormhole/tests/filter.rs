@@ -4,50 +4,50 @@ use sealpost_protocol::wormhole::{Application, WormholeKey};
 
 use super::super::step::{Start, WormholeEnd};
 use super::super::timing;
-use super::door::Door;
+use super::door::Server;
 use super::peer::{Peer, run};
 
-pub(super) fn lasting() -> (Door, Peer, Peer) {
-    let mut door = Door::new(true);
+pub(super) fn lasting() -> (Server, Peer, Peer) {
+    let mut server = Server::new(true);
     let seed = || Start::Seed(WormholeKey::from_bytes([5; 32]));
     let mut a = Peer::new(Application::Lasting, seed(), 1);
     let mut b = Peer::new(Application::Lasting, seed(), 2);
-    run(&mut door, &mut [&mut a, &mut b], 0);
-    (door, a, b)
+    run(&mut server, &mut [&mut a, &mut b], 0);
+    (server, a, b)
 }
 
-pub(super) fn say(door: &mut Door, peer: &mut Peer, count: usize) {
+pub(super) fn say(server: &mut Server, peer: &mut Peer, count: usize) {
     for number in 0..count {
         let text = format!("message {number}");
-        peer.say(door, text.as_bytes(), 0).unwrap();
+        peer.say(server, text.as_bytes(), 0).unwrap();
     }
 }
 
 #[test]
 fn a_mailbox_of_acknowledged_messages_is_empty() {
-    let (mut door, mut a, mut b) = lasting();
+    let (mut server, mut a, mut b) = lasting();
     for _ in 0..10 {
-        say(&mut door, &mut a, 1_000);
-        run(&mut door, &mut [&mut a, &mut b], 0);
-        assert_eq!(door.stored, []);
+        say(&mut server, &mut a, 1_000);
+        run(&mut server, &mut [&mut a, &mut b], 0);
+        assert_eq!(server.stored, []);
     }
     assert_eq!(b.store.arrived.len(), 10_000);
-    assert_eq!(door.acked.len(), 1);
+    assert_eq!(server.acked.len(), 1);
 }
 
 #[test]
 fn too_many_held_messages_are_dropped_and_fetched_again() {
-    let (mut door, mut a, mut b) = lasting();
+    let (mut server, mut a, mut b) = lasting();
     let count = timing::HELD_MESSAGES_MAX + 24;
-    b.lose(&mut door, 0);
-    while a.store.arrived.is_empty() && door.stored.len() < count {
-        say(&mut door, &mut a, 100);
-        run(&mut door, &mut [&mut a], 0);
+    b.lose(&mut server, 0);
+    while a.store.arrived.is_empty() && server.stored.len() < count {
+        say(&mut server, &mut a, 100);
+        run(&mut server, &mut [&mut a], 0);
     }
-    b.tick(&mut door, 100_000);
+    b.tick(&mut server, 100_000);
     // The first message comes last: welcome, then ack and opened, then messages.
-    while b.take(&mut door, 0, 100_000) {
-        let Some(waiting) = b.line.and_then(|line| door.waiting(line)) else {
+    while b.take(&mut server, 0, 100_000) {
+        let Some(waiting) = b.line.and_then(|line| server.waiting(line)) else {
             break;
         };
         if waiting
@@ -61,8 +61,8 @@ fn too_many_held_messages_are_dropped_and_fetched_again() {
     }
     assert!(b.line.is_none(), "it opens the mailbox again");
     assert!(b.store.arrived.len() < count);
-    run(&mut door, &mut [&mut a, &mut b], 300_000);
-    assert_eq!((b.store.arrived.len(), b.store.missed), (door_count(&a), 0));
+    run(&mut server, &mut [&mut a, &mut b], 300_000);
+    assert_eq!((b.store.arrived.len(), b.store.missed), (sent_count(&a), 0));
     assert!(!b.machine.is_holding());
 }
 
@@ -74,19 +74,19 @@ fn more_than_can_be_held_behind_a_gap_comes_and_the_gap_is_said() {
     let long = timing::HELD_BYTES_MAX / 4;
     for (count, bytes) in [(timing::HELD_MESSAGES_MAX * 2 + 500, 1), (7, long)] {
         for (gap, gaps) in [(0, 1), (3, 1), (0, 2), (3, 2)] {
-            let (mut door, mut a, mut b) = lasting();
-            b.lose(&mut door, 0);
+            let (mut server, mut a, mut b) = lasting();
+            b.lose(&mut server, 0);
             for _ in 0..count {
-                a.say(&mut door, &vec![b'x'; bytes], 0).unwrap();
+                a.say(&mut server, &vec![b'x'; bytes], 0).unwrap();
             }
-            run(&mut door, &mut [&mut a], 0);
+            run(&mut server, &mut [&mut a], 0);
             let mut lost = vec![gap as u64];
             if gaps == 2 {
                 lost.push(count as u64 - 2);
             }
-            door.stored.retain(|row| !lost.contains(&row.3.unwrap()));
+            server.stored.retain(|row| !lost.contains(&row.3.unwrap()));
             for round in 1..10 {
-                run(&mut door, &mut [&mut a, &mut b], round * 100_000);
+                run(&mut server, &mut [&mut a, &mut b], round * 100_000);
             }
             let numbers = b.store.arrived.iter().map(|row| row.0);
             let expected = (0..count as u64).filter(|number| !lost.contains(number));
@@ -96,7 +96,7 @@ fn more_than_can_be_held_behind_a_gap_comes_and_the_gap_is_said() {
                 b.store.arrived.len()
             );
             assert_eq!((b.store.missed, b.end()), (gaps, None));
-            assert_eq!(door.stored, []);
+            assert_eq!(server.stored, []);
             assert!(!b.machine.is_holding());
         }
     }
@@ -105,48 +105,48 @@ fn more_than_can_be_held_behind_a_gap_comes_and_the_gap_is_said() {
 /// A server without numbers has forgotten some: what comes behind isn't held for ever.
 #[test]
 fn a_gap_at_a_server_without_numbers_is_said_too() {
-    let (mut door, mut a, mut b) = lasting();
+    let (mut server, mut a, mut b) = lasting();
     for peer in [&mut a, &mut b] {
-        peer.lose(&mut door, 0);
+        peer.lose(&mut server, 0);
     }
-    door.is_ours = false;
-    run(&mut door, &mut [&mut a], 100_000);
-    say(&mut door, &mut a, 5);
-    run(&mut door, &mut [&mut a], 100_000);
-    door.stored.retain(|row| row.1 != "1" && row.1 != "2");
-    run(&mut door, &mut [&mut a, &mut b], 200_000);
+    server.is_ours = false;
+    run(&mut server, &mut [&mut a], 100_000);
+    say(&mut server, &mut a, 5);
+    run(&mut server, &mut [&mut a], 100_000);
+    server.stored.retain(|row| row.1 != "1" && row.1 != "2");
+    run(&mut server, &mut [&mut a, &mut b], 200_000);
     let numbers: Vec<_> = b.store.arrived.iter().map(|row| row.0).collect();
     assert_eq!((numbers, b.store.missed), (vec![0, 3, 4], 2));
 }
 
-fn door_count(a: &Peer) -> usize {
+fn sent_count(a: &Peer) -> usize {
     usize::try_from(a.store.row.as_ref().unwrap().next_number).unwrap()
 }
 
 #[test]
 fn a_state_that_was_set_back_stops() {
-    let (mut door, mut a, mut b) = lasting();
+    let (mut server, mut a, mut b) = lasting();
     let old = a.store.row.clone();
     let old_b = b.store.row.clone();
-    say(&mut door, &mut a, 2);
-    run(&mut door, &mut [&mut a, &mut b], 0);
+    say(&mut server, &mut a, 2);
+    run(&mut server, &mut [&mut a, &mut b], 0);
     for (peer, old) in [(&mut a, old), (&mut b, old_b)] {
         peer.store.row = old;
         peer.store.row.as_mut().unwrap().peer = peer.machine.row().peer.clone();
-        peer.restart(&mut door, 0);
-        run(&mut door, &mut [&mut *peer], 0);
+        peer.restart(&mut server, 0);
+        run(&mut server, &mut [&mut *peer], 0);
         assert_eq!(peer.end(), Some(WormholeEnd::SetBack));
     }
 }
 
 #[test]
 fn a_silent_server_is_left_and_found_again() {
-    let (mut door, mut a, mut b) = lasting();
+    let (mut server, mut a, mut b) = lasting();
     let silent = a.machine.next_timer().unwrap();
     assert_eq!(silent, timing::PING_INTERVAL_MS);
     a.machine.handle_timer(timing::SILENCE_MS, &mut a.rng);
-    a.settle(&mut door, timing::SILENCE_MS);
+    a.run_step(&mut server, timing::SILENCE_MS);
     assert_eq!(a.line, None);
-    run(&mut door, &mut [&mut a, &mut b], 2 * timing::SILENCE_MS);
+    run(&mut server, &mut [&mut a, &mut b], 2 * timing::SILENCE_MS);
     assert!(a.line.is_some());
 }

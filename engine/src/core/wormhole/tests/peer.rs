@@ -8,7 +8,7 @@ use super::super::step::{
     WormholeRow, WormholeSnapshot, WormholeStep,
 };
 use super::super::{SendError, Wormhole};
-use super::door::Door;
+use super::door::Server;
 use sealpost_protocol::wormhole::{Application, WormholeCode};
 
 /// What outlives a crash.
@@ -87,23 +87,23 @@ impl Peer {
     }
 
     /// Commits the pending changes and runs the effects, unless a simulated crash intervenes.
-    pub(super) fn settle(&mut self, door: &mut Door, now_ms: u64) {
+    pub(super) fn run_step(&mut self, server: &mut Server, now_ms: u64) {
         let WormholeStep { changes, effects } = self.machine.drain();
         match self.crash.take() {
-            Some(Crash::BeforeCommit) => return self.restart(door, now_ms),
+            Some(Crash::BeforeCommit) => return self.restart(server, now_ms),
             Some(Crash::BehindCommit) => {
                 self.store.commit(changes);
-                return self.restart(door, now_ms);
+                return self.restart(server, now_ms);
             }
             None => self.store.commit(changes),
         }
         for effect in effects {
             match effect {
                 WormholeEffect::Connect => {
-                    self.line = Some(door.connect());
+                    self.line = Some(server.connect());
                     self.machine.handle_connected(now_ms);
                 }
-                WormholeEffect::Disconnect => self.cut(door),
+                WormholeEffect::Disconnect => self.cut(server),
                 WormholeEffect::Send(frame) => {
                     self.frames += 1;
                     let text = frame.encode(self.frames);
@@ -111,7 +111,7 @@ impl Peer {
                         continue;
                     }
                     if let Some(line) = self.line {
-                        door.hear(line, &text);
+                        server.hear(line, &text);
                     }
                 }
                 WormholeEffect::Tell(event) => self.events.push(event),
@@ -119,37 +119,37 @@ impl Peer {
         }
     }
 
-    fn cut(&mut self, door: &mut Door) {
+    fn cut(&mut self, server: &mut Server) {
         if let Some(line) = self.line.take() {
-            door.lose(line);
+            server.lose(line);
         }
     }
 
     /// The process ends and another one begins.
-    pub(super) fn restart(&mut self, door: &mut Door, now_ms: u64) {
-        self.cut(door);
+    pub(super) fn restart(&mut self, server: &mut Server, now_ms: u64) {
+        self.cut(server);
         let row = self.store.row.clone().unwrap();
         let outbox = self.store.outbox.clone();
         let snapshot = WormholeSnapshot { row, outbox };
         self.machine = Wormhole::restore(snapshot, self.deadline_ms, now_ms);
     }
 
-    pub(super) fn lose(&mut self, door: &mut Door, now_ms: u64) {
+    pub(super) fn lose(&mut self, server: &mut Server, now_ms: u64) {
         if self.line.is_some() {
-            self.cut(door);
+            self.cut(server);
             self.machine.handle_lost(now_ms, &mut self.rng);
-            self.settle(door, now_ms);
+            self.run_step(server, now_ms);
         }
     }
 
-    pub(super) fn tick(&mut self, door: &mut Door, now_ms: u64) {
+    pub(super) fn tick(&mut self, server: &mut Server, now_ms: u64) {
         self.machine.handle_timer(now_ms, &mut self.rng);
-        self.settle(door, now_ms);
+        self.run_step(server, now_ms);
     }
 
     /// Takes the frame at a place of what waits for it; whether there was one.
-    pub(super) fn take(&mut self, door: &mut Door, place: usize, now_ms: u64) -> bool {
-        let Some(waiting) = self.line.and_then(|line| door.waiting(line)) else {
+    pub(super) fn take(&mut self, server: &mut Server, place: usize, now_ms: u64) -> bool {
+        let Some(waiting) = self.line.and_then(|line| server.waiting(line)) else {
             return false;
         };
         if place >= waiting.len() {
@@ -157,24 +157,24 @@ impl Peer {
         }
         let text = waiting.remove(place);
         self.machine.handle_frame(&text, now_ms, &mut self.rng);
-        self.settle(door, now_ms);
+        self.run_step(server, now_ms);
         true
     }
 
     pub(super) fn say(
         &mut self,
-        door: &mut Door,
+        server: &mut Server,
         text: &[u8],
         now_ms: u64,
     ) -> Result<u64, SendError> {
         let sent = self.machine.send(text, &mut self.rng);
-        self.settle(door, now_ms);
+        self.run_step(server, now_ms);
         sent
     }
 
-    pub(super) fn close(&mut self, door: &mut Door, end: WormholeEnd, now_ms: u64) {
+    pub(super) fn close(&mut self, server: &mut Server, end: WormholeEnd, now_ms: u64) {
         self.machine.close(end, now_ms, &mut self.rng);
-        self.settle(door, now_ms);
+        self.run_step(server, now_ms);
     }
 
     pub(super) fn code(&self) -> Option<WormholeCode> {
@@ -187,12 +187,12 @@ impl Peer {
 }
 
 /// Lets everything that waits arrive, until nothing waits any more.
-pub(super) fn run(door: &mut Door, peers: &mut [&mut Peer], now_ms: u64) {
+pub(super) fn run(server: &mut Server, peers: &mut [&mut Peer], now_ms: u64) {
     for _ in 0..10_000 {
         let mut is_quiet = true;
         for peer in peers.iter_mut() {
-            peer.tick(door, now_ms);
-            while peer.take(door, 0, now_ms) {
+            peer.tick(server, now_ms);
+            while peer.take(server, 0, now_ms) {
                 is_quiet = false;
             }
         }
@@ -204,12 +204,12 @@ pub(super) fn run(door: &mut Door, peers: &mut [&mut Peer], now_ms: u64) {
 }
 
 /// Two sides that have the same code, and everything arrived.
-pub(super) fn two(is_ours: bool) -> (Door, Peer, Peer) {
-    let mut door = Door::new(is_ours);
+pub(super) fn two(is_ours: bool) -> (Server, Peer, Peer) {
+    let mut server = Server::new(is_ours);
     let mut a = Peer::new(Application::Transfer, Start::Allocate, 1);
-    run(&mut door, &mut [&mut a], 0);
+    run(&mut server, &mut [&mut a], 0);
     let code = a.code().unwrap();
     let mut b = Peer::new(Application::Transfer, Start::Code(code), 2);
-    run(&mut door, &mut [&mut a, &mut b], 0);
-    (door, a, b)
+    run(&mut server, &mut [&mut a, &mut b], 0);
+    (server, a, b)
 }
