@@ -11,11 +11,11 @@ use super::{KnownManifest, Membership, MembershipChange, MembershipEffect, Membe
 mod cohesion;
 mod compaction;
 mod issue;
-mod limbo;
 mod merge;
 mod order;
 mod receive;
 mod restore;
+mod unconfirmed;
 mod view;
 
 /// A time to start from.

@@ -4,8 +4,8 @@ use sealpost_protocol::wormhole::{Application, WormholeCode};
 
 use super::super::step::{Start, WormholeEffect, WormholeEnd, WormholeEvent};
 use super::super::{SendError, timing};
-use super::door::Server;
 use super::peer::{Peer, run, two};
+use super::server::Server;
 
 fn guess(server: &mut Server, code: &str, seed: u64, others: &mut [&mut Peer]) -> Peer {
     let code = WormholeCode::parse(code).unwrap();

@@ -4,8 +4,8 @@ use sealpost_protocol::wormhole::{Application, WormholeKey};
 
 use super::super::step::{Start, WormholeEnd};
 use super::super::timing;
-use super::door::Server;
 use super::peer::{Peer, run};
+use super::server::Server;
 
 pub(super) fn lasting() -> (Server, Peer, Peer) {
     let mut server = Server::new(true);

@@ -2,9 +2,9 @@
 
 use super::super::step::{WormholeEnd, WormholeEvent};
 use super::super::{SendError, WormholeTrouble, timing};
-use super::door::Server;
 use super::filter::{lasting, say};
 use super::peer::{Peer, run};
+use super::server::Server;
 
 const LATER_MS: u64 = 100_000;
 

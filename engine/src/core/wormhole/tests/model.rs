@@ -5,8 +5,8 @@ use proptest::prelude::*;
 use sealpost_protocol::wormhole::{Application, WormholeKey};
 
 use super::super::step::{Start, WormholeEnd};
-use super::door::Server;
 use super::peer::{Crash, Peer, run};
+use super::server::Server;
 
 /// One thing that happens, to the side that the number says.
 #[derive(Clone, Copy, Debug)]

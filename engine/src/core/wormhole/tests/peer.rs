@@ -8,7 +8,7 @@ use super::super::step::{
     WormholeRow, WormholeSnapshot, WormholeStep,
 };
 use super::super::{SendError, Wormhole};
-use super::door::Server;
+use super::server::Server;
 use sealpost_protocol::wormhole::{Application, WormholeCode};
 
 /// What outlives a crash.

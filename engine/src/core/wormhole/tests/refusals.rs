@@ -8,7 +8,7 @@ use super::filter::{lasting, say};
 use super::peer::{Peer, run, two};
 
 /// Time passes until everything that was put off was tried again.
-fn pass(server: &mut super::door::Server, peers: &mut [&mut Peer], from_ms: u64) {
+fn pass(server: &mut super::server::Server, peers: &mut [&mut Peer], from_ms: u64) {
     for step in 0..4 {
         run(server, peers, from_ms + step * 2 * timing::RECONNECT_MAX_MS);
     }
