@@ -1,8 +1,7 @@
-//! In which order, and when, the addresses of one host are tried.
+//! Schedules connection attempts to the addresses of one host (RFC 8305, "Happy Eyeballs").
 //!
-//! Owns the schedule (RFC 8305, "Happy Eyeballs"): the families take turns, the next address
-//! is tried a moment after the one before, beside it, and at once when one has failed. Opens
-//! nothing: it is told what happens and says what to begin.
+//! IPv4 and IPv6 addresses alternate. Each attempt starts a short delay after the previous one and
+//! runs in parallel with it, or starts immediately when one fails. The caller opens the sockets.
 
 use std::collections::VecDeque;
 use std::net::SocketAddr;
@@ -16,10 +15,10 @@ pub(crate) struct Attempts {
 }
 
 impl Attempts {
-    /// Begins at `now_ms` with these addresses, in the order in which the system prefers them.
+    /// Creates the schedule. `addresses` must be in the system's order of preference.
     pub(crate) fn new(addresses: Vec<SocketAddr>, stagger_ms: u64, now_ms: u64) -> Self {
         Self {
-            waiting: taking_turns(addresses),
+            waiting: interleave_families(addresses),
             running: 0,
             next_ms: now_ms,
             stagger_ms,
@@ -37,26 +36,25 @@ impl Attempts {
         Some(address)
     }
 
-    /// One of those that were begun has failed: the next needn't wait for it.
+    /// Records that a running attempt failed, which makes the next attempt due immediately.
     pub(crate) fn handle_failed(&mut self, now_ms: u64) {
         self.running = self.running.saturating_sub(1);
         self.next_ms = now_ms;
     }
 
-    /// When the next one is to be begun, whatever becomes of the others.
+    /// When the next attempt is due, or `None` if every address has been tried.
     pub(crate) fn next_wakeup(&self) -> Option<u64> {
         (!self.waiting.is_empty()).then_some(self.next_ms)
     }
 
-    /// Whether all have failed.
+    /// Whether the attempts on all addresses have failed.
     pub(crate) fn is_over(&self) -> bool {
         self.running == 0 && self.waiting.is_empty()
     }
 }
 
-/// The addresses, each once, with the two families taking turns; the family that the system
-/// prefers begins.
-fn taking_turns(addresses: Vec<SocketAddr>) -> VecDeque<SocketAddr> {
+/// Removes duplicates and alternates IPv4 and IPv6, starting with the first address's family.
+fn interleave_families(addresses: Vec<SocketAddr>) -> VecDeque<SocketAddr> {
     let mut once = Vec::with_capacity(addresses.len());
     for address in addresses {
         if !once.contains(&address) {
@@ -96,15 +94,15 @@ mod tests {
 
     #[test]
     fn the_families_take_turns_and_the_preferred_one_begins() {
-        let order = taking_turns(vec![v6(1), v6(2), v6(3), v4(1), v6(1), v4(2)]);
+        let order = interleave_families(vec![v6(1), v6(2), v6(3), v4(1), v6(1), v4(2)]);
         assert_eq!(order, [v6(1), v4(1), v6(2), v4(2), v6(3)]);
-        let order = taking_turns(vec![v4(1), v6(1)]);
+        let order = interleave_families(vec![v4(1), v6(1)]);
         assert_eq!(order, [v4(1), v6(1)]);
-        assert!(taking_turns(Vec::new()).is_empty());
+        assert!(interleave_families(Vec::new()).is_empty());
     }
 
     #[test]
-    fn a_silent_address_holds_the_next_up_for_a_moment_and_a_failed_one_not_at_all() {
+    fn next_attempt_starts_after_the_stagger_or_right_after_a_failure() {
         let mut attempts = Attempts::new(vec![v4(1), v4(2), v4(3)], STAGGER, 1_000);
         assert_eq!(attempts.next(1_000), Some(v4(1)));
         assert_eq!(attempts.next(1_249), None);
@@ -120,13 +118,12 @@ mod tests {
     }
 
     #[test]
-    fn a_host_without_an_address_is_over_at_once() {
+    fn host_without_addresses_fails_immediately() {
         assert!(Attempts::new(Vec::new(), STAGGER, 0).is_over());
     }
 
     proptest! {
-        /// Every address is tried once, none later than its place in the order says, and it is
-        /// over when all have failed and no sooner.
+        /// Each address is tried once and on schedule, and dialling ends only when all have failed.
         #[test]
         fn every_address_is_tried_once_and_in_time(
             hosts in proptest::collection::vec((any::<bool>(), 0..6_u8), 1..12),
@@ -136,7 +133,7 @@ mod tests {
                 .iter()
                 .map(|(is_v6, last)| if *is_v6 { v6((*last).into()) } else { v4(*last) })
                 .collect();
-            let expected = taking_turns(addresses.clone());
+            let expected = interleave_families(addresses.clone());
             let mut attempts = Attempts::new(addresses, STAGGER, 0);
             let (mut tried, mut running, mut failed) = (Vec::new(), 0, 0);
             for (step, fails) in (0_u64..).zip(failures) {

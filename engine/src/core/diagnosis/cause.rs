@@ -1,4 +1,4 @@
-//! The causes that there are, and the one of a port that can't be reached.
+//! The possible causes of a failed relay test, and the rule for an unreachable port.
 
 use sealpost_protocol::version::Unsupported;
 
@@ -65,13 +65,13 @@ pub enum Cause {
     RelayFault,
     /// The connection broke off on its way.
     CutOff,
-    /// The relay has no open web door.
+    /// The relay's web port is closed.
     WebDoorOff,
-    /// The web door's certificate isn't trusted here.
+    /// This computer doesn't trust the web port's TLS certificate.
     Certificate,
 }
 
-/// Where a cause is mended.
+/// The computer on which a problem has to be fixed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MendedAt {
     /// On this computer.
@@ -140,7 +140,7 @@ impl Cause {
         }
     }
 
-    /// Where it is mended.
+    /// The computer on which this problem has to be fixed.
     #[must_use]
     pub const fn mended_at(self) -> MendedAt {
         match self {
@@ -158,13 +158,13 @@ impl Cause {
         }
     }
 
-    /// The door that it is about, where it is about one.
+    /// The affected port, if the cause concerns a particular one.
     #[must_use]
     pub const fn door(self) -> Option<Door> {
         match self {
-            Self::WrongPort(door) | Self::OtherProgram { door, .. } | Self::Firewall(door) => {
-                Some(door)
-            }
+            Self::WrongPort(port)
+            | Self::OtherProgram { door: port, .. }
+            | Self::Firewall(port) => Some(port),
             _ => None,
         }
     }
@@ -182,7 +182,7 @@ pub enum Door {
 }
 
 impl Door {
-    /// The stable name of the door.
+    /// The stable name of the port.
     #[must_use]
     pub const fn code(self) -> &'static str {
         match self {
@@ -272,34 +272,34 @@ impl ClockOf {
     }
 }
 
-/// Why a door can't be reached.
-pub(super) fn of_port(door: Door, facts: &Facts) -> Cause {
+/// The likely reason why one of the relay's ports is unreachable.
+pub(super) fn of_port(port: Door, facts: &Facts) -> Cause {
     let network = &facts.network;
     let computer_answers = [Door::Receive, Door::Push, Door::Web]
         .into_iter()
-        .any(|other| other != door && facts.port(other).is_answer());
-    match facts.port(door) {
-        PortFact::Refused if door == Door::Web => Cause::WebDoorOff,
-        PortFact::Refused if facts.relay_shown => Cause::WrongPort(door),
+        .any(|other| other != port && facts.port(other).is_answer());
+    match facts.port(port) {
+        PortFact::Refused if port == Door::Web => Cause::WebDoorOff,
+        PortFact::Refused if facts.relay_shown => Cause::WrongPort(port),
         PortFact::Refused | PortFact::Unreachable if network.is_kept_in() => Cause::FirewallHere,
         PortFact::Refused => Cause::RelayOff,
         PortFact::Forbidden if network.has_tunnel => Cause::Vpn,
         PortFact::Forbidden => Cause::FirewallHere,
         PortFact::NoWay => Cause::NoNetwork,
-        _ if computer_answers || network.place == Place::Here => Cause::Firewall(door),
+        _ if computer_answers || network.place == Place::Here => Cause::Firewall(port),
         _ if !network.has_network => Cause::NoNetwork,
         _ if network.goes_astray() => Cause::Vpn,
-        _ if network.place == Place::SameNetwork => of_neighbour(door, network.neighbour),
+        _ if network.place == Place::SameNetwork => of_neighbour(port, network.neighbour),
         _ if network.place == Place::Private && network.by_tunnel => Cause::BehindVpn,
         _ => Cause::NoAnswer,
     }
 }
 
-/// Why a door of a computer in the same network can't be reached: who is there answers when the
-/// network asks for it, whatever its firewall does.
-const fn of_neighbour(door: Door, neighbour: Neighbour) -> Cause {
+/// The likely reason why a port on the local network is unreachable. A host that is present answers
+/// ARP or neighbour discovery even if its firewall blocks the port.
+const fn of_neighbour(port: Door, neighbour: Neighbour) -> Cause {
     match neighbour {
-        Neighbour::Present => Cause::Firewall(door),
+        Neighbour::Present => Cause::Firewall(port),
         Neighbour::Absent => Cause::ClientIsolation,
         Neighbour::Unknown | Neighbour::Unasked => Cause::NoAnswerNear,
     }

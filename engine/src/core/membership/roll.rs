@@ -1,8 +1,7 @@
-//! The known manifests of one computation, with keys and manifests as small numbers.
+//! Numbers the known keys and manifests, so that `view` can work with bit sets.
 //!
-//! Owns [`Rolls`], the input of `view`, which asks hundreds of times who lists whom. Sets of
-//! numbers answer that quickly, whereas sets of keys would be compared byte by byte. It is rebuilt
-//! from the rows for each computation and holds no other state and no rule.
+//! Computing the view tests hundreds of times whether a manifest lists a key, which would be slow
+//! with byte-wise key comparisons. The [`ManifestIndex`] is rebuilt for each computation.
 
 use std::collections::BTreeMap;
 
@@ -12,12 +11,12 @@ use sealpost_protocol::manifest::{ManifestHash, Member, SignedManifest};
 use super::known::{KnownManifest, MembershipSnapshot};
 use super::view::rank;
 
-/// A set of small numbers: keys, or places of manifests.
+/// A set of key numbers or of manifest positions.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Numbers(Vec<u64>);
+pub(super) struct BitSet(Vec<u64>);
 
-impl Numbers {
-    /// Returns whether it is new.
+impl BitSet {
+    /// Adds `number`, and returns whether it was absent before.
     pub(super) fn insert(&mut self, number: usize) -> bool {
         let (word, bit) = place(number);
         if self.0.len() <= word {
@@ -80,7 +79,7 @@ impl Numbers {
     }
 }
 
-impl FromIterator<usize> for Numbers {
+impl FromIterator<usize> for BitSet {
     fn from_iter<I: IntoIterator<Item = usize>>(numbers: I) -> Self {
         let mut set = Self::default();
         for number in numbers {
@@ -96,22 +95,22 @@ const fn place(number: usize) -> (usize, u64) {
     (number / WORD_BITS, 1 << (number % WORD_BITS))
 }
 
-/// One known manifest.
-pub(super) struct Roll<'a> {
-    /// Its place in the ascending order.
+/// A known manifest, with its keys and its parent replaced by their numbers.
+pub(super) struct Entry<'a> {
+    /// The manifest's position among all known manifests, in ascending rank.
     pub(super) place: usize,
     pub(super) hash: ManifestHash,
     pub(super) known: &'a KnownManifest,
     pub(super) issuer: usize,
-    /// The place of its parent, if that is known.
+    /// The position of the parent, if the parent is known.
     pub(super) parent: Option<usize>,
-    /// Whom it lists.
-    pub(super) lists: Numbers,
-    /// The same, in the order of its members.
+    /// The numbers of the keys that the manifest lists.
+    pub(super) lists: BitSet,
+    /// The same numbers as in `lists`, in the order of the manifest's member list.
     numbers: Vec<usize>,
 }
 
-impl<'a> Roll<'a> {
+impl<'a> Entry<'a> {
     pub(super) const fn manifest(&self) -> &'a SignedManifest {
         &self.known.manifest
     }
@@ -123,40 +122,40 @@ impl<'a> Roll<'a> {
     }
 }
 
-/// All known manifests in ascending order, and who has which number.
-pub(super) struct Rolls<'a> {
-    ascending: Vec<Roll<'a>>,
+/// All known manifests in ascending rank, and the mapping between keys and their numbers.
+pub(super) struct ManifestIndex<'a> {
+    ascending: Vec<Entry<'a>>,
     places: BTreeMap<ManifestHash, usize>,
     keys: Vec<SigningPublic>,
     numbers: BTreeMap<SigningPublic, usize>,
 }
 
-impl<'a> Rolls<'a> {
+impl<'a> ManifestIndex<'a> {
     pub(super) fn new(known: &'a MembershipSnapshot) -> Self {
         let mut ascending: Vec<_> = known.manifests.iter().collect();
         ascending.sort_by_key(|(hash, known)| rank(hash, &known.manifest));
         let places = ascending.iter().enumerate();
-        let mut rolls = Self {
+        let mut index = Self {
             places: places.map(|(place, (hash, _))| (**hash, place)).collect(),
             ascending: Vec::with_capacity(ascending.len()),
             keys: Vec::new(),
             numbers: BTreeMap::new(),
         };
         for key in known.base.keys() {
-            rolls.give_number(key);
+            index.give_number(key);
         }
         for (hash, known) in ascending {
-            rolls.enter(*hash, known);
+            index.enter(*hash, known);
         }
-        rolls
+        index
     }
 
     fn enter(&mut self, hash: ManifestHash, known: &'a KnownManifest) {
         let manifest = &known.manifest;
-        let numbers = self.numbers_like_the_last(manifest);
+        let numbers = self.member_numbers(manifest);
         let issuer = self.give_number(manifest.issuer());
         let parent = manifest.parent();
-        self.ascending.push(Roll {
+        self.ascending.push(Entry {
             place: self.ascending.len(),
             hash,
             known,
@@ -167,9 +166,9 @@ impl<'a> Rolls<'a> {
         });
     }
 
-    /// The numbers of the members. Most of them the manifest before lists as well, in the same
-    /// order: those needn't be looked up.
-    fn numbers_like_the_last(&mut self, manifest: &SignedManifest) -> Vec<usize> {
+    /// Returns the number of each member. The previous manifest usually lists most of the same keys
+    /// in the same order, so walking both lists together avoids most map lookups.
+    fn member_numbers(&mut self, manifest: &SignedManifest) -> Vec<usize> {
         let last: Vec<_> = self.ascending.last().map_or_else(Vec::new, |last| {
             let members = last.members();
             members
@@ -195,44 +194,44 @@ impl<'a> Rolls<'a> {
         })
     }
 
-    /// The manifests, lowest first.
-    pub(super) fn ascending(&self) -> impl DoubleEndedIterator<Item = &Roll<'a>> {
+    pub(super) fn ascending(&self) -> impl DoubleEndedIterator<Item = &Entry<'a>> {
         self.ascending.iter()
     }
 
-    /// Those of them that are in a set, lowest first.
+    /// The manifests whose positions are in `places`, in ascending rank.
     pub(super) fn among<'s>(
         &'s self,
-        places: &'s Numbers,
-    ) -> impl DoubleEndedIterator<Item = &'s Roll<'a>> {
-        self.ascending().filter(|roll| places.contains(roll.place))
+        places: &'s BitSet,
+    ) -> impl DoubleEndedIterator<Item = &'s Entry<'a>> {
+        self.ascending()
+            .filter(|entry| places.contains(entry.place))
     }
 
-    pub(super) fn parent(&self, roll: &Roll<'a>) -> Option<&Roll<'a>> {
-        self.ascending.get(roll.parent?)
+    pub(super) fn parent(&self, entry: &Entry<'a>) -> Option<&Entry<'a>> {
+        self.ascending.get(entry.parent?)
     }
 
-    pub(super) fn with_hash(&self, hash: &ManifestHash) -> Option<&Roll<'a>> {
+    pub(super) fn with_hash(&self, hash: &ManifestHash) -> Option<&Entry<'a>> {
         self.ascending.get(*self.places.get(hash)?)
     }
 
     /// A manifest and its ancestors, as far as the parents are known.
-    pub(super) fn lineage(&self, of: &ManifestHash) -> Numbers {
-        let mut lineage = Numbers::default();
+    pub(super) fn lineage(&self, of: &ManifestHash) -> BitSet {
+        let mut lineage = BitSet::default();
         let mut next = self.with_hash(of);
-        while let Some(roll) = next.filter(|roll| lineage.insert(roll.place)) {
-            next = self.parent(roll);
+        while let Some(entry) = next.filter(|entry| lineage.insert(entry.place)) {
+            next = self.parent(entry);
         }
         lineage
     }
 
-    /// The number of a key that is listed, has issued something, or was folded in.
+    /// The number of `key`, or `None` if it appears neither in a manifest nor in the base.
     pub(super) fn number(&self, key: &SigningPublic) -> Option<usize> {
         self.numbers.get(key).copied()
     }
 
     /// The key of each number.
-    pub(super) fn keys(&self, numbers: &Numbers) -> impl Iterator<Item = SigningPublic> {
+    pub(super) fn keys(&self, numbers: &BitSet) -> impl Iterator<Item = SigningPublic> {
         let keys = numbers.iter().filter_map(|number| self.keys.get(number));
         keys.copied()
     }

@@ -1,4 +1,4 @@
-//! What the known manifests say: authority, removals, view and current manifest.
+//! Derives authority, removals, the members and the current manifest from the known manifests.
 //!
 //! [`compute`] is a pure function of the rows and runs after every change. Its steps are numbered
 //! in this file. Removals only grow and always win; additions come from the whole member lists of
@@ -13,46 +13,44 @@ use sealpost_protocol::manifest::{ManifestHash, Member, SignedManifest};
 
 use super::bound::{LEAVES_PER_KEY_MAX, REMOVALS_PER_KEY_MAX};
 use super::known::{Descent, MembershipSnapshot};
-use super::roll::{Numbers, Roll, Rolls};
+use super::roll::{BitSet, Entry, ManifestIndex};
 
-/// What the known manifests say at this moment.
+/// The membership state that is derived from the known manifests.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Standing {
     /// Manifests taken as part of the group's history; all others are parked.
     pub(super) accepted: BTreeSet<ManifestHash>,
-    /// Accepted manifests whose issuer has authority, and that say something.
+    /// The accepted manifests whose issuer has authority and whose effective list isn't empty.
     pub(super) counting: BTreeSet<ManifestHash>,
     /// The keys with authority, removed ones included.
     pub(super) authority: BTreeSet<SigningPublic>,
     /// The members.
     pub(super) view: BTreeMap<SigningPublic, Member>,
-    /// Keys that accepted manifests list, that nobody removed and that nobody with
-    /// authority admitted.
-    pub(super) limbo: BTreeSet<SigningPublic>,
-    /// The greatest counting manifest by a member: the current one.
+    /// Keys that an accepted manifest lists, but that have no authority and aren't removed.
+    pub(super) unconfirmed: BTreeSet<SigningPublic>,
+    /// The current manifest: the highest-ranked one in `counting` whose issuer is a member.
     pub(super) winner: Option<ManifestHash>,
-    /// The greatest counting manifest.
+    /// The highest-ranked manifest in `counting`.
     pub(super) tip: Option<ManifestHash>,
     /// The highest accepted version.
     pub(super) version: u64,
-    /// Whether this device owes its place to nobody but an admitter that had been removed.
+    /// Whether this device was admitted only by a device that had already been removed.
     pub(super) is_admission_void: bool,
 }
 
 /// A key and a manifest that removed it.
 pub(super) type Removal = (SigningPublic, ManifestHash);
 
-/// The order of manifests: the higher version, on a tie the lower hash.
+/// The sort key of manifests: the higher version ranks higher, and on a tie the lower hash.
 pub(super) type Rank = (u64, Reverse<ManifestHash>);
 
 type Tombs = BTreeMap<SigningPublic, BTreeSet<ManifestHash>>;
 
-/// The place of a manifest in the order of manifests.
 pub(super) fn rank(hash: &ManifestHash, manifest: &SignedManifest) -> Rank {
     (manifest.version(), Reverse(*hash))
 }
 
-/// Computes the standing, and the removals that the rows don't hold yet.
+/// Computes the derived state, and returns it with the removals that aren't stored yet.
 pub(super) fn compute(known: &MembershipSnapshot, me: &SigningPublic) -> (Standing, Vec<Removal>) {
     let mut computation = Computation::new(known, *me);
     let mut fresh = Vec::new();
@@ -64,75 +62,75 @@ pub(super) fn compute(known: &MembershipSnapshot, me: &SigningPublic) -> (Standi
         if found.is_empty() {
             return (computation.conclude(&accepted, &authority), fresh);
         }
-        computation.bury(&found);
+        computation.add_tombstones(&found);
         fresh.extend(found);
     }
 }
 
-/// The rows, their manifests in ascending order, and the tombs found so far.
+/// The working state of [`compute`], including the tombstones found so far.
 struct Computation<'a> {
     known: &'a MembershipSnapshot,
     me: SigningPublic,
-    rolls: Rolls<'a>,
+    index: ManifestIndex<'a>,
     tombs: Tombs,
-    /// The keys in `tombs`, but for those that nothing known names.
-    buried: Numbers,
+    /// The numbers of the keys in `tombs`. Keys that have no number are omitted.
+    removed: BitSet,
 }
 
-/// Step 1: the accepted manifests, and everybody they list.
+/// The result of step 2: the accepted manifests, and all keys that they list.
 #[derive(Default)]
 struct Accepted {
-    places: Numbers,
-    listed: Numbers,
+    places: BitSet,
+    listed: BitSet,
 }
 
-/// Step 2: the member lists that tombs have cut down. All others stand as they are.
+/// The result of step 1: the restricted member lists of removed issuers, by manifest position.
 struct Effective {
-    cut: BTreeMap<usize, Numbers>,
+    cut: BTreeMap<usize, BitSet>,
 }
 
-/// Step 3: the keys with authority, and the manifests that count.
+/// The result of step 3: the keys with authority, and the manifests whose admissions count.
 struct Authority {
-    keys: Numbers,
-    counting: Numbers,
+    keys: BitSet,
+    counting: BitSet,
 }
 
 impl Effective {
-    fn is_empty(&self, roll: &Roll<'_>) -> bool {
-        self.cut.get(&roll.place).is_some_and(Numbers::is_empty)
+    fn is_empty(&self, entry: &Entry<'_>) -> bool {
+        self.cut.get(&entry.place).is_some_and(BitSet::is_empty)
     }
 
-    fn members<'m>(&'m self, roll: &'m Roll<'_>) -> &'m Numbers {
-        self.cut.get(&roll.place).unwrap_or(&roll.lists)
+    fn members<'m>(&'m self, entry: &'m Entry<'_>) -> &'m BitSet {
+        self.cut.get(&entry.place).unwrap_or(&entry.lists)
     }
 }
 
 impl<'a> Computation<'a> {
     fn new(known: &'a MembershipSnapshot, me: SigningPublic) -> Self {
-        let rolls = Rolls::new(known);
+        let index = ManifestIndex::new(known);
         let tombs = known.tombs.iter();
-        let buried = known.tombs.keys().filter_map(|key| rolls.number(key));
+        let removed = known.tombs.keys().filter_map(|key| index.number(key));
         Self {
             known,
             me,
             tombs: tombs.map(|(key, t)| (*key, t.removals.clone())).collect(),
-            buried: buried.collect(),
-            rolls,
+            removed: removed.collect(),
+            index,
         }
     }
 
-    /// Step 1: root and trusted history; children of accepted parents that list the
-    /// issuer; and, where the parent can't be judged, manifests by anybody ever listed.
+    /// Step 2: accepts the root, trusted history, and each child of an accepted parent that lists
+    /// its issuer. Without an accepted parent, any accepted manifest may list the issuer instead.
     fn accepted(&self, effective: &Effective) -> Accepted {
         let mut accepted = Accepted::default();
         loop {
             let mut is_more = false;
-            for roll in self.rolls.ascending() {
-                if !accepted.places.contains(roll.place)
-                    && self.is_acceptable(roll, &accepted, effective)
+            for entry in self.index.ascending() {
+                if !accepted.places.contains(entry.place)
+                    && self.is_acceptable(entry, &accepted, effective)
                 {
-                    accepted.places.insert(roll.place);
-                    accepted.listed.add_all(&roll.lists);
+                    accepted.places.insert(entry.place);
+                    accepted.listed.add_all(&entry.lists);
                     is_more = true;
                 }
             }
@@ -142,73 +140,73 @@ impl<'a> Computation<'a> {
         }
     }
 
-    fn is_acceptable(&self, roll: &Roll<'_>, accepted: &Accepted, effective: &Effective) -> bool {
-        if roll.known.trusted || self.known.root == Some(roll.hash) {
+    fn is_acceptable(&self, entry: &Entry<'_>, accepted: &Accepted, effective: &Effective) -> bool {
+        if entry.known.trusted || self.known.root == Some(entry.hash) {
             return true;
         }
-        match self.accepted_parent(roll, accepted) {
+        match self.accepted_parent(entry, accepted) {
             Some(parent) => {
-                let is_later = roll.manifest().version() > parent.manifest().version();
-                parent.lists.contains(roll.issuer) && is_later
+                let is_later = entry.manifest().version() > parent.manifest().version();
+                parent.lists.contains(entry.issuer) && is_later
             }
             None => {
-                let stands = !self.buried.contains(roll.issuer) || !effective.is_empty(roll);
-                stands && accepted.listed.contains(roll.issuer)
+                let stands = !self.removed.contains(entry.issuer) || !effective.is_empty(entry);
+                stands && accepted.listed.contains(entry.issuer)
             }
         }
     }
 
-    fn accepted_parent(&self, roll: &Roll<'a>, accepted: &Accepted) -> Option<&Roll<'a>> {
-        let parent = self.rolls.parent(roll);
+    fn accepted_parent(&self, entry: &Entry<'a>, accepted: &Accepted) -> Option<&Entry<'a>> {
+        let parent = self.index.parent(entry);
         parent.filter(|parent| accepted.places.contains(parent.place))
     }
 
-    /// Step 2: of what a removed issuer signed and its remover had not seen, only what the
-    /// remover's own list confirms stands.
+    /// Step 1: restricts the member lists of removed issuers. Unless a manifest is an ancestor of
+    /// the removal, it keeps only the keys that the removing manifest lists too.
     fn effective(&self) -> Effective {
         let mut lineages = BTreeMap::new();
         let mut cut = BTreeMap::new();
-        for roll in self.rolls.ascending() {
-            if !self.buried.contains(roll.issuer) {
+        for entry in self.index.ascending() {
+            if !self.removed.contains(entry.issuer) {
                 continue;
             }
-            let mut left = roll.lists.clone();
+            let mut left = entry.lists.clone();
             for removal in self
                 .tombs
-                .get(roll.manifest().issuer())
+                .get(entry.manifest().issuer())
                 .into_iter()
                 .flatten()
             {
                 let lineage = lineages
                     .entry(*removal)
-                    .or_insert_with(|| self.rolls.lineage(removal));
-                if !lineage.contains(roll.place) {
+                    .or_insert_with(|| self.index.lineage(removal));
+                if !lineage.contains(entry.place) {
                     self.keep_confirmed(&mut left, removal);
                 }
             }
-            cut.insert(roll.place, left);
+            cut.insert(entry.place, left);
         }
         Effective { cut }
     }
 
-    /// A remover's list that was folded away confirms nothing any more.
-    fn keep_confirmed(&self, left: &mut Numbers, removal: &ManifestHash) {
-        match self.rolls.with_hash(removal) {
+    /// Keeps only the keys that `removal` lists, or none if compaction has deleted that manifest.
+    fn keep_confirmed(&self, left: &mut BitSet, removal: &ManifestHash) {
+        match self.index.with_hash(removal) {
             Some(remover) => left.keep_all(&remover.lists),
-            None => *left = Numbers::default(),
+            None => *left = BitSet::default(),
         }
     }
 
-    /// Step 3: from the root's members, through every manifest issued with authority.
+    /// Step 3: spreads authority from the root's members to all keys that they admit, transitively.
     fn authority(&self, accepted: &Accepted, effective: &Effective) -> Authority {
         let mut keys = self.first_authority();
-        let mut counting = Numbers::default();
+        let mut counting = BitSet::default();
         loop {
             let mut is_more = false;
-            for roll in self.rolls.among(&accepted.places) {
-                let counts = keys.contains(roll.issuer) && !effective.is_empty(roll);
-                if counts && counting.insert(roll.place) {
-                    keys.add_all(effective.members(roll));
+            for entry in self.index.among(&accepted.places) {
+                let counts = keys.contains(entry.issuer) && !effective.is_empty(entry);
+                if counts && counting.insert(entry.place) {
+                    keys.add_all(effective.members(entry));
                     is_more = true;
                 }
             }
@@ -218,28 +216,28 @@ impl<'a> Computation<'a> {
         }
     }
 
-    fn first_authority(&self) -> Numbers {
+    fn first_authority(&self) -> BitSet {
         let base = self.known.base.keys();
-        let mut first: Numbers = base.filter_map(|key| self.rolls.number(key)).collect();
+        let mut first: BitSet = base.filter_map(|key| self.index.number(key)).collect();
         if let Some(root) = self.root() {
             first.add_all(&self.standing_members_of_root(root));
         }
         first
     }
 
-    fn root(&self) -> Option<&Roll<'a>> {
-        self.rolls.with_hash(&self.known.root?)
+    fn root(&self) -> Option<&Entry<'a>> {
+        self.index.with_hash(&self.known.root?)
     }
 
-    /// The root's members, without those that its issuer admitted when it had already
-    /// been removed. A genesis has nobody before it, so all of its members stand.
-    fn standing_members_of_root(&self, root: &Roll<'_>) -> Numbers {
+    /// The root's members, except those that its issuer admitted after being removed. No removal
+    /// can precede the group's first manifest, so all members of that one count.
+    fn standing_members_of_root(&self, root: &Entry<'_>) -> BitSet {
         let mut members = root.lists.clone();
         if root.manifest().parent().is_some() && self.is_root_after_removal(root.manifest()) {
-            match self.rolls.parent(root) {
+            match self.index.parent(root) {
                 Some(parent) => members.keep_all(&parent.lists),
                 None => {
-                    let me = self.rolls.number(&self.me);
+                    let me = self.index.number(&self.me);
                     me.into_iter().for_each(|me| members.remove(me));
                 }
             }
@@ -258,51 +256,51 @@ impl<'a> Computation<'a> {
         })
     }
 
-    /// Step 4: the removals of the lowest manifest that makes new ones.
+    /// Step 4: returns the new removals of the lowest-ranked manifest that has any.
     ///
-    /// One manifest at a time: a removal may void what a later one rests on.
-    fn removals(&self, accepted: &Accepted, authority: &Numbers) -> Vec<Removal> {
-        let rolls = self.rolls.among(&accepted.places);
-        rolls
-            .map(|roll| self.removals_by(roll, accepted, authority))
+    /// Manifests are applied one at a time, because a removal can invalidate a later manifest.
+    fn removals(&self, accepted: &Accepted, authority: &BitSet) -> Vec<Removal> {
+        let entries = self.index.among(&accepted.places);
+        entries
+            .map(|entry| self.removals_by(entry, accepted, authority))
             .find(|removals| !removals.is_empty())
             .unwrap_or_default()
     }
 
-    /// Whoever an accepted parent lists and its accepted child does not is removed, if the
-    /// issuer has authority or was removed itself. And an issuer that doesn't list itself
-    /// leaves: for that its own signature is enough, parent or not.
+    /// The new removals by one manifest. It removes the keys that only its accepted parent lists,
+    /// if its issuer has authority or is itself removed. An issuer that omits itself leaves the
+    /// group, whatever the parent.
     ///
-    /// A removed issuer that never had authority counts as well: whoever saw it as a member
-    /// has taken its removals, and all have to come to the same. It was brought in by a device
-    /// that could have removed the same members, and isn't heard for longer than that one.
+    /// A removed issuer counts even if it never had authority here, because devices that saw it as
+    /// a member have applied its removals, and all must converge. This grants no extra power: the
+    /// device that introduced it could remove the same members, and both expire together.
     fn removals_by(
         &self,
-        roll: &Roll<'a>,
+        entry: &Entry<'a>,
         accepted: &Accepted,
-        authority: &Numbers,
+        authority: &BitSet,
     ) -> Vec<Removal> {
-        let issuer = roll.issuer;
-        let may_remove = authority.contains(issuer) || self.buried.contains(issuer);
-        let parent = self.accepted_parent(roll, accepted);
+        let issuer = entry.issuer;
+        let may_remove = authority.contains(issuer) || self.removed.contains(issuer);
+        let parent = self.accepted_parent(entry, accepted);
         let parent = parent.filter(|parent| may_remove && parent.lists.contains(issuer));
-        let mut gone = parent.map_or_else(Numbers::default, |parent| {
-            parent.lists.clone().without(&roll.lists)
+        let mut gone = parent.map_or_else(BitSet::default, |parent| {
+            parent.lists.clone().without(&entry.lists)
         });
-        if !roll.lists.contains(issuer) {
+        if !entry.lists.contains(issuer) {
             gone.insert(issuer);
         }
-        self.rolls
+        self.index
             .keys(&gone)
-            .filter(|key| self.is_fresh(key, &roll.hash))
-            .map(|key| (key, roll.hash))
+            .filter(|key| self.is_fresh(key, &entry.hash))
+            .map(|key| (key, entry.hash))
             .collect()
     }
 
-    /// Whether a removal is one that the tombs lack and have room for.
+    /// Whether `removal` is new for the tombstone of `key`, and within that tombstone's limits.
     ///
-    /// A key's own leaves don't count towards the room for others' removals: whatever order a
-    /// device that leaves a hundred times has them arrive in, it is removed by the same hands.
+    /// Leaves have a separate limit, so that a device can't crowd out its removal by another member
+    /// by sending many leaves first.
     fn is_fresh(&self, key: &SigningPublic, removal: &ManifestHash) -> bool {
         let Some(removals) = self.tombs.get(key) else {
             return true;
@@ -322,55 +320,58 @@ impl<'a> Computation<'a> {
         }
     }
 
-    fn bury(&mut self, found: &[Removal]) {
+    fn add_tombstones(&mut self, found: &[Removal]) {
         for (key, removal) in found {
             self.tombs.entry(*key).or_default().insert(*removal);
-            if let Some(number) = self.rolls.number(key) {
-                self.buried.insert(number);
+            if let Some(number) = self.index.number(key) {
+                self.removed.insert(number);
             }
         }
     }
 
-    /// Steps 5 and 6: the view, limbo, the winner and the tip.
+    /// Step 5: derives the members, the unconfirmed keys, the current manifest and the tip.
     fn conclude(&self, accepted: &Accepted, authority: &Authority) -> Standing {
         let view = self.view(authority);
-        let descending = || self.rolls.among(&authority.counting).rev();
-        let tip = descending().next().map(|roll| roll.hash);
-        let winner = descending().find(|roll| view.contains_key(roll.manifest().issuer()));
-        let winner = winner.map(|roll| roll.hash);
-        let last = self.rolls.among(&accepted.places).next_back();
-        let limbo = accepted.listed.clone().without(&authority.keys);
+        let descending = || self.index.among(&authority.counting).rev();
+        let tip = descending().next().map(|entry| entry.hash);
+        let winner = descending().find(|entry| view.contains_key(entry.manifest().issuer()));
+        let winner = winner.map(|entry| entry.hash);
+        let last = self.index.among(&accepted.places).next_back();
+        let unconfirmed = accepted.listed.clone().without(&authority.keys);
         Standing {
             is_admission_void: self.is_admission_void(authority),
-            limbo: self.rolls.keys(&limbo.without(&self.buried)).collect(),
-            version: last.map_or(0, |roll| roll.manifest().version()),
+            unconfirmed: self
+                .index
+                .keys(&unconfirmed.without(&self.removed))
+                .collect(),
+            version: last.map_or(0, |entry| entry.manifest().version()),
             winner: winner.or(tip).or(self.known.root),
             tip,
             counting: self.hashes(&authority.counting),
-            authority: self.rolls.keys(&authority.keys).collect(),
+            authority: self.index.keys(&authority.keys).collect(),
             accepted: self.hashes(&accepted.places),
             view,
         }
     }
 
-    fn hashes(&self, places: &Numbers) -> BTreeSet<ManifestHash> {
-        self.rolls.among(places).map(|roll| roll.hash).collect()
+    fn hashes(&self, places: &BitSet) -> BTreeSet<ManifestHash> {
+        self.index.among(places).map(|entry| entry.hash).collect()
     }
 
-    /// Everybody with authority whom nobody removed.
+    /// The members: all keys with authority that haven't been removed.
     ///
-    /// Where manifests differ in a member's noise key or name the greatest one decides, so
-    /// that all devices settle on the same record. A noise key belongs to one member: a
-    /// second claim to it is left out, for no manifest could list both.
+    /// If manifests disagree about a member's noise key or name, the highest-ranked one decides, so
+    /// that all devices agree. An entry whose noise key is already taken is skipped, because no
+    /// valid manifest could list both members.
     fn view(&self, authority: &Authority) -> BTreeMap<SigningPublic, Member> {
-        let mut unrecorded = authority.keys.clone().without(&self.buried);
+        let mut unrecorded = authority.keys.clone().without(&self.removed);
         let mut view = BTreeMap::new();
         let mut noise = BTreeSet::new();
-        let counting = self.rolls.among(&authority.counting).rev();
-        let listed = counting.chain(self.root()).flat_map(Roll::members);
+        let counting = self.index.among(&authority.counting).rev();
+        let listed = counting.chain(self.root()).flat_map(Entry::members);
         let base = self.known.base.values();
         let base =
-            base.filter_map(|member| Some((self.rolls.number(&member.keys.signing)?, member)));
+            base.filter_map(|member| Some((self.index.number(&member.keys.signing)?, member)));
         for (number, member) in listed.chain(base) {
             if unrecorded.is_empty() {
                 break;
@@ -385,7 +386,7 @@ impl<'a> Computation<'a> {
 
     fn is_admission_void(&self, authority: &Authority) -> bool {
         let root = self.known.root().filter(|root| root.parent().is_some());
-        let me = self.rolls.number(&self.me);
+        let me = self.index.number(&self.me);
         root.is_some_and(|root| self.is_root_after_removal(root))
             && !me.is_some_and(|me| authority.keys.contains(me))
     }
