@@ -1,49 +1,42 @@
-//! How long the device was without its relay.
+//! Detects that the device was offline for so long that the relay may have dropped its messages.
 //!
-//! A relay keeps a device's blobs for at most [`limit::RELAY_LIFE_MS_MAX`] and then drops them
-//! without notice: their senders already have the relay's Ack. So the device itself reports, when
-//! it is back, from which time on messages may be missing.
+//! A relay keeps blobs for at most [`limit::RELAY_LIFE_MS_MAX`] and then drops them without
+//! notifying their senders. So the returning device itself reports since when messages may be
+//! missing.
 //!
-//! A clock may be set, or the computer sleep, while a session is up, and neither can be told from
-//! the other here. So a step of the clock says nothing by itself: the shell starts the sessions
-//! afresh then, and the first look of a session decides. A time that lies ahead of the clock is
-//! given up for an earlier one only once the clock has stood there for a while: it is the clock
-//! that is wrong, more often, and is put right soon after.
+//! During a session, a clock adjustment and a system sleep both look like a jump of the clock. The
+//! shell reconnects after a jump, so only the first check of a session reports an absence.
 //!
-//! Owns the last time at which there was a session. Never decides what becomes of a message.
-//!
-//! Invariants:
-//! - an absence is raised at the first look of a session at most;
-//! - what is lost over an absence is never hidden by saving the time of a look after a step.
+//! After a jump, the new time is saved only once the clock has run steadily for a while. Saving a
+//! later time at once would hide an absence from the next session, and an earlier time usually
+//! comes from a wrong clock that is soon corrected.
 
 use sealpost_protocol::limit;
 
 use super::timing;
 
-/// The last time at which the device had its relay.
+/// Tracks the last time at which the device was connected to its relay.
 #[derive(Debug, Default)]
 pub(super) struct Absence {
     seen_ms: Option<u64>,
-    /// A later time that was given up for `seen_ms`, because the clock went on before it. Counts
-    /// again once the clock is past it: then it was the clock that was behind.
+    /// The value that `seen_ms` had before the clock was set back. It applies again once the clock
+    /// passes it, so that correcting a clock that was behind doesn't look like an absence.
     given_up_ms: Option<u64>,
-    /// Since when the clock stands where it is, and when it was looked at last.
+    /// The times of the first and the latest check since the clock last jumped.
     stands: Option<(u64, u64)>,
-    /// Whether a session began since the last look.
+    /// Whether a session has started since the last check.
     has_begun: bool,
 }
 
-/// What follows from a look at the clock while there is a session.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Look {
-    /// Whether the time is to be written: not at each look, which would keep a disk awake.
+    /// Whether to store the current time. Storing it at every check would keep the disk awake.
     pub(super) is_to_be_saved: bool,
-    /// Since when the device was away, where that was too long.
+    /// The start of the absence, if it was long enough for messages to have expired.
     pub(super) since_ms: Option<u64>,
 }
 
 impl Absence {
-    /// Goes on from what the store holds.
     pub(super) fn restore(seen_ms: Option<u64>) -> Self {
         Self {
             seen_ms,
@@ -51,18 +44,18 @@ impl Absence {
         }
     }
 
-    /// A session began: its first look is the one that can tell.
+    /// Records that a session has started, which allows the next check to report an absence.
     pub(super) const fn begin(&mut self) {
         self.has_begun = true;
     }
 
-    /// There is a session now.
+    /// Compares `now_ms` with the last time of contact. Call this only while a session is up.
     pub(super) fn look(&mut self, now_ms: u64) -> Look {
         let has_begun = std::mem::take(&mut self.has_begun);
         let stood_ms = self.stand(now_ms);
         let has_stood = stood_ms >= timing::SWEEP_INTERVAL_MS;
         let Some(seen_ms) = self.seen_ms else {
-            // The first session of a group.
+            // This is the group's first session, so there is no earlier time to compare with.
             return self.save(now_ms, None);
         };
         let Some(since_seen_ms) = now_ms.checked_sub(seen_ms) else {
@@ -79,7 +72,7 @@ impl Absence {
         if now_ms.saturating_sub(since_ms) > limit::RELAY_LIFE_MS_MAX {
             return match (has_begun, has_stood) {
                 (true, _) => self.save(now_ms, Some(since_ms)),
-                // No session outlasts a sleep of weeks: the clock was set.
+                // No session survives a sleep of weeks, so the clock must have been set forward.
                 (false, true) => self.save(now_ms, None),
                 (false, false) => Look::default(),
             };
@@ -91,8 +84,8 @@ impl Absence {
         }
     }
 
-    /// For how long the clock went on without a step: one back, or one ahead that would look
-    /// like an absence.
+    /// Returns how long the clock has run without jumping back, or ahead by more than a relay's
+    /// TTL.
     fn stand(&mut self, now_ms: u64) -> u64 {
         let from_ms = match self.stands {
             Some((from_ms, last_ms))
@@ -124,13 +117,13 @@ mod tests {
     const YEAR: u64 = 365 * 86_400_000;
     const MINUTE: u64 = 60_000;
 
-    /// The first look of a session.
+    /// Starts a session and returns the result of its first check.
     fn begin(absence: &mut Absence, now_ms: u64) -> Look {
         absence.begin();
         absence.look(now_ms)
     }
 
-    /// Looks each minute from a time on, without a step; none of them raises anything.
+    /// Checks once a minute and asserts that no absence is reported. Returns the number of saves.
     fn stay(absence: &mut Absence, from_ms: u64, minutes: u64) -> u64 {
         let looks = (0..=minutes).map(|minute| absence.look(from_ms + minute * MINUTE));
         let mut written = 0;
@@ -166,7 +159,8 @@ mod tests {
 
     #[test]
     fn a_clock_that_was_behind_and_is_put_right_is_no_absence() {
-        // Soon, and only after hours, when the earlier time has been written.
+        // The clock is corrected either before or after the wrong time is saved, which takes an
+        // hour.
         for minutes in [5, 59, 60, 200] {
             let mut absence = Absence::restore(Some(START));
             assert_eq!(begin(&mut absence, START - 6 * YEAR), Look::default());
@@ -209,7 +203,7 @@ mod tests {
         assert_eq!(stay(&mut absence, ahead, 59), 0, "it may be set back");
         assert_eq!(stay(&mut absence, ahead + 60 * MINUTE, 60), 2);
         assert_eq!(begin(&mut absence, ahead + 121 * MINUTE).since_ms, None);
-        // Put right again at last, it counts from there.
+        // Once the clock is corrected, absences are measured from the corrected time.
         assert_eq!(stay(&mut absence, START, 60), 1);
         let back = START + 60 * MINUTE + limit::RELAY_LIFE_MS_MAX + 1;
         assert!(begin(&mut absence, back).since_ms.is_some());
@@ -232,7 +226,7 @@ mod tests {
         let stood = earlier + timing::SWEEP_INTERVAL_MS;
         assert_eq!(absence.look(stood - 1), Look::default());
         assert!(absence.look(stood).is_to_be_saved);
-        // Another run knows nothing of the time that was given up.
+        // `superseded_ms` isn't stored, so it is lost on restart.
         let mut next = Absence::restore(Some(stood));
         let back = stood + limit::RELAY_LIFE_MS_MAX + 1;
         assert_eq!(begin(&mut next, back).since_ms, Some(stood));

@@ -7,7 +7,7 @@ use super::status::{ConnectFailure, Connection};
 use super::step::SessionId;
 use super::timing::CATCH_UP_MS_MAX;
 
-/// How far a device is with the blobs that were waiting on its relay.
+/// A device's progress in reading the blobs that were waiting on its relay.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum InboxState {
@@ -24,17 +24,17 @@ pub enum InboxState {
     Overdue,
 }
 
-/// When a device receives, and whether its messages wait for that.
+/// The receive mode: when a device reads its inbox, and whether outgoing messages wait for that.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Receiving {
-    /// While it has a handler. Messages never wait, because the shell reports no drained inbox.
+    /// Receives while it has a handler. Sending never waits, as the shell reports no drained inbox.
     #[default]
     Untracked,
-    /// While it has a handler. Messages wait only then.
+    /// Receives while it has a handler. Without a handler, it sends without catching up.
     WithHandler,
-    /// Once it has something to send.
+    /// Doesn't receive until it has something to send, and then switches to [`Self::ForSending`].
     OnDemand,
-    /// It receives only in order to send, so nobody sees what arrives.
+    /// Receives only to catch up before sending, so the user doesn't see the incoming messages yet.
     ForSending,
     /// As [`Self::WithHandler`], but messages also wait while there is no handler.
     Always,
@@ -46,7 +46,7 @@ pub(super) struct CatchUp {
     state: InboxState,
     session: Option<SessionId>,
     started_ms: Option<u64>,
-    /// Whether the relay has delivered all that it held.
+    /// Whether the relay has delivered every blob that it held when the session started.
     is_drained: bool,
     failure: Option<ConnectFailure>,
 }
@@ -60,7 +60,7 @@ impl CatchUp {
         };
     }
 
-    /// There is no session. A failure stays known during the automatic attempts that follow it.
+    /// Records that no session is up. The state stays `Offline` during automatic reconnects.
     pub(super) fn handle_no_session(&mut self, connection: Connection) {
         let (state, failure) = match connection {
             Connection::Disconnected(Some(ConnectFailure::NoHandler)) => {
@@ -78,7 +78,8 @@ impl CatchUp {
         };
     }
 
-    /// The user has asked for another attempt, whose outcome is worth waiting for.
+    /// Returns to `Connecting` when the user asks to reconnect, so that callers wait for the
+    /// result.
     pub(super) fn handle_reconnect(&mut self) {
         if self.state == InboxState::Offline && self.failure != Some(ConnectFailure::NoRelay) {
             *self = Self::default();

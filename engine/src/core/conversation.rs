@@ -18,13 +18,14 @@ use super::event::Member;
 use super::message::AppMessageId;
 use super::receipts::Peer;
 
-/// What the machine keeps of the conversation.
+/// The conversation state that the state machine keeps in memory.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Conversation {
-    /// What is written as [`Change::ConversationSaved`](super::step::Change::ConversationSaved).
+    /// The settings, saved by
+    /// [`Change::ConversationSaved`](super::step::Change::ConversationSaved).
     pub options: Options,
-    /// The counter and checksum of this device's last counted message.
+    /// The counter and checksum of the last message that this device sent with a receipt serial.
     pub last_counted: (u64, u32),
     /// The receipts exchanged with each other member.
     pub peers: BTreeMap<SigningPublic, Peer>,
@@ -37,7 +38,7 @@ impl Conversation {
         peers: BTreeMap::new(),
     };
 
-    /// The group has ended. The user's choice of receipts outlives it.
+    /// Resets the state when the group ends, keeping only the user's receipt setting.
     pub(super) fn wipe(&mut self) {
         let receipts = self.options.receipts;
         *self = Self::NEW;
@@ -51,11 +52,11 @@ impl Conversation {
 pub struct Options {
     /// Which receipts this device sends.
     pub receipts: Receipts,
-    /// The lifetime of new messages, if they disappear.
+    /// The lifetime of new messages in seconds, or `None` if they don't disappear.
     pub lifetime_s: Option<u32>,
-    /// Of two timers, the one with the higher version wins.
+    /// The version of `lifetime_s`. When members disagree, the higher version wins.
     pub timer_version: u64,
-    /// This device's admitter, until it has offered a history.
+    /// The only member allowed to offer earlier messages: the admitter, until it has done so once.
     pub history_from: Option<SigningPublic>,
 }
 
@@ -72,12 +73,12 @@ impl Options {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Receipts {
-    /// None. Members then can't resend what the relay loses.
+    /// Sends no receipts. Members then can't resend messages that the relay loses.
     Off,
-    /// That a message is stored.
+    /// Confirms that a message was stored.
     #[default]
     Delivery,
-    /// Also that it was read.
+    /// Confirms that a message was stored, and later that it was read.
     Read,
 }
 
@@ -101,7 +102,7 @@ impl Receipts {
 #[derive(Clone)]
 #[non_exhaustive]
 pub struct HiddenMessage {
-    /// Its author; for an own offer of a history, its recipient.
+    /// The author or, for a history offer that this device sent, the recipient.
     pub member: Member,
     /// Whether this device sent it.
     pub is_own: bool,
@@ -121,16 +122,16 @@ pub struct Confirmation {
     pub member: MemberId,
     /// The messages' counters.
     pub counters: RangeInclusive<u64>,
-    /// Whether they were read. That counts only for those that are confirmed as delivered.
+    /// Whether this is a read receipt. It applies only to messages already confirmed as delivered.
     pub is_read: bool,
     /// When the receipt arrived.
     pub at_ms: u64,
 }
 
-/// A counted message that can be sent again.
+/// A sent message or action that can be resent if a receipt shows that it was lost.
 #[derive(Clone)]
 pub struct Resendable {
-    /// Its place in the history, unless it is an action.
+    /// The position in the history, or `None` for a hidden message such as an action.
     pub position: Option<u64>,
     /// Its body, with all edits.
     pub body: Vec<u8>,
@@ -138,7 +139,7 @@ pub struct Resendable {
 
 redacted_debug!(Resendable(..));
 
-/// The id and version of each message in a history, by author.
+/// The id and edit version of each message that is passed on to a new member, by author.
 #[derive(Default)]
 pub(crate) struct PassedMessages(pub(super) BTreeMap<SigningPublic, Vec<(AppMessageId, u64)>>);
 
@@ -155,21 +156,21 @@ impl PassedMessages {
     }
 }
 
-/// An own edit or deletion of a message that was passed on to `member` without it.
+/// An edit or deletion by this device that was missing from the history passed on to `member`.
 pub(crate) struct MissedAction {
     pub(crate) member: SigningPublic,
     pub(crate) counter: u64,
-    /// `None` if it was replaced by a later edit, or its message is gone.
+    /// The action's body, or `None` if a later edit replaced it or its message is gone.
     pub(crate) body: Option<Vec<u8>>,
 }
 
-/// A change to the history other than a new message. Each follows its commit.
+/// A change to the history other than a new message. It is emitted after the change is committed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ConversationEvent {
     /// A message was deleted, by this device's user, by its author or by its timer.
     Deleted {
-        /// The place that it had.
+        /// The position that the message had in the history.
         position: u64,
         /// Its Message ID.
         id: MessageId,
@@ -180,9 +181,9 @@ pub enum ConversationEvent {
     Edited(u64),
     /// The reactions to the message at this position changed.
     Reacted(u64),
-    /// A recipient confirmed the own message at this position, or said that it was read.
+    /// A delivery or read receipt arrived for the sent message at this position.
     Confirmed(u64),
-    /// Passed-on messages were added from this position on, or one was replaced by its author's.
+    /// Passed-on messages were added from this position on, or the author's original replaced one.
     PassedOn(u64),
     /// A history was offered, by this device or to it.
     HistoryOffered,
@@ -201,7 +202,7 @@ pub enum ConversationError {
     /// Only a text can be edited.
     #[error("the message is not a text")]
     NotText,
-    /// A reaction is one emoji.
+    /// The reaction is not exactly one emoji.
     #[error("the reaction is not one emoji")]
     NotEmoji,
     /// The lifetime is outside the protocol's limits.
@@ -210,7 +211,7 @@ pub enum ConversationError {
     /// The name looks like another member's.
     #[error("another member has that name")]
     NameTaken,
-    /// The group refuses it, or is closed.
+    /// The engine refused the operation, or the group is closed.
     #[error(transparent)]
     Engine(#[from] EngineError),
 }

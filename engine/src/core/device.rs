@@ -1,21 +1,18 @@
-//! The whole machine of one group: everything a device decides, without doing any of it.
+//! The state machine of one group on one device. It makes every decision and performs no I/O.
 //!
-//! Owns the status and the machines under it: outbox, inbox, pairing, membership. Takes
-//! inputs by `handle_*`, and hands out what follows by [`Device::drain`] as one [`Step`]:
-//! writes for one transaction, and effects for after it. Never touches a socket, the
-//! database, the clock or the source of randomness; they are arguments.
+//! [`Device`] combines the outbox, inbox, pairing and membership machines. The I/O code around it,
+//! called the *shell*, passes inputs to the `handle_*` methods, along with the time and an RNG.
+//! [`Device::drain`] then returns a [`Step`]: writes for one transaction, and effects to run later.
 //!
 //! Invariants:
-//! - an input that returns an error changed nothing, but for the wish to leave that is
-//!   remembered with `manifestAwaited`;
-//! - nothing leaves (push, acknowledgement, event) but as an effect of the step that holds
-//!   the writes it rests on;
-//! - there is membership exactly in `Member` and `Ending`;
-//! - a machine restored from the committed writes at any point goes on where this one was,
-//!   but for what is memory only: pushes in flight, the pairing window, handler attempts.
+//! - An input that returns an error changes nothing, except that a request to leave is remembered
+//!   when it fails with `manifestAwaited`.
+//! - Every push, acknowledgement and event is an effect, and so runs after the writes it relies on.
+//! - Membership state exists in the phases `Member` and `Ending`, and in no others.
+//! - A machine restored after any commit continues where this one stopped. It loses only the pushes
+//!   in flight, the open pairing window and the count of handler attempts.
 //!
-//! The protocol rules are in `docs/wire/delivery.md`, `docs/wire/pairing.md` and
-//! `docs/wire/membership.md`.
+//! The protocol rules are in `delivery.md`, `pairing.md` and `membership.md` under `docs/wire/`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -64,21 +61,21 @@ mod sending;
 #[cfg(test)]
 mod tests;
 
-/// The machine of one group on one device.
+/// The state machine of one group on one device.
 pub struct Device {
     secrets: DeviceSecrets,
     keys: DeviceKeys,
     name: DeviceName,
     group_name: Option<GroupName>,
-    /// Whether that name was given on this device.
+    /// Whether the group's current name was set on this device.
     gave_name: bool,
     body_bytes_max: usize,
     phase: Phase,
-    /// Whether the device ever was in a group here.
+    /// Whether this store has ever belonged to a group with other members.
     was_member: bool,
-    /// The status that the app was told last.
+    /// The status in the last `StatusChanged` event, kept to avoid repeating the event.
     reported_status: Status,
-    /// How far the join was when that was last told.
+    /// The join progress at the last drain, kept to emit an event only when it changes.
     reported_progress: Option<JoinProgress>,
     last_sequence: u64,
     connection: Connection,
@@ -91,58 +88,56 @@ pub struct Device {
     pairing: Pairing,
     buffered: Vec<BufferedManifest>,
     membership: Option<Membership>,
-    /// `None` if the shell stores no pins.
+    /// Pinned keys and names, and conversation state. `None` if built by [`Device::restore`].
     roster: Option<Roster>,
     /// Whether some member may lack this device's announcement.
     may_announce: bool,
-    /// The members whose state of receipts has changed since the last drain.
+    /// The members whose receipt state has changed and must be saved in the next drain.
     changed_peers: BTreeSet<SigningPublic>,
     untracked_pushes: usize,
     registration_rejection: Option<Rejection>,
-    /// The author of each `Sync` of this session that waits on the relay for the admission.
+    /// The author of each `Sync` that is left unacknowledged until this device is admitted.
     deferred: Vec<SigningPublic>,
-    /// What the merge timer was told last: a session up and no blob waiting.
+    /// Whether a session was up with no blobs waiting when the membership timer last ran.
     was_drained: bool,
-    /// Whether the person wants to leave, which no known manifest could carry yet.
+    /// Whether the user has asked to leave, but the manifest for that can't be issued yet.
     wants_leave: bool,
-    /// Whether the person gave up waiting for the end of a group.
+    /// Whether the user chose to wipe an ending group without waiting for its outbox to empty.
     is_forgotten: bool,
-    /// Whether copies may wait that go to nobody any more.
+    /// Whether the outbox may still hold `Sync` copies for a removed member or an ending group.
     withdraws: bool,
     next_sweep_ms: u64,
     runs: OwnRuns,
     absence: Absence,
-    /// Bodies known in this drain, so that what is queued now can be pushed now.
+    /// Bodies by sequence number, cached for one step so that uncommitted ones can be sealed.
     bodies: BTreeMap<u64, Vec<u8>>,
     step: Step,
 }
 
-/// What doesn't come from the store.
+/// Configuration that the caller supplies, as opposed to state loaded from the store.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Settings {
-    /// A lower limit than the Protocol Size Limit for the body given to `send`; a higher one
-    /// is clamped.
+    /// The largest body that `send` accepts. It defaults to, and is capped at, [`BODY_BYTES_MAX`].
     pub max_payload_bytes: Option<usize>,
 }
 
-/// Why a snapshot can't be what this machine wrote.
+/// The reason why a [`Snapshot`] is inconsistent and can't be restored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub enum RestoreError {
-    /// The phase needs a group, and there is none.
+    /// The stored phase is `Member` or `Ending`, but the membership rows are missing or invalid.
     #[error("the stored phase needs membership rows")]
     MembershipMissing,
-    /// The phase needs a join, and there is none.
+    /// The stored phase is `PendingJoin`, but there is no join record.
     #[error("the stored phase needs a join row")]
     JoinMissing,
 }
 
 redacted_debug!(Device { phase });
 
-/// Input.
+/// Construction and inputs.
 impl Device {
-    /// Builds the machine from what the store holds. The first drain finishes what a stop
-    /// interrupted. This machine neither announces itself nor pins other members; see
-    /// [`Device::restore_with`].
+    /// Builds the machine from stored state. The first drain resumes any interrupted work. Unlike
+    /// with [`Device::restore_with`], the machine sends no announcements and pins no member's key.
     ///
     /// # Errors
     ///
@@ -228,7 +223,7 @@ impl Device {
             was_drained: false,
             wants_leave: snapshot.wants_leave,
             is_forgotten: false,
-            // A stop may have come in between.
+            // The previous process may have exited partway through withdrawing copies.
             withdraws: true,
             next_sweep_ms: now_ms,
             runs: OwnRuns::default(),
@@ -242,8 +237,8 @@ impl Device {
         Ok(device)
     }
 
-    /// Takes over what no store holds from the machine that this one replaces: the open
-    /// pairing window, unless it is another identity's or the phase has none.
+    /// Moves in-memory state over from `last`, the machine that this one replaces. An open pairing
+    /// window is kept only if the keys are unchanged and the current phase allows pairing.
     pub fn take_over(&mut self, last: &mut Self) {
         let has_window = matches!(self.phase, Phase::NotJoined | Phase::Member);
         let keys = self.keys;
@@ -257,49 +252,50 @@ impl Device {
             .extend(wanted.into_iter().map(Effect::ComputeWords));
     }
 
-    /// Takes the marker of this run and those of earlier runs on this store, before anything
-    /// is sent.
+    /// Sets the [`RunMarker`]s of this run and of earlier runs on this store. Call it before
+    /// sending.
     pub fn handle_runs(&mut self, current: RunMarker, known: BTreeSet<RunMarker>) {
         self.runs = OwnRuns::new(current, known, self.last_sequence);
     }
 
-    /// Looks for a copy of this device: it sends its marker to itself.
+    /// Schedules a push of the [`RunMarker`] to this device's own inbox, to detect a copied
+    /// profile.
     pub const fn handle_look_for_copy(&mut self) {
         self.runs.want();
     }
 
-    /// How often what this run sent to itself came back.
+    /// Returns how many times this run's marker has made the round trip through the relay.
     #[must_use]
     pub const fn own_returns(&self) -> u64 {
         self.runs.returns()
     }
 
-    /// A message handler was set, or cancelled. A run that has begun goes to its end.
+    /// Records whether a message handler is registered. A running handler is allowed to finish.
     pub fn handle_handler_set(&mut self, is_set: bool) {
         self.has_handler = is_set;
     }
 
-    /// A run couldn't start, because the handler was cancelled in between. It starts once
-    /// there is one again, which [`Device::handle_handler_set`] says.
+    /// Reports that `run` couldn't start because the message handler was removed in the meantime.
+    /// The message is retried once [`Device::handle_handler_set`] reports a new handler.
     pub fn handle_handler_missing(&mut self, run: HandlerRun) {
         self.has_handler = false;
         self.inbox.handle_missing_handler(run);
     }
 
-    /// The person wants everything to be tried now.
+    /// Clears every backoff, because the user has asked to reconnect now.
     pub fn handle_reconnect(&mut self) {
         self.catch_up.handle_reconnect();
         self.outbox.clear_backoff();
     }
 
-    /// The shell dials, waits, or gave up; for a session that is up there is
-    /// [`Device::handle_session_started`].
+    /// Reports the connection state while no session is up. See [`Device::handle_session_started`].
     pub fn handle_connection(&mut self, connection: Connection) {
         self.catch_up.handle_no_session(connection);
         self.set_connection(connection);
     }
 
-    /// A Receive Session is up, which ends the backoff of every push.
+    /// Reports a new Receive Session. The relay is evidently reachable, so all backoffs are
+    /// cleared.
     pub fn handle_session_started(&mut self, session: SessionId) {
         self.inbox.start_session(session);
         self.catch_up.handle_session_started(session);
@@ -310,7 +306,7 @@ impl Device {
         self.set_connection(Connection::Connected);
     }
 
-    /// A Receive Session ended, for this reason or none.
+    /// Reports the end of a Receive Session. `connection` is the resulting connection state.
     pub fn handle_session_ended(&mut self, session: SessionId, connection: Connection) {
         self.inbox.end_session(session);
         if !self.inbox.is_up() {
@@ -319,19 +315,20 @@ impl Device {
         }
     }
 
-    /// The relay delivered a blob.
+    /// Queues a blob that the relay delivered, to be processed when the machine is drained.
     pub fn handle_deliver(&mut self, session: SessionId, blob: u64, envelope: Vec<u8>) {
         let at = inbox::BlobRef { session, blob };
         self.inbox.add(at, envelope);
     }
 
-    /// The relay sent a frame that has no place in a Receive Session; the shell closes it.
+    /// Raises a delivery issue for an unexpected frame from the relay. The shell closes the
+    /// session.
     pub fn handle_bad_frame(&mut self, now_ms: u64) {
         let issue = DeliveryIssue::Unreadable(Unreadable::Malformed);
         inbox::raise(issue, now_ms, &mut self.step);
     }
 
-    /// The message handler is done with a message, or failed at it.
+    /// Reports the result of a handler run. Failures are retried a limited number of times.
     pub fn handle_handler_outcome(
         &mut self,
         run: HandlerRun,
@@ -343,7 +340,7 @@ impl Device {
         }
     }
 
-    /// A push ended.
+    /// Reports the result of an [`Effect::Push`].
     pub fn handle_push_outcome(
         &mut self,
         push: PushId,
@@ -370,7 +367,7 @@ impl Device {
         }
     }
 
-    /// Time passed. Due at [`Device::next_wakeup`], harmless at any other time.
+    /// Fires the timers that are due. Call it at [`Device::next_wakeup`]; extra calls are harmless.
     pub fn handle_wakeup(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
         if self.has_handler
             && let Some(handled) = self.inbox.handle_wakeup(now_ms, &mut self.step)
@@ -385,7 +382,7 @@ impl Device {
             || self.next_sweep_ms.saturating_sub(now_ms) > timing::SWEEP_INTERVAL_MS;
         if is_sweep_due {
             let is_all = self.outbox.expire(now_ms, &mut self.step);
-            // What is left of many is due at once.
+            // If the per-step limit left expired copies behind, sweep again immediately.
             let pause_ms = if is_all { timing::SWEEP_INTERVAL_MS } else { 0 };
             self.next_sweep_ms = now_ms.saturating_add(pause_ms);
             self.held.forget_gone(now_ms, &mut self.step);
@@ -395,11 +392,11 @@ impl Device {
         }
     }
 
-    /// Decides the next blobs and hands out the run of the message handler that they lead to,
-    /// ahead of the drain, so that the records of many messages share one commit. A handler
-    /// is then called before its forerunner's record is durable; a crash in between calls
-    /// both again, as one before any commit does. `None` as soon as the step holds anything
-    /// but such records: a run must not rest on a change of the group that may fail.
+    /// Processes waiting blobs and returns the next handler run without waiting for a drain, so
+    /// that many received messages share one commit. After a crash, the handler sees the
+    /// uncommitted messages again. Returns `None` if no run is ready, or if the pending step writes
+    /// anything but received messages: the handler must not act on a group change whose commit may
+    /// fail.
     pub fn run_ahead(
         &mut self,
         now_ms: u64,
@@ -415,16 +412,17 @@ impl Device {
         self.step.take_run()
     }
 
-    /// Hands out what `send` was asked, if nothing else waits to be written: its caller needn't
-    /// wait for the sealing, which is half of the work. The drain that has to follow seals it.
+    /// Returns the pending step if it holds only newly sent messages, so that `send` can commit and
+    /// return without waiting for encryption. A [`Device::drain`] must follow to seal and push
+    /// them.
     pub fn drain_sends(&mut self) -> Option<Step> {
         self.step
             .holds_only_sends()
             .then(|| std::mem::take(&mut self.step))
     }
 
-    /// Works through the waiting blobs as far as possible, seals what may be pushed, and
-    /// hands out everything that follows from the inputs since the last drain.
+    /// Processes the waiting blobs as far as possible, seals the copies that are ready to be
+    /// pushed, and returns all writes and effects that have accumulated since the last drain.
     pub fn drain(
         &mut self,
         now_ms: u64,
@@ -437,7 +435,7 @@ impl Device {
         self.announce(now_ms, rng);
         self.withdraw_some();
         self.finish_ending(rng);
-        // Only now: an end that is over within the step is told as one change.
+        // Emitted this late so that a group that ends and is wiped in one step causes one event.
         self.emit_status(None);
         self.advance_catch_up(now_ms);
         self.push_ready(now_ms, rng, lookup);
@@ -456,13 +454,13 @@ impl Device {
     }
 }
 
-/// Questions.
+/// Queries.
 impl Device {
-    /// When [`Device::handle_wakeup`] is due, in Unix ms. A clock may be set, so the shell
-    /// looks at it more often than this says.
+    /// Returns when [`Device::handle_wakeup`] is next due, in Unix ms. The system clock can jump,
+    /// so the shell should also check it periodically instead of sleeping until then.
     #[must_use]
     pub fn next_wakeup(&self) -> Option<u64> {
-        // A group that ends merges nothing any more.
+        // The timer for merging concurrent manifests doesn't run while the group is ending.
         let membership = self
             .membership
             .as_ref()
@@ -483,26 +481,26 @@ impl Device {
         .min()
     }
 
-    /// Where the device stands.
+    /// Returns the device's membership status, such as joining, member or leaving.
     #[must_use]
     pub const fn status(&self) -> Status {
         self.phase.status()
     }
 
-    /// Whether this is the beginning of a group: nobody but this device is in it, and never was.
-    /// What is written is kept ([`Device::handle_keep`]).
+    /// Returns whether this device has never had other members and isn't joining a group. In that
+    /// state, messages are only stored locally; see [`Device::handle_keep`].
     #[must_use]
     pub const fn is_group_of_one(&self) -> bool {
         matches!(self.phase, Phase::NotJoined) && !self.was_member
     }
 
-    /// How the device reaches its relay.
+    /// Returns the state of the connection to the relay.
     #[must_use]
     pub const fn connection(&self) -> Connection {
         self.connection
     }
 
-    /// The identity in use.
+    /// The secret keys of the identity in use.
     #[must_use]
     pub const fn secrets(&self) -> &DeviceSecrets {
         &self.secrets
@@ -533,7 +531,7 @@ impl Device {
             .collect()
     }
 
-    /// What the group is called, if it has a name.
+    /// The group's name, if it has one.
     #[must_use]
     pub fn group_name(&self) -> Option<&str> {
         self.group_name.as_ref().map(|name| name.text.as_str())
@@ -546,8 +544,8 @@ impl Device {
         Some((current.version(), current.hash()))
     }
 
-    /// How this device stands with the others of its group; `heard` are those that wrote a
-    /// message. Nothing where the group is over.
+    /// Returns whether the other members appear to share this device's view of the group, or `None`
+    /// if it isn't a member. `heard` lists the members from which it has received a message.
     #[must_use]
     pub fn cohesion(&self, heard: &BTreeSet<SigningPublic>) -> Option<Cohesion> {
         let membership = self.membership.as_ref();
@@ -555,13 +553,13 @@ impl Device {
         Some(membership.cohesion(heard))
     }
 
-    /// Whether words are still of use.
+    /// Returns whether the pairing words for `target` still need to be computed.
     #[must_use]
     pub fn wants_words(&self, target: WordsTarget) -> bool {
         self.pairing.wants_words(target)
     }
 
-    /// What pairing looks like.
+    /// Returns the open pairing window and the unfinished join, if any, for display.
     #[must_use]
     pub fn pairing(&self) -> PairingState {
         self.pairing.state(self.join_progress())
@@ -573,22 +571,22 @@ impl Device {
         self.body_bytes_max
     }
 
-    /// Whether a Receive Session should be open: with a handler, or while a group ends.
+    /// Returns whether the shell should keep a Receive Session open. That requires a message
+    /// handler, except while the group is ending.
     #[must_use]
     pub const fn wants_receive_session(&self) -> bool {
         let is_wanted = !matches!(self.receiving, Receiving::OnDemand);
         (self.has_handler && is_wanted) || matches!(self.phase, Phase::Ending(_))
     }
 
-    /// Delivered blobs that aren't decided yet. The shell stops reading at
-    /// [`timing::INBOX_WAITING_MAX`].
+    /// The number of unprocessed blobs. The shell stops reading at [`timing::INBOX_WAITING_MAX`].
     #[must_use]
     pub fn inbox_waiting(&self) -> usize {
         self.inbox.waiting()
     }
 
-    /// Whether a copy of the message is in flight to the member:
-    /// [`super::message::DeliveryState::Sending`] in place of the stored `Waiting`.
+    /// Returns whether a copy of `message` for `member` is being pushed. The store still records it
+    /// as `Waiting`, so callers use this to show [`super::message::DeliveryState::Sending`].
     #[must_use]
     pub fn is_sending(&self, message: &MessageId, member: &MemberId) -> bool {
         member
@@ -610,9 +608,9 @@ impl Device {
         Some(Member::of(self.pinned(listed)))
     }
 
-    /// Whether Sync messages to a recipient wait: for the inbox to be read, for the words, for this
-    /// device to be listed again, or for the recipient to be. Where the group ends they wait to be
-    /// taken back.
+    /// Returns whether `Sync` messages for `to` must stay in the outbox: because the group is
+    /// ending, the inbox hasn't been read, the user hasn't confirmed the pairing words, or the
+    /// member list currently lacks this device or the recipient.
     fn holds_sync(&self, to: &DeviceKeys) -> bool {
         let Some(membership) = &self.membership else {
             return true;
@@ -628,7 +626,6 @@ impl Device {
     }
 }
 
-/// What all parts of the machine share.
 impl Device {
     fn emit(&mut self, event: Event) {
         self.step.effects.push(Effect::Tell(event));
@@ -657,7 +654,7 @@ impl Device {
         }
     }
 
-    /// A refused version concerns the connection as a whole, and so does an accepted one.
+    /// Updates the connection state when a push shows whether the relay supports our version.
     fn follow_version(&mut self, outcome: PushOutcome) {
         let was_refused = matches!(self.connection, Connection::RelayVersionUnsupported { .. });
         match outcome {
@@ -677,7 +674,7 @@ impl Device {
         }
     }
 
-    /// Notes that there is a session, and says when there was none for too long.
+    /// Records the time of contact with the relay, and raises `AwayTooLong` after a long absence.
     fn note_presence(&mut self, now_ms: u64) {
         if self.phase != Phase::Member || self.connection != Connection::Connected {
             return;

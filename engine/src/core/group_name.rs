@@ -10,20 +10,18 @@ use sealpost_protocol::name;
 
 use super::timing::{GROUP_NAME_BYTES_MAX, GROUP_NAME_VERSION_MAX};
 
-/// A cleaned name with its place among the names of the group.
-///
-/// The order of the fields is the order of names.
+/// A sanitised group name and its version. The derived ordering decides which of two names wins.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct GroupName {
-    /// How many names came before it, as far as its giver knew. 0 for one that is left from an
-    /// earlier group: every name that is given in this one goes before it.
+    /// One more than the highest version that the renaming device knew. Version 0 marks a name left
+    /// over from an earlier group, which loses to any name set in the current one.
     pub version: u64,
-    /// The name. Invariant: cleaned, and not empty.
+    /// The name, which is always sanitised and never empty.
     pub text: String,
 }
 
 impl GroupName {
-    /// Reads a name that a member gave; `None` for one that everybody passes over.
+    /// Sanitises a received name. Returns `None` if it is blank, too long or its version too high.
     #[must_use]
     pub fn received(text: &str, version: u64) -> Option<Self> {
         Self::received_at(text, version, 0)
@@ -39,8 +37,7 @@ impl GroupName {
         Some(Self { version, text })
     }
 
-    /// The name that a person gives now, in place of `known`; `None` where nothing visible is
-    /// left of it.
+    /// Creates the user's new name, which outranks `known`. Returns `None` if `text` is blank.
     #[must_use]
     pub fn given(text: &str, known: Option<&Self>) -> Option<Self> {
         let last = known.map_or(0, |known| known.version);
@@ -49,7 +46,7 @@ impl GroupName {
         Some(Self { version, text })
     }
 
-    /// The same name as what is left of an earlier group.
+    /// Resets the version to 0, which marks the name as left over from an earlier group.
     #[must_use]
     pub fn left_over(self) -> Self {
         Self { version: 0, ..self }

@@ -21,25 +21,23 @@ use super::issue::{DeliveryIssue, Unreadable};
 use super::step::{Change, Effect, HeldBlob, Step};
 use super::timing;
 
-/// The held blobs of one device.
 #[derive(Default)]
 pub(super) struct HeldBlobs {
     by_digest: BTreeMap<[u8; 32], HeldBlob>,
-    /// Digest by order of first sight. Invariant: the same blobs as in `by_digest`.
+    /// The digests of all rows in `by_digest`, in the order in which they were first seen.
     by_order: BTreeMap<u64, [u8; 32]>,
     last_order: u64,
     /// The blobs held in the current session with their digests, oldest first. An entry leaves
     /// only with its acknowledgement or with the session, never by age: the local clock can't
     /// tell whether the relay still has the blob.
     unacknowledged: VecDeque<(BlobRef, [u8; 32])>,
-    /// Blobs for which this run raised the issue, or left it to the interval.
+    /// The blobs whose `HeldForUpgrade` issue has been raised or rate-limited since start-up.
     raised: BTreeSet<[u8; 32]>,
-    /// When each version was raised last.
+    /// When `HeldForUpgrade` was last raised for each protocol version.
     raised_at_ms: BTreeMap<u32, u64>,
 }
 
 impl HeldBlobs {
-    /// Builds the table from its rows.
     pub(super) fn restore(rows: Vec<HeldBlob>) -> Self {
         let mut held = Self::default();
         for row in rows {
@@ -81,7 +79,7 @@ impl HeldBlobs {
         self.raise(digest, version, is_new, now_ms, step);
     }
 
-    /// Forgets a blob that turned out to be readable. Returns whether it was held.
+    /// Deletes the row of a blob that is no longer held. Returns whether there was one.
     pub(super) fn release(&mut self, digest: &[u8; 32], step: &mut Step) -> bool {
         if self.remove(digest).is_none() {
             return false;
@@ -104,12 +102,11 @@ impl HeldBlobs {
         }
     }
 
-    /// Blob ids of an ended session mean nothing any more.
+    /// Forgets the unacknowledged blobs, because blob ids are only valid within their session.
     pub(super) fn end_session(&mut self) {
         self.unacknowledged.clear();
     }
 
-    /// Whether nothing is held.
     pub(super) fn is_empty(&self) -> bool {
         self.by_digest.is_empty()
     }
@@ -131,7 +128,8 @@ impl HeldBlobs {
         self.unacknowledged.iter().any(|(_, held)| held == digest)
     }
 
-    /// Acknowledges and reports the oldest blob. Its row goes with its last copy.
+    /// Acknowledges the oldest blob and reports it as dropped. Its row stays if a duplicate is
+    /// held.
     fn drop_oldest(&mut self, now_ms: u64, step: &mut Step) {
         let Some((at, digest)) = self.unacknowledged.pop_front() else {
             return;
@@ -159,7 +157,7 @@ impl HeldBlobs {
         }
     }
 
-    /// Once per blob and run, at most once per version and interval.
+    /// Raises `HeldForUpgrade`, at most once per blob since start-up and rate-limited per version.
     fn raise(
         &mut self,
         digest: [u8; 32],

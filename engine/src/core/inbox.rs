@@ -1,19 +1,16 @@
-//! The inbox: blobs that were delivered and not decided yet, one at a time.
+//! The inbox: queues the blobs that the relay delivered, to be processed one at a time.
 //!
-//! Owns the queue of the current Receive Session, the single run of the message handler, and the
-//! checks that need no group: everything before the message's tag is examined. [`super::device`]
-//! decides what a tag means in each status.
+//! It tracks the current *run* (one call of the message handler), and checks each envelope's
+//! version, signature and age. [`super::device`] then acts on the message according to its tag.
 //!
 //! Invariants:
-//! - a blob is decided only after everything before it in its session;
-//! - every decided blob is acknowledged or held, after the commit that records which;
-//! - when a session ends its blobs are dropped, because the relay delivers them again. The
-//!   handler's run continues: if it succeeds it is still recorded, and the redelivered blob is a
-//!   duplicate;
-//! - a run is abandoned only if its message is redelivered meanwhile, or if it isn't and the run
-//!   blocks other blobs. In the second case the relay may have dropped the blob, so the message is
-//!   retried from the local copy;
-//! - a message whose handler succeeded or gave up is recorded before its blob is acknowledged, and
+//! - The blobs of a session are processed in the order of delivery.
+//! - Every processed blob is acknowledged or held, and only after the result has been committed.
+//! - When a session ends, its blobs are dropped, because the relay delivers them again. A running
+//!   handler continues. If it succeeds, the redelivered blob is treated as a duplicate.
+//! - Such a run is abandoned only if its message is redelivered first, or if it blocks other blobs
+//!   for too long. The relay may then have dropped the blob, so the message is retried from memory.
+//! - A message whose handler succeeded or gave up is recorded before its blob is acknowledged, and
 //!   is never passed to the handler again while a copy of it could pass the Replay Window.
 //!
 //! The rules are in `docs/wire/delivery.md`.
@@ -30,65 +27,64 @@ use super::message::Message;
 use super::step::{Change, Effect, HandlerRun, Lookup, LookupError, SessionId, Step};
 use super::timing;
 
-/// The inbox of one device.
 #[derive(Default)]
 pub(super) struct Inbox {
     session: Option<SessionId>,
     waiting: VecDeque<Blob>,
-    /// How many of them, from the front, are known not to be the message at the handler.
+    /// How many blobs at the front of `waiting` have been checked by `check_redelivery`.
     searched: usize,
     running: Option<Running>,
     last_run: u64,
-    /// Messages recorded in the step that isn't committed yet.
+    /// The messages marked as handled in the pending step, which the store doesn't show yet.
     recorded: BTreeSet<MessageId>,
 }
 
-/// A delivered blob.
 pub(super) struct Blob {
     pub(super) at: BlobRef,
     pub(super) envelope: Vec<u8>,
 }
 
-/// Where a blob is acknowledged.
+/// The session and blob id needed to acknowledge a delivered blob.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct BlobRef {
     pub(super) session: SessionId,
     pub(super) blob: u64,
 }
 
-/// A message at its handler.
+/// The message that the handler is processing, or that is waiting for a retry.
 struct Running {
     run: HandlerRun,
-    /// Where it is acknowledged; `None` once the session that delivered it is over.
+    /// The blob to acknowledge, or `None` once the session that delivered it has ended.
     at: Option<BlobRef>,
     message: Message,
     attempts: u32,
-    /// Set between two attempts.
+    /// When to retry after a failed attempt. `None` while an attempt is running.
     retry_at_ms: Option<u64>,
-    /// Since when the run holds up the blobs of another session than its own.
+    /// When this run, left over from an earlier session, began to block the current session's
+    /// blobs.
     in_the_way_since_ms: Option<u64>,
 }
 
-/// What a blob turned out to be, before anything about the group is asked.
+/// The result of decrypting and checking a blob, before any membership check.
 pub(super) enum Reading {
-    /// It names a version above this one's.
+    /// The envelope has a newer protocol version than this device supports.
     Newer { version: u32 },
-    /// It can't be used.
+    /// The envelope is malformed, has expired or has an outdated version.
     Unusable(Unreadable),
-    /// Its bytes, signature and age are good.
+    /// The envelope was decrypted, has a valid signature and is within the Replay Window.
     Opened(OpenedEnvelope),
 }
 
-/// A message whose handler is done with it.
+/// A message whose handler has succeeded or has failed its last attempt.
 pub(super) struct Handled {
     pub(super) message: Message,
-    /// Where it is acknowledged, if the session that delivered it is still up.
+    /// The blob to acknowledge, if the session that delivered it is still up.
     pub(super) at: Option<BlobRef>,
     /// The last error, if the handler gave up.
     pub(super) gave_up: Option<HandlerError>,
 }
 
-/// Reads a blob as far as that is possible without knowing the group.
+/// Decrypts an envelope and checks its version, signature and age. Membership isn't checked.
 pub(super) fn read(envelope: &[u8], secrets: &DeviceSecrets, now_ms: u64) -> Reading {
     let sealed = match Received::decode(envelope) {
         Err(_) => return Reading::Unusable(Unreadable::Malformed),
@@ -105,7 +101,7 @@ pub(super) fn read(envelope: &[u8], secrets: &DeviceSecrets, now_ms: u64) -> Rea
     Reading::Opened(opened)
 }
 
-/// The id of the message in an envelope, if there is one that can be opened.
+/// Returns the Message ID inside an envelope, or `None` if the envelope can't be opened.
 fn message_id(envelope: &[u8], secrets: &DeviceSecrets) -> Option<MessageId> {
     let Ok(Received::Current(sealed)) = Received::decode(envelope) else {
         return None;
@@ -114,8 +110,7 @@ fn message_id(envelope: &[u8], secrets: &DeviceSecrets) -> Option<MessageId> {
     Some(opened.message_id())
 }
 
-/// Until when the record of a handled message is needed: as long as a copy could still pass
-/// the Replay Window.
+/// Returns when a deduplication record may be deleted: once a replay would be rejected as too old.
 pub(super) fn keep_until_ms(handled_at_ms: u64, timestamp_ms: u64) -> u64 {
     handled_at_ms
         .max(timestamp_ms)
@@ -123,20 +118,19 @@ pub(super) fn keep_until_ms(handled_at_ms: u64, timestamp_ms: u64) -> u64 {
 }
 
 impl Inbox {
-    /// A session came up; one before it is over.
     pub(super) fn start_session(&mut self, session: SessionId) {
         self.end_any_session();
         self.session = Some(session);
     }
 
-    /// The session ended, if it is the one that is up.
+    /// Ends `session`, unless a newer session has already replaced it.
     pub(super) fn end_session(&mut self, session: SessionId) {
         if self.session == Some(session) {
             self.end_any_session();
         }
     }
 
-    /// Whatever session is up is over for the inbox. The message at the handler stays there.
+    /// Ends the current session and drops its unprocessed blobs. A running handler continues.
     pub(super) fn end_any_session(&mut self) {
         self.session = None;
         self.waiting.clear();
@@ -147,7 +141,7 @@ impl Inbox {
         }
     }
 
-    /// Something couldn't be decided: the session ends so that nothing overtakes it.
+    /// Asks the shell for a new session, so that unacknowledged blobs are redelivered in order.
     pub(super) fn restart_session(&mut self, step: &mut Step) {
         if let Some(session) = self.session {
             self.end_any_session();
@@ -155,17 +149,18 @@ impl Inbox {
         }
     }
 
-    /// Queues a delivered blob. One of a session that isn't up is dropped: it comes again.
+    /// Queues a delivered blob. A blob from an ended session is dropped, as the relay redelivers
+    /// it.
     pub(super) fn add(&mut self, at: BlobRef, envelope: Vec<u8>) {
         if self.session == Some(at.session) {
             self.waiting.push_back(Blob { at, envelope });
         }
     }
 
-    /// Looks among the blobs that came since for the message at the handler, delivered again
-    /// after its session ended. Between two attempts it is waited for there; a run that goes
-    /// on since then is taken to hang: it is abandoned, and the blob starts a new one. All
-    /// that came together with the blob is known by now, an outcome of the run among it.
+    /// Searches newly delivered blobs for the message whose handler run has outlived its session.
+    /// If that message is waiting for a retry, the new blob becomes the one to acknowledge. If the
+    /// handler is still running, it is assumed to hang: the run is abandoned and the blob starts a
+    /// new one. Call this after a batch of inputs, so that a handler result in the batch counts.
     pub(super) fn meet_again(&mut self, secrets: &DeviceSecrets, step: &mut Step) {
         let from = std::mem::replace(&mut self.searched, self.waiting.len());
         let Some(running) = self.running.as_mut().filter(|running| running.at.is_none()) else {
@@ -186,7 +181,7 @@ impl Inbox {
         }
     }
 
-    /// Takes the next blob, unless a message is at the handler.
+    /// Takes the next blob, unless the previous message is still being handled.
     pub(super) fn take_next(&mut self) -> Option<Blob> {
         if self.running.is_some() {
             return None;
@@ -195,7 +190,6 @@ impl Inbox {
         self.waiting.pop_front()
     }
 
-    /// Hands a message to the handler.
     pub(super) fn run_handler(&mut self, at: BlobRef, message: Message, step: &mut Step) {
         debug_assert!(self.running.is_none(), "one run at a time");
         let run = self.next_run();
@@ -213,8 +207,8 @@ impl Inbox {
         });
     }
 
-    /// Takes the outcome of a run; a result if the message is done with. The outcome of an
-    /// abandoned run is ignored.
+    /// Records a handler result. Returns the message if it succeeded or has no attempts left, and
+    /// otherwise schedules a retry. The result of an abandoned run is ignored.
     pub(super) fn handle_outcome(
         &mut self,
         run: HandlerRun,
@@ -238,7 +232,7 @@ impl Inbox {
         })
     }
 
-    /// There was no handler to start a run on: it starts with the next one.
+    /// Reschedules a run that found no handler registered, without counting it as an attempt.
     pub(super) fn handle_missing_handler(&mut self, run: HandlerRun) {
         let waits = |running: &&mut Running| running.run == run && running.retry_at_ms.is_none();
         if let Some(running) = self.running.as_mut().filter(waits) {
@@ -247,8 +241,8 @@ impl Inbox {
         }
     }
 
-    /// Runs the handler again if its delay is over, or if it hangs and its blob doesn't come
-    /// again. A result if that was the last attempt.
+    /// Retries the handler if its backoff has elapsed, or if it has blocked a new session for too
+    /// long. Returns the message if the blocking run was its last attempt.
     pub(super) fn handle_wakeup(&mut self, now_ms: u64, step: &mut Step) -> Option<Handled> {
         let given_up = self.abandon_what_is_in_the_way(now_ms, step);
         self.retry(now_ms, step);
@@ -260,7 +254,7 @@ impl Inbox {
         given_up
     }
 
-    /// Whether a run that outlived its session holds up the blobs of the one that is up.
+    /// Whether a handler run from an earlier session is blocking the current session's blobs.
     fn is_in_the_way(&self) -> bool {
         let is_left_over =
             |running: &Running| running.at.is_none() && running.retry_at_ms.is_none();
@@ -297,7 +291,7 @@ impl Inbox {
         let Some(retry_at_ms) = running.retry_at_ms else {
             return;
         };
-        // A delay longer than the longest one means that the clock was set back.
+        // A retry further away than the maximum delay means that the clock was set back.
         let is_due = now_ms >= retry_at_ms
             || retry_at_ms.saturating_sub(now_ms) > timing::HANDLER_DELAY_MAX_MS;
         if !is_due {
@@ -315,8 +309,7 @@ impl Inbox {
         }
     }
 
-    /// Gives up the message at the handler without a record and acknowledges its blob: the
-    /// group ends, and what is left of it is discarded.
+    /// Drops the message being handled and acknowledges its blob, because the group is ending.
     pub(super) fn discard_running(&mut self, step: &mut Step) {
         if let Some(running) = self.running.take() {
             if running.retry_at_ms.is_none() {
@@ -328,7 +321,7 @@ impl Inbox {
         }
     }
 
-    /// Records a message as handled.
+    /// Adds a message to the deduplication table.
     pub(super) fn record(
         &mut self,
         id: MessageId,
@@ -342,7 +335,7 @@ impl Inbox {
             .push(Change::MessageHandled { id, keep_until_ms });
     }
 
-    /// Whether a message was handled, in the store or in the step under way.
+    /// Whether the store or the pending step records the message as handled.
     pub(super) fn is_handled(
         &self,
         id: &MessageId,
@@ -351,24 +344,23 @@ impl Inbox {
         Ok(self.recorded.contains(id) || lookup.is_handled(id)?)
     }
 
-    /// The step is handed out, so what it recorded is in the store before the next input.
+    /// Clears `recorded` after a drain. The shell commits those records before the next input.
     pub(super) fn forget_recorded(&mut self) {
         self.recorded.clear();
     }
 
-    /// Blobs that aren't decided yet.
+    /// Returns the number of unprocessed blobs, including the one being handled.
     pub(super) fn waiting(&self) -> usize {
         self.waiting
             .len()
             .saturating_add(usize::from(self.running.is_some()))
     }
 
-    /// Whether a session is up.
     pub(super) const fn is_up(&self) -> bool {
         self.session.is_some()
     }
 
-    /// When the handler runs again, or is looked at because it holds up a session.
+    /// Returns when the handler is next retried, or when a run that blocks the session times out.
     pub(super) fn next_wakeup(&self) -> Option<u64> {
         let running = self.running.as_ref()?;
         if self.is_in_the_way() {
@@ -399,7 +391,7 @@ pub(super) fn reject(at: BlobRef, issue: DeliveryIssue, now_ms: u64, step: &mut 
     acknowledge(at, step);
 }
 
-/// Records and raises an issue.
+/// Stores a delivery issue and reports it to the listeners.
 pub(super) fn raise(issue: DeliveryIssue, now_ms: u64, step: &mut Step) {
     step.changes.push(Change::IssueAdded {
         at_ms: now_ms,

@@ -1,20 +1,18 @@
-//! The outbox: what goes out next, to whom, and when again.
+//! The outbox: decides which message is pushed next, to whom, and when it is retried.
 //!
-//! Owns the waiting copies of every message and their order, the pushes in flight and the
-//! backoff. Never seals, never opens a connection, never holds a body.
+//! A message has one *copy* per recipient, and each recipient has a queue with its own backoff. The
+//! outbox holds only metadata: the bodies are in the store, and the device seals them.
 //!
 //! Invariants:
-//! - copies for one recipient go out in the order of their sequence numbers; one behind
-//!   another that waits for its retry waits with it. Only control copies pass Sync copies
-//!   that are *held* back as a whole (a joiner's, before the words are confirmed; those to a
-//!   device that isn't listed at the moment);
-//! - at most one push per recipient and [`timing::PUSHES_IN_FLIGHT_MAX`] in all are
-//!   unanswered;
-//! - a copy leaves the outbox only on the relay's Ack, on a permanent refusal, by expiry, or
-//!   when it is withdrawn; "in flight" is memory only, so a restart means waiting;
-//! - `sendFailed` is raised once per (message, reason);
-//! - at most [`timing::COPIES_REMOVED_AT_ONCE_MAX`] copies in all expire, are withdrawn for who is
-//!   gone or given up in one step; those of a message that is deleted go with it.
+//! - Copies for one recipient are pushed in sequence order, so a copy that awaits a retry blocks
+//!   those behind it. Only control messages may overtake, and only while all `Sync` copies for the
+//!   recipient are *held*, for example until the user confirms the pairing words.
+//! - At most one push per recipient, and [`timing::PUSHES_IN_FLIGHT_MAX`] in total, are in flight.
+//! - A copy is removed only when the relay acknowledges it, or it fails permanently, expires or is
+//!   withdrawn. Being in flight isn't stored, so such a copy is pushed again after a restart.
+//! - `sendFailed` is raised once per message and reason.
+//! - One step expires, abandons or withdraws at most [`timing::COPIES_REMOVED_AT_ONCE_MAX`] copies.
+//!   The copies of a deleted message don't count towards that limit.
 //!
 //! The sending rules are in `docs/wire/delivery.md`.
 
@@ -36,44 +34,43 @@ use super::step::{
 };
 use super::{inbox, timing};
 
-/// The outbox of one device.
 #[derive(Default)]
 pub(super) struct Outbox {
     messages: BTreeMap<u64, Queued>,
     lanes: BTreeMap<NoisePublic, Lane>,
-    /// The waiting copies that go before all other manifests from there on, by sequence
-    /// number: newcomers that haven't heard of their admission.
+    /// The new members whose admission manifest is still queued, by its sequence number. Manifests
+    /// for other recipients with the same or a higher number wait for that copy.
     firsts: BTreeMap<u64, NoisePublic>,
     in_flight: BTreeMap<PushId, InFlight>,
     last_push: u64,
-    /// Until when nothing is pushed because the relay refused the Transport Version.
+    /// All pushes are paused until this time, because the relay refused the Transport Version.
     refused_version_until_ms: Option<u64>,
-    /// Own messages whose delivery states changed since the last drain.
+    /// The sent messages whose delivery states have changed since the last drain.
     changed: BTreeSet<MessageId>,
-    /// How many copies went by themselves since the last drain.
+    /// How many copies have counted towards the per-step removal limit since the last drain.
     removed: usize,
 }
 
-/// A message of which at least one copy waits.
+/// A message that still has at least one copy in the outbox.
 struct Queued {
     id: MessageId,
     kind: OutboxKind,
     first: Option<NoisePublic>,
     reported: BTreeSet<SendFailure>,
-    /// Whether the relay took a copy since this machine was built.
+    /// Whether the relay has stored a copy of the message. This is forgotten on restart.
     has_left: bool,
     /// Invariant: the number of lane entries with this sequence number; never 0.
     copies: usize,
 }
 
-/// The copies for one recipient.
+/// One recipient's queue of copies, as sequence numbers, and its retry state.
 struct Lane {
     recipient: DeviceKeys,
     control: BTreeSet<u64>,
     sync: BTreeSet<u64>,
     pushing: Option<PushId>,
     failures: u32,
-    /// Whether the last failure was the connection's and not an answer of the relay.
+    /// Whether the last push failed for lack of an answer, as opposed to a refusal by the relay.
     is_unanswered: bool,
     /// Why the relay refused the last push, if it may accept it later.
     rejection: Option<Rejection>,
@@ -83,8 +80,7 @@ struct Lane {
 struct InFlight {
     recipient: NoisePublic,
     sequence: u64,
-    /// The app's message it is a copy of, if it is one. Kept here because the copy may be
-    /// withdrawn before its answer comes.
+    /// The Message ID of a `Sync`. It is kept here because the copy may be withdrawn in flight.
     message: Option<MessageId>,
 }
 
@@ -97,8 +93,7 @@ pub(super) struct Ready {
 }
 
 impl Outbox {
-    /// Builds the outbox from its rows. Rows that don't fit together are left out: a message
-    /// without copies, a copy without its message.
+    /// Rebuilds the outbox from its rows, skipping messages without copies and orphaned copies.
     pub(super) fn restore(
         author: &SigningPublic,
         messages: Vec<OutboxMessage>,
@@ -160,8 +155,9 @@ impl Outbox {
         }
     }
 
-    /// The copies that may go out now, lowest sequence number first and, within a message,
-    /// the copy that goes first before the others. At most as many as there is room for.
+    /// Returns the copies that may be pushed now, up to the limit on pushes in flight. They are
+    /// sorted by sequence number, with a new member's copy of its admission ahead of the other
+    /// copies.
     pub(super) fn ready(
         &self,
         now_ms: u64,
@@ -170,8 +166,8 @@ impl Outbox {
         if self.is_version_refused(now_ms) {
             return Vec::new();
         }
-        // One dial serves all: when a copy that waits for the connection is due, the others
-        // that wait for it are tried along with it.
+        // All recipients share one connection to the relay. When one lane is due to retry after a
+        // connection failure, the others that failed that way retry with it.
         let is_dial_due = self
             .lanes
             .values()
@@ -207,7 +203,7 @@ impl Outbox {
             .collect()
     }
 
-    /// Notes that a copy is pushed now.
+    /// Marks a copy as in flight and returns the id of its push.
     pub(super) fn start(&mut self, ready: &Ready) -> PushId {
         self.last_push = self.last_push.saturating_add(1);
         let id = PushId(self.last_push);
@@ -229,7 +225,7 @@ impl Outbox {
         id
     }
 
-    /// Takes the outcome of a push. One of an earlier identity or run is ignored.
+    /// Removes or reschedules a copy according to its push's outcome. Unknown pushes are ignored.
     pub(super) fn handle_outcome(
         &mut self,
         push: PushId,
@@ -264,13 +260,13 @@ impl Outbox {
                 if is_waiting {
                     self.remove_copy(&recipient, sequence, state, step);
                 } else if let Some(message) = flight.message {
-                    // Withdrawn too late: it is there all the same.
+                    // The copy was withdrawn in flight but reached the relay, so correct its state.
                     self.note_delivery(&recipient, message, state, step);
                 }
             }
             PushOutcome::Refused(refusal) if refusal.is_permanent() => {
                 self.reset_backoff(&recipient);
-                // Nobody is told of a copy that was taken back meanwhile.
+                // Don't report a failure for a copy that was withdrawn while in flight.
                 if is_waiting {
                     let failure = failure_of(refusal);
                     self.fail(&recipient, sequence, failure, now_ms, step);
@@ -286,7 +282,7 @@ impl Outbox {
         self.drop_idle_lane(&recipient);
     }
 
-    /// Puts a lane off because its head couldn't be looked up.
+    /// Counts a failed attempt for `recipient` and schedules the retry with exponential backoff.
     pub(super) fn postpone(
         &mut self,
         recipient: &NoisePublic,
@@ -302,7 +298,7 @@ impl Outbox {
         lane.is_unanswered = is_unanswered;
     }
 
-    /// Removes a copy for good and says so, once per (message, reason).
+    /// Removes a copy as failed, and raises `SendFailed` once per message and reason.
     pub(super) fn fail(
         &mut self,
         recipient: &NoisePublic,
@@ -331,7 +327,7 @@ impl Outbox {
         }
     }
 
-    /// A connection is there: every copy may be tried at once.
+    /// Makes every lane due immediately, for example after a reconnect.
     pub(super) fn clear_backoff(&mut self) {
         self.refused_version_until_ms = None;
         for lane in self.lanes.values_mut() {
@@ -339,8 +335,8 @@ impl Outbox {
         }
     }
 
-    /// Removes Sync copies that are past their life, as many as fit in one step. One in flight
-    /// stays until its answer. Returns whether those were all.
+    /// Fails expired `Sync` copies, except those in flight. Returns `false` if the per-step removal
+    /// limit left some for the next step.
     pub(super) fn expire(&mut self, now_ms: u64, step: &mut Step) -> bool {
         let has_expired = |sequence: &u64| {
             let queued = self.messages.get(sequence);
@@ -361,8 +357,8 @@ impl Outbox {
         is_all
     }
 
-    /// Gives up a copy whose turn it is, if that fits in this step; otherwise it stays and is due
-    /// at once. Returns whether it is gone.
+    /// Fails a copy that was about to be pushed. If the per-step removal limit has been reached,
+    /// this returns `false` and leaves the copy for the next step.
     pub(super) fn give_up(
         &mut self,
         copy: &Ready,
@@ -378,18 +374,18 @@ impl Outbox {
         true
     }
 
-    /// The step is over.
+    /// Resets the per-step removal limit.
     pub(super) const fn end_step(&mut self) {
         self.removed = 0;
     }
 
-    /// How many more copies may go by themselves in this step.
+    /// Returns how many more copies may be removed in this step. This bounds the transaction size.
     const fn room(&self) -> usize {
         timing::COPIES_REMOVED_AT_ONCE_MAX.saturating_sub(self.removed)
     }
 
-    /// Takes back Sync copies for recipients that `keeps` doesn't name, as many as fit in one
-    /// step. Returns whether those were all.
+    /// Withdraws the `Sync` copies of every recipient for which `keeps` returns `false`. Returns
+    /// `false` if the per-step removal limit left some for the next step.
     pub(super) fn withdraw_sync(
         &mut self,
         keeps: impl Fn(&DeviceKeys) -> bool,
@@ -407,7 +403,7 @@ impl Outbox {
         is_all
     }
 
-    /// Takes back every Pair: there is one at most.
+    /// Withdraws the queued join request (`Pair`), if there is one.
     pub(super) fn withdraw_pair(&mut self, step: &mut Step) {
         let is_pair = |sequence: &&u64| {
             let queued = self.messages.get(sequence);
@@ -422,7 +418,7 @@ impl Outbox {
         self.withdraw(copies, step);
     }
 
-    /// Whether the Pair that waits is in flight; `None` where none waits.
+    /// Returns whether the queued join request is in flight, or `None` if none is queued.
     pub(super) fn pair_in_flight(&self) -> Option<bool> {
         let is_pair = |queued: &Queued| queued.kind == OutboxKind::Pair;
         let waiting = self.messages.iter().find(|(_, queued)| is_pair(queued));
@@ -434,8 +430,7 @@ impl Outbox {
         )
     }
 
-    /// Takes back an app's message that was sent under these ids, unless a copy of it is in
-    /// flight or was taken by the relay.
+    /// Withdraws a message, given all its ids, unless a copy is in flight or has reached the relay.
     pub(super) fn cancel(&mut self, ids: &[MessageId], step: &mut Step) {
         let is_it = |message: &MessageId| ids.contains(message);
         let has_left = |queued: &Queued| queued.has_left && is_it(&queued.id);
@@ -445,7 +440,7 @@ impl Outbox {
         }
     }
 
-    /// Takes back all waiting copies of the messages with these ids.
+    /// Withdraws all queued copies of the messages with these ids.
     pub(super) fn withdraw_messages(&mut self, ids: &[MessageId], step: &mut Step) {
         let queued = self
             .messages
@@ -465,7 +460,7 @@ impl Outbox {
         }
     }
 
-    /// Forgets everything without writing anything: the wipe of the store does that.
+    /// Empties the outbox in memory only. `Change::GroupWiped` deletes the stored rows.
     pub(super) fn clear(&mut self) {
         *self = Self {
             last_push: self.last_push,
@@ -473,17 +468,15 @@ impl Outbox {
         };
     }
 
-    /// Own messages whose delivery states changed since the last call.
+    /// Returns the sent messages whose delivery states have changed since the last call.
     pub(super) fn take_changed(&mut self) -> BTreeSet<MessageId> {
         std::mem::take(&mut self.changed)
     }
 
-    /// Whether no copy waits.
     pub(super) fn is_empty(&self) -> bool {
         self.messages.is_empty()
     }
 
-    /// Whether the copy of this message for this recipient is in flight.
     pub(super) fn is_in_flight(&self, message: &MessageId, recipient: &NoisePublic) -> bool {
         self.lanes
             .get(recipient)
@@ -491,10 +484,10 @@ impl Outbox {
             .is_some_and(|flight| flight.message == Some(*message))
     }
 
-    /// When something becomes due without another input.
+    /// Returns the earliest time at which a copy can be pushed, if any is waiting only for a timer.
     pub(super) fn next_wakeup(&self, holds_sync: impl Fn(&DeviceKeys) -> bool) -> Option<u64> {
         if self.in_flight.len() >= timing::PUSHES_IN_FLIGHT_MAX {
-            // The next answer makes room, and is an input itself.
+            // No timer is needed: the next push outcome frees a slot and triggers a drain.
             return None;
         }
         let due = self
@@ -523,7 +516,8 @@ impl Outbox {
             .or_insert_with(|| Lane::new(recipient));
         let copies = match queued.kind {
             OutboxKind::Sync { .. } => {
-                // A removed member may have claimed this key; its lane must not be withdrawn.
+                // The lane may have been created for a removed member that claimed the same Noise
+                // key. Update its owner, or this copy would be withdrawn as that member's.
                 lane.recipient = recipient;
                 &mut lane.sync
             }
@@ -537,7 +531,7 @@ impl Outbox {
         }
     }
 
-    /// Removes a copy, and its message with the last one.
+    /// Removes a copy and records its delivery `state`. The message is removed with its last copy.
     fn remove_copy(
         &mut self,
         recipient: &NoisePublic,
@@ -596,7 +590,7 @@ impl Outbox {
         }
     }
 
-    /// The app's message with this number, if it is one.
+    /// Returns the Message ID of the queued message with this sequence number, if it is a `Sync`.
     fn sync_id(&self, sequence: u64) -> Option<MessageId> {
         let queued = self.messages.get(&sequence)?;
         matches!(queued.kind, OutboxKind::Sync { .. }).then_some(queued.id)
@@ -604,7 +598,7 @@ impl Outbox {
 
     fn withdraw(&mut self, copies: Vec<(NoisePublic, u64)>, step: &mut Step) {
         for (recipient, sequence) in copies {
-            // One in flight may be on the relay already; its answer corrects that.
+            // If the copy is in flight and reaches the relay, `handle_outcome` corrects its state.
             self.remove_copy(&recipient, sequence, DeliveryState::Withdrawn, step);
         }
     }
@@ -615,8 +609,8 @@ impl Outbox {
         }
     }
 
-    /// Whether the copy needn't wait for a newcomer to hear of its own admission. That of an
-    /// earlier admission counts, too: the later manifest lists that newcomer as well.
+    /// Returns `false` for a manifest that must wait until a new member's admission is on the
+    /// relay. Earlier admissions count too, because later manifests also list that member.
     fn is_turn_of(&self, recipient: &NoisePublic, sequence: u64, queued: &Queued) -> bool {
         queued.kind != OutboxKind::GroupManifest
             || self
@@ -625,7 +619,7 @@ impl Outbox {
                 .all(|(_, first)| first == recipient || self.is_refused(first))
     }
 
-    /// Whether the relay refused a recipient so often that nobody waits for it any more.
+    /// Whether the relay has refused a new member's copy so often that others stop waiting for it.
     fn is_refused(&self, recipient: &NoisePublic) -> bool {
         self.lanes.get(recipient).is_none_or(|lane| {
             !lane.is_unanswered && lane.failures >= timing::FIRST_COPY_REFUSALS_MAX
@@ -638,7 +632,7 @@ impl Outbox {
     }
 
     fn is_version_refused(&self, now_ms: u64) -> bool {
-        // A time further away than the interval means that the clock was set back.
+        // A deadline more than one retry interval away means that the clock was set back.
         self.refused_version_until_ms.is_some_and(|until| {
             now_ms < until && until.saturating_sub(now_ms) <= timing::VERSION_RETRY_MS
         })
@@ -659,7 +653,7 @@ impl Lane {
         }
     }
 
-    /// The copy whose turn it is.
+    /// Returns the lowest queued sequence number, skipping `Sync` copies while they are held.
     fn head(&self, holds_sync: impl Fn(&DeviceKeys) -> bool) -> Option<u64> {
         let control = self.control.first().copied();
         let sync = self
@@ -675,7 +669,7 @@ impl Lane {
     }
 
     const fn is_due(&self, now_ms: u64) -> bool {
-        // A time further away than the longest delay means that the clock was set back.
+        // A retry further away than the maximum backoff means that the clock was set back.
         now_ms >= self.retry_at_ms
             || self.retry_at_ms.saturating_sub(now_ms) > timing::BACKOFF_MAX_MS
     }
@@ -699,7 +693,7 @@ impl Lane {
     }
 }
 
-/// The first copies, and whether those are all.
+/// Collects up to `limit` copies, and returns whether that exhausted the iterator.
 fn as_many_as_fit(
     mut copies: impl Iterator<Item = (NoisePublic, u64)>,
     room: usize,
@@ -708,7 +702,7 @@ fn as_many_as_fit(
     (first, copies.next().is_none())
 }
 
-/// Whether a copy is past its life: only Sync messages have one.
+/// Returns whether a copy has been in the outbox for too long. Only `Sync` messages expire.
 pub(super) const fn is_expired(kind: OutboxKind, now_ms: u64) -> bool {
     match kind {
         OutboxKind::Sync { sent_at_ms } => now_ms >= sent_at_ms.saturating_add(OUTBOX_LIFE_MS),
@@ -723,7 +717,7 @@ fn failure_of(refusal: Refusal) -> SendFailure {
     }
 }
 
-/// Doubles with every failure, moved at random, within the first and the longest delay.
+/// Returns the retry delay after `failures` earlier failures: exponential backoff with jitter.
 fn backoff_ms(failures: u32, rng: &mut impl CryptoRngCore) -> u64 {
     let delay_ms = timing::backoff_ms(failures);
     timing::jittered_ms(delay_ms, timing::JITTER_PERCENT, rng.next_u32().into())

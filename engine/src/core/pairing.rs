@@ -1,23 +1,20 @@
-//! Pairing: the window of the side that admits, and the join of the side that asks.
+//! Pairing state: the inviting device's *window* (an open invitation), and the other device's join.
 //!
-//! Owns the pairing secrets, the requests and the words on both sides. Never issues a
-//! manifest, never queues a message. The window is memory only: a restart of the
-//! program closes it and spends its secret. A join survives restarts.
+//! This module holds the pairing secrets, the join requests and the words that users compare. The
+//! device issues the manifests and queues the messages. A window exists only in memory, so a
+//! restart closes it and invalidates its secret. A join survives restarts.
 //!
 //! Invariants:
-//! - a secret is good for one accept: accepting, cancelling, joining and opening another
-//!   window all spend it;
-//! - a request asks once per pair of keys, however often its blob comes;
-//! - a request can be accepted only after its words were shown;
-//! - the ids of requests are never used twice, so an answer to an old window finds nothing;
-//! - an acceptance that is never written leaves its window open;
-//! - a dismissed device doesn't ask again in its window. Whoever gives it the code of a new
-//!   window lets it ask again;
-//! - a request that will never be accepted is answered with a refusal, if it proves that it
-//!   knows the secret of an open or remembered window;
-//! - what strangers cause is bounded: the requests of a window, the windows that are
-//!   remembered, the refusals for each, and one computation of words for each request that can
-//!   still be shown.
+//! - A secret admits one device. Accepting, cancelling, joining or opening a new window spends it.
+//! - A window holds one request per pair of keys, however often the request is delivered.
+//! - A request can be accepted only after its words have been computed for display.
+//! - Request ids are never reused, so accepting a request from an old window fails.
+//! - If an acceptance fails to commit, its window stays open.
+//! - A dismissed device can't ask again in the same window, but can with a new window's token.
+//! - A request that will never be accepted is answered with a refusal, if it proves that it knows
+//!   the secret of an open or recently closed window.
+//! - The work that strangers can cause is bounded: there are limits on requests, remembered windows
+//!   and refusals, and words are computed only once for each request that can still be shown.
 //!
 //! The protocol is described in `docs/wire/pairing.md`.
 
@@ -36,14 +33,14 @@ use super::event::{
 use super::step::{JoinRecord, WordsRequest, WordsTarget};
 use super::timing;
 
-/// Both sides of pairing of one device.
+/// One device's pairing state, both as an inviter and as a joiner.
 #[derive(Default)]
 pub(super) struct Pairing {
     window: Option<Window>,
     join: Option<Join>,
-    /// The window that the last acceptance closed, until that is sure to be written.
+    /// The window that the last acceptance closed, kept to be reopened if the commit fails.
     accepted: Option<AcceptedWindow>,
-    /// The newest windows that are closed, the last one at the end.
+    /// The recently closed windows, oldest first.
     spent: VecDeque<SpentWindow>,
     /// Refusals that are yet to be sent, with their recipients.
     refusals: Vec<(DeviceKeys, JoinRefusal)>,
@@ -51,7 +48,7 @@ pub(super) struct Pairing {
     last_join: u64,
 }
 
-/// A window that is closed.
+/// A closed pairing window, remembered so that late requests can be answered with a refusal.
 struct SpentWindow {
     token: PairingToken,
     spent: Spent,
@@ -59,25 +56,24 @@ struct SpentWindow {
     late_requests: usize,
 }
 
-/// A window that an acceptance closed.
 struct AcceptedWindow {
     window: Window,
-    /// Who was let in.
+    /// The keys of the admitted device.
     keys: DeviceKeys,
-    /// Whether the acceptance was handed out to be written.
+    /// Whether the step with the acceptance has been returned to the shell to be committed.
     is_drained: bool,
 }
 
-/// An open window.
+/// An open invitation and the join requests received for it.
 struct Window {
     token: PairingToken,
     opened_at_ms: u64,
     requests: BTreeMap<JoinRequestId, Request>,
-    /// How many requests were answered that a dismissed device sent again.
+    /// How many repeated requests from dismissed devices have been answered with a refusal.
     repeated_requests: usize,
 }
 
-/// A device that asked, also after it was dismissed.
+/// A join request. It is kept after being dismissed, so that the device can't ask again.
 struct Request {
     keys: DeviceKeys,
     name: DeviceName,
@@ -86,27 +82,27 @@ struct Request {
     is_dismissed: bool,
 }
 
-/// The own join.
+/// This device's attempt to join another device's group.
 struct Join {
     number: u64,
     record: JoinRecord,
     words: Option<[String; 4]>,
 }
 
-/// What became of a Pair.
+/// The result of handling a join request (`Pair`).
 pub(super) enum Asked {
     /// A new request; its words have to be computed before it is shown.
     New(WordsRequest),
     /// Nothing to report: the device asked before, is in the group, or is sent a refusal.
     Known,
-    /// It knows the secret of a window that is closed, which nobody has said yet.
+    /// The first request that arrives with the secret of a particular closed window.
     Stale { name: DeviceName, spent: Spent },
-    /// No window, no proof, or too many requests.
+    /// The request proves no known secret, has unacceptable keys or exceeds a limit.
     Refused,
 }
 
 impl Pairing {
-    /// Takes up the join that the store holds. A window doesn't survive.
+    /// Restores the stored join, if there is one. Pairing windows aren't stored.
     pub(super) fn restore(record: Option<JoinRecord>) -> Self {
         let mut pairing = Self::default();
         if let Some(record) = record {
@@ -115,10 +111,10 @@ impl Pairing {
         pairing
     }
 
-    /// Takes over the window of the machine before, if it `fits` by its owner's keys, and
-    /// goes on with its numbers. One that was closed by an acceptance is open again if that
-    /// was never written: then the `members` don't hold who was accepted. Returns the words to
-    /// compute for requests that lack them.
+    /// Moves the windows and the request counter over from the machine being replaced. The open
+    /// window is kept only if `fits` accepts its owner's keys. A window closed by an acceptance is
+    /// reopened if `members` lacks the accepted device, which means that the commit failed. Returns
+    /// the computations for the requests that still lack their pairing words.
     pub(super) fn take_over(
         &mut self,
         last: &mut Self,
@@ -145,7 +141,7 @@ impl Pairing {
             .collect()
     }
 
-    /// Whether words for this target are still of use.
+    /// Returns whether the pairing words for `target` still need to be computed.
     pub(super) fn wants_words(&self, target: WordsTarget) -> bool {
         match target {
             WordsTarget::Request(id) => self
@@ -160,7 +156,7 @@ impl Pairing {
         }
     }
 
-    /// Opens a window under a new secret; one that was open is closed.
+    /// Opens a window with a new secret, closing any open window first.
     pub(super) fn open(
         &mut self,
         me: DeviceKeys,
@@ -178,7 +174,7 @@ impl Pairing {
         token
     }
 
-    /// Closes the window and spends its secret. Returns whether one was open.
+    /// Closes the window and invalidates its secret. Returns whether a window was open.
     pub(super) fn close(&mut self, spent: Spent) -> bool {
         let Some(window) = self.window.take() else {
             return false;
@@ -188,7 +184,7 @@ impl Pairing {
         true
     }
 
-    /// Closes the window with which a device was let in. It is kept until that is written.
+    /// Closes the window after admitting `keys`, but keeps it until the admission is committed.
     pub(super) fn close_accepted(&mut self, keys: DeviceKeys) {
         let Some(window) = self.window.take() else {
             return;
@@ -202,8 +198,8 @@ impl Pairing {
         });
     }
 
-    /// A step is handed out: what the one before held is written, or this machine would have
-    /// been replaced.
+    /// Drops the accepted window at the second drain after the acceptance. By then the first step
+    /// has been committed, because a failed commit would have replaced this machine.
     pub(super) fn note_drained(&mut self) {
         self.accepted = self.accepted.take().filter(|accepted| !accepted.is_drained);
         if let Some(accepted) = &mut self.accepted {
@@ -220,7 +216,6 @@ impl Pairing {
             .extend(waiting.map(|one| (one.keys, refusal.clone())));
     }
 
-    /// Takes the refusals that are to be sent.
     pub(super) fn take_refusals(&mut self) -> Vec<(DeviceKeys, JoinRefusal)> {
         std::mem::take(&mut self.refusals)
     }
@@ -236,9 +231,9 @@ impl Pairing {
         });
     }
 
-    /// Takes a Pair whose author is known to hold the signing key in it. One of a member, by
-    /// both of its keys, that isn't of the open window is a copy of the one it came in with:
-    /// no news and no offence.
+    /// Handles a join request. The caller must have checked that its sender owns the signing key in
+    /// it. A request from a current member (`is_member`) that isn't for the open window is ignored,
+    /// because it is a redelivery of the request with which that member joined.
     pub(super) fn handle_pair(&mut self, body: PairBody, is_member: bool) -> Asked {
         let is_proven = |token: &PairingToken| body.is_proven(&token.keys(), token.secret());
         let Some(window) = self
@@ -303,8 +298,8 @@ impl Pairing {
         }
     }
 
-    /// Takes computed words of a request, and looks for a member with a name like its own.
-    /// Returns the request if it can be shown now.
+    /// Stores a request's pairing words, and checks whether its name resembles a member's. Returns
+    /// the request if it has now become ready to show to the user.
     pub(super) fn set_request_words(
         &mut self,
         id: JoinRequestId,
@@ -320,14 +315,14 @@ impl Pairing {
         request.shown(id)
     }
 
-    /// The device behind a request that can be accepted.
+    /// Returns the requester's keys and name, unless the request is dismissed or has no words yet.
     pub(super) fn requester(&self, id: JoinRequestId) -> Option<(DeviceKeys, DeviceName)> {
         let request = self.window.as_ref()?.requests.get(&id)?;
         request.shown(id)?;
         Some((request.keys, request.name.clone()))
     }
 
-    /// Dismisses a request; its blob doesn't ask again. Returns whether it was shown.
+    /// Dismisses a request and queues a refusal. Returns whether the user could see the request.
     pub(super) fn dismiss(&mut self, id: JoinRequestId) -> bool {
         let Some(window) = &mut self.window else {
             return false;
@@ -344,7 +339,7 @@ impl Pairing {
         was_shown
     }
 
-    /// Starts a join; an unfinished one is replaced, an open window closed.
+    /// Starts a join, replacing any join in progress and closing any open window.
     pub(super) fn join(&mut self, record: JoinRecord) {
         self.close(Spent::Closed);
         self.last_join = self.last_join.saturating_add(1);
@@ -355,7 +350,7 @@ impl Pairing {
         });
     }
 
-    /// The computation that the join's words need, until it is done.
+    /// Returns the inputs for computing the join's pairing words, unless the words are known.
     pub(super) fn wanted_words(&self, me: DeviceKeys) -> Option<WordsRequest> {
         let join = self.join.as_ref()?;
         if join.words.is_some() {
@@ -369,7 +364,8 @@ impl Pairing {
         })
     }
 
-    /// Takes computed words of the join with this number. Returns whether it is still there.
+    /// Stores the pairing words of join `number`. Returns `false` if that join is no longer
+    /// current.
     pub(super) fn set_join_words(&mut self, number: u64, words: [String; 4]) -> bool {
         match &mut self.join {
             Some(join) if join.number == number => {
@@ -380,8 +376,8 @@ impl Pairing {
         }
     }
 
-    /// The person said *Same*. Returns the record if that is news. Nobody can have compared
-    /// words that aren't there yet.
+    /// Marks the pairing words as confirmed and returns the record to save. Returns `None` if they
+    /// were already confirmed, or aren't computed yet and so can't have been compared.
     pub(super) fn confirm(&mut self) -> Option<&JoinRecord> {
         let join = self.join.as_mut()?;
         if join.record.confirmed || join.words.is_none() {
@@ -391,14 +387,14 @@ impl Pairing {
         Some(&join.record)
     }
 
-    /// The relay refused the join's request for good. Returns the record.
+    /// Marks the join request as permanently refused by the relay, and returns the record to save.
     pub(super) fn refuse_join(&mut self) -> Option<&JoinRecord> {
         let join = self.join.as_mut()?;
         join.record.is_refused = true;
         Some(&join.record)
     }
 
-    /// Takes a refusal from the inviting device. Returns the record if it is for this join.
+    /// Applies the inviter's refusal if it is for the current join, and returns the record to save.
     pub(super) fn handle_refusal(&mut self, refusal: &JoinRefusal) -> Option<&JoinRecord> {
         let join = self.join.as_mut();
         let join = join.filter(|join| refusal.is_for(&join.record.secret))?;
@@ -406,23 +402,22 @@ impl Pairing {
         Some(&join.record)
     }
 
-    /// Whether the relay or the inviting device refused the join's request for good.
+    /// Whether the relay or the inviting device has permanently refused the join request.
     pub(super) fn is_join_refused(&self) -> bool {
         self.join_record()
             .is_some_and(|record| record.is_refused || record.refusal.is_some())
     }
 
-    /// The join is over, one way or the other. Returns whether there was one.
+    /// Forgets the join, whether it succeeded or not. Returns whether there was one.
     pub(super) fn end_join(&mut self) -> bool {
         self.join.take().is_some()
     }
 
-    /// The unfinished join.
     pub(super) fn join_record(&self) -> Option<&JoinRecord> {
         self.join.as_ref().map(|join| &join.record)
     }
 
-    /// What the app may see; `progress` is that of the join.
+    /// Returns the pairing state for display, with `progress` as the progress of the join.
     pub(super) fn state(&self, progress: JoinProgress) -> PairingState {
         PairingState {
             window: self.window.as_ref().map(|window| PairingWindow {

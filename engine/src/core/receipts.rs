@@ -1,4 +1,4 @@
-//! The receipts between this device and one member: what to confirm, and what to send again.
+//! Receipt state for one member: which of its messages to confirm, and which of ours to resend.
 //!
 //! A message is resent only on evidence. Copies for one recipient arrive in order, so a receipt for
 //! a later message, or the answer to a later request, shows that an unconfirmed one is lost. A member
@@ -30,8 +30,9 @@ pub struct Peer {
 }
 
 impl Peer {
-    /// A member that gets this device's messages after `last_counter`. The last counters before
-    /// that count as lost, so that it gets the deletions among them: its history may predate those.
+    /// Creates the state for a member that joined after this device's message `last_counter`.
+    /// Recent counters start as unconfirmed, so that deletions missing from its passed-on history
+    /// are sent.
     pub(super) fn new(last_counter: u64) -> Self {
         let mut peer = Self::default();
         peer.outgoing.joined = last_counter;
@@ -40,15 +41,15 @@ impl Peer {
     }
 }
 
-/// What this device has stored of the member's messages.
+/// Tracks which of the member's messages this device has stored, and when to send a receipt.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub(super) struct Incoming {
-    /// The one that changed last is last.
+    /// The ranges of stored message counters, with the most recently updated range last.
     #[prost(message, repeated, tag = "1")]
     ranges: Vec<CounterRange>,
     #[prost(uint64, tag = "2")]
     read: u64,
-    /// The request that isn't answered yet.
+    /// The member's receipt request that the next receipt will answer.
     #[prost(message, optional, tag = "3")]
     request: Option<ReceiptRequest>,
     /// Whether the member has asked to hold receipts back.
@@ -62,7 +63,7 @@ pub(super) struct Incoming {
 }
 
 impl Incoming {
-    /// A message is stored, or was before. `is_unread` says that it is new to the user.
+    /// Adds a stored message to the next receipt. If `is_unread`, the read mark is kept below it.
     pub(super) fn handle_message(
         &mut self,
         serial: Serial,
@@ -94,7 +95,7 @@ impl Incoming {
         self.owe_receipt(now_ms);
     }
 
-    /// The user has read the member's messages up to `counter`.
+    /// Schedules a read receipt for the member's messages up to `counter`.
     pub(super) fn handle_read(&mut self, counter: u64, now_ms: u64) {
         if counter > self.read {
             self.read = counter;
@@ -102,7 +103,7 @@ impl Incoming {
         }
     }
 
-    /// Makes a receipt that is owed due at once. Returns whether there is one.
+    /// Makes the pending receipt due immediately. Returns whether there is one.
     pub(super) fn hurry(&mut self) -> bool {
         self.due_ms = self.due_ms.map(|_| 0);
         self.due_ms.is_some()
@@ -112,7 +113,7 @@ impl Incoming {
         self.due_ms
     }
 
-    /// The receipt, if it is due.
+    /// Builds the pending receipt if it is due. It includes the read mark only if `discloses_read`.
     pub(super) fn take_receipt(&mut self, discloses_read: bool, now_ms: u64) -> Option<Receipt> {
         self.due_ms
             .take_if(|due_ms| is_due(*due_ms, RECEIPT_INTERVAL_MS, now_ms))?;
@@ -134,7 +135,7 @@ impl Incoming {
             .min(now_ms)
             .saturating_add(RECEIPT_INTERVAL_MS);
         let batched_ms = earliest_ms.max(now_ms.saturating_add(RECEIPT_DELAY_MS));
-        // Ranges that are dropped before they are reported would be sent again.
+        // Report before `ranges` overflows, or the author would resend the evicted messages.
         let is_filling = self.ranges.len() >= RECEIPT_RANGES_MAX / 2;
         self.due_ms = Some(match is_filling {
             true => now_ms,
@@ -147,28 +148,28 @@ impl Incoming {
     }
 }
 
-/// What the member has confirmed of this device's messages.
+/// Tracks which of this device's messages the member has confirmed, and which are missing.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub(super) struct Outgoing {
-    /// Each counter up to this one is confirmed, missing or given up.
+    /// Every message counter up to this one is confirmed, listed in `missing` or abandoned.
     #[prost(uint64, tag = "1")]
     checked: u64,
     #[prost(btree_map = "uint64, message", tag = "2")]
     missing: BTreeMap<u64, Missing>,
     #[prost(uint64, tag = "3")]
     read: u64,
-    /// How many requests have gone unanswered.
+    /// How many receipt requests in a row have gone unanswered.
     #[prost(uint32, tag = "4")]
     requests: u32,
     #[prost(uint64, optional, tag = "5")]
     request_due_ms: Option<u64>,
-    /// The last counter before this device knew of the member.
+    /// The last message counter that this device used before it learned of the member.
     #[prost(uint64, tag = "6")]
     joined: u64,
-    /// The counter of the history that was offered to the member, or 0.
+    /// The counter of the history offer that was sent to the member, or 0 if there was none.
     #[prost(uint64, tag = "7")]
     history: u64,
-    /// The last counter at which the member is known to have sent no receipts.
+    /// The last message counter at which the member is known to have had receipts switched off.
     #[prost(uint64, tag = "8")]
     unreceipted: u64,
 }
@@ -180,12 +181,12 @@ struct Missing {
     /// The sequence number of the last attempt.
     #[prost(uint64, tag = "2")]
     sequence: u64,
-    /// Whether it changes a message that was passed on to the member, and so may predate the member.
+    /// Whether this edits or deletes a passed-on message, and so may predate the member's joining.
     #[prost(bool, tag = "3")]
     is_for_history: bool,
 }
 
-/// What follows from a receipt.
+/// The message counters that a receipt shows to be delivered, read or lost.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Verdict {
     pub(super) delivered: Vec<RangeInclusive<u64>>,
@@ -194,7 +195,7 @@ pub(super) struct Verdict {
 }
 
 impl Outgoing {
-    /// Takes a receipt whose ranges all end in a message of this device.
+    /// Applies a receipt. The caller must have dropped ranges whose checksum doesn't match ours.
     pub(super) fn handle_receipt(&mut self, receipt: &Receipt, last_counter: u64) -> Verdict {
         let ranges = &receipt.ranges;
         let range_of = |counter: u64| {
@@ -242,7 +243,8 @@ impl Outgoing {
         (before < read).then(|| before.saturating_add(1)..=read)
     }
 
-    /// The missing messages whose last attempt failed too. Those without attempts left are given up.
+    /// Returns the missing counters to resend: those not resent since `request` was made. Counters
+    /// that have no attempts left are dropped instead.
     fn take_lost(&mut self, request: Option<ReceiptRequest>) -> Vec<u64> {
         let asked = request.map_or(0, |request| request.sequence);
         let is_lost = |missing: &Missing| missing.sequence <= asked;
@@ -256,7 +258,7 @@ impl Outgoing {
         self.history = counter;
     }
 
-    /// An action that the member's history lacks was queued under `sequence`.
+    /// Tracks an edit or deletion queued for the member's passed-on history, to resend it if lost.
     pub(super) fn handle_missed(&mut self, counter: u64, sequence: u64) {
         if self.missing.len() < RESENDS_AT_ONCE_MAX || self.missing.contains_key(&counter) {
             let missing = Missing {
@@ -268,8 +270,8 @@ impl Outgoing {
         }
     }
 
-    /// The member has sent no receipts up to `last_counter`. That those messages are unconfirmed is
-    /// no sign of a loss, and whoever gets hold of its keys later must not be able to fetch them.
+    /// Records that the member had receipts off up to `last_counter`. Those messages aren't resent:
+    /// nothing suggests they were lost, and a later thief of its keys must not be able to get them.
     pub(super) const fn handle_receipts_off(&mut self, last_counter: u64) {
         self.unreceipted = last_counter;
     }
@@ -279,8 +281,8 @@ impl Outgoing {
         counter > self.joined
     }
 
-    /// Whether the member, whose key is `member`, may be resent the message with this counter and
-    /// body. The store checks that it is in the audience of a text.
+    /// Returns whether the message with this counter and body may be resent to `member`. For a
+    /// text, the store also checks that the member was among its recipients.
     pub(super) fn is_entitled(&self, member: &SigningPublic, counter: u64, body: &[u8]) -> bool {
         let body = Body::decode(body);
         match body.kind {
@@ -295,7 +297,7 @@ impl Outgoing {
         }
     }
 
-    /// A lost message was queued under `sequence`, or with `None`, can't be sent again.
+    /// Records that a lost message was requeued under `sequence`, or stops tracking it if `None`.
     pub(super) fn handle_resent(&mut self, counter: u64, sequence: Option<u64>) {
         if let (Some(last), Some(sequence)) = (self.missing.remove(&counter), sequence) {
             let attempts = last.attempts.saturating_add(1);
@@ -310,14 +312,14 @@ impl Outgoing {
         }
     }
 
-    /// The member is online, so a long pause before the next request is pointless.
+    /// Resets the backoff of receipt requests, because the member has shown that it is online.
     pub(super) const fn handle_activity(&mut self) {
         if self.requests > 0 {
             (self.requests, self.request_due_ms) = (0, None);
         }
     }
 
-    /// Whether the member has left so many requests unanswered that it may send no receipts.
+    /// Whether the member has ignored so many requests that it probably doesn't support receipts.
     pub(super) const fn is_silent(&self) -> bool {
         self.requests >= RECEIPT_PROBES_MAX
     }
@@ -343,7 +345,7 @@ impl Outgoing {
     }
 }
 
-/// The same counters, each in one range only.
+/// Sorts the ranges and merges those that overlap.
 fn merged(mut ranges: Vec<RangeInclusive<u64>>) -> Vec<RangeInclusive<u64>> {
     ranges.sort_by_key(|range| *range.start());
     ranges.dedup_by(|next, kept| {
@@ -356,7 +358,7 @@ fn merged(mut ranges: Vec<RangeInclusive<u64>>) -> Vec<RangeInclusive<u64>> {
     ranges
 }
 
-/// A time further away than the longest delay means that the clock was set back.
+/// Whether `due_ms` has passed, or is so far ahead that the clock must have been set back.
 const fn is_due(due_ms: u64, delay_ms_max: u64, now_ms: u64) -> bool {
     due_ms <= now_ms || due_ms.saturating_sub(now_ms) > delay_ms_max
 }

@@ -1,4 +1,4 @@
-//! What a device asks of its relay in extension sessions, and what keeps its copies waiting.
+//! The registration requests that a device sends to its relay, and the reasons why sending stalls.
 //!
 //! The requests are described in `docs/wire/extensions.md`.
 
@@ -10,7 +10,7 @@ use sealpost_protocol::name::DeviceName;
 
 use super::catch_up::InboxState;
 
-/// What one relay has to be told about a group. It is sent again whenever it changes.
+/// The keys and tokens that a group registers with one relay. It is resent whenever it changes.
 #[derive(Clone, PartialEq, Eq)]
 pub struct AccessPlan {
     pub(super) relay: NoisePublic,
@@ -29,7 +29,7 @@ pub struct AccessPlan {
 redacted_debug!(AccessPlan(..));
 
 impl AccessPlan {
-    /// Whether the device has neither a token nor anybody to talk to.
+    /// Whether there is nothing to register, because the device has no access token and no peers.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.peers.is_empty() && self.own.is_none()
@@ -73,7 +73,7 @@ impl AccessPlan {
     }
 }
 
-/// What stands between a group and its relay, apart from the connection.
+/// The obstacles to sending through the relay, other than the connection itself.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct RelayState {
@@ -82,11 +82,11 @@ pub struct RelayState {
     pub rejection: Option<Rejection>,
     /// The recipients with a waiting manifest or a rejected copy.
     pub waiting: Vec<WaitingCopies>,
-    /// How far the inbox has been read, which messages wait for.
+    /// The progress of reading the inbox. Outgoing messages wait until it has been read.
     pub inbox: InboxState,
 }
 
-/// Copies for one recipient that the relay hasn't taken.
+/// Describes one recipient's queued copies that the relay hasn't accepted yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct WaitingCopies {

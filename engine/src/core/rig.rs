@@ -1,7 +1,5 @@
-//! What the tests of the core share: a store in memory, a device with its shell reduced to
-//! the commit, and a relay reduced to its inboxes.
-//!
-//! Nothing here decides anything; the rules under test are the real ones.
+//! Test fixtures for the core: an in-memory [`Store`], a device with a minimal shell ([`Rig`]), and
+//! a lossless network of such devices ([`Post`]). They drive the real state machines.
 
 mod post;
 mod shell;

@@ -23,7 +23,7 @@ const PINS_MAX: usize = 256;
 /// The members according to the manifests.
 pub(super) type Listed = BTreeMap<SigningPublic, Member>;
 
-/// The stored rows that release 0.1 lacks: a group's pins, its access token and its conversation.
+/// A group's stored state beyond the snapshot: its pins, access token and conversation state.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Roster {
@@ -31,11 +31,11 @@ pub struct Roster {
     pub pins: BTreeMap<SigningPublic, Pin>,
     /// A private relay's key and the token for it. It outlives the group.
     pub access: Option<(NoisePublic, AccessToken)>,
-    /// The timer, and the state of receipts.
+    /// The conversation settings and the receipt state.
     pub conversation: Conversation,
 }
 
-/// What this device holds to be true of one member.
+/// The key and name that this device trusts for a member, even if a later manifest differs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Pin {
@@ -70,8 +70,8 @@ impl Pin {
     }
 }
 
-/// A line of the history: a member's key or name changed, somebody tried to change it, or a member
-/// changed the conversation.
+/// A log entry for the user: a member's key or name changed, somebody tried to change it, or a
+/// member set the disappearing-message timer or passed on earlier messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct MemberChange {
@@ -85,24 +85,24 @@ pub struct MemberChange {
     pub kind: MemberChangeKind,
 }
 
-/// What a [`MemberChange`] says.
+/// The kind of event that a [`MemberChange`] records.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum MemberChangeKind {
-    /// The member announced a name other than this one, which was in use before.
+    /// The member announced a new name. The value is its previous name.
     Renamed(DeviceName),
     /// The member announced a key other than the one in use. Earlier messages may not have
     /// reached it.
     KeyChanged,
-    /// This name is not used: a manifest gave it, or it looks like another member's.
+    /// This new name was ignored, because it came from a manifest or looks like another member's.
     NameIgnored(DeviceName),
-    /// A key is not used: a manifest gave it, or it belongs to another member.
+    /// A new key was ignored, for example because it came from a manifest or is another member's.
     KeyIgnored,
-    /// The member set the lifetime of messages to these seconds, or switched it off.
+    /// The member set the lifetime of messages in seconds, or switched it off with `None`.
     TimerSet(Option<u32>),
-    /// This device passed so many earlier messages on to the member.
+    /// This device passed the given number of earlier messages on to the member.
     HistorySent(u32),
-    /// The member passed so many earlier messages on to this device.
+    /// The member passed the given number of earlier messages on to this device.
     HistoryReceived(u32),
     /// The history from or for the member couldn't be transferred.
     HistoryFailed,
@@ -133,7 +133,7 @@ impl MemberChangeKind {
         }
     }
 
-    /// The seconds of a timer, or the messages of a history.
+    /// The lifetime in seconds for a timer change, or the message count for a passed-on history.
     #[must_use]
     pub const fn number(&self) -> Option<u32> {
         match self {
@@ -162,7 +162,7 @@ impl MemberChangeKind {
     }
 }
 
-/// One update of the pins of the `listed` members.
+/// A batch of changes to the pins, which [`Update::finish`] turns into writes.
 pub(super) struct Update<'a> {
     roster: &'a mut Roster,
     listed: &'a Listed,
@@ -186,7 +186,7 @@ impl<'a> Update<'a> {
         self.roster.pins.insert(pin.member.keys.signing, pin);
     }
 
-    /// Gives this device another name.
+    /// Changes this device's own pinned name and logs the rename.
     pub(super) fn rename(&mut self, me: SigningPublic, name: DeviceName) {
         let pin = self.roster.pins.get_mut(&me);
         if let Some(pin) = pin.filter(|pin| pin.member.name != name) {
@@ -195,7 +195,7 @@ impl<'a> Update<'a> {
         }
     }
 
-    /// Pins new members, and notes each new entry that contradicts a pin.
+    /// Pins new members, and logs each changed manifest entry that contradicts an existing pin.
     pub(super) fn follow_manifests(&mut self, me: DeviceKeys) {
         let listed = self.listed;
         // This device comes first, so that no other member is pinned to its key.
@@ -220,7 +220,7 @@ impl<'a> Update<'a> {
         self.apply_announcements();
     }
 
-    /// Takes a member's announcement, unless a later one has arrived already.
+    /// Applies a member's announcement, unless a later one has already arrived.
     pub(super) fn receive(
         &mut self,
         from: SigningPublic,
@@ -237,9 +237,10 @@ impl<'a> Update<'a> {
         let name = Some(stated.name.clone()).filter(|name| name != pin.wanted_name());
         let noise = Some(stated.noise).filter(|noise| *noise != pin.wanted_noise());
         match &pin.announcement {
-            // A device never changes its key, and each new one would cost the group quota.
+            // Keep the first key: honest devices never change it, and each new one uses relay
+            // quota.
             Some((_, first)) => stated.noise = first.noise,
-            // It may have run a release that ignored this device's announcement.
+            // Announce again: the member may have just upgraded from a release that ignored ours.
             None => pin.sent = None,
         }
         pin.announcement = Some((sequence, stated));
@@ -255,7 +256,7 @@ impl<'a> Update<'a> {
         }
     }
 
-    /// Adds the writes to `step`, and returns whether the history got a line.
+    /// Adds the writes to `step`, and returns whether a member change was logged.
     pub(super) fn finish(self, now_ms: u64, step: &mut Step) -> bool {
         let (before, pins) = (&self.before, &self.roster.pins);
         let removed = before.keys().filter(|key| !pins.contains_key(key));
@@ -286,8 +287,8 @@ impl<'a> Update<'a> {
         if key == me.signing {
             member.keys = me;
         } else if self.others(&key).any(is_taken) {
-            // The outbox has one queue per key, so sharing it would let one member's removal
-            // withdraw the other's copies. Nobody holds the secret of this stand-in.
+            // The outbox has one queue per key, so with a shared key, removing one member would
+            // withdraw the other's copies. Use a placeholder key whose secret nobody knows.
             member.keys.noise = NoisePublic::from_bytes(Sha256::digest(key.as_bytes()).into());
         }
         if member != *entry {
@@ -298,8 +299,9 @@ impl<'a> Update<'a> {
             .insert(key, Pin::new(member, entry.clone()));
     }
 
-    /// Moves each pin to what its member announced, unless another member claims the same.
-    /// Comparing claims rather than pins lets two members undo a swap.
+    /// Updates each pin to the announced key and name, unless another member claims the same.
+    /// Claims are compared instead of pins, so that two members can undo a manifest that swapped
+    /// theirs.
     fn apply_announcements(&mut self) {
         for key in self.listed.keys() {
             let Some(pin) = self.roster.pins.get(key) else {

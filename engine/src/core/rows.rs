@@ -1,14 +1,11 @@
-//! The rows of one group in memory: the reference for what every change means.
+//! An in-memory store for one group, which is the reference implementation of every [`Change`].
 //!
-//! This is the simplest possible store, and the one on disk must behave like it. The tests of the
-//! machines and the simulation of whole groups share it, so a change means the same in all of them.
-//! The program itself keeps its rows in [`crate::group::store`].
+//! The state machines' tests and the simulations use it. The real store, [`crate::group::store`],
+//! must behave the same way.
 //!
-//! Of the actions it applies only deletions: no decision of a machine depends on a reaction or an
-//! edit.
-//!
-//! It never validates its input and never fails: the machines' own tests do the first, and the disk
-//! simulations the second.
+//! Reactions and edits aren't applied, because no decision of a state machine depends on them. This
+//! store never validates its input and never fails: the machines' own tests check the changes, and
+//! the disk simulations inject failures.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -33,19 +30,19 @@ use super::step::{
 /// The rows of one group.
 #[derive(Clone, Debug)]
 pub struct Rows {
-    /// The identity.
+    /// The device's secret keys.
     pub secrets: DeviceSecrets,
     /// The name of the device.
     pub name: DeviceName,
-    /// What the group is called.
+    /// The group's name, if it has one.
     pub group_name: Option<GroupName>,
-    /// Whether it was named here.
+    /// Whether the group's name was set on this device.
     pub gave_name: bool,
-    /// Where the device stands.
+    /// The device's stage in the life cycle of a group.
     pub phase: Phase,
-    /// Whether the device ever was in a group here.
+    /// Whether this store has ever belonged to a group with other members.
     pub was_member: bool,
-    /// Whether the person wants to leave as soon as that can be.
+    /// Whether the user has asked to leave, but the manifest for that can't be issued yet.
     pub wants_leave: bool,
     /// The last time at which there was a session with the relay, in Unix ms.
     pub seen_ms: Option<u64>,
@@ -53,42 +50,42 @@ pub struct Rows {
     pub sequence: u64,
     /// The unfinished join.
     pub join: Option<JoinRecord>,
-    /// Manifests that wait for the admission.
+    /// The manifests received while waiting to be admitted.
     pub buffered: Vec<BufferedManifest>,
     /// The messages of the outbox with their bodies, by sequence number.
     pub bodies: BTreeMap<u64, (OutboxMessage, Vec<u8>)>,
-    /// The copies that wait, by sequence number and recipient.
+    /// The copies in the outbox, by sequence number and recipient.
     pub entries: BTreeMap<(u64, NoisePublic), DeviceKeys>,
-    /// The dedup table: until when each row is needed.
+    /// The deduplication table: each handled message, with the time until which its row is kept.
     pub handled: BTreeMap<MessageId, u64>,
     /// The message history by position.
     pub rows: BTreeMap<u64, NewMessage>,
-    /// The last position that was given.
+    /// The last history position that was assigned.
     pub last_position: u64,
     /// The messages that were deleted.
     pub deleted: BTreeSet<(MemberId, AppMessageId)>,
-    /// How far own messages came, by position and recipient.
+    /// The delivery states of sent messages, by position and recipient.
     pub deliveries: BTreeMap<(u64, MemberId), DeliveryState>,
-    /// The positions of messages by the ids under which they were sent once more.
+    /// Maps the new Message ID of each resent message to its position in the history.
     pub resends: BTreeMap<MessageId, u64>,
     /// The delivery issues, oldest first.
     pub issues: Vec<DeliveryIssue>,
     /// The held blobs by digest.
     pub held: BTreeMap<[u8; 32], HeldBlob>,
-    /// What is known of the members.
+    /// The membership state, if the device is in a group.
     pub membership: Option<MembershipSnapshot>,
     /// The pins and the access token.
     pub roster: Roster,
-    /// The history of pins, oldest first.
+    /// The log of member changes, such as renames, oldest first.
     pub member_changes: Vec<MemberChange>,
-    /// The checksum and content of each own message and action, by counter.
+    /// The checksum and content of each sent message and action, by receipt counter.
     pub counted: BTreeMap<u64, (u32, Resendable)>,
-    /// The own messages that a member has confirmed, by position and member.
+    /// The sent messages for which a delivery receipt has arrived, by position and member.
     pub delivered: BTreeSet<(u64, MemberId)>,
 }
 
 impl Rows {
-    /// The rows of a device that was in no group yet.
+    /// Creates the rows of a device that has never been in a group.
     #[must_use]
     pub const fn new(secrets: DeviceSecrets, name: DeviceName) -> Self {
         Self {
@@ -125,7 +122,7 @@ impl Rows {
         }
     }
 
-    /// What a machine is built from.
+    /// Returns the snapshot from which a state machine can be restored.
     #[must_use]
     pub fn snapshot(&self) -> Snapshot {
         let messages = self.bodies.values();
@@ -154,7 +151,7 @@ impl Rows {
         }
     }
 
-    /// Where the history has a message, under whichever of its ids.
+    /// Returns a message's position in the history, given its original id or that of a resend.
     #[must_use]
     pub fn position(&self, id: &MessageId) -> Option<u64> {
         let found = self.rows.iter().find(|(_, row)| row.id == *id);
@@ -163,7 +160,7 @@ impl Rows {
             .or_else(|| self.resends.get(id).copied())
     }
 
-    /// How far an own message came on its way to a recipient.
+    /// Returns the delivery state of a sent message for one recipient.
     #[must_use]
     pub fn delivery(&self, id: &MessageId, member: &MemberId) -> Option<DeliveryState> {
         let key = (self.position(id)?, member.clone());
@@ -254,7 +251,7 @@ impl Rows {
             Change::Membership(change) => {
                 self.membership.get_or_insert_default().apply(&change);
             }
-            // For people only: nothing is decided by it.
+            // The membership history is for display only, so this store omits it.
             Change::MembershipNoted(_) => {}
             Change::GroupWiped => self.wipe(),
             Change::IdentityReplaced(secrets) => self.secrets = secrets,
@@ -270,11 +267,11 @@ impl Rows {
             Change::ActionStored(action) => self.act(&action),
             Change::HistoryOffered(offer) if offer.is_own => self.count(None, &offer.body),
             Change::HistoryNoticeSent(body) => self.count(None, &body),
-            // These rows hold no passed-on history.
+            // This store doesn't model passing earlier messages on to new members.
             Change::HistoryOffered(_)
             | Change::HistoryNoticeStored(..)
             | Change::MissedActionQueued(..) => {}
-            // Nor do they have timers.
+            // This store doesn't model disappearing messages.
             Change::TimerDeferred(_) => {}
             Change::Confirmed(confirmation) => self.confirm(confirmation),
             Change::PeerSaved(member, peer) => {

@@ -1,11 +1,8 @@
-//! Marks each run of a device, so that a copy of the device gives itself away.
+//! Detects a copied profile, whose two instances would consume each other's messages.
 //!
-//! Owns the marker, the body of the message that carries it, and what this run knows of
-//! others. A device that comes up writes one such message to itself. Whoever holds the same
-//! keys and is connected gets it, too, and doesn't know the marker: both were copied from
-//! one profile. A marker says nothing else, and only the device itself can read it.
-//!
-//! Never acts on a copy: which of two is to go on, only a person can say.
+//! Each *run* (one start of the device) generates a random marker and sends it, encrypted, to its
+//! own inbox. Another connected instance with the same keys receives it too, and doesn't recognise
+//! it. The copy is only reported, because only the user can decide which instance to keep.
 
 use std::collections::BTreeSet;
 
@@ -14,21 +11,19 @@ use rand_core::{CryptoRng, RngCore};
 use super::inbox::BlobRef;
 use super::timing;
 
-/// Begins the body that a device sends to itself. No message of the app begins so: the bytes
-/// name a field that the format doesn't have.
+/// The prefix of a run marker's body. It is invalid protobuf, so no app message starts with it.
 const BODY_LABEL: &[u8] = b"\xff\xff\xff\xff\xffsealpost run v1";
 
-/// Marks one run of one device.
+/// A random id for one run of a device, from start-up to exit.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RunMarker([u8; 16]);
 
 impl RunMarker {
-    /// The body of the message that carries the marker.
     pub(super) fn to_body(self) -> Vec<u8> {
         [BODY_LABEL, &self.0].concat()
     }
 
-    /// The marker that a body carries, if it is such a body.
+    /// Parses a message body as a run marker. Returns `None` for any other body.
     pub(super) fn of_body(body: &[u8]) -> Option<Self> {
         let marker = body.strip_prefix(BODY_LABEL)?;
         marker.try_into().ok().map(Self)
@@ -37,30 +32,28 @@ impl RunMarker {
 
 random_id!(RunMarker);
 
-/// What the machine knows of runs of its own.
+/// The state for distinguishing this device's run markers from those of a copied profile.
 #[derive(Default)]
 pub(super) struct OwnRuns {
     current: Option<RunMarker>,
-    /// The runs on this store before this one. Whose profile was copied while it ran knows of
-    /// that run, too, which goes on elsewhere.
+    /// The markers of earlier runs on this store. If the profile was copied while in use, one of
+    /// those runs may still be active elsewhere.
     earlier: BTreeSet<RunMarker>,
-    /// Strange runs that were said.
+    /// The markers of copies that have already been reported.
     met: BTreeSet<RunMarker>,
-    /// Whether the marker is to be sent.
     is_due: bool,
-    /// The last sequence number that this run found in its store. One is durable before it is
-    /// used, so no earlier run on this store used one above, whatever its clock said.
+    /// The last used sequence number at start-up. Numbers are committed before they are used, so no
+    /// earlier run on this store can have sent a higher one, regardless of its clock.
     found_sequence: u64,
-    /// The sequence number that the marker was sent under last.
+    /// The sequence number with which this run's marker was last sent.
     last_sent: Option<u64>,
-    /// The own marker that came back, and when it is acknowledged.
+    /// The blob in which this run's marker came back, and the time at which to acknowledge it.
     held: Option<(BlobRef, u64)>,
-    /// How often what this run sent last came back.
+    /// How many times this run's latest marker message has come back from the relay.
     returns: u64,
 }
 
 impl OwnRuns {
-    /// This run, those before it on the same store, and the last sequence number of these.
     pub(super) const fn new(
         current: RunMarker,
         earlier: BTreeSet<RunMarker>,
@@ -78,29 +71,27 @@ impl OwnRuns {
         }
     }
 
-    /// How often what this run sent to itself came back.
     pub(super) const fn returns(&self) -> u64 {
         self.returns
     }
 
-    /// The marker is to be sent.
     pub(super) const fn want(&mut self) {
         self.is_due = true;
     }
 
-    /// The marker to send now, once each time it is wanted.
+    /// Returns this run's marker if a send has been scheduled, and clears that request.
     pub(super) fn take_due(&mut self) -> Option<RunMarker> {
         std::mem::take(&mut self.is_due).then_some(self.current)?
     }
 
-    /// The marker was sent under this number.
+    /// Records the sequence number with which the marker was sent.
     pub(super) const fn sent(&mut self, sequence: u64) {
         self.last_sent = Some(sequence);
     }
 
-    /// Takes a marker that is no copy's; returns the blob that can be acknowledged now. The
-    /// one that this run sent last is kept for a while, so that a copy gets it, too. Its number
-    /// alone doesn't tell: two of a device count alike.
+    /// Delays the acknowledgement of this run's latest marker, so that a copy has time to receive
+    /// it too. Returns any other marker blob, which can be acknowledged now. Both the marker and
+    /// the sequence number must match, because two instances can use the same numbers.
     pub(super) fn hold(
         &mut self,
         marker: RunMarker,
@@ -118,22 +109,22 @@ impl OwnRuns {
             .map(|(earlier, _)| earlier)
     }
 
-    /// The kept marker, once its time is over.
+    /// Returns the held marker blob once it is time to acknowledge it.
     pub(super) fn take_held(&mut self, now_ms: u64) -> Option<BlobRef> {
         let (at, _) = self.held.take_if(|(_, until_ms)| *until_ms <= now_ms)?;
         Some(at)
     }
 
-    /// When the kept marker is acknowledged.
+    /// Returns when the held marker blob is due to be acknowledged.
     pub(super) fn next_wakeup(&self) -> Option<u64> {
         self.held.map(|(_, until_ms)| until_ms)
     }
 
-    /// Whether a marker is one of this store's own. One that isn't is said once, and answered
-    /// with this run's own, so that the copy hears of this one as well. An earlier run that
-    /// counts on from where this one began hasn't ended: the store was copied from under it.
+    /// Returns `false` the first time that a marker reveals a copy, and schedules this run's marker
+    /// so that the copy notices too. A marker reveals a copy if it is unknown, or if it belongs to
+    /// an earlier run that has kept sending since this run started.
     pub(super) fn meet(&mut self, marker: RunMarker, sequence: u64) -> bool {
-        // Who couldn't note its own run can't judge others.
+        // A run that couldn't record a marker of its own can't recognise copies.
         if self.current.is_none_or(|own| own == marker) {
             return true;
         }
@@ -188,8 +179,8 @@ mod tests {
     #[test]
     fn an_earlier_run_that_counts_on_is_a_copy_and_one_that_comes_late_is_not() {
         let [own, earlier, _] = markers();
-        // The clock of the one that goes on elsewhere may be behind: it counts far below this
-        // one's, and yet above all that the store knows.
+        // The other instance's clock may be behind, so its sequence numbers can be far below this
+        // run's and still above the last one in the store.
         for sent in [None, Some(10), Some(1_000_000)] {
             let mut runs = OwnRuns::new(own, BTreeSet::from([earlier]), 9);
             if let Some(sequence) = sent {

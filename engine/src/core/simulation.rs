@@ -1,9 +1,9 @@
-//! Whole devices and a relay in one thread, under every fault a network and a crash can bring.
+//! A deterministic simulation of devices and a relay under network faults and crashes.
 //!
-//! One history is one seed: the same seed gives the same run. Messages are lost, repeated and
-//! late, answers and acknowledgements get lost, sessions break, the relay refuses, handlers
-//! fail, and devices stop before a commit, after it, and between two effects. Then the faults
-//! end, and what was promised has to be true.
+//! Each run, called a *history*, is determined by its seed. Messages are lost, repeated and
+//! delayed, acknowledgements are lost, sessions break, the relay refuses pushes, handlers fail, and
+//! devices crash before a commit, after it or between two effects. Then the faults stop, and the
+//! delivery guarantees are checked.
 //!
 //! `SEALPOST_HISTORIES=n` runs more histories, `SEALPOST_SEED=n` repeats one.
 
@@ -12,10 +12,10 @@ mod world;
 
 use world::{Departure, Faults, World};
 
-/// What happens in one history before the faults end.
+/// The number of random events in one history before the faults stop.
 const EVENTS: usize = 300;
 
-/// Histories in a normal test run, for each setting.
+/// The default number of histories per test.
 const HISTORIES: u64 = 120;
 
 fn history(seed: u64, members: usize, newcomers: usize, faults: &Faults) {
@@ -38,7 +38,7 @@ fn run(first_seed: u64, members: usize, newcomers: usize, faults: &Faults) {
     run_each(first_seed, |seed| history(seed, members, newcomers, faults));
 }
 
-/// Runs a history for each seed; the number of one that fails is printed.
+/// Runs a history for each seed, and prints the seed if it fails.
 fn run_each(first_seed: u64, history: impl Fn(u64) + std::panic::RefUnwindSafe) {
     let number = |name: &str| {
         std::env::var(name)
@@ -99,8 +99,8 @@ fn a_group_is_destroyed_under_every_fault() {
     run_each(600_000, |seed| history_with(seed, Departure::Destroy));
 }
 
-/// A manifest for the second newcomer overtook the admission of the first, which then took
-/// the second one's messages for a stranger's.
+/// With this seed, a manifest for the second newcomer once overtook the first one's admission, so
+/// the first newcomer rejected the second one's messages as unauthorized.
 #[test]
 fn a_later_admission_waits_for_an_earlier_one() {
     history(301_679, 2, 2, &Faults::NO_CRASHES);

@@ -1,17 +1,17 @@
-//! The values that cross between the machine of a group and the shell around it.
+//! The values exchanged between a group's state machine and its *shell*, the I/O code around it.
 //!
-//! The shell feeds one input to [`super::device::Device`], drains the [`Step`] it caused,
-//! commits all its [`Change`]s in **one** transaction and then carries out its [`Effect`]s
-//! in order. Nothing is pushed, acknowledged or told before the commit.
+//! The shell passes an input to [`super::device::Device`], drains the resulting [`Step`], commits
+//! all its [`Change`]s in **one** transaction and then runs its [`Effect`]s in order. Nothing is
+//! pushed, acknowledged or emitted before the commit.
 //!
 //! Rules for the shell:
 //! - An empty list of changes needs no transaction.
-//! - If a commit fails, the machine in memory is ahead of the store: drop it, together with
-//!   the step's effects, and build a new one by [`super::device::Device::restore`]. Close
-//!   both sessions first; whatever wasn't committed is delivered or pushed again.
-//! - Several inputs may share one drain and so one commit; their effects keep their order.
-//!   Only a run of the handler may start ahead of it ([`super::device::Device::run_ahead`]).
-//! - A change that names an unknown row (already removed) does nothing.
+//! - If a commit fails, the machine in memory is ahead of the store. Close the push and receive
+//!   sessions, drop the machine and the step's effects, and rebuild the machine with
+//!   [`super::device::Device::restore`]. Uncommitted blobs are then delivered or pushed again.
+//! - Several inputs may share one drain and so one commit; their effects keep their order. Only the
+//!   message handler may start before the commit ([`super::device::Device::run_ahead`]).
+//! - A change that refers to a row that no longer exists does nothing.
 
 use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::control_message::RefusalReason;
@@ -32,7 +32,7 @@ use super::receipts::Peer;
 use super::roster::{MemberChange, Pin};
 use super::status::Phase;
 
-/// Everything that one drain of the machine asks for.
+/// The output of one drain of the state machine: database writes, and effects to run after them.
 #[derive(Debug, Default)]
 pub struct Step {
     /// What to write, in this order, in one transaction.
@@ -48,8 +48,7 @@ impl Step {
         self.changes.is_empty() && self.effects.is_empty()
     }
 
-    /// Whether nothing is written but what was received and handled, and no run or session
-    /// ends with the step.
+    /// Whether the step writes only handled messages, and cancels no handler run or session.
     pub(super) fn holds_only_records(&self) -> bool {
         let is_record = |change: &Change| {
             matches!(
@@ -66,8 +65,7 @@ impl Step {
         self.changes.iter().all(is_record) && !self.effects.iter().any(ends)
     }
 
-    /// Whether it is what `send` leaves and nothing else: rows of own messages and of their
-    /// copies, and the news of them.
+    /// Whether the step consists only of newly sent messages: their rows and the events for them.
     pub(super) fn holds_only_sends(&self) -> bool {
         let is_of_send = |change: &Change| match change {
             Change::MessageStored(row) => row.own,
@@ -83,7 +81,7 @@ impl Step {
             && self.effects.iter().all(is_news)
     }
 
-    /// Takes the run of the handler out, if there is one to start.
+    /// Removes the first `StartHandler` effect from the step and returns its contents.
     pub(super) fn take_run(&mut self) -> Option<(HandlerRun, Message)> {
         let is_run = |effect: &Effect| matches!(effect, Effect::StartHandler { .. });
         let place = self.effects.iter().position(is_run)?;
@@ -93,7 +91,7 @@ impl Step {
         }
     }
 
-    /// Whether the identity changes, and with it the sessions.
+    /// Whether the step replaces the device's keys, which requires new sessions with the relay.
     #[must_use]
     pub fn restarts_identity(&self) -> bool {
         let restarts = |effect: &Effect| matches!(effect, Effect::RestartIdentity);
@@ -103,77 +101,76 @@ impl Step {
 
 /// One durable write.
 pub enum Change {
-    /// Where the device stands. That it has a group is kept for good, too:
-    /// [`Snapshot::was_member`].
+    /// Saves the phase. A phase with a group also sets [`Snapshot::was_member`] permanently.
     PhaseSaved(Phase),
-    /// Whether the person wants to leave as soon as that can be.
+    /// Saves whether the user has asked to leave, but the manifest for that can't be issued yet.
     LeaveWanted(bool),
-    /// The last time at which there was a session with the relay, in Unix ms.
+    /// Saves the last time at which the device was connected to the relay, in Unix ms.
     SeenSaved(u64),
-    /// The last used sequence number. It only grows, and is kept until a wipe.
+    /// Saves the last used sequence number. It only grows, and is kept until the group is wiped.
     SequenceSaved(u64),
-    /// The one unfinished join; replaces an earlier one.
+    /// Saves the join in progress, replacing any earlier one.
     JoinSaved(JoinRecord),
-    /// No join is unfinished any more.
+    /// Deletes the record of the join in progress.
     JoinRemoved,
-    /// A manifest that arrived before the admission is kept for later judgement.
+    /// Stores a manifest that arrived before this device was admitted, to be validated afterwards.
     ManifestBuffered(BufferedManifest),
-    /// The buffered manifests are judged, or nobody waits for them any more.
+    /// Deletes all buffered manifests, because they were processed or the join was abandoned.
     BufferedManifestsRemoved,
-    /// A message enters the outbox: its metadata and its body, stored once.
+    /// Adds a message to the outbox. Its metadata and body are stored once for all recipients.
     OutboxMessageAdded(OutboxMessage, OutboxBody),
-    /// One copy of a message for one recipient.
+    /// Queues a copy of an outbox message for one recipient.
     OutboxEntryAdded(OutboxEntry),
-    /// A copy is done with: on the relay, failed or withdrawn.
+    /// Removes a copy from the outbox because the relay stored it, it failed or it was withdrawn.
     OutboxEntryRemoved {
         /// The message's sequence number.
         sequence: u64,
         /// The recipient.
         recipient: NoisePublic,
     },
-    /// The last copy is done with: metadata and body go.
+    /// Deletes an outbox message's metadata and body after its last copy was removed.
     OutboxMessageRemoved {
         /// The message's sequence number.
         sequence: u64,
     },
-    /// `sendFailed` was raised for this message and reason, and is not to be raised again.
+    /// Records that `sendFailed` was raised for this message and reason, so that it isn't repeated.
     OutboxFailureReported {
         /// The message's sequence number.
         sequence: u64,
         /// The reason that was reported.
         failure: SendFailure,
     },
-    /// A row of the dedup table.
+    /// Adds a message to the deduplication table, so that a redelivery is recognised.
     MessageHandled {
         /// The handled message.
         id: MessageId,
         /// The row is needed up to and including this time.
         keep_until_ms: u64,
     },
-    /// Dedup rows whose `keep_until_ms` is below this time may go.
+    /// Allows the store to delete deduplication rows whose `keep_until_ms` is below `before_ms`.
     HandledPurged {
         /// The time of the purge.
         before_ms: u64,
     },
-    /// A row of the message history, with its deliveries. Ignored (row and deliveries) if a
-    /// row with this Message ID, or with this author and app id, exists.
+    /// Adds a message to the history, with a delivery state for each recipient. The change is
+    /// ignored if a row with the same Message ID, or the same author and app id, exists.
     MessageStored(NewMessage),
-    /// A row of the message history goes, with its deliveries.
+    /// Deletes a message and its delivery states from the history.
     MessageDeleted {
-        /// Its place in the history.
+        /// The message's position in the history.
         position: u64,
     },
-    /// An own message is sent once more, under another Message ID, to recipients at which it
-    /// failed: there it waits again. What becomes of that id becomes of the row.
+    /// Records that a sent message is queued again under a new Message ID. Its failed deliveries to
+    /// `members` return to `Waiting`, and delivery changes for the new id apply to the same row.
     MessageResent {
-        /// Its place in the history.
+        /// The message's position in the history.
         position: u64,
-        /// The other id.
+        /// The new Message ID.
         id: MessageId,
         /// The recipients.
         members: Vec<MemberId>,
     },
-    /// A delivery of an own message moved on.
+    /// Updates the delivery state of a sent message for one recipient.
     DeliveryChanged {
         /// The message.
         message: MessageId,
@@ -182,31 +179,31 @@ pub enum Change {
         /// The new state; never [`DeliveryState::Sending`].
         state: DeliveryState,
     },
-    /// The group has another name.
+    /// Saves the group's new name.
     GroupNamed {
         /// The name.
         name: GroupName,
-        /// Whether it was given on this device, which then tells it to those who come later.
+        /// Whether the name was set on this device, which must then send it to new members.
         is_mine: bool,
     },
-    /// A delivery issue. Anybody who knows a device's key can cause issues, so the store may
-    /// bound the rows per code and drop the oldest ones.
+    /// Stores a delivery issue. Anybody who knows a device's key can cause issues, so the store may
+    /// limit the rows per issue code and drop the oldest ones.
     IssueAdded {
-        /// When.
+        /// When the issue occurred, in Unix ms.
         at_ms: u64,
-        /// What.
+        /// The issue.
         issue: DeliveryIssue,
     },
-    /// A blob of a newer version waits on the relay.
+    /// Records a blob that is left on the relay because it needs a newer protocol version.
     HeldBlobAdded(HeldBlob),
-    /// A held blob was handled, dropped, or is too old to exist.
+    /// Deletes the record of a held blob that was handled, was dropped or has expired on the relay.
     HeldBlobRemoved {
         /// SHA-256 of the envelope.
         digest: [u8; 32],
     },
-    /// A write of the membership rule.
+    /// A write requested by the membership state machine.
     Membership(MembershipChange),
-    /// A line of the membership history, which nothing rests on.
+    /// Adds an entry to the membership history, which is for display only.
     MembershipNoted(MembershipNote),
     /// The group has ended: outbox, join, membership, pins, dedup rows, held blobs and sequence are
     /// deleted. Message history, membership history, delivery issues and the group's name are kept,
@@ -217,32 +214,32 @@ pub enum Change {
     /// wipe. The shell adds the new secrets to the key store before the commit and removes the old
     /// ones after it.
     IdentityReplaced(DeviceSecrets),
-    /// A member's pin; replaces an earlier one.
+    /// Saves a member's pinned key and name, replacing any earlier pin.
     PinSaved(Box<Pin>),
-    /// A former member's pin is deleted.
+    /// Deletes a former member's pin.
     PinRemoved(SigningPublic),
-    /// A line of the history of pins, which nothing depends on.
+    /// Adds an entry, such as a rename, to the log of member changes, which is for display only.
     MemberChangeNoted(MemberChange),
-    /// A private relay's key and the access token for it; replaces an earlier one.
+    /// Saves a private relay's key and the access token for it, replacing any earlier pair.
     AccessTokenSaved((NoisePublic, AccessToken)),
-    /// The group's settings for the conversation; replace the earlier ones.
+    /// Saves the group's conversation settings, replacing the earlier ones.
     ConversationSaved(Options),
-    /// A reaction, edit or deletion is merged with the history, or kept until its target arrives.
-    /// An own action, a timer too, is also kept to be sent again.
+    /// Applies a reaction, edit or deletion to the history, or keeps it until its target arrives.
+    /// This device's own actions, including timer changes, are also kept for resending.
     ActionStored(Box<HiddenMessage>),
-    /// A history was offered. One from another member reserves positions for its messages.
+    /// Stores an offer of earlier messages. An incoming offer reserves history positions for them.
     HistoryOffered(Box<HiddenMessage>),
-    /// A member has own messages, or has read them.
+    /// Records that a member has received or read some of this device's messages.
     Confirmed(Confirmation),
-    /// The state of receipts with a member; `None` deletes it.
+    /// Saves the receipt state for a member, or deletes it if `None`.
     PeerSaved(SigningPublic, Option<Box<Peer>>),
-    /// This member, which may be this device, says that it has passed own messages on.
+    /// Records that a member, possibly this device, passed this device's messages on to a newcomer.
     HistoryNoticeStored(SigningPublic, Box<HistoryNotice>),
-    /// The body of a history notice to another author, which is kept to be sent again.
+    /// Keeps the body of a history notice for another author, so that it can be resent.
     HistoryNoticeSent(Vec<u8>),
-    /// The own action with this counter no longer waits to be queued for the member.
+    /// Removes the edit or deletion with this counter from those still to be queued for the member.
     MissedActionQueued(SigningPublic, u64),
-    /// The timer of a message that was just stored starts when the message is first listed.
+    /// Delays the expiry timer of a newly stored disappearing message until it is first listed.
     TimerDeferred(MessageId),
 }
 
@@ -257,70 +254,69 @@ redacted_debug!(
     MissedActionQueued, TimerDeferred
 );
 
-/// What to do once the changes are durable.
+/// An action that the shell performs after the step's changes have been committed.
 #[derive(Debug)]
 pub enum Effect {
-    /// Tell the listeners of events.
+    /// Emit an event to the listeners.
     Tell(Event),
-    /// Tell the listeners of delivery issues. The row is in the same step's changes, except
-    /// for a repeated [`DeliveryIssue::HeldForUpgrade`] of a later run.
+    /// Report a delivery issue to the listeners. The same step usually stores the issue, but not if
+    /// it repeats a [`DeliveryIssue::HeldForUpgrade`] or concerns a removed member's message.
     Raise(DeliveryIssue),
-    /// If the row of this message was really added, tell [`Event::MessageStored`] with the
-    /// position it got.
+    /// Emit [`Event::MessageStored`] with the message's position, unless the store ignored the row.
     TellMessageStored(MessageId),
-    /// Write a DeliverAck on that Receive Session; if it is gone, nothing.
+    /// Send a `DeliverAck`, so that the relay deletes the blob. Do nothing if the session has
+    /// ended.
     Acknowledge {
         /// The session that delivered the blob.
         session: SessionId,
         /// The relay's id of the blob.
         blob: u64,
     },
-    /// End that Receive Session and open another after the usual delay: something couldn't
-    /// be decided, and the blobs after it must not overtake it.
+    /// Close this Receive Session and reconnect after the usual delay. A blob couldn't be
+    /// processed, and the new session redelivers it ahead of the later ones, which preserves their
+    /// order.
     RestartSession(SessionId),
-    /// Push an envelope, then report by [`super::device::Device::handle_push_outcome`]. The
-    /// outcome of [`PushId::UNTRACKED`] changes no message.
+    /// Push an envelope, then pass the result to [`super::device::Device::handle_push_outcome`].
+    /// The result of a [`PushId::UNTRACKED`] push affects no message's delivery state.
     Push(Push),
-    /// Run the message handler, then report by
-    /// [`super::device::Device::handle_handler_outcome`].
+    /// Run the message handler, then call [`super::device::Device::handle_handler_outcome`].
     StartHandler {
-        /// Names the run.
+        /// Identifies this call of the handler when its result is reported.
         run: HandlerRun,
-        /// What to handle.
+        /// The message to pass to the handler.
         message: Message,
     },
-    /// Cancel the run, or ignore its result: its group is ending, or its session ended and its
-    /// message was delivered again.
+    /// Cancel the handler run or ignore its result, because it appears hung or the group is ending.
     AbandonHandler(HandlerRun),
-    /// Compute pairing words off this thread (Argon2id, about 0.2 s), then report by
+    /// Compute the pairing words on another thread (Argon2id takes about 0.2 s), then pass them to
     /// [`super::device::Device::handle_words`].
     ComputeWords(WordsRequest),
-    /// The identity changed: end both sessions; the next ones use the new keys.
+    /// Close the push and receive sessions, so that the next ones use the device's new keys.
     RestartIdentity,
 }
 
-/// Names a Receive Session. The shell counts them up and never uses a number twice in a run.
+/// Identifies a Receive Session. The shell assigns increasing numbers and never reuses one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct SessionId(pub u64);
 
-/// Names a push within a run of the machine.
+/// Identifies a push. It is unique within one instance of the state machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PushId(pub u64);
 
 impl PushId {
-    /// A push that isn't in the outbox: nothing is lost where it doesn't arrive.
+    /// The id shared by all best-effort pushes, such as receipts, which bypass the outbox.
     pub const UNTRACKED: Self = Self(0);
 }
 
-/// Names a run of the message handler within a run of the machine.
+/// Identifies one call of the message handler within one instance of the state machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct HandlerRun(pub u64);
 
 /// One envelope to push. Pushes of one step may all travel in one Push Session.
 pub struct Push {
-    /// Names the push in its outcome.
+    /// Identifies the push when its outcome is reported.
     pub id: PushId,
-    /// Whose inbox it goes to.
+    /// The key of the inbox that receives the envelope.
     pub recipient: NoisePublic,
     /// The sealed envelope.
     pub envelope: Vec<u8>,
@@ -335,7 +331,7 @@ pub enum PushOutcome {
     Stored,
     /// The relay answered with a refusal.
     Refused(sealpost_protocol::frame::Refusal),
-    /// No answer: no connection came about, it broke off, or its time was up.
+    /// The relay didn't answer: the connection failed, was lost or timed out.
     Unanswered,
     /// The relay speaks only other Transport Versions.
     VersionUnsupported {
@@ -346,43 +342,43 @@ pub enum PushOutcome {
     },
 }
 
-/// A computation of pairing words.
+/// The inputs for deriving the pairing words, which users compare to verify each other's keys.
 #[derive(Debug)]
 pub struct WordsRequest {
-    /// What the words are for.
+    /// The request or join that the words belong to.
     pub target: WordsTarget,
-    /// The keys of the side that opened the window.
+    /// The keys of the inviting device.
     pub admitter: DeviceKeys,
-    /// The keys of the side that joins.
+    /// The keys of the joining device.
     pub joiner: DeviceKeys,
-    /// The pairing secret of the window.
+    /// The secret from the pairing token.
     pub secret: PairingSecret,
 }
 
-/// What computed words are for.
+/// The pairing attempt for which pairing words are computed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum WordsTarget {
-    /// A request at this device's window.
+    /// Another device's request to join through this device's pairing window.
     Request(JoinRequestId),
-    /// This device's own join; the number tells it from one that it replaced.
+    /// This device's own join. The number distinguishes it from earlier attempts.
     Join(u64),
 }
 
-/// Everything the machine needs to go on after a restart.
+/// The stored state from which the state machine is rebuilt after a restart.
 pub struct Snapshot {
-    /// The identity in use.
+    /// The device's current secret keys.
     pub secrets: DeviceSecrets,
     /// The device's own name.
     pub name: DeviceName,
     /// The group's name, if it has one.
     pub group_name: Option<GroupName>,
-    /// Whether that name was given on this device.
+    /// Whether the group's name was set on this device.
     pub gave_name: bool,
-    /// Where the device stands.
+    /// The device's stage in the life cycle of a group.
     pub phase: Phase,
-    /// Whether the device ever was in a group here.
+    /// Whether this store has ever belonged to a group with other members.
     pub was_member: bool,
-    /// Whether the person wants to leave, which no known manifest could carry yet.
+    /// Whether the user has asked to leave, but the manifest for that can't be issued yet.
     pub wants_leave: bool,
     /// The last time at which there was a session with the relay, in Unix ms.
     pub seen_ms: Option<u64>,
@@ -390,15 +386,15 @@ pub struct Snapshot {
     pub last_sequence: u64,
     /// The unfinished join.
     pub join: Option<JoinRecord>,
-    /// Manifests that wait for the admission, in the order of arrival.
+    /// The manifests received while waiting to be admitted, in order of arrival.
     pub buffered: Vec<BufferedManifest>,
-    /// Messages of which at least one copy waits, with the failures already reported.
+    /// The messages that still have at least one copy in the outbox.
     pub outbox_messages: Vec<OutboxMessage>,
-    /// The waiting copies.
+    /// The copies in the outbox, one per message and recipient.
     pub outbox_entries: Vec<OutboxEntry>,
     /// Held blobs, in any order.
     pub held: Vec<HeldBlob>,
-    /// The state of the membership rule; there is one exactly in `Member` and `Ending`.
+    /// The membership state. It exists in the phases `Member` and `Ending`, and in no others.
     pub membership: Option<MembershipSnapshot>,
 }
 
@@ -428,17 +424,16 @@ impl Snapshot {
     }
 }
 
-/// A join that isn't finished: from `join` until the admission is here **and** the person
-/// confirmed the words.
+/// A join in progress. It ends once the device is admitted **and** the user confirms the words.
 #[derive(Clone, Debug)]
 pub struct JoinRecord {
     /// The admitter's keys from the token: the only anchor of trust.
     pub admitter: DeviceKeys,
     /// The pairing secret from the token.
     pub secret: PairingSecret,
-    /// Whether the person said *Same*. Until then own Sync messages are held.
+    /// Whether the user confirmed the pairing words. Until then, outgoing `Sync` messages are held.
     pub confirmed: bool,
-    /// Whether the relay refused the request for good.
+    /// Whether the relay permanently refused the join request.
     pub is_refused: bool,
     /// Why the inviting device refused the request, if it did.
     pub refusal: Option<RefusalReason>,
@@ -447,26 +442,26 @@ pub struct JoinRecord {
 /// A manifest that arrived while this device was still waiting for its admission.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BufferedManifest {
-    /// Who sent it, which needn't be who issued it.
+    /// The device that sent the manifest, which may differ from the one that signed it.
     pub author: SigningPublic,
     /// The manifest.
     pub manifest: SignedManifest,
 }
 
-/// Somebody entered or left the view of this device.
+/// An entry of the membership history: this device saw a member being added or removed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MembershipNote {
-    /// Whether the member was added; otherwise it is gone.
+    /// `true` if the member was added, `false` if it left or was removed.
     pub is_added: bool,
-    /// Who.
+    /// The member that was added or removed.
     pub member: manifest::Member,
-    /// Whether that is this device itself.
+    /// Whether `member` is this device.
     pub is_me: bool,
-    /// By whom, where this device can know.
+    /// The member that made the change, if known.
     pub by: Option<Attribution>,
-    /// Whether it was by this device itself.
+    /// Whether this device made the change.
     pub by_me: bool,
-    /// When this device saw it.
+    /// When this device learned of the change, in Unix ms.
     pub seen_ms: u64,
 }
 
@@ -475,7 +470,7 @@ pub struct MembershipNote {
 pub struct OutboxMessage {
     /// Its sequence number; the key of the row.
     pub sequence: u64,
-    /// What it is.
+    /// The message's type.
     pub kind: OutboxKind,
     /// The recipient whose copy must leave the outbox before any other is sent, so that a newcomer
     /// is the first to learn of its admission.
@@ -484,19 +479,19 @@ pub struct OutboxMessage {
     pub reported: Vec<SendFailure>,
 }
 
-/// What a message in the outbox is: this decides stamping and expiry.
+/// The type of an outbox message, which determines its timestamp and whether it expires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum OutboxKind {
-    /// A request to join. Stamped at each seal, never expires.
+    /// A request to join. It gets a new timestamp each time it is sealed, and never expires.
     Pair,
-    /// A message of the app. Stamped once, at `send`; expires 30 days after.
+    /// An application message. It keeps the timestamp of its `send`, and expires 30 days later.
     Sync {
-        /// The Sender Timestamp.
+        /// When the message was queued, in Unix ms. Every envelope carries this timestamp.
         sent_at_ms: u64,
     },
-    /// The end of the group. Stamped at each seal, never expires.
+    /// Destroys the group. It gets a new timestamp each time it is sealed, and never expires.
     Revoke,
-    /// A manifest. Stamped at each seal, never expires.
+    /// A manifest. It gets a new timestamp each time it is sealed, and never expires.
     GroupManifest,
 }
 
@@ -509,9 +504,9 @@ redacted_debug!(OutboxBody(..));
 /// One copy of a message for one recipient. Its key is (sequence, recipient's noise key).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OutboxEntry {
-    /// The message.
+    /// The message's sequence number.
     pub sequence: u64,
-    /// Who it goes to.
+    /// The recipient's keys.
     pub recipient: DeviceKeys,
 }
 
@@ -520,18 +515,17 @@ pub struct OutboxEntry {
 pub struct HeldBlob {
     /// SHA-256 of the envelope: stable across re-deliveries and restarts.
     pub digest: [u8; 32],
-    /// The version that it names.
+    /// The protocol version that the envelope declares.
     pub version: u32,
-    /// Counts up in the order of first sight.
+    /// A counter that orders held blobs by when they were first seen.
     pub order: u64,
-    /// When it was first seen; after the relay's longest life it can't exist any more.
+    /// When the blob was first seen, in Unix ms. The row is deleted after a relay's maximum TTL.
     pub first_seen_ms: u64,
 }
 
-/// What the machine looks up instead of holding it in memory. The answers include
-/// everything that was committed before the input.
+/// Read access to stored data that the machine doesn't cache. Results must reflect every commit.
 pub trait Lookup {
-    /// Whether the dedup table has the message.
+    /// Returns whether the message is in the deduplication table.
     ///
     /// # Errors
     ///
@@ -545,14 +539,14 @@ pub trait Lookup {
     /// If the store can't be read.
     fn outbox_body(&self, sequence: u64) -> Result<Option<Vec<u8>>, LookupError>;
 
-    /// What the history holds under a Message ID.
+    /// Looks up a message in the history by its Message ID.
     ///
     /// # Errors
     ///
     /// If the store can't be read.
     fn stored_message(&self, id: &MessageId) -> Result<Option<StoredContent>, LookupError>;
 
-    /// What the history holds under an author and the id inside a body.
+    /// Looks up a message in the history by its author and app id, the id inside its body.
     ///
     /// # Errors
     ///
@@ -563,15 +557,15 @@ pub trait Lookup {
         app_id: &AppMessageId,
     ) -> Result<Option<StoredContent>, LookupError>;
 
-    /// Whether the history held a message of an author with that id inside its body, and the
-    /// person deleted it.
+    /// Returns whether the message with this author and app id was deleted from the history.
     ///
     /// # Errors
     ///
     /// If the store can't be read.
     fn is_deleted(&self, author: &MemberId, app_id: &AppMessageId) -> Result<bool, LookupError>;
 
-    /// The checksum of the own message or action with this counter.
+    /// Returns the checksum of the message or action that this device sent with this receipt
+    /// counter.
     ///
     /// # Errors
     ///
@@ -580,9 +574,9 @@ pub trait Lookup {
         Ok(None)
     }
 
-    /// The own message or action with this counter, unless it is deleted. A message must also be
-    /// on the relay for the member, and unconfirmed. An edit must be of a message that was sent or
-    /// passed on to the member.
+    /// Returns this device's message or action with this receipt counter, unless it was deleted. A
+    /// message is returned only if its copy for the member reached the relay and has no receipt. An
+    /// edit is returned only if the edited message was sent or passed on to the member.
     ///
     /// # Errors
     ///
@@ -596,7 +590,7 @@ pub trait Lookup {
     }
 }
 
-/// What makes a message of the history the same as another one.
+/// The parts of a stored message that are compared to distinguish a duplicate from a reused id.
 #[derive(Clone, PartialEq, Eq)]
 pub struct StoredContent {
     /// When the author says it was sent.

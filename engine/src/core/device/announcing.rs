@@ -1,4 +1,4 @@
-//! Announcements and pins as the device acts on them. The rules are in [`crate::core::roster`].
+//! Exchanges announcements of each member's key and name, and pins them ([`crate::core::roster`]).
 
 use std::collections::BTreeMap;
 
@@ -20,8 +20,8 @@ use crate::core::status::Phase;
 use crate::core::step::{Change, OutboxKind};
 
 impl Device {
-    /// What the other members have announced. A member that is missing runs release 0.1, or its
-    /// announcement hasn't arrived yet.
+    /// Returns the capabilities that the other members have announced. A member is absent from the
+    /// map if it runs release 0.1 or its announcement hasn't arrived yet.
     #[must_use]
     pub fn capabilities(&self) -> BTreeMap<MemberId, Capabilities> {
         let announced = |member: &Member| {
@@ -70,28 +70,28 @@ impl Device {
         self.roster.as_ref()?.pins.get(member)
     }
 
-    /// A manifest's entry with the pinned key and name.
+    /// Returns the pinned key and name for a manifest entry, or the entry itself if it has no pin.
     pub(super) fn pinned<'a>(&'a self, listed: &'a Member) -> &'a Member {
         self.pin(&listed.keys.signing)
             .map_or(listed, |pin| &pin.member)
     }
 
-    /// Brings the pins up to date with the manifests. Returns whether the history got a line.
+    /// Updates the pins from the current member list. Returns whether a member change was logged.
     pub(super) fn follow_manifests(&mut self, now_ms: u64) -> bool {
         let me = self.keys;
         self.update_pins(now_ms, |update| update.follow_manifests(me))
     }
 
-    /// Pins this device when it has been admitted.
+    /// Pins this device's own key and name on admission, so that its admitter can't alter them.
     pub(super) fn pin_joiner(&mut self, now_ms: u64) {
         let (keys, name) = (self.keys, self.name.clone());
         self.update_pins(now_ms, |update| update.pin_joiner(Member { keys, name }));
     }
 
-    /// Whether a `Sync` is to stay on the relay until this device is admitted.
+    /// Returns whether to leave a `Sync` unacknowledged on the relay until this device is admitted.
     ///
-    /// On a private relay, members can write to a newcomer while an admitter that couldn't
-    /// register it still waits to retry. Their first message is an announcement.
+    /// On a private relay, members' messages can overtake the admission if the admitter has to
+    /// retry it. A member's first message is an announcement, so deferring starts with that.
     pub(super) fn defers_sync(&mut self, author: SigningPublic, kind: &BodyKind) -> bool {
         let is_announcement = matches!(kind, BodyKind::Control(ControlMessage::Announcement(_)));
         let is_deferred = self.phase == Phase::PendingJoin
@@ -113,7 +113,7 @@ impl Device {
         if self.phase != Phase::Member || self.member(&from).is_none() {
             return;
         }
-        // The announcement may switch receipts on.
+        // If receipts were off until now, record that before the announcement switches them on.
         self.note_receipts_off(&from);
         let is_first = self
             .pin(&from)
@@ -121,7 +121,7 @@ impl Device {
         if self.update_pins(now_ms, |update| update.receive(from, sequence, stated)) {
             self.emit(Event::MembersChanged(self.members()));
         }
-        // It is new, or has just been upgraded from release 0.1.
+        // A member that is new, or just upgraded from 0.1, lacks the disappearing-message timer.
         if let Some(member) = self.member(&from).filter(|_| is_first) {
             self.send_timer(&[member.keys], now_ms);
         }

@@ -1,4 +1,4 @@
-//! Keeps passed-on messages up to date, without sending their text to anybody else.
+//! Sends edits and deletions to new members that received the original in a passed-on history.
 //!
 //! An admitter tells each author which of its messages it has passed on. The author's store adds
 //! the new member to their audience, and lists the edits and deletions that the member has missed.
@@ -36,7 +36,7 @@ impl Device {
         Ok(())
     }
 
-    /// Queues an own edit or deletion for a member whose history predates it.
+    /// Queues an edit or deletion that was missing from the history passed on to a new member.
     pub(crate) fn handle_missed(&mut self, missed: MissedAction, now_ms: u64) {
         let MissedAction {
             member,
@@ -67,7 +67,7 @@ impl Device {
         }
     }
 
-    /// An author that has left the group gets none.
+    /// Queues a history notice for the author that it names, unless that author has left the group.
     fn send_notice(&mut self, notice: &HistoryNotice, now_ms: u64) -> Result<(), EngineError> {
         let Some(author) = self.member(&notice.author) else {
             return Ok(());

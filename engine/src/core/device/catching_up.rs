@@ -1,4 +1,4 @@
-//! Reading the inbox before sending, as the device acts on it. See [`crate::core::catch_up`].
+//! Holds outgoing messages until the inbox has been read. See [`crate::core::catch_up`].
 
 use super::Device;
 use crate::core::catch_up::{CatchUp, InboxState, Receiving};
@@ -6,33 +6,33 @@ use crate::core::status::{ConnectFailure, Connection, Phase};
 use crate::core::step::SessionId;
 
 impl Device {
-    /// Sets when the device receives. The shell must then call [`Self::handle_inbox_drained`].
+    /// Sets the receive mode. The shell must then report to [`Self::handle_inbox_drained`].
     pub(crate) fn handle_receiving(&mut self, receiving: Receiving) {
-        // A session that was opened for sending has sent no run marker.
+        // A session opened only for sending skipped the check for a copied profile, so run it now.
         if self.receives_for_sending() && self.inbox.is_up() {
             self.handle_look_for_copy();
         }
         self.receiving = receiving;
     }
 
-    /// Something is to be sent, so a member that receives on demand starts to.
+    /// Makes an on-demand member start receiving, because it must read its inbox before it sends.
     pub(crate) fn handle_demand(&mut self) {
         if self.receiving == Receiving::OnDemand && self.phase == Phase::Member {
             self.receiving = Receiving::ForSending;
         }
     }
 
-    /// The relay has delivered all that it held when the session started.
+    /// Reports that the relay has delivered every blob that it held when `session` started.
     pub(crate) fn handle_inbox_drained(&mut self, session: SessionId) {
         self.catch_up.handle_drained(session);
     }
 
-    /// The session is about to be replaced, as after a sleep, and may have missed blobs.
+    /// Restarts catching up, because the session may have missed blobs, for example during a sleep.
     pub(crate) fn handle_session_stale(&mut self) {
         self.catch_up = CatchUp::default();
     }
 
-    /// A caller has stopped waiting for the connection, so that the next one needn't wait too.
+    /// Marks the relay as offline after a caller timed out, so that later callers don't wait too.
     pub(crate) fn handle_connect_timeout(&mut self) {
         if self.catch_up.state() == InboxState::Connecting {
             let failure = Connection::Disconnected(Some(ConnectFailure::NoAnswer));
@@ -40,7 +40,7 @@ impl Device {
         }
     }
 
-    /// Whether it receives only in order to send.
+    /// Whether the device is reading its inbox only because it has something to send.
     pub(crate) fn receives_for_sending(&self) -> bool {
         self.receiving == Receiving::ForSending
     }
@@ -50,7 +50,7 @@ impl Device {
         self.awaits_inbox() && !self.outbox.is_empty()
     }
 
-    /// Why the inbox can't be read, if copies wait for that.
+    /// Returns the connection failure that prevents catching up, if the outbox is waiting for that.
     pub(crate) fn catch_up_failure(&self) -> Option<ConnectFailure> {
         self.catch_up.failure().filter(|_| self.has_held_copies())
     }

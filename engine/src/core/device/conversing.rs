@@ -24,8 +24,9 @@ use crate::core::step::{Change, OutboxKind};
 use crate::core::timing::GROUP_NAME_VERSION_MAX;
 
 impl Device {
-    /// Like [`Device::handle_write`], for an app message that gets a receipt and follows the
-    /// group's timer. A body that leaves no room for that is sent as it is, unless it is a reply.
+    /// Like [`Device::handle_write`], but adds attributes for a receipt, `reply_to` and the group's
+    /// disappearing-message timer. If they don't fit, a body that isn't a reply is sent without
+    /// them.
     ///
     /// # Errors
     ///
@@ -50,7 +51,7 @@ impl Device {
         Ok(id)
     }
 
-    /// Sets this device's reaction to a message, or with `None` takes it back.
+    /// Sets this device's reaction to a message, or removes it if `emoji` is `None`.
     ///
     /// # Errors
     ///
@@ -71,9 +72,10 @@ impl Device {
         )?)
     }
 
-    /// Replaces the text of an own message, whose stored body is `body`. The edit goes to the
-    /// members that its serial shows it was sent to. [`Engine::edit`](crate::Engine::edit) also
-    /// knows to whom it was passed on, and the recipients of a message without a serial.
+    /// Replaces the text of a message that this device sent; `body` is its stored body. The edit
+    /// goes to the original recipients, inferred from the body's serial. Prefer
+    /// [`Engine::edit`](crate::Engine::edit), which also covers passed-on messages and those
+    /// without a serial.
     ///
     /// # Errors
     ///
@@ -93,7 +95,7 @@ impl Device {
         self.handle_edit_for(&audience, (target, body), text, now_ms)
     }
 
-    /// Like [`Device::handle_edit`], for the members in `audience`.
+    /// Like [`Device::handle_edit`], but sends the edit to the members in `audience`.
     pub(crate) fn handle_edit_for(
         &mut self,
         audience: &BTreeSet<SigningPublic>,
@@ -118,7 +120,7 @@ impl Device {
         Ok(self.act_for(&recipients, &Action::Edit { id, text }, attributes, now_ms)?)
     }
 
-    /// Deletes an own message for everyone, and takes back its copies that still wait.
+    /// Deletes one of this device's messages for everyone, and withdraws its unsent copies.
     ///
     /// # Errors
     ///
@@ -170,7 +172,7 @@ impl Device {
         Ok(())
     }
 
-    /// Queues the offer of a history of `messages` for one member. `body` has no attributes yet.
+    /// Queues an offer of `messages` earlier messages for `to`. `body` must have no attributes yet.
     ///
     /// # Errors
     ///
@@ -215,8 +217,8 @@ impl Device {
         self.conversation().map(|of| of.options).unwrap_or_default()
     }
 
-    /// Handles a member's `Sync` if it is an action, or the offer or notice of a history, and returns
-    /// whether it was. Handling one twice changes nothing, so they need no record.
+    /// Applies a member's `Sync` if it is an action, a history offer or a history notice, and
+    /// returns whether it was one. These are idempotent, so they need no deduplication record.
     pub(super) fn receive_action(
         &mut self,
         from: &Member,
@@ -252,7 +254,7 @@ impl Device {
         true
     }
 
-    /// Sends the timer to a member whose message shows that it has missed it.
+    /// Sends the disappearing-message timer to a member whose message used a different lifetime.
     pub(super) fn correct_timer(&mut self, from: DeviceKeys, attributes: &Attributes, now_ms: u64) {
         let differs =
             attributes.serial.is_some() && attributes.lifetime_s != self.options().lifetime_s;
@@ -261,7 +263,7 @@ impl Device {
         }
     }
 
-    /// Sends the timer, if the group ever had one.
+    /// Sends the disappearing-message timer to `recipients`, unless it has never been set.
     pub(super) fn send_timer(&mut self, recipients: &[DeviceKeys], now_ms: u64) {
         let Options {
             lifetime_s,
@@ -304,8 +306,8 @@ impl Device {
         self.act_for(&self.members(), action, attributes, now_ms)
     }
 
-    /// Stores an action and queues it for `recipients`. Without a version it gets its
-    /// sequence number, which is above those of this device's earlier actions.
+    /// Stores an action and queues it for `recipients`. If `attributes` has no version, the
+    /// sequence number is used, so that the action supersedes this device's earlier ones.
     fn act_for(
         &mut self,
         recipients: &[Member],
@@ -340,7 +342,9 @@ impl Device {
         Ok(())
     }
 
-    /// Timers are ordered like group names, so no member can take the last version.
+    /// Adopts a `(version, lifetime_s)` timer if it is newer than the current one. The version
+    /// limit grows with the clock, so that no member can block changes by using the highest
+    /// version.
     fn take_timer(&mut self, from: &Member, timer: (u64, Option<u32>), now_ms: u64) {
         let (known, (version, lifetime_s)) = (self.options(), timer);
         let is_newer = timer > (known.timer_version, known.lifetime_s);
@@ -366,7 +370,7 @@ impl Device {
         is_own.then_some(()).ok_or(ConversationError::NotAuthor)
     }
 
-    /// `None` if the message goes to nobody.
+    /// Returns the serial that receipts will use for the next message, or `None` outside a group.
     pub(super) fn next_serial(&self) -> Option<Serial> {
         let conversation = self
             .conversation()

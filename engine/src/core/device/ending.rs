@@ -1,4 +1,4 @@
-//! The end of a group for this device: left, removed, destroyed, and the wipe after it.
+//! Ends the group on this device after it leaves, is removed, or the group is destroyed.
 //!
 //! A group ends in two steps. First the end is committed together with the messages that announce
 //! it to the others, and from then on only those are sent. When none of them is left in the outbox,
@@ -21,7 +21,7 @@ use crate::core::status::{Ending, Phase};
 use crate::core::step::{Change, Effect, OutboxKind};
 
 impl Device {
-    /// Starts the end of the group for everybody.
+    /// Starts destroying the group for all members.
     ///
     /// # Errors
     ///
@@ -38,8 +38,7 @@ impl Device {
         }
     }
 
-    /// Forgets a group whose end can't be announced to the others, because its relay is gone for
-    /// good.
+    /// Wipes an ending group without waiting to notify the members, for when its relay is gone.
     ///
     /// # Errors
     ///
@@ -52,8 +51,7 @@ impl Device {
         Ok(())
     }
 
-    /// Makes the destruction durable and queues a Revoke for every other member of the view,
-    /// but not back to where it came from.
+    /// Starts destroying the group, and queues a `Revoke` for every other member except `from`.
     pub(super) fn begin_destroying(&mut self, from: Option<&SigningPublic>, now_ms: u64) {
         let recipients: Vec<DeviceKeys> = self
             .members()
@@ -65,7 +63,7 @@ impl Device {
         self.queue_control(OutboxKind::Revoke, None, Vec::new(), &recipients, now_ms);
     }
 
-    /// From here on no Sync goes out and none reaches the handler.
+    /// Enters the `Ending` phase, in which `Sync` messages are neither sent nor handled.
     pub(super) fn begin_ending(&mut self, ending: Ending) {
         self.set_phase(Phase::Ending(ending), None);
         self.withdraws = true;
@@ -73,7 +71,7 @@ impl Device {
         self.end_pairing();
     }
 
-    /// Wipes everything once nothing waits in the outbox.
+    /// Wipes an ending group once its outbox is empty or the user has chosen not to wait.
     pub(super) fn finish_ending(&mut self, rng: &mut impl CryptoRngCore) {
         if let Phase::Ending(ending) = self.phase
             && (self.is_forgotten || self.outbox.is_empty())
@@ -89,7 +87,7 @@ impl Device {
         self.replace_identity(rng);
     }
 
-    /// Forgets all that belongs to a group or to a join, here and in the store.
+    /// Clears the group's state in memory and in the store. The message history is kept.
     pub(super) fn forget_group(&mut self) {
         self.outbox.clear();
         self.inbox.end_any_session();
@@ -112,13 +110,13 @@ impl Device {
         self.step.changes.push(Change::GroupWiped);
     }
 
-    /// Goes on under fresh keys. One that was replaced within the step never comes into use.
+    /// Generates new device keys. If this happens twice in one step, only the last keys are saved.
     pub(super) fn replace_identity(&mut self, rng: &mut impl CryptoRngCore) {
         self.secrets = DeviceSecrets::generate(rng);
         self.keys = self.secrets.keys();
-        // Their sessions end without an outcome.
+        // The old sessions are closed without reporting the outcomes of their pushes.
         self.untracked_pushes = 0;
-        // A joiner accepts a refusal only from the keys in its invitation.
+        // Drop pending refusals: a joiner accepts them only from the old keys in its invitation.
         self.pairing.take_refusals();
         let changes = &mut self.step.changes;
         changes.retain(|change| !matches!(change, Change::IdentityReplaced(_)));

@@ -1,4 +1,4 @@
-//! Pairing as the device acts on it: admitting, asking, entering a group.
+//! The device's pairing operations: admitting another device, and joining a group.
 //!
 //! See `docs/wire/pairing.md`.
 
@@ -17,9 +17,9 @@ use crate::core::membership::{IssueError, Membership, has_room_before_anchor, is
 use crate::core::status::{Phase, StatusReason};
 use crate::core::step::{BufferedManifest, Change, Effect, JoinRecord, OutboxKind, WordsTarget};
 
-/// The side that admits.
+/// Pairing on the inviting device.
 impl Device {
-    /// Opens a pairing window under a new secret; one that is open is closed.
+    /// Opens a pairing window with a new secret and returns its token. Any open window is closed.
     ///
     /// # Errors
     ///
@@ -40,8 +40,7 @@ impl Device {
         Ok(token)
     }
 
-    /// Admits the device behind a request, creating the group if there is none, and closes
-    /// the window.
+    /// Admits the requesting device and closes the pairing window. Creates the group if necessary.
     ///
     /// # Errors
     ///
@@ -71,21 +70,21 @@ impl Device {
         Ok(())
     }
 
-    /// Dismisses a request; the device may not ask again in this window.
+    /// Declines a join request. The same device can't ask again in this pairing window.
     pub fn handle_dismiss(&mut self, request: JoinRequestId) {
         if self.pairing.dismiss(request) {
             self.emit(Event::PairingChanged);
         }
     }
 
-    /// Closes the window and spends its secret.
+    /// Closes the pairing window, which invalidates its token.
     pub fn handle_cancel_pairing(&mut self) {
         if self.pairing.close(Spent::Closed) {
             self.emit(Event::PairingChanged);
         }
     }
 
-    /// Takes the pairing words that were computed.
+    /// Reports the result of an [`Effect::ComputeWords`].
     pub fn handle_words(&mut self, target: WordsTarget, words: [String; 4]) {
         match target {
             WordsTarget::Request(id) => {
@@ -154,7 +153,7 @@ impl Device {
         Ok(())
     }
 
-    /// What the app is told when a manifest can't be issued.
+    /// Converts a failure to issue a manifest into the engine's public error.
     pub(super) const fn refusal_of(error: &IssueError) -> EngineError {
         match error {
             IssueError::GroupFull { max } => EngineError::GroupFull { max: *max },
@@ -170,9 +169,9 @@ impl Device {
     }
 }
 
-/// The side that joins.
+/// Pairing on the joining device.
 impl Device {
-    /// Asks the device behind the token for admission. An unfinished join is replaced.
+    /// Sends a join request to the device that issued `token`, replacing any join in progress.
     ///
     /// # Errors
     ///
@@ -207,11 +206,10 @@ impl Device {
         Ok(())
     }
 
-    /// Gives up an unfinished join. Does nothing in any other status.
+    /// Cancels a pending join and generates new keys. Does nothing in any other status.
     ///
-    /// The request may be on the relay, and accepted there: then a group lists keys that
-    /// nobody uses, and once it has removed them it never takes them back. So the device goes
-    /// on under fresh keys.
+    /// New keys are needed because the request may still be accepted. The group would then list an
+    /// absent device, and once it removed that device it would never admit the same keys again.
     pub fn handle_cancel_join(&mut self, rng: &mut impl CryptoRngCore) {
         if self.phase == Phase::PendingJoin {
             self.pairing.end_join();
@@ -222,7 +220,7 @@ impl Device {
         }
     }
 
-    /// The person said that the words are the same on both screens: own messages may go out.
+    /// Records that the user confirmed the pairing words, which releases held outgoing messages.
     pub fn handle_confirm_words(&mut self) {
         let Some(record) = self.pairing.confirm().cloned() else {
             return;
@@ -236,8 +234,9 @@ impl Device {
         self.emit(Event::PairingChanged);
     }
 
-    /// The person said that the words differ: cancels the join, or leaves the group that it
-    /// led to. Does nothing once the words are confirmed in a group.
+    /// Handles the user's report that the pairing words differ: cancels the join, or leaves the
+    /// group if already admitted. Does nothing if the device is admitted and the words were
+    /// confirmed.
     ///
     /// # Errors
     ///
@@ -254,7 +253,8 @@ impl Device {
         Ok(())
     }
 
-    /// Takes a manifest while the admission is awaited: the anchor, or one for later.
+    /// Enters the group if `manifest` is the awaited admission. Otherwise buffers it, up to a
+    /// limit.
     pub(super) fn receive_before_admission(
         &mut self,
         author: SigningPublic,
@@ -292,7 +292,8 @@ impl Device {
         self.phase == Phase::PendingJoin && admitter == Some(device)
     }
 
-    /// Stops asking to join. A refusal of an earlier invitation changes nothing.
+    /// Records the inviter's refusal and withdraws the request, unless it is for another
+    /// invitation.
     pub(super) fn receive_refusal(&mut self, refusal: &JoinRefusal) {
         if let Some(record) = self.pairing.handle_refusal(refusal) {
             self.step.changes.push(Change::JoinSaved(record.clone()));
@@ -300,7 +301,6 @@ impl Device {
         }
     }
 
-    /// How far the own join has come.
     pub(super) fn join_progress(&self) -> JoinProgress {
         if self.phase != Phase::PendingJoin {
             return JoinProgress::Admitted;
@@ -313,7 +313,7 @@ impl Device {
         }
     }
 
-    /// Tells that the join has come further, or has been thrown back.
+    /// Emits `PairingChanged` if the join's progress has changed since it was last reported.
     pub(super) fn emit_join_progress(&mut self) {
         let progress = self.pairing.join_record().map(|_| self.join_progress());
         if self.reported_progress != progress {
@@ -322,14 +322,14 @@ impl Device {
         }
     }
 
-    /// Starts the computation of the own join's words, unless they are known.
+    /// Asks the shell to compute the pairing words for this device's join, unless they are known.
     pub(super) fn want_join_words(&mut self) {
         if let Some(request) = self.pairing.wanted_words(self.keys) {
             self.step.effects.push(Effect::ComputeWords(request));
         }
     }
 
-    /// Pairing is over on both sides.
+    /// Closes the pairing window and abandons any join in progress.
     pub(super) fn end_pairing(&mut self) {
         let was_open = self.pairing.close(Spent::Closed);
         let was_joining = self.pairing.end_join();
@@ -347,7 +347,7 @@ impl Device {
         self.membership = Some(membership);
         self.pin_joiner(now_ms);
         let admitter = self.pairing.join_record().map(|join| join.admitter.signing);
-        // A timer from before the join must not outrank the group's.
+        // Reset the disappearing-message timer, so that one set earlier can't override the group's.
         self.change_options(|options| {
             (options.lifetime_s, options.timer_version) = (None, 0);
             options.history_from = admitter;
@@ -366,7 +366,7 @@ impl Device {
         self.emit(Event::PairingChanged);
     }
 
-    /// Forgets the unfinished join with everything that belongs to it.
+    /// Discards the join in progress, including its queued request and its buffered manifests.
     fn drop_join(&mut self) {
         self.outbox.withdraw_pair(&mut self.step);
         self.take_buffered();
@@ -387,7 +387,7 @@ impl Device {
     }
 }
 
-/// The member, perhaps this device itself, whose name looks like that of a device that asks.
+/// Finds a name of this device or a member that could be confused with a requester's `name`.
 fn look_alike(
     members: &[manifest::Member],
     (own_keys, own_name): (&DeviceKeys, &DeviceName),

@@ -1,6 +1,6 @@
-//! Membership as the device acts on it: removing, leaving, and whatever the rule asks for.
+//! Removes members, leaves the group, and runs the effects of the membership state machine.
 //!
-//! The rule is described in `docs/wire/membership.md`.
+//! The membership rules are in `docs/wire/membership.md`.
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic, SigningPublic};
@@ -14,7 +14,7 @@ use crate::core::membership::{AdmissionDropReason, Attribution, Membership, Memb
 use crate::core::status::{Ending, Phase};
 use crate::core::step::{Change, MembershipNote, OutboxKind};
 
-/// A manifest and who it goes to: one message of the outbox.
+/// A manifest and its recipients, which are queued as one outbox message.
 struct Letter {
     manifest: SignedManifest,
     recipients: Vec<DeviceKeys>,
@@ -25,7 +25,7 @@ impl Device {
     ///
     /// # Errors
     ///
-    /// `notMember` outside a group, `memberNotFound` for an unknown id and for the own one.
+    /// `notMember` outside a group; `memberNotFound` for an unknown id or this device's own.
     pub fn handle_remove(&mut self, member: &MemberId, now_ms: u64) -> Result<(), EngineError> {
         let Some(membership) = self
             .membership
@@ -47,8 +47,8 @@ impl Device {
     /// # Errors
     ///
     /// `notMember` outside a group; `manifestAwaited` while every known manifest that lists this
-    /// device lists a key in limbo too, in which case the device leaves by itself when another
-    /// one arrives, after a restart as well.
+    /// device also lists an unconfirmed member. In that case the request is stored, and the device
+    /// leaves automatically once a suitable manifest arrives.
     pub fn handle_leave(&mut self, now_ms: u64) -> Result<(), EngineError> {
         match self.phase {
             Phase::Ending(Ending::Left | Ending::Removed | Ending::Void | Ending::Full) => {
@@ -66,13 +66,13 @@ impl Device {
             self.want_leave(issued == Err(EngineError::ManifestAwaited));
             issued?;
         }
-        // Alone, the outbox is empty and the wipe follows in the same step.
+        // The last member has nobody to notify, so an empty outbox lets this step wipe the group.
         self.begin_ending(Ending::Left);
         self.run_membership_effects(None, now_ms);
         Ok(())
     }
 
-    /// Keeps in mind whether the person wants to leave as soon as that can be.
+    /// Saves whether the device should leave as soon as it can issue the manifest for that.
     pub(super) fn want_leave(&mut self, wants_leave: bool) {
         if self.wants_leave != wants_leave {
             self.wants_leave = wants_leave;
@@ -80,15 +80,15 @@ impl Device {
         }
     }
 
-    /// Leaves if that was wanted before it was possible.
+    /// Retries a request to leave that failed earlier with `ManifestAwaited`.
     fn retry_leave(&mut self, now_ms: u64) {
         if self.wants_leave && self.phase == Phase::Member {
-            // One that can't be made yet is tried again with the next manifest.
+            // If leaving is still impossible, it is retried when the next manifest arrives.
             let _ = self.handle_leave(now_ms);
         }
     }
 
-    /// Takes a manifest as a member.
+    /// Passes a received manifest to the membership state machine and runs the resulting effects.
     pub(super) fn receive_as_member(
         &mut self,
         author: &SigningPublic,
@@ -105,8 +105,7 @@ impl Device {
         Ok(())
     }
 
-    /// Lets the merge timer see the time and whether the inbox is drained, and carries out
-    /// what it asks for.
+    /// Runs the membership timer if it is due, or if the inbox has become or ceased to be drained.
     pub(super) fn fire_membership_timer(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
         let is_drained = self.inbox.is_up() && self.inbox.waiting() == 0;
         let Some(membership) = self
@@ -206,15 +205,15 @@ impl Device {
         self.step.changes.push(Change::MembershipNoted(note));
     }
 
-    /// The members changed: nothing more is sent to those that were removed.
+    /// Emits `MembersChanged`, and schedules the withdrawal of copies for removed members.
     fn follow_view(&mut self) {
         self.emit(Event::MembersChanged(self.members()));
         self.withdraws = true;
     }
 
-    /// Takes back what goes to nobody any more, a part in each step: where the group ends for
-    /// this device all that the app sent, else what was meant for members that were removed.
-    /// None of it goes out meanwhile ([`Device::holds_sync`]), after a restart neither.
+    /// Withdraws one batch of obsolete `Sync` copies: those for removed members, or all if the
+    /// group is ending. [`Device::holds_sync`] keeps the remaining ones from being pushed
+    /// meanwhile.
     pub(super) fn withdraw_some(&mut self) {
         let Some(membership) = self.membership.as_ref().filter(|_| self.withdraws) else {
             self.withdraws = false;
@@ -227,7 +226,7 @@ impl Device {
     }
 }
 
-/// Why this device is no member any more, as far as it can know.
+/// Returns why this device is no longer a member, as far as its manifests show.
 fn ending_of(membership: &Membership) -> Ending {
     if membership.gave_up() || membership.is_admission_void() {
         Ending::Void
@@ -238,8 +237,8 @@ fn ending_of(membership: &Membership) -> Ending {
     }
 }
 
-/// Adds a manifest for a recipient to the letter that holds it, unless the recipient has got
-/// a later one since: the order per recipient is the order of the rule.
+/// Adds `to` to an existing entry for `manifest`, or appends a new entry. Only entries after the
+/// recipient's last one are reused, so that it receives its manifests in the requested order.
 fn add_letter(letters: &mut Vec<Letter>, to: DeviceKeys, manifest: SignedManifest) {
     let hash = manifest.hash();
     let since = letters

@@ -19,12 +19,11 @@ use crate::core::status::Phase;
 use crate::core::step::{Change, OutboxKind};
 
 impl Device {
-    /// Gives the group another name, for everybody.
+    /// Renames the group for all members.
     ///
     /// # Errors
     ///
-    /// `groupNameEmpty` where nothing visible is left of it when it is cleaned, or `storage`
-    /// when the sequence numbers are used up.
+    /// `groupNameEmpty` if `text` has no visible characters; `storage` if sequence numbers ran out.
     pub fn handle_rename_group(&mut self, text: &str, now_ms: u64) -> Result<(), EngineError> {
         let known = self.group_name.as_ref();
         let name = GroupName::given(text, known).ok_or(EngineError::GroupNameEmpty)?;
@@ -38,7 +37,7 @@ impl Device {
         Ok(())
     }
 
-    /// Takes the name that a member gives the group, if it goes before the one here.
+    /// Adopts a group name received from a member if it is valid and outranks the current one.
     pub(super) fn take_group_name(&mut self, text: &str, version: u64, now_ms: u64) {
         let received = GroupName::received_at(text, version, now_ms);
         if let Some(name) = received.filter(|name| Some(name) > self.group_name.as_ref()) {
@@ -46,7 +45,7 @@ impl Device {
         }
     }
 
-    /// Makes a name that is left from earlier the name of a group that begins here.
+    /// Reuses the name left over from an earlier group for the group that this device is creating.
     pub(super) fn keep_group_name(&mut self) {
         let left = self.group_name.as_ref().filter(|name| name.version == 0);
         if let Some(name) = left.and_then(|left| GroupName::given(&left.text, Some(left))) {
@@ -54,14 +53,14 @@ impl Device {
         }
     }
 
-    /// Lets every name of the group that this device enters go before the one here.
+    /// Resets the local name to version 0, so that the name of the group being joined outranks it.
     pub(super) fn give_way_with_group_name(&mut self) {
         if let Some(name) = self.group_name.clone().filter(|name| name.version > 0) {
             self.set_group_name(name.left_over(), false);
         }
     }
 
-    /// Tells members what the group is called here.
+    /// Queues the group's name for `recipients`, unless it is only left over from an earlier group.
     pub(super) fn send_group_name(&mut self, recipients: &[DeviceKeys], now_ms: u64) {
         let Some(name) = self.group_name.clone().filter(|name| name.version > 0) else {
             return;
@@ -84,8 +83,8 @@ impl Device {
         }
     }
 
-    /// Whether a newcomer may not hear the group's name from whoever let it in: that one may
-    /// not have heard of it yet.
+    /// Returns whether this device set the group's name and another member admitted `newcomer`.
+    /// That member may not have received the name yet, so this device sends it too.
     pub(super) fn must_send_name(&self, newcomer: &Member, by: Option<&Attribution>) -> bool {
         let me = self.keys.signing;
         self.gave_name && newcomer.keys.signing != me && by.is_none_or(|by| by.issuer != me)
@@ -105,7 +104,7 @@ impl Device {
     }
 }
 
-/// An app id for a message that the machine writes itself. No other message has its Message ID.
+/// Derives a unique app id for an engine-generated message by truncating its Message ID.
 pub(super) fn app_id(id: &MessageId) -> [u8; APP_MESSAGE_ID_BYTES] {
     let mut short = [0; APP_MESSAGE_ID_BYTES];
     for (to, from) in short.iter_mut().zip(id.as_bytes()) {

@@ -1,4 +1,4 @@
-//! Receipts as the device sends and takes them. The rules are in [`crate::core::receipts`].
+//! Sends and processes receipts, and resends lost messages. See [`crate::core::receipts`].
 
 use std::collections::BTreeMap;
 
@@ -21,7 +21,7 @@ impl Device {
         self.may_announce = true;
     }
 
-    /// The user has read each author's messages up to its counter.
+    /// Schedules read receipts, if enabled, for each author's messages up to the given counter.
     pub fn handle_read(&mut self, counters: BTreeMap<SigningPublic, u64>, now_ms: u64) {
         if self.options().receipts == Receipts::Read {
             for (author, counter) in counters {
@@ -30,7 +30,7 @@ impl Device {
         }
     }
 
-    /// Sends the receipts that are owed without waiting for more. Returns whether there are any.
+    /// Makes pending receipts due now, skipping the batching delay. Returns whether there are any.
     pub fn handle_flush_receipts(&mut self) -> bool {
         let mut is_any = false;
         for to in self.reachable() {
@@ -45,7 +45,7 @@ impl Device {
         self.untracked_pushes
     }
 
-    /// Notes that a member's message is stored. `is_unread` says that it is new to the user.
+    /// Adds a stored message to the next receipt for its author. `is_unread` marks it as new.
     pub(super) fn note_stored(
         &mut self,
         author: &SigningPublic,
@@ -77,7 +77,7 @@ impl Device {
         match message {
             _ if self.phase != Phase::Member => {}
             ReceiptMessage::Receipt(receipt) => {
-                // If the store can't be read, the next request gets another receipt.
+                // A failed lookup can be ignored, because a later receipt request prompts another.
                 let _ = self.take_receipt(from, receipt, now_ms, lookup);
             }
             ReceiptMessage::Request(request) => {
@@ -118,12 +118,12 @@ impl Device {
                 at_ms: now_ms,
             }));
         }
-        // The store doesn't show this step's deletions yet, and nothing may revive them.
+        // `lookup` doesn't see this step's deletions yet, so a resend could revive a deleted text.
         let deletes = |change: &Change| match change {
             Change::ActionStored(action) => action.is_own,
             other => matches!(other, Change::MessageDeleted { .. }),
         };
-        // While copies wait, the next receipt decides, so that no member can fill the outbox.
+        // Resend only when the member's queue is empty, so that its receipts can't fill the outbox.
         if !self.step.changes.iter().any(deletes) && !self.outbox.has_copies_for(&member.keys.noise)
         {
             for counter in verdict.lost {
@@ -168,7 +168,7 @@ impl Device {
         Ok(Some(sequence))
     }
 
-    /// Pushes the receipts and requests that are due, and writes the peers that changed.
+    /// Pushes the receipts and receipt requests that are due, and saves any changed receipt state.
     pub(super) fn push_receipts(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
         let (receipts, counter) = (self.options().receipts, self.last_counter());
         for to in self.reachable() {
@@ -216,7 +216,7 @@ impl Device {
         self.reachable().into_iter().filter_map(due).min()
     }
 
-    /// Forgets former members, and starts counting for new ones.
+    /// Deletes the receipt state of former members, and creates it for new ones.
     pub(super) fn follow_members(&mut self) {
         let (Some(roster), Some(membership)) = (&mut self.roster, &self.membership) else {
             return;
@@ -241,7 +241,7 @@ impl Device {
         self.conversation().map_or(0, |of| of.last_counted.0)
     }
 
-    /// The members that a push outside the outbox can go to now.
+    /// Returns the members to which receipts and receipt requests can be pushed right now.
     fn reachable(&self) -> Vec<DeviceKeys> {
         if self.phase != Phase::Member || self.connection != Connection::Connected {
             return Vec::new();
@@ -252,9 +252,10 @@ impl Device {
             .collect()
     }
 
-    /// A request must not overtake a copy in the outbox, which would then look lost.
+    /// Returns whether to ask `to` for a receipt. Its queue must be empty: a request bypasses the
+    /// outbox, and any copies that it overtook would appear to be lost.
     fn may_request(&self, to: &DeviceKeys) -> bool {
-        // Without an announcement, it runs release 0.1, or the announcement is lost or late.
+        // A member with no announcement may not support receipts, so stop if it never answers.
         let sends_receipts = self.announces_receipts(&to.signing).unwrap_or_else(|| {
             let peer = self.conversation().and_then(|of| of.peers.get(&to.signing));
             peer.is_some_and(|peer| !peer.outgoing.is_silent())

@@ -22,23 +22,22 @@ use crate::core::run_marker::RunMarker;
 use crate::core::status::{Ending, Phase};
 use crate::core::step::{Change, Effect, Lookup, LookupError, StoredContent};
 
-/// How a message relates to those that were here before.
+/// The result of checking an incoming message against those already received.
 enum Meeting {
-    /// It is new.
     New,
-    /// It was handled: a copy that the network or the relay repeated.
+    /// The same Message ID was already handled: the network or the relay repeated the message.
     Again,
-    /// It was sent again under another Message ID.
+    /// The author resent an already received message under a new Message ID.
     SameContent,
-    /// Its id belongs to a message that says something else.
+    /// The Message ID or app id was already used for a message with different content.
     OtherContent,
 }
 
 const MALFORMED: DeliveryIssue = DeliveryIssue::Unreadable(Unreadable::Malformed);
 
 impl Device {
-    /// Decides blobs until one is at the handler or none waits. Without a handler nothing is
-    /// decided, unless the group ends anyway.
+    /// Processes waiting blobs in order until one needs the message handler or none is left.
+    /// Without a registered handler, blobs are processed only while the group is ending.
     pub(super) fn decide_blobs(&mut self, now_ms: u64, lookup: &impl Lookup) {
         self.inbox.meet_again(&self.secrets, &mut self.step);
         while self.wants_receive_session()
@@ -73,7 +72,7 @@ impl Device {
         }
     }
 
-    /// Records what the handler made of a message, with its row in the same step.
+    /// Stores a handled message, or an issue if the handler gave up, and acknowledges its blob.
     pub(super) fn finish_message(&mut self, handled: Handled, now_ms: u64) {
         let Handled {
             message,
@@ -196,8 +195,8 @@ impl Device {
         }
     }
 
-    /// A removed member goes on sending until it learns of its removal. Nothing needs doing about
-    /// that, so its issue is raised but not stored.
+    /// Rejects a message from a non-member. A removed member keeps sending until it learns of its
+    /// removal, which is harmless, so in that case the issue is reported but not stored.
     fn reject_outsider(&mut self, at: BlobRef, opened: &OpenedEnvelope, now_ms: u64) {
         let (issue, membership) = (DeliveryIssue::Unauthorized, self.membership.as_ref());
         if membership.is_some_and(|known| known.snapshot().tombs.contains_key(&opened.author)) {
@@ -208,7 +207,7 @@ impl Device {
         }
     }
 
-    /// A message of one's own comes from this device or from a copy of it, and says which.
+    /// Handles a `Sync` signed with this device's key. Its run marker reveals a copied profile.
     fn receive_own(&mut self, at: BlobRef, opened: &OpenedEnvelope, now_ms: u64) {
         match RunMarker::of_body(&opened.body) {
             Some(marker) if self.runs.meet(marker, opened.sequence) => {
@@ -222,7 +221,7 @@ impl Device {
         }
     }
 
-    /// Whether a message was here before, under its id or under the one in its body.
+    /// Checks whether a message was already received, first by Message ID and then by app id.
     fn meet(
         &self,
         id: &MessageId,
@@ -236,7 +235,7 @@ impl Device {
                 Some(stored) => Some(stored),
                 None => lookup.stored_message(id)?,
             };
-            // Without a row there is nothing to compare: the handler gave it up, say.
+            // With no stored row to compare, as when the handler gave up, assume a duplicate.
             let is_other = stored.is_some_and(|stored| {
                 !is_same_message(&stored.body, &opened.body)
                     || stored.sent_at_ms != opened.timestamp_ms
@@ -256,7 +255,7 @@ impl Device {
             None => lookup.stored_app_message(author, &app_id)?,
         };
         Ok(match stored {
-            // Shown once, and not again because the person deleted it.
+            // A resend must not bring back a message that was deleted.
             None if lookup.is_deleted(author, &app_id)? => Meeting::SameContent,
             None => Meeting::New,
             Some(stored) if is_same_message(&stored.body, &opened.body) => Meeting::SameContent,
@@ -264,7 +263,7 @@ impl Device {
         })
     }
 
-    /// A row of the step that isn't in the store yet.
+    /// Finds a message that the pending step will store, and that `Lookup` therefore can't see yet.
     fn stored_in_step(&self, is_it: impl Fn(&NewMessage) -> bool) -> Option<StoredContent> {
         self.step.changes.iter().find_map(|change| match change {
             Change::MessageStored(row) if is_it(row) => Some(StoredContent {
@@ -322,7 +321,7 @@ impl Device {
                     Err(issue) => reject(at, issue, now_ms, &mut self.step),
                 }
             }
-            // What the group becomes is of no interest to a device that goes.
+            // Membership changes no longer matter to a device whose group is ending.
             Phase::Ending(_) => acknowledge(at, &mut self.step),
         }
     }
@@ -346,7 +345,7 @@ impl Device {
         acknowledge(at, &mut self.step);
     }
 
-    /// Whether exactly one of the two keys belongs to a member.
+    /// Whether a join request shares one of its two keys with a member, but not the other.
     fn is_half_known(&self, body: &PairBody) -> bool {
         self.view().any(|member| {
             (member.keys.noise == body.keys.noise) != (member.keys.signing == body.keys.signing)

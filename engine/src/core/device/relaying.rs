@@ -1,4 +1,4 @@
-//! The device's standing with its relay: its access token, its registration and rejected copies.
+//! Relay access: the device's access token, its registration, and pushes that the relay rejected.
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::access::{AccessToken, MemberToken};
@@ -11,7 +11,7 @@ use crate::core::status::{Ending, Phase};
 use crate::core::step::{Change, PushId, PushOutcome};
 
 impl Device {
-    /// Keeps an access token. It is only ever shown to the relay with the key `relay`.
+    /// Saves an access token. It is only ever presented to the relay whose key is `relay`.
     pub fn handle_access_token(&mut self, relay: NoisePublic, token: AccessToken) {
         let access = (relay, token);
         if let Some(roster) = &mut self.roster
@@ -26,7 +26,7 @@ impl Device {
         }
     }
 
-    /// The relay has answered the requests of an [`AccessPlan`].
+    /// Reports the relay's answer to an [`AccessPlan`]. Success after a rejection clears backoffs.
     pub fn handle_registration(&mut self, rejection: Option<Rejection>) {
         if self.registration_rejection.is_some() && rejection.is_none() {
             self.outbox.clear_backoff();
@@ -34,8 +34,8 @@ impl Device {
         self.registration_rejection = rejection;
     }
 
-    /// A push that was repeated in an extension session was rejected again. Call it in place of
-    /// [`Device::handle_push_outcome`].
+    /// Reports that a refused push was retried in an extension session and rejected again. Call
+    /// this instead of [`Device::handle_push_outcome`].
     pub fn handle_push_rejection(
         &mut self,
         push: PushId,
@@ -50,7 +50,7 @@ impl Device {
         }
     }
 
-    /// What the relay with the key `relay` has to be told.
+    /// Returns the keys and tokens to register with the relay whose key is `relay`.
     #[must_use]
     pub fn access_plan(&self, relay: NoisePublic) -> AccessPlan {
         let join = self.pairing.join_record();
@@ -79,7 +79,8 @@ impl Device {
         }
     }
 
-    /// Why the relay doesn't serve the group, and whose copies wait.
+    /// Returns the obstacles to sending: a rejected registration, blocked copies or an unread
+    /// inbox.
     #[must_use]
     pub fn relay_state(&self) -> RelayState {
         let waiting = self
@@ -100,17 +101,17 @@ impl Device {
 
     fn uses_access_token(&self) -> bool {
         match self.phase {
-            // A destroyed group registers no members, which frees their quota.
+            // A destroyed group registers an empty member list, which frees the members' quota.
             Phase::Member | Phase::PendingJoin | Phase::Ending(Ending::Destroyed) => true,
-            // Its own removal would replace the member token, and nobody would get the new one.
+            // Registering its own removal would rotate the member token and lock the others out.
             Phase::Ending(_) => false,
-            // The key that follows a group takes up quota only when it is put to use.
+            // After a group has ended, the new key uses no quota until the user starts pairing.
             Phase::NotJoined => !self.was_member || self.pairing().window.is_some(),
         }
     }
 
-    /// The member tokens for `relay`. Those of former members come last, but they count: a group
-    /// goes on after the holder of its access token has left.
+    /// Returns the member tokens announced for `relay`, with those of former members last. They are
+    /// included because a group keeps working after the holder of its access token has left.
     fn announced_tokens(&self, relay: NoisePublic) -> Vec<MemberToken> {
         let pins = self.roster.iter().flat_map(|roster| &roster.pins);
         let announced = pins.filter_map(|(member, pin)| {

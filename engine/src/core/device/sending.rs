@@ -19,7 +19,7 @@ use crate::core::status::Phase;
 use crate::core::step::{Change, Effect, Lookup, OutboxKind, OutboxMessage, Push, PushId};
 
 impl Device {
-    /// Takes a message for every other member.
+    /// Stores a message in the history and queues a copy for every other member.
     ///
     /// # Errors
     ///
@@ -60,7 +60,7 @@ impl Device {
         Ok(self.store_own(sequence, body, Vec::new(), now_ms))
     }
 
-    /// Takes what a person writes: for every other member, or to keep as long as there was none.
+    /// Calls [`Device::handle_keep`] in a group of one, and [`Device::handle_send`] otherwise.
     ///
     /// # Errors
     ///
@@ -81,7 +81,7 @@ impl Device {
         Ok(())
     }
 
-    /// Uses up a sequence number for an own message and writes its row.
+    /// Consumes `sequence` and adds this device's message to the history.
     fn store_own(
         &mut self,
         sequence: u64,
@@ -112,8 +112,8 @@ impl Device {
     ///
     /// # Errors
     ///
-    /// `notMember`; `memberNotFound` where it failed at none of the present members; `storage`
-    /// when the sequence numbers are used up.
+    /// `notMember`; `memberNotFound` if the message failed for none of the current members;
+    /// `storage` when the sequence numbers are used up.
     pub fn handle_retry(
         &mut self,
         message: MessageHandle,
@@ -143,8 +143,8 @@ impl Device {
         Ok(id)
     }
 
-    /// Deletes a message of the history. Copies that wait are taken back only if none has left:
-    /// otherwise some members would get it and others not, and nobody could say who.
+    /// Deletes a message from the local history. Its queued copies are withdrawn only if none has
+    /// been pushed yet, so that the message reaches either all of its recipients or none.
     pub fn handle_delete_message(&mut self, message: MessageHandle) {
         let position = message.position;
         self.step.changes.push(Change::MessageDeleted { position });
@@ -156,7 +156,8 @@ impl Device {
         }
     }
 
-    /// Writes a row of the history, or takes the group's name from a body that holds one.
+    /// Adds a visible message to the history, or applies a received group name. Ignores other
+    /// kinds.
     pub(super) fn store_message(&mut self, row: NewMessage, kind: &BodyKind) {
         match kind {
             BodyKind::GroupName { name, version } if !row.own => {
@@ -170,7 +171,7 @@ impl Device {
         }
     }
 
-    /// Queues a control message. Without sequence numbers left nothing can be sent.
+    /// Queues a control message under the next sequence number, or drops it if none is left.
     pub(super) fn queue_control(
         &mut self,
         kind: OutboxKind,
@@ -210,8 +211,8 @@ impl Device {
             .add(message, id, body, &recipients, &mut self.step);
     }
 
-    /// Seals every copy that may go out now. Of those that turn out to be too old only as many
-    /// are given up as still fit in the step; the next are due at once.
+    /// Seals and pushes every copy that is ready. Expired copies are failed instead; if they exceed
+    /// the per-step removal limit, the remaining work is left for the next step.
     pub(super) fn push_ready(
         &mut self,
         now_ms: u64,
@@ -230,7 +231,7 @@ impl Device {
         }
     }
 
-    /// Sends the marker of this run to this device itself, if it is wanted.
+    /// Pushes the run marker to this device's own inbox, if a check for a copied profile is due.
     pub(super) fn push_marker(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
         if self.phase != Phase::Member {
             return;
@@ -272,8 +273,8 @@ impl Device {
         Some(sequence)
     }
 
-    /// Seals one copy; afterwards it is in flight, put off, or gone. Returns `false` where it is
-    /// to go and no more fit in this step.
+    /// Seals and pushes one copy, postpones it if its body can't be read, or fails it. Returns
+    /// `false` if the copy should fail but the per-step removal limit has been reached.
     fn push(
         &mut self,
         copy: &Ready,
@@ -292,7 +293,7 @@ impl Device {
             self.bodies.insert(copy.sequence, body);
         }
         let Some(body) = self.bodies.get(&copy.sequence) else {
-            // The store can't be read just now. The copy is never given up for that.
+            // A failure to read the store may be temporary, so retry instead of failing the copy.
             self.outbox.postpone(&recipient, false, now_ms, rng);
             return true;
         };
@@ -322,7 +323,7 @@ impl Device {
     }
 }
 
-/// A Sync keeps the time of its `send`; control messages are stamped at each seal.
+/// Returns an envelope's tag and timestamp. A `Sync` keeps its original time; others use `now_ms`.
 const fn stamp(kind: OutboxKind, now_ms: u64) -> (MessageTag, u64) {
     match kind {
         OutboxKind::Pair => (MessageTag::Pair, now_ms),

@@ -1,4 +1,4 @@
-//! The inbox, driven as part of a device, against a model that is one set of shown messages.
+//! Tests that the inbox, driven through a whole device, stores each message exactly once.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
@@ -11,7 +11,7 @@ use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use super::*;
 use crate::core::rig::{Post, Rig, START_MS, Store};
 
-/// Messages of the author, in its order; then one of a newer version, then one that is none.
+/// The number of valid envelopes in the fixture. A newer-version one and a junk one follow them.
 const MESSAGES: usize = 4;
 const NEWER: usize = MESSAGES;
 const JUNK: usize = MESSAGES + 1;
@@ -51,7 +51,7 @@ fn a_record_is_kept_for_the_window_after_the_later_of_both_times() {
     assert_eq!(keep_until_ms(3, u64::MAX), u64::MAX, "never overflows");
 }
 
-/// What can happen to an inbox.
+/// A random input of the property test.
 #[derive(Clone, Copy, Debug)]
 enum Input {
     /// Another copy of this envelope reaches the relay.
@@ -64,7 +64,7 @@ enum Input {
         ms: u64,
     },
     Reconnect,
-    /// The device stops; the last step was committed or not.
+    /// The device crashes in its next step, either before or after the commit.
     Crash {
         is_committed: bool,
     },
@@ -85,13 +85,13 @@ fn inputs() -> impl Strategy<Value = Vec<Input>> {
 
 struct Trial {
     rig: Rig,
-    /// The blobs on the relay, by id: which envelope each one is.
+    /// Maps the id of each blob on the relay to the index of its envelope in the fixture.
     blobs: BTreeMap<u64, usize>,
     last_blob: u64,
     cursor: u64,
     runs: Vec<HandlerRun>,
     arrived: BTreeSet<usize>,
-    /// Whether the next step is lost, and how.
+    /// If set, the next step crashes. The value says whether the step is committed first.
     crash: Option<bool>,
 }
 
@@ -191,7 +191,7 @@ impl Trial {
         }
     }
 
-    /// What is acknowledged is durable: its record, its row, or its issue.
+    /// Asserts that the result of an acknowledged blob has been committed.
     fn check_acknowledged(&self, which: usize) {
         let store = &self.rig.store;
         match which {
@@ -208,7 +208,7 @@ impl Trial {
         assert!(self.runs.len() <= 1, "one at a time");
     }
 
-    /// The relay delivers everything again and the handler takes it.
+    /// Redelivers every blob with a handler that succeeds, and checks the final state.
     fn conclude(mut self) {
         self.crash = None;
         self.reconnect();

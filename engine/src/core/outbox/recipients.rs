@@ -1,4 +1,4 @@
-//! The outbox by recipient: whose copies are held up, and to which key they go.
+//! Per-recipient outbox operations: reporting blocked queues, and moving a queue to a new key.
 
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
@@ -7,12 +7,11 @@ use super::{Lane, Outbox};
 use crate::core::step::{Change, OutboxEntry, OutboxKind, PushId, Step};
 
 impl Outbox {
-    /// The recipient of a push in flight.
     pub(in crate::core) fn recipient_of(&self, push: PushId) -> Option<NoisePublic> {
         self.in_flight.get(&push).map(|flight| flight.recipient)
     }
 
-    /// Whether a copy for the recipient waits or is in flight.
+    /// Whether a copy for the recipient is queued or in flight.
     pub(in crate::core) fn has_copies_for(&self, recipient: &NoisePublic) -> bool {
         self.lanes
             .get(recipient)
@@ -46,8 +45,8 @@ impl Outbox {
         })
     }
 
-    /// Moves the copies of each recipient to its `pinned` key, where that is another one. A push
-    /// to the old key that is in flight is forgotten.
+    /// Readdresses the copies of each recipient whose `pinned` key differs from the queued one. The
+    /// outcome of a push in flight to the old key is ignored, so that copy is pushed again.
     pub(in crate::core) fn redirect(
         &mut self,
         pinned: impl Fn(&SigningPublic) -> Option<DeviceKeys>,
@@ -58,7 +57,7 @@ impl Outbox {
             .lanes
             .extract_if(.., |_, lane| new_keys(lane) != lane.recipient);
         let mut entries = Vec::new();
-        // All are removed before any is added, because two recipients may swap keys.
+        // Remove all copies before adding any, because two recipients may swap keys.
         for (old, lane) in moved {
             self.in_flight.retain(|_, flight| flight.recipient != old);
             self.firsts.retain(|_, first| *first != old);

@@ -1,4 +1,4 @@
-//! The outbox against a model that is nothing but one list per recipient.
+//! Unit tests of the outbox, and a property test against a model with one list per recipient.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -328,7 +328,7 @@ fn no_manifest_overtakes_the_admission_of_an_earlier_newcomer() {
     let (first, heard) = started(&mut outbox);
     assert_eq!(heard, vec![one]);
     finish(&mut outbox, first, PushOutcome::Stored, 0);
-    // Manifest 1 is free; the second newcomer comes before manifest 2 and all after it.
+    // Manifest 1 is now unblocked. Manifests 2 and 3 wait for the second newcomer's copy.
     let started = start_all(&mut outbox, 0);
     let heard: Vec<_> = started
         .iter()
@@ -368,7 +368,7 @@ fn rows_that_do_not_fit_together_are_left_out() {
     assert_eq!(ready, vec![2]);
 }
 
-/// What can happen to an outbox.
+/// A random input of the property test.
 #[derive(Clone, Debug)]
 enum Input {
     Send {
@@ -421,7 +421,7 @@ fn inputs() -> impl Strategy<Value = Vec<Input>> {
 
 const RECIPIENTS: usize = 4;
 
-/// The model: per recipient the copies that wait, in order, and nothing else.
+/// The reference model: an ordered list of queued copies for each recipient.
 #[derive(Default)]
 struct Model {
     waiting: BTreeMap<NoisePublic, Vec<u64>>,
@@ -606,7 +606,7 @@ impl Trial {
         self.outbox
             .handle_outcome(id, outcome, self.now_ms, &mut self.rng, &mut step);
         let noise = copy.recipient.noise;
-        // Withdrawn while in flight, it has ended already.
+        // A copy that was withdrawn while in flight has already ended in the model.
         let has_ended = self.model.ended.contains_key(&(noise, copy.sequence));
         match answer {
             Answer::Stored if !has_ended => self.end(noise, copy.sequence, "stored"),
@@ -665,7 +665,7 @@ impl Trial {
         self.commit(step);
     }
 
-    /// The relay is there and takes everything: what waits goes out, in order.
+    /// Lets the relay accept every push, and asserts that the outbox empties in order.
     fn conclude(mut self) {
         for _ in 0..=self.model.sent {
             self.outbox.clear_backoff();

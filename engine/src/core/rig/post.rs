@@ -1,5 +1,5 @@
-//! A post that loses nothing: it carries what devices push to each other until all is quiet,
-//! answers every push with an Ack and every handler run with success.
+//! A lossless in-memory network. It delivers pushes between devices until all are idle,
+//! acknowledges every push, and reports success for every handler run.
 
 use std::collections::VecDeque;
 
@@ -7,10 +7,10 @@ use super::{Rig, words};
 use crate::core::event::Event;
 use crate::core::step::{Effect, PushOutcome};
 
-/// Devices that reach each other.
+/// A set of test devices connected by a lossless network.
 pub(crate) struct Post {
     pub(crate) rigs: Vec<Rig>,
-    /// Everything told or raised, by device, in order.
+    /// Each device's effects that the network didn't consume, such as events and issues, in order.
     pub(crate) effects: Vec<Vec<Effect>>,
 }
 
@@ -67,7 +67,7 @@ impl Post {
         self.settle(admitter);
     }
 
-    /// Drains a device and carries everything on until all is quiet.
+    /// Drains a device, and runs the resulting effects on all devices until none is left.
     pub(crate) fn settle(&mut self, index: usize) {
         let mut queue = VecDeque::from([index]);
         while let Some(index) = queue.pop_front() {
@@ -78,7 +78,7 @@ impl Post {
         }
     }
 
-    /// What one device told since the last call.
+    /// Returns the events that a device has emitted since the last call.
     pub(crate) fn take_events(&mut self, index: usize) -> Vec<Event> {
         std::mem::take(&mut self.effects[index])
             .into_iter()
@@ -89,7 +89,7 @@ impl Post {
             .collect()
     }
 
-    /// Does what an effect asks for; returns the devices that have something to drain.
+    /// Runs one effect, and returns the devices that now need to be drained.
     fn carry(&mut self, index: usize, effect: Effect) -> Vec<usize> {
         match effect {
             Effect::Push(push) => {

@@ -1,4 +1,4 @@
-//! A device with its shell reduced to the commit.
+//! A test device with a minimal shell, which commits each step and returns its effects.
 
 use rand_chacha::ChaCha8Rng;
 use rand_core::SeedableRng;
@@ -12,10 +12,10 @@ use crate::core::step::{Effect, Push, SessionId, Step};
 
 pub(crate) const SECOND_MS: u64 = 1_000;
 
-/// When the tests begin: late enough that nothing is before 1970 two months earlier.
+/// The tests' initial time. It is late enough that subtracting the Replay Window can't underflow.
 pub(crate) const START_MS: u64 = 1_790_812_800_000;
 
-/// One device, its store, its clock and its randomness.
+/// A device under test, with its store, simulated clock and seeded RNG.
 pub(crate) struct Rig {
     pub(crate) store: Store,
     pub(crate) device: Device,
@@ -35,7 +35,7 @@ impl Rig {
         Self::with_store(seed, Store::new(secrets, name))
     }
 
-    /// A device that goes on from a store.
+    /// Restores a device from an existing store.
     pub(crate) fn with_store(seed: u64, store: Store) -> Self {
         let device = Device::restore(store.snapshot(), Settings::default(), START_MS)
             .expect("a store is consistent after every commit");
@@ -61,7 +61,7 @@ impl Rig {
         self.device.drain(self.now_ms, &mut self.rng, &self.store)
     }
 
-    /// Drains, commits and hands out the effects.
+    /// Drains the device, commits the changes and returns the effects.
     pub(crate) fn drain(&mut self) -> Vec<Effect> {
         let step = self.take_step();
         self.store.commit(step.changes);
@@ -108,7 +108,7 @@ impl Rig {
         self.drain()
     }
 
-    /// Delivers an envelope whose message the handler takes at once.
+    /// Delivers an envelope and reports success for the handler run that it starts.
     pub(crate) fn receive(&mut self, envelope: &[u8]) -> Vec<Effect> {
         let mut effects = self.deliver(envelope);
         let runs: Vec<_> = effects
@@ -125,7 +125,7 @@ impl Rig {
         effects
     }
 
-    /// Lets time pass and everything that is due happen.
+    /// Advances the clock by `ms` and fires the timers that are due.
     pub(crate) fn advance(&mut self, ms: u64) -> Vec<Effect> {
         self.now_ms += ms;
         self.device.handle_wakeup(self.now_ms, &mut self.rng);
@@ -134,7 +134,7 @@ impl Rig {
         effects
     }
 
-    /// What was due is done: a shell that sleeps until the next wake-up doesn't spin.
+    /// Asserts that the next wake-up is in the future, so that a real shell wouldn't busy-loop.
     pub(crate) fn check_wakeup(&self) {
         let due = self
             .device
@@ -150,7 +150,7 @@ impl Rig {
     }
 }
 
-/// Words, as if they had been computed.
+/// Fixed pairing words, which stand in for the slow key derivation.
 pub(crate) fn words() -> [String; 4] {
     ["one", "two", "three", "four"].map(str::to_owned)
 }

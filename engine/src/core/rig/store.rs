@@ -1,4 +1,4 @@
-//! The store in memory, with what the machines owe it checked at every commit.
+//! An in-memory store that checks the state machine's invariants at every commit.
 
 use std::ops::{Deref, DerefMut};
 
@@ -15,7 +15,7 @@ use crate::core::step::{Change, Lookup, LookupError, StoredContent};
 #[derive(Clone, Debug)]
 pub(crate) struct Store {
     tables: Rows,
-    /// Rows that were asked for again: the dedup table should have prevented it.
+    /// How often an already stored message was stored again, which deduplication should prevent.
     pub(crate) repeats: usize,
     /// Makes every look-up fail.
     pub(crate) is_broken: bool,
@@ -44,7 +44,7 @@ impl Store {
         }
     }
 
-    /// One transaction.
+    /// Checks and applies the changes of one step.
     pub(crate) fn commit(&mut self, changes: Vec<Change>) {
         for change in changes {
             self.check(&change);
@@ -52,7 +52,7 @@ impl Store {
         }
     }
 
-    /// What no machine may ask for.
+    /// Panics if `change` violates an invariant, and counts repeated messages.
     fn check(&mut self, change: &Change) {
         match change {
             Change::SequenceSaved(sequence) => {
@@ -77,7 +77,7 @@ impl Store {
         }
     }
 
-    /// The tables, where they can be read.
+    /// Returns the tables, or an error if `is_broken` is set.
     fn readable(&self) -> Result<&Rows, LookupError> {
         if self.is_broken {
             Err(LookupError)

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use sealpost_protocol::key::NoisePublic;
 
-/// What the relay holds, and what is still on its way to it.
+/// The relay's inboxes, and the delayed pushes that haven't reached it yet.
 #[derive(Debug, Default)]
 pub(super) struct Relay {
     inboxes: BTreeMap<NoisePublic, BTreeMap<u64, Vec<u8>>>,
@@ -23,14 +23,14 @@ impl Relay {
             .insert(self.last_blob, envelope);
     }
 
-    /// The first blob behind `cursor`.
+    /// Returns the recipient's first blob with an id above `cursor`.
     pub(super) fn next(&self, recipient: &NoisePublic, cursor: u64) -> Option<(u64, Vec<u8>)> {
         let inbox = self.inboxes.get(recipient)?;
         let (blob, envelope) = inbox.range(cursor + 1..).next()?;
         Some((*blob, envelope.clone()))
     }
 
-    /// Takes an acknowledgement.
+    /// Deletes a blob that its recipient has acknowledged.
     pub(super) fn delete(&mut self, recipient: &NoisePublic, blob: u64) {
         if let Some(inbox) = self.inboxes.get_mut(recipient) {
             inbox.remove(&blob);

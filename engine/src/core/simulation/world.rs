@@ -1,4 +1,4 @@
-//! One history: devices, the relay, and what happens to them.
+//! The state of one simulation run: the devices, the relay and the injected faults.
 
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
@@ -15,7 +15,7 @@ use crate::core::rig::{Post, Rig, Store, words};
 use crate::core::status::{Connection, Status};
 use crate::core::step::{Effect, HandlerRun, Push, PushOutcome, WordsTarget};
 
-/// How often what goes wrong, in per mille.
+/// The probability of each fault, in parts per thousand.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Faults {
     crash: u32,
@@ -58,7 +58,7 @@ pub(super) enum Departure {
 }
 
 impl Departure {
-    /// Which devices are in no group afterwards.
+    /// Whether the device at `index` ends up outside the group.
     const fn takes(self, index: usize) -> bool {
         match self {
             Self::Leave | Self::Remove => index == 1,
@@ -67,7 +67,7 @@ impl Departure {
     }
 }
 
-/// A device with what its shell would hold.
+/// A simulated device and the I/O state that its shell would hold.
 struct Node {
     rig: Rig,
     is_up: bool,
@@ -85,13 +85,14 @@ pub(super) struct World {
     faults: Faults,
     sent: u32,
     departed: Option<Departure>,
-    /// What every step asked for, in order.
+    /// The debug output of every step, in order.
     log: Vec<String>,
     /// Whether the log is kept.
     is_logged: bool,
 }
 
-/// Stores of a group, made once: pairing costs more than a whole history.
+/// Returns the stores of a paired group. They are cached, as pairing is slower than a whole
+/// history.
 fn group(members: usize) -> Vec<Store> {
     static GROUPS: OnceLock<BTreeMap<usize, Vec<Store>>> = OnceLock::new();
     let groups = GROUPS.get_or_init(|| {
@@ -130,7 +131,7 @@ impl World {
         world
     }
 
-    /// Lets things happen at random.
+    /// Runs the given number of random events.
     pub(super) fn run(&mut self, events: usize) {
         for _ in 0..events {
             let index = self.below(self.nodes.len());
@@ -151,7 +152,7 @@ impl World {
         }
     }
 
-    /// Lets members go, until that is durable.
+    /// Starts a departure, and repeats it if a crash prevents its commit.
     pub(super) fn depart(&mut self, departure: Departure) {
         self.departed = Some(departure);
         let index = match departure {
@@ -175,7 +176,7 @@ impl World {
         }
     }
 
-    /// The faults end; everything that is under way comes to its end.
+    /// Stops injecting faults and runs until all devices are idle.
     pub(super) fn settle(&mut self) {
         self.faults = Faults::NONE;
         for index in 0..self.nodes.len() {
@@ -220,7 +221,8 @@ impl World {
                 assert!(is_on_relay || is_withdrawn, "{state:?}");
             }
             for issue in &node.rig.store.issues {
-                // A repeated Pair meets a closed window; nothing else is ever out of order.
+                // `Unauthorized` is expected when a repeated `Pair` arrives after its window
+                // closed.
                 assert!(
                     matches!(
                         issue,
@@ -248,7 +250,7 @@ impl World {
         &self.log
     }
 
-    /// Every message of the author for the reader is there, once, in order.
+    /// Asserts that `reader` has stored each message from `author` exactly once and in order.
     fn check_pair(&self, author: usize, reader: usize) {
         let me = self.nodes[reader].rig.device.me().id;
         let from = self.nodes[author].rig.device.me().id;
@@ -289,7 +291,7 @@ impl World {
         }
     }
 
-    /// The relay answers one push, or doesn't.
+    /// Completes a random push in flight, which may be stored, duplicated, refused or lost.
     fn answer(&mut self, index: usize) {
         if self.nodes[index].in_flight.is_empty() {
             return;
@@ -299,7 +301,7 @@ impl World {
         let outcome = if self.hits(self.faults.refuse) {
             PushOutcome::Refused(Refusal::RateLimited)
         } else if self.hits(self.faults.lose) {
-            // On its way for good, or only for long.
+            // Half of the lost pushes are only delayed, and reach the relay later.
             if self.hits(500) {
                 self.relay.late.push((push.recipient, push.envelope));
             }
@@ -388,7 +390,7 @@ impl World {
             rig.now_ms += ms;
             rig.device.handle_wakeup(rig.now_ms, &mut rig.rng);
             self.step(index);
-            // A device that stopped meanwhile has its first sweep before it.
+            // A device that has just crashed and restarted is due for its first sweep immediately.
             let is_fresh =
                 self.nodes[index].rig.device.next_wakeup() == Some(self.nodes[index].rig.now_ms);
             if !is_fresh {
@@ -413,7 +415,7 @@ impl World {
         }
     }
 
-    /// Brings a newcomer one step nearer to the group: the first device admits it.
+    /// Performs the next pairing action for a newcomer, with device 0 as its admitter.
     fn pair(&mut self, index: usize) {
         if self.nodes[index].rig.device.status() == Status::Member {
             self.nodes[index].rig.device.handle_confirm_words();
@@ -457,7 +459,7 @@ impl World {
         }
     }
 
-    /// Drains a device and does what it asks for, if it isn't stopped on the way.
+    /// Drains a device, commits and runs the effects. It may crash before the commit or any effect.
     fn step(&mut self, index: usize) {
         let step = self.nodes[index].rig.take_step();
         if self.is_logged {
@@ -477,7 +479,7 @@ impl World {
         }
     }
 
-    /// The device stops and starts again from its store.
+    /// Simulates a crash and restarts the device from its store.
     fn crash(&mut self, index: usize) {
         let node = &mut self.nodes[index];
         for push in node.in_flight.drain(..) {

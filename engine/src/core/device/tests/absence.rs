@@ -46,7 +46,7 @@ fn nobody_is_away_from_a_group_that_is_over_or_not_begun() {
 
 const YEAR_MS: u64 = 365 * 86_400_000;
 
-/// Lets a session stay up for a while, at the pace of its wake-ups.
+/// Advances the clock a minute at a time with the session up, and returns the raised issues.
 fn stay(rig: &mut Rig, ms: u64) -> Vec<DeliveryIssue> {
     let until_ms = rig.now_ms + ms;
     let mut told = Vec::new();
@@ -64,7 +64,8 @@ fn a_clock_that_was_behind_and_is_put_right_under_a_session_is_no_absence() {
         rig.connect();
         let seen_ms = rig.store.seen_ms.expect("it had its relay");
         let right_ms = rig.now_ms + SWEEP_INTERVAL_MS;
-        // It starts with the clock of its battery, and reaches its relay before any time server.
+        // The device boots with a wrong hardware clock, and connects before the time is
+        // synchronised.
         rig.now_ms = right_ms - 6 * YEAR_MS;
         rig.restart();
         assert_eq!(issues(&rig.connect()), []);

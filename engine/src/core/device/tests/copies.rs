@@ -1,4 +1,4 @@
-//! Copies of a device, and messages that come again under one id or another.
+//! Detection of copied profiles, and deduplication by Message ID and app id.
 
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
@@ -78,7 +78,7 @@ fn another_message_under_a_used_id_is_an_issue_and_not_a_duplicate() {
         assert_eq!(runs_started(&effects), 0);
         assert!(!acknowledged(&effects).is_empty());
         assert_eq!(rig.bodies(), [text(1, "one")]);
-        // The same bytes are a duplicate as ever.
+        // An identical envelope is still an ordinary duplicate.
         assert!(issues(&rig.receive(&first)).is_empty());
     }
 }
@@ -118,7 +118,7 @@ fn an_outcome_that_comes_with_its_redelivered_blob_counts() {
         _ => None,
     });
     rig.connect();
-    // Both in one step, the blob first.
+    // The redelivered blob and then the handler's result arrive in the same step.
     rig.device.handle_deliver(rig.session, 900, one);
     rig.device
         .handle_handler_outcome(run.expect("a run"), Ok(()), now);
@@ -147,7 +147,7 @@ fn a_device_knows_its_own_marker_and_is_told_of_a_strange_one() {
     assert_eq!(issues(&effects), [DeliveryIssue::DeviceCopied]);
     assert_eq!(rig.store.issues, [DeliveryIssue::DeviceCopied]);
     assert_eq!(pushes(&effects).len(), 1, "the copy hears of this one");
-    // Said once for each run of the copy.
+    // The issue is raised only once for each run of the copy.
     let effects = rig.receive(&of_copy);
     assert!(issues(&effects).is_empty() && pushes(&effects).is_empty());
     assert!(rig.bodies().is_empty(), "no handler and no history sees it");

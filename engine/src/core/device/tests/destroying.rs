@@ -23,7 +23,7 @@ const STATUSES: [Status; 5] = [
     Status::NotJoined,
 ];
 
-/// A device in that status, and two that are or were in its group.
+/// Puts device 1 in `status`. Also returns the secrets of device 2 and the key of device 0.
 fn device_in(status: Status) -> (Post, DeviceSecrets, NoisePublic) {
     let mut post = Post::group(3);
     let author = post.rigs[2].store.secrets.clone();
@@ -56,7 +56,7 @@ fn device_in(status: Status) -> (Post, DeviceSecrets, NoisePublic) {
     (post, author, other)
 }
 
-/// Whom a device means to tell that the group is over.
+/// The recipients for which a `Revoke` is queued.
 fn revoked(rig: &Rig) -> BTreeSet<NoisePublic> {
     let is_revoke = |sequence: &u64| rig.store.bodies[sequence].0.kind == OutboxKind::Revoke;
     let entries = rig.store.entries.keys();
@@ -130,7 +130,7 @@ fn a_revoke_from_somebody_never_held_is_refused_in_every_group() {
     }
 }
 
-/// Runs a history once for each of its commits and each way to be stopped at one.
+/// Runs a scenario once for each combination of a commit and a crash point around it.
 fn whatever_is_stopped(
     members: usize,
     begin: impl Fn(&mut Mail),
@@ -143,7 +143,7 @@ fn whatever_is_stopped(
         for commit in 1.. {
             println!("stopped {moment:?}, number {commit}");
             let mut mail = Mail::new(&stores, Some((commit, moment)));
-            // Whoever asked is not told when the commit didn't happen, and asks again.
+            // A crash before the commit loses the request, so the user makes it a second time.
             for _ in 0..2 {
                 begin(&mut mail);
                 mail.settle();
@@ -210,7 +210,7 @@ fn a_removed_device_pushes_its_manifests_before_it_is_wiped() {
     let mut post = Post::group(3);
     let before = post.rigs[1].store.secrets.clone();
     let (me, third) = (post.rigs[1].device.me().id, post.rigs[2].device.me().id);
-    // It has just removed somebody, and nothing of that has left it.
+    // Device 1 removes a member, and the pushes of that manifest stay unanswered.
     let rig = &mut post.rigs[1];
     rig.device
         .handle_remove(&third, rig.now_ms)

@@ -30,10 +30,10 @@ const EVENTS: u64 = 120;
 
 const MINUTE_MS: u64 = 60 * SECOND_MS;
 
-/// Pushes and deliveries after which a history counts as one that never comes to rest.
+/// The limit on pushes and deliveries in each round of waiting for the devices to become idle.
 const SETTLING_MAX: usize = 5_000;
 
-/// What is broken on purpose.
+/// A deliberate bug, which shows that the checks can fail.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Fault {
     None,
@@ -49,9 +49,9 @@ struct History {
     rng: ChaCha8Rng,
     fault: Fault,
     away: BTreeSet<usize>,
-    /// Who destroyed the group of its own accord.
+    /// The device that started the destruction.
     destroyer: Option<usize>,
-    /// Whom each device that learned of the end listed then.
+    /// For each device that learned of the destruction, the members that it listed at the time.
     told: BTreeMap<usize, BTreeSet<SigningPublic>>,
 }
 
@@ -177,7 +177,7 @@ impl History {
         is_moved
     }
 
-    /// Writes down whom a device lists that has learned that the group is over.
+    /// Records a device's member list if it has learned of the destruction.
     fn notice(&mut self, index: usize) {
         let rig = &self.mail.rigs[index];
         let is_over = rig.store.phase == Phase::Ending(Ending::Destroyed);
@@ -188,7 +188,7 @@ impl History {
         }
     }
 
-    /// Those that still have the group.
+    /// The devices that are still members of the group.
     fn members(&self) -> impl Iterator<Item = (usize, &Rig)> {
         let rigs = self.mail.rigs.iter().enumerate();
         rigs.filter(|(_, rig)| {
@@ -196,7 +196,8 @@ impl History {
         })
     }
 
-    /// The devices that are left although somebody who was told of the end listed them.
+    /// The devices that are still members, although a device that knew of the destruction listed
+    /// them.
     fn forgotten(&self) -> Vec<usize> {
         let left = self.members().filter(|(_, rig)| {
             let key = rig.device.keys().signing;

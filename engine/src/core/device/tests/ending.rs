@@ -37,7 +37,7 @@ fn last_status(post: &mut Post, index: usize) -> Option<(Status, Option<StatusRe
         .next_back()
 }
 
-/// The device is where it began, under another identity, with its history.
+/// Asserts that the device has no group state left and has new keys.
 fn assert_wiped(rig: &Rig, before: &DeviceSecrets) {
     assert_eq!(rig.device.status(), Status::NotJoined);
     assert_eq!(rig.store.phase, Phase::NotJoined);
@@ -91,7 +91,7 @@ fn nothing_more_is_sent_to_a_removed_device() {
     let mut post = Post::group(3);
     let target = post.rigs[2].device.me();
     let rig = &mut post.rigs[0];
-    // Two messages: one in flight to it, one behind.
+    // Queue two messages, so that one is in flight to the target and the other waits behind it.
     let flying = rig
         .device
         .handle_send(b"1".to_vec(), rig.now_ms)
@@ -117,7 +117,7 @@ fn nothing_more_is_sent_to_a_removed_device() {
     };
     assert_eq!(state(rig, waiting), DeliveryState::Withdrawn);
     assert_eq!(state(rig, flying), DeliveryState::Withdrawn);
-    // Its answer says that it was too late to take it back.
+    // The relay's Ack shows that the copy in flight was withdrawn too late.
     rig.device
         .handle_push_outcome(push, PushOutcome::Stored, rig.now_ms, &mut rig.rng);
     let effects = rig.drain();
@@ -428,12 +428,12 @@ fn a_wish_to_leave_outlives_the_program() {
     rig.device.want_leave(true);
     rig.drain();
     assert_eq!(rig.device.status(), Status::Member);
-    // By now it can be.
+    // Leaving is possible by now, so the stored request takes effect after the restart.
     rig.restart();
     rig.connect();
     assert_eq!(rig.device.status(), Status::Leaving);
     assert!(!rig.store.wants_leave);
-    // It goes with its group, however that ends.
+    // The request is cleared when the group ends in any other way.
     let mut post = Post::group(2);
     let rig = &mut post.rigs[0];
     rig.device.want_leave(true);
@@ -463,7 +463,7 @@ fn every_reason_against_a_manifest_has_a_code_of_its_own() {
     assert!(!codes.contains("notMember"), "it is one");
 }
 
-/// More copies than one step takes back, for the other of two.
+/// Queues more copies than one step can withdraw, and returns their number.
 fn with_many_copies(rig: &mut Rig) -> usize {
     let many = 2 * COPIES_REMOVED_AT_ONCE_MAX + 5;
     for number in 0..many {
@@ -474,7 +474,7 @@ fn with_many_copies(rig: &mut Rig) -> usize {
     many
 }
 
-/// The copies of the app's messages that wait.
+/// The number of `Sync` messages in the outbox.
 fn waiting(rig: &Rig) -> usize {
     let bodies = rig.store.bodies.values();
     let is_sync = |kind: OutboxKind| matches!(kind, OutboxKind::Sync { .. });
@@ -508,7 +508,7 @@ fn many_copies_are_taken_back_step_by_step_and_none_goes_out_meanwhile() {
                 } else {
                     rig.drain()
                 };
-                // What goes out is what tells of the end.
+                // Only manifests and `Revoke` messages are pushed.
                 assert!(pushes(&effects).len() <= rig.store.entries.len() - waiting(rig));
                 let now_left = waiting(rig);
                 assert!(now_left < left, "each step takes some");

@@ -1,4 +1,4 @@
-//! What is written in a group that nobody else was ever in: kept, and never sent to anybody.
+//! Messages written in a group of one, which are stored locally and never sent.
 
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::key::DeviceSecrets;
@@ -40,7 +40,7 @@ fn what_is_written_alone_is_a_row_of_its_own_and_nothing_else() {
     let mut rig = Rig::new(1, "alone");
     rig.connect();
     let id = keep(&mut rig, &text(1, "milk"));
-    // By the short way: one row makes it durable.
+    // The message takes the fast path for sends, and needs no outbox rows.
     let step = rig.device.drain_sends().expect("what send leaves");
     assert!(!leaves(&step));
     let [Change::SequenceSaved(_), Change::MessageStored(row)] = step.changes.as_slice() else {
@@ -70,7 +70,7 @@ fn what_was_kept_outlives_a_restart_and_no_number_comes_twice() {
     assert!(pushes(&rig.restart()).is_empty());
     assert!(rig.device.is_group_of_one());
     ids.push(keep(&mut rig, b"c"));
-    // This one is not committed: the program stops before.
+    // Simulate a crash before this step is committed.
     rig.take_step();
     rig.restart();
     assert_eq!(rig.bodies(), [b"a", b"b"]);
@@ -117,7 +117,7 @@ fn who_joins_later_is_sent_nothing_of_it() {
     let (nine, ten) = (text(10, "ours"), text(11, "ours"));
     assert_eq!(post.rigs[1].bodies(), [nine, ten.clone()]);
     assert_eq!(post.rigs[2].bodies(), [ten]);
-    // The person can't send them on either: they failed nowhere.
+    // A retry can't send the local messages either, because they have no failed recipients.
     let rig = &mut post.rigs[0];
     let (position, row) = rig.store.rows.first_key_value().expect("kept");
     let handle = MessageHandle {
@@ -138,7 +138,7 @@ fn a_newcomer_sees_what_is_written_after_it_was_let_in_even_before_it_heard_of_i
     let mut post = Post::new(2);
     keep(&mut post.rigs[0], &text(1, "before"));
     post.pair(0, 1);
-    // The words are still to be compared on the other side.
+    // The joiner hasn't confirmed the pairing words yet.
     let rig = &mut post.rigs[0];
     let written = rig.device.handle_write(text(2, "after"), rig.now_ms);
     written.expect("a member");
@@ -209,7 +209,7 @@ fn a_device_that_joins_elsewhere_keeps_its_own_to_itself() {
     let kept = text(1, "mine");
     keep(&mut post.rigs[1], &kept);
     post.settle(1);
-    // It asks, waits, and gives up.
+    // The device asks to join and then cancels.
     let token = open_window(&mut post.rigs[0]);
     let rig = &mut post.rigs[1];
     rig.device
@@ -219,7 +219,7 @@ fn a_device_that_joins_elsewhere_keeps_its_own_to_itself() {
     let refused = Err(EngineError::NotMember { status });
     assert_eq!(rig.device.handle_write(kept.clone(), rig.now_ms), refused);
     let before = rig.device.me().id;
-    // The rig drew its first keys from the same seed.
+    // Advance the RNG, which would otherwise generate the device's original keys again.
     let _ = DeviceSecrets::generate(&mut rig.rng);
     rig.device.handle_cancel_join(&mut rig.rng);
     rig.drain();
@@ -228,7 +228,7 @@ fn a_device_that_joins_elsewhere_keeps_its_own_to_itself() {
     assert_ne!(rig.device.me().id, before, "it goes on under fresh keys");
     keep(rig, b"still alone");
     rig.drain();
-    // It asks once more, and gets in.
+    // The device asks again and is admitted.
     post.pair(0, 1);
     post.rigs[1].device.handle_confirm_words();
     post.settle(1);

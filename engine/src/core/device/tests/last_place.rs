@@ -1,5 +1,5 @@
-//! Two admissions at once into the last place of a group: what each side is told, whatever
-//! order the joiner that has to go hears in.
+//! Two concurrent admissions to a group with room for one: the events on each side, for every order
+//! in which the dropped joiner receives the manifests.
 
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::key::DeviceSecrets;
@@ -12,7 +12,7 @@ use crate::core::rig::{Post, Rig, SECOND_MS, Store, pushes};
 use crate::core::status::{Status, StatusReason};
 use crate::core::step::{Effect, PushOutcome};
 
-/// Lets strangers into the group of the first device until it has so many members.
+/// Has device 0 admit new devices until its group has `count` members.
 fn fill(post: &mut Post, count: usize) {
     for number in 2..count {
         let rig = &mut post.rigs[0];
@@ -26,14 +26,14 @@ fn fill(post: &mut Post, count: usize) {
     }
 }
 
-/// A full group in which two devices have let one in each, and made room for one of them.
+/// A full group in which two members each admitted a joiner, and the merge dropped one of them.
 struct LastPlace {
     post: Post,
     kept: usize,
     lost: usize,
-    /// The stores of the joiners, at 2 and 3, while they waited.
+    /// The stores of the joiners (devices 2 and 3) from before their admission.
     pending: [Store; 2],
-    /// Who told of an admission that was dropped.
+    /// The devices that emitted `AdmissionDropped`.
     told: Vec<usize>,
 }
 
@@ -96,7 +96,7 @@ impl LastPlace {
         self.lost - 2
     }
 
-    /// The manifest that let the lost one in, and the merge that dropped it.
+    /// The manifest that admitted the dropped joiner, and the merge that dropped it.
     fn manifests(&self) -> [SignedManifest; 2] {
         let key = self.pending[self.lost - 2].secrets.keys().signing;
         let rows = self.post.rigs[self.admitter()].store.membership.as_ref();
@@ -145,7 +145,7 @@ fn of_two_admissions_into_the_last_place_one_is_dropped_and_its_admitter_told() 
         assert!(!members.iter().any(|member| member.id == keys(lost)));
     }
     assert_eq!(post.rigs[kept].device.status(), Status::Member);
-    // It had been let in by its own admitter, so it hears that it is out again, and why.
+    // The dropped joiner first reports that it joined, and then that the group is full.
     assert_eq!(post.rigs[lost].device.status(), Status::NotJoined);
     assert_eq!(
         reasons(&post.take_events(lost)),
@@ -190,7 +190,7 @@ fn push_out(rig: &mut Rig, mut effects: Vec<Effect>) -> Vec<Effect> {
     all
 }
 
-/// Lets the joiner that lost the place hear of it; returns it and what it told.
+/// Delivers both manifests to the dropped joiner, and returns that device and its events.
 fn hear(place: &LastPlace, order: Order, is_confirmed: bool, seed: u64) -> (Rig, Vec<Event>) {
     let author = place.post.rigs[place.admitter()].store.secrets.clone();
     let mut rig = Rig::with_store(seed, place.pending[place.lost - 2].clone());
@@ -255,7 +255,7 @@ fn whoever_lost_the_last_place_is_told_so_once_and_can_pair_again() {
             waiting.push(rig);
         }
     }
-    // Somebody makes room; then a new code lets it in.
+    // After a member is removed, the dropped joiner can join with a new invitation.
     for mut rig in waiting {
         let post = &mut place.post;
         rig.now_ms = post.rigs[0].now_ms;
@@ -273,7 +273,7 @@ fn whoever_lost_the_last_place_is_told_so_once_and_can_pair_again() {
         post.settle(0);
         post.pair(0, place.lost);
         assert_eq!(post.rigs[place.lost].device.status(), Status::Member);
-        // The next one needs room for itself alone.
+        // Leave again, so that the next case starts without this device in the group.
         say_same(&mut post.rigs[place.lost]);
         post.settle(place.lost);
         let rig = &mut post.rigs[place.lost];

@@ -1,8 +1,7 @@
-//! A relay and devices that can be stopped at any one commit: before it, after it, or after
-//! what it pushed has reached the relay and nothing has come back.
+//! A test network in which a device can crash at a chosen commit: before it, after it, or after its
+//! pushes have reached the relay but before they are answered.
 //!
-//! Every history is run once for each of its commits; the devices go on from their stores,
-//! and the relay still has what wasn't acknowledged.
+//! The device then restarts from its store, and the relay redelivers the unacknowledged blobs.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +11,7 @@ use sealpost_protocol::key::NoisePublic;
 use crate::core::rig::{Post, Rig, Store, words};
 use crate::core::step::{Effect, Push, PushOutcome};
 
-/// Where a device is stopped.
+/// The point in a step at which a device crashes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Moment {
     BeforeTheCommit,
@@ -36,7 +35,7 @@ struct Blob {
 
 pub(super) struct Mail {
     pub(super) rigs: Vec<Rig>,
-    /// The last blob of the session, by device.
+    /// The id of the last blob delivered in each device's current session.
     cursors: Vec<u64>,
     blobs: Vec<Blob>,
     in_flight: Vec<(usize, Push)>,
@@ -52,9 +51,10 @@ pub(super) fn group(members: usize) -> Vec<Store> {
 }
 
 impl Mail {
-    /// A group whose devices are connected; the commit with that number is the last of one.
+    /// Connects a device for each store. `stop` gives the number of the commit at which to crash.
     pub(super) fn new(stores: &[Store], stop: Option<(usize, Moment)>) -> Self {
-        // Not the seeds of the identities, or a fresh one would be the old one.
+        // Avoid the seeds of the original keys, or a wiped device would generate the same keys
+        // again.
         let rigs: Vec<Rig> = (1_000..)
             .zip(stores)
             .map(|(seed, store)| Rig::with_store(seed, store.clone()))
@@ -76,12 +76,12 @@ impl Mail {
         mail
     }
 
-    /// Whether the device was stopped.
+    /// Whether the planned crash has happened.
     pub(super) const fn was_stopped(&self) -> bool {
         self.stop.is_none()
     }
 
-    /// Drains a device, commits, and does what follows; or stops it.
+    /// Drains a device, commits and runs the effects, or crashes the device if that is planned.
     pub(super) fn step(&mut self, index: usize) {
         let step = self.rigs[index].take_step();
         let is_written = !step.changes.is_empty();
@@ -110,7 +110,7 @@ impl Mail {
         }
     }
 
-    /// Carries everything on until nothing moves.
+    /// Runs pushes and deliveries until none is left.
     pub(super) fn settle(&mut self) {
         for index in 0..self.rigs.len() {
             self.step(index);
@@ -118,8 +118,8 @@ impl Mail {
         while self.push_one() || self.deliver_one() {}
     }
 
-    /// Lets one push or one delivery of a random device that isn't away take place. False if
-    /// there is none.
+    /// Runs one random push or delivery of a device that isn't `away`. Returns whether there was
+    /// one.
     pub(super) fn move_one(&mut self, away: &BTreeSet<usize>, rng: &mut impl RngCore) -> bool {
         let pushes = self.in_flight.iter().enumerate();
         let pushes = pushes.filter(|(_, (of, _))| !away.contains(of));
@@ -140,7 +140,7 @@ impl Mail {
         true
     }
 
-    /// Lets time pass and everything that is due happen at a device.
+    /// Advances a device's clock and fires the timers that are due.
     pub(super) fn pass(&mut self, index: usize, ms: u64) {
         let effects = self.rigs[index].advance(ms);
         self.act(index, effects);
@@ -227,7 +227,7 @@ impl Mail {
                     self.step(index);
                 }
                 Effect::RestartIdentity => {
-                    // Nobody reads that inbox any more, and what was pushed is done with.
+                    // The old keys' sessions are closed, so their pushes get no outcome.
                     self.in_flight.retain(|(of, _)| *of != index);
                     self.reconnect(index);
                 }

@@ -1,4 +1,4 @@
-//! What becomes of a manifest by what it is and by the status it arrives in.
+//! How a received manifest is handled, depending on its content and the device's status.
 
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::key::DeviceSecrets;
@@ -75,7 +75,7 @@ fn each_kind_of_manifest_is_told_in_its_way() {
     assert_eq!(receive(rig, &peer, &jump), unauthorized);
     assert_eq!(current(rig), last, "a refusal changes nothing");
 
-    // What can't be judged is parked and never shown; what is old is normal traffic.
+    // Neither a manifest that can't be validated yet nor an old one raises an issue.
     let by_stranger = same(group, version + 1, &stranger);
     assert!(receive(rig, &stranger, &by_stranger).is_empty());
     assert!(receive(rig, &peer, &last.encode()).is_empty());
@@ -121,7 +121,7 @@ fn thirty_two_members_travel_in_one_frame() {
     let full = next(&last, last.group_id(), last.version() + 1, members, &peer);
     assert!(receive(rig, &peer, &full).is_empty());
     assert_eq!(rig.device.members().len(), 31);
-    // Thirty of them are unknown to this device, which answers to nobody but them.
+    // A removal is pushed to all 31 other members, though 30 have never contacted this device.
     let target = rig.device.members()[0].id.clone();
     rig.device
         .handle_remove(&target, rig.now_ms)

@@ -32,7 +32,7 @@ fn a_name_goes_to_everybody_and_to_each_newcomer_and_is_no_row() {
     post.settle(0);
     assert_eq!(names(&post), [Some("Home"); 2]);
     let third = add(&mut post, 60);
-    // Not by the one that gave the name.
+    // The admitter is not the device that set the name.
     post.pair(1, third);
     assert_eq!(names(&post), [Some("Home"); 3]);
     assert!(post.rigs.iter().all(|rig| rig.store.rows.is_empty()));
@@ -72,7 +72,7 @@ fn a_newcomer_hears_the_name_that_its_admitter_has_not_heard_of() {
     let mut post = Post::group(3);
     rename(&mut post.rigs[0], "Home");
     post.settle(0);
-    // Nothing of the new name has left device 1 when device 0 admits somebody.
+    // Device 1 hasn't pushed the new name yet when device 0 starts to admit a device.
     rename(&mut post.rigs[1], "Away");
     let fourth = add(&mut post, 61);
     post.pair(0, fourth);
@@ -87,7 +87,7 @@ fn a_name_from_before_gives_way_to_that_of_the_group() {
     rename(&mut post.rigs[1], "Zulu");
     post.pair(0, 1);
     assert_eq!(names(&post), [Some("Alpha"); 2]);
-    // What is left of the group stays to be read, and names the next one that begins here.
+    // The name is kept after leaving, and is reused for the next group that this device creates.
     let rig = &mut post.rigs[1];
     rig.device.handle_leave(rig.now_ms).expect("a member");
     post.settle(1);

@@ -32,7 +32,7 @@ pub(super) fn open_window(rig: &mut Rig) -> PairingToken {
     token
 }
 
-/// A Pair as `joiner` would send it, whoever signs the envelope.
+/// Builds a join request for the keys `joiner`, in an envelope signed by `signer`.
 pub(super) fn pair(
     rig: &mut Rig,
     token: &PairingToken,
@@ -52,7 +52,7 @@ pub(super) fn pair(
     seal(&sealing, &mut rig.rng).expect("it can be sealed")
 }
 
-/// Lets somebody ask; returns the request if it is new.
+/// Delivers a join request and supplies its words. Returns the request's id if it is new.
 pub(super) fn ask(
     rig: &mut Rig,
     token: &PairingToken,
@@ -73,7 +73,7 @@ pub(super) fn ask(
     Some(id)
 }
 
-/// Takes the words of the own join, as computed, and says that they are the same.
+/// Supplies the pairing words for the device's join and confirms them.
 pub(super) fn say_same(rig: &mut Rig) {
     for number in 1..9 {
         rig.device.handle_words(WordsTarget::Join(number), words());
@@ -281,7 +281,7 @@ fn cancelling_or_replacing_a_join_deletes_its_pair() {
     assert_eq!(pushed.len(), 1);
     assert_eq!(pushed[0].recipient, second.keys().noise);
     assert_eq!(rig.store.entries.len(), 1);
-    // In flight when it is cancelled: it isn't tried again.
+    // A request that is in flight when the join is cancelled isn't retried.
     let id = pushed[0].id;
     rig.device.handle_cancel_join(&mut rig.rng);
     rig.drain();
@@ -548,7 +548,7 @@ fn the_newcomer_hears_first() {
         "the others wait until it is in the newcomer's inbox"
     );
     assert_eq!(pushed[0].recipient, joiner.keys().noise);
-    // Also after a restart.
+    // The newcomer still comes first after a restart.
     let effects = rig.restart();
     let pushed = pushes(&effects);
     assert_eq!(pushed.len(), 1);

@@ -1,4 +1,4 @@
-//! Who should not get in, and what strangers may cost: one test for each way to try.
+//! Unauthorized attempts to join, and the limits on the work that strangers can cause.
 
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets};
@@ -66,7 +66,7 @@ pub(super) fn asking() -> (Post, PairingToken) {
     (post, token)
 }
 
-/// Lets the first device in the post accept the request that it has.
+/// Has `admitter` accept the first request in its pairing window.
 pub(super) fn accept_first(post: &mut Post, admitter: usize) {
     let rig = &mut post.rigs[admitter];
     let request = rig.device.pairing().window.expect("open").requests[0].id;
@@ -100,7 +100,7 @@ fn a_manifest_that_was_not_asked_for_is_unauthorized() {
     assert_eq!(alone.device.status(), Status::NotJoined);
     assert!(alone.store.buffered.is_empty() && alone.store.membership.is_none());
 
-    // A member isn't moved to another group either, also not by a member of its own.
+    // A member rejects another group's manifest too, even if a fellow member sends it.
     let mut post = Post::group(2);
     let member = post.rigs[1].store.secrets.clone();
     for author in [&outsider, &member] {
@@ -131,14 +131,14 @@ fn no_manifest_but_the_admitters_own_lets_a_joiner_in() {
     };
     let genuine = signed(rig, &[admitter.keys(), own], &admitter);
     let attempts = [
-        // Signed by a stranger, sent by the stranger or by who doesn't know better.
+        // Signed by a stranger, and sent by the stranger or forwarded by the admitter.
         (signed(rig, &[outsider.keys(), own], &outsider), &outsider),
         (signed(rig, &[admitter.keys(), own], &outsider), &outsider),
         (signed(rig, &[outsider.keys(), own], &outsider), &admitter),
-        // The admitter's own word, carried by somebody else: the relay, or the joiner itself.
+        // Signed by the admitter, but sent by a stranger or by the joiner itself.
         (genuine.clone(), &outsider),
         (genuine.clone(), &joiner),
-        // The admitter's word of another group, in which this device is not, or only half.
+        // Signed and sent by the admitter, but lacking one or both of the joiner's keys.
         (
             signed(rig, &[admitter.keys(), outsider.keys()], &admitter),
             &admitter,
@@ -161,7 +161,7 @@ fn no_manifest_but_the_admitters_own_lets_a_joiner_in() {
     let malformed = DeliveryIssue::Unreadable(Unreadable::Malformed);
     assert_eq!(issues(&rig.deliver(&envelope)), vec![malformed]);
     assert_eq!(rig.device.status(), Status::PendingJoin);
-    // None of it is in the way of the real one.
+    // The genuine admission still works after these attempts.
     accept_first(&mut post, 0);
     assert_eq!(post.rigs[1].device.status(), Status::Member);
     assert_eq!(
@@ -205,7 +205,7 @@ fn a_message_before_the_manifest_is_never_handled() {
         assert_eq!(acknowledged(&effects).len(), 1);
     }
     assert!(rig.store.rows.is_empty());
-    // A revoke finds no group to end.
+    // A `Revoke` is ignored, because there is no group yet.
     let envelope = sealed(rig, &stranger(70), MessageTag::Revoke, &[]);
     assert!(issues(&rig.deliver(&envelope)).is_empty());
     assert_eq!(rig.device.status(), Status::PendingJoin);
@@ -238,12 +238,12 @@ fn a_replayed_request_under_a_spent_secret_changes_nothing() {
         let window = rig.device.pairing().window.expect("open");
         assert!(window.requests.is_empty() && window.token == second);
     }
-    // Whoever really comes too late is still told of.
+    // A late request from another device is still reported.
     let late = stranger(10);
     let envelope = pair(&mut rig, &token, &late.keys(), &late);
     let effects = rig.deliver(&envelope);
     assert_eq!(stale_requests(&effects), vec![Spent::Accepted]);
-    // After a restart no code is remembered; the member still does nothing wrong.
+    // A restart forgets the closed windows, but the member's replay still raises no issue.
     rig.restart();
     rig.connect();
     let envelope = pair(&mut rig, &token, &joiner.keys(), &joiner);
@@ -282,7 +282,7 @@ fn who_comes_too_late_is_told_apart_from_who_guesses() {
     let guessed = PairingToken::new(used.keys(), PairingSecret::from_bytes([0; 32]));
     let envelope = pair(&mut rig, &guessed, &late.keys(), &late);
     assert!(stale_requests(&rig.deliver(&envelope)).is_empty());
-    // Only so many are remembered.
+    // Only the last `SPENT_WINDOWS_MAX` closed windows are remembered.
     for _ in 0..=timing::SPENT_WINDOWS_MAX {
         open_window(&mut rig);
     }
@@ -301,7 +301,7 @@ fn a_second_joiner_with_the_same_code_is_not_let_in() {
     post.settle(2);
     let requests = post.rigs[0].device.pairing().window.expect("open").requests;
     assert_eq!(requests.len(), 2, "both may ask");
-    // The one is accepted; the other's request goes with the window.
+    // Accepting the first request closes the window and discards the second.
     accept_first(&mut post, 0);
     assert_eq!(post.rigs[1].device.status(), Status::Member);
     assert_eq!(post.rigs[2].device.status(), Status::PendingJoin);
@@ -415,12 +415,12 @@ fn a_flood_of_requests_costs_a_bounded_amount_of_work_and_memory() {
     for seed in 0..300 {
         assert_eq!(flood(&mut rig, &guessed, 5_000 + seed), None);
     }
-    // With the code: the words of as many as can be shown, also while none are known yet.
+    // With the code, words are computed only up to the request limit, counting unfinished ones.
     let computed = (0..300)
         .filter(|seed| flood(&mut rig, &token, 5_000 + seed).is_some())
         .count();
     assert_eq!(computed + 1, timing::JOIN_REQUESTS_MAX);
-    // One device under one code: one request, however often it asks.
+    // A device that repeats its request causes only one computation per window.
     let second = open_window(&mut rig);
     let computed = (0..300)
         .filter(|_| flood(&mut rig, &second, 9).is_some())
@@ -477,7 +477,7 @@ fn key_bytes(keys: DeviceKeys) -> [u8; 64] {
     bytes
 }
 
-/// A Pair with a name as no honest device would send it, and a proof that fits.
+/// Builds a `Pair` with a valid proof and an arbitrary, unsanitised name.
 fn named_pair(rig: &mut Rig, token: &PairingToken, joiner: &DeviceSecrets, name: &[u8]) -> Vec<u8> {
     let length = [u8::try_from(name.len()).expect("it fits one byte")];
     let keys = key_bytes(joiner.keys());
@@ -535,7 +535,7 @@ fn no_name_in_a_request_can_deceive_or_disturb() {
         assert_eq!(name::clean(shown).as_deref(), Some(shown));
         assert!((1..=NAME_BYTES_MAX).contains(&shown.len()));
     }
-    // Accepted, it is that name that the whole group gets.
+    // Once the request is accepted, the member list has the sanitised name.
     let request = window.requests[0].id;
     rig.device
         .handle_accept(request, rig.now_ms, &mut rig.rng)
@@ -572,7 +572,7 @@ fn a_request_that_looks_like_a_member_says_so() {
     let of_mine = ask_as(rig, 902, "device\u{a0}0").expect("it is shown");
     assert_eq!(of_mine, Some(me));
     assert_eq!(ask_as(rig, 903, "Kitchen").expect("it is shown"), None);
-    // A member that asks again is itself.
+    // A member that asks again isn't flagged as resembling itself.
     let again = post.rigs[1].store.secrets.clone();
     let rig = &mut post.rigs[0];
     ask(rig, &token, &again).expect("new");

@@ -12,14 +12,14 @@ use crate::core::step::{Effect, OutboxKind, PushOutcome};
 const ADMITTER: usize = 0;
 const JOINER: usize = 1;
 
-/// What happens at one commit.
+/// The crash that is injected at one commit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Crash {
-    /// The device that commits ends before the commit.
+    /// The committing device crashes before the commit.
     Before,
-    /// It ends after the commit, before anything of it was done.
+    /// The committing device crashes after the commit, before any effect has run.
     After,
-    /// The other device ends at that moment.
+    /// The other device crashes at that moment.
     Other,
 }
 
@@ -33,11 +33,11 @@ struct Scene {
     commits: usize,
     plan: BTreeMap<usize, Crash>,
     waiting: Vec<usize>,
-    /// Reasons of status changes that were told, by device.
+    /// The reasons in each device's `StatusChanged` events.
     told: [Vec<StatusReason>; 2],
     windows_lost: usize,
     windows_opened: usize,
-    /// What to look for after each commit, and the first commit that had it.
+    /// A condition that is checked after each commit. `seen` is the first commit that met it.
     watched: Option<fn(&Self) -> bool>,
     seen: Option<usize>,
 }
@@ -64,7 +64,7 @@ impl Scene {
         scene
     }
 
-    /// What a person does on one device, and everything that follows.
+    /// Performs a user action on one device, and runs until both devices are idle.
     fn act(&mut self, side: usize, deed: impl FnOnce(&mut Rig)) {
         deed(&mut self.rigs[side]);
         self.waiting.push(side);
@@ -168,8 +168,8 @@ impl Scene {
         self.rigs.iter().all(is_in)
     }
 
-    /// What two people do until both devices are in: look, and do what is still to be done.
-    /// Returns how many windows they had to open.
+    /// Acts as both users, performing the next pairing action until both devices are members.
+    /// Returns how many pairing windows had to be opened.
     fn pair(&mut self) -> usize {
         for _ in 0..12 {
             if self.is_paired() {
@@ -270,7 +270,7 @@ fn pairing_survives_a_restart_of_either_side_at_every_step() {
             again += usize::from(windows > 1);
         }
     }
-    // Some of them meet the open window, which is the one thing that is lost.
+    // Some crashes, but not all, lose the open window and so require a second one.
     assert!(again > 0 && again < CRASHES.len() * commits);
 }
 
@@ -289,7 +289,7 @@ fn pairing_survives_two_restarts_at_any_two_steps() {
     }
 }
 
-/// The commit that first wrote something.
+/// Returns the number of the first commit after which the condition holds.
 fn commit_that_wrote(it: fn(&Scene) -> bool) -> usize {
     let mut scene = Scene::new(BTreeMap::new());
     scene.watched = Some(it);
@@ -308,7 +308,7 @@ impl Scene {
         }
     }
 
-    /// The next thing that two people do.
+    /// Performs the next user action of the pairing.
     fn step_on(&mut self) {
         let window = self.rigs[ADMITTER].device.pairing().window;
         match window {
@@ -344,7 +344,7 @@ fn an_admitter_that_ends_before_its_acceptance_is_written_has_admitted_nobody() 
         "the window is lost"
     );
     assert_eq!(joiner.device.status(), Status::PendingJoin, "and it waits");
-    // Its person scans a new code.
+    // The joiner's user scans a new code.
     assert_eq!(scene.pair(), 1);
     scene.say_same();
     scene.check();
@@ -355,7 +355,7 @@ fn an_admitter_that_ends_after_its_acceptance_is_written_has_admitted() {
     let accepting = commit_that_wrote(|scene| scene.rigs[ADMITTER].store.membership.is_some());
     let mut scene = Scene::new(BTreeMap::from([(accepting, Crash::After)]));
     scene.stop_at_crash();
-    // The outbox has sent the manifest without anybody's doing.
+    // After the restart, the outbox has sent the manifest without any user action.
     assert!(scene.is_paired());
     scene.say_same();
     scene.check();

@@ -1,4 +1,4 @@
-//! What each side of a pairing is told at each point, and what is refused where.
+//! The state and events on each side of a pairing, and the calls that each status refuses.
 
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::limit::SEQUENCE_MAX;
@@ -41,7 +41,7 @@ fn a_joiner_is_told_what_it_waits_for() {
     let (mut post, push) = asking();
     let rig = &mut post.rigs[1];
     assert_eq!(progress(rig), Some(JoinProgress::Sending));
-    // The relay isn't reached: it waits, and is tried again.
+    // The relay doesn't answer, so the request is queued for a retry.
     let unanswered = PushOutcome::Unanswered;
     rig.device
         .handle_push_outcome(push, unanswered, rig.now_ms, &mut rig.rng);
@@ -51,7 +51,7 @@ fn a_joiner_is_told_what_it_waits_for() {
     rig.connect();
     let effects = rig.advance(2 * SECOND_MS);
     assert_eq!(progress(rig), Some(JoinProgress::Sending));
-    // The restart has sealed it anew; whichever is in flight, its answer counts.
+    // The restart pushed the request again, so answer that push instead of the original one.
     let push = pushes(&effects).first().map_or(PushId(1), |push| push.id);
     let stored = PushOutcome::Stored;
     rig.device
@@ -95,8 +95,7 @@ fn a_request_that_the_relay_refuses_for_good_is_not_said_to_be_on_it() {
             issue,
             DeliveryIssue::SendFailed { failure: of, .. } if *of == failure
         )));
-        // Also once the issue is dismissed, after a restart, and where the machine was built
-        // anew.
+        // The refusal survives clearing the issue, a restart, and rebuilding the machine.
         rig.store.issues.clear();
         rig.restart();
         assert_eq!(progress(rig), Some(JoinProgress::Refused));
@@ -105,7 +104,7 @@ fn a_request_that_the_relay_refuses_for_good_is_not_said_to_be_on_it() {
         let mut last = std::mem::replace(&mut rig.device, anew.expect("it is consistent"));
         rig.device.take_over(&mut last);
         assert_eq!(progress(rig), Some(JoinProgress::Refused));
-        // It can be given up, or replaced, which starts over.
+        // A refused join can be replaced by a new one, or cancelled.
         let token = open_window(&mut post.rigs[0]);
         let rig = &mut post.rigs[1];
         rig.device
@@ -146,7 +145,7 @@ fn a_join_can_be_cancelled_at_any_time() {
         assert!(rig.store.entries.is_empty() && rig.store.join.is_none());
         assert!(rig.device.pairing().join.is_none());
     };
-    // Before it was pushed, while it is, on the relay, with the words said to be the same.
+    // Cancel while the request is in flight, and again once it is stored and the words confirmed.
     let (mut post, _) = asking();
     cancel(&mut post.rigs[1]);
     let (mut post, push) = asking();
@@ -157,7 +156,7 @@ fn a_join_can_be_cancelled_at_any_time() {
     say_same(rig);
     rig.drain();
     cancel(rig);
-    // The admitter may accept all the same: the manifest then finds nobody who waits.
+    // If the admitter accepts anyway, the device rejects the manifest.
     let envelope = {
         let joiner = post.rigs[1].store.secrets.clone();
         let admitter = &mut post.rigs[0];
@@ -175,7 +174,7 @@ fn a_join_can_be_cancelled_at_any_time() {
         vec![DeliveryIssue::Unauthorized]
     );
     assert_eq!(rig.device.status(), Status::NotJoined);
-    // In the group it is no longer a join, and leaving is the way out.
+    // Cancelling does nothing after the admission; the device has to leave instead.
     let mut post = Post::new(2);
     post.pair(0, 1);
     let rig = &mut post.rigs[1];
@@ -186,7 +185,7 @@ fn a_join_can_be_cancelled_at_any_time() {
 
 #[test]
 fn a_cancelled_join_leaves_keys_that_nobody_asks_with_again() {
-    // On the relay, accepted in vain, and the ghost removed: the group remembers its keys.
+    // The cancelled request is accepted and the absent member removed, which bans its old keys.
     let give_up: [fn(&mut Rig); 2] = [
         |rig| rig.device.handle_cancel_join(&mut rig.rng),
         |rig| {
@@ -282,7 +281,7 @@ fn keys_that_a_group_removed_are_refused_as_such() {
     );
 }
 
-/// Accepts, and builds the machine anew before or after that is written.
+/// Accepts a request and rebuilds the machine, with or without committing the acceptance first.
 fn accept_and_rebuild(rig: &mut Rig, request: JoinRequestId, is_written: bool) {
     rig.device
         .handle_accept(request, rig.now_ms, &mut rig.rng)
@@ -314,7 +313,7 @@ fn an_acceptance_that_is_not_written_leaves_its_window_open() {
         accept_and_rebuild(&mut rig, request, true);
         assert!(rig.device.pairing().window.is_none());
         assert_eq!(rig.device.members().len(), members.len() + 1);
-        // Long written, and who was let in is gone again: it stays closed.
+        // A committed acceptance doesn't reopen the window, even once its member has been removed.
         let id = stranger(9).keys().signing.member_id();
         rig.device.handle_remove(&id, rig.now_ms).expect("it may");
         rig.drain();
@@ -325,7 +324,7 @@ fn an_acceptance_that_is_not_written_leaves_its_window_open() {
     }
 }
 
-/// A device in each status, by how it gets there.
+/// Returns a device in the given status.
 fn in_status(status: Status) -> Rig {
     let mut post = Post::group(2);
     let mut rig = post.rigs.remove(1);
@@ -382,7 +381,7 @@ fn pairing_calls_are_refused_in_the_wrong_status() {
             .device
             .handle_accept(JoinRequestId(1), rig.now_ms, &mut rig.rng);
         assert_eq!(accepted, Err(EngineError::PairingClosed), "{status:?}");
-        // No error, and nothing to do.
+        // These calls do nothing when there is no window or join.
         rig.device.handle_cancel_pairing();
         rig.device.handle_dismiss(JoinRequestId(1));
         assert!(rig.drain().is_empty(), "cancelPairing in {status:?}");
@@ -426,7 +425,7 @@ fn a_dismissed_device_may_ask_again_with_a_new_code() {
     let request = ask(&mut rig, &token, &joiner).expect("new");
     rig.device.handle_dismiss(request);
     rig.drain();
-    // Also after it was restarted or has asked afresh: the same keys, the same code.
+    // Repeated requests with the same keys and code are not shown again.
     for _ in 0..3 {
         assert_eq!(ask(&mut rig, &token, &joiner), None);
     }

@@ -1,4 +1,4 @@
-//! How far a message is with each of its recipients is told as it happens.
+//! `MessageChanged` is emitted whenever a message's delivery state changes for a recipient.
 
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::message_id::MessageId;
@@ -10,7 +10,7 @@ use crate::core::step::{Effect, PushId, PushOutcome};
 
 const OTHERS: usize = 7;
 
-/// The messages that were said to have changed, as often as it was said.
+/// The ids in all `MessageChanged` events, including repeats.
 fn changed(effects: &[Effect]) -> Vec<MessageId> {
     let changed = |effect: &Effect| match effect {
         Effect::Tell(Event::MessageChanged { id }) => Some(*id),

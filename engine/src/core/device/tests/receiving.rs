@@ -220,7 +220,7 @@ fn a_run_that_outlives_its_session_counts_and_its_blob_is_then_a_duplicate() {
         let mut effects = rig.drain();
         if is_reconnected_first {
             effects.extend(rig.connect());
-            // Nothing overtakes it.
+            // The second message must not overtake the one that is still being handled.
             effects.extend(rig.deliver(&two));
         }
         rig.device.handle_handler_outcome(slow, Ok(()), rig.now_ms);
@@ -266,7 +266,7 @@ fn a_run_that_hangs_is_abandoned_when_its_message_comes_again() {
         effects.iter().any(of_hanging)
     };
     assert!(!is_abandoned(&rig.connect()));
-    // One that has to wait for it doesn't keep it from being found.
+    // The redelivered message is found even if another blob is queued ahead of it.
     assert!(runs(&rig.deliver(&of_version(9, 1))).is_empty());
     let effects = rig.deliver(&one);
     assert!(is_abandoned(&effects));
@@ -350,7 +350,7 @@ fn attempts_are_counted_over_the_end_of_a_session() {
         effects.extend(rig.advance(10 * SECOND_MS));
     }
     assert_eq!(attempts, HANDLER_ATTEMPTS_MAX);
-    // Given up, and the blob that came again is a duplicate.
+    // One Ack is for the message that was given up, and the other for its redelivered duplicate.
     assert_eq!(acknowledged(&effects).len(), 2);
 }
 
@@ -443,7 +443,7 @@ fn what_is_no_message_for_this_device_is_malformed() {
         let effects = rig.deliver(&envelope);
         assert_eq!(acknowledged(&effects).len(), 1);
         let outdated = DeliveryIssue::Unreadable(Unreadable::SenderOutdated);
-        // Nothing at all is a protobuf without a version.
+        // An empty envelope is valid protobuf without a version, so it counts as outdated.
         assert_eq!(
             issues(&effects),
             vec![if is_empty { outdated } else { MALFORMED }]
@@ -665,7 +665,7 @@ fn a_message_that_was_deleted_is_not_shown_again_when_it_is_sent_once_more() {
     rig.device.handle_delete_message(message);
     rig.drain();
     assert!(rig.bodies().is_empty());
-    // A restart knows it, too.
+    // The deletion is remembered across a restart.
     rig.restart();
     rig.device.handle_handler_set(true);
     rig.connect();

@@ -1,4 +1,4 @@
-//! Runs of the handler that start before what was handled is committed.
+//! Handler runs that start before the previously handled messages are committed.
 
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 

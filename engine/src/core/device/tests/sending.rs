@@ -205,7 +205,7 @@ fn a_permanent_refusal_is_raised_once_and_the_others_go_on() {
     rig.device
         .handle_push_outcome(ids[0], refused, rig.now_ms, &mut rig.rng);
     assert_eq!(issues(&rig.drain()), vec![failed.clone()]);
-    // The second failure comes after a restart, when memory says nothing of the first.
+    // The second failure follows a restart, so only the store remembers the first.
     let again = rig.restart();
     let ids: Vec<_> = pushes(&again).iter().map(|push| push.id).collect();
     assert_eq!(ids.len(), 2);
@@ -273,7 +273,7 @@ fn a_sync_expires_after_thirty_days_and_a_manifest_never() {
         .device
         .handle_send(b"x".to_vec(), rig.now_ms)
         .expect("a member");
-    // The relay is away from the first push on.
+    // The relay is unreachable from the first push on.
     let push = pushes(&rig.drain())[0].id;
     rig.device
         .handle_push_outcome(push, PushOutcome::Unanswered, rig.now_ms, &mut rig.rng);
@@ -283,7 +283,7 @@ fn a_sync_expires_after_thirty_days_and_a_manifest_never() {
         message: id,
         failure: SendFailure::Expired,
     };
-    // Looked at before each push, at the latest within the hour.
+    // Expiry is checked before each push, as well as by the hourly sweep.
     rig.now_ms += 1;
     assert_eq!(issues(&rig.connect()), vec![failed]);
     assert_eq!(
@@ -364,7 +364,7 @@ fn without_other_members_a_message_is_kept_and_nothing_is_queued() {
     assert!(rig.store.bodies.is_empty());
 }
 
-/// What the store would say of the only message of a history.
+/// Builds the handle that the real store would return for the only message in the history.
 fn handle(rig: &Rig, failed: Vec<MemberId>, has_left: bool) -> MessageHandle {
     let row = rig.store.rows.values().next().expect("a message");
     MessageHandle {
@@ -423,7 +423,7 @@ fn a_message_is_sent_once_more_to_those_at_which_it_failed_and_shown_once() {
     assert_eq!(copies.len(), 1);
     assert_eq!(copies[0].recipient, failed.keys.noise);
     let (id, envelope) = (copies[0].id, copies[0].envelope.clone());
-    // Twice, should the first one have arrived after all.
+    // The recipient shows the message once, even if it arrives twice.
     for _ in 0..2 {
         post.rigs[2].receive(&envelope);
     }
@@ -462,7 +462,7 @@ fn deleting_takes_a_message_back_only_while_no_copy_has_left() {
         let copies: Vec<_> = pushes(&effects).iter().map(|push| push.id).collect();
         assert_eq!(copies.len(), 2);
         for (place, push) in copies.into_iter().enumerate() {
-            // One is on the relay, a second one in flight: both have left.
+            // A copy counts as pushed whether it is on the relay or still in flight.
             let outcome = match place {
                 0 if pushed > 0 => PushOutcome::Stored,
                 1 if pushed > 1 => continue,
@@ -480,7 +480,7 @@ fn deleting_takes_a_message_back_only_while_no_copy_has_left() {
         assert!(rig.store.rows.is_empty());
         let left = if is_taken_back { 0 } else { waiting };
         assert_eq!(rig.store.entries.len(), left, "{has_left} {pushed}");
-        // A restart agrees.
+        // After a restart, exactly the remaining copies are pushed.
         let sent = pushes(&rig.restart()).len();
         assert_eq!(sent, left);
     }
@@ -503,7 +503,7 @@ fn what_is_sent_is_handed_out_before_it_is_sealed_and_sealed_right_after() {
     assert!(rig.device.drain_sends().is_none());
     let effects = rig.drain();
     assert_eq!(pushes(&effects).len(), 1, "the second waits for the first");
-    // With anything else in it the step stays whole.
+    // `drain_sends` returns nothing if the step holds any other change.
     rig.device
         .handle_send(b"three".to_vec(), rig.now_ms)
         .expect("a member");
@@ -521,7 +521,7 @@ fn many_that_grew_too_old_unnoticed_are_given_up_step_by_step() {
         rig.device.handle_send(text, rig.now_ms).expect("a member");
     }
     rig.drain();
-    // The program was off, and what it sees first is that the relay can be reached.
+    // The copies expire while the program isn't running, so a push finds them before a sweep does.
     rig.now_ms += OUTBOX_LIFE_MS;
     let mut effects = rig.restart();
     let mut given_up = issues(&effects).len();

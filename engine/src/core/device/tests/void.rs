@@ -11,7 +11,7 @@ use crate::core::status::{Ending, Status, StatusReason};
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 
-/// Three devices, of which the third has removed the second while that let a fourth in.
+/// A group in which device 2 removed device 1 while device 1 was admitting device 3.
 fn torn() -> Post {
     let mut post = Post::group(3);
     let second = post.rigs[1].device.me().id;
@@ -20,7 +20,7 @@ fn torn() -> Post {
     post.rigs.push(joiner);
     post.effects.push(Vec::new());
     let rig = &mut post.rigs[2];
-    // It tells the others when it is drained next, which the admission leads to.
+    // The removal is pushed only at the next drain, which the admission's manifest triggers.
     rig.device
         .handle_remove(&second, rig.now_ms)
         .expect("a member");
@@ -72,7 +72,7 @@ fn the_joiner_learns_that_its_admission_came_to_nothing_and_can_pair_again() {
 #[test]
 fn a_device_that_is_not_listed_stays_a_member_and_holds_its_messages() {
     let mut post = torn();
-    // What the joiner is never sent: how the others see it.
+    // Deliver the other members' manifests, which the joiner would normally never receive.
     let rows = post.rigs[2].store.membership.clone().expect("a member");
     let author = post.rigs[2].store.secrets.clone();
     let rig = &mut post.rigs[3];
