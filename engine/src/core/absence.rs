@@ -21,17 +21,17 @@ pub(super) struct Absence {
     seen_ms: Option<u64>,
     /// The value that `seen_ms` had before the clock was set back. It applies again once the clock
     /// passes it, so that correcting a clock that was behind doesn't look like an absence.
-    given_up_ms: Option<u64>,
+    superseded_ms: Option<u64>,
     /// The times of the first and the latest check since the clock last jumped.
-    stands: Option<(u64, u64)>,
+    steady_span: Option<(u64, u64)>,
     /// Whether a session has started since the last check.
     has_begun: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Look {
+pub(super) struct AbsenceCheck {
     /// Whether to store the current time. Storing it at every check would keep the disk awake.
-    pub(super) is_to_be_saved: bool,
+    pub(super) should_save: bool,
     /// The start of the absence, if it was long enough for messages to have expired.
     pub(super) since_ms: Option<u64>,
 }
@@ -50,44 +50,44 @@ impl Absence {
     }
 
     /// Compares `now_ms` with the last time of contact. Call this only while a session is up.
-    pub(super) fn look(&mut self, now_ms: u64) -> Look {
+    pub(super) fn check(&mut self, now_ms: u64) -> AbsenceCheck {
         let has_begun = std::mem::take(&mut self.has_begun);
-        let stood_ms = self.stand(now_ms);
-        let has_stood = stood_ms >= timing::SWEEP_INTERVAL_MS;
+        let steady_ms = self.track_steady_time(now_ms);
+        let is_steady = steady_ms >= timing::SWEEP_INTERVAL_MS;
         let Some(seen_ms) = self.seen_ms else {
             // This is the group's first session, so there is no earlier time to compare with.
             return self.save(now_ms, None);
         };
         let Some(since_seen_ms) = now_ms.checked_sub(seen_ms) else {
-            if !has_stood {
-                return Look::default();
+            if !is_steady {
+                return AbsenceCheck::default();
             }
-            self.given_up_ms = self.given_up_ms.max(self.seen_ms);
+            self.superseded_ms = self.superseded_ms.max(self.seen_ms);
             return self.save(now_ms, None);
         };
-        let given_up_ms = self
-            .given_up_ms
-            .filter(|given_up_ms| *given_up_ms <= now_ms);
-        let since_ms = given_up_ms.unwrap_or_default().max(seen_ms);
+        let superseded_ms = self
+            .superseded_ms
+            .filter(|superseded_ms| *superseded_ms <= now_ms);
+        let since_ms = superseded_ms.unwrap_or_default().max(seen_ms);
         if now_ms.saturating_sub(since_ms) > limit::RELAY_LIFE_MS_MAX {
-            return match (has_begun, has_stood) {
+            return match (has_begun, is_steady) {
                 (true, _) => self.save(now_ms, Some(since_ms)),
                 // No session survives a sleep of weeks, so the clock must have been set forward.
                 (false, true) => self.save(now_ms, None),
-                (false, false) => Look::default(),
+                (false, false) => AbsenceCheck::default(),
             };
         }
         if since_seen_ms >= timing::SWEEP_INTERVAL_MS {
             self.save(now_ms, None)
         } else {
-            Look::default()
+            AbsenceCheck::default()
         }
     }
 
     /// Returns how long the clock has run without jumping back, or ahead by more than a relay's
     /// TTL.
-    fn stand(&mut self, now_ms: u64) -> u64 {
-        let from_ms = match self.stands {
+    fn track_steady_time(&mut self, now_ms: u64) -> u64 {
+        let from_ms = match self.steady_span {
             Some((from_ms, last_ms))
                 if now_ms >= last_ms && now_ms - last_ms <= limit::RELAY_LIFE_MS_MAX =>
             {
@@ -95,15 +95,17 @@ impl Absence {
             }
             _ => now_ms,
         };
-        self.stands = Some((from_ms, now_ms));
+        self.steady_span = Some((from_ms, now_ms));
         now_ms.saturating_sub(from_ms)
     }
 
-    fn save(&mut self, now_ms: u64, since_ms: Option<u64>) -> Look {
+    fn save(&mut self, now_ms: u64, since_ms: Option<u64>) -> AbsenceCheck {
         self.seen_ms = Some(now_ms);
-        self.given_up_ms = self.given_up_ms.filter(|given_up_ms| *given_up_ms > now_ms);
-        Look {
-            is_to_be_saved: true,
+        self.superseded_ms = self
+            .superseded_ms
+            .filter(|superseded_ms| *superseded_ms > now_ms);
+        AbsenceCheck {
+            should_save: true,
             since_ms,
         }
     }
@@ -118,18 +120,18 @@ mod tests {
     const MINUTE: u64 = 60_000;
 
     /// Starts a session and returns the result of its first check.
-    fn begin(absence: &mut Absence, now_ms: u64) -> Look {
+    fn begin(absence: &mut Absence, now_ms: u64) -> AbsenceCheck {
         absence.begin();
-        absence.look(now_ms)
+        absence.check(now_ms)
     }
 
     /// Checks once a minute and asserts that no absence is reported. Returns the number of saves.
     fn stay(absence: &mut Absence, from_ms: u64, minutes: u64) -> u64 {
-        let looks = (0..=minutes).map(|minute| absence.look(from_ms + minute * MINUTE));
+        let checks = (0..=minutes).map(|minute| absence.check(from_ms + minute * MINUTE));
         let mut written = 0;
-        for look in looks {
-            assert_eq!(look.since_ms, None);
-            written += u64::from(look.is_to_be_saved);
+        for check in checks {
+            assert_eq!(check.since_ms, None);
+            written += u64::from(check.should_save);
         }
         written
     }
@@ -138,16 +140,16 @@ mod tests {
     fn only_who_was_away_for_longer_than_a_relay_keeps_anything_is_told_and_once() {
         let mut absence = Absence::default();
         let first = begin(&mut absence, START);
-        assert!(first.is_to_be_saved && first.since_ms.is_none());
+        assert!(first.should_save && first.since_ms.is_none());
         let back = START + limit::RELAY_LIFE_MS_MAX;
         let mut in_time = Absence::restore(Some(START));
         assert_eq!(begin(&mut in_time, back).since_ms, None);
         let mut absence = Absence::restore(Some(START));
-        let look = begin(&mut absence, back + 1);
-        assert!(look.is_to_be_saved);
-        assert_eq!(look.since_ms, Some(START));
-        assert_eq!(absence.look(back + 1), Look::default());
-        assert_eq!(begin(&mut absence, back + 1), Look::default());
+        let check = begin(&mut absence, back + 1);
+        assert!(check.should_save);
+        assert_eq!(check.since_ms, Some(START));
+        assert_eq!(absence.check(back + 1), AbsenceCheck::default());
+        assert_eq!(begin(&mut absence, back + 1), AbsenceCheck::default());
     }
 
     #[test]
@@ -163,11 +165,14 @@ mod tests {
         // hour.
         for minutes in [5, 59, 60, 200] {
             let mut absence = Absence::restore(Some(START));
-            assert_eq!(begin(&mut absence, START - 6 * YEAR), Look::default());
+            assert_eq!(
+                begin(&mut absence, START - 6 * YEAR),
+                AbsenceCheck::default()
+            );
             let written = stay(&mut absence, START - 6 * YEAR, minutes);
             assert_eq!(written, minutes / 60, "{minutes} minutes");
             let right = START + MINUTE * minutes;
-            assert_eq!(absence.look(right).since_ms, None);
+            assert_eq!(absence.check(right).since_ms, None);
             assert_eq!(begin(&mut absence, right + MINUTE).since_ms, None);
         }
     }
@@ -179,7 +184,11 @@ mod tests {
             begin(&mut absence, START - 6 * YEAR);
             stay(&mut absence, START - 6 * YEAR, minutes);
             let right = START + limit::RELAY_LIFE_MS_MAX + 1;
-            assert_eq!(absence.look(right), Look::default(), "the old session");
+            assert_eq!(
+                absence.check(right),
+                AbsenceCheck::default(),
+                "the old session"
+            );
             assert_eq!(begin(&mut absence, right).since_ms, Some(START));
         }
     }
@@ -189,10 +198,10 @@ mod tests {
         let mut absence = Absence::default();
         begin(&mut absence, START);
         let awake = START + 2 * limit::RELAY_LIFE_MS_MAX;
-        assert_eq!(absence.look(awake), Look::default());
-        let look = begin(&mut absence, awake + 1);
-        assert!(look.is_to_be_saved);
-        assert_eq!(look.since_ms, Some(START));
+        assert_eq!(absence.check(awake), AbsenceCheck::default());
+        let check = begin(&mut absence, awake + 1);
+        assert!(check.should_save);
+        assert_eq!(check.since_ms, Some(START));
     }
 
     #[test]
@@ -214,21 +223,24 @@ mod tests {
         let mut absence = Absence::default();
         begin(&mut absence, START);
         stay(&mut absence, START + 6 * YEAR, 30);
-        assert_eq!(begin(&mut absence, START + 31 * MINUTE), Look::default());
-        assert!(absence.look(START + 60 * MINUTE).is_to_be_saved);
+        assert_eq!(
+            begin(&mut absence, START + 31 * MINUTE),
+            AbsenceCheck::default()
+        );
+        assert!(absence.check(START + 60 * MINUTE).should_save);
     }
 
     #[test]
     fn a_clock_that_was_set_back_counts_from_there_after_an_hour() {
         let mut absence = Absence::restore(Some(START));
         let earlier = START - limit::RELAY_LIFE_MS_MAX;
-        assert_eq!(begin(&mut absence, earlier), Look::default());
-        let stood = earlier + timing::SWEEP_INTERVAL_MS;
-        assert_eq!(absence.look(stood - 1), Look::default());
-        assert!(absence.look(stood).is_to_be_saved);
+        assert_eq!(begin(&mut absence, earlier), AbsenceCheck::default());
+        let steady = earlier + timing::SWEEP_INTERVAL_MS;
+        assert_eq!(absence.check(steady - 1), AbsenceCheck::default());
+        assert!(absence.check(steady).should_save);
         // `superseded_ms` isn't stored, so it is lost on restart.
-        let mut next = Absence::restore(Some(stood));
-        let back = stood + limit::RELAY_LIFE_MS_MAX + 1;
-        assert_eq!(begin(&mut next, back).since_ms, Some(stood));
+        let mut next = Absence::restore(Some(steady));
+        let back = steady + limit::RELAY_LIFE_MS_MAX + 1;
+        assert_eq!(begin(&mut next, back).since_ms, Some(steady));
     }
 }

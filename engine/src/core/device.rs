@@ -105,7 +105,7 @@ pub struct Device {
     /// Whether the user chose to wipe an ending group without waiting for its outbox to empty.
     is_forgotten: bool,
     /// Whether the outbox may still hold `Sync` copies for a removed member or an ending group.
-    withdraws: bool,
+    needs_withdrawal: bool,
     next_sweep_ms: u64,
     runs: OwnRuns,
     absence: Absence,
@@ -224,7 +224,7 @@ impl Device {
             wants_leave: snapshot.wants_leave,
             is_forgotten: false,
             // The previous process may have exited partway through withdrawing copies.
-            withdraws: true,
+            needs_withdrawal: true,
             next_sweep_ms: now_ms,
             runs: OwnRuns::default(),
             absence: Absence::restore(snapshot.seen_ms),
@@ -232,7 +232,7 @@ impl Device {
             step: Step::default(),
         };
         device.reported_progress = device.pairing.join_record().map(|_| device.join_progress());
-        device.want_join_words();
+        device.request_join_words();
         device.run_membership_effects(None, now_ms);
         Ok(device)
     }
@@ -261,7 +261,7 @@ impl Device {
     /// Schedules a push of the [`RunMarker`] to this device's own inbox, to detect a copied
     /// profile.
     pub const fn handle_look_for_copy(&mut self) {
-        self.runs.want();
+        self.runs.schedule_send();
     }
 
     /// Returns how many times this run's marker has made the round trip through the relay.
@@ -348,18 +348,18 @@ impl Device {
         now_ms: u64,
         rng: &mut impl CryptoRngCore,
     ) {
-        self.follow_version(outcome);
+        self.update_version_support(outcome);
         if push == PushId::UNTRACKED {
             self.untracked_pushes = self.untracked_pushes.saturating_sub(1);
         }
-        let asks = |device: &Self| {
+        let has_join_request = |device: &Self| {
             device.phase == Phase::PendingJoin && device.outbox.pair_in_flight().is_some()
         };
-        let asked = asks(self);
+        let had_join_request = has_join_request(self);
         self.outbox
             .handle_outcome(push, outcome, now_ms, rng, &mut self.step);
-        if asked
-            && !asks(self)
+        if had_join_request
+            && !has_join_request(self)
             && outcome != PushOutcome::Stored
             && let Some(record) = self.pairing.refuse_join()
         {
@@ -381,11 +381,15 @@ impl Device {
         let is_sweep_due = now_ms >= self.next_sweep_ms
             || self.next_sweep_ms.saturating_sub(now_ms) > timing::SWEEP_INTERVAL_MS;
         if is_sweep_due {
-            let is_all = self.outbox.expire(now_ms, &mut self.step);
+            let is_complete = self.outbox.expire(now_ms, &mut self.step);
             // If the per-step limit left expired copies behind, sweep again immediately.
-            let pause_ms = if is_all { timing::SWEEP_INTERVAL_MS } else { 0 };
+            let pause_ms = if is_complete {
+                timing::SWEEP_INTERVAL_MS
+            } else {
+                0
+            };
             self.next_sweep_ms = now_ms.saturating_add(pause_ms);
-            self.held.forget_gone(now_ms, &mut self.step);
+            self.held.remove_expired(now_ms, &mut self.step);
             self.step
                 .changes
                 .push(Change::HandledPurged { before_ms: now_ms });
@@ -405,7 +409,7 @@ impl Device {
         if !self.step.holds_only_records() {
             return None;
         }
-        self.decide_blobs(now_ms, lookup);
+        self.process_blobs(now_ms, lookup);
         if !self.step.holds_only_records() {
             return None;
         }
@@ -429,11 +433,11 @@ impl Device {
         rng: &mut impl CryptoRngCore,
         lookup: &impl Lookup,
     ) -> Step {
-        self.note_presence(now_ms);
-        self.decide_blobs(now_ms, lookup);
+        self.check_absence(now_ms);
+        self.process_blobs(now_ms, lookup);
         self.fire_membership_timer(now_ms, rng);
         self.announce(now_ms, rng);
-        self.withdraw_some();
+        self.withdraw_obsolete_copies();
         self.finish_ending(rng);
         // Emitted this late so that a group that ends and is wiped in one step causes one event.
         self.emit_status(None);
@@ -473,7 +477,7 @@ impl Device {
             self.runs.next_wakeup(),
             self.catch_up.next_wakeup(),
             self.next_receipt_ms(),
-            self.withdraws.then_some(0),
+            self.needs_withdrawal.then_some(0),
             Some(self.next_sweep_ms),
         ]
         .into_iter()
@@ -655,7 +659,7 @@ impl Device {
     }
 
     /// Updates the connection state when a push shows whether the relay supports our version.
-    fn follow_version(&mut self, outcome: PushOutcome) {
+    fn update_version_support(&mut self, outcome: PushOutcome) {
         let was_refused = matches!(self.connection, Connection::RelayVersionUnsupported { .. });
         match outcome {
             PushOutcome::VersionUnsupported { min, max } => {
@@ -675,15 +679,15 @@ impl Device {
     }
 
     /// Records the time of contact with the relay, and raises `AwayTooLong` after a long absence.
-    fn note_presence(&mut self, now_ms: u64) {
+    fn check_absence(&mut self, now_ms: u64) {
         if self.phase != Phase::Member || self.connection != Connection::Connected {
             return;
         }
-        let look = self.absence.look(now_ms);
-        if look.is_to_be_saved {
+        let check = self.absence.check(now_ms);
+        if check.should_save {
             self.step.changes.push(Change::SeenSaved(now_ms));
         }
-        if let Some(since_ms) = look.since_ms {
+        if let Some(since_ms) = check.since_ms {
             inbox::raise(
                 DeliveryIssue::AwayTooLong { since_ms },
                 now_ms,

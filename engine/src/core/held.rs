@@ -64,7 +64,7 @@ impl HeldBlobs {
         }
         let is_new = !self.by_digest.contains_key(&digest);
         if is_new {
-            self.forget_gone(now_ms, step);
+            self.remove_expired(now_ms, step);
             let order = self.last_order.saturating_add(1);
             let row = HeldBlob {
                 digest,
@@ -90,7 +90,7 @@ impl HeldBlobs {
     }
 
     /// Removes the rows that are older than the longest TTL of a relay.
-    pub(super) fn forget_gone(&mut self, now_ms: u64, step: &mut Step) {
+    pub(super) fn remove_expired(&mut self, now_ms: u64, step: &mut Step) {
         let gone: Vec<[u8; 32]> = self
             .by_digest
             .values()

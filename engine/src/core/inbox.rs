@@ -62,11 +62,11 @@ struct Running {
     retry_at_ms: Option<u64>,
     /// When this run, left over from an earlier session, began to block the current session's
     /// blobs.
-    in_the_way_since_ms: Option<u64>,
+    blocking_since_ms: Option<u64>,
 }
 
 /// The result of decrypting and checking a blob, before any membership check.
-pub(super) enum Reading {
+pub(super) enum ReadOutcome {
     /// The envelope has a newer protocol version than this device supports.
     Newer { version: u32 },
     /// The envelope is malformed, has expired or has an outdated version.
@@ -85,20 +85,20 @@ pub(super) struct Handled {
 }
 
 /// Decrypts an envelope and checks its version, signature and age. Membership isn't checked.
-pub(super) fn read(envelope: &[u8], secrets: &DeviceSecrets, now_ms: u64) -> Reading {
+pub(super) fn read(envelope: &[u8], secrets: &DeviceSecrets, now_ms: u64) -> ReadOutcome {
     let sealed = match Received::decode(envelope) {
-        Err(_) => return Reading::Unusable(Unreadable::Malformed),
-        Ok(Received::Newer { version }) => return Reading::Newer { version },
-        Ok(Received::Older) => return Reading::Unusable(Unreadable::SenderOutdated),
+        Err(_) => return ReadOutcome::Unusable(Unreadable::Malformed),
+        Ok(Received::Newer { version }) => return ReadOutcome::Newer { version },
+        Ok(Received::Older) => return ReadOutcome::Unusable(Unreadable::SenderOutdated),
         Ok(Received::Current(sealed)) => sealed,
     };
     let Ok(opened) = sealed.open(&secrets.noise) else {
-        return Reading::Unusable(Unreadable::Malformed);
+        return ReadOutcome::Unusable(Unreadable::Malformed);
     };
     if opened.timestamp_ms < now_ms.saturating_sub(REPLAY_WINDOW_MS) {
-        return Reading::Unusable(Unreadable::Expired);
+        return ReadOutcome::Unusable(Unreadable::Expired);
     }
-    Reading::Opened(opened)
+    ReadOutcome::Opened(opened)
 }
 
 /// Returns the Message ID inside an envelope, or `None` if the envelope can't be opened.
@@ -137,7 +137,7 @@ impl Inbox {
         self.searched = 0;
         if let Some(running) = &mut self.running {
             running.at = None;
-            running.in_the_way_since_ms = None;
+            running.blocking_since_ms = None;
         }
     }
 
@@ -161,14 +161,14 @@ impl Inbox {
     /// If that message is waiting for a retry, the new blob becomes the one to acknowledge. If the
     /// handler is still running, it is assumed to hang: the run is abandoned and the blob starts a
     /// new one. Call this after a batch of inputs, so that a handler result in the batch counts.
-    pub(super) fn meet_again(&mut self, secrets: &DeviceSecrets, step: &mut Step) {
+    pub(super) fn check_redelivery(&mut self, secrets: &DeviceSecrets, step: &mut Step) {
         let from = std::mem::replace(&mut self.searched, self.waiting.len());
         let Some(running) = self.running.as_mut().filter(|running| running.at.is_none()) else {
             return;
         };
         let id = running.message.id;
-        let is_it = |blob: &Blob| message_id(&blob.envelope, secrets) == Some(id);
-        let Some(place) = self.waiting.iter().skip(from).position(is_it) else {
+        let is_match = |blob: &Blob| message_id(&blob.envelope, secrets) == Some(id);
+        let Some(place) = self.waiting.iter().skip(from).position(is_match) else {
             return;
         };
         if running.retry_at_ms.is_some() {
@@ -203,7 +203,7 @@ impl Inbox {
             message,
             attempts: 1,
             retry_at_ms: None,
-            in_the_way_since_ms: None,
+            blocking_since_ms: None,
         });
     }
 
@@ -244,36 +244,36 @@ impl Inbox {
     /// Retries the handler if its backoff has elapsed, or if it has blocked a new session for too
     /// long. Returns the message if the blocking run was its last attempt.
     pub(super) fn handle_wakeup(&mut self, now_ms: u64, step: &mut Step) -> Option<Handled> {
-        let given_up = self.abandon_what_is_in_the_way(now_ms, step);
+        let given_up = self.abandon_blocking_run(now_ms, step);
         self.retry(now_ms, step);
-        if self.is_in_the_way()
+        if self.is_blocking_session()
             && let Some(running) = &mut self.running
         {
-            running.in_the_way_since_ms.get_or_insert(now_ms);
+            running.blocking_since_ms.get_or_insert(now_ms);
         }
         given_up
     }
 
     /// Whether a handler run from an earlier session is blocking the current session's blobs.
-    fn is_in_the_way(&self) -> bool {
+    fn is_blocking_session(&self) -> bool {
         let is_left_over =
             |running: &Running| running.at.is_none() && running.retry_at_ms.is_none();
         self.is_up() && !self.waiting.is_empty() && self.running.as_ref().is_some_and(is_left_over)
     }
 
-    fn abandon_what_is_in_the_way(&mut self, now_ms: u64, step: &mut Step) -> Option<Handled> {
-        let is_in_the_way = self.is_in_the_way();
-        let running = self.running.as_mut().filter(|_| is_in_the_way)?;
-        let since_ms = running.in_the_way_since_ms?;
+    fn abandon_blocking_run(&mut self, now_ms: u64, step: &mut Step) -> Option<Handled> {
+        let is_blocking_session = self.is_blocking_session();
+        let running = self.running.as_mut().filter(|_| is_blocking_session)?;
+        let since_ms = running.blocking_since_ms?;
         if since_ms > now_ms {
             // The clock was set back.
-            running.in_the_way_since_ms = Some(now_ms);
+            running.blocking_since_ms = Some(now_ms);
         }
         if now_ms.saturating_sub(since_ms) < timing::RUN_IN_THE_WAY_MS {
             return None;
         }
         step.effects.push(Effect::AbandonHandler(running.run));
-        running.in_the_way_since_ms = None;
+        running.blocking_since_ms = None;
         if running.attempts < HANDLER_ATTEMPTS_MAX {
             running.retry_at_ms = Some(now_ms);
             return None;
@@ -363,9 +363,9 @@ impl Inbox {
     /// Returns when the handler is next retried, or when a run that blocks the session times out.
     pub(super) fn next_wakeup(&self) -> Option<u64> {
         let running = self.running.as_ref()?;
-        if self.is_in_the_way() {
+        if self.is_blocking_session() {
             let timeout_ms = timing::RUN_IN_THE_WAY_MS;
-            let since_ms = running.in_the_way_since_ms;
+            let since_ms = running.blocking_since_ms;
             return Some(since_ms.map_or(0, |since_ms| since_ms.saturating_add(timeout_ms)));
         }
         running.retry_at_ms

@@ -40,7 +40,7 @@ pub(super) struct Outbox {
     lanes: BTreeMap<NoisePublic, Lane>,
     /// The new members whose admission manifest is still queued, by its sequence number. Manifests
     /// for other recipients with the same or a higher number wait for that copy.
-    firsts: BTreeMap<u64, NoisePublic>,
+    admissions: BTreeMap<u64, NoisePublic>,
     in_flight: BTreeMap<PushId, InFlight>,
     last_push: u64,
     /// All pushes are paused until this time, because the relay refused the Transport Version.
@@ -58,7 +58,7 @@ struct Queued {
     first: Option<NoisePublic>,
     reported: BTreeSet<SendFailure>,
     /// Whether the relay has stored a copy of the message. This is forgotten on restart.
-    has_left: bool,
+    reached_relay: bool,
     /// Invariant: the number of lane entries with this sequence number; never 0.
     copies: usize,
 }
@@ -106,7 +106,7 @@ impl Outbox {
                 kind: message.kind,
                 first: message.first,
                 reported: message.reported.into_iter().collect(),
-                has_left: false,
+                reached_relay: false,
                 copies: 0,
             };
             outbox.messages.insert(message.sequence, queued);
@@ -140,7 +140,7 @@ impl Outbox {
             kind: message.kind,
             first: message.first,
             reported: BTreeSet::new(),
-            has_left: false,
+            reached_relay: false,
             copies: 0,
         };
         self.messages.insert(sequence, queued);
@@ -254,7 +254,7 @@ impl Outbox {
             PushOutcome::Stored => {
                 self.reset_backoff(&recipient);
                 if let Some(queued) = self.messages.get_mut(&sequence) {
-                    queued.has_left = true;
+                    queued.reached_relay = true;
                 }
                 let state = DeliveryState::OnRelay { at_ms: now_ms };
                 if is_waiting {
@@ -343,18 +343,18 @@ impl Outbox {
             queued.is_some_and(|queued| is_expired(queued.kind, now_ms))
         };
         let copies = self.lanes.iter().flat_map(|(noise, lane)| {
-            let flying = self.flying_sequence(lane);
+            let in_flight_copy = self.in_flight_sequence(lane);
             let expired = lane.sync.iter().filter(|sequence| has_expired(sequence));
             expired
-                .filter(move |sequence| Some(**sequence) != flying)
+                .filter(move |sequence| Some(**sequence) != in_flight_copy)
                 .map(|sequence| (*noise, *sequence))
         });
-        let (copies, is_all) = as_many_as_fit(copies, self.room());
+        let (copies, is_complete) = take_up_to(copies, self.removal_budget());
         self.removed = self.removed.saturating_add(copies.len());
         for (recipient, sequence) in copies {
             self.fail(&recipient, sequence, SendFailure::Expired, now_ms, step);
         }
-        is_all
+        is_complete
     }
 
     /// Fails a copy that was about to be pushed. If the per-step removal limit has been reached,
@@ -366,7 +366,7 @@ impl Outbox {
         now_ms: u64,
         step: &mut Step,
     ) -> bool {
-        if self.room() == 0 {
+        if self.removal_budget() == 0 {
             return false;
         }
         self.removed = self.removed.saturating_add(1);
@@ -380,7 +380,7 @@ impl Outbox {
     }
 
     /// Returns how many more copies may be removed in this step. This bounds the transaction size.
-    const fn room(&self) -> usize {
+    const fn removal_budget(&self) -> usize {
         timing::COPIES_REMOVED_AT_ONCE_MAX.saturating_sub(self.removed)
     }
 
@@ -397,10 +397,10 @@ impl Outbox {
             let copies = lane.sync.iter();
             copies.map(|sequence| (*noise, *sequence))
         });
-        let (copies, is_all) = as_many_as_fit(copies, self.room());
+        let (copies, is_complete) = take_up_to(copies, self.removal_budget());
         self.removed = self.removed.saturating_add(copies.len());
         self.withdraw(copies, step);
-        is_all
+        is_complete
     }
 
     /// Withdraws the queued join request (`Pair`), if there is one.
@@ -432,10 +432,10 @@ impl Outbox {
 
     /// Withdraws a message, given all its ids, unless a copy is in flight or has reached the relay.
     pub(super) fn cancel(&mut self, ids: &[MessageId], step: &mut Step) {
-        let is_it = |message: &MessageId| ids.contains(message);
-        let has_left = |queued: &Queued| queued.has_left && is_it(&queued.id);
-        let is_flying = |flight: &InFlight| flight.message.as_ref().is_some_and(is_it);
-        if !self.messages.values().any(has_left) && !self.in_flight.values().any(is_flying) {
+        let is_match = |message: &MessageId| ids.contains(message);
+        let reached_relay = |queued: &Queued| queued.reached_relay && is_match(&queued.id);
+        let is_pushing = |flight: &InFlight| flight.message.as_ref().is_some_and(is_match);
+        if !self.messages.values().any(reached_relay) && !self.in_flight.values().any(is_pushing) {
             self.withdraw_messages(ids, step);
         }
     }
@@ -527,7 +527,7 @@ impl Outbox {
             queued.copies = queued.copies.saturating_add(1);
         }
         if queued.first == Some(recipient.noise) {
-            self.firsts.insert(sequence, recipient.noise);
+            self.admissions.insert(sequence, recipient.noise);
         }
     }
 
@@ -545,8 +545,8 @@ impl Outbox {
         if !lane.remove(sequence) {
             return;
         }
-        if self.firsts.get(&sequence) == Some(recipient) {
-            self.firsts.remove(&sequence);
+        if self.admissions.get(&sequence) == Some(recipient) {
+            self.admissions.remove(&sequence);
         }
         step.changes.push(Change::OutboxEntryRemoved {
             sequence,
@@ -614,7 +614,7 @@ impl Outbox {
     fn is_turn_of(&self, recipient: &NoisePublic, sequence: u64, queued: &Queued) -> bool {
         queued.kind != OutboxKind::GroupManifest
             || self
-                .firsts
+                .admissions
                 .range(..=sequence)
                 .all(|(_, first)| first == recipient || self.is_refused(first))
     }
@@ -626,7 +626,7 @@ impl Outbox {
         })
     }
 
-    fn flying_sequence(&self, lane: &Lane) -> Option<u64> {
+    fn in_flight_sequence(&self, lane: &Lane) -> Option<u64> {
         let push = lane.pushing?;
         self.in_flight.get(&push).map(|flight| flight.sequence)
     }
@@ -694,11 +694,11 @@ impl Lane {
 }
 
 /// Collects up to `limit` copies, and returns whether that exhausted the iterator.
-fn as_many_as_fit(
+fn take_up_to(
     mut copies: impl Iterator<Item = (NoisePublic, u64)>,
-    room: usize,
+    limit: usize,
 ) -> (Vec<(NoisePublic, u64)>, bool) {
-    let first = copies.by_ref().take(room).collect();
+    let first = copies.by_ref().take(limit).collect();
     (first, copies.next().is_none())
 }
 

@@ -90,7 +90,7 @@ struct Join {
 }
 
 /// The result of handling a join request (`Pair`).
-pub(super) enum Asked {
+pub(super) enum PairOutcome {
     /// A new request; its words have to be computed before it is shown.
     New(WordsRequest),
     /// Nothing to report: the device asked before, is in the group, or is sent a refusal.
@@ -234,7 +234,7 @@ impl Pairing {
     /// Handles a join request. The caller must have checked that its sender owns the signing key in
     /// it. A request from a current member (`is_member`) that isn't for the open window is ignored,
     /// because it is a redelivery of the request with which that member joined.
-    pub(super) fn handle_pair(&mut self, body: PairBody, is_member: bool) -> Asked {
+    pub(super) fn handle_pair(&mut self, body: PairBody, is_member: bool) -> PairOutcome {
         let is_proven = |token: &PairingToken| body.is_proven(&token.keys(), token.secret());
         let Some(window) = self
             .window
@@ -242,7 +242,7 @@ impl Pairing {
             .filter(|window| is_proven(&window.token))
         else {
             if is_member {
-                return Asked::Known;
+                return PairOutcome::Known;
             }
             return self.handle_late_pair(body);
         };
@@ -252,7 +252,7 @@ impl Pairing {
                 let refusal = JoinRefusal::new(window.token.secret(), RefusalReason::Declined);
                 self.refusals.push((body.keys, refusal));
             }
-            return Asked::Known;
+            return PairOutcome::Known;
         }
         let dismissed = window
             .requests
@@ -262,7 +262,7 @@ impl Pairing {
         if window.requests.len().saturating_sub(dismissed) >= timing::JOIN_REQUESTS_MAX
             || dismissed >= timing::JOIN_REQUESTS_DISMISSED_MAX
         {
-            return Asked::Refused;
+            return PairOutcome::Refused;
         }
         self.last_request = self.last_request.saturating_add(1);
         let id = JoinRequestId(self.last_request);
@@ -275,24 +275,24 @@ impl Pairing {
             is_dismissed: false,
         };
         window.requests.insert(id, request);
-        Asked::New(words)
+        PairOutcome::New(words)
     }
 
     /// Handles a Pair that isn't for the open window. Only the first one for each closed window
     /// is reported, so that whoever holds an old invitation can't keep disturbing the person.
-    fn handle_late_pair(&mut self, body: PairBody) -> Asked {
+    fn handle_late_pair(&mut self, body: PairBody) -> PairOutcome {
         let is_proven = |token: &PairingToken| body.is_proven(&token.keys(), token.secret());
         let past = self.spent.iter_mut().find(|past| is_proven(&past.token));
         let Some(past) = past.filter(|past| past.late_requests < timing::LATE_REQUESTS_MAX) else {
-            return Asked::Refused;
+            return PairOutcome::Refused;
         };
         past.late_requests = past.late_requests.saturating_add(1);
         let refusal = JoinRefusal::new(past.token.secret(), refusal_reason(past.spent));
         self.refusals.push((body.keys, refusal));
         if past.late_requests > 1 {
-            return Asked::Known;
+            return PairOutcome::Known;
         }
-        Asked::Stale {
+        PairOutcome::Stale {
             name: body.name,
             spent: past.spent,
         }

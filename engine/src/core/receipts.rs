@@ -104,7 +104,7 @@ impl Incoming {
     }
 
     /// Makes the pending receipt due immediately. Returns whether there is one.
-    pub(super) fn hurry(&mut self) -> bool {
+    pub(super) fn make_due(&mut self) -> bool {
         self.due_ms = self.due_ms.map(|_| 0);
         self.due_ms.is_some()
     }

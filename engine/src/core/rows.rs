@@ -290,8 +290,8 @@ impl Rows {
         }
         if let BodyKind::Action(Action::Delete { id }) = Body::decode(&action.body).kind {
             let author = &action.member.id;
-            let is_it = |row: &NewMessage| row.author == *author && row.app_id == Some(id);
-            if let Some((&position, _)) = self.rows.iter().find(|(_, row)| is_it(row)) {
+            let is_match = |row: &NewMessage| row.author == *author && row.app_id == Some(id);
+            if let Some((&position, _)) = self.rows.iter().find(|(_, row)| is_match(row)) {
                 self.delete(position);
             }
             self.deleted.insert((author.clone(), id));
@@ -318,12 +318,12 @@ impl Rows {
     }
 
     fn store(&mut self, row: NewMessage) {
-        let is_it = |known: &NewMessage| {
+        let is_match = |known: &NewMessage| {
             let has_same_app_id = known.app_id.is_some() && known.app_id == row.app_id;
             known.id == row.id || (known.author == row.author && has_same_app_id)
         };
         let is_deleted = |id| self.deleted.contains(&(row.author.clone(), id));
-        if self.rows.values().any(is_it) || (!row.own && row.app_id.is_some_and(is_deleted)) {
+        if self.rows.values().any(is_match) || (!row.own && row.app_id.is_some_and(is_deleted)) {
             return;
         }
         self.last_position = self.last_position.saturating_add(1);
@@ -400,8 +400,8 @@ impl Lookup for Rows {
         author: &MemberId,
         app_id: &AppMessageId,
     ) -> Result<Option<StoredContent>, LookupError> {
-        let is_it = |row: &&NewMessage| row.author == *author && row.app_id == Some(*app_id);
-        Ok(self.rows.values().find(is_it).map(content_of))
+        let is_match = |row: &&NewMessage| row.author == *author && row.app_id == Some(*app_id);
+        Ok(self.rows.values().find(is_match).map(content_of))
     }
 
     fn is_deleted(&self, author: &MemberId, app_id: &AppMessageId) -> Result<bool, LookupError> {
@@ -424,7 +424,7 @@ impl Lookup for Rows {
                 Some(DeliveryState::OnRelay { .. })
             ) && !self.delivered.contains(&key)
         };
-        let is_meant = |message: &Resendable| match Body::decode(&message.body).kind {
+        let is_in_audience = |message: &Resendable| match Body::decode(&message.body).kind {
             BodyKind::Action(Action::Edit { id, .. }) => self.rows.iter().any(|(position, row)| {
                 row.app_id == Some(id) && self.deliveries.contains_key(&(*position, member.clone()))
             }),
@@ -434,7 +434,7 @@ impl Lookup for Rows {
             .counted
             .get(&counter)
             .map(|(_, message)| message.clone())
-            .filter(is_meant);
+            .filter(is_in_audience);
         Ok(message.filter(|message| message.position.is_none_or(is_unconfirmed)))
     }
 }

@@ -40,11 +40,11 @@ pub(super) struct OwnRuns {
     /// those runs may still be active elsewhere.
     earlier: BTreeSet<RunMarker>,
     /// The markers of copies that have already been reported.
-    met: BTreeSet<RunMarker>,
+    reported: BTreeSet<RunMarker>,
     is_due: bool,
     /// The last used sequence number at start-up. Numbers are committed before they are used, so no
     /// earlier run on this store can have sent a higher one, regardless of its clock.
-    found_sequence: u64,
+    startup_sequence: u64,
     /// The sequence number with which this run's marker was last sent.
     last_sent: Option<u64>,
     /// The blob in which this run's marker came back, and the time at which to acknowledge it.
@@ -57,14 +57,14 @@ impl OwnRuns {
     pub(super) const fn new(
         current: RunMarker,
         earlier: BTreeSet<RunMarker>,
-        found_sequence: u64,
+        startup_sequence: u64,
     ) -> Self {
         Self {
             current: Some(current),
             earlier,
-            met: BTreeSet::new(),
+            reported: BTreeSet::new(),
             is_due: false,
-            found_sequence,
+            startup_sequence,
             last_sent: None,
             held: None,
             returns: 0,
@@ -75,7 +75,7 @@ impl OwnRuns {
         self.returns
     }
 
-    pub(super) const fn want(&mut self) {
+    pub(super) const fn schedule_send(&mut self) {
         self.is_due = true;
     }
 
@@ -123,16 +123,16 @@ impl OwnRuns {
     /// Returns `false` the first time that a marker reveals a copy, and schedules this run's marker
     /// so that the copy notices too. A marker reveals a copy if it is unknown, or if it belongs to
     /// an earlier run that has kept sending since this run started.
-    pub(super) fn meet(&mut self, marker: RunMarker, sequence: u64) -> bool {
+    pub(super) fn check_marker(&mut self, marker: RunMarker, sequence: u64) -> bool {
         // A run that couldn't record a marker of its own can't recognise copies.
         if self.current.is_none_or(|own| own == marker) {
             return true;
         }
-        let is_before = sequence <= self.found_sequence;
-        if (self.earlier.contains(&marker) && is_before) || !self.met.insert(marker) {
+        let is_before = sequence <= self.startup_sequence;
+        if (self.earlier.contains(&marker) && is_before) || !self.reported.insert(marker) {
             return true;
         }
-        self.want();
+        self.schedule_send();
         false
     }
 }
@@ -166,13 +166,13 @@ mod tests {
 
     #[test]
     fn a_strange_run_is_met_once_and_answered_once() {
-        let [own, earlier, strange] = markers();
+        let [own, earlier, unknown] = markers();
         let mut runs = OwnRuns::new(own, BTreeSet::from([earlier]), 4);
-        assert!(runs.meet(own, 5) && runs.meet(earlier, 4));
+        assert!(runs.check_marker(own, 5) && runs.check_marker(earlier, 4));
         assert!(runs.take_due().is_none());
-        assert!(!runs.meet(strange, 4));
+        assert!(!runs.check_marker(unknown, 4));
         assert!(runs.take_due() == Some(own));
-        assert!(runs.meet(strange, 4));
+        assert!(runs.check_marker(unknown, 4));
         assert!(runs.take_due().is_none());
     }
 
@@ -187,11 +187,11 @@ mod tests {
                 runs.sent(sequence);
                 assert_eq!(runs.hold(own, AT, sequence, 0), None);
             }
-            assert!(runs.meet(earlier, 8));
-            assert!(runs.meet(earlier, 9), "it may be from before");
-            assert!(!runs.meet(earlier, 10));
+            assert!(runs.check_marker(earlier, 8));
+            assert!(runs.check_marker(earlier, 9), "it may be from before");
+            assert!(!runs.check_marker(earlier, 10));
             assert!(runs.take_due() == Some(own));
-            assert!(runs.meet(earlier, 11), "said once");
+            assert!(runs.check_marker(earlier, 11), "said once");
         }
     }
 

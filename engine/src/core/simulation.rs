@@ -21,7 +21,7 @@ const HISTORIES: u64 = 120;
 fn history(seed: u64, members: usize, newcomers: usize, faults: &Faults) {
     let mut world = World::new(seed, members, newcomers, *faults);
     world.run(EVENTS);
-    world.settle();
+    world.run_until_idle();
     world.check();
 }
 
@@ -30,7 +30,7 @@ fn history_with(seed: u64, departure: Departure) {
     world.run(EVENTS / 3);
     world.depart(departure);
     world.run(EVENTS / 3);
-    world.settle();
+    world.run_until_idle();
     world.check();
 }
 
@@ -112,7 +112,7 @@ fn the_same_seed_gives_the_same_history() {
         let mut world = World::new(7, 2, 1, Faults::ALL);
         world.keep_log();
         world.run(EVENTS);
-        world.settle();
+        world.run_until_idle();
         world.log().to_vec()
     };
     assert_eq!(logged(), logged());

@@ -75,10 +75,10 @@ impl Step {
             Change::SequenceSaved(_) | Change::OutboxEntryAdded(_) => true,
             _ => false,
         };
-        let is_news = |effect: &Effect| matches!(effect, Effect::TellMessageStored(_));
+        let is_stored_event = |effect: &Effect| matches!(effect, Effect::TellMessageStored(_));
         !self.changes.is_empty()
             && self.changes.iter().all(is_of_send)
-            && self.effects.iter().all(is_news)
+            && self.effects.iter().all(is_stored_event)
     }
 
     /// Removes the first `StartHandler` effect from the step and returns its contents.

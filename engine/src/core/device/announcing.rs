@@ -173,7 +173,7 @@ impl Device {
         let has_noted = update.finish(now_ms, &mut self.step);
         let pinned = |member: &_| Some(roster.pins.get(member)?.member.keys);
         self.outbox.redirect(pinned, &mut self.step);
-        self.follow_members();
+        self.sync_peers();
         has_noted
     }
 }

@@ -27,7 +27,7 @@ impl Device {
         for (author, messages) in passed.0.iter().filter(|(author, _)| **author != member) {
             for notice in HistoryNotice::listing(*author, member, messages) {
                 if *author == self.keys.signing {
-                    self.take_notice(*author, notice);
+                    self.store_notice(*author, notice);
                 } else {
                     self.send_notice(&notice, now_ms)?;
                 }
@@ -59,7 +59,7 @@ impl Device {
         }
     }
 
-    pub(super) fn take_notice(&mut self, from: SigningPublic, notice: HistoryNotice) {
+    pub(super) fn store_notice(&mut self, from: SigningPublic, notice: HistoryNotice) {
         if notice.author == self.keys.signing {
             self.step
                 .changes

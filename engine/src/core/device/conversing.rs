@@ -92,14 +92,15 @@ impl Device {
         let peers = self.conversation().into_iter().flat_map(|of| &of.peers);
         let audience = peers.filter(|(_, peer)| peer.outgoing.was_member_at(counter));
         let audience = audience.map(|(member, _)| *member).collect();
-        self.handle_edit_for(&audience, (target, body), text, now_ms)
+        self.handle_edit_for(&audience, target, body, text, now_ms)
     }
 
     /// Like [`Device::handle_edit`], but sends the edit to the members in `audience`.
     pub(crate) fn handle_edit_for(
         &mut self,
         audience: &BTreeSet<SigningPublic>,
-        (target, body): (MessageRef, &[u8]),
+        target: MessageRef,
+        body: &[u8],
         text: String,
         now_ms: u64,
     ) -> Result<(), ConversationError> {
@@ -167,7 +168,7 @@ impl Device {
             let mut attributes = Attributes::default();
             attributes.version = version;
             self.act(&Action::SetTimer { lifetime_s }, attributes, now_ms)?;
-            self.take_timer(&self.me(), (version, lifetime_s), now_ms);
+            self.apply_timer(&self.me(), (version, lifetime_s), now_ms);
         }
         Ok(())
     }
@@ -237,7 +238,7 @@ impl Device {
         });
         match &body.kind {
             BodyKind::Action(Action::SetTimer { lifetime_s }) => {
-                self.take_timer(from, (body.attributes.version, *lifetime_s), now_ms);
+                self.apply_timer(from, (body.attributes.version, *lifetime_s), now_ms);
             }
             BodyKind::Action(_) => self.step.changes.push(Change::ActionStored(hidden)),
             kind if body.attributes.history_messages.is_some() => {
@@ -247,7 +248,7 @@ impl Device {
                     self.step.changes.push(Change::HistoryOffered(hidden));
                 }
             }
-            BodyKind::HistoryNotice(notice) => self.take_notice(from.keys.signing, notice.clone()),
+            BodyKind::HistoryNotice(notice) => self.store_notice(from.keys.signing, notice.clone()),
             _ => return false,
         }
         self.note_stored(&from.keys.signing, body, false, now_ms);
@@ -345,7 +346,7 @@ impl Device {
     /// Adopts a `(version, lifetime_s)` timer if it is newer than the current one. The version
     /// limit grows with the clock, so that no member can block changes by using the highest
     /// version.
-    fn take_timer(&mut self, from: &Member, timer: (u64, Option<u32>), now_ms: u64) {
+    fn apply_timer(&mut self, from: &Member, timer: (u64, Option<u32>), now_ms: u64) {
         let (known, (version, lifetime_s)) = (self.options(), timer);
         let is_newer = timer > (known.timer_version, known.lifetime_s);
         if !is_newer || version > GROUP_NAME_VERSION_MAX.saturating_add(now_ms) {

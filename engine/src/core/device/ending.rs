@@ -66,7 +66,7 @@ impl Device {
     /// Enters the `Ending` phase, in which `Sync` messages are neither sent nor handled.
     pub(super) fn begin_ending(&mut self, ending: Ending) {
         self.set_phase(Phase::Ending(ending), None);
-        self.withdraws = true;
+        self.needs_withdrawal = true;
         self.inbox.discard_running(&mut self.step);
         self.end_pairing();
     }

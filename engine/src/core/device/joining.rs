@@ -89,9 +89,9 @@ impl Device {
         match target {
             WordsTarget::Request(id) => {
                 let members: Vec<manifest::Member> = self.view().cloned().collect();
-                let own = (&self.keys, &self.name);
+                let (own_keys, own_name) = (&self.keys, &self.name);
                 let shown = self.pairing.set_request_words(id, words, |keys, name| {
-                    look_alike(&members, own, keys, name)
+                    look_alike(&members, own_keys, own_name, keys, name)
                 });
                 if let Some(request) = shown {
                     self.emit(Event::JoinRequested(request));
@@ -129,7 +129,7 @@ impl Device {
         let joiner = manifest::Member { keys, name };
         let group = GroupId::generate(rng);
         let membership = Membership::genesis(group, me, joiner, &self.secrets.signing, now_ms)
-            .map_err(|error| Self::refusal_of(&error))?;
+            .map_err(|error| Self::to_engine_error(&error))?;
         self.membership = Some(membership);
         self.keep_group_name();
         self.set_phase(Phase::Member, Some(StatusReason::Created));
@@ -148,13 +148,13 @@ impl Device {
         };
         membership
             .issue_admission(keys, name, &self.secrets.signing, now_ms)
-            .map_err(|error| Self::refusal_of(&error))?;
+            .map_err(|error| Self::to_engine_error(&error))?;
         self.run_membership_effects(Some(keys.noise), now_ms);
         Ok(())
     }
 
     /// Converts a failure to issue a manifest into the engine's public error.
-    pub(super) const fn refusal_of(error: &IssueError) -> EngineError {
+    pub(super) const fn to_engine_error(error: &IssueError) -> EngineError {
         match error {
             IssueError::GroupFull { max } => EngineError::GroupFull { max: *max },
             IssueError::TombsFull { max } => EngineError::GroupWornOut { max: *max },
@@ -201,7 +201,7 @@ impl Device {
         let body = PairBody::new(token, &self.keys, self.name.clone()).encode();
         self.take_sequence(sequence);
         self.queue(sequence, OutboxKind::Pair, None, body, &[admitter]);
-        self.want_join_words();
+        self.request_join_words();
         self.emit(Event::PairingChanged);
         Ok(())
     }
@@ -323,7 +323,7 @@ impl Device {
     }
 
     /// Asks the shell to compute the pairing words for this device's join, unless they are known.
-    pub(super) fn want_join_words(&mut self) {
+    pub(super) fn request_join_words(&mut self) {
         if let Some(request) = self.pairing.wanted_words(self.keys) {
             self.step.effects.push(Effect::ComputeWords(request));
         }
@@ -355,7 +355,7 @@ impl Device {
         if !std::mem::take(&mut self.deferred).is_empty() {
             self.inbox.restart_session(&mut self.step);
         }
-        self.give_way_with_group_name();
+        self.demote_group_name();
         self.outbox.withdraw_pair(&mut self.step);
         if self.pairing.join_record().is_none_or(|join| join.confirmed) {
             self.pairing.end_join();
@@ -390,7 +390,8 @@ impl Device {
 /// Finds a name of this device or a member that could be confused with a requester's `name`.
 fn look_alike(
     members: &[manifest::Member],
-    (own_keys, own_name): (&DeviceKeys, &DeviceName),
+    own_keys: &DeviceKeys,
+    own_name: &DeviceName,
     keys: &DeviceKeys,
     name: &DeviceName,
 ) -> Option<DeviceName> {

@@ -15,7 +15,7 @@ use crate::core::status::{Ending, Phase};
 use crate::core::step::{Change, MembershipNote, OutboxKind};
 
 /// A manifest and its recipients, which are queued as one outbox message.
-struct Letter {
+struct OutgoingManifest {
     manifest: SignedManifest,
     recipients: Vec<DeviceKeys>,
 }
@@ -37,7 +37,7 @@ impl Device {
         let key = member.signing_key().ok_or(EngineError::MemberNotFound)?;
         membership
             .issue_removal(&key, &self.secrets.signing, now_ms)
-            .map_err(|error| Self::refusal_of(&error))?;
+            .map_err(|error| Self::to_engine_error(&error))?;
         self.run_membership_effects(None, now_ms);
         Ok(())
     }
@@ -62,7 +62,7 @@ impl Device {
         if let Some(membership) = &mut self.membership {
             let issued = membership
                 .issue_leave(&self.secrets.signing, now_ms)
-                .map_err(|error| Self::refusal_of(&error));
+                .map_err(|error| Self::to_engine_error(&error));
             self.want_leave(issued == Err(EngineError::ManifestAwaited));
             issued?;
         }
@@ -138,13 +138,15 @@ impl Device {
         if self.follow_manifests(now_ms) && !effects.iter().any(is_view_changed) {
             self.emit(Event::MembersChanged(self.members()));
         }
-        let mut letters = Vec::new();
+        let mut outgoing = Vec::new();
         let mut unnamed = Vec::new();
         let mut is_removed = false;
         for effect in effects {
             match effect {
-                MembershipEffect::Send { to, manifest } => add_letter(&mut letters, to, manifest),
-                MembershipEffect::ViewChanged => self.follow_view(),
+                MembershipEffect::Send { to, manifest } => {
+                    add_outgoing(&mut outgoing, to, manifest)
+                }
+                MembershipEffect::ViewChanged => self.handle_view_changed(),
                 MembershipEffect::MemberAdded {
                     member,
                     by,
@@ -153,13 +155,13 @@ impl Device {
                     if self.must_send_name(&member, by.as_ref()) {
                         unnamed.push(member.keys);
                     }
-                    self.note(true, &member, by, seen_ms);
+                    self.log_change(true, &member, by, seen_ms);
                 }
                 MembershipEffect::MemberRemoved {
                     member,
                     by,
                     seen_ms,
-                } => self.note(false, &member, by, seen_ms),
+                } => self.log_change(false, &member, by, seen_ms),
                 MembershipEffect::Removed => is_removed = true,
                 MembershipEffect::AdmissionDropped { name, reason } => {
                     let reason = match reason {
@@ -169,14 +171,14 @@ impl Device {
                 }
             }
         }
-        for letter in letters {
-            let first = first.filter(|first| letter.recipients.iter().any(|to| to.noise == *first));
-            let body = letter.manifest.encode();
+        for entry in outgoing {
+            let first = first.filter(|first| entry.recipients.iter().any(|to| to.noise == *first));
+            let body = entry.manifest.encode();
             self.queue_control(
                 OutboxKind::GroupManifest,
                 first,
                 body,
-                &letter.recipients,
+                &entry.recipients,
                 now_ms,
             );
         }
@@ -187,7 +189,13 @@ impl Device {
         }
     }
 
-    fn note(&mut self, is_added: bool, member: &Member, mut by: Option<Attribution>, seen_ms: u64) {
+    fn log_change(
+        &mut self,
+        is_added: bool,
+        member: &Member,
+        mut by: Option<Attribution>,
+        seen_ms: u64,
+    ) {
         let (me, member) = (self.keys.signing, self.pinned(member).clone());
         if let Some(by) = &mut by
             && let Some(pin) = self.pin(&by.issuer)
@@ -206,23 +214,23 @@ impl Device {
     }
 
     /// Emits `MembersChanged`, and schedules the withdrawal of copies for removed members.
-    fn follow_view(&mut self) {
+    fn handle_view_changed(&mut self) {
         self.emit(Event::MembersChanged(self.members()));
-        self.withdraws = true;
+        self.needs_withdrawal = true;
     }
 
     /// Withdraws one batch of obsolete `Sync` copies: those for removed members, or all if the
     /// group is ending. [`Device::holds_sync`] keeps the remaining ones from being pushed
     /// meanwhile.
-    pub(super) fn withdraw_some(&mut self) {
-        let Some(membership) = self.membership.as_ref().filter(|_| self.withdraws) else {
-            self.withdraws = false;
+    pub(super) fn withdraw_obsolete_copies(&mut self) {
+        let Some(membership) = self.membership.as_ref().filter(|_| self.needs_withdrawal) else {
+            self.needs_withdrawal = false;
             return;
         };
         let is_ending = matches!(self.phase, Phase::Ending(_));
         let tombs = &membership.snapshot().tombs;
         let keeps = |to: &DeviceKeys| !is_ending && !tombs.contains_key(&to.signing);
-        self.withdraws = !self.outbox.withdraw_sync(keeps, &mut self.step);
+        self.needs_withdrawal = !self.outbox.withdraw_sync(keeps, &mut self.step);
     }
 }
 
@@ -239,19 +247,19 @@ fn ending_of(membership: &Membership) -> Ending {
 
 /// Adds `to` to an existing entry for `manifest`, or appends a new entry. Only entries after the
 /// recipient's last one are reused, so that it receives its manifests in the requested order.
-fn add_letter(letters: &mut Vec<Letter>, to: DeviceKeys, manifest: SignedManifest) {
+fn add_outgoing(outgoing: &mut Vec<OutgoingManifest>, to: DeviceKeys, manifest: SignedManifest) {
     let hash = manifest.hash();
-    let since = letters
+    let since = outgoing
         .iter()
-        .rposition(|letter| letter.recipients.contains(&to))
+        .rposition(|entry| entry.recipients.contains(&to))
         .map_or(0, |position| position.saturating_add(1));
-    let found = letters
+    let found = outgoing
         .iter_mut()
         .skip(since)
-        .find(|letter| letter.manifest.hash() == hash);
+        .find(|entry| entry.manifest.hash() == hash);
     match found {
-        Some(letter) => letter.recipients.push(to),
-        None => letters.push(Letter {
+        Some(entry) => entry.recipients.push(to),
+        None => outgoing.push(OutgoingManifest {
             manifest,
             recipients: vec![to],
         }),

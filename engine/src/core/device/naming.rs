@@ -38,7 +38,7 @@ impl Device {
     }
 
     /// Adopts a group name received from a member if it is valid and outranks the current one.
-    pub(super) fn take_group_name(&mut self, text: &str, version: u64, now_ms: u64) {
+    pub(super) fn receive_group_name(&mut self, text: &str, version: u64, now_ms: u64) {
         let received = GroupName::received_at(text, version, now_ms);
         if let Some(name) = received.filter(|name| Some(name) > self.group_name.as_ref()) {
             self.set_group_name(name, false);
@@ -54,7 +54,7 @@ impl Device {
     }
 
     /// Resets the local name to version 0, so that the name of the group being joined outranks it.
-    pub(super) fn give_way_with_group_name(&mut self) {
+    pub(super) fn demote_group_name(&mut self) {
         if let Some(name) = self.group_name.clone().filter(|name| name.version > 0) {
             self.set_group_name(name.left_over(), false);
         }
@@ -91,14 +91,14 @@ impl Device {
     }
 
     fn set_group_name(&mut self, name: GroupName, is_mine: bool) {
-        let is_news = self.group_name.as_ref().map(|known| &known.text) != Some(&name.text);
+        let is_changed = self.group_name.as_ref().map(|known| &known.text) != Some(&name.text);
         self.step.changes.push(Change::GroupNamed {
             name: name.clone(),
             is_mine,
         });
         self.group_name = Some(name);
         self.gave_name = is_mine;
-        if is_news {
+        if is_changed {
             self.emit(Event::GroupRenamed);
         }
     }

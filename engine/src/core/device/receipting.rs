@@ -34,7 +34,7 @@ impl Device {
     pub fn handle_flush_receipts(&mut self) -> bool {
         let mut is_any = false;
         for to in self.reachable() {
-            is_any |= self.change_peer(&to.signing, |peer| peer.incoming.hurry()) == Some(true);
+            is_any |= self.change_peer(&to.signing, |peer| peer.incoming.make_due()) == Some(true);
         }
         is_any
     }
@@ -217,7 +217,7 @@ impl Device {
     }
 
     /// Deletes the receipt state of former members, and creates it for new ones.
-    pub(super) fn follow_members(&mut self) {
+    pub(super) fn sync_peers(&mut self) {
         let (Some(roster), Some(membership)) = (&mut self.roster, &self.membership) else {
             return;
         };

@@ -14,23 +14,23 @@ use sha2::{Digest, Sha256};
 use super::Device;
 use crate::core::edit::is_same_message;
 use crate::core::event::Event;
-use crate::core::inbox::{self, Blob, BlobRef, Handled, Reading, acknowledge, reject};
+use crate::core::inbox::{self, Blob, BlobRef, Handled, ReadOutcome, acknowledge, reject};
 use crate::core::issue::{DeliveryIssue, Unreadable};
 use crate::core::message::{Message, NewMessage};
-use crate::core::pairing::Asked;
+use crate::core::pairing::PairOutcome;
 use crate::core::run_marker::RunMarker;
 use crate::core::status::{Ending, Phase};
 use crate::core::step::{Change, Effect, Lookup, LookupError, StoredContent};
 
 /// The result of checking an incoming message against those already received.
-enum Meeting {
+enum DedupOutcome {
     New,
     /// The same Message ID was already handled: the network or the relay repeated the message.
-    Again,
+    Redelivered,
     /// The author resent an already received message under a new Message ID.
-    SameContent,
+    Resent,
     /// The Message ID or app id was already used for a message with different content.
-    OtherContent,
+    ConflictingId,
 }
 
 const MALFORMED: DeliveryIssue = DeliveryIssue::Unreadable(Unreadable::Malformed);
@@ -38,30 +38,30 @@ const MALFORMED: DeliveryIssue = DeliveryIssue::Unreadable(Unreadable::Malformed
 impl Device {
     /// Processes waiting blobs in order until one needs the message handler or none is left.
     /// Without a registered handler, blobs are processed only while the group is ending.
-    pub(super) fn decide_blobs(&mut self, now_ms: u64, lookup: &impl Lookup) {
-        self.inbox.meet_again(&self.secrets, &mut self.step);
+    pub(super) fn process_blobs(&mut self, now_ms: u64, lookup: &impl Lookup) {
+        self.inbox.check_redelivery(&self.secrets, &mut self.step);
         while self.wants_receive_session()
             && let Some(blob) = self.inbox.take_next()
         {
-            self.decide(&blob, now_ms, lookup);
+            self.process_blob(&blob, now_ms, lookup);
         }
     }
 
-    fn decide(&mut self, blob: &Blob, now_ms: u64, lookup: &impl Lookup) {
+    fn process_blob(&mut self, blob: &Blob, now_ms: u64, lookup: &impl Lookup) {
         let opened = match inbox::read(&blob.envelope, &self.secrets, now_ms) {
-            Reading::Newer { version } => {
+            ReadOutcome::Newer { version } => {
                 let digest = digest_of(&blob.envelope);
                 self.held
                     .hold(digest, version, blob.at, now_ms, &mut self.step);
                 return;
             }
-            Reading::Unusable(reason) => {
+            ReadOutcome::Unusable(reason) => {
                 self.release_held(&blob.envelope);
                 let issue = DeliveryIssue::Unreadable(reason);
                 reject(blob.at, issue, now_ms, &mut self.step);
                 return;
             }
-            Reading::Opened(opened) => opened,
+            ReadOutcome::Opened(opened) => opened,
         };
         self.release_held(&blob.envelope);
         match opened.tag {
@@ -168,22 +168,22 @@ impl Device {
             acknowledge(at, &mut self.step);
             return;
         }
-        match self.meet(&id, &from.id, &opened, body, lookup) {
+        match self.check_duplicate(&id, &from.id, &opened, body, lookup) {
             Err(_) => self.inbox.restart_session(&mut self.step),
-            Ok(Meeting::Again) => acknowledge(at, &mut self.step),
-            Ok(Meeting::SameContent) => {
+            Ok(DedupOutcome::Redelivered) => acknowledge(at, &mut self.step),
+            Ok(DedupOutcome::Resent) => {
                 self.note_stored(&opened.author, body, false, now_ms);
                 self.inbox
                     .record(id, opened.timestamp_ms, now_ms, &mut self.step);
                 acknowledge(at, &mut self.step);
             }
-            Ok(Meeting::OtherContent) => {
+            Ok(DedupOutcome::ConflictingId) => {
                 self.inbox
                     .record(id, opened.timestamp_ms, now_ms, &mut self.step);
                 let issue = DeliveryIssue::IdReused { message: id };
                 reject(at, issue, now_ms, &mut self.step);
             }
-            Ok(Meeting::New) => {
+            Ok(DedupOutcome::New) => {
                 let message = Message {
                     id,
                     from,
@@ -210,7 +210,7 @@ impl Device {
     /// Handles a `Sync` signed with this device's key. Its run marker reveals a copied profile.
     fn receive_own(&mut self, at: BlobRef, opened: &OpenedEnvelope, now_ms: u64) {
         match RunMarker::of_body(&opened.body) {
-            Some(marker) if self.runs.meet(marker, opened.sequence) => {
+            Some(marker) if self.runs.check_marker(marker, opened.sequence) => {
                 let sequence = opened.sequence;
                 if let Some(at) = self.runs.hold(marker, at, sequence, now_ms) {
                     acknowledge(at, &mut self.step);
@@ -222,14 +222,14 @@ impl Device {
     }
 
     /// Checks whether a message was already received, first by Message ID and then by app id.
-    fn meet(
+    fn check_duplicate(
         &self,
         id: &MessageId,
         author: &MemberId,
         opened: &OpenedEnvelope,
         body: &Body,
         lookup: &impl Lookup,
-    ) -> Result<Meeting, LookupError> {
+    ) -> Result<DedupOutcome, LookupError> {
         if self.inbox.is_handled(id, lookup)? {
             let stored = match self.stored_in_step(|row| row.id == *id) {
                 Some(stored) => Some(stored),
@@ -241,32 +241,32 @@ impl Device {
                     || stored.sent_at_ms != opened.timestamp_ms
             });
             return Ok(if is_other {
-                Meeting::OtherContent
+                DedupOutcome::ConflictingId
             } else {
-                Meeting::Again
+                DedupOutcome::Redelivered
             });
         }
         let Some(app_id) = body.id else {
-            return Ok(Meeting::New);
+            return Ok(DedupOutcome::New);
         };
-        let is_it = |row: &NewMessage| row.author == *author && row.app_id == Some(app_id);
-        let stored = match self.stored_in_step(is_it) {
+        let is_match = |row: &NewMessage| row.author == *author && row.app_id == Some(app_id);
+        let stored = match self.stored_in_step(is_match) {
             Some(stored) => Some(stored),
             None => lookup.stored_app_message(author, &app_id)?,
         };
         Ok(match stored {
             // A resend must not bring back a message that was deleted.
-            None if lookup.is_deleted(author, &app_id)? => Meeting::SameContent,
-            None => Meeting::New,
-            Some(stored) if is_same_message(&stored.body, &opened.body) => Meeting::SameContent,
-            Some(_) => Meeting::OtherContent,
+            None if lookup.is_deleted(author, &app_id)? => DedupOutcome::Resent,
+            None => DedupOutcome::New,
+            Some(stored) if is_same_message(&stored.body, &opened.body) => DedupOutcome::Resent,
+            Some(_) => DedupOutcome::ConflictingId,
         })
     }
 
     /// Finds a message that the pending step will store, and that `Lookup` therefore can't see yet.
-    fn stored_in_step(&self, is_it: impl Fn(&NewMessage) -> bool) -> Option<StoredContent> {
+    fn stored_in_step(&self, is_match: impl Fn(&NewMessage) -> bool) -> Option<StoredContent> {
         self.step.changes.iter().find_map(|change| match change {
-            Change::MessageStored(row) if is_it(row) => Some(StoredContent {
+            Change::MessageStored(row) if is_match(row) => Some(StoredContent {
                 sent_at_ms: row.sent_at_ms,
                 body: row.body.clone(),
             }),
@@ -280,24 +280,25 @@ impl Device {
             return;
         };
         let is_own = body.keys.noise == self.keys.noise || body.keys.signing == self.keys.signing;
-        let may_ask = body.keys.signing == opened.author && !is_own && !self.is_half_known(&body);
-        let asked = if may_ask {
+        let may_ask =
+            body.keys.signing == opened.author && !is_own && !self.matches_only_one_key(&body);
+        let outcome = if may_ask {
             let is_member = self.view().any(|member| member.keys == body.keys);
             self.pairing.handle_pair(body, is_member)
         } else {
-            Asked::Refused
+            PairOutcome::Refused
         };
-        match asked {
-            Asked::New(words) => {
+        match outcome {
+            PairOutcome::New(words) => {
                 self.step.effects.push(Effect::ComputeWords(words));
                 acknowledge(at, &mut self.step);
             }
-            Asked::Known => acknowledge(at, &mut self.step),
-            Asked::Stale { name, spent } => {
+            PairOutcome::Known => acknowledge(at, &mut self.step),
+            PairOutcome::Stale { name, spent } => {
                 self.emit(Event::StaleRequest { name, spent });
                 reject(at, DeliveryIssue::Unauthorized, now_ms, &mut self.step);
             }
-            Asked::Refused => reject(at, DeliveryIssue::Unauthorized, now_ms, &mut self.step),
+            PairOutcome::Refused => reject(at, DeliveryIssue::Unauthorized, now_ms, &mut self.step),
         }
     }
 
@@ -327,7 +328,7 @@ impl Device {
     }
 
     fn receive_revoke(&mut self, at: BlobRef, opened: &OpenedEnvelope, now_ms: u64) {
-        let is_held = match (self.phase, &self.membership) {
+        let was_ever_member = match (self.phase, &self.membership) {
             // Without a group, a Revoke is ignored whoever sent it.
             (Phase::NotJoined | Phase::PendingJoin, _) | (_, None) => {
                 acknowledge(at, &mut self.step);
@@ -335,7 +336,7 @@ impl Device {
             }
             (_, Some(membership)) => membership.has_ever_held(&opened.author),
         };
-        if !is_held {
+        if !was_ever_member {
             reject(at, DeliveryIssue::Unauthorized, now_ms, &mut self.step);
             return;
         }
@@ -346,7 +347,7 @@ impl Device {
     }
 
     /// Whether a join request shares one of its two keys with a member, but not the other.
-    fn is_half_known(&self, body: &PairBody) -> bool {
+    fn matches_only_one_key(&self, body: &PairBody) -> bool {
         self.view().any(|member| {
             (member.keys.noise == body.keys.noise) != (member.keys.signing == body.keys.signing)
         })

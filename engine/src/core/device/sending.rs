@@ -161,7 +161,7 @@ impl Device {
     pub(super) fn store_message(&mut self, row: NewMessage, kind: &BodyKind) {
         match kind {
             BodyKind::GroupName { name, version } if !row.own => {
-                self.take_group_name(name, *version, row.stored_at_ms);
+                self.receive_group_name(name, *version, row.stored_at_ms);
             }
             kind if kind.is_shown() => {
                 self.step.effects.push(Effect::TellMessageStored(row.id));

@@ -60,7 +60,7 @@ impl Outbox {
         // Remove all copies before adding any, because two recipients may swap keys.
         for (old, lane) in moved {
             self.in_flight.retain(|_, flight| flight.recipient != old);
-            self.firsts.retain(|_, first| *first != old);
+            self.admissions.retain(|_, first| *first != old);
             for &sequence in lane.control.iter().chain(&lane.sync) {
                 if let Some(queued) = self.messages.get_mut(&sequence) {
                     queued.copies = queued.copies.saturating_sub(1);

@@ -37,7 +37,7 @@ impl Post {
         for joiner in 1..count {
             post.pair(0, joiner);
             post.rigs[joiner].device.handle_confirm_words();
-            post.settle(joiner);
+            post.run_until_idle(joiner);
         }
         post
     }
@@ -53,7 +53,7 @@ impl Post {
         rig.device
             .handle_join(&token, rig.now_ms)
             .expect("the token is another's");
-        self.settle(joiner);
+        self.run_until_idle(joiner);
         let window = self.rigs[admitter]
             .device
             .pairing()
@@ -64,16 +64,16 @@ impl Post {
         rig.device
             .handle_accept(request, rig.now_ms, &mut rig.rng)
             .expect("the request is open");
-        self.settle(admitter);
+        self.run_until_idle(admitter);
     }
 
     /// Drains a device, and runs the resulting effects on all devices until none is left.
-    pub(crate) fn settle(&mut self, index: usize) {
+    pub(crate) fn run_until_idle(&mut self, index: usize) {
         let mut queue = VecDeque::from([index]);
         while let Some(index) = queue.pop_front() {
             let effects = self.rigs[index].drain();
             for effect in effects {
-                queue.extend(self.carry(index, effect));
+                queue.extend(self.run_effect(index, effect));
             }
         }
     }
@@ -90,7 +90,7 @@ impl Post {
     }
 
     /// Runs one effect, and returns the devices that now need to be drained.
-    fn carry(&mut self, index: usize, effect: Effect) -> Vec<usize> {
+    fn run_effect(&mut self, index: usize, effect: Effect) -> Vec<usize> {
         match effect {
             Effect::Push(push) => {
                 let rig = &mut self.rigs[index];

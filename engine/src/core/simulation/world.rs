@@ -177,7 +177,7 @@ impl World {
     }
 
     /// Stops injecting faults and runs until all devices are idle.
-    pub(super) fn settle(&mut self) {
+    pub(super) fn run_until_idle(&mut self) {
         self.faults = Faults::NONE;
         for index in 0..self.nodes.len() {
             self.connect(index);

@@ -55,7 +55,7 @@ fn a_receipt_for_a_counter_from_before_a_restore_confirms_nothing() {
     let mut post = group(2, &[0, 1]);
     let backup = post.rigs[0].store.clone();
     compose(&mut post.rigs[0]);
-    post.settle(0);
+    post.run_until_idle(0);
     let (checksum, _) = post.rigs[0].store.counted[&1];
     let old = CounterRange {
         first: 1,
@@ -84,7 +84,7 @@ fn a_receipt_for_a_counter_from_before_a_restore_confirms_nothing() {
 fn a_member_that_keeps_missing_a_message_gets_it_a_bounded_number_of_times() {
     let mut post = group(2, &[0, 1]);
     compose(&mut post.rigs[0]);
-    post.settle(0);
+    post.run_until_idle(0);
     for sequence in 0..30 {
         for effect in deliver(&mut post, 1, sequence, &receipt(Vec::new(), u64::MAX)) {
             if let Effect::Push(push) = effect {
@@ -165,7 +165,7 @@ fn a_lost_history_is_offered_again_to_its_recipient_only() {
         .device
         .handle_offer_history(&joiner, &body, 1, START_MS)
         .unwrap();
-    post.settle(0);
+    post.run_until_idle(0);
     assert_eq!(resent_to(&mut post, 1).len(), 0);
     assert!(resent_to(&mut post, 2)[0].starts_with(&body));
 }
@@ -188,7 +188,7 @@ fn edit_first(post: &mut Post) {
 fn an_edit_is_sealed_only_for_the_recipients_of_its_message() {
     let mut post = before_third_joins();
     compose(&mut post.rigs[0]);
-    post.settle(0);
+    post.run_until_idle(0);
     post.pair(0, 2);
     edit_first(&mut post);
     let sealed_for = post.rigs[0]
@@ -207,9 +207,9 @@ fn an_edit_is_sealed_only_for_the_recipients_of_its_message() {
 fn a_missed_edit_from_before_a_member_joined_is_resent_if_it_is_lost() {
     let mut post = before_third_joins();
     compose(&mut post.rigs[0]);
-    post.settle(0);
+    post.run_until_idle(0);
     edit_first(&mut post);
-    post.settle(0);
+    post.run_until_idle(0);
     post.pair(0, 2);
     let member = post.rigs[2].device.keys().signing;
     let rig = &mut post.rigs[0];
@@ -227,7 +227,7 @@ fn a_missed_edit_from_before_a_member_joined_is_resent_if_it_is_lost() {
         },
         START_MS,
     );
-    post.settle(0);
+    post.run_until_idle(0);
     assert_eq!(resent_to(&mut post, 2), [edit]);
 }
 
@@ -241,7 +241,7 @@ fn a_lost_history_notice_is_resent_to_its_author_only() {
         .device
         .handle_passed_on(&joiner, &passed, START_MS)
         .unwrap();
-    post.settle(0);
+    post.run_until_idle(0);
     assert_eq!(resent_to(&mut post, 2).len(), 0);
     assert!(HistoryNotice::of_body(&resent_to(&mut post, 1)[0]).is_some());
 }
@@ -252,9 +252,9 @@ fn resending_begins_with_the_first_message_after_receipts_are_switched_on() {
         let mut post = group(2, &[0, 1]);
         for receipts in [Receipts::Off, second] {
             post.rigs[1].device.handle_receipts(receipts);
-            post.settle(1);
+            post.run_until_idle(1);
             compose(&mut post.rigs[0]);
-            post.settle(0);
+            post.run_until_idle(0);
         }
         upgrade(&mut post, 0);
         assert_eq!(resent_to(&mut post, 1).len(), resent);
@@ -265,7 +265,7 @@ fn resending_begins_with_the_first_message_after_receipts_are_switched_on() {
 fn a_member_that_was_offline_until_its_first_announcement_is_resent_what_it_lost() {
     let mut post = group(2, &[0]);
     compose(&mut post.rigs[0]);
-    post.settle(0);
+    post.run_until_idle(0);
     for _ in 0..=RECEIPT_PROBES_MAX {
         post.rigs[0].advance(RECEIPT_REQUEST_MAX_MS);
     }
@@ -277,7 +277,7 @@ fn a_member_that_was_offline_until_its_first_announcement_is_resent_what_it_lost
 fn receipts_queue_nothing_more_while_resent_copies_wait() {
     let mut post = group(2, &[0, 1]);
     compose(&mut post.rigs[0]);
-    post.settle(0);
+    post.run_until_idle(0);
     for _ in 0..3 {
         assert_eq!(resent_to(&mut post, 1).len(), 1);
     }
@@ -290,14 +290,14 @@ fn a_member_that_missed_the_timer_gets_it_when_it_upgrades_or_writes() {
         .device
         .handle_set_timer(Some(60), START_MS)
         .unwrap();
-    post.settle(0);
+    post.run_until_idle(0);
     upgrade(&mut post, 1);
     assert_eq!(post.rigs[1].device.options().lifetime_s, Some(60));
 
     post.rigs[1].store.roster.conversation.options = Options::default();
     upgrade(&mut post, 1);
     compose(&mut post.rigs[1]);
-    post.settle(1);
+    post.run_until_idle(1);
     assert_eq!(post.rigs[1].device.options().lifetime_s, Some(60));
 }
 
@@ -310,7 +310,7 @@ fn concurrent_timers_converge_and_no_member_can_take_the_last_version() {
             .handle_set_timer(Some(seconds), START_MS)
             .unwrap();
     }
-    post.settle(0);
+    post.run_until_idle(0);
     let timers = |post: &Post| [0, 1].map(|index| post.rigs[index].device.options().lifetime_s);
     assert_eq!(timers(&post), [Some(60); 2]);
 
@@ -370,7 +370,7 @@ fn a_rename_reaches_the_members_unless_the_name_is_taken() {
         Err(ConversationError::NameTaken)
     );
     device.handle_rename("Kitchen", START_MS).unwrap();
-    post.settle(1);
+    post.run_until_idle(1);
     let key = post.rigs[1].device.keys().signing;
     for viewer in [0, 2] {
         assert_eq!(

@@ -37,7 +37,7 @@ fn device_in(status: Status) -> (Post, DeviceSecrets, NoisePublic) {
         Status::NotJoined | Status::PendingJoin => {
             let rig = &mut post.rigs[0];
             rig.device.handle_remove(&id, rig.now_ms).expect("a member");
-            post.settle(0);
+            post.run_until_idle(0);
         }
     }
     if status == Status::PendingJoin {
@@ -131,7 +131,7 @@ fn a_revoke_from_somebody_never_held_is_refused_in_every_group() {
 }
 
 /// Runs a scenario once for each combination of a commit and a crash point around it.
-fn whatever_is_stopped(
+fn for_each_crash_point(
     members: usize,
     begin: impl Fn(&mut Mail),
     check: impl Fn(&Mail, &[DeviceSecrets]),
@@ -146,7 +146,7 @@ fn whatever_is_stopped(
             // A crash before the commit loses the request, so the user makes it a second time.
             for _ in 0..2 {
                 begin(&mut mail);
-                mail.settle();
+                mail.run_until_idle();
             }
             check(&mail, &before);
             if !mail.was_stopped() {
@@ -173,7 +173,7 @@ fn a_group_is_destroyed_whichever_commit_a_device_is_stopped_at() {
         let rig = &mut mail.rigs[1];
         let _ = rig.device.handle_destroy(rig.now_ms);
     };
-    whatever_is_stopped(4, begin, |mail, before| {
+    for_each_crash_point(4, begin, |mail, before| {
         for (rig, before) in mail.rigs.iter().zip(before) {
             assert!(is_wiped(rig, before));
         }
@@ -186,7 +186,7 @@ fn a_leave_and_a_removal_end_well_whichever_commit_a_device_is_stopped_at() {
         let rig = &mut mail.rigs[1];
         let _ = rig.device.handle_leave(rig.now_ms);
     };
-    whatever_is_stopped(3, leave, |mail, before| {
+    for_each_crash_point(3, leave, |mail, before| {
         assert!(is_wiped(&mail.rigs[1], &before[1]));
         for index in [0, 2] {
             assert_eq!(mail.rigs[index].device.members().len(), 1);
@@ -197,7 +197,7 @@ fn a_leave_and_a_removal_end_well_whichever_commit_a_device_is_stopped_at() {
         let rig = &mut mail.rigs[1];
         let _ = rig.device.handle_remove(&target, rig.now_ms);
     };
-    whatever_is_stopped(3, remove, |mail, before| {
+    for_each_crash_point(3, remove, |mail, before| {
         assert!(is_wiped(&mail.rigs[2], &before[2]));
         for index in [0, 1] {
             assert_eq!(mail.rigs[index].device.members().len(), 1);
@@ -276,7 +276,7 @@ fn the_last_member_is_wiped_at_once() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[1];
     rig.device.handle_leave(rig.now_ms).expect("a member");
-    post.settle(1);
+    post.run_until_idle(1);
     let before = post.rigs[0].store.secrets.clone();
     let rig = &mut post.rigs[0];
     rig.device.handle_destroy(rig.now_ms).expect("a member");

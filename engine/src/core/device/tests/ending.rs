@@ -55,13 +55,13 @@ fn a_removed_device_is_wiped_and_keeps_its_history() {
     rig.device
         .handle_send(b"mine".to_vec(), rig.now_ms)
         .expect("a member");
-    post.settle(2);
+    post.run_until_idle(2);
     let target = post.rigs[2].device.me().id;
     let rig = &mut post.rigs[0];
     rig.device
         .handle_remove(&target, rig.now_ms)
         .expect("a member");
-    post.settle(0);
+    post.run_until_idle(0);
     assert_wiped(&post.rigs[2], &before);
     assert_eq!(post.rigs[2].bodies(), vec![b"mine".to_vec()]);
     assert_eq!(
@@ -81,7 +81,7 @@ fn a_wiped_device_can_pair_again() {
     rig.device
         .handle_remove(&target, rig.now_ms)
         .expect("a member");
-    post.settle(0);
+    post.run_until_idle(0);
     post.pair(0, 1);
     assert_eq!(post.rigs[1].device.status(), Status::Member);
 }
@@ -198,7 +198,7 @@ fn the_others_hear_of_a_leave() {
     let mut post = Post::group(3);
     let rig = &mut post.rigs[1];
     rig.device.handle_leave(rig.now_ms).expect("a member");
-    post.settle(1);
+    post.run_until_idle(1);
     assert_eq!(
         last_status(&mut post, 1),
         Some((Status::NotJoined, Some(StatusReason::Left)))
@@ -213,7 +213,7 @@ fn a_sole_member_leaves_at_once() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[1];
     rig.device.handle_leave(rig.now_ms).expect("a member");
-    post.settle(1);
+    post.run_until_idle(1);
     let before = post.rigs[0].store.secrets.clone();
     let rig = &mut post.rigs[0];
     rig.device.handle_leave(rig.now_ms).expect("a member");
@@ -256,7 +256,7 @@ fn destroying_reaches_everybody_and_ends_with_new_identities() {
         .collect();
     let rig = &mut post.rigs[1];
     rig.device.handle_destroy(rig.now_ms).expect("a member");
-    post.settle(1);
+    post.run_until_idle(1);
     for (index, before) in before.iter().enumerate() {
         assert_wiped(&post.rigs[index], before);
         assert_eq!(
@@ -305,7 +305,7 @@ fn a_former_member_may_revoke_and_a_stranger_may_not() {
     rig.device
         .handle_remove(&target, rig.now_ms)
         .expect("a member");
-    post.settle(0);
+    post.run_until_idle(0);
     let stranger = Rig::new(72, "stranger").store.secrets.clone();
     let rig = &mut post.rigs[1];
     let envelope = revoke(&stranger, rig);
@@ -439,7 +439,7 @@ fn a_wish_to_leave_outlives_the_program() {
     rig.device.want_leave(true);
     rig.drain();
     rig.device.handle_destroy(rig.now_ms).expect("a member");
-    post.settle(0);
+    post.run_until_idle(0);
     assert_eq!(post.rigs[0].device.status(), Status::NotJoined);
     assert!(!post.rigs[0].store.wants_leave);
 }
@@ -457,7 +457,7 @@ fn every_reason_against_a_manifest_has_a_code_of_its_own() {
     ];
     let codes: BTreeSet<_> = errors
         .iter()
-        .map(|error| Device::refusal_of(error).code())
+        .map(|error| Device::to_engine_error(error).code())
         .collect();
     assert_eq!(codes.len(), errors.len());
     assert!(!codes.contains("notMember"), "it is one");

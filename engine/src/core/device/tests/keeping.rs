@@ -95,7 +95,7 @@ fn who_joins_later_is_sent_nothing_of_it() {
     for joiner in [1, 2] {
         post.pair(0, joiner);
         post.rigs[joiner].device.handle_confirm_words();
-        post.settle(joiner);
+        post.run_until_idle(joiner);
         let queued = post.rigs[0].store.bodies.values();
         let syncs = queued.filter(|(message, _)| matches!(message.kind, OutboxKind::Sync { .. }));
         assert_eq!(syncs.count(), 0);
@@ -104,7 +104,7 @@ fn who_joins_later_is_sent_nothing_of_it() {
             .device
             .handle_write(text(9 + u8::try_from(joiner).unwrap(), "ours"), rig.now_ms);
         let sent = sent.expect("a member");
-        post.settle(0);
+        post.run_until_idle(0);
         let row = post.rigs[0].store.rows.values().find(|row| row.id == sent);
         assert_eq!(row.expect("stored").recipients.len(), joiner);
     }
@@ -112,7 +112,7 @@ fn who_joins_later_is_sent_nothing_of_it() {
     rig.restart();
     rig.connect();
     rig.advance(OUTBOX_LIFE_MS + SECOND_MS);
-    post.settle(0);
+    post.run_until_idle(0);
     assert_eq!(post.rigs[0].bodies().len(), 4);
     let (nine, ten) = (text(10, "ours"), text(11, "ours"));
     assert_eq!(post.rigs[1].bodies(), [nine, ten.clone()]);
@@ -142,7 +142,7 @@ fn a_newcomer_sees_what_is_written_after_it_was_let_in_even_before_it_heard_of_i
     let rig = &mut post.rigs[0];
     let written = rig.device.handle_write(text(2, "after"), rig.now_ms);
     written.expect("a member");
-    post.settle(0);
+    post.run_until_idle(0);
     assert_eq!(post.rigs[1].bodies(), [text(2, "after")]);
 }
 
@@ -154,7 +154,7 @@ fn nobody_keeps_messages_who_was_ever_in_a_group() {
             |post| {
                 let rig = &mut post.rigs[1];
                 rig.device.handle_leave(rig.now_ms).expect("a member");
-                post.settle(1);
+                post.run_until_idle(1);
             },
             StatusReason::Left,
         ),
@@ -163,7 +163,7 @@ fn nobody_keeps_messages_who_was_ever_in_a_group() {
                 let id = post.rigs[1].device.me().id;
                 let rig = &mut post.rigs[0];
                 rig.device.handle_remove(&id, rig.now_ms).expect("a member");
-                post.settle(0);
+                post.run_until_idle(0);
             },
             StatusReason::Removed,
         ),
@@ -171,7 +171,7 @@ fn nobody_keeps_messages_who_was_ever_in_a_group() {
             |post| {
                 let rig = &mut post.rigs[1];
                 rig.device.handle_destroy(rig.now_ms).expect("a member");
-                post.settle(1);
+                post.run_until_idle(1);
             },
             StatusReason::Destroyed,
         ),
@@ -208,7 +208,7 @@ fn a_device_that_joins_elsewhere_keeps_its_own_to_itself() {
     let mut post = Post::new(2);
     let kept = text(1, "mine");
     keep(&mut post.rigs[1], &kept);
-    post.settle(1);
+    post.run_until_idle(1);
     // The device asks to join and then cancels.
     let token = open_window(&mut post.rigs[0]);
     let rig = &mut post.rigs[1];
@@ -231,14 +231,14 @@ fn a_device_that_joins_elsewhere_keeps_its_own_to_itself() {
     // The device asks again and is admitted.
     post.pair(0, 1);
     post.rigs[1].device.handle_confirm_words();
-    post.settle(1);
+    post.run_until_idle(1);
     assert_eq!(post.rigs[1].device.status(), Status::Member);
     assert_eq!(post.rigs[1].bodies(), [kept, b"still alone".to_vec()]);
     assert_eq!(post.rigs[0].bodies(), Vec::<Vec<u8>>::new());
     let rig = &mut post.rigs[1];
     let written = rig.device.handle_write(text(3, "ours"), rig.now_ms);
     written.expect("a member");
-    post.settle(1);
+    post.run_until_idle(1);
     assert_eq!(post.rigs[0].bodies(), [text(3, "ours")]);
 }
 

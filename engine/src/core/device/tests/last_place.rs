@@ -6,7 +6,7 @@ use sealpost_protocol::key::DeviceSecrets;
 use sealpost_protocol::limit::GROUP_MEMBERS_MAX;
 use sealpost_protocol::manifest::SignedManifest;
 
-use super::pairing::{ask, open_window, say_same, stranger};
+use super::pairing::{ask, confirm_words, open_window, stranger};
 use crate::core::event::{AdmissionDropped, Event};
 use crate::core::rig::{Post, Rig, SECOND_MS, Store, pushes};
 use crate::core::status::{Status, StatusReason};
@@ -22,7 +22,7 @@ fn fill(post: &mut Post, count: usize) {
         rig.device
             .handle_accept(request, rig.now_ms, &mut rig.rng)
             .expect("room");
-        post.settle(0);
+        post.run_until_idle(0);
     }
 }
 
@@ -53,7 +53,7 @@ impl LastPlace {
             rig.device
                 .handle_join(&token, rig.now_ms)
                 .expect("another's token");
-            post.settle(joiner);
+            post.run_until_idle(joiner);
         }
         let pending = [2, 3].map(|joiner: usize| post.rigs[joiner].store.clone());
         // Each admitter lets one in before it hears of the other.
@@ -71,7 +71,7 @@ impl LastPlace {
                 let rig = &mut post.rigs[index];
                 rig.now_ms += 60 * SECOND_MS;
                 rig.device.handle_wakeup(rig.now_ms, &mut rig.rng);
-                post.settle(index);
+                post.run_until_idle(index);
             }
         }
         let told: Vec<usize> = [0, 1]
@@ -197,7 +197,7 @@ fn hear(place: &LastPlace, order: Order, is_confirmed: bool, seed: u64) -> (Rig,
     rig.now_ms = place.post.rigs[0].now_ms;
     rig.connect();
     if is_confirmed {
-        say_same(&mut rig);
+        confirm_words(&mut rig);
         rig.drain();
     }
     let [anchor, merge] = place.manifests();
@@ -270,14 +270,14 @@ fn whoever_lost_the_last_place_is_told_so_once_and_can_pair_again() {
         rig.device
             .handle_remove(&leaver, rig.now_ms)
             .expect("it may");
-        post.settle(0);
+        post.run_until_idle(0);
         post.pair(0, place.lost);
         assert_eq!(post.rigs[place.lost].device.status(), Status::Member);
         // Leave again, so that the next case starts without this device in the group.
-        say_same(&mut post.rigs[place.lost]);
-        post.settle(place.lost);
+        confirm_words(&mut post.rigs[place.lost]);
+        post.run_until_idle(place.lost);
         let rig = &mut post.rigs[place.lost];
         rig.device.handle_leave(rig.now_ms).expect("it may");
-        post.settle(place.lost);
+        post.run_until_idle(place.lost);
     }
 }

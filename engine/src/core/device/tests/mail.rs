@@ -111,7 +111,7 @@ impl Mail {
     }
 
     /// Runs pushes and deliveries until none is left.
-    pub(super) fn settle(&mut self) {
+    pub(super) fn run_until_idle(&mut self) {
         for index in 0..self.rigs.len() {
             self.step(index);
         }

@@ -29,7 +29,7 @@ fn names(post: &Post) -> Vec<Option<&str>> {
 fn a_name_goes_to_everybody_and_to_each_newcomer_and_is_no_row() {
     let mut post = Post::group(2);
     rename(&mut post.rigs[0], "Home");
-    post.settle(0);
+    post.run_until_idle(0);
     assert_eq!(names(&post), [Some("Home"); 2]);
     let third = add(&mut post, 60);
     // The admitter is not the device that set the name.
@@ -51,11 +51,11 @@ fn names_given_at_the_same_time_end_as_the_same_one_everywhere() {
     rename(&mut post.rigs[1], "Away");
     rename(&mut post.rigs[2], "Boat");
     for index in [2, 0, 1] {
-        post.settle(index);
+        post.run_until_idle(index);
     }
     assert_eq!(names(&post), [Some("Home"); 3], "the greater text");
     rename(&mut post.rigs[1], "Away");
-    post.settle(1);
+    post.run_until_idle(1);
     assert_eq!(
         names(&post),
         [Some("Away"); 3],
@@ -71,7 +71,7 @@ fn names_given_at_the_same_time_end_as_the_same_one_everywhere() {
 fn a_newcomer_hears_the_name_that_its_admitter_has_not_heard_of() {
     let mut post = Post::group(3);
     rename(&mut post.rigs[0], "Home");
-    post.settle(0);
+    post.run_until_idle(0);
     // Device 1 hasn't pushed the new name yet when device 0 starts to admit a device.
     rename(&mut post.rigs[1], "Away");
     let fourth = add(&mut post, 61);
@@ -90,7 +90,7 @@ fn a_name_from_before_gives_way_to_that_of_the_group() {
     // The name is kept after leaving, and is reused for the next group that this device creates.
     let rig = &mut post.rigs[1];
     rig.device.handle_leave(rig.now_ms).expect("a member");
-    post.settle(1);
+    post.run_until_idle(1);
     assert_eq!(names(&post), [Some("Alpha"); 2]);
     let third = add(&mut post, 62);
     rename(&mut post.rigs[third], "Zoo");
@@ -113,7 +113,7 @@ fn nothing_visible_is_no_name_and_a_name_is_cleaned_once_for_memory_and_store() 
         let body = AppMessage::new(kind, &mut rig.rng).encode();
         rig.device.handle_send(body, rig.now_ms).expect("a member");
         post.take_events(1);
-        post.settle(0);
+        post.run_until_idle(0);
         let told = post.take_events(1);
         let is_told = told
             .iter()
@@ -140,7 +140,7 @@ fn nothing_visible_is_no_name_and_a_name_is_cleaned_once_for_memory_and_store() 
 fn the_same_name_again_is_not_sent() {
     let mut post = Post::group(2);
     rename(&mut post.rigs[0], "Home");
-    post.settle(0);
+    post.run_until_idle(0);
     rename(&mut post.rigs[1], " Home ");
     let step = post.rigs[1].take_step();
     assert!(

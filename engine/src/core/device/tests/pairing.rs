@@ -74,7 +74,7 @@ pub(super) fn ask(
 }
 
 /// Supplies the pairing words for the device's join and confirms them.
-pub(super) fn say_same(rig: &mut Rig) {
+pub(super) fn confirm_words(rig: &mut Rig) {
     for number in 1..9 {
         rig.device.handle_words(WordsTarget::Join(number), words());
     }
@@ -153,8 +153,8 @@ fn a_joiner_holds_its_messages_until_the_words_are_confirmed() {
     rig.device.handle_confirm_words();
     assert!(pushes(&rig.drain()).is_empty(), "nobody has seen words yet");
     assert!(rig.store.join.as_ref().is_some_and(|join| !join.confirmed));
-    say_same(rig);
-    post.settle(1);
+    confirm_words(rig);
+    post.run_until_idle(1);
     assert_eq!(post.rigs[0].bodies(), vec![b"held".to_vec()]);
     assert!(post.rigs[1].store.join.is_none());
     assert!(post.rigs[1].device.pairing().join.is_none());
@@ -168,8 +168,8 @@ fn words_confirmed_before_the_admission_hold_nothing() {
     rig.device
         .handle_join(&token, rig.now_ms)
         .expect("another's token");
-    say_same(rig);
-    post.settle(1);
+    confirm_words(rig);
+    post.run_until_idle(1);
     assert!(
         post.rigs[1]
             .store
@@ -182,7 +182,7 @@ fn words_confirmed_before_the_admission_hold_nothing() {
     rig.device
         .handle_accept(window.requests[0].id, rig.now_ms, &mut rig.rng)
         .expect("open");
-    post.settle(0);
+    post.run_until_idle(0);
     assert!(post.rigs[1].store.join.is_none());
     let rig = &mut post.rigs[1];
     rig.device
@@ -202,7 +202,7 @@ fn refused_words_cancel_a_join_or_leave_the_group() {
     rig.device
         .handle_refuse_words(rig.now_ms, &mut rig.rng)
         .expect("it may");
-    post.settle(1);
+    post.run_until_idle(1);
     let rig = &mut post.rigs[1];
     assert_eq!(rig.device.status(), Status::NotJoined);
     assert!(rig.store.entries.is_empty() && rig.store.join.is_none());
@@ -211,7 +211,7 @@ fn refused_words_cancel_a_join_or_leave_the_group() {
     rig.device
         .handle_refuse_words(rig.now_ms, &mut rig.rng)
         .expect("it may");
-    post.settle(1);
+    post.run_until_idle(1);
     assert_eq!(post.rigs[1].device.status(), Status::NotJoined);
     assert!(post.rigs[0].device.members().is_empty());
 }
@@ -650,7 +650,7 @@ fn a_third_device_greets_the_members_it_did_not_meet() {
     rig.device
         .handle_send(b"hi".to_vec(), rig.now_ms)
         .expect("a member");
-    post.settle(2);
+    post.run_until_idle(2);
     for index in 0..2 {
         assert_eq!(post.rigs[index].bodies(), vec![b"hi".to_vec()]);
     }

@@ -62,7 +62,7 @@ pub(super) fn asking() -> (Post, PairingToken) {
     rig.device
         .handle_join(&token, rig.now_ms)
         .expect("another's token");
-    post.settle(1);
+    post.run_until_idle(1);
     (post, token)
 }
 
@@ -73,7 +73,7 @@ pub(super) fn accept_first(post: &mut Post, admitter: usize) {
     rig.device
         .handle_accept(request, rig.now_ms, &mut rig.rng)
         .expect("the request is open");
-    post.settle(admitter);
+    post.run_until_idle(admitter);
 }
 
 fn stale_requests(effects: &[Effect]) -> Vec<Spent> {
@@ -298,7 +298,7 @@ fn a_second_joiner_with_the_same_code_is_not_let_in() {
     rig.device
         .handle_join(&token, rig.now_ms)
         .expect("another's token");
-    post.settle(2);
+    post.run_until_idle(2);
     let requests = post.rigs[0].device.pairing().window.expect("open").requests;
     assert_eq!(requests.len(), 2, "both may ask");
     // Accepting the first request closes the window and discards the second.
@@ -334,7 +334,7 @@ fn asked_of_two_admitters() -> Post {
         rig.device
             .handle_join(&token, rig.now_ms)
             .expect("another's token");
-        post.settle(2);
+        post.run_until_idle(2);
     }
     post
 }
@@ -355,7 +355,7 @@ fn of_two_admitters_the_one_whose_code_was_used_last_lets_it_in() {
     rig.device
         .handle_send(b"hi".to_vec(), rig.now_ms)
         .expect("a member");
-    post.settle(2);
+    post.run_until_idle(2);
     for index in 0..2 {
         assert_eq!(post.rigs[index].bodies(), vec![b"hi".to_vec()]);
     }
@@ -377,7 +377,7 @@ fn two_admitters_at_once_end_with_one_list() {
             let rig = &mut post.rigs[index];
             rig.now_ms += 60 * SECOND_MS;
             rig.device.handle_wakeup(rig.now_ms, &mut rig.rng);
-            post.settle(index);
+            post.run_until_idle(index);
         }
     }
     assert_eq!(post.rigs[2].device.status(), Status::Member);

@@ -14,7 +14,7 @@ fn closed_invitation_is_reported_and_remembered_across_a_restart() {
     let (mut post, _) = asking();
     assert_eq!(post.rigs[1].device.join_refusal(), None);
     post.rigs[0].device.handle_cancel_pairing();
-    post.settle(0);
+    post.run_until_idle(0);
     post.rigs[1].restart();
     let refusal = post.rigs[1].device.join_refusal();
     assert_eq!(refusal, Some(RefusalReason::Closed));
@@ -25,7 +25,7 @@ fn dismissed_request_is_reported_as_declined() {
     let (mut post, _) = asking();
     let inviter = &mut post.rigs[0].device;
     inviter.handle_dismiss(inviter.pairing().window.unwrap().requests[0].id);
-    post.settle(0);
+    post.run_until_idle(0);
     let refusal = post.rigs[1].device.join_refusal();
     assert_eq!(refusal, Some(RefusalReason::Declined));
 }
@@ -36,7 +36,7 @@ fn used_invitation_is_reported_to_a_later_joiner() {
     accept_first(&mut post, 0);
     let late = &mut post.rigs[2];
     late.device.handle_join(&token, late.now_ms).unwrap();
-    post.settle(2);
+    post.run_until_idle(2);
     let refusal = post.rigs[2].device.join_refusal();
     assert_eq!(refusal, Some(RefusalReason::Used));
 }

@@ -60,18 +60,18 @@ impl Scene {
         for side in [ADMITTER, JOINER] {
             scene.connect(side);
         }
-        scene.settle();
+        scene.run_until_idle();
         scene
     }
 
     /// Performs a user action on one device, and runs until both devices are idle.
-    fn act(&mut self, side: usize, deed: impl FnOnce(&mut Rig)) {
-        deed(&mut self.rigs[side]);
+    fn act(&mut self, side: usize, action: impl FnOnce(&mut Rig)) {
+        action(&mut self.rigs[side]);
         self.waiting.push(side);
-        self.settle();
+        self.run_until_idle();
     }
 
-    fn settle(&mut self) {
+    fn run_until_idle(&mut self) {
         while let Some(side) = self.waiting.pop() {
             self.commit(side);
         }
@@ -96,9 +96,9 @@ impl Scene {
             Some(Crash::After) => self.restart(side),
             Some(Crash::Other) => {
                 self.restart(1 - side);
-                self.carry(side, step.effects);
+                self.run_effects(side, step.effects);
             }
-            _ => self.carry(side, step.effects),
+            _ => self.run_effects(side, step.effects),
         }
     }
 
@@ -110,14 +110,14 @@ impl Scene {
             self.rigs[side].device.pairing().window.is_none(),
             "a window is memory only"
         );
-        self.carry(side, effects);
+        self.run_effects(side, effects);
         self.connect(side);
     }
 
     /// Opens a session: everything that waits is delivered again.
     fn connect(&mut self, side: usize) {
         let effects = self.rigs[side].connect();
-        self.carry(side, effects);
+        self.run_effects(side, effects);
         let rig = &mut self.rigs[side];
         let inbox = self.inboxes.entry(rig.noise()).or_default();
         for (blob, envelope) in inbox.iter() {
@@ -127,7 +127,7 @@ impl Scene {
         self.waiting.push(side);
     }
 
-    fn carry(&mut self, side: usize, effects: Vec<Effect>) {
+    fn run_effects(&mut self, side: usize, effects: Vec<Effect>) {
         for effect in effects {
             let rig = &mut self.rigs[side];
             match effect {
@@ -205,7 +205,7 @@ impl Scene {
         panic!("the two never met");
     }
 
-    fn say_same(&mut self) {
+    fn confirm_words(&mut self) {
         while self.rigs[JOINER].device.pairing().join.is_some() {
             self.act(JOINER, |rig| rig.device.handle_confirm_words());
         }
@@ -249,7 +249,7 @@ impl Scene {
 fn run(plan: &[(usize, Crash)]) -> (usize, usize) {
     let mut scene = Scene::new(plan.iter().copied().collect());
     let windows = scene.pair();
-    scene.say_same();
+    scene.confirm_words();
     let commits = scene.commits;
     scene.plan.clear();
     scene.check();
@@ -346,7 +346,7 @@ fn an_admitter_that_ends_before_its_acceptance_is_written_has_admitted_nobody() 
     assert_eq!(joiner.device.status(), Status::PendingJoin, "and it waits");
     // The joiner's user scans a new code.
     assert_eq!(scene.pair(), 1);
-    scene.say_same();
+    scene.confirm_words();
     scene.check();
 }
 
@@ -357,7 +357,7 @@ fn an_admitter_that_ends_after_its_acceptance_is_written_has_admitted() {
     scene.stop_at_crash();
     // After the restart, the outbox has sent the manifest without any user action.
     assert!(scene.is_paired());
-    scene.say_same();
+    scene.confirm_words();
     scene.check();
 }
 
@@ -368,7 +368,7 @@ fn a_joiner_that_ends_before_it_stored_the_manifest_gets_it_again() {
         let mut scene = Scene::new(BTreeMap::from([(entering, crash)]));
         scene.stop_at_crash();
         assert!(scene.is_paired(), "{crash:?}");
-        scene.say_same();
+        scene.confirm_words();
         scene.check();
     }
 }

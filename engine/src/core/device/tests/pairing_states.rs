@@ -4,7 +4,7 @@ use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::limit::SEQUENCE_MAX;
 use sealpost_protocol::pairing_words::compare_code;
 
-use super::pairing::{ask, open_window, say_same, stranger};
+use super::pairing::{ask, confirm_words, open_window, stranger};
 use crate::core::device::{Device, Settings};
 use crate::core::error::{EngineError, StorageFault};
 use crate::core::event::{Event, JoinProgress, JoinRequestId};
@@ -72,7 +72,7 @@ fn a_joiner_in_the_group_waits_for_the_words_alone() {
     let rig = &mut post.rigs[1];
     rig.restart();
     assert_eq!(progress(rig), Some(JoinProgress::Admitted));
-    say_same(rig);
+    confirm_words(rig);
     rig.drain();
     assert_eq!(progress(rig), None);
 }
@@ -153,7 +153,7 @@ fn a_join_can_be_cancelled_at_any_time() {
     let stored = PushOutcome::Stored;
     rig.device
         .handle_push_outcome(push, stored, rig.now_ms, &mut rig.rng);
-    say_same(rig);
+    confirm_words(rig);
     rig.drain();
     cancel(rig);
     // If the admitter accepts anyway, the device rejects the manifest.
@@ -205,9 +205,9 @@ fn a_cancelled_join_leaves_keys_that_nobody_asks_with_again() {
         rig.device
             .handle_join(&token, rig.now_ms)
             .expect("another's token");
-        post.settle(2);
+        post.run_until_idle(2);
         give_up(&mut post.rigs[2]);
-        post.settle(2);
+        post.run_until_idle(2);
         assert_ne!(post.rigs[2].device.keys(), before);
         assert_eq!(
             post.rigs[2].store.secrets.keys(),
@@ -218,13 +218,13 @@ fn a_cancelled_join_leaves_keys_that_nobody_asks_with_again() {
         rig.device
             .handle_accept(request, rig.now_ms, &mut rig.rng)
             .expect("open");
-        post.settle(0);
+        post.run_until_idle(0);
         let ghost = before.signing.member_id();
         let rig = &mut post.rigs[0];
         rig.device
             .handle_remove(&ghost, rig.now_ms)
             .expect("it may");
-        post.settle(0);
+        post.run_until_idle(0);
         assert_eq!(post.rigs[2].device.status(), Status::NotJoined);
         post.pair(0, 2);
         assert_eq!(post.rigs[2].device.status(), Status::Member);

@@ -23,7 +23,7 @@ pub(super) fn group(count: usize, upgraded: &[usize]) -> Post {
 
 pub(super) fn upgrade(post: &mut Post, index: usize) {
     post.rigs[index].upgrade();
-    post.settle(index);
+    post.run_until_idle(index);
 }
 
 fn name(text: &str) -> DeviceName {
@@ -106,7 +106,7 @@ fn a_newcomer_exchanges_announcements_with_every_member() {
     for joiner in [1, 2] {
         post.pair(0, joiner);
         post.rigs[joiner].device.handle_confirm_words();
-        post.settle(joiner);
+        post.run_until_idle(joiner);
     }
     assert!(
         post.rigs
@@ -125,7 +125,7 @@ fn a_manifest_that_swaps_names_changes_none_and_is_recorded_once() {
         .device
         .handle_send(b"text".to_vec(), START_MS)
         .unwrap();
-    post.settle(1);
+    post.run_until_idle(1);
     assert_eq!(
         seen_by(&post, 2, 1).1,
         "device 2",
@@ -160,7 +160,7 @@ fn a_manifest_that_replaces_a_key_diverts_neither_texts_nor_the_removal() {
     rig.device
         .handle_send(b"text".to_vec(), rig.now_ms)
         .unwrap();
-    post.settle(1);
+    post.run_until_idle(1);
     assert_eq!(post.rigs[2].bodies(), [b"text"]);
     let rig = &mut post.rigs[1];
     rig.device.handle_remove(&victim, rig.now_ms).unwrap();

@@ -30,7 +30,7 @@ fn members_get_a_token_that_adds_keys_and_a_removal_replaces_it() {
     post.rigs[0]
         .device
         .handle_access_token(RELAY, AccessToken::from_bytes([1; 32]));
-    post.settle(0);
+    post.run_until_idle(0);
     post.rigs[1].upgrade();
     let first = member_tokens(&post.rigs[0], RELAY);
     assert_eq!(first.len(), 1);
@@ -40,7 +40,7 @@ fn members_get_a_token_that_adds_keys_and_a_removal_replaces_it() {
     assert_eq!(*token, first[0]);
 
     remove_last(&mut post, 1);
-    post.settle(1);
+    post.run_until_idle(1);
     let second = member_tokens(&post.rigs[0], RELAY);
     assert_ne!(second, first);
     assert_eq!(member_tokens(&post.rigs[1], RELAY), second);
@@ -67,7 +67,7 @@ fn a_removal_revokes_only_that_members_delivery_token() {
     };
     assert!(tokens(&post).contains(&staying) && tokens(&post).contains(&removed));
     remove_last(&mut post, 1);
-    post.settle(1);
+    post.run_until_idle(1);
     assert_eq!(tokens(&post), [staying]);
 }
 
@@ -98,7 +98,7 @@ fn a_rejected_removal_is_reported_until_the_relay_takes_it() {
         (true, Some(Rejection::ByteQuota))
     );
     rig.now_ms += 2 * SECOND_MS;
-    post.settle(0);
+    post.run_until_idle(0);
     assert_eq!(post.rigs[0].device.relay_state(), RelayState::default());
 }
 
@@ -108,12 +108,12 @@ fn a_holder_that_leaves_keeps_the_member_token_valid() {
     post.rigs[0]
         .device
         .handle_access_token(RELAY, AccessToken::from_bytes([1; 32]));
-    post.settle(0);
+    post.run_until_idle(0);
     let token = member_tokens(&post.rigs[0], RELAY);
     let rig = &mut post.rigs[0];
     rig.device.handle_leave(rig.now_ms).unwrap();
     assert_eq!(member_tokens(rig, RELAY), []);
-    post.settle(0);
+    post.run_until_idle(0);
     assert_eq!(member_tokens(&post.rigs[1], RELAY), token);
     let rig = &mut post.rigs[0];
     assert!(

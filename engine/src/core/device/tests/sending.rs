@@ -85,7 +85,7 @@ fn the_largest_body_and_an_empty_one_arrive() {
         rig.device
             .handle_send(body.clone(), rig.now_ms)
             .expect("within the limit");
-        post.settle(0);
+        post.run_until_idle(0);
         assert_eq!(post.rigs[1].bodies().last(), Some(&body));
     }
 }
@@ -327,7 +327,7 @@ fn an_app_id_is_stored_once_per_author() {
             .handle_send(body.clone(), rig.now_ms)
             .expect("a member");
     }
-    post.settle(0);
+    post.run_until_idle(0);
     for rig in &post.rigs {
         assert_eq!(rig.bodies(), vec![text.clone()]);
     }
@@ -354,7 +354,7 @@ fn without_other_members_a_message_is_kept_and_nothing_is_queued() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[1];
     rig.device.handle_leave(rig.now_ms).expect("a member");
-    post.settle(1);
+    post.run_until_idle(1);
     let rig = &mut post.rigs[0];
     rig.device
         .handle_send(b"note to self".to_vec(), rig.now_ms)

@@ -26,7 +26,7 @@ fn torn() -> Post {
         .expect("a member");
     post.pair(1, 3);
     post.rigs[3].device.handle_confirm_words();
-    post.settle(3);
+    post.run_until_idle(3);
     post
 }
 
@@ -43,7 +43,7 @@ fn pass(post: &mut Post, ms: u64) {
                 .is_some_and(|due| due <= rig.now_ms)
             {
                 rig.device.handle_wakeup(rig.now_ms, &mut rig.rng);
-                post.settle(index);
+                post.run_until_idle(index);
             }
         }
     }
