@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn only_who_was_away_for_longer_than_a_relay_keeps_anything_is_told_and_once() {
+    fn absence_beyond_the_relay_ttl_is_reported_once() {
         let mut absence = Absence::default();
         let first = begin(&mut absence, START);
         assert!(first.should_save && first.since_ms.is_none());
@@ -153,14 +153,14 @@ mod tests {
     }
 
     #[test]
-    fn a_session_that_stays_is_written_once_an_hour_and_is_no_absence() {
+    fn long_session_is_saved_hourly_and_reports_no_absence() {
         let mut absence = Absence::default();
         absence.begin();
         assert_eq!(stay(&mut absence, START, 60 * 24 * 40 - 1), 24 * 40);
     }
 
     #[test]
-    fn a_clock_that_was_behind_and_is_put_right_is_no_absence() {
+    fn correcting_a_clock_that_was_behind_reports_no_absence() {
         // The clock is corrected either before or after the wrong time is saved, which takes an
         // hour.
         for minutes in [5, 59, 60, 200] {
@@ -178,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn an_absence_is_told_though_the_clock_was_behind_at_first() {
+    fn absence_is_reported_even_if_the_clock_was_behind_at_first() {
         for minutes in [0, 5, 200] {
             let mut absence = Absence::restore(Some(START));
             begin(&mut absence, START - 6 * YEAR);
@@ -194,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn a_sleep_of_weeks_with_a_session_up_is_an_absence_for_the_next_session() {
+    fn long_sleep_is_reported_as_an_absence_by_the_next_session() {
         let mut absence = Absence::default();
         begin(&mut absence, START);
         let awake = START + 2 * limit::RELAY_LIFE_MS_MAX;
@@ -205,7 +205,7 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_that_is_set_ahead_under_a_session_that_stays_is_no_absence() {
+    fn clock_set_ahead_during_a_session_reports_no_absence() {
         let mut absence = Absence::default();
         begin(&mut absence, START);
         let ahead = START + 6 * YEAR;
@@ -219,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_that_is_set_ahead_and_back_within_the_hour_is_as_if_it_had_not_been() {
+    fn clock_jump_that_is_undone_within_an_hour_is_ignored() {
         let mut absence = Absence::default();
         begin(&mut absence, START);
         stay(&mut absence, START + 6 * YEAR, 30);
@@ -231,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_that_was_set_back_counts_from_there_after_an_hour() {
+    fn clock_set_back_becomes_the_baseline_after_an_hour() {
         let mut absence = Absence::restore(Some(START));
         let earlier = START - limit::RELAY_LIFE_MS_MAX;
         assert_eq!(begin(&mut absence, earlier), AbsenceCheck::default());

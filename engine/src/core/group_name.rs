@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn the_greater_version_goes_first_and_then_the_greater_text() {
+    fn names_are_ordered_by_version_and_then_by_text() {
         assert!(name(2, "a") > name(1, "z"));
         assert!(name(2, "b") > name(2, "a"));
         assert_eq!(
@@ -79,7 +79,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_that_is_given_goes_before_every_name_that_was_known() {
+    fn new_name_outranks_the_known_one() {
         let first = GroupName::given("Home", None).expect("a good name");
         assert_eq!(first.version, 1);
         let second = GroupName::given("A", Some(&first)).expect("a good name");
@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn what_nobody_can_see_or_count_is_passed_over() {
+    fn blank_or_overlong_name_or_excessive_version_is_ignored() {
         assert_eq!(GroupName::received("\u{200b}", 1), None);
         assert_eq!(
             GroupName::received(&"n".repeat(GROUP_NAME_BYTES_MAX + 1), 1),
@@ -117,7 +117,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn whoever_has_seen_the_same_names_shows_the_same_one(
+        fn winning_name_does_not_depend_on_arrival_order(
             given in vec((0_u64..4, "[a-c]{1,2}"), 1..8),
             turn in any::<usize>(),
         ) {

@@ -145,7 +145,7 @@ mod tests {
     use crate::core::step::SessionId;
 
     #[test]
-    fn a_marker_is_read_back_from_its_body_and_from_no_other() {
+    fn marker_round_trips_and_other_bodies_are_not_markers() {
         let marker = RunMarker::from_bytes([7; 16]);
         let body = marker.to_body();
         assert!(RunMarker::of_body(&body) == Some(marker));
@@ -165,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn a_strange_run_is_met_once_and_answered_once() {
+    fn unknown_marker_is_reported_and_answered_once() {
         let [own, earlier, unknown] = markers();
         let mut runs = OwnRuns::new(own, BTreeSet::from([earlier]), 4);
         assert!(runs.check_marker(own, 5) && runs.check_marker(earlier, 4));
@@ -177,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn an_earlier_run_that_counts_on_is_a_copy_and_one_that_comes_late_is_not() {
+    fn earlier_marker_reveals_a_copy_only_above_the_startup_sequence() {
         let [own, earlier, _] = markers();
         // The other instance's clock may be behind, so its sequence numbers can be far below this
         // run's and still above the last one in the store.
@@ -196,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn a_marker_of_another_run_under_the_same_number_displaces_none() {
+    fn other_marker_with_the_same_sequence_does_not_replace_the_held_one() {
         let [own, earlier, _] = markers();
         let mut runs = OwnRuns::new(own, BTreeSet::from([earlier]), 9);
         runs.sent(10);

@@ -45,7 +45,7 @@ fn fixture() -> &'static (Store, Vec<Vec<u8>>) {
 }
 
 #[test]
-fn a_record_is_kept_for_the_window_after_the_later_of_both_times() {
+fn dedup_record_lasts_one_replay_window_from_the_later_timestamp() {
     assert_eq!(keep_until_ms(5, 3), 5 + REPLAY_WINDOW_MS);
     assert_eq!(keep_until_ms(3, 5), 5 + REPLAY_WINDOW_MS);
     assert_eq!(keep_until_ms(3, u64::MAX), u64::MAX, "never overflows");

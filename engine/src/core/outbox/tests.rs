@@ -57,7 +57,7 @@ fn finish(outbox: &mut Outbox, push: PushId, outcome: PushOutcome, now_ms: u64) 
 }
 
 #[test]
-fn one_push_per_recipient_is_unanswered() {
+fn at_most_one_push_per_recipient_is_in_flight() {
     let to = recipients(1);
     let (mut outbox, mut step) = (Outbox::default(), Step::default());
     for sequence in 1..=3 {
@@ -74,7 +74,7 @@ fn one_push_per_recipient_is_unanswered() {
 }
 
 #[test]
-fn thirty_two_pushes_are_unanswered_in_all() {
+fn at_most_32_pushes_are_in_flight() {
     let to = recipients(timing::PUSHES_IN_FLIGHT_MAX + 3);
     let (mut outbox, mut step) = (Outbox::default(), Step::default());
     add(&mut outbox, 1, sync(0), &to, &mut step);
@@ -90,7 +90,7 @@ fn thirty_two_pushes_are_unanswered_in_all() {
 }
 
 #[test]
-fn the_delay_doubles_from_one_second_to_five_minutes_within_a_fifth() {
+fn backoff_doubles_from_one_second_to_five_minutes_with_jitter() {
     let to = recipients(1);
     let (mut outbox, mut step) = (Outbox::default(), Step::default());
     add(&mut outbox, 1, OutboxKind::Pair, &to, &mut step);
@@ -191,7 +191,7 @@ fn copies_that_wait_for_the_connection_are_tried_together() {
 }
 
 #[test]
-fn a_clock_set_back_stops_nothing() {
+fn clock_set_back_does_not_delay_retries() {
     let to = recipients(1);
     let (mut outbox, mut step) = (Outbox::default(), Step::default());
     add(&mut outbox, 1, sync(0), &to, &mut step);
@@ -211,7 +211,7 @@ fn a_clock_set_back_stops_nothing() {
 }
 
 #[test]
-fn held_sync_copies_are_passed_by_control_copies_only() {
+fn only_control_copies_overtake_held_sync_copies() {
     let to = recipients(1);
     let (mut outbox, mut step) = (Outbox::default(), Step::default());
     add(&mut outbox, 1, sync(0), &to, &mut step);
@@ -272,7 +272,7 @@ fn a_copy_in_flight_outlives_its_expiry_until_the_answer() {
 }
 
 #[test]
-fn a_copy_withdrawn_too_late_is_on_the_relay_all_the_same() {
+fn copy_withdrawn_in_flight_is_marked_on_relay_when_acked() {
     let to = recipients(1);
     let (mut outbox, mut step) = (Outbox::default(), Step::default());
     add(&mut outbox, 1, sync(0), &to, &mut step);
@@ -344,7 +344,7 @@ fn no_manifest_overtakes_the_admission_of_an_earlier_newcomer() {
 }
 
 #[test]
-fn rows_that_do_not_fit_together_are_left_out() {
+fn restore_skips_orphaned_rows() {
     let to = recipients(1);
     let outbox = Outbox::restore(
         &AUTHOR,

@@ -7,7 +7,7 @@ use crate::core::rig::{Post, Rig, issues};
 use crate::core::timing::SWEEP_INTERVAL_MS;
 
 #[test]
-fn who_was_away_for_too_long_is_told_since_when_once_and_over_a_restart() {
+fn long_absence_is_reported_once_across_restarts() {
     for (away_ms, is_too_long) in [(RELAY_LIFE_MS_MAX, false), (RELAY_LIFE_MS_MAX + 1, true)] {
         let mut post = Post::group(2);
         let rig = &mut post.rigs[1];
@@ -28,7 +28,7 @@ fn who_was_away_for_too_long_is_told_since_when_once_and_over_a_restart() {
 }
 
 #[test]
-fn nobody_is_away_from_a_group_that_is_over_or_not_begun() {
+fn no_absence_is_reported_without_a_group() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[1];
     rig.connect();
@@ -57,7 +57,7 @@ fn stay(rig: &mut Rig, ms: u64) -> Vec<DeliveryIssue> {
 }
 
 #[test]
-fn a_clock_that_was_behind_and_is_put_right_under_a_session_is_no_absence() {
+fn clock_corrected_during_a_session_reports_no_absence() {
     for hours in [0, 3] {
         let mut post = Post::group(2);
         let rig = &mut post.rigs[1];
@@ -82,7 +82,7 @@ fn a_clock_that_was_behind_and_is_put_right_under_a_session_is_no_absence() {
 }
 
 #[test]
-fn a_clock_that_is_set_ahead_and_back_under_a_session_is_no_absence() {
+fn clock_set_ahead_and_back_during_a_session_reports_no_absence() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[1];
     rig.connect();
@@ -99,7 +99,7 @@ fn a_clock_that_is_set_ahead_and_back_under_a_session_is_no_absence() {
 }
 
 #[test]
-fn who_slept_for_weeks_with_a_session_up_is_told_by_the_next_one() {
+fn sleep_beyond_the_relay_ttl_is_reported_on_reconnect() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[1];
     rig.connect();

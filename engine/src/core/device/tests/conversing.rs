@@ -122,7 +122,7 @@ fn before_third_joins() -> Post {
 }
 
 #[test]
-fn of_what_was_sent_before_it_joined_a_member_gets_only_the_deletions() {
+fn only_deletions_are_resent_from_before_a_member_joined() {
     let mut post = before_third_joins();
     let rig = &mut post.rigs[0];
     compose(rig);

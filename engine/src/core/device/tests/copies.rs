@@ -84,7 +84,7 @@ fn another_message_under_a_used_id_is_an_issue_and_not_a_duplicate() {
 }
 
 #[test]
-fn what_is_sent_again_under_a_new_id_is_handled_once() {
+fn message_resent_under_a_new_id_is_handled_once() {
     let mut post = Post::group(2);
     let now = post.rigs[1].now_ms;
     let first = from_peer(&mut post, 1, now, &text(1, "one"));
@@ -107,7 +107,7 @@ fn what_is_sent_again_under_a_new_id_is_handled_once() {
 }
 
 #[test]
-fn an_outcome_that_comes_with_its_redelivered_blob_counts() {
+fn handler_result_in_the_same_step_as_the_redelivery_is_accepted() {
     let mut post = Post::group(2);
     let now = post.rigs[1].now_ms;
     let one = from_peer(&mut post, 1, now, &text(1, "one"));
@@ -129,7 +129,7 @@ fn an_outcome_that_comes_with_its_redelivered_blob_counts() {
 }
 
 #[test]
-fn a_device_knows_its_own_marker_and_is_told_of_a_strange_one() {
+fn unknown_marker_raises_device_copied_and_own_marker_does_not() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[1];
     let of_copy = marker_of(rig, 1);
@@ -154,7 +154,7 @@ fn a_device_knows_its_own_marker_and_is_told_of_a_strange_one() {
 }
 
 #[test]
-fn a_marker_that_was_not_pushed_changes_nothing_and_none_is_sent_outside_a_group() {
+fn failed_marker_push_is_ignored_and_none_is_sent_outside_a_group() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[1];
     marker_of(rig, 1);

@@ -67,7 +67,7 @@ fn revoked(rig: &Rig) -> BTreeSet<NoisePublic> {
 }
 
 #[test]
-fn destroying_a_group_does_what_the_table_says_in_each_status() {
+fn destroy_queues_revokes_only_for_a_member_or_leaving_device() {
     for status in STATUSES {
         let (mut post, author, other) = device_in(status);
         let rig = &mut post.rigs[1];
@@ -93,7 +93,7 @@ fn destroying_a_group_does_what_the_table_says_in_each_status() {
 }
 
 #[test]
-fn a_revoke_does_what_the_table_says_in_each_status() {
+fn revoke_is_forwarded_only_by_a_member_or_leaving_device() {
     for status in STATUSES {
         let (mut post, author, other) = device_in(status);
         let rig = &mut post.rigs[1];
@@ -117,7 +117,7 @@ fn a_revoke_does_what_the_table_says_in_each_status() {
 }
 
 #[test]
-fn a_revoke_from_somebody_never_held_is_refused_in_every_group() {
+fn revoke_from_a_device_that_was_never_a_member_is_unauthorized() {
     for status in [Status::Member, Status::Leaving, Status::Destroying] {
         let (mut post, _, _) = device_in(status);
         let stranger = Rig::new(90, "stranger").store.secrets.clone();
@@ -168,7 +168,7 @@ fn is_wiped(rig: &Rig, before: &DeviceSecrets) -> bool {
 }
 
 #[test]
-fn a_group_is_destroyed_whichever_commit_a_device_is_stopped_at() {
+fn destruction_completes_after_a_crash_at_any_commit() {
     let begin = |mail: &mut Mail| {
         let rig = &mut mail.rigs[1];
         let _ = rig.device.handle_destroy(rig.now_ms);
@@ -181,7 +181,7 @@ fn a_group_is_destroyed_whichever_commit_a_device_is_stopped_at() {
 }
 
 #[test]
-fn a_leave_and_a_removal_end_well_whichever_commit_a_device_is_stopped_at() {
+fn leave_and_removal_complete_after_a_crash_at_any_commit() {
     let leave = |mail: &mut Mail| {
         let rig = &mut mail.rigs[1];
         let _ = rig.device.handle_leave(rig.now_ms);
@@ -240,7 +240,7 @@ fn a_removed_device_pushes_its_manifests_before_it_is_wiped() {
 }
 
 #[test]
-fn the_end_of_a_group_waits_for_its_relay_for_as_long_as_it_takes() {
+fn wipe_waits_indefinitely_for_the_relay_to_accept_the_revokes() {
     let mut post = Post::group(3);
     let before = post.rigs[1].store.secrets.clone();
     let rig = &mut post.rigs[1];

@@ -238,7 +238,7 @@ fn a_group_that_is_destroyed_while_it_changes_is_destroyed_everywhere() {
 }
 
 #[test]
-fn a_group_that_nobody_destroys_ends_for_nobody() {
+fn no_device_sees_a_destruction_unless_one_was_started() {
     let stores = stores();
     for seed in 0..HISTORIES / 3 {
         let history = History::new(&stores, seed, Fault::None).run(false);

@@ -126,7 +126,7 @@ fn nothing_more_is_sent_to_a_removed_device() {
 }
 
 #[test]
-fn removing_needs_a_member_and_another_one() {
+fn removing_fails_for_self_for_a_stranger_and_outside_a_group() {
     let mut post = Post::group(2);
     let me = post.rigs[0].device.me().id;
     let stranger = Rig::new(70, "stranger").device.me().id;
@@ -194,7 +194,7 @@ fn leaving_waits_for_its_manifests_and_resumes_after_a_crash() {
 }
 
 #[test]
-fn the_others_hear_of_a_leave() {
+fn leaving_removes_the_device_from_the_other_members_lists() {
     let mut post = Post::group(3);
     let rig = &mut post.rigs[1];
     rig.device.handle_leave(rig.now_ms).expect("a member");
@@ -403,7 +403,7 @@ fn a_crash_before_the_wipe_commits_repeats_it() {
 }
 
 #[test]
-fn a_leave_that_was_wanted_too_early_follows_the_next_manifest() {
+fn postponed_leave_happens_when_the_next_manifest_arrives() {
     let mut post = Post::group(2);
     post.rigs[1].device.want_leave(true);
     post.rigs[1].drain();
@@ -422,7 +422,7 @@ fn a_leave_that_was_wanted_too_early_follows_the_next_manifest() {
 }
 
 #[test]
-fn a_wish_to_leave_outlives_the_program() {
+fn postponed_leave_survives_a_restart_but_not_the_group() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[1];
     rig.device.want_leave(true);
@@ -445,7 +445,7 @@ fn a_wish_to_leave_outlives_the_program() {
 }
 
 #[test]
-fn every_reason_against_a_manifest_has_a_code_of_its_own() {
+fn errors_from_issuing_a_manifest_have_distinct_codes() {
     let errors = [
         IssueError::NotListed,
         IssueError::NoParent,
@@ -482,7 +482,7 @@ fn waiting(rig: &Rig) -> usize {
 }
 
 #[test]
-fn many_copies_are_taken_back_step_by_step_and_none_goes_out_meanwhile() {
+fn many_copies_are_withdrawn_in_batches_and_none_is_pushed_meanwhile() {
     let ends: [fn(&mut Rig); 3] = [
         |rig| {
             let peer = rig.device.members().remove(0).id;

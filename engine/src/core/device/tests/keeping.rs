@@ -36,7 +36,7 @@ fn leaves(step: &Step) -> bool {
 }
 
 #[test]
-fn what_is_written_alone_is_a_row_of_its_own_and_nothing_else() {
+fn message_in_a_group_of_one_is_stored_but_never_queued() {
     let mut rig = Rig::new(1, "alone");
     rig.connect();
     let id = keep(&mut rig, &text(1, "milk"));
@@ -61,7 +61,7 @@ fn what_is_written_alone_is_a_row_of_its_own_and_nothing_else() {
 }
 
 #[test]
-fn what_was_kept_outlives_a_restart_and_no_number_comes_twice() {
+fn local_messages_survive_a_restart_without_reusing_sequence_numbers() {
     let mut rig = Rig::new(2, "alone");
     let mut ids = vec![keep(&mut rig, b"a"), keep(&mut rig, b"b")];
     rig.drain();
@@ -84,7 +84,7 @@ fn what_was_kept_outlives_a_restart_and_no_number_comes_twice() {
 }
 
 #[test]
-fn who_joins_later_is_sent_nothing_of_it() {
+fn local_messages_are_not_sent_to_later_members() {
     let mut post = Post::new(3);
     for body in [text(1, "mine"), text(2, "also mine")] {
         keep(&mut post.rigs[0], &body);
@@ -134,7 +134,7 @@ fn who_joins_later_is_sent_nothing_of_it() {
 }
 
 #[test]
-fn a_newcomer_sees_what_is_written_after_it_was_let_in_even_before_it_heard_of_it() {
+fn newcomer_receives_new_messages_before_it_confirms_the_words() {
     let mut post = Post::new(2);
     keep(&mut post.rigs[0], &text(1, "before"));
     post.pair(0, 1);
@@ -147,7 +147,7 @@ fn a_newcomer_sees_what_is_written_after_it_was_let_in_even_before_it_heard_of_i
 }
 
 #[test]
-fn nobody_keeps_messages_who_was_ever_in_a_group() {
+fn local_messages_are_refused_once_the_device_has_been_in_a_group() {
     type End = fn(&mut Post);
     let ends: [(End, StatusReason); 3] = [
         (
@@ -204,7 +204,7 @@ fn nobody_keeps_messages_who_was_ever_in_a_group() {
 }
 
 #[test]
-fn a_device_that_joins_elsewhere_keeps_its_own_to_itself() {
+fn joiner_does_not_send_its_local_messages_to_the_group() {
     let mut post = Post::new(2);
     let kept = text(1, "mine");
     keep(&mut post.rigs[1], &kept);
@@ -243,7 +243,7 @@ fn a_device_that_joins_elsewhere_keeps_its_own_to_itself() {
 }
 
 #[test]
-fn what_is_too_long_or_has_no_number_left_is_refused_and_changes_nothing() {
+fn local_message_is_refused_if_too_large_or_sequence_numbers_ran_out() {
     let mut rig = Rig::new(7, "alone");
     let settings = Settings {
         max_payload_bytes: Some(9),

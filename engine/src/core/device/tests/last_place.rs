@@ -128,7 +128,7 @@ fn reasons(events: &[Event]) -> Vec<StatusReason> {
 }
 
 #[test]
-fn of_two_admissions_into_the_last_place_one_is_dropped_and_its_admitter_told() {
+fn concurrent_admissions_beyond_the_member_limit_drop_one_and_notify_its_admitter() {
     let LastPlace {
         mut post,
         kept,
@@ -237,7 +237,7 @@ fn hear(place: &LastPlace, order: Order, is_confirmed: bool, seed: u64) -> (Rig,
 }
 
 #[test]
-fn whoever_lost_the_last_place_is_told_so_once_and_can_pair_again() {
+fn dropped_joiner_reports_group_full_once_and_can_pair_again() {
     let mut place = LastPlace::new();
     let before = place.pending[place.lost - 2].secrets.keys();
     let mut waiting = Vec::new();

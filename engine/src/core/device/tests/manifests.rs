@@ -50,7 +50,7 @@ pub(super) fn next(
 }
 
 #[test]
-fn each_kind_of_manifest_is_told_in_its_way() {
+fn only_malformed_or_unauthorized_manifests_raise_an_issue() {
     let mut post = Post::group(2);
     let peer = post.rigs[0].store.secrets.clone();
     let stranger = Rig::new(90, "stranger").store.secrets.clone();
@@ -86,7 +86,7 @@ fn each_kind_of_manifest_is_told_in_its_way() {
 }
 
 #[test]
-fn a_manifest_outside_a_group_is_refused_and_while_one_ends_passed_over() {
+fn manifest_is_unauthorized_without_a_group_and_ignored_while_ending() {
     let mut post = Post::group(2);
     let peer = post.rigs[0].store.secrets.clone();
     let rig = &mut post.rigs[1];
@@ -107,7 +107,7 @@ fn a_manifest_outside_a_group_is_refused_and_while_one_ends_passed_over() {
 }
 
 #[test]
-fn thirty_two_members_travel_in_one_frame() {
+fn manifest_with_32_members_fits_in_one_envelope() {
     let mut post = Post::group(2);
     let peer = post.rigs[0].store.secrets.clone();
     let rig = &mut post.rigs[1];

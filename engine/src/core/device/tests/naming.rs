@@ -26,7 +26,7 @@ fn names(post: &Post) -> Vec<Option<&str>> {
 }
 
 #[test]
-fn a_name_goes_to_everybody_and_to_each_newcomer_and_is_no_row() {
+fn group_name_reaches_members_and_newcomers_without_a_history_row() {
     let mut post = Post::group(2);
     rename(&mut post.rigs[0], "Home");
     post.run_until_idle(0);
@@ -45,7 +45,7 @@ fn a_name_goes_to_everybody_and_to_each_newcomer_and_is_no_row() {
 }
 
 #[test]
-fn names_given_at_the_same_time_end_as_the_same_one_everywhere() {
+fn concurrent_renames_converge() {
     let mut post = Post::group(3);
     rename(&mut post.rigs[0], "Home");
     rename(&mut post.rigs[1], "Away");
@@ -68,7 +68,7 @@ fn names_given_at_the_same_time_end_as_the_same_one_everywhere() {
 }
 
 #[test]
-fn a_newcomer_hears_the_name_that_its_admitter_has_not_heard_of() {
+fn newcomer_receives_a_name_that_its_admitter_lacked() {
     let mut post = Post::group(3);
     rename(&mut post.rigs[0], "Home");
     post.run_until_idle(0);
@@ -80,7 +80,7 @@ fn a_newcomer_hears_the_name_that_its_admitter_has_not_heard_of() {
 }
 
 #[test]
-fn a_name_from_before_gives_way_to_that_of_the_group() {
+fn joiners_earlier_name_is_replaced_by_the_groups_name() {
     let mut post = Post::new(2);
     rename(&mut post.rigs[0], "Alpha");
     rename(&mut post.rigs[1], "Zebra");
@@ -99,7 +99,7 @@ fn a_name_from_before_gives_way_to_that_of_the_group() {
 }
 
 #[test]
-fn nothing_visible_is_no_name_and_a_name_is_cleaned_once_for_memory_and_store() {
+fn names_are_sanitised_and_blank_ones_are_rejected() {
     let outside = [
         ("Our\u{202e}  house", Some("Our house")),
         ("\u{202e}\u{0}", None),

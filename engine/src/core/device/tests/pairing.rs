@@ -86,7 +86,7 @@ pub(super) fn stranger(seed: u64) -> DeviceSecrets {
 }
 
 #[test]
-fn two_devices_pair_and_each_is_told_once() {
+fn pairing_emits_each_status_change_and_request_once() {
     let mut post = Post::new(2);
     post.pair(0, 1);
     let (admitter, joiner) = (post.take_events(0), post.take_events(1));
@@ -161,7 +161,7 @@ fn a_joiner_holds_its_messages_until_the_words_are_confirmed() {
 }
 
 #[test]
-fn words_confirmed_before_the_admission_hold_nothing() {
+fn messages_are_not_held_if_words_were_confirmed_before_admission() {
     let mut post = Post::new(2);
     let token = open_window(&mut post.rigs[0]);
     let rig = &mut post.rigs[1];
@@ -295,7 +295,7 @@ fn cancelling_or_replacing_a_join_deletes_its_pair() {
 }
 
 #[test]
-fn a_group_or_the_own_token_forbid_joining() {
+fn joining_fails_for_a_member_or_with_the_devices_own_token() {
     let mut post = Post::group(2);
     let token = open_window(&mut post.rigs[0]);
     let rig = &mut post.rigs[1];
@@ -334,7 +334,7 @@ fn joining_closes_an_open_window() {
 }
 
 #[test]
-fn a_request_asks_once_and_is_accepted_once() {
+fn repeated_request_is_shown_and_accepted_once() {
     let mut rig = Rig::new(1, "admitter");
     rig.connect();
     let token = open_window(&mut rig);
@@ -438,7 +438,7 @@ fn thirty_two_requests_may_be_open() {
 }
 
 #[test]
-fn a_closed_window_takes_nothing() {
+fn closed_window_rejects_requests_and_acceptances() {
     let close: [fn(&mut Rig); 3] = [
         |rig| rig.device.handle_cancel_pairing(),
         |rig| {
@@ -528,7 +528,7 @@ fn a_member_that_asks_again_is_sent_the_manifest_again() {
 }
 
 #[test]
-fn the_newcomer_hears_first() {
+fn admission_is_pushed_to_the_newcomer_before_the_other_members() {
     let mut post = Post::group(3);
     let rig = &mut post.rigs[0];
     let token = open_window(rig);

@@ -171,7 +171,7 @@ fn no_manifest_but_the_admitters_own_lets_a_joiner_in() {
 }
 
 #[test]
-fn what_is_kept_before_the_admission_is_bounded() {
+fn manifest_buffer_before_admission_is_bounded() {
     let (mut post, _) = asking();
     let rig = &mut post.rigs[1];
     let own = rig.device.keys();
@@ -251,7 +251,7 @@ fn a_replayed_request_under_a_spent_secret_changes_nothing() {
 }
 
 #[test]
-fn who_comes_too_late_is_told_apart_from_who_guesses() {
+fn late_request_is_reported_as_stale_but_a_guessed_secret_is_not() {
     let mut rig = Rig::new(1, "admitter");
     rig.connect();
     let cancelled = open_window(&mut rig);
@@ -340,7 +340,7 @@ fn asked_of_two_admitters() -> Post {
 }
 
 #[test]
-fn of_two_admitters_the_one_whose_code_was_used_last_lets_it_in() {
+fn joiner_accepts_only_the_admitter_whose_code_it_used_last() {
     let mut post = asked_of_two_admitters();
     // The first admits it, which the second learns before it accepts the same device.
     accept_first(&mut post, 0);
@@ -362,7 +362,7 @@ fn of_two_admitters_the_one_whose_code_was_used_last_lets_it_in() {
 }
 
 #[test]
-fn two_admitters_at_once_end_with_one_list() {
+fn concurrent_admissions_of_one_device_converge() {
     let mut post = asked_of_two_admitters();
     // Neither has heard of the other's admission.
     for admitter in [0, 1] {
@@ -431,7 +431,7 @@ fn a_flood_of_requests_costs_a_bounded_amount_of_work_and_memory() {
 }
 
 #[test]
-fn dismissing_a_flood_does_not_make_it_endless() {
+fn dismissed_requests_per_window_are_bounded() {
     let mut rig = Rig::new(1, "admitter");
     rig.connect();
     let token = open_window(&mut rig);
@@ -500,7 +500,7 @@ fn named_pair(rig: &mut Rig, token: &PairingToken, joiner: &DeviceSecrets, name:
 }
 
 #[test]
-fn no_name_in_a_request_can_deceive_or_disturb() {
+fn hostile_names_in_join_requests_are_sanitised() {
     let long = "n".repeat(255);
     let hostile: [&[u8]; 9] = [
         "\u{202e}potpaL s'annA\u{202c}".as_bytes(),
@@ -545,7 +545,7 @@ fn no_name_in_a_request_can_deceive_or_disturb() {
 }
 
 #[test]
-fn a_request_that_looks_like_a_member_says_so() {
+fn request_with_a_name_like_a_members_is_flagged() {
     let mut post = Post::group(2);
     let me = post.rigs[0].device.me().name;
     let member = post.rigs[1].device.me();
@@ -581,7 +581,7 @@ fn a_request_that_looks_like_a_member_says_so() {
 }
 
 #[test]
-fn a_full_group_takes_nobody_and_keeps_the_window() {
+fn full_group_refuses_admission_and_keeps_the_window_open() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[0];
     for seed in 2..GROUP_MEMBERS_MAX {

@@ -332,7 +332,7 @@ impl Scene {
 }
 
 #[test]
-fn an_admitter_that_ends_before_its_acceptance_is_written_has_admitted_nobody() {
+fn admitter_crash_before_the_commit_admits_nobody() {
     let accepting = commit_that_wrote(|scene| scene.rigs[ADMITTER].store.membership.is_some());
     let mut scene = Scene::new(BTreeMap::from([(accepting, Crash::Before)]));
     scene.stop_at_crash();
@@ -351,7 +351,7 @@ fn an_admitter_that_ends_before_its_acceptance_is_written_has_admitted_nobody() 
 }
 
 #[test]
-fn an_admitter_that_ends_after_its_acceptance_is_written_has_admitted() {
+fn admitter_crash_after_the_commit_completes_the_admission() {
     let accepting = commit_that_wrote(|scene| scene.rigs[ADMITTER].store.membership.is_some());
     let mut scene = Scene::new(BTreeMap::from([(accepting, Crash::After)]));
     scene.stop_at_crash();
@@ -362,7 +362,7 @@ fn an_admitter_that_ends_after_its_acceptance_is_written_has_admitted() {
 }
 
 #[test]
-fn a_joiner_that_ends_before_it_stored_the_manifest_gets_it_again() {
+fn joiner_crash_while_storing_its_admission_still_joins() {
     let entering = commit_that_wrote(|scene| scene.rigs[JOINER].store.membership.is_some());
     for crash in [Crash::Before, Crash::After] {
         let mut scene = Scene::new(BTreeMap::from([(entering, crash)]));
@@ -374,7 +374,7 @@ fn a_joiner_that_ends_before_it_stored_the_manifest_gets_it_again() {
 }
 
 #[test]
-fn a_joiner_has_asked_if_and_only_if_its_join_is_written() {
+fn join_request_is_sent_if_and_only_if_the_join_was_committed() {
     let joining = commit_that_wrote(|scene| scene.rigs[JOINER].store.join.is_some());
     let mut scene = Scene::new(BTreeMap::from([(joining, Crash::Before)]));
     scene.stop_at_crash();

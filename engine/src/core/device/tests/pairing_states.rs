@@ -37,7 +37,7 @@ fn asking() -> (Post, PushId) {
 }
 
 #[test]
-fn a_joiner_is_told_what_it_waits_for() {
+fn join_progress_follows_the_push_of_the_request() {
     let (mut post, push) = asking();
     let rig = &mut post.rigs[1];
     assert_eq!(progress(rig), Some(JoinProgress::Sending));
@@ -65,7 +65,7 @@ fn a_joiner_is_told_what_it_waits_for() {
 }
 
 #[test]
-fn a_joiner_in_the_group_waits_for_the_words_alone() {
+fn join_progress_stays_admitted_until_the_words_are_confirmed() {
     let mut post = Post::new(2);
     post.pair(0, 1);
     assert_eq!(progress(&post.rigs[1]), Some(JoinProgress::Admitted));
@@ -78,7 +78,7 @@ fn a_joiner_in_the_group_waits_for_the_words_alone() {
 }
 
 #[test]
-fn a_request_that_the_relay_refuses_for_good_is_not_said_to_be_on_it() {
+fn permanently_refused_request_is_reported_as_refused() {
     for (refusal, failure) in [
         (Refusal::TooLarge, SendFailure::TooLarge),
         (Refusal::Malformed, SendFailure::Malformed),
@@ -118,7 +118,7 @@ fn a_request_that_the_relay_refuses_for_good_is_not_said_to_be_on_it() {
 }
 
 #[test]
-fn a_temporary_refusal_is_tried_again_and_nobody_is_told_of_a_failure() {
+fn temporarily_refused_request_is_requeued_without_an_issue() {
     for refusal in [
         Refusal::InboxFull,
         Refusal::RateLimited,
@@ -184,7 +184,7 @@ fn a_join_can_be_cancelled_at_any_time() {
 }
 
 #[test]
-fn a_cancelled_join_leaves_keys_that_nobody_asks_with_again() {
+fn cancelled_join_replaces_the_keys_so_the_device_can_join_later() {
     // The cancelled request is accepted and the absent member removed, which bans its old keys.
     let give_up: [fn(&mut Rig); 2] = [
         |rig| rig.device.handle_cancel_join(&mut rig.rng),
@@ -262,7 +262,7 @@ fn joining_and_giving_up_in_one_step_ends_with_one_fresh_identity() {
 }
 
 #[test]
-fn keys_that_a_group_removed_are_refused_as_such() {
+fn admitting_removed_keys_fails_with_removed_before() {
     let mut post = Post::group(3);
     let gone = post.rigs[2].store.secrets.clone();
     let rig = &mut post.rigs[0];
@@ -440,7 +440,7 @@ fn a_dismissed_device_may_ask_again_with_a_new_code() {
 }
 
 #[test]
-fn words_that_come_after_the_answer_show_nothing() {
+fn words_for_a_dismissed_request_or_closed_window_are_ignored() {
     let mut rig = Rig::new(1, "admitter");
     rig.connect();
     let token = open_window(&mut rig);
@@ -457,7 +457,7 @@ fn words_that_come_after_the_answer_show_nothing() {
 }
 
 #[test]
-fn members_compare_a_code_at_any_time() {
+fn comparison_code_is_symmetric_and_stable() {
     let mut post = Post::group(3);
     let code = |from: usize, to: usize, post: &Post| {
         let other = post.rigs[to].device.me();
@@ -477,7 +477,7 @@ fn members_compare_a_code_at_any_time() {
 }
 
 #[test]
-fn a_device_that_has_used_up_its_numbers_neither_asks_nor_admits() {
+fn joining_and_admitting_fail_when_sequence_numbers_run_out() {
     let exhausted = EngineError::Storage(StorageFault::SequenceExhausted);
     let mut rig = Rig::new(1, "device");
     rig.store.sequence = SEQUENCE_MAX;

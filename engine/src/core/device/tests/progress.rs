@@ -41,7 +41,7 @@ fn sent(rig: &mut Rig) -> (MessageId, Vec<Effect>) {
 }
 
 #[test]
-fn each_recipients_step_is_told_with_what_the_store_says_by_then() {
+fn message_changed_is_emitted_for_each_recipients_ack() {
     let mut post = Post::group(1 + OTHERS);
     let rig = &mut post.rigs[0];
     let (id, effects) = sent(rig);
@@ -60,7 +60,7 @@ fn each_recipients_step_is_told_with_what_the_store_says_by_then() {
 }
 
 #[test]
-fn steps_that_share_a_commit_are_told_once() {
+fn delivery_changes_in_one_commit_emit_one_event_per_message() {
     let mut post = Post::group(1 + OTHERS);
     let rig = &mut post.rigs[0];
     let (first, effects) = sent(rig);
@@ -84,7 +84,7 @@ fn steps_that_share_a_commit_are_told_once() {
 }
 
 #[test]
-fn a_copy_that_goes_back_to_waiting_or_fails_is_told_too() {
+fn message_changed_is_emitted_when_a_push_fails() {
     for outcome in [
         PushOutcome::Unanswered,
         PushOutcome::Refused(Refusal::InboxFull),

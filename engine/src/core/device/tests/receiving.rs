@@ -66,7 +66,7 @@ fn runs(effects: &[Effect]) -> Vec<HandlerRun> {
 }
 
 #[test]
-fn nothing_is_decided_without_a_handler() {
+fn no_blob_is_processed_without_a_handler() {
     let mut post = Post::group(2);
     let now = post.rigs[1].now_ms;
     let envelope = from_peer(&mut post, 1, now, b"x");
@@ -103,7 +103,7 @@ fn a_handled_message_is_recorded_stored_and_acknowledged_in_one_step() {
 }
 
 #[test]
-fn a_duplicate_is_acknowledged_in_silence() {
+fn duplicate_is_acknowledged_without_an_issue() {
     let mut post = Post::group(2);
     let now = post.rigs[1].now_ms;
     let envelope = from_peer(&mut post, 1, now, b"x");
@@ -206,7 +206,7 @@ fn a_failing_handler_is_tried_five_times_and_then_given_up() {
 }
 
 #[test]
-fn a_run_that_outlives_its_session_counts_and_its_blob_is_then_a_duplicate() {
+fn handler_result_after_session_end_is_recorded_and_redelivery_is_a_duplicate() {
     for is_reconnected_first in [false, true] {
         let mut post = Post::group(2);
         let now = post.rigs[1].now_ms;
@@ -252,7 +252,7 @@ fn a_run_that_outlives_its_session_counts_and_its_blob_is_then_a_duplicate() {
 }
 
 #[test]
-fn a_run_that_hangs_is_abandoned_when_its_message_comes_again() {
+fn hung_handler_is_abandoned_when_its_message_is_redelivered() {
     let mut post = Post::group(2);
     let now = post.rigs[1].now_ms;
     let one = from_peer(&mut post, 1, now, b"1");
@@ -284,7 +284,7 @@ fn a_run_that_hangs_is_abandoned_when_its_message_comes_again() {
 }
 
 #[test]
-fn a_run_that_hangs_is_tried_again_when_its_blob_is_gone_from_the_relay() {
+fn hung_handler_is_retried_when_its_blob_is_not_redelivered() {
     let mut post = Post::group(2);
     let now = post.rigs[1].now_ms;
     let one = from_peer(&mut post, 1, now, b"1");
@@ -317,7 +317,7 @@ fn a_run_that_hangs_is_tried_again_when_its_blob_is_gone_from_the_relay() {
 }
 
 #[test]
-fn a_run_that_outlived_its_session_in_nobodys_way_is_left_alone() {
+fn slow_handler_is_not_abandoned_while_it_blocks_no_blob() {
     let mut post = Post::group(2);
     let now = post.rigs[1].now_ms;
     let one = from_peer(&mut post, 1, now, b"1");
@@ -333,7 +333,7 @@ fn a_run_that_outlived_its_session_in_nobodys_way_is_left_alone() {
 }
 
 #[test]
-fn attempts_are_counted_over_the_end_of_a_session() {
+fn handler_attempts_are_counted_across_sessions() {
     let mut post = Post::group(2);
     let now = post.rigs[1].now_ms;
     let envelope = from_peer(&mut post, 1, now, b"1");
@@ -355,7 +355,7 @@ fn attempts_are_counted_over_the_end_of_a_session() {
 }
 
 #[test]
-fn a_run_without_a_handler_starts_with_the_next_one() {
+fn message_without_a_handler_is_retried_once_one_is_registered() {
     let mut post = Post::group(2);
     let now = post.rigs[1].now_ms;
     let envelope = from_peer(&mut post, 1, now, b"1");
@@ -384,7 +384,7 @@ fn a_blob_of_another_session_is_dropped() {
 }
 
 #[test]
-fn what_cannot_be_looked_up_is_not_overtaken() {
+fn failed_lookup_restarts_the_session_to_preserve_order() {
     let mut post = Post::group(2);
     let now = post.rigs[1].now_ms;
     let one = from_peer(&mut post, 1, now, b"1");
@@ -403,7 +403,7 @@ fn what_cannot_be_looked_up_is_not_overtaken() {
 }
 
 #[test]
-fn what_is_no_message_for_this_device_is_malformed() {
+fn corrupt_or_misaddressed_envelopes_are_rejected_as_unreadable() {
     let mut post = Post::group(3);
     let now = post.rigs[1].now_ms;
     let good = from_peer(&mut post, 1, now, b"x");
@@ -471,7 +471,7 @@ fn an_issue_is_recorded_in_the_step_that_acknowledges() {
 }
 
 #[test]
-fn an_older_version_is_dropped_and_named() {
+fn older_version_is_rejected_as_sender_outdated() {
     let mut post = Post::group(2);
     let outdated = DeliveryIssue::Unreadable(Unreadable::SenderOutdated);
     assert_eq!(
@@ -500,7 +500,7 @@ fn a_newer_version_is_held_once_through_sessions_and_restarts() {
 }
 
 #[test]
-fn a_version_is_raised_once_a_minute() {
+fn held_for_upgrade_is_raised_once_a_minute_per_version() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[1];
     assert_eq!(issues(&rig.deliver(&of_version(2, 1))).len(), 1);
@@ -511,7 +511,7 @@ fn a_version_is_raised_once_a_minute() {
 }
 
 #[test]
-fn the_oldest_held_blob_gives_way_to_the_hundred_and_first() {
+fn oldest_held_blob_is_acked_when_the_cap_overflows() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[1];
     let most = u64::try_from(HELD_BLOBS_MAX).expect("a small number");
@@ -532,7 +532,7 @@ fn the_oldest_held_blob_gives_way_to_the_hundred_and_first() {
 }
 
 #[test]
-fn held_blobs_that_no_relay_can_have_any_more_do_not_count() {
+fn held_blob_rows_are_deleted_after_the_relay_ttl() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[1];
     rig.deliver(&of_version(2, 1));
@@ -543,7 +543,7 @@ fn held_blobs_that_no_relay_can_have_any_more_do_not_count() {
 }
 
 #[test]
-fn a_stranger_and_an_own_copy_are_unauthorized() {
+fn message_signed_by_a_stranger_or_by_the_device_itself_is_unauthorized() {
     let mut post = Post::group(2);
     let now = post.rigs[1].now_ms;
     let stranger = Rig::new(77, "stranger").store.secrets.clone();
@@ -558,7 +558,7 @@ fn a_stranger_and_an_own_copy_are_unauthorized() {
 }
 
 #[test]
-fn who_was_removed_is_not_heard_any_more() {
+fn message_from_a_removed_member_is_unauthorized() {
     let mut post = Post::group(3);
     let removed = post.rigs[2].store.secrets.clone();
     let id = post.rigs[2].device.me().id;
@@ -630,7 +630,7 @@ fn a_bad_frame_is_reported() {
 }
 
 #[test]
-fn connection_changes_are_told_once() {
+fn unchanged_connection_state_is_not_emitted_again() {
     let mut post = Post::group(2);
     post.take_events(1);
     let rig = &mut post.rigs[1];

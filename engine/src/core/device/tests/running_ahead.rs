@@ -55,7 +55,7 @@ fn many_messages_share_a_step_and_none_of_them_is_handled_twice() {
 }
 
 #[test]
-fn no_run_starts_ahead_of_anything_but_records() {
+fn handler_waits_for_the_commit_if_the_step_has_other_changes() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[1];
     rig.device.handle_deliver(rig.session, 1, b"junk".to_vec());

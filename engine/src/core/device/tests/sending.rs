@@ -37,7 +37,7 @@ fn a_message_is_queued_before_it_is_pushed() {
 }
 
 #[test]
-fn an_own_row_starts_waiting_and_ends_on_the_relay() {
+fn delivery_state_goes_from_waiting_to_on_relay() {
     let mut post = Post::group(2);
     let peer = post.rigs[1].device.me().id;
     let rig = &mut post.rigs[0];
@@ -61,7 +61,7 @@ fn an_own_row_starts_waiting_and_ends_on_the_relay() {
 }
 
 #[test]
-fn checks_come_in_order_and_change_nothing() {
+fn send_checks_size_before_membership_and_errors_change_nothing() {
     let mut rig = Rig::new(1, "alone");
     let max = BODY_BYTES_MAX;
     assert_eq!(
@@ -133,7 +133,7 @@ fn sequence_numbers_start_at_the_clock_and_never_repeat() {
 }
 
 #[test]
-fn the_last_sequence_number_is_used_and_no_other() {
+fn send_fails_after_the_highest_sequence_number_is_used() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[0];
     rig.store.sequence = SEQUENCE_MAX - 1;
@@ -150,7 +150,7 @@ fn the_last_sequence_number_is_used_and_no_other() {
 }
 
 #[test]
-fn a_sync_keeps_its_time_through_every_seal_and_its_id() {
+fn retried_sync_keeps_its_timestamp_and_id() {
     let mut post = Post::group(2);
     let sent_at_ms = post.rigs[0].now_ms;
     let id = post.rigs[0]
@@ -226,7 +226,7 @@ fn a_permanent_refusal_is_raised_once_and_the_others_go_on() {
 }
 
 #[test]
-fn a_refused_version_touches_nothing_until_the_relay_is_asked_again() {
+fn unsupported_version_pauses_pushes_for_five_minutes() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[0];
     rig.device
@@ -248,7 +248,7 @@ fn a_refused_version_touches_nothing_until_the_relay_is_asked_again() {
 }
 
 #[test]
-fn reconnecting_by_hand_tries_what_waits_at_once() {
+fn manual_reconnect_retries_queued_copies_immediately() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[0];
     rig.device
@@ -334,7 +334,7 @@ fn an_app_id_is_stored_once_per_author() {
 }
 
 #[test]
-fn nothing_of_a_message_is_printed() {
+fn debug_output_contains_no_message_text_or_group_name() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[0];
     rig.device
@@ -377,7 +377,7 @@ fn handle(rig: &Rig, failed: Vec<MemberId>, has_left: bool) -> MessageHandle {
 }
 
 #[test]
-fn a_message_is_sent_once_more_to_those_at_which_it_failed_and_shown_once() {
+fn retry_goes_only_to_failed_recipients_and_is_shown_once() {
     let mut post = Post::group(3);
     let [reached, failed] = [1, 2].map(|place| post.rigs[place].device.me());
     let rig = &mut post.rigs[0];
@@ -439,7 +439,7 @@ fn a_message_is_sent_once_more_to_those_at_which_it_failed_and_shown_once() {
 }
 
 #[test]
-fn deleting_takes_a_message_back_only_while_no_copy_has_left() {
+fn deleting_withdraws_a_message_only_if_no_copy_was_pushed() {
     // Whether the store knows of a copy that left, and how many copies are pushed.
     for (has_left, pushed, is_taken_back) in [
         (false, 0, true),
@@ -487,7 +487,7 @@ fn deleting_takes_a_message_back_only_while_no_copy_has_left() {
 }
 
 #[test]
-fn what_is_sent_is_handed_out_before_it_is_sealed_and_sealed_right_after() {
+fn drain_sends_returns_the_writes_and_the_next_drain_seals() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[0];
     assert!(rig.device.drain_sends().is_none(), "nothing was sent");
@@ -512,7 +512,7 @@ fn what_is_sent_is_handed_out_before_it_is_sealed_and_sealed_right_after() {
 }
 
 #[test]
-fn many_that_grew_too_old_unnoticed_are_given_up_step_by_step() {
+fn many_expired_copies_are_failed_in_batches() {
     let many = 2 * COPIES_REMOVED_AT_ONCE_MAX + 5;
     let mut post = Post::group(2);
     let rig = &mut post.rigs[0];

@@ -50,7 +50,7 @@ fn pass(post: &mut Post, ms: u64) {
 }
 
 #[test]
-fn the_joiner_learns_that_its_admission_came_to_nothing_and_can_pair_again() {
+fn joiner_reports_a_void_admission_and_can_pair_again() {
     let mut post = torn();
     assert_eq!(post.rigs[1].device.status(), Status::NotJoined, "removed");
     assert_eq!(post.rigs[3].device.status(), Status::Member);
@@ -101,7 +101,7 @@ fn a_device_that_is_not_listed_stays_a_member_and_holds_its_messages() {
 }
 
 #[test]
-fn a_removed_device_is_told_another_reason() {
+fn removed_admitter_reports_removed_instead_of_admission_void() {
     assert_eq!(Ending::Void.reason(), StatusReason::AdmissionVoid);
     let mut post = torn();
     let is_removed = post.take_events(1).iter().any(|event| {
