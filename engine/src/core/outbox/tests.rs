@@ -1,4 +1,4 @@
-//! The outbox against a model that is nothing but one list per recipient.
+//! Unit tests of the outbox, and a property test against a model with one list per recipient.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -57,7 +57,7 @@ fn finish(outbox: &mut Outbox, push: PushId, outcome: PushOutcome, now_ms: u64) 
 }
 
 #[test]
-fn one_push_per_recipient_is_unanswered() {
+fn at_most_one_push_per_recipient_is_in_flight() {
     let to = recipients(1);
     let (mut outbox, mut step) = (Outbox::default(), Step::default());
     for sequence in 1..=3 {
@@ -74,7 +74,7 @@ fn one_push_per_recipient_is_unanswered() {
 }
 
 #[test]
-fn thirty_two_pushes_are_unanswered_in_all() {
+fn at_most_32_pushes_are_in_flight() {
     let to = recipients(timing::PUSHES_IN_FLIGHT_MAX + 3);
     let (mut outbox, mut step) = (Outbox::default(), Step::default());
     add(&mut outbox, 1, sync(0), &to, &mut step);
@@ -90,7 +90,7 @@ fn thirty_two_pushes_are_unanswered_in_all() {
 }
 
 #[test]
-fn the_delay_doubles_from_one_second_to_five_minutes_within_a_fifth() {
+fn backoff_doubles_from_one_second_to_five_minutes_with_jitter() {
     let to = recipients(1);
     let (mut outbox, mut step) = (Outbox::default(), Step::default());
     add(&mut outbox, 1, OutboxKind::Pair, &to, &mut step);
@@ -191,7 +191,7 @@ fn copies_that_wait_for_the_connection_are_tried_together() {
 }
 
 #[test]
-fn a_clock_set_back_stops_nothing() {
+fn clock_set_back_does_not_delay_retries() {
     let to = recipients(1);
     let (mut outbox, mut step) = (Outbox::default(), Step::default());
     add(&mut outbox, 1, sync(0), &to, &mut step);
@@ -211,7 +211,7 @@ fn a_clock_set_back_stops_nothing() {
 }
 
 #[test]
-fn held_sync_copies_are_passed_by_control_copies_only() {
+fn only_control_copies_overtake_held_sync_copies() {
     let to = recipients(1);
     let (mut outbox, mut step) = (Outbox::default(), Step::default());
     add(&mut outbox, 1, sync(0), &to, &mut step);
@@ -272,7 +272,7 @@ fn a_copy_in_flight_outlives_its_expiry_until_the_answer() {
 }
 
 #[test]
-fn a_copy_withdrawn_too_late_is_on_the_relay_all_the_same() {
+fn copy_withdrawn_in_flight_is_marked_on_relay_when_acked() {
     let to = recipients(1);
     let (mut outbox, mut step) = (Outbox::default(), Step::default());
     add(&mut outbox, 1, sync(0), &to, &mut step);
@@ -328,7 +328,7 @@ fn no_manifest_overtakes_the_admission_of_an_earlier_newcomer() {
     let (first, heard) = started(&mut outbox);
     assert_eq!(heard, vec![one]);
     finish(&mut outbox, first, PushOutcome::Stored, 0);
-    // Manifest 1 is free; the second newcomer comes before manifest 2 and all after it.
+    // Manifest 1 is now unblocked. Manifests 2 and 3 wait for the second newcomer's copy.
     let started = start_all(&mut outbox, 0);
     let heard: Vec<_> = started
         .iter()
@@ -344,7 +344,7 @@ fn no_manifest_overtakes_the_admission_of_an_earlier_newcomer() {
 }
 
 #[test]
-fn rows_that_do_not_fit_together_are_left_out() {
+fn restore_skips_orphaned_rows() {
     let to = recipients(1);
     let outbox = Outbox::restore(
         &AUTHOR,
@@ -368,7 +368,7 @@ fn rows_that_do_not_fit_together_are_left_out() {
     assert_eq!(ready, vec![2]);
 }
 
-/// What can happen to an outbox.
+/// A random input of the property test.
 #[derive(Clone, Debug)]
 enum Input {
     Send {
@@ -421,7 +421,7 @@ fn inputs() -> impl Strategy<Value = Vec<Input>> {
 
 const RECIPIENTS: usize = 4;
 
-/// The model: per recipient the copies that wait, in order, and nothing else.
+/// The reference model: an ordered list of queued copies for each recipient.
 #[derive(Default)]
 struct Model {
     waiting: BTreeMap<NoisePublic, Vec<u64>>,
@@ -606,7 +606,7 @@ impl Trial {
         self.outbox
             .handle_outcome(id, outcome, self.now_ms, &mut self.rng, &mut step);
         let noise = copy.recipient.noise;
-        // Withdrawn while in flight, it has ended already.
+        // A copy that was withdrawn while in flight has already ended in the model.
         let has_ended = self.model.ended.contains_key(&(noise, copy.sequence));
         match answer {
             Answer::Stored if !has_ended => self.end(noise, copy.sequence, "stored"),
@@ -665,7 +665,7 @@ impl Trial {
         self.commit(step);
     }
 
-    /// The relay is there and takes everything: what waits goes out, in order.
+    /// Lets the relay accept every push, and asserts that the outbox empties in order.
     fn conclude(mut self) {
         for _ in 0..=self.model.sent {
             self.outbox.clear_backoff();

@@ -1,5 +1,5 @@
-//! A post that loses nothing: it carries what devices push to each other until all is quiet,
-//! answers every push with an Ack and every handler run with success.
+//! A lossless in-memory network. It delivers pushes between devices until all are idle,
+//! acknowledges every push, and reports success for every handler run.
 
 use std::collections::VecDeque;
 
@@ -7,10 +7,10 @@ use super::{Rig, words};
 use crate::core::event::Event;
 use crate::core::step::{Effect, PushOutcome};
 
-/// Devices that reach each other.
+/// A set of test devices connected by a lossless network.
 pub(crate) struct Post {
     pub(crate) rigs: Vec<Rig>,
-    /// Everything told or raised, by device, in order.
+    /// Each device's effects that the network didn't consume, such as events and issues, in order.
     pub(crate) effects: Vec<Vec<Effect>>,
 }
 
@@ -37,7 +37,7 @@ impl Post {
         for joiner in 1..count {
             post.pair(0, joiner);
             post.rigs[joiner].device.handle_confirm_words();
-            post.settle(joiner);
+            post.run_until_idle(joiner);
         }
         post
     }
@@ -53,7 +53,7 @@ impl Post {
         rig.device
             .handle_join(&token, rig.now_ms)
             .expect("the token is another's");
-        self.settle(joiner);
+        self.run_until_idle(joiner);
         let window = self.rigs[admitter]
             .device
             .pairing()
@@ -64,21 +64,21 @@ impl Post {
         rig.device
             .handle_accept(request, rig.now_ms, &mut rig.rng)
             .expect("the request is open");
-        self.settle(admitter);
+        self.run_until_idle(admitter);
     }
 
-    /// Drains a device and carries everything on until all is quiet.
-    pub(crate) fn settle(&mut self, index: usize) {
+    /// Drains a device, and runs the resulting effects on all devices until none is left.
+    pub(crate) fn run_until_idle(&mut self, index: usize) {
         let mut queue = VecDeque::from([index]);
         while let Some(index) = queue.pop_front() {
             let effects = self.rigs[index].drain();
             for effect in effects {
-                queue.extend(self.carry(index, effect));
+                queue.extend(self.run_effect(index, effect));
             }
         }
     }
 
-    /// What one device told since the last call.
+    /// Returns the events that a device has emitted since the last call.
     pub(crate) fn take_events(&mut self, index: usize) -> Vec<Event> {
         std::mem::take(&mut self.effects[index])
             .into_iter()
@@ -89,8 +89,8 @@ impl Post {
             .collect()
     }
 
-    /// Does what an effect asks for; returns the devices that have something to drain.
-    fn carry(&mut self, index: usize, effect: Effect) -> Vec<usize> {
+    /// Runs one effect, and returns the devices that now need to be drained.
+    fn run_effect(&mut self, index: usize, effect: Effect) -> Vec<usize> {
         match effect {
             Effect::Push(push) => {
                 let rig = &mut self.rigs[index];

@@ -23,7 +23,7 @@ const STATUSES: [Status; 5] = [
     Status::NotJoined,
 ];
 
-/// A device in that status, and two that are or were in its group.
+/// Puts device 1 in `status`. Also returns the secrets of device 2 and the key of device 0.
 fn device_in(status: Status) -> (Post, DeviceSecrets, NoisePublic) {
     let mut post = Post::group(3);
     let author = post.rigs[2].store.secrets.clone();
@@ -37,7 +37,7 @@ fn device_in(status: Status) -> (Post, DeviceSecrets, NoisePublic) {
         Status::NotJoined | Status::PendingJoin => {
             let rig = &mut post.rigs[0];
             rig.device.handle_remove(&id, rig.now_ms).expect("a member");
-            post.settle(0);
+            post.run_until_idle(0);
         }
     }
     if status == Status::PendingJoin {
@@ -56,7 +56,7 @@ fn device_in(status: Status) -> (Post, DeviceSecrets, NoisePublic) {
     (post, author, other)
 }
 
-/// Whom a device means to tell that the group is over.
+/// The recipients for which a `Revoke` is queued.
 fn revoked(rig: &Rig) -> BTreeSet<NoisePublic> {
     let is_revoke = |sequence: &u64| rig.store.bodies[sequence].0.kind == OutboxKind::Revoke;
     let entries = rig.store.entries.keys();
@@ -67,7 +67,7 @@ fn revoked(rig: &Rig) -> BTreeSet<NoisePublic> {
 }
 
 #[test]
-fn destroying_a_group_does_what_the_table_says_in_each_status() {
+fn destroy_queues_revokes_only_for_a_member_or_leaving_device() {
     for status in STATUSES {
         let (mut post, author, other) = device_in(status);
         let rig = &mut post.rigs[1];
@@ -93,7 +93,7 @@ fn destroying_a_group_does_what_the_table_says_in_each_status() {
 }
 
 #[test]
-fn a_revoke_does_what_the_table_says_in_each_status() {
+fn revoke_is_forwarded_only_by_a_member_or_leaving_device() {
     for status in STATUSES {
         let (mut post, author, other) = device_in(status);
         let rig = &mut post.rigs[1];
@@ -117,7 +117,7 @@ fn a_revoke_does_what_the_table_says_in_each_status() {
 }
 
 #[test]
-fn a_revoke_from_somebody_never_held_is_refused_in_every_group() {
+fn revoke_from_a_device_that_was_never_a_member_is_unauthorized() {
     for status in [Status::Member, Status::Leaving, Status::Destroying] {
         let (mut post, _, _) = device_in(status);
         let stranger = Rig::new(90, "stranger").store.secrets.clone();
@@ -130,8 +130,8 @@ fn a_revoke_from_somebody_never_held_is_refused_in_every_group() {
     }
 }
 
-/// Runs a history once for each of its commits and each way to be stopped at one.
-fn whatever_is_stopped(
+/// Runs a scenario once for each combination of a commit and a crash point around it.
+fn for_each_crash_point(
     members: usize,
     begin: impl Fn(&mut Mail),
     check: impl Fn(&Mail, &[DeviceSecrets]),
@@ -143,10 +143,10 @@ fn whatever_is_stopped(
         for commit in 1.. {
             println!("stopped {moment:?}, number {commit}");
             let mut mail = Mail::new(&stores, Some((commit, moment)));
-            // Whoever asked is not told when the commit didn't happen, and asks again.
+            // A crash before the commit loses the request, so the user makes it a second time.
             for _ in 0..2 {
                 begin(&mut mail);
-                mail.settle();
+                mail.run_until_idle();
             }
             check(&mail, &before);
             if !mail.was_stopped() {
@@ -168,12 +168,12 @@ fn is_wiped(rig: &Rig, before: &DeviceSecrets) -> bool {
 }
 
 #[test]
-fn a_group_is_destroyed_whichever_commit_a_device_is_stopped_at() {
+fn destruction_completes_after_a_crash_at_any_commit() {
     let begin = |mail: &mut Mail| {
         let rig = &mut mail.rigs[1];
         let _ = rig.device.handle_destroy(rig.now_ms);
     };
-    whatever_is_stopped(4, begin, |mail, before| {
+    for_each_crash_point(4, begin, |mail, before| {
         for (rig, before) in mail.rigs.iter().zip(before) {
             assert!(is_wiped(rig, before));
         }
@@ -181,12 +181,12 @@ fn a_group_is_destroyed_whichever_commit_a_device_is_stopped_at() {
 }
 
 #[test]
-fn a_leave_and_a_removal_end_well_whichever_commit_a_device_is_stopped_at() {
+fn leave_and_removal_complete_after_a_crash_at_any_commit() {
     let leave = |mail: &mut Mail| {
         let rig = &mut mail.rigs[1];
         let _ = rig.device.handle_leave(rig.now_ms);
     };
-    whatever_is_stopped(3, leave, |mail, before| {
+    for_each_crash_point(3, leave, |mail, before| {
         assert!(is_wiped(&mail.rigs[1], &before[1]));
         for index in [0, 2] {
             assert_eq!(mail.rigs[index].device.members().len(), 1);
@@ -197,7 +197,7 @@ fn a_leave_and_a_removal_end_well_whichever_commit_a_device_is_stopped_at() {
         let rig = &mut mail.rigs[1];
         let _ = rig.device.handle_remove(&target, rig.now_ms);
     };
-    whatever_is_stopped(3, remove, |mail, before| {
+    for_each_crash_point(3, remove, |mail, before| {
         assert!(is_wiped(&mail.rigs[2], &before[2]));
         for index in [0, 1] {
             assert_eq!(mail.rigs[index].device.members().len(), 1);
@@ -210,7 +210,7 @@ fn a_removed_device_pushes_its_manifests_before_it_is_wiped() {
     let mut post = Post::group(3);
     let before = post.rigs[1].store.secrets.clone();
     let (me, third) = (post.rigs[1].device.me().id, post.rigs[2].device.me().id);
-    // It has just removed somebody, and nothing of that has left it.
+    // Device 1 removes a member, and the pushes of that manifest stay unanswered.
     let rig = &mut post.rigs[1];
     rig.device
         .handle_remove(&third, rig.now_ms)
@@ -240,7 +240,7 @@ fn a_removed_device_pushes_its_manifests_before_it_is_wiped() {
 }
 
 #[test]
-fn the_end_of_a_group_waits_for_its_relay_for_as_long_as_it_takes() {
+fn wipe_waits_indefinitely_for_the_relay_to_accept_the_revokes() {
     let mut post = Post::group(3);
     let before = post.rigs[1].store.secrets.clone();
     let rig = &mut post.rigs[1];
@@ -276,7 +276,7 @@ fn the_last_member_is_wiped_at_once() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[1];
     rig.device.handle_leave(rig.now_ms).expect("a member");
-    post.settle(1);
+    post.run_until_idle(1);
     let before = post.rigs[0].store.secrets.clone();
     let rig = &mut post.rigs[0];
     rig.device.handle_destroy(rig.now_ms).expect("a member");

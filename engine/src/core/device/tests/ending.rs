@@ -37,7 +37,7 @@ fn last_status(post: &mut Post, index: usize) -> Option<(Status, Option<StatusRe
         .next_back()
 }
 
-/// The device is where it began, under another identity, with its history.
+/// Asserts that the device has no group state left and has new keys.
 fn assert_wiped(rig: &Rig, before: &DeviceSecrets) {
     assert_eq!(rig.device.status(), Status::NotJoined);
     assert_eq!(rig.store.phase, Phase::NotJoined);
@@ -55,13 +55,13 @@ fn a_removed_device_is_wiped_and_keeps_its_history() {
     rig.device
         .handle_send(b"mine".to_vec(), rig.now_ms)
         .expect("a member");
-    post.settle(2);
+    post.run_until_idle(2);
     let target = post.rigs[2].device.me().id;
     let rig = &mut post.rigs[0];
     rig.device
         .handle_remove(&target, rig.now_ms)
         .expect("a member");
-    post.settle(0);
+    post.run_until_idle(0);
     assert_wiped(&post.rigs[2], &before);
     assert_eq!(post.rigs[2].bodies(), vec![b"mine".to_vec()]);
     assert_eq!(
@@ -81,7 +81,7 @@ fn a_wiped_device_can_pair_again() {
     rig.device
         .handle_remove(&target, rig.now_ms)
         .expect("a member");
-    post.settle(0);
+    post.run_until_idle(0);
     post.pair(0, 1);
     assert_eq!(post.rigs[1].device.status(), Status::Member);
 }
@@ -91,7 +91,7 @@ fn nothing_more_is_sent_to_a_removed_device() {
     let mut post = Post::group(3);
     let target = post.rigs[2].device.me();
     let rig = &mut post.rigs[0];
-    // Two messages: one in flight to it, one behind.
+    // Queue two messages, so that one is in flight to the target and the other waits behind it.
     let flying = rig
         .device
         .handle_send(b"1".to_vec(), rig.now_ms)
@@ -117,7 +117,7 @@ fn nothing_more_is_sent_to_a_removed_device() {
     };
     assert_eq!(state(rig, waiting), DeliveryState::Withdrawn);
     assert_eq!(state(rig, flying), DeliveryState::Withdrawn);
-    // Its answer says that it was too late to take it back.
+    // The relay's Ack shows that the copy in flight was withdrawn too late.
     rig.device
         .handle_push_outcome(push, PushOutcome::Stored, rig.now_ms, &mut rig.rng);
     let effects = rig.drain();
@@ -126,7 +126,7 @@ fn nothing_more_is_sent_to_a_removed_device() {
 }
 
 #[test]
-fn removing_needs_a_member_and_another_one() {
+fn removing_fails_for_self_for_a_stranger_and_outside_a_group() {
     let mut post = Post::group(2);
     let me = post.rigs[0].device.me().id;
     let stranger = Rig::new(70, "stranger").device.me().id;
@@ -194,11 +194,11 @@ fn leaving_waits_for_its_manifests_and_resumes_after_a_crash() {
 }
 
 #[test]
-fn the_others_hear_of_a_leave() {
+fn leaving_removes_the_device_from_the_other_members_lists() {
     let mut post = Post::group(3);
     let rig = &mut post.rigs[1];
     rig.device.handle_leave(rig.now_ms).expect("a member");
-    post.settle(1);
+    post.run_until_idle(1);
     assert_eq!(
         last_status(&mut post, 1),
         Some((Status::NotJoined, Some(StatusReason::Left)))
@@ -213,7 +213,7 @@ fn a_sole_member_leaves_at_once() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[1];
     rig.device.handle_leave(rig.now_ms).expect("a member");
-    post.settle(1);
+    post.run_until_idle(1);
     let before = post.rigs[0].store.secrets.clone();
     let rig = &mut post.rigs[0];
     rig.device.handle_leave(rig.now_ms).expect("a member");
@@ -256,7 +256,7 @@ fn destroying_reaches_everybody_and_ends_with_new_identities() {
         .collect();
     let rig = &mut post.rigs[1];
     rig.device.handle_destroy(rig.now_ms).expect("a member");
-    post.settle(1);
+    post.run_until_idle(1);
     for (index, before) in before.iter().enumerate() {
         assert_wiped(&post.rigs[index], before);
         assert_eq!(
@@ -305,7 +305,7 @@ fn a_former_member_may_revoke_and_a_stranger_may_not() {
     rig.device
         .handle_remove(&target, rig.now_ms)
         .expect("a member");
-    post.settle(0);
+    post.run_until_idle(0);
     let stranger = Rig::new(72, "stranger").store.secrets.clone();
     let rig = &mut post.rigs[1];
     let envelope = revoke(&stranger, rig);
@@ -403,7 +403,7 @@ fn a_crash_before_the_wipe_commits_repeats_it() {
 }
 
 #[test]
-fn a_leave_that_was_wanted_too_early_follows_the_next_manifest() {
+fn postponed_leave_happens_when_the_next_manifest_arrives() {
     let mut post = Post::group(2);
     post.rigs[1].device.want_leave(true);
     post.rigs[1].drain();
@@ -422,30 +422,30 @@ fn a_leave_that_was_wanted_too_early_follows_the_next_manifest() {
 }
 
 #[test]
-fn a_wish_to_leave_outlives_the_program() {
+fn postponed_leave_survives_a_restart_but_not_the_group() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[1];
     rig.device.want_leave(true);
     rig.drain();
     assert_eq!(rig.device.status(), Status::Member);
-    // By now it can be.
+    // Leaving is possible by now, so the stored request takes effect after the restart.
     rig.restart();
     rig.connect();
     assert_eq!(rig.device.status(), Status::Leaving);
     assert!(!rig.store.wants_leave);
-    // It goes with its group, however that ends.
+    // The request is cleared when the group ends in any other way.
     let mut post = Post::group(2);
     let rig = &mut post.rigs[0];
     rig.device.want_leave(true);
     rig.drain();
     rig.device.handle_destroy(rig.now_ms).expect("a member");
-    post.settle(0);
+    post.run_until_idle(0);
     assert_eq!(post.rigs[0].device.status(), Status::NotJoined);
     assert!(!post.rigs[0].store.wants_leave);
 }
 
 #[test]
-fn every_reason_against_a_manifest_has_a_code_of_its_own() {
+fn errors_from_issuing_a_manifest_have_distinct_codes() {
     let errors = [
         IssueError::NotListed,
         IssueError::NoParent,
@@ -457,13 +457,13 @@ fn every_reason_against_a_manifest_has_a_code_of_its_own() {
     ];
     let codes: BTreeSet<_> = errors
         .iter()
-        .map(|error| Device::refusal_of(error).code())
+        .map(|error| Device::to_engine_error(error).code())
         .collect();
     assert_eq!(codes.len(), errors.len());
     assert!(!codes.contains("notMember"), "it is one");
 }
 
-/// More copies than one step takes back, for the other of two.
+/// Queues more copies than one step can withdraw, and returns their number.
 fn with_many_copies(rig: &mut Rig) -> usize {
     let many = 2 * COPIES_REMOVED_AT_ONCE_MAX + 5;
     for number in 0..many {
@@ -474,7 +474,7 @@ fn with_many_copies(rig: &mut Rig) -> usize {
     many
 }
 
-/// The copies of the app's messages that wait.
+/// The number of `Sync` messages in the outbox.
 fn waiting(rig: &Rig) -> usize {
     let bodies = rig.store.bodies.values();
     let is_sync = |kind: OutboxKind| matches!(kind, OutboxKind::Sync { .. });
@@ -482,7 +482,7 @@ fn waiting(rig: &Rig) -> usize {
 }
 
 #[test]
-fn many_copies_are_taken_back_step_by_step_and_none_goes_out_meanwhile() {
+fn many_copies_are_withdrawn_in_batches_and_none_is_pushed_meanwhile() {
     let ends: [fn(&mut Rig); 3] = [
         |rig| {
             let peer = rig.device.members().remove(0).id;
@@ -508,7 +508,7 @@ fn many_copies_are_taken_back_step_by_step_and_none_goes_out_meanwhile() {
                 } else {
                     rig.drain()
                 };
-                // What goes out is what tells of the end.
+                // Only manifests and `Revoke` messages are pushed.
                 assert!(pushes(&effects).len() <= rig.store.entries.len() - waiting(rig));
                 let now_left = waiting(rig);
                 assert!(now_left < left, "each step takes some");

@@ -1,4 +1,4 @@
-//! What is written in a group that nobody else was ever in: kept, and never sent to anybody.
+//! Messages written in a group of one, which are stored locally and never sent.
 
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::key::DeviceSecrets;
@@ -36,11 +36,11 @@ fn leaves(step: &Step) -> bool {
 }
 
 #[test]
-fn what_is_written_alone_is_a_row_of_its_own_and_nothing_else() {
+fn message_in_a_group_of_one_is_stored_but_never_queued() {
     let mut rig = Rig::new(1, "alone");
     rig.connect();
     let id = keep(&mut rig, &text(1, "milk"));
-    // By the short way: one row makes it durable.
+    // The message takes the fast path for sends, and needs no outbox rows.
     let step = rig.device.drain_sends().expect("what send leaves");
     assert!(!leaves(&step));
     let [Change::SequenceSaved(_), Change::MessageStored(row)] = step.changes.as_slice() else {
@@ -61,7 +61,7 @@ fn what_is_written_alone_is_a_row_of_its_own_and_nothing_else() {
 }
 
 #[test]
-fn what_was_kept_outlives_a_restart_and_no_number_comes_twice() {
+fn local_messages_survive_a_restart_without_reusing_sequence_numbers() {
     let mut rig = Rig::new(2, "alone");
     let mut ids = vec![keep(&mut rig, b"a"), keep(&mut rig, b"b")];
     rig.drain();
@@ -70,7 +70,7 @@ fn what_was_kept_outlives_a_restart_and_no_number_comes_twice() {
     assert!(pushes(&rig.restart()).is_empty());
     assert!(rig.device.is_group_of_one());
     ids.push(keep(&mut rig, b"c"));
-    // This one is not committed: the program stops before.
+    // Simulate a crash before this step is committed.
     rig.take_step();
     rig.restart();
     assert_eq!(rig.bodies(), [b"a", b"b"]);
@@ -84,7 +84,7 @@ fn what_was_kept_outlives_a_restart_and_no_number_comes_twice() {
 }
 
 #[test]
-fn who_joins_later_is_sent_nothing_of_it() {
+fn local_messages_are_not_sent_to_later_members() {
     let mut post = Post::new(3);
     for body in [text(1, "mine"), text(2, "also mine")] {
         keep(&mut post.rigs[0], &body);
@@ -95,7 +95,7 @@ fn who_joins_later_is_sent_nothing_of_it() {
     for joiner in [1, 2] {
         post.pair(0, joiner);
         post.rigs[joiner].device.handle_confirm_words();
-        post.settle(joiner);
+        post.run_until_idle(joiner);
         let queued = post.rigs[0].store.bodies.values();
         let syncs = queued.filter(|(message, _)| matches!(message.kind, OutboxKind::Sync { .. }));
         assert_eq!(syncs.count(), 0);
@@ -104,7 +104,7 @@ fn who_joins_later_is_sent_nothing_of_it() {
             .device
             .handle_write(text(9 + u8::try_from(joiner).unwrap(), "ours"), rig.now_ms);
         let sent = sent.expect("a member");
-        post.settle(0);
+        post.run_until_idle(0);
         let row = post.rigs[0].store.rows.values().find(|row| row.id == sent);
         assert_eq!(row.expect("stored").recipients.len(), joiner);
     }
@@ -112,12 +112,12 @@ fn who_joins_later_is_sent_nothing_of_it() {
     rig.restart();
     rig.connect();
     rig.advance(OUTBOX_LIFE_MS + SECOND_MS);
-    post.settle(0);
+    post.run_until_idle(0);
     assert_eq!(post.rigs[0].bodies().len(), 4);
     let (nine, ten) = (text(10, "ours"), text(11, "ours"));
     assert_eq!(post.rigs[1].bodies(), [nine, ten.clone()]);
     assert_eq!(post.rigs[2].bodies(), [ten]);
-    // The person can't send them on either: they failed nowhere.
+    // A retry can't send the local messages either, because they have no failed recipients.
     let rig = &mut post.rigs[0];
     let (position, row) = rig.store.rows.first_key_value().expect("kept");
     let handle = MessageHandle {
@@ -134,27 +134,27 @@ fn who_joins_later_is_sent_nothing_of_it() {
 }
 
 #[test]
-fn a_newcomer_sees_what_is_written_after_it_was_let_in_even_before_it_heard_of_it() {
+fn newcomer_receives_new_messages_before_it_confirms_the_words() {
     let mut post = Post::new(2);
     keep(&mut post.rigs[0], &text(1, "before"));
     post.pair(0, 1);
-    // The words are still to be compared on the other side.
+    // The joiner hasn't confirmed the pairing words yet.
     let rig = &mut post.rigs[0];
     let written = rig.device.handle_write(text(2, "after"), rig.now_ms);
     written.expect("a member");
-    post.settle(0);
+    post.run_until_idle(0);
     assert_eq!(post.rigs[1].bodies(), [text(2, "after")]);
 }
 
 #[test]
-fn nobody_keeps_messages_who_was_ever_in_a_group() {
+fn local_messages_are_refused_once_the_device_has_been_in_a_group() {
     type End = fn(&mut Post);
     let ends: [(End, StatusReason); 3] = [
         (
             |post| {
                 let rig = &mut post.rigs[1];
                 rig.device.handle_leave(rig.now_ms).expect("a member");
-                post.settle(1);
+                post.run_until_idle(1);
             },
             StatusReason::Left,
         ),
@@ -163,7 +163,7 @@ fn nobody_keeps_messages_who_was_ever_in_a_group() {
                 let id = post.rigs[1].device.me().id;
                 let rig = &mut post.rigs[0];
                 rig.device.handle_remove(&id, rig.now_ms).expect("a member");
-                post.settle(0);
+                post.run_until_idle(0);
             },
             StatusReason::Removed,
         ),
@@ -171,7 +171,7 @@ fn nobody_keeps_messages_who_was_ever_in_a_group() {
             |post| {
                 let rig = &mut post.rigs[1];
                 rig.device.handle_destroy(rig.now_ms).expect("a member");
-                post.settle(1);
+                post.run_until_idle(1);
             },
             StatusReason::Destroyed,
         ),
@@ -204,12 +204,12 @@ fn nobody_keeps_messages_who_was_ever_in_a_group() {
 }
 
 #[test]
-fn a_device_that_joins_elsewhere_keeps_its_own_to_itself() {
+fn joiner_does_not_send_its_local_messages_to_the_group() {
     let mut post = Post::new(2);
     let kept = text(1, "mine");
     keep(&mut post.rigs[1], &kept);
-    post.settle(1);
-    // It asks, waits, and gives up.
+    post.run_until_idle(1);
+    // The device asks to join and then cancels.
     let token = open_window(&mut post.rigs[0]);
     let rig = &mut post.rigs[1];
     rig.device
@@ -219,7 +219,7 @@ fn a_device_that_joins_elsewhere_keeps_its_own_to_itself() {
     let refused = Err(EngineError::NotMember { status });
     assert_eq!(rig.device.handle_write(kept.clone(), rig.now_ms), refused);
     let before = rig.device.me().id;
-    // The rig drew its first keys from the same seed.
+    // Advance the RNG, which would otherwise generate the device's original keys again.
     let _ = DeviceSecrets::generate(&mut rig.rng);
     rig.device.handle_cancel_join(&mut rig.rng);
     rig.drain();
@@ -228,22 +228,22 @@ fn a_device_that_joins_elsewhere_keeps_its_own_to_itself() {
     assert_ne!(rig.device.me().id, before, "it goes on under fresh keys");
     keep(rig, b"still alone");
     rig.drain();
-    // It asks once more, and gets in.
+    // The device asks again and is admitted.
     post.pair(0, 1);
     post.rigs[1].device.handle_confirm_words();
-    post.settle(1);
+    post.run_until_idle(1);
     assert_eq!(post.rigs[1].device.status(), Status::Member);
     assert_eq!(post.rigs[1].bodies(), [kept, b"still alone".to_vec()]);
     assert_eq!(post.rigs[0].bodies(), Vec::<Vec<u8>>::new());
     let rig = &mut post.rigs[1];
     let written = rig.device.handle_write(text(3, "ours"), rig.now_ms);
     written.expect("a member");
-    post.settle(1);
+    post.run_until_idle(1);
     assert_eq!(post.rigs[0].bodies(), [text(3, "ours")]);
 }
 
 #[test]
-fn what_is_too_long_or_has_no_number_left_is_refused_and_changes_nothing() {
+fn local_message_is_refused_if_too_large_or_sequence_numbers_ran_out() {
     let mut rig = Rig::new(7, "alone");
     let settings = Settings {
         max_payload_bytes: Some(9),

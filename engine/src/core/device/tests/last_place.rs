@@ -1,18 +1,18 @@
-//! Two admissions at once into the last place of a group: what each side is told, whatever
-//! order the joiner that has to go hears in.
+//! Two concurrent admissions to a group with room for one: the events on each side, for every order
+//! in which the dropped joiner receives the manifests.
 
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::key::DeviceSecrets;
 use sealpost_protocol::limit::GROUP_MEMBERS_MAX;
 use sealpost_protocol::manifest::SignedManifest;
 
-use super::pairing::{ask, open_window, say_same, stranger};
+use super::pairing::{ask, confirm_words, open_window, stranger};
 use crate::core::event::{AdmissionDropped, Event};
 use crate::core::rig::{Post, Rig, SECOND_MS, Store, pushes};
 use crate::core::status::{Status, StatusReason};
 use crate::core::step::{Effect, PushOutcome};
 
-/// Lets strangers into the group of the first device until it has so many members.
+/// Has device 0 admit new devices until its group has `count` members.
 fn fill(post: &mut Post, count: usize) {
     for number in 2..count {
         let rig = &mut post.rigs[0];
@@ -22,18 +22,18 @@ fn fill(post: &mut Post, count: usize) {
         rig.device
             .handle_accept(request, rig.now_ms, &mut rig.rng)
             .expect("room");
-        post.settle(0);
+        post.run_until_idle(0);
     }
 }
 
-/// A full group in which two devices have let one in each, and made room for one of them.
+/// A full group in which two members each admitted a joiner, and the merge dropped one of them.
 struct LastPlace {
     post: Post,
     kept: usize,
     lost: usize,
-    /// The stores of the joiners, at 2 and 3, while they waited.
+    /// The stores of the joiners (devices 2 and 3) from before their admission.
     pending: [Store; 2],
-    /// Who told of an admission that was dropped.
+    /// The devices that emitted `AdmissionDropped`.
     told: Vec<usize>,
 }
 
@@ -53,7 +53,7 @@ impl LastPlace {
             rig.device
                 .handle_join(&token, rig.now_ms)
                 .expect("another's token");
-            post.settle(joiner);
+            post.run_until_idle(joiner);
         }
         let pending = [2, 3].map(|joiner: usize| post.rigs[joiner].store.clone());
         // Each admitter lets one in before it hears of the other.
@@ -71,7 +71,7 @@ impl LastPlace {
                 let rig = &mut post.rigs[index];
                 rig.now_ms += 60 * SECOND_MS;
                 rig.device.handle_wakeup(rig.now_ms, &mut rig.rng);
-                post.settle(index);
+                post.run_until_idle(index);
             }
         }
         let told: Vec<usize> = [0, 1]
@@ -96,7 +96,7 @@ impl LastPlace {
         self.lost - 2
     }
 
-    /// The manifest that let the lost one in, and the merge that dropped it.
+    /// The manifest that admitted the dropped joiner, and the merge that dropped it.
     fn manifests(&self) -> [SignedManifest; 2] {
         let key = self.pending[self.lost - 2].secrets.keys().signing;
         let rows = self.post.rigs[self.admitter()].store.membership.as_ref();
@@ -128,7 +128,7 @@ fn reasons(events: &[Event]) -> Vec<StatusReason> {
 }
 
 #[test]
-fn of_two_admissions_into_the_last_place_one_is_dropped_and_its_admitter_told() {
+fn concurrent_admissions_beyond_the_member_limit_drop_one_and_notify_its_admitter() {
     let LastPlace {
         mut post,
         kept,
@@ -145,7 +145,7 @@ fn of_two_admissions_into_the_last_place_one_is_dropped_and_its_admitter_told() 
         assert!(!members.iter().any(|member| member.id == keys(lost)));
     }
     assert_eq!(post.rigs[kept].device.status(), Status::Member);
-    // It had been let in by its own admitter, so it hears that it is out again, and why.
+    // The dropped joiner first reports that it joined, and then that the group is full.
     assert_eq!(post.rigs[lost].device.status(), Status::NotJoined);
     assert_eq!(
         reasons(&post.take_events(lost)),
@@ -190,14 +190,14 @@ fn push_out(rig: &mut Rig, mut effects: Vec<Effect>) -> Vec<Effect> {
     all
 }
 
-/// Lets the joiner that lost the place hear of it; returns it and what it told.
+/// Delivers both manifests to the dropped joiner, and returns that device and its events.
 fn hear(place: &LastPlace, order: Order, is_confirmed: bool, seed: u64) -> (Rig, Vec<Event>) {
     let author = place.post.rigs[place.admitter()].store.secrets.clone();
     let mut rig = Rig::with_store(seed, place.pending[place.lost - 2].clone());
     rig.now_ms = place.post.rigs[0].now_ms;
     rig.connect();
     if is_confirmed {
-        say_same(&mut rig);
+        confirm_words(&mut rig);
         rig.drain();
     }
     let [anchor, merge] = place.manifests();
@@ -237,7 +237,7 @@ fn hear(place: &LastPlace, order: Order, is_confirmed: bool, seed: u64) -> (Rig,
 }
 
 #[test]
-fn whoever_lost_the_last_place_is_told_so_once_and_can_pair_again() {
+fn dropped_joiner_reports_group_full_once_and_can_pair_again() {
     let mut place = LastPlace::new();
     let before = place.pending[place.lost - 2].secrets.keys();
     let mut waiting = Vec::new();
@@ -255,7 +255,7 @@ fn whoever_lost_the_last_place_is_told_so_once_and_can_pair_again() {
             waiting.push(rig);
         }
     }
-    // Somebody makes room; then a new code lets it in.
+    // After a member is removed, the dropped joiner can join with a new invitation.
     for mut rig in waiting {
         let post = &mut place.post;
         rig.now_ms = post.rigs[0].now_ms;
@@ -270,14 +270,14 @@ fn whoever_lost_the_last_place_is_told_so_once_and_can_pair_again() {
         rig.device
             .handle_remove(&leaver, rig.now_ms)
             .expect("it may");
-        post.settle(0);
+        post.run_until_idle(0);
         post.pair(0, place.lost);
         assert_eq!(post.rigs[place.lost].device.status(), Status::Member);
-        // The next one needs room for itself alone.
-        say_same(&mut post.rigs[place.lost]);
-        post.settle(place.lost);
+        // Leave again, so that the next case starts without this device in the group.
+        confirm_words(&mut post.rigs[place.lost]);
+        post.run_until_idle(place.lost);
         let rig = &mut post.rigs[place.lost];
         rig.device.handle_leave(rig.now_ms).expect("it may");
-        post.settle(place.lost);
+        post.run_until_idle(place.lost);
     }
 }

@@ -1,4 +1,4 @@
-//! What becomes of a manifest by what it is and by the status it arrives in.
+//! How a received manifest is handled, depending on its content and the device's status.
 
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::key::DeviceSecrets;
@@ -50,7 +50,7 @@ pub(super) fn next(
 }
 
 #[test]
-fn each_kind_of_manifest_is_told_in_its_way() {
+fn only_malformed_or_unauthorized_manifests_raise_an_issue() {
     let mut post = Post::group(2);
     let peer = post.rigs[0].store.secrets.clone();
     let stranger = Rig::new(90, "stranger").store.secrets.clone();
@@ -75,7 +75,7 @@ fn each_kind_of_manifest_is_told_in_its_way() {
     assert_eq!(receive(rig, &peer, &jump), unauthorized);
     assert_eq!(current(rig), last, "a refusal changes nothing");
 
-    // What can't be judged is parked and never shown; what is old is normal traffic.
+    // Neither a manifest that can't be validated yet nor an old one raises an issue.
     let by_stranger = same(group, version + 1, &stranger);
     assert!(receive(rig, &stranger, &by_stranger).is_empty());
     assert!(receive(rig, &peer, &last.encode()).is_empty());
@@ -86,7 +86,7 @@ fn each_kind_of_manifest_is_told_in_its_way() {
 }
 
 #[test]
-fn a_manifest_outside_a_group_is_refused_and_while_one_ends_passed_over() {
+fn manifest_is_unauthorized_without_a_group_and_ignored_while_ending() {
     let mut post = Post::group(2);
     let peer = post.rigs[0].store.secrets.clone();
     let rig = &mut post.rigs[1];
@@ -107,7 +107,7 @@ fn a_manifest_outside_a_group_is_refused_and_while_one_ends_passed_over() {
 }
 
 #[test]
-fn thirty_two_members_travel_in_one_frame() {
+fn manifest_with_32_members_fits_in_one_envelope() {
     let mut post = Post::group(2);
     let peer = post.rigs[0].store.secrets.clone();
     let rig = &mut post.rigs[1];
@@ -121,7 +121,7 @@ fn thirty_two_members_travel_in_one_frame() {
     let full = next(&last, last.group_id(), last.version() + 1, members, &peer);
     assert!(receive(rig, &peer, &full).is_empty());
     assert_eq!(rig.device.members().len(), 31);
-    // Thirty of them are unknown to this device, which answers to nobody but them.
+    // A removal is pushed to all 31 other members, though 30 have never contacted this device.
     let target = rig.device.members()[0].id.clone();
     rig.device
         .handle_remove(&target, rig.now_ms)

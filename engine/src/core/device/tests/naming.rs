@@ -26,13 +26,13 @@ fn names(post: &Post) -> Vec<Option<&str>> {
 }
 
 #[test]
-fn a_name_goes_to_everybody_and_to_each_newcomer_and_is_no_row() {
+fn group_name_reaches_members_and_newcomers_without_a_history_row() {
     let mut post = Post::group(2);
     rename(&mut post.rigs[0], "Home");
-    post.settle(0);
+    post.run_until_idle(0);
     assert_eq!(names(&post), [Some("Home"); 2]);
     let third = add(&mut post, 60);
-    // Not by the one that gave the name.
+    // The admitter is not the device that set the name.
     post.pair(1, third);
     assert_eq!(names(&post), [Some("Home"); 3]);
     assert!(post.rigs.iter().all(|rig| rig.store.rows.is_empty()));
@@ -45,17 +45,17 @@ fn a_name_goes_to_everybody_and_to_each_newcomer_and_is_no_row() {
 }
 
 #[test]
-fn names_given_at_the_same_time_end_as_the_same_one_everywhere() {
+fn concurrent_renames_converge() {
     let mut post = Post::group(3);
     rename(&mut post.rigs[0], "Home");
     rename(&mut post.rigs[1], "Away");
     rename(&mut post.rigs[2], "Boat");
     for index in [2, 0, 1] {
-        post.settle(index);
+        post.run_until_idle(index);
     }
     assert_eq!(names(&post), [Some("Home"); 3], "the greater text");
     rename(&mut post.rigs[1], "Away");
-    post.settle(1);
+    post.run_until_idle(1);
     assert_eq!(
         names(&post),
         [Some("Away"); 3],
@@ -68,11 +68,11 @@ fn names_given_at_the_same_time_end_as_the_same_one_everywhere() {
 }
 
 #[test]
-fn a_newcomer_hears_the_name_that_its_admitter_has_not_heard_of() {
+fn newcomer_receives_a_name_that_its_admitter_lacked() {
     let mut post = Post::group(3);
     rename(&mut post.rigs[0], "Home");
-    post.settle(0);
-    // Nothing of the new name has left device 1 when device 0 admits somebody.
+    post.run_until_idle(0);
+    // Device 1 hasn't pushed the new name yet when device 0 starts to admit a device.
     rename(&mut post.rigs[1], "Away");
     let fourth = add(&mut post, 61);
     post.pair(0, fourth);
@@ -80,17 +80,17 @@ fn a_newcomer_hears_the_name_that_its_admitter_has_not_heard_of() {
 }
 
 #[test]
-fn a_name_from_before_gives_way_to_that_of_the_group() {
+fn joiners_earlier_name_is_replaced_by_the_groups_name() {
     let mut post = Post::new(2);
     rename(&mut post.rigs[0], "Alpha");
     rename(&mut post.rigs[1], "Zebra");
     rename(&mut post.rigs[1], "Zulu");
     post.pair(0, 1);
     assert_eq!(names(&post), [Some("Alpha"); 2]);
-    // What is left of the group stays to be read, and names the next one that begins here.
+    // The name is kept after leaving, and is reused for the next group that this device creates.
     let rig = &mut post.rigs[1];
     rig.device.handle_leave(rig.now_ms).expect("a member");
-    post.settle(1);
+    post.run_until_idle(1);
     assert_eq!(names(&post), [Some("Alpha"); 2]);
     let third = add(&mut post, 62);
     rename(&mut post.rigs[third], "Zoo");
@@ -99,7 +99,7 @@ fn a_name_from_before_gives_way_to_that_of_the_group() {
 }
 
 #[test]
-fn nothing_visible_is_no_name_and_a_name_is_cleaned_once_for_memory_and_store() {
+fn names_are_sanitised_and_blank_ones_are_rejected() {
     let outside = [
         ("Our\u{202e}  house", Some("Our house")),
         ("\u{202e}\u{0}", None),
@@ -113,7 +113,7 @@ fn nothing_visible_is_no_name_and_a_name_is_cleaned_once_for_memory_and_store() 
         let body = AppMessage::new(kind, &mut rig.rng).encode();
         rig.device.handle_send(body, rig.now_ms).expect("a member");
         post.take_events(1);
-        post.settle(0);
+        post.run_until_idle(0);
         let told = post.take_events(1);
         let is_told = told
             .iter()
@@ -140,7 +140,7 @@ fn nothing_visible_is_no_name_and_a_name_is_cleaned_once_for_memory_and_store() 
 fn the_same_name_again_is_not_sent() {
     let mut post = Post::group(2);
     rename(&mut post.rigs[0], "Home");
-    post.settle(0);
+    post.run_until_idle(0);
     rename(&mut post.rigs[1], " Home ");
     let step = post.rigs[1].take_step();
     assert!(

@@ -32,7 +32,7 @@ pub(super) fn open_window(rig: &mut Rig) -> PairingToken {
     token
 }
 
-/// A Pair as `joiner` would send it, whoever signs the envelope.
+/// Builds a join request for the keys `joiner`, in an envelope signed by `signer`.
 pub(super) fn pair(
     rig: &mut Rig,
     token: &PairingToken,
@@ -52,7 +52,7 @@ pub(super) fn pair(
     seal(&sealing, &mut rig.rng).expect("it can be sealed")
 }
 
-/// Lets somebody ask; returns the request if it is new.
+/// Delivers a join request and supplies its words. Returns the request's id if it is new.
 pub(super) fn ask(
     rig: &mut Rig,
     token: &PairingToken,
@@ -73,8 +73,8 @@ pub(super) fn ask(
     Some(id)
 }
 
-/// Takes the words of the own join, as computed, and says that they are the same.
-pub(super) fn say_same(rig: &mut Rig) {
+/// Supplies the pairing words for the device's join and confirms them.
+pub(super) fn confirm_words(rig: &mut Rig) {
     for number in 1..9 {
         rig.device.handle_words(WordsTarget::Join(number), words());
     }
@@ -86,7 +86,7 @@ pub(super) fn stranger(seed: u64) -> DeviceSecrets {
 }
 
 #[test]
-fn two_devices_pair_and_each_is_told_once() {
+fn pairing_emits_each_status_change_and_request_once() {
     let mut post = Post::new(2);
     post.pair(0, 1);
     let (admitter, joiner) = (post.take_events(0), post.take_events(1));
@@ -153,23 +153,23 @@ fn a_joiner_holds_its_messages_until_the_words_are_confirmed() {
     rig.device.handle_confirm_words();
     assert!(pushes(&rig.drain()).is_empty(), "nobody has seen words yet");
     assert!(rig.store.join.as_ref().is_some_and(|join| !join.confirmed));
-    say_same(rig);
-    post.settle(1);
+    confirm_words(rig);
+    post.run_until_idle(1);
     assert_eq!(post.rigs[0].bodies(), vec![b"held".to_vec()]);
     assert!(post.rigs[1].store.join.is_none());
     assert!(post.rigs[1].device.pairing().join.is_none());
 }
 
 #[test]
-fn words_confirmed_before_the_admission_hold_nothing() {
+fn messages_are_not_held_if_words_were_confirmed_before_admission() {
     let mut post = Post::new(2);
     let token = open_window(&mut post.rigs[0]);
     let rig = &mut post.rigs[1];
     rig.device
         .handle_join(&token, rig.now_ms)
         .expect("another's token");
-    say_same(rig);
-    post.settle(1);
+    confirm_words(rig);
+    post.run_until_idle(1);
     assert!(
         post.rigs[1]
             .store
@@ -182,7 +182,7 @@ fn words_confirmed_before_the_admission_hold_nothing() {
     rig.device
         .handle_accept(window.requests[0].id, rig.now_ms, &mut rig.rng)
         .expect("open");
-    post.settle(0);
+    post.run_until_idle(0);
     assert!(post.rigs[1].store.join.is_none());
     let rig = &mut post.rigs[1];
     rig.device
@@ -202,7 +202,7 @@ fn refused_words_cancel_a_join_or_leave_the_group() {
     rig.device
         .handle_refuse_words(rig.now_ms, &mut rig.rng)
         .expect("it may");
-    post.settle(1);
+    post.run_until_idle(1);
     let rig = &mut post.rigs[1];
     assert_eq!(rig.device.status(), Status::NotJoined);
     assert!(rig.store.entries.is_empty() && rig.store.join.is_none());
@@ -211,7 +211,7 @@ fn refused_words_cancel_a_join_or_leave_the_group() {
     rig.device
         .handle_refuse_words(rig.now_ms, &mut rig.rng)
         .expect("it may");
-    post.settle(1);
+    post.run_until_idle(1);
     assert_eq!(post.rigs[1].device.status(), Status::NotJoined);
     assert!(post.rigs[0].device.members().is_empty());
 }
@@ -281,7 +281,7 @@ fn cancelling_or_replacing_a_join_deletes_its_pair() {
     assert_eq!(pushed.len(), 1);
     assert_eq!(pushed[0].recipient, second.keys().noise);
     assert_eq!(rig.store.entries.len(), 1);
-    // In flight when it is cancelled: it isn't tried again.
+    // A request that is in flight when the join is cancelled isn't retried.
     let id = pushed[0].id;
     rig.device.handle_cancel_join(&mut rig.rng);
     rig.drain();
@@ -295,7 +295,7 @@ fn cancelling_or_replacing_a_join_deletes_its_pair() {
 }
 
 #[test]
-fn a_group_or_the_own_token_forbid_joining() {
+fn joining_fails_for_a_member_or_with_the_devices_own_token() {
     let mut post = Post::group(2);
     let token = open_window(&mut post.rigs[0]);
     let rig = &mut post.rigs[1];
@@ -334,7 +334,7 @@ fn joining_closes_an_open_window() {
 }
 
 #[test]
-fn a_request_asks_once_and_is_accepted_once() {
+fn repeated_request_is_shown_and_accepted_once() {
     let mut rig = Rig::new(1, "admitter");
     rig.connect();
     let token = open_window(&mut rig);
@@ -438,7 +438,7 @@ fn thirty_two_requests_may_be_open() {
 }
 
 #[test]
-fn a_closed_window_takes_nothing() {
+fn closed_window_rejects_requests_and_acceptances() {
     let close: [fn(&mut Rig); 3] = [
         |rig| rig.device.handle_cancel_pairing(),
         |rig| {
@@ -528,7 +528,7 @@ fn a_member_that_asks_again_is_sent_the_manifest_again() {
 }
 
 #[test]
-fn the_newcomer_hears_first() {
+fn admission_is_pushed_to_the_newcomer_before_the_other_members() {
     let mut post = Post::group(3);
     let rig = &mut post.rigs[0];
     let token = open_window(rig);
@@ -548,7 +548,7 @@ fn the_newcomer_hears_first() {
         "the others wait until it is in the newcomer's inbox"
     );
     assert_eq!(pushed[0].recipient, joiner.keys().noise);
-    // Also after a restart.
+    // The newcomer still comes first after a restart.
     let effects = rig.restart();
     let pushed = pushes(&effects);
     assert_eq!(pushed.len(), 1);
@@ -650,7 +650,7 @@ fn a_third_device_greets_the_members_it_did_not_meet() {
     rig.device
         .handle_send(b"hi".to_vec(), rig.now_ms)
         .expect("a member");
-    post.settle(2);
+    post.run_until_idle(2);
     for index in 0..2 {
         assert_eq!(post.rigs[index].bodies(), vec![b"hi".to_vec()]);
     }

@@ -12,14 +12,14 @@ use crate::core::step::{Effect, OutboxKind, PushOutcome};
 const ADMITTER: usize = 0;
 const JOINER: usize = 1;
 
-/// What happens at one commit.
+/// The crash that is injected at one commit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Crash {
-    /// The device that commits ends before the commit.
+    /// The committing device crashes before the commit.
     Before,
-    /// It ends after the commit, before anything of it was done.
+    /// The committing device crashes after the commit, before any effect has run.
     After,
-    /// The other device ends at that moment.
+    /// The other device crashes at that moment.
     Other,
 }
 
@@ -33,11 +33,11 @@ struct Scene {
     commits: usize,
     plan: BTreeMap<usize, Crash>,
     waiting: Vec<usize>,
-    /// Reasons of status changes that were told, by device.
+    /// The reasons in each device's `StatusChanged` events.
     told: [Vec<StatusReason>; 2],
     windows_lost: usize,
     windows_opened: usize,
-    /// What to look for after each commit, and the first commit that had it.
+    /// A condition that is checked after each commit. `seen` is the first commit that met it.
     watched: Option<fn(&Self) -> bool>,
     seen: Option<usize>,
 }
@@ -60,18 +60,18 @@ impl Scene {
         for side in [ADMITTER, JOINER] {
             scene.connect(side);
         }
-        scene.settle();
+        scene.run_until_idle();
         scene
     }
 
-    /// What a person does on one device, and everything that follows.
-    fn act(&mut self, side: usize, deed: impl FnOnce(&mut Rig)) {
-        deed(&mut self.rigs[side]);
+    /// Performs a user action on one device, and runs until both devices are idle.
+    fn act(&mut self, side: usize, action: impl FnOnce(&mut Rig)) {
+        action(&mut self.rigs[side]);
         self.waiting.push(side);
-        self.settle();
+        self.run_until_idle();
     }
 
-    fn settle(&mut self) {
+    fn run_until_idle(&mut self) {
         while let Some(side) = self.waiting.pop() {
             self.commit(side);
         }
@@ -96,9 +96,9 @@ impl Scene {
             Some(Crash::After) => self.restart(side),
             Some(Crash::Other) => {
                 self.restart(1 - side);
-                self.carry(side, step.effects);
+                self.run_effects(side, step.effects);
             }
-            _ => self.carry(side, step.effects),
+            _ => self.run_effects(side, step.effects),
         }
     }
 
@@ -110,14 +110,14 @@ impl Scene {
             self.rigs[side].device.pairing().window.is_none(),
             "a window is memory only"
         );
-        self.carry(side, effects);
+        self.run_effects(side, effects);
         self.connect(side);
     }
 
     /// Opens a session: everything that waits is delivered again.
     fn connect(&mut self, side: usize) {
         let effects = self.rigs[side].connect();
-        self.carry(side, effects);
+        self.run_effects(side, effects);
         let rig = &mut self.rigs[side];
         let inbox = self.inboxes.entry(rig.noise()).or_default();
         for (blob, envelope) in inbox.iter() {
@@ -127,7 +127,7 @@ impl Scene {
         self.waiting.push(side);
     }
 
-    fn carry(&mut self, side: usize, effects: Vec<Effect>) {
+    fn run_effects(&mut self, side: usize, effects: Vec<Effect>) {
         for effect in effects {
             let rig = &mut self.rigs[side];
             match effect {
@@ -168,8 +168,8 @@ impl Scene {
         self.rigs.iter().all(is_in)
     }
 
-    /// What two people do until both devices are in: look, and do what is still to be done.
-    /// Returns how many windows they had to open.
+    /// Acts as both users, performing the next pairing action until both devices are members.
+    /// Returns how many pairing windows had to be opened.
     fn pair(&mut self) -> usize {
         for _ in 0..12 {
             if self.is_paired() {
@@ -205,7 +205,7 @@ impl Scene {
         panic!("the two never met");
     }
 
-    fn say_same(&mut self) {
+    fn confirm_words(&mut self) {
         while self.rigs[JOINER].device.pairing().join.is_some() {
             self.act(JOINER, |rig| rig.device.handle_confirm_words());
         }
@@ -249,7 +249,7 @@ impl Scene {
 fn run(plan: &[(usize, Crash)]) -> (usize, usize) {
     let mut scene = Scene::new(plan.iter().copied().collect());
     let windows = scene.pair();
-    scene.say_same();
+    scene.confirm_words();
     let commits = scene.commits;
     scene.plan.clear();
     scene.check();
@@ -270,7 +270,7 @@ fn pairing_survives_a_restart_of_either_side_at_every_step() {
             again += usize::from(windows > 1);
         }
     }
-    // Some of them meet the open window, which is the one thing that is lost.
+    // Some crashes, but not all, lose the open window and so require a second one.
     assert!(again > 0 && again < CRASHES.len() * commits);
 }
 
@@ -289,7 +289,7 @@ fn pairing_survives_two_restarts_at_any_two_steps() {
     }
 }
 
-/// The commit that first wrote something.
+/// Returns the number of the first commit after which the condition holds.
 fn commit_that_wrote(it: fn(&Scene) -> bool) -> usize {
     let mut scene = Scene::new(BTreeMap::new());
     scene.watched = Some(it);
@@ -308,7 +308,7 @@ impl Scene {
         }
     }
 
-    /// The next thing that two people do.
+    /// Performs the next user action of the pairing.
     fn step_on(&mut self) {
         let window = self.rigs[ADMITTER].device.pairing().window;
         match window {
@@ -332,7 +332,7 @@ impl Scene {
 }
 
 #[test]
-fn an_admitter_that_ends_before_its_acceptance_is_written_has_admitted_nobody() {
+fn admitter_crash_before_the_commit_admits_nobody() {
     let accepting = commit_that_wrote(|scene| scene.rigs[ADMITTER].store.membership.is_some());
     let mut scene = Scene::new(BTreeMap::from([(accepting, Crash::Before)]));
     scene.stop_at_crash();
@@ -344,37 +344,37 @@ fn an_admitter_that_ends_before_its_acceptance_is_written_has_admitted_nobody() 
         "the window is lost"
     );
     assert_eq!(joiner.device.status(), Status::PendingJoin, "and it waits");
-    // Its person scans a new code.
+    // The joiner's user scans a new code.
     assert_eq!(scene.pair(), 1);
-    scene.say_same();
+    scene.confirm_words();
     scene.check();
 }
 
 #[test]
-fn an_admitter_that_ends_after_its_acceptance_is_written_has_admitted() {
+fn admitter_crash_after_the_commit_completes_the_admission() {
     let accepting = commit_that_wrote(|scene| scene.rigs[ADMITTER].store.membership.is_some());
     let mut scene = Scene::new(BTreeMap::from([(accepting, Crash::After)]));
     scene.stop_at_crash();
-    // The outbox has sent the manifest without anybody's doing.
+    // After the restart, the outbox has sent the manifest without any user action.
     assert!(scene.is_paired());
-    scene.say_same();
+    scene.confirm_words();
     scene.check();
 }
 
 #[test]
-fn a_joiner_that_ends_before_it_stored_the_manifest_gets_it_again() {
+fn joiner_crash_while_storing_its_admission_still_joins() {
     let entering = commit_that_wrote(|scene| scene.rigs[JOINER].store.membership.is_some());
     for crash in [Crash::Before, Crash::After] {
         let mut scene = Scene::new(BTreeMap::from([(entering, crash)]));
         scene.stop_at_crash();
         assert!(scene.is_paired(), "{crash:?}");
-        scene.say_same();
+        scene.confirm_words();
         scene.check();
     }
 }
 
 #[test]
-fn a_joiner_has_asked_if_and_only_if_its_join_is_written() {
+fn join_request_is_sent_if_and_only_if_the_join_was_committed() {
     let joining = commit_that_wrote(|scene| scene.rigs[JOINER].store.join.is_some());
     let mut scene = Scene::new(BTreeMap::from([(joining, Crash::Before)]));
     scene.stop_at_crash();

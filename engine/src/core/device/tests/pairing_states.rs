@@ -1,10 +1,10 @@
-//! What each side of a pairing is told at each point, and what is refused where.
+//! The state and events on each side of a pairing, and the calls that each status refuses.
 
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::limit::SEQUENCE_MAX;
 use sealpost_protocol::pairing_words::compare_code;
 
-use super::pairing::{ask, open_window, say_same, stranger};
+use super::pairing::{ask, confirm_words, open_window, stranger};
 use crate::core::device::{Device, Settings};
 use crate::core::error::{EngineError, StorageFault};
 use crate::core::event::{Event, JoinProgress, JoinRequestId};
@@ -37,11 +37,11 @@ fn asking() -> (Post, PushId) {
 }
 
 #[test]
-fn a_joiner_is_told_what_it_waits_for() {
+fn join_progress_follows_the_push_of_the_request() {
     let (mut post, push) = asking();
     let rig = &mut post.rigs[1];
     assert_eq!(progress(rig), Some(JoinProgress::Sending));
-    // The relay isn't reached: it waits, and is tried again.
+    // The relay doesn't answer, so the request is queued for a retry.
     let unanswered = PushOutcome::Unanswered;
     rig.device
         .handle_push_outcome(push, unanswered, rig.now_ms, &mut rig.rng);
@@ -51,7 +51,7 @@ fn a_joiner_is_told_what_it_waits_for() {
     rig.connect();
     let effects = rig.advance(2 * SECOND_MS);
     assert_eq!(progress(rig), Some(JoinProgress::Sending));
-    // The restart has sealed it anew; whichever is in flight, its answer counts.
+    // The restart pushed the request again, so answer that push instead of the original one.
     let push = pushes(&effects).first().map_or(PushId(1), |push| push.id);
     let stored = PushOutcome::Stored;
     rig.device
@@ -65,20 +65,20 @@ fn a_joiner_is_told_what_it_waits_for() {
 }
 
 #[test]
-fn a_joiner_in_the_group_waits_for_the_words_alone() {
+fn join_progress_stays_admitted_until_the_words_are_confirmed() {
     let mut post = Post::new(2);
     post.pair(0, 1);
     assert_eq!(progress(&post.rigs[1]), Some(JoinProgress::Admitted));
     let rig = &mut post.rigs[1];
     rig.restart();
     assert_eq!(progress(rig), Some(JoinProgress::Admitted));
-    say_same(rig);
+    confirm_words(rig);
     rig.drain();
     assert_eq!(progress(rig), None);
 }
 
 #[test]
-fn a_request_that_the_relay_refuses_for_good_is_not_said_to_be_on_it() {
+fn permanently_refused_request_is_reported_as_refused() {
     for (refusal, failure) in [
         (Refusal::TooLarge, SendFailure::TooLarge),
         (Refusal::Malformed, SendFailure::Malformed),
@@ -95,8 +95,7 @@ fn a_request_that_the_relay_refuses_for_good_is_not_said_to_be_on_it() {
             issue,
             DeliveryIssue::SendFailed { failure: of, .. } if *of == failure
         )));
-        // Also once the issue is dismissed, after a restart, and where the machine was built
-        // anew.
+        // The refusal survives clearing the issue, a restart, and rebuilding the machine.
         rig.store.issues.clear();
         rig.restart();
         assert_eq!(progress(rig), Some(JoinProgress::Refused));
@@ -105,7 +104,7 @@ fn a_request_that_the_relay_refuses_for_good_is_not_said_to_be_on_it() {
         let mut last = std::mem::replace(&mut rig.device, anew.expect("it is consistent"));
         rig.device.take_over(&mut last);
         assert_eq!(progress(rig), Some(JoinProgress::Refused));
-        // It can be given up, or replaced, which starts over.
+        // A refused join can be replaced by a new one, or cancelled.
         let token = open_window(&mut post.rigs[0]);
         let rig = &mut post.rigs[1];
         rig.device
@@ -119,7 +118,7 @@ fn a_request_that_the_relay_refuses_for_good_is_not_said_to_be_on_it() {
 }
 
 #[test]
-fn a_temporary_refusal_is_tried_again_and_nobody_is_told_of_a_failure() {
+fn temporarily_refused_request_is_requeued_without_an_issue() {
     for refusal in [
         Refusal::InboxFull,
         Refusal::RateLimited,
@@ -146,7 +145,7 @@ fn a_join_can_be_cancelled_at_any_time() {
         assert!(rig.store.entries.is_empty() && rig.store.join.is_none());
         assert!(rig.device.pairing().join.is_none());
     };
-    // Before it was pushed, while it is, on the relay, with the words said to be the same.
+    // Cancel while the request is in flight, and again once it is stored and the words confirmed.
     let (mut post, _) = asking();
     cancel(&mut post.rigs[1]);
     let (mut post, push) = asking();
@@ -154,10 +153,10 @@ fn a_join_can_be_cancelled_at_any_time() {
     let stored = PushOutcome::Stored;
     rig.device
         .handle_push_outcome(push, stored, rig.now_ms, &mut rig.rng);
-    say_same(rig);
+    confirm_words(rig);
     rig.drain();
     cancel(rig);
-    // The admitter may accept all the same: the manifest then finds nobody who waits.
+    // If the admitter accepts anyway, the device rejects the manifest.
     let envelope = {
         let joiner = post.rigs[1].store.secrets.clone();
         let admitter = &mut post.rigs[0];
@@ -175,7 +174,7 @@ fn a_join_can_be_cancelled_at_any_time() {
         vec![DeliveryIssue::Unauthorized]
     );
     assert_eq!(rig.device.status(), Status::NotJoined);
-    // In the group it is no longer a join, and leaving is the way out.
+    // Cancelling does nothing after the admission; the device has to leave instead.
     let mut post = Post::new(2);
     post.pair(0, 1);
     let rig = &mut post.rigs[1];
@@ -185,8 +184,8 @@ fn a_join_can_be_cancelled_at_any_time() {
 }
 
 #[test]
-fn a_cancelled_join_leaves_keys_that_nobody_asks_with_again() {
-    // On the relay, accepted in vain, and the ghost removed: the group remembers its keys.
+fn cancelled_join_replaces_the_keys_so_the_device_can_join_later() {
+    // The cancelled request is accepted and the absent member removed, which bans its old keys.
     let give_up: [fn(&mut Rig); 2] = [
         |rig| rig.device.handle_cancel_join(&mut rig.rng),
         |rig| {
@@ -206,9 +205,9 @@ fn a_cancelled_join_leaves_keys_that_nobody_asks_with_again() {
         rig.device
             .handle_join(&token, rig.now_ms)
             .expect("another's token");
-        post.settle(2);
+        post.run_until_idle(2);
         give_up(&mut post.rigs[2]);
-        post.settle(2);
+        post.run_until_idle(2);
         assert_ne!(post.rigs[2].device.keys(), before);
         assert_eq!(
             post.rigs[2].store.secrets.keys(),
@@ -219,13 +218,13 @@ fn a_cancelled_join_leaves_keys_that_nobody_asks_with_again() {
         rig.device
             .handle_accept(request, rig.now_ms, &mut rig.rng)
             .expect("open");
-        post.settle(0);
+        post.run_until_idle(0);
         let ghost = before.signing.member_id();
         let rig = &mut post.rigs[0];
         rig.device
             .handle_remove(&ghost, rig.now_ms)
             .expect("it may");
-        post.settle(0);
+        post.run_until_idle(0);
         assert_eq!(post.rigs[2].device.status(), Status::NotJoined);
         post.pair(0, 2);
         assert_eq!(post.rigs[2].device.status(), Status::Member);
@@ -263,7 +262,7 @@ fn joining_and_giving_up_in_one_step_ends_with_one_fresh_identity() {
 }
 
 #[test]
-fn keys_that_a_group_removed_are_refused_as_such() {
+fn admitting_removed_keys_fails_with_removed_before() {
     let mut post = Post::group(3);
     let gone = post.rigs[2].store.secrets.clone();
     let rig = &mut post.rigs[0];
@@ -282,7 +281,7 @@ fn keys_that_a_group_removed_are_refused_as_such() {
     );
 }
 
-/// Accepts, and builds the machine anew before or after that is written.
+/// Accepts a request and rebuilds the machine, with or without committing the acceptance first.
 fn accept_and_rebuild(rig: &mut Rig, request: JoinRequestId, is_written: bool) {
     rig.device
         .handle_accept(request, rig.now_ms, &mut rig.rng)
@@ -314,7 +313,7 @@ fn an_acceptance_that_is_not_written_leaves_its_window_open() {
         accept_and_rebuild(&mut rig, request, true);
         assert!(rig.device.pairing().window.is_none());
         assert_eq!(rig.device.members().len(), members.len() + 1);
-        // Long written, and who was let in is gone again: it stays closed.
+        // A committed acceptance doesn't reopen the window, even once its member has been removed.
         let id = stranger(9).keys().signing.member_id();
         rig.device.handle_remove(&id, rig.now_ms).expect("it may");
         rig.drain();
@@ -325,7 +324,7 @@ fn an_acceptance_that_is_not_written_leaves_its_window_open() {
     }
 }
 
-/// A device in each status, by how it gets there.
+/// Returns a device in the given status.
 fn in_status(status: Status) -> Rig {
     let mut post = Post::group(2);
     let mut rig = post.rigs.remove(1);
@@ -382,7 +381,7 @@ fn pairing_calls_are_refused_in_the_wrong_status() {
             .device
             .handle_accept(JoinRequestId(1), rig.now_ms, &mut rig.rng);
         assert_eq!(accepted, Err(EngineError::PairingClosed), "{status:?}");
-        // No error, and nothing to do.
+        // These calls do nothing when there is no window or join.
         rig.device.handle_cancel_pairing();
         rig.device.handle_dismiss(JoinRequestId(1));
         assert!(rig.drain().is_empty(), "cancelPairing in {status:?}");
@@ -426,7 +425,7 @@ fn a_dismissed_device_may_ask_again_with_a_new_code() {
     let request = ask(&mut rig, &token, &joiner).expect("new");
     rig.device.handle_dismiss(request);
     rig.drain();
-    // Also after it was restarted or has asked afresh: the same keys, the same code.
+    // Repeated requests with the same keys and code are not shown again.
     for _ in 0..3 {
         assert_eq!(ask(&mut rig, &token, &joiner), None);
     }
@@ -441,7 +440,7 @@ fn a_dismissed_device_may_ask_again_with_a_new_code() {
 }
 
 #[test]
-fn words_that_come_after_the_answer_show_nothing() {
+fn words_for_a_dismissed_request_or_closed_window_are_ignored() {
     let mut rig = Rig::new(1, "admitter");
     rig.connect();
     let token = open_window(&mut rig);
@@ -458,7 +457,7 @@ fn words_that_come_after_the_answer_show_nothing() {
 }
 
 #[test]
-fn members_compare_a_code_at_any_time() {
+fn comparison_code_is_symmetric_and_stable() {
     let mut post = Post::group(3);
     let code = |from: usize, to: usize, post: &Post| {
         let other = post.rigs[to].device.me();
@@ -478,7 +477,7 @@ fn members_compare_a_code_at_any_time() {
 }
 
 #[test]
-fn a_device_that_has_used_up_its_numbers_neither_asks_nor_admits() {
+fn joining_and_admitting_fail_when_sequence_numbers_run_out() {
     let exhausted = EngineError::Storage(StorageFault::SequenceExhausted);
     let mut rig = Rig::new(1, "device");
     rig.store.sequence = SEQUENCE_MAX;

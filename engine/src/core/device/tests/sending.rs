@@ -37,7 +37,7 @@ fn a_message_is_queued_before_it_is_pushed() {
 }
 
 #[test]
-fn an_own_row_starts_waiting_and_ends_on_the_relay() {
+fn delivery_state_goes_from_waiting_to_on_relay() {
     let mut post = Post::group(2);
     let peer = post.rigs[1].device.me().id;
     let rig = &mut post.rigs[0];
@@ -61,7 +61,7 @@ fn an_own_row_starts_waiting_and_ends_on_the_relay() {
 }
 
 #[test]
-fn checks_come_in_order_and_change_nothing() {
+fn send_checks_size_before_membership_and_errors_change_nothing() {
     let mut rig = Rig::new(1, "alone");
     let max = BODY_BYTES_MAX;
     assert_eq!(
@@ -85,7 +85,7 @@ fn the_largest_body_and_an_empty_one_arrive() {
         rig.device
             .handle_send(body.clone(), rig.now_ms)
             .expect("within the limit");
-        post.settle(0);
+        post.run_until_idle(0);
         assert_eq!(post.rigs[1].bodies().last(), Some(&body));
     }
 }
@@ -133,7 +133,7 @@ fn sequence_numbers_start_at_the_clock_and_never_repeat() {
 }
 
 #[test]
-fn the_last_sequence_number_is_used_and_no_other() {
+fn send_fails_after_the_highest_sequence_number_is_used() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[0];
     rig.store.sequence = SEQUENCE_MAX - 1;
@@ -150,7 +150,7 @@ fn the_last_sequence_number_is_used_and_no_other() {
 }
 
 #[test]
-fn a_sync_keeps_its_time_through_every_seal_and_its_id() {
+fn retried_sync_keeps_its_timestamp_and_id() {
     let mut post = Post::group(2);
     let sent_at_ms = post.rigs[0].now_ms;
     let id = post.rigs[0]
@@ -205,7 +205,7 @@ fn a_permanent_refusal_is_raised_once_and_the_others_go_on() {
     rig.device
         .handle_push_outcome(ids[0], refused, rig.now_ms, &mut rig.rng);
     assert_eq!(issues(&rig.drain()), vec![failed.clone()]);
-    // The second failure comes after a restart, when memory says nothing of the first.
+    // The second failure follows a restart, so only the store remembers the first.
     let again = rig.restart();
     let ids: Vec<_> = pushes(&again).iter().map(|push| push.id).collect();
     assert_eq!(ids.len(), 2);
@@ -226,7 +226,7 @@ fn a_permanent_refusal_is_raised_once_and_the_others_go_on() {
 }
 
 #[test]
-fn a_refused_version_touches_nothing_until_the_relay_is_asked_again() {
+fn unsupported_version_pauses_pushes_for_five_minutes() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[0];
     rig.device
@@ -248,7 +248,7 @@ fn a_refused_version_touches_nothing_until_the_relay_is_asked_again() {
 }
 
 #[test]
-fn reconnecting_by_hand_tries_what_waits_at_once() {
+fn manual_reconnect_retries_queued_copies_immediately() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[0];
     rig.device
@@ -273,7 +273,7 @@ fn a_sync_expires_after_thirty_days_and_a_manifest_never() {
         .device
         .handle_send(b"x".to_vec(), rig.now_ms)
         .expect("a member");
-    // The relay is away from the first push on.
+    // The relay is unreachable from the first push on.
     let push = pushes(&rig.drain())[0].id;
     rig.device
         .handle_push_outcome(push, PushOutcome::Unanswered, rig.now_ms, &mut rig.rng);
@@ -283,7 +283,7 @@ fn a_sync_expires_after_thirty_days_and_a_manifest_never() {
         message: id,
         failure: SendFailure::Expired,
     };
-    // Looked at before each push, at the latest within the hour.
+    // Expiry is checked before each push, as well as by the hourly sweep.
     rig.now_ms += 1;
     assert_eq!(issues(&rig.connect()), vec![failed]);
     assert_eq!(
@@ -327,14 +327,14 @@ fn an_app_id_is_stored_once_per_author() {
             .handle_send(body.clone(), rig.now_ms)
             .expect("a member");
     }
-    post.settle(0);
+    post.run_until_idle(0);
     for rig in &post.rigs {
         assert_eq!(rig.bodies(), vec![text.clone()]);
     }
 }
 
 #[test]
-fn nothing_of_a_message_is_printed() {
+fn debug_output_contains_no_message_text_or_group_name() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[0];
     rig.device
@@ -354,7 +354,7 @@ fn without_other_members_a_message_is_kept_and_nothing_is_queued() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[1];
     rig.device.handle_leave(rig.now_ms).expect("a member");
-    post.settle(1);
+    post.run_until_idle(1);
     let rig = &mut post.rigs[0];
     rig.device
         .handle_send(b"note to self".to_vec(), rig.now_ms)
@@ -364,7 +364,7 @@ fn without_other_members_a_message_is_kept_and_nothing_is_queued() {
     assert!(rig.store.bodies.is_empty());
 }
 
-/// What the store would say of the only message of a history.
+/// Builds the handle that the real store would return for the only message in the history.
 fn handle(rig: &Rig, failed: Vec<MemberId>, has_left: bool) -> MessageHandle {
     let row = rig.store.rows.values().next().expect("a message");
     MessageHandle {
@@ -377,7 +377,7 @@ fn handle(rig: &Rig, failed: Vec<MemberId>, has_left: bool) -> MessageHandle {
 }
 
 #[test]
-fn a_message_is_sent_once_more_to_those_at_which_it_failed_and_shown_once() {
+fn retry_goes_only_to_failed_recipients_and_is_shown_once() {
     let mut post = Post::group(3);
     let [reached, failed] = [1, 2].map(|place| post.rigs[place].device.me());
     let rig = &mut post.rigs[0];
@@ -423,7 +423,7 @@ fn a_message_is_sent_once_more_to_those_at_which_it_failed_and_shown_once() {
     assert_eq!(copies.len(), 1);
     assert_eq!(copies[0].recipient, failed.keys.noise);
     let (id, envelope) = (copies[0].id, copies[0].envelope.clone());
-    // Twice, should the first one have arrived after all.
+    // The recipient shows the message once, even if it arrives twice.
     for _ in 0..2 {
         post.rigs[2].receive(&envelope);
     }
@@ -439,7 +439,7 @@ fn a_message_is_sent_once_more_to_those_at_which_it_failed_and_shown_once() {
 }
 
 #[test]
-fn deleting_takes_a_message_back_only_while_no_copy_has_left() {
+fn deleting_withdraws_a_message_only_if_no_copy_was_pushed() {
     // Whether the store knows of a copy that left, and how many copies are pushed.
     for (has_left, pushed, is_taken_back) in [
         (false, 0, true),
@@ -462,7 +462,7 @@ fn deleting_takes_a_message_back_only_while_no_copy_has_left() {
         let copies: Vec<_> = pushes(&effects).iter().map(|push| push.id).collect();
         assert_eq!(copies.len(), 2);
         for (place, push) in copies.into_iter().enumerate() {
-            // One is on the relay, a second one in flight: both have left.
+            // A copy counts as pushed whether it is on the relay or still in flight.
             let outcome = match place {
                 0 if pushed > 0 => PushOutcome::Stored,
                 1 if pushed > 1 => continue,
@@ -480,14 +480,14 @@ fn deleting_takes_a_message_back_only_while_no_copy_has_left() {
         assert!(rig.store.rows.is_empty());
         let left = if is_taken_back { 0 } else { waiting };
         assert_eq!(rig.store.entries.len(), left, "{has_left} {pushed}");
-        // A restart agrees.
+        // After a restart, exactly the remaining copies are pushed.
         let sent = pushes(&rig.restart()).len();
         assert_eq!(sent, left);
     }
 }
 
 #[test]
-fn what_is_sent_is_handed_out_before_it_is_sealed_and_sealed_right_after() {
+fn drain_sends_returns_the_writes_and_the_next_drain_seals() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[0];
     assert!(rig.device.drain_sends().is_none(), "nothing was sent");
@@ -503,7 +503,7 @@ fn what_is_sent_is_handed_out_before_it_is_sealed_and_sealed_right_after() {
     assert!(rig.device.drain_sends().is_none());
     let effects = rig.drain();
     assert_eq!(pushes(&effects).len(), 1, "the second waits for the first");
-    // With anything else in it the step stays whole.
+    // `drain_sends` returns nothing if the step holds any other change.
     rig.device
         .handle_send(b"three".to_vec(), rig.now_ms)
         .expect("a member");
@@ -512,7 +512,7 @@ fn what_is_sent_is_handed_out_before_it_is_sealed_and_sealed_right_after() {
 }
 
 #[test]
-fn many_that_grew_too_old_unnoticed_are_given_up_step_by_step() {
+fn many_expired_copies_are_failed_in_batches() {
     let many = 2 * COPIES_REMOVED_AT_ONCE_MAX + 5;
     let mut post = Post::group(2);
     let rig = &mut post.rigs[0];
@@ -521,7 +521,7 @@ fn many_that_grew_too_old_unnoticed_are_given_up_step_by_step() {
         rig.device.handle_send(text, rig.now_ms).expect("a member");
     }
     rig.drain();
-    // The program was off, and what it sees first is that the relay can be reached.
+    // The copies expire while the program isn't running, so a push finds them before a sweep does.
     rig.now_ms += OUTBOX_LIFE_MS;
     let mut effects = rig.restart();
     let mut given_up = issues(&effects).len();

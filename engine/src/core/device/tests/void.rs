@@ -11,7 +11,7 @@ use crate::core::status::{Ending, Status, StatusReason};
 
 const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
 
-/// Three devices, of which the third has removed the second while that let a fourth in.
+/// A group in which device 2 removed device 1 while device 1 was admitting device 3.
 fn torn() -> Post {
     let mut post = Post::group(3);
     let second = post.rigs[1].device.me().id;
@@ -20,13 +20,13 @@ fn torn() -> Post {
     post.rigs.push(joiner);
     post.effects.push(Vec::new());
     let rig = &mut post.rigs[2];
-    // It tells the others when it is drained next, which the admission leads to.
+    // The removal is pushed only at the next drain, which the admission's manifest triggers.
     rig.device
         .handle_remove(&second, rig.now_ms)
         .expect("a member");
     post.pair(1, 3);
     post.rigs[3].device.handle_confirm_words();
-    post.settle(3);
+    post.run_until_idle(3);
     post
 }
 
@@ -43,14 +43,14 @@ fn pass(post: &mut Post, ms: u64) {
                 .is_some_and(|due| due <= rig.now_ms)
             {
                 rig.device.handle_wakeup(rig.now_ms, &mut rig.rng);
-                post.settle(index);
+                post.run_until_idle(index);
             }
         }
     }
 }
 
 #[test]
-fn the_joiner_learns_that_its_admission_came_to_nothing_and_can_pair_again() {
+fn joiner_reports_a_void_admission_and_can_pair_again() {
     let mut post = torn();
     assert_eq!(post.rigs[1].device.status(), Status::NotJoined, "removed");
     assert_eq!(post.rigs[3].device.status(), Status::Member);
@@ -72,7 +72,7 @@ fn the_joiner_learns_that_its_admission_came_to_nothing_and_can_pair_again() {
 #[test]
 fn a_device_that_is_not_listed_stays_a_member_and_holds_its_messages() {
     let mut post = torn();
-    // What the joiner is never sent: how the others see it.
+    // Deliver the other members' manifests, which the joiner would normally never receive.
     let rows = post.rigs[2].store.membership.clone().expect("a member");
     let author = post.rigs[2].store.secrets.clone();
     let rig = &mut post.rigs[3];
@@ -101,7 +101,7 @@ fn a_device_that_is_not_listed_stays_a_member_and_holds_its_messages() {
 }
 
 #[test]
-fn a_removed_device_is_told_another_reason() {
+fn removed_admitter_reports_removed_instead_of_admission_void() {
     assert_eq!(Ending::Void.reason(), StatusReason::AdmissionVoid);
     let mut post = torn();
     let is_removed = post.take_events(1).iter().any(|event| {

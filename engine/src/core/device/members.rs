@@ -1,6 +1,6 @@
-//! Membership as the device acts on it: removing, leaving, and whatever the rule asks for.
+//! Removes members, leaves the group, and runs the effects of the membership state machine.
 //!
-//! The rule is described in `docs/wire/membership.md`.
+//! The membership rules are in `docs/wire/membership.md`.
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic, SigningPublic};
@@ -14,8 +14,8 @@ use crate::core::membership::{AdmissionDropReason, Attribution, Membership, Memb
 use crate::core::status::{Ending, Phase};
 use crate::core::step::{Change, MembershipNote, OutboxKind};
 
-/// A manifest and who it goes to: one message of the outbox.
-struct Letter {
+/// A manifest and its recipients, which are queued as one outbox message.
+struct OutgoingManifest {
     manifest: SignedManifest,
     recipients: Vec<DeviceKeys>,
 }
@@ -25,7 +25,7 @@ impl Device {
     ///
     /// # Errors
     ///
-    /// `notMember` outside a group, `memberNotFound` for an unknown id and for the own one.
+    /// `notMember` outside a group; `memberNotFound` for an unknown id or this device's own.
     pub fn handle_remove(&mut self, member: &MemberId, now_ms: u64) -> Result<(), EngineError> {
         let Some(membership) = self
             .membership
@@ -37,7 +37,7 @@ impl Device {
         let key = member.signing_key().ok_or(EngineError::MemberNotFound)?;
         membership
             .issue_removal(&key, &self.secrets.signing, now_ms)
-            .map_err(|error| Self::refusal_of(&error))?;
+            .map_err(|error| Self::to_engine_error(&error))?;
         self.run_membership_effects(None, now_ms);
         Ok(())
     }
@@ -47,8 +47,8 @@ impl Device {
     /// # Errors
     ///
     /// `notMember` outside a group; `manifestAwaited` while every known manifest that lists this
-    /// device lists a key in limbo too, in which case the device leaves by itself when another
-    /// one arrives, after a restart as well.
+    /// device also lists an unconfirmed member. In that case the request is stored, and the device
+    /// leaves automatically once a suitable manifest arrives.
     pub fn handle_leave(&mut self, now_ms: u64) -> Result<(), EngineError> {
         match self.phase {
             Phase::Ending(Ending::Left | Ending::Removed | Ending::Void | Ending::Full) => {
@@ -62,17 +62,17 @@ impl Device {
         if let Some(membership) = &mut self.membership {
             let issued = membership
                 .issue_leave(&self.secrets.signing, now_ms)
-                .map_err(|error| Self::refusal_of(&error));
+                .map_err(|error| Self::to_engine_error(&error));
             self.want_leave(issued == Err(EngineError::ManifestAwaited));
             issued?;
         }
-        // Alone, the outbox is empty and the wipe follows in the same step.
+        // The last member has nobody to notify, so an empty outbox lets this step wipe the group.
         self.begin_ending(Ending::Left);
         self.run_membership_effects(None, now_ms);
         Ok(())
     }
 
-    /// Keeps in mind whether the person wants to leave as soon as that can be.
+    /// Saves whether the device should leave as soon as it can issue the manifest for that.
     pub(super) fn want_leave(&mut self, wants_leave: bool) {
         if self.wants_leave != wants_leave {
             self.wants_leave = wants_leave;
@@ -80,15 +80,15 @@ impl Device {
         }
     }
 
-    /// Leaves if that was wanted before it was possible.
+    /// Retries a request to leave that failed earlier with `ManifestAwaited`.
     fn retry_leave(&mut self, now_ms: u64) {
         if self.wants_leave && self.phase == Phase::Member {
-            // One that can't be made yet is tried again with the next manifest.
+            // If leaving is still impossible, it is retried when the next manifest arrives.
             let _ = self.handle_leave(now_ms);
         }
     }
 
-    /// Takes a manifest as a member.
+    /// Passes a received manifest to the membership state machine and runs the resulting effects.
     pub(super) fn receive_as_member(
         &mut self,
         author: &SigningPublic,
@@ -105,8 +105,7 @@ impl Device {
         Ok(())
     }
 
-    /// Lets the merge timer see the time and whether the inbox is drained, and carries out
-    /// what it asks for.
+    /// Runs the membership timer if it is due, or if the inbox has become or ceased to be drained.
     pub(super) fn fire_membership_timer(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
         let is_drained = self.inbox.is_up() && self.inbox.waiting() == 0;
         let Some(membership) = self
@@ -139,13 +138,15 @@ impl Device {
         if self.follow_manifests(now_ms) && !effects.iter().any(is_view_changed) {
             self.emit(Event::MembersChanged(self.members()));
         }
-        let mut letters = Vec::new();
+        let mut outgoing = Vec::new();
         let mut unnamed = Vec::new();
         let mut is_removed = false;
         for effect in effects {
             match effect {
-                MembershipEffect::Send { to, manifest } => add_letter(&mut letters, to, manifest),
-                MembershipEffect::ViewChanged => self.follow_view(),
+                MembershipEffect::Send { to, manifest } => {
+                    add_outgoing(&mut outgoing, to, manifest)
+                }
+                MembershipEffect::ViewChanged => self.handle_view_changed(),
                 MembershipEffect::MemberAdded {
                     member,
                     by,
@@ -154,13 +155,13 @@ impl Device {
                     if self.must_send_name(&member, by.as_ref()) {
                         unnamed.push(member.keys);
                     }
-                    self.note(true, &member, by, seen_ms);
+                    self.log_change(true, &member, by, seen_ms);
                 }
                 MembershipEffect::MemberRemoved {
                     member,
                     by,
                     seen_ms,
-                } => self.note(false, &member, by, seen_ms),
+                } => self.log_change(false, &member, by, seen_ms),
                 MembershipEffect::Removed => is_removed = true,
                 MembershipEffect::AdmissionDropped { name, reason } => {
                     let reason = match reason {
@@ -170,14 +171,14 @@ impl Device {
                 }
             }
         }
-        for letter in letters {
-            let first = first.filter(|first| letter.recipients.iter().any(|to| to.noise == *first));
-            let body = letter.manifest.encode();
+        for entry in outgoing {
+            let first = first.filter(|first| entry.recipients.iter().any(|to| to.noise == *first));
+            let body = entry.manifest.encode();
             self.queue_control(
                 OutboxKind::GroupManifest,
                 first,
                 body,
-                &letter.recipients,
+                &entry.recipients,
                 now_ms,
             );
         }
@@ -188,7 +189,13 @@ impl Device {
         }
     }
 
-    fn note(&mut self, is_added: bool, member: &Member, mut by: Option<Attribution>, seen_ms: u64) {
+    fn log_change(
+        &mut self,
+        is_added: bool,
+        member: &Member,
+        mut by: Option<Attribution>,
+        seen_ms: u64,
+    ) {
         let (me, member) = (self.keys.signing, self.pinned(member).clone());
         if let Some(by) = &mut by
             && let Some(pin) = self.pin(&by.issuer)
@@ -206,28 +213,28 @@ impl Device {
         self.step.changes.push(Change::MembershipNoted(note));
     }
 
-    /// The members changed: nothing more is sent to those that were removed.
-    fn follow_view(&mut self) {
+    /// Emits `MembersChanged`, and schedules the withdrawal of copies for removed members.
+    fn handle_view_changed(&mut self) {
         self.emit(Event::MembersChanged(self.members()));
-        self.withdraws = true;
+        self.needs_withdrawal = true;
     }
 
-    /// Takes back what goes to nobody any more, a part in each step: where the group ends for
-    /// this device all that the app sent, else what was meant for members that were removed.
-    /// None of it goes out meanwhile ([`Device::holds_sync`]), after a restart neither.
-    pub(super) fn withdraw_some(&mut self) {
-        let Some(membership) = self.membership.as_ref().filter(|_| self.withdraws) else {
-            self.withdraws = false;
+    /// Withdraws one batch of obsolete `Sync` copies: those for removed members, or all if the
+    /// group is ending. [`Device::holds_sync`] keeps the remaining ones from being pushed
+    /// meanwhile.
+    pub(super) fn withdraw_obsolete_copies(&mut self) {
+        let Some(membership) = self.membership.as_ref().filter(|_| self.needs_withdrawal) else {
+            self.needs_withdrawal = false;
             return;
         };
         let is_ending = matches!(self.phase, Phase::Ending(_));
         let tombs = &membership.snapshot().tombs;
         let keeps = |to: &DeviceKeys| !is_ending && !tombs.contains_key(&to.signing);
-        self.withdraws = !self.outbox.withdraw_sync(keeps, &mut self.step);
+        self.needs_withdrawal = !self.outbox.withdraw_sync(keeps, &mut self.step);
     }
 }
 
-/// Why this device is no member any more, as far as it can know.
+/// Returns why this device is no longer a member, as far as its manifests show.
 fn ending_of(membership: &Membership) -> Ending {
     if membership.gave_up() || membership.is_admission_void() {
         Ending::Void
@@ -238,21 +245,21 @@ fn ending_of(membership: &Membership) -> Ending {
     }
 }
 
-/// Adds a manifest for a recipient to the letter that holds it, unless the recipient has got
-/// a later one since: the order per recipient is the order of the rule.
-fn add_letter(letters: &mut Vec<Letter>, to: DeviceKeys, manifest: SignedManifest) {
+/// Adds `to` to an existing entry for `manifest`, or appends a new entry. Only entries after the
+/// recipient's last one are reused, so that it receives its manifests in the requested order.
+fn add_outgoing(outgoing: &mut Vec<OutgoingManifest>, to: DeviceKeys, manifest: SignedManifest) {
     let hash = manifest.hash();
-    let since = letters
+    let since = outgoing
         .iter()
-        .rposition(|letter| letter.recipients.contains(&to))
+        .rposition(|entry| entry.recipients.contains(&to))
         .map_or(0, |position| position.saturating_add(1));
-    let found = letters
+    let found = outgoing
         .iter_mut()
         .skip(since)
-        .find(|letter| letter.manifest.hash() == hash);
+        .find(|entry| entry.manifest.hash() == hash);
     match found {
-        Some(letter) => letter.recipients.push(to),
-        None => letters.push(Letter {
+        Some(entry) => entry.recipients.push(to),
+        None => outgoing.push(OutgoingManifest {
             manifest,
             recipients: vec![to],
         }),
