@@ -9,7 +9,7 @@ use tokio::sync::oneshot;
 
 use super::thread::ActorThread;
 use crate::core::error::StorageFault;
-use crate::net::monitor::{self, Notice, Watching};
+use crate::net::monitor::{self, MonitorGuard, Notice};
 use crate::os::clock::Clock;
 
 /// The longest wait for an input. A change of network or clock wakes the thread earlier.
@@ -32,7 +32,7 @@ pub(crate) trait Control: Send + Sync + 'static {
     fn notify(&self, notice: Notice);
 
     /// Forwards network and clock changes to the actor until the returned guard is dropped.
-    fn monitor(self: &Arc<Self>, clock: &Arc<dyn Clock>) -> Watching {
+    fn monitor(self: &Arc<Self>, clock: &Arc<dyn Clock>) -> MonitorGuard {
         let shared = Arc::downgrade(self);
         monitor::watch(Arc::clone(clock), move |notice| {
             if let Some(shared) = shared.upgrade() {

@@ -16,7 +16,7 @@ use super::seal::Opener;
 use super::{BackupError, Counts, GROUPS_MAX, Progress, ShellSettings};
 use crate::core::backup_record::{GroupPart, Kind, ProfilePart};
 use crate::core::namespace::Namespace;
-use crate::group::store::{HistoryWriter, NotTaken, TIME_MS_MAX};
+use crate::group::store::{HistoryWriter, RestoreFault, TIME_MS_MAX};
 use crate::keys::{GroupKeys, KeyItemName, KeyStore};
 use crate::os::durable_file;
 use crate::profile::restore::{PLAN, Plan, READY};
@@ -253,11 +253,11 @@ fn outcome(head: &ProfilePart, groups: Vec<Namespace>, messages: u64) -> (Restor
     (restored, plan)
 }
 
-impl From<NotTaken> for BackupError {
-    fn from(error: NotTaken) -> Self {
+impl From<RestoreFault> for BackupError {
+    fn from(error: RestoreFault) -> Self {
         match error {
-            NotTaken::Nonsense => Self::Damaged,
-            NotTaken::Storage(fault) => fault.into(),
+            RestoreFault::InvalidRecord => Self::Damaged,
+            RestoreFault::Storage(fault) => fault.into(),
         }
     }
 }

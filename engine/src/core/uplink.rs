@@ -45,13 +45,13 @@ impl Uplinks {
     }
 
     /// Records that the process was suspended, as in system sleep, so any connection may be dead.
-    pub(crate) const fn handle_stillness(&mut self) {
+    pub(crate) const fn handle_suspend(&mut self) {
         self.has_lost = true;
     }
 
     /// Records the current addresses and returns the change to report, if any. `at_ms` must come
     /// from a monotonic clock.
-    pub(crate) fn handle_look(
+    pub(crate) fn handle_poll(
         &mut self,
         now: BTreeSet<Uplink>,
         at_ms: u64,
@@ -91,7 +91,7 @@ impl RouteChanges {
     }
 
     /// Records the current addresses, and returns whether the routes should be checked now.
-    pub(crate) fn handle_look(&mut self, now: BTreeSet<Uplink>) -> bool {
+    pub(crate) fn handle_poll(&mut self, now: BTreeSet<Uplink>) -> bool {
         if self.seen != now {
             self.seen = now;
             self.polls = POLLS_AFTER_CHANGE;
@@ -118,7 +118,7 @@ mod tests {
         let mut watch = Uplinks::new(uplinks(first.1));
         rest.iter()
             .filter_map(|(at_s, names)| {
-                let change = watch.handle_look(uplinks(names), at_s * 1_000)?;
+                let change = watch.handle_poll(uplinks(names), at_s * 1_000)?;
                 Some((*at_s, change))
             })
             .collect()
@@ -174,17 +174,17 @@ mod tests {
     #[test]
     fn suspended_process_reconnects_once_a_network_is_up() {
         let mut watch = Uplinks::new(uplinks(&["a"]));
-        watch.handle_stillness();
-        assert_eq!(watch.handle_look(uplinks(&[]), 200_000), None);
+        watch.handle_suspend();
+        assert_eq!(watch.handle_poll(uplinks(&[]), 200_000), None);
         let renew = Some(NetworkChange::Renew);
-        assert_eq!(watch.handle_look(uplinks(&["a"]), 203_000), renew);
-        assert_eq!(watch.handle_look(uplinks(&["a"]), 303_000), None, "once");
+        assert_eq!(watch.handle_poll(uplinks(&["a"]), 203_000), renew);
+        assert_eq!(watch.handle_poll(uplinks(&["a"]), 303_000), None, "once");
     }
 
     #[test]
     fn routes_are_checked_only_after_an_address_change() {
         let mut route_changes = RouteChanges::new(uplinks(&["a"]));
-        let mut poll = |names: &[&str]| route_changes.handle_look(uplinks(names));
+        let mut poll = |names: &[&str]| route_changes.handle_poll(uplinks(names));
         assert!((0..100).all(|_| !poll(&["a"])));
         let polls = [&["a", "bb"][..]; 5].map(&mut poll);
         assert_eq!(polls, [true, true, true, false, false]);

@@ -20,7 +20,7 @@ use crate::core::timing::FINDING_RECHECK_MS;
 use crate::group::Engine;
 use crate::group::actor::RelayRoute;
 use crate::net;
-use crate::net::monitor::{self, Watching, fact};
+use crate::net::monitor::{self, MonitorGuard, fact};
 use crate::net::probe::probe_endpoints;
 use crate::os::clock::Clock;
 
@@ -89,7 +89,7 @@ struct Search {
     is_public_stale: bool,
     /// The network changed.
     changes: watch::Receiver<()>,
-    _monitor: Watching,
+    _monitor: MonitorGuard,
     discovery: Discovery,
     clock: Arc<dyn Clock>,
     wish: Wish,

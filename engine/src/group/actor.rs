@@ -54,7 +54,7 @@ use crate::core::message::Message;
 use crate::core::status::Connection;
 use crate::core::step::{Change, Effect, HandlerRun, Step, WordsRequest};
 use crate::core::uplink::NetworkChange;
-use crate::net::monitor::{ClockJumps, Notice, Watching};
+use crate::net::monitor::{ClockJumps, MonitorGuard, Notice};
 use crate::net::session::Report;
 use crate::os::clock::Clock;
 
@@ -96,7 +96,7 @@ struct Actor {
     /// full is retried at growing intervals.
     backoff: Option<Backoff>,
     jumps: ClockJumps,
-    _monitor: Watching,
+    _monitor: MonitorGuard,
     /// Whether the message handler was started early, before the current batch's commit.
     is_ahead: bool,
     /// Whether the WAL has unsynced writes from an offline send, which no commit will sync soon.

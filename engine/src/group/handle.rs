@@ -366,7 +366,7 @@ impl Engine {
     ///
     /// # Errors
     ///
-    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    /// As [`Self::leave`].
     pub async fn refuse_words(&self) -> Result<(), EngineError> {
         self.actor
             .call(|device, now_ms, rng| device.handle_refuse_words(now_ms, rng))

@@ -52,7 +52,7 @@ use sealpost_protocol::key::{MemberId, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
 
 pub(crate) use self::apply::Applied;
-pub(crate) use self::backup::{HistoryWriter, NotTaken, TIME_MS_MAX};
+pub(crate) use self::backup::{HistoryWriter, RestoreFault, TIME_MS_MAX};
 pub(crate) use self::passed_on::HistoryOffer;
 pub(crate) use self::schema::FLOOR;
 pub(crate) use self::search::Query;

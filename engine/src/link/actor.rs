@@ -43,7 +43,7 @@ use crate::core::link::pairing::LinkPairing;
 use crate::core::link::{Answer, ClockJump, Link, LinkName, RequestId, WatchClose, WatchEvent};
 use crate::core::uplink::NetworkChange;
 use crate::net::LinkFailure;
-use crate::net::monitor::{ClockJumps, Watching};
+use crate::net::monitor::{ClockJumps, MonitorGuard};
 use crate::os::clock::Clock;
 
 /// How many inputs are taken before the timers are looked at.
@@ -76,7 +76,7 @@ pub(super) struct Actor {
     /// The last reading of the clock, which was looked at for a jump. Machines get no other: the
     /// clock may be set between any two readings, and what it makes old is given up.
     now_ms: u64,
-    _monitor: Watching,
+    _monitor: MonitorGuard,
 }
 
 /// Whose number a report carries.

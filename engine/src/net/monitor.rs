@@ -41,10 +41,13 @@ pub(crate) struct Notice {
 }
 
 /// A subscription to the monitor. Dropping it unsubscribes.
-pub(crate) struct Watching(u64);
+pub(crate) struct MonitorGuard(u64);
 
 /// Calls `notify` on the monitor's thread whenever the network changes or `clock` jumps.
-pub(crate) fn watch(clock: Arc<dyn Clock>, notify: impl Fn(Notice) + Send + 'static) -> Watching {
+pub(crate) fn watch(
+    clock: Arc<dyn Clock>,
+    notify: impl Fn(Notice) + Send + 'static,
+) -> MonitorGuard {
     let mut state = state();
     let number = state.count;
     state.count = state.count.saturating_add(1);
@@ -57,7 +60,7 @@ pub(crate) fn watch(clock: Arc<dyn Clock>, notify: impl Fn(Notice) + Send + 'sta
     };
     state.watchers.insert(number, watcher);
     start(&mut state);
-    Watching(number)
+    MonitorGuard(number)
 }
 
 /// Returns a counter that is incremented whenever open connections should recheck their routes.
@@ -67,7 +70,7 @@ pub(crate) fn route_changes() -> watch::Receiver<u64> {
     route_changes
 }
 
-impl Drop for Watching {
+impl Drop for MonitorGuard {
     fn drop(&mut self) {
         state().watchers.remove(&self.0);
     }
@@ -115,16 +118,16 @@ fn run() {
         let now = Instant::now();
         if now.saturating_duration_since(polled_at) >= POLL_INTERVAL + SUSPEND_MIN {
             tracing::debug!("the process stood still");
-            uplinks.handle_stillness();
+            uplinks.handle_suspend();
         }
         polled_at = now;
         let seen = poll();
         let at = now.saturating_duration_since(began).as_millis();
-        let network = uplinks.handle_look(seen.uplinks, u64::try_from(at).unwrap_or(u64::MAX));
+        let network = uplinks.handle_poll(seen.uplinks, u64::try_from(at).unwrap_or(u64::MAX));
         if let Some(change) = network {
             tracing::debug!(?change, "the network changed");
         }
-        if route_changes.handle_look(seen.routes) {
+        if route_changes.handle_poll(seen.routes) {
             ROUTE_CHANGES.send_modify(|count| *count = count.wrapping_add(1));
         }
         let mut state = state();
@@ -286,7 +289,7 @@ mod tests {
     fn clock_jump_notifies_every_subscriber() {
         let clock = Arc::new(SteppedClock::new(NOW_MS));
         let (sender, notices) = channel();
-        let watching: Vec<Watching> = (0..3)
+        let watching: Vec<MonitorGuard> = (0..3)
             .map(|number| {
                 let sender = sender.clone();
                 let clock: Arc<dyn Clock> = Arc::<SteppedClock>::clone(&clock);

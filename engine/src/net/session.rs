@@ -55,7 +55,7 @@ pub(crate) enum Report {
         blob: u64,
         envelope: Vec<u8>,
         /// The queue capacity that this blob occupies until the actor drops it.
-        place: QueuePlace,
+        place: QueuePermit,
     },
     /// The relay sent a malformed or unexpected frame.
     BadFrame,
@@ -74,7 +74,7 @@ pub(crate) type Reporter = Arc<dyn Fn(Report) + Send + Sync>;
 
 /// One frame's permits in the bounded queue to the actor. Dropping them lets the session read more.
 #[derive(Debug)]
-pub(crate) struct QueuePlace {
+pub(crate) struct QueuePermit {
     _frame: OwnedSemaphorePermit,
     _bytes: OwnedSemaphorePermit,
 }

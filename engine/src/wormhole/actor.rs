@@ -38,7 +38,7 @@ use crate::actor::{Backoff, timeout_until};
 use crate::core::uplink::NetworkChange;
 use crate::core::wormhole::Wormhole;
 use crate::net::LinkFailure;
-use crate::net::monitor::{ClockJumps, Watching};
+use crate::net::monitor::{ClockJumps, MonitorGuard};
 use crate::os::clock::Clock;
 
 /// How many inputs may share one commit.
@@ -73,7 +73,7 @@ pub(super) struct Actor {
     /// How often in a row the store failed.
     failures: u32,
     jumps: ClockJumps,
-    _monitor: Watching,
+    _monitor: MonitorGuard,
 }
 
 /// A send that waits for its commit.

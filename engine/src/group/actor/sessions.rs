@@ -19,7 +19,7 @@ use crate::net::dial::Dialler;
 use crate::net::session::push::Pusher;
 use crate::net::session::receive::{ReceiveCommand, Receiver};
 use crate::net::session::registrar::{Job, Registrar, Waiter};
-use crate::net::session::{QueuePlace, ReceiveGoal, Report, Reporter, Route};
+use crate::net::session::{QueuePermit, ReceiveGoal, Report, Reporter, Route};
 use crate::net::timing::Timing;
 
 /// How long closing waits for a changed [`AccessPlan`] to reach the relay. Otherwise a command that
@@ -43,7 +43,7 @@ pub(super) struct Sessions {
     /// This channel disconnects once the registrar has tried to send the latest access plan.
     registering: Option<mpsc::Receiver<()>>,
     /// The receive queue's permits for the blobs that are still unprocessed, in order of delivery.
-    permits: VecDeque<QueuePlace>,
+    permits: VecDeque<QueuePermit>,
     target: Option<Target>,
     /// Whether, at the last [`Self::update_goals`], outgoing copies waited for the inbox to be
     /// read.
@@ -165,7 +165,10 @@ impl Sessions {
             relay: relay.clone(),
             device: device.secrets().noise.clone(),
         };
-        drop(self.jobs.send(Job::Aim(Box::new((route, plan.clone())))));
+        drop(
+            self.jobs
+                .send(Job::SetTarget(Box::new((route, plan.clone())))),
+        );
         if self.plan.replace((relay.clone(), plan)).is_some() {
             let (waiter, registering) = mpsc::channel::<()>();
             self.register(Some(Box::new(waiter)));
@@ -229,7 +232,7 @@ impl Sessions {
     }
 
     /// Holds a delivered blob's queue permit, which limits how far the receiver reads ahead.
-    pub(super) fn hold_permit(&mut self, place: QueuePlace) {
+    pub(super) fn hold_permit(&mut self, place: QueuePermit) {
         self.permits.push_back(place);
     }
 

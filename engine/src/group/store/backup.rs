@@ -225,13 +225,13 @@ fn delivery_part(delivery: &Delivery, receipts: &[Receipt]) -> DeliveryPart {
 
 /// Why a history couldn't be restored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum NotTaken {
+pub(crate) enum RestoreFault {
     /// The backup contains an invalid record.
-    Nonsense,
+    InvalidRecord,
     Storage(StorageFault),
 }
 
-impl From<StorageFault> for NotTaken {
+impl From<StorageFault> for RestoreFault {
     fn from(fault: StorageFault) -> Self {
         Self::Storage(fault)
     }
@@ -259,7 +259,7 @@ impl HistoryWriter {
         first: &IdentityId,
         group: Option<&str>,
         read_position: u64,
-    ) -> Result<Self, NotTaken> {
+    ) -> Result<Self, RestoreFault> {
         let store = Store::open(path, key, first).map_err(|fault| match fault {
             OpenFault::Storage(fault) => fault,
             OpenFault::TooNew { .. } | OpenFault::Outdated { .. } => StorageFault::Unavailable,
@@ -289,12 +289,12 @@ impl HistoryWriter {
 
     /// Adds a message. Messages must arrive in order of position. They are renumbered without gaps,
     /// so that a crafted backup can't exhaust the range of positions.
-    pub(crate) fn message(&mut self, message: &MessagePart) -> Result<(), NotTaken> {
+    pub(crate) fn message(&mut self, message: &MessagePart) -> Result<(), RestoreFault> {
         let id = id(&message.id)?;
-        let author = MemberId::parse(&message.author).ok_or(NotTaken::Nonsense)?;
+        let author = MemberId::parse(&message.author).ok_or(RestoreFault::InvalidRecord)?;
         let app_id = message.app_id.as_deref().map(id_bytes::<16>).transpose()?;
         if message.position <= self.last || message.body.len() > BODY_BYTES_MAX {
-            return Err(NotTaken::Nonsense);
+            return Err(RestoreFault::InvalidRecord);
         }
         self.last = message.position;
         let position = self.last_here.saturating_add(1);
@@ -339,11 +339,16 @@ impl HistoryWriter {
         self.count_row()
     }
 
-    fn delivery(&self, position: u64, place: usize, part: &DeliveryPart) -> Result<(), NotTaken> {
-        let member = MemberId::parse(&part.member).ok_or(NotTaken::Nonsense)?;
+    fn delivery(
+        &self,
+        position: u64,
+        place: usize,
+        part: &DeliveryPart,
+    ) -> Result<(), RestoreFault> {
+        let member = MemberId::parse(&part.member).ok_or(RestoreFault::InvalidRecord)?;
         let at_ms = part.at_ms.map(clamp_time);
         let state = delivery_state(&part.state, part.failure.as_deref(), at_ms)
-            .map_err(|_| NotTaken::Nonsense)?;
+            .map_err(|_| RestoreFault::InvalidRecord)?;
         let state = match state {
             // A backup has no outbox, so these copies will never be sent.
             DeliveryState::Waiting | DeliveryState::Sending => DeliveryState::Withdrawn,
@@ -369,7 +374,7 @@ impl HistoryWriter {
     }
 
     /// Adds a delivery issue, marked as already reported. An issue with an unknown code is skipped.
-    pub(crate) fn issue(&mut self, part: &IssuePart) -> Result<(), NotTaken> {
+    pub(crate) fn issue(&mut self, part: &IssuePart) -> Result<(), RestoreFault> {
         let message = part.message.as_deref().map(id).transpose()?;
         let detail = part.detail.as_deref();
         let Some(issue) = DeliveryIssue::from_columns(&part.code, message, part.version, detail)
@@ -392,7 +397,7 @@ impl HistoryWriter {
     }
 
     /// Adds an entry to the membership history.
-    pub(crate) fn note(&mut self, part: &NotePart) -> Result<(), NotTaken> {
+    pub(crate) fn note(&mut self, part: &NotePart) -> Result<(), RestoreFault> {
         let (member, noise) = (id_bytes(&part.member)?, id_bytes::<32>(&part.noise)?);
         let issuer = part.issuer.as_deref().map(id_bytes::<32>).transpose()?;
         let name = DeviceName::clean(&part.name, &SigningPublic::from_bytes(member));
@@ -418,7 +423,7 @@ impl HistoryWriter {
     }
 
     /// Makes the store durable and closes it.
-    pub(crate) fn finish(self) -> Result<(), NotTaken> {
+    pub(crate) fn finish(self) -> Result<(), RestoreFault> {
         let connection = &self.store.connection;
         connection
             .execute(
@@ -437,7 +442,7 @@ impl HistoryWriter {
         durable_file::sync(&path).map_err(|error| super::io_fault(&error).into())
     }
 
-    fn count_row(&mut self) -> Result<(), NotTaken> {
+    fn count_row(&mut self) -> Result<(), RestoreFault> {
         self.rows = self.rows.saturating_add(1);
         if self.rows >= COMMIT_ROWS || self.bytes >= COMMIT_BODY_BYTES {
             (self.rows, self.bytes) = (0, 0);
@@ -450,11 +455,11 @@ impl HistoryWriter {
     }
 }
 
-fn id_bytes<const N: usize>(bytes: &[u8]) -> Result<[u8; N], NotTaken> {
-    bytes.try_into().map_err(|_| NotTaken::Nonsense)
+fn id_bytes<const N: usize>(bytes: &[u8]) -> Result<[u8; N], RestoreFault> {
+    bytes.try_into().map_err(|_| RestoreFault::InvalidRecord)
 }
 
-fn id(bytes: &[u8]) -> Result<MessageId, NotTaken> {
+fn id(bytes: &[u8]) -> Result<MessageId, RestoreFault> {
     id_bytes(bytes).map(MessageId::from_bytes)
 }
 

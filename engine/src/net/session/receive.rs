@@ -17,7 +17,7 @@ use super::drain::{Drain, Echo};
 use super::fallback::Port;
 use super::handshake::{HandshakeFault, Open, open_receive};
 use super::record::RecordReader;
-use super::{QueuePlace, ReceiveGoal, Report, Reporter, Route, SessionFault};
+use super::{QueuePermit, ReceiveGoal, Report, Reporter, Route, SessionFault};
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::step::SessionId;
 use crate::net::dial::{Dialler, IpRoute, Reader, Writer, moved};
@@ -254,7 +254,7 @@ async fn read_frames<R: AsyncRead + Unpin>(
                 let Ok(bytes_place) = Arc::clone(&bytes).acquire_many_owned(count).await else {
                     return ConnectFailure::Lost;
                 };
-                let place = QueuePlace {
+                let place = QueuePermit {
                     _frame: frame_place,
                     _bytes: bytes_place,
                 };

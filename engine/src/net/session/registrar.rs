@@ -32,7 +32,7 @@ pub(crate) type Waiter = Box<dyn Send + Sync>;
 /// A command for the [`Registrar`].
 pub(crate) enum Job {
     /// Sets the relay and the access plan that later jobs use.
-    Aim(Box<(Route, AccessPlan)>),
+    SetTarget(Box<(Route, AccessPlan)>),
     /// Sends the access plan to the relay. The waiter, if any, is dropped after the first attempt.
     Register(Option<Waiter>),
     /// Retries a push that the relay refused temporarily, this time with a delivery token.
@@ -107,7 +107,7 @@ impl Registrar {
 
     fn accept(&mut self, job: Job) {
         match job {
-            Job::Aim(target) => {
+            Job::SetTarget(target) => {
                 let relay = &target.0.relay;
                 if self
                     .target

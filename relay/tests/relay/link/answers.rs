@@ -3,7 +3,7 @@
 use sealpost_protocol::limit::LINK_MAILBOX_LIFE_MS;
 
 use super::client::Request;
-use super::door::{MAILBOX, NOW_MS, OTHER_TOKEN, WebRelay, at, envelope, mailbox, token};
+use super::web_relay::{MAILBOX, NOW_MS, OTHER_TOKEN, WebRelay, at, envelope, mailbox, token};
 
 const LIFE_S: u64 = LINK_MAILBOX_LIFE_MS / 1_000;
 
@@ -236,13 +236,13 @@ async fn the_process_and_the_port_share_mailboxes_and_the_port_may_close() {
     let port = server
         .relay
         .running()
-        .open_web(super::door::config())
+        .open_web(super::web_relay::config())
         .unwrap();
     assert_eq!(
         at(&["a2b"]).head().send(port).await.number("x-relay-last"),
         Some(1)
     );
-    let twice = server.relay.running().open_web(super::door::config());
+    let twice = server.relay.running().open_web(super::web_relay::config());
     assert!(twice.is_err(), "it is open");
     let numbers = server.relay.stats();
     assert_eq!((numbers.mailboxes, numbers.mailbox_envelopes), (1, 0));
@@ -254,9 +254,15 @@ async fn the_process_and_the_port_share_mailboxes_and_the_port_may_close() {
 async fn wormhole_port_serves_no_links_and_closes_with_the_relay() {
     let mut server = WebRelay::claimed().await;
     let relay = server.relay.running();
-    let port = relay.open_wormhole_port(super::door::config()).unwrap();
+    let port = relay
+        .open_wormhole_port(super::web_relay::config())
+        .unwrap();
     assert_eq!(relay.wormhole_port(), Some(port));
-    assert!(relay.open_wormhole_port(super::door::config()).is_err());
+    assert!(
+        relay
+            .open_wormhole_port(super::web_relay::config())
+            .is_err()
+    );
     assert_eq!(server.head("a2b").await.status, 200);
     assert_eq!(at(&["a2b"]).head().send(port).await.status, 404);
     assert_eq!(at(&[]).put().send(port).await.status, 404);

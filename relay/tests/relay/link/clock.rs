@@ -1,7 +1,7 @@
 //! A relay whose clock is wrong for a while: nothing that was answered with 201 is lost by it.
 
 use super::client::Request;
-use super::door::{NOW_MS, OTHER_MAILBOX, TOKEN, WebRelay, at};
+use super::web_relay::{NOW_MS, OTHER_MAILBOX, TOKEN, WebRelay, at};
 
 const DAY_MS: u64 = 24 * 3_600_000;
 const YEAR_MS: u64 = 365 * DAY_MS;

@@ -8,7 +8,7 @@ use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
 
 use super::client::{Request, read_answer};
-use super::door::{OTHER_TOKEN, TOKEN, WebRelay, at, envelope};
+use super::web_relay::{OTHER_TOKEN, TOKEN, WebRelay, at, envelope};
 
 #[tokio::test]
 async fn the_shortest_and_the_longest_envelope_come_back_as_they_were() {

@@ -10,7 +10,7 @@ use sealpost_protocol::transfer::TransferId;
 use sealpost_relay::{ChunkAnswer, ChunkRequest, PhoneFiles, WebConfig};
 
 use super::client::{Answer, Request};
-use super::door::{MAILBOX, OTHER_MAILBOX, OTHER_TOKEN, TOKEN, WebRelay, mailbox, token};
+use super::web_relay::{MAILBOX, OTHER_MAILBOX, OTHER_TOKEN, TOKEN, WebRelay, mailbox, token};
 
 /// Records each request. Only chunk 0 is there, and the later ones have one obstacle each.
 #[derive(Default)]

@@ -16,8 +16,8 @@ use tokio::io::DuplexStream;
 use tokio::time::timeout;
 
 use super::client::{Answer, Request};
-use super::door::{MAILBOX, OTHER_TOKEN, TOKEN, WebRelay, mailbox};
 use super::files::{Host, assert_answers_arrive, path, request};
+use super::web_relay::{MAILBOX, OTHER_TOKEN, TOKEN, WebRelay, mailbox};
 use crate::peer::bridge::{Socket, carry, upgrade};
 
 async fn server() -> WebRelay {

@@ -6,7 +6,7 @@ use sealpost_protocol::limit::LINK_ENVELOPE_BYTES_MIN;
 use sealpost_relay::{Claims, Rate, WebLimits};
 
 use super::client::Request;
-use super::door::{MAILBOX, OTHER_TOKEN, TOKEN, WebRelay, at, envelope, mailbox, token};
+use super::web_relay::{MAILBOX, OTHER_TOKEN, TOKEN, WebRelay, at, envelope, mailbox, token};
 
 const MINUTE: Duration = Duration::from_secs(60);
 

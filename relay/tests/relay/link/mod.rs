@@ -5,7 +5,6 @@
 mod answers;
 pub(crate) mod client;
 mod clock;
-pub(crate) mod door;
 mod envelopes;
 mod files;
 mod forwarding;
@@ -18,3 +17,4 @@ mod sites;
 mod slow;
 mod tls;
 mod watch;
+pub(crate) mod web_relay;

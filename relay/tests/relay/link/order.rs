@@ -1,7 +1,7 @@
 //! Which response takes precedence when several apply.
 
 use super::client::Request;
-use super::door::{MAILBOX, OTHER_MAILBOX, OTHER_TOKEN, TOKEN, WebRelay, envelope};
+use super::web_relay::{MAILBOX, OTHER_MAILBOX, OTHER_TOKEN, TOKEN, WebRelay, envelope};
 use sealpost_relay::Hosts;
 
 /// Each request has one mistake less than the one before.

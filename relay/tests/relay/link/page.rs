@@ -1,7 +1,7 @@
 //! The page for phones: its headers, and when it isn't served.
 
 use super::client::Request;
-use super::door::WebRelay;
+use super::web_relay::WebRelay;
 
 #[tokio::test]
 async fn the_page_may_load_nothing_from_elsewhere_and_tell_nobody_where_it_was() {

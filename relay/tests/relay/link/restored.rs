@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use super::client::Request;
-use super::door::{NOW_MS, OTHER_MAILBOX, TOKEN, WebRelay, at, mailbox, token};
+use super::web_relay::{NOW_MS, OTHER_MAILBOX, TOKEN, WebRelay, at, mailbox, token};
 use sealpost_testkit::subprocess::with_empty_environment;
 
 const DAY_MS: u64 = 24 * 3_600_000;

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use super::door::{MAILBOX, TOKEN, WebRelay};
+use super::web_relay::{MAILBOX, TOKEN, WebRelay};
 
 const PAGE: &str = include_str!("../../../../docs/wire/link.md");
 

@@ -3,7 +3,7 @@
 use sealpost_relay::Hosts;
 
 use super::client::Request;
-use super::door::{TOKEN, WebRelay, at};
+use super::web_relay::{TOKEN, WebRelay, at};
 
 async fn asked(server: &WebRelay, host: Option<&str>) -> u16 {
     let info = Request::new("GET", "/v1/info").host(host);

@@ -10,7 +10,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
 
 use super::client::{Request, read_answer};
-use super::door::{TOKEN, WebRelay, at, mailbox, token};
+use super::web_relay::{TOKEN, WebRelay, at, mailbox, token};
 
 const SHORT: Duration = Duration::from_millis(50);
 

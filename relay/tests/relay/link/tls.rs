@@ -14,7 +14,7 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, ServerName};
 use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 
 use super::client::Request;
-use super::door::{MAILBOX, TOKEN, WebRelay, at, config};
+use super::web_relay::{MAILBOX, TOKEN, WebRelay, at, config};
 
 fn file(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR"))

@@ -13,7 +13,7 @@ use tokio_tungstenite::tungstenite::handshake::client::Request as Handshake;
 use tokio_tungstenite::tungstenite::protocol::frame::coding::CloseCode;
 use tokio_tungstenite::tungstenite::{Error, Message};
 
-use super::door::{MAILBOX, NOW_MS, OTHER_TOKEN, TOKEN, WebRelay, at, mailbox, token};
+use super::web_relay::{MAILBOX, NOW_MS, OTHER_TOKEN, TOKEN, WebRelay, at, mailbox, token};
 
 type Socket = WebSocketStream<TcpStream>;
 

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::person::Person;
-use crate::link::door::WebRelay;
+use crate::link::web_relay::WebRelay;
 
 fn claim() -> Value {
     json!({"type": "claim", "nameplate": "4"})

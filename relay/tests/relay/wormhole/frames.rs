@@ -7,7 +7,7 @@ use tokio_tungstenite::tungstenite::protocol::frame::coding::{Data, OpCode};
 
 use super::person::{Person, wormhole};
 use crate::link::client::Request;
-use crate::link::door::WebRelay;
+use crate::link::web_relay::WebRelay;
 
 #[tokio::test]
 async fn the_first_frame_is_the_welcome_with_the_address_and_what_is_configured() {

@@ -8,7 +8,7 @@ use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::tungstenite::protocol::CloseFrame;
 
 use super::person::{Person, phases, wormhole};
-use crate::link::door::WebRelay;
+use crate::link::web_relay::WebRelay;
 
 const MINUTE_MS: u64 = 60_000;
 
@@ -232,7 +232,7 @@ async fn use_is_recorded_where_an_operator_asks_for_it_and_nowhere_else() {
         let counts = "SELECT (SELECT count(*) FROM wormhole_usage_nameplates),
             (SELECT count(*) FROM wormhole_usage_mailboxes),
             (SELECT count(*) FROM wormhole_usage_clients WHERE at_ms % 60000 = 0), 0";
-        let now_ms = crate::link::door::NOW_MS;
+        let now_ms = crate::link::web_relay::NOW_MS;
         match blur_ms {
             Some(blur_ms) => {
                 let expected = Some([1, now_ms, blur_ms, 1]);

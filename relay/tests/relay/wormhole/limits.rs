@@ -9,7 +9,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
 use super::person::{Person, wormhole};
-use crate::link::door::WebRelay;
+use crate::link::web_relay::WebRelay;
 
 const SHORT: Duration = Duration::from_millis(40);
 

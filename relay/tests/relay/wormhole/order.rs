@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use tokio_tungstenite::tungstenite::Message;
 
 use super::person::{Person, phases, wormhole};
-use crate::link::door::WebRelay;
+use crate::link::web_relay::WebRelay;
 
 /// What a command has to be answered, in this order.
 type Expected = Vec<(&'static str, Value)>;

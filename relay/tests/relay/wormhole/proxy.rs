@@ -1,7 +1,7 @@
 //! Behind a proxy that tells the addresses of clients.
 
 use super::person::{Person, wormhole};
-use crate::link::door::WebRelay;
+use crate::link::web_relay::WebRelay;
 
 #[tokio::test]
 async fn a_proxy_on_this_computer_tells_where_a_client_is() {
