@@ -24,9 +24,7 @@ use crate::core::event::Event;
 use crate::core::issue::DeliveryIssue;
 use crate::os::mutex::lock;
 
-type EventListener = Arc<dyn Fn(Event) + Send + Sync>;
-type ConversationListener = Arc<dyn Fn(ConversationEvent) + Send + Sync>;
-type IssueListener = Arc<dyn Fn(DeliveryIssue) + Send + Sync>;
+type Listener<T> = Arc<dyn Fn(T) + Send + Sync>;
 
 /// The queue from the actor to the listener thread. Cheap to clone.
 #[derive(Clone)]
@@ -45,9 +43,9 @@ struct State {
     queue: VecDeque<Notice>,
     /// The ids that have a `MessageChanged` event in the queue, so that each is queued only once.
     changed: BTreeSet<MessageId>,
-    event_listeners: BTreeMap<u64, EventListener>,
-    issue_listeners: BTreeMap<u64, IssueListener>,
-    conversation_listeners: BTreeMap<u64, ConversationListener>,
+    event_listeners: BTreeMap<u64, Listener<Event>>,
+    issue_listeners: BTreeMap<u64, Listener<DeliveryIssue>>,
+    conversation_listeners: BTreeMap<u64, Listener<ConversationEvent>>,
     listeners_made: u64,
     /// Whether an event listener was ever registered. Until then, events stay queued.
     had_event_listener: bool,
@@ -164,10 +162,7 @@ impl Shared {
 
     fn run(&self) {
         while let Some(call) = self.next() {
-            // A panicking listener must not kill the thread that all listeners share.
-            if catch_unwind(AssertUnwindSafe(call)).is_err() {
-                tracing::error!("a listener panicked");
-            }
+            call();
         }
         // Drop the listeners outside the lock, because one of them may own the last `Engine`.
         let mut state = self.lock();
@@ -254,25 +249,27 @@ impl State {
                 if let Event::MessageChanged { id } = &event {
                     self.changed.remove(id);
                 }
-                let listeners: Vec<_> = self.event_listeners.values().cloned().collect();
-                Some(Box::new(move || {
-                    listeners.iter().for_each(|emit| emit(event.clone()))
-                }))
+                Some(dispatch(&self.event_listeners, event))
             }
-            Notice::Conversation(event) => {
-                let listeners: Vec<_> = self.conversation_listeners.values().cloned().collect();
-                Some(Box::new(move || {
-                    listeners.iter().for_each(|emit| emit(event.clone()))
-                }))
-            }
-            Notice::Issue(issue) => {
-                let listeners: Vec<_> = self.issue_listeners.values().cloned().collect();
-                Some(Box::new(move || {
-                    listeners.iter().for_each(|emit| emit(issue.clone()))
-                }))
-            }
+            Notice::Conversation(event) => Some(dispatch(&self.conversation_listeners, event)),
+            Notice::Issue(issue) => Some(dispatch(&self.issue_listeners, issue)),
         }
     }
+}
+
+fn dispatch<T: Clone + 'static>(
+    listeners: &BTreeMap<u64, Listener<T>>,
+    notice: T,
+) -> Box<dyn FnOnce()> {
+    let listeners: Vec<_> = listeners.values().cloned().collect();
+    Box::new(move || {
+        for listener in listeners {
+            // A panic must neither end the shared thread nor skip the remaining listeners.
+            if catch_unwind(AssertUnwindSafe(|| listener(notice.clone()))).is_err() {
+                tracing::error!("a listener panicked");
+            }
+        }
+    })
 }
 
 #[cfg(test)]
@@ -347,6 +344,17 @@ mod tests {
             }
         )));
         notices.close();
+    }
+
+    #[test]
+    fn later_listeners_get_the_event_on_which_one_panics() {
+        let notices = Notices::start().unwrap();
+        let (sender, events) = mpsc::channel();
+        notices.listen(|_| panic!("on purpose"));
+        notices.listen(move |event| sender.send(event).unwrap());
+        notices.emit(Event::GroupRenamed);
+        notices.close();
+        assert!(matches!(events.recv(), Ok(Event::GroupRenamed)));
     }
 
     #[test]
