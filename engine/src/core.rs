@@ -45,7 +45,7 @@ pub mod group_name;
 pub mod hand_over;
 mod held;
 pub mod history;
-mod inbox;
+pub(crate) mod inbox;
 pub mod issue;
 pub mod link;
 pub mod membership;

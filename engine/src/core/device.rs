@@ -317,8 +317,20 @@ impl Device {
 
     /// Queues a blob that the relay delivered, to be processed when the machine is drained.
     pub fn handle_deliver(&mut self, session: SessionId, blob: u64, envelope: Vec<u8>) {
+        let outcome = inbox::read(&envelope, &self.secrets.noise);
+        self.handle_decrypted(session, blob, envelope, outcome);
+    }
+
+    /// Like [`Self::handle_deliver`], for a caller that has run [`inbox::read`] already.
+    pub(crate) fn handle_decrypted(
+        &mut self,
+        session: SessionId,
+        blob: u64,
+        envelope: Vec<u8>,
+        outcome: inbox::ReadOutcome,
+    ) {
         let at = inbox::BlobRef { session, blob };
-        self.inbox.add(at, envelope);
+        self.inbox.add(at, envelope, outcome);
     }
 
     /// Raises a delivery issue for an unexpected frame from the relay. The shell closes the

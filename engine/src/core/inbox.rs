@@ -18,7 +18,7 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use sealpost_protocol::envelope::{OpenedEnvelope, Received};
-use sealpost_protocol::key::DeviceSecrets;
+use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::limit::{HANDLER_ATTEMPTS_MAX, REPLAY_WINDOW_MS};
 use sealpost_protocol::message_id::MessageId;
 
@@ -42,6 +42,7 @@ pub(super) struct Inbox {
 pub(super) struct Blob {
     pub(super) at: BlobRef,
     pub(super) envelope: Vec<u8>,
+    pub(super) outcome: ReadOutcome,
 }
 
 /// The session and blob id needed to acknowledge a delivered blob.
@@ -66,12 +67,12 @@ struct Running {
 }
 
 /// The result of decrypting and checking a blob, before any membership check.
-pub(super) enum ReadOutcome {
+pub(crate) enum ReadOutcome {
     /// The envelope has a newer protocol version than this device supports.
     Newer { version: u32 },
     /// The envelope is malformed, has expired or has an outdated version.
     Unusable(Unreadable),
-    /// The envelope was decrypted, has a valid signature and is within the Replay Window.
+    /// The envelope was decrypted and has a valid signature.
     Opened(OpenedEnvelope),
 }
 
@@ -84,30 +85,30 @@ pub(super) struct Handled {
     pub(super) gave_up: Option<HandlerError>,
 }
 
-/// Decrypts an envelope and checks its version, signature and age. Membership isn't checked.
-pub(super) fn read(envelope: &[u8], secrets: &DeviceSecrets, now_ms: u64) -> ReadOutcome {
-    let sealed = match Received::decode(envelope) {
-        Err(_) => return ReadOutcome::Unusable(Unreadable::Malformed),
-        Ok(Received::Newer { version }) => return ReadOutcome::Newer { version },
-        Ok(Received::Older) => return ReadOutcome::Unusable(Unreadable::SenderOutdated),
-        Ok(Received::Current(sealed)) => sealed,
-    };
-    let Ok(opened) = sealed.open(&secrets.noise) else {
-        return ReadOutcome::Unusable(Unreadable::Malformed);
-    };
-    if opened.timestamp_ms < now_ms.saturating_sub(REPLAY_WINDOW_MS) {
-        return ReadOutcome::Unusable(Unreadable::Expired);
+/// Decrypts an envelope and checks its version and signature. This is about half the work of
+/// receiving and needs no state, so the session does it while the actor stores earlier blobs.
+pub(crate) fn read(envelope: &[u8], secret: &NoiseSecret) -> ReadOutcome {
+    let malformed = ReadOutcome::Unusable(Unreadable::Malformed);
+    match Received::decode(envelope) {
+        Err(_) => malformed,
+        Ok(Received::Newer { version }) => ReadOutcome::Newer { version },
+        Ok(Received::Older) => ReadOutcome::Unusable(Unreadable::SenderOutdated),
+        Ok(Received::Current(sealed)) => sealed.open(secret).map_or(malformed, ReadOutcome::Opened),
     }
-    ReadOutcome::Opened(opened)
 }
 
-/// Returns the Message ID inside an envelope, or `None` if the envelope can't be opened.
-fn message_id(envelope: &[u8], secrets: &DeviceSecrets) -> Option<MessageId> {
-    let Ok(Received::Current(sealed)) = Received::decode(envelope) else {
-        return None;
-    };
-    let opened = sealed.open(&secrets.noise).ok()?;
-    Some(opened.message_id())
+impl ReadOutcome {
+    /// Rejects an envelope that is older than the Replay Window.
+    pub(super) fn check_age(self, now_ms: u64) -> Self {
+        match self {
+            Self::Opened(opened)
+                if opened.timestamp_ms < now_ms.saturating_sub(REPLAY_WINDOW_MS) =>
+            {
+                Self::Unusable(Unreadable::Expired)
+            }
+            outcome => outcome,
+        }
+    }
 }
 
 /// Returns when a deduplication record may be deleted: once a replay would be rejected as too old.
@@ -151,9 +152,13 @@ impl Inbox {
 
     /// Queues a delivered blob. A blob from an ended session is dropped, as the relay redelivers
     /// it.
-    pub(super) fn add(&mut self, at: BlobRef, envelope: Vec<u8>) {
+    pub(super) fn add(&mut self, at: BlobRef, envelope: Vec<u8>, outcome: ReadOutcome) {
         if self.session == Some(at.session) {
-            self.waiting.push_back(Blob { at, envelope });
+            self.waiting.push_back(Blob {
+                at,
+                envelope,
+                outcome,
+            });
         }
     }
 
@@ -161,13 +166,16 @@ impl Inbox {
     /// If that message is waiting for a retry, the new blob becomes the one to acknowledge. If the
     /// handler is still running, it is assumed to hang: the run is abandoned and the blob starts a
     /// new one. Call this after a batch of inputs, so that a handler result in the batch counts.
-    pub(super) fn check_redelivery(&mut self, secrets: &DeviceSecrets, step: &mut Step) {
+    pub(super) fn check_redelivery(&mut self, step: &mut Step) {
         let from = std::mem::replace(&mut self.searched, self.waiting.len());
         let Some(running) = self.running.as_mut().filter(|running| running.at.is_none()) else {
             return;
         };
         let id = running.message.id;
-        let is_match = |blob: &Blob| message_id(&blob.envelope, secrets) == Some(id);
+        let is_match = |blob: &Blob| match &blob.outcome {
+            ReadOutcome::Opened(opened) => opened.message_id() == id,
+            _ => false,
+        };
         let Some(place) = self.waiting.iter().skip(from).position(is_match) else {
             return;
         };

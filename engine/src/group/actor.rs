@@ -369,10 +369,11 @@ impl Actor {
                 session,
                 blob,
                 envelope,
+                outcome,
                 place,
             } => {
                 self.sessions.hold_permit(place);
-                device.handle_deliver(session, blob, envelope);
+                device.handle_decrypted(session, blob, envelope, outcome);
             }
             Report::BadFrame => device.handle_bad_frame(now_ms),
             Report::Pushed(push, outcome) => {

@@ -35,6 +35,7 @@ use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use tokio::sync::OwnedSemaphorePermit;
 
+use crate::core::inbox::ReadOutcome;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::step::{PushId, PushOutcome, SessionId};
 
@@ -54,6 +55,7 @@ pub(crate) enum Report {
         /// The relay's id of the blob.
         blob: u64,
         envelope: Vec<u8>,
+        outcome: ReadOutcome,
         /// The queue capacity that this blob occupies until the actor drops it.
         place: QueuePermit,
     },

@@ -39,16 +39,16 @@ impl Device {
     /// Processes waiting blobs in order until one needs the message handler or none is left.
     /// Without a registered handler, blobs are processed only while the group is ending.
     pub(super) fn process_blobs(&mut self, now_ms: u64, lookup: &impl Lookup) {
-        self.inbox.check_redelivery(&self.secrets, &mut self.step);
+        self.inbox.check_redelivery(&mut self.step);
         while self.wants_receive_session()
             && let Some(blob) = self.inbox.take_next()
         {
-            self.process_blob(&blob, now_ms, lookup);
+            self.process_blob(blob, now_ms, lookup);
         }
     }
 
-    fn process_blob(&mut self, blob: &Blob, now_ms: u64, lookup: &impl Lookup) {
-        let opened = match inbox::read(&blob.envelope, &self.secrets, now_ms) {
+    fn process_blob(&mut self, blob: Blob, now_ms: u64, lookup: &impl Lookup) {
+        let opened = match blob.outcome.check_age(now_ms) {
             ReadOutcome::Newer { version } => {
                 let digest = digest_of(&blob.envelope);
                 self.held

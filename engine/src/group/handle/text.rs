@@ -36,7 +36,8 @@ impl Engine {
     ///
     /// On return the text is on disk, and the engine pushes it whenever the relay is reachable. The
     /// text requests receipts and disappears if the group has a timer. Before the first pairing
-    /// ([`Self::is_group_of_one`]), it is only stored.
+    /// ([`Self::is_group_of_one`]), it is only stored. A text within a few bytes of the size limit
+    /// has no room to request receipts.
     ///
     /// # Errors
     ///

@@ -6,6 +6,7 @@ use std::time::Duration;
 use rand_core::OsRng;
 use sealpost_protocol::channel::{Opener, Sealer};
 use sealpost_protocol::frame::Frame;
+use sealpost_protocol::key::NoiseSecret;
 use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt};
 use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::sync::{Notify, Semaphore, oneshot, watch};
@@ -18,6 +19,7 @@ use super::fallback::Port;
 use super::handshake::{HandshakeFault, Open, open_receive};
 use super::record::RecordReader;
 use super::{QueuePermit, ReceiveGoal, Report, Reporter, Route, SessionFault};
+use crate::core::inbox;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::step::SessionId;
 use crate::net::dial::{Dialler, IpRoute, Reader, Writer, moved};
@@ -103,7 +105,7 @@ impl Receiver {
 
     /// Connects and runs one session. Returns `None` if a change of goal or network ended it.
     async fn run_session(&mut self, route: &Route, session: SessionId) -> Option<End> {
-        let (mut goals, timing) = (self.goals.clone(), self.timing);
+        let mut goals = self.goals.clone();
         let opened = tokio::select! {
             opened = self.connect(route) => opened,
             _ = goals.changed() => return None,
@@ -125,9 +127,7 @@ impl Receiver {
         let ended = tokio::select! {
             // Poll the session first, so that queued acknowledgements are written before it ends.
             biased;
-            fault = exchange_frames(&timing, open, session, &mut self.commands, &self.report) => {
-                Some(fault)
-            }
+            fault = self.exchange_frames(open, session, &route.device) => Some(fault),
             _ = goals.changed() => None,
             () = moved(ip_route) => None,
         };
@@ -138,6 +138,35 @@ impl Receiver {
             fault,
             lived: began.elapsed(),
         })
+    }
+
+    /// Runs a session's read and write loops concurrently until either one fails.
+    async fn exchange_frames(
+        &mut self,
+        open: Open<Reader, Writer>,
+        session: SessionId,
+        device: &NoiseSecret,
+    ) -> SessionFault {
+        let (timing, commands, report) = (&self.timing, &mut self.commands, &self.report);
+        let Open {
+            records,
+            writer,
+            sealer,
+            opener,
+            ..
+        } = open;
+        let read_half = ReadHalf {
+            records,
+            opener,
+            device,
+        };
+        let write_half = WriteHalf { writer, sealer };
+        let (echoed, echoes) = watch::channel(Echo::default());
+        let failure = tokio::select! {
+            failure = read_frames(timing, read_half, session, report, echoed) => failure,
+            failure = write_frames(timing, write_half, session, commands, echoes) => failure,
+        };
+        failure.into()
     }
 
     async fn connect(
@@ -187,9 +216,10 @@ struct End {
 /// The error that means that the actor has dropped its channels.
 struct Gone;
 
-struct ReadHalf<R> {
+struct ReadHalf<'a, R> {
     records: RecordReader<R>,
     opener: Opener,
+    device: &'a NoiseSecret,
 }
 
 struct WriteHalf<W> {
@@ -197,37 +227,9 @@ struct WriteHalf<W> {
     sealer: Sealer,
 }
 
-/// Runs a session's read and write loops concurrently until either one fails.
-pub(crate) async fn exchange_frames<R, W>(
-    timing: &Timing,
-    open: Open<R, W>,
-    session: SessionId,
-    commands: &mut UnboundedReceiver<ReceiveCommand>,
-    report: &Reporter,
-) -> SessionFault
-where
-    R: AsyncRead + Unpin,
-    W: AsyncWrite + Unpin,
-{
-    let Open {
-        records,
-        writer,
-        sealer,
-        opener,
-        ..
-    } = open;
-    let (read_half, write_half) = (ReadHalf { records, opener }, WriteHalf { writer, sealer });
-    let (echoed, echoes) = watch::channel(Echo::default());
-    let failure = tokio::select! {
-        failure = read_frames(timing, read_half, session, report, echoed) => failure,
-        failure = write_frames(timing, write_half, session, commands, echoes) => failure,
-    };
-    failure.into()
-}
-
 async fn read_frames<R: AsyncRead + Unpin>(
     timing: &Timing,
-    mut half: ReadHalf<R>,
+    mut half: ReadHalf<'_, R>,
     session: SessionId,
     report: &Reporter,
     echoed: watch::Sender<Echo>,
@@ -258,14 +260,16 @@ async fn read_frames<R: AsyncRead + Unpin>(
                     _frame: frame_place,
                     _bytes: bytes_place,
                 };
-                let envelope = envelope.to_vec();
                 read.blobs += 1;
                 report(Report::Delivered {
                     session,
                     blob: blob_id,
-                    envelope,
+                    envelope: envelope.to_vec(),
+                    outcome: inbox::read(envelope, half.device),
                     place,
                 });
+                // Decrypting a whole backlog at once would hold up the runtime's other tasks.
+                tokio::task::yield_now().await;
             }
             Ok(Frame::Heartbeat) => {
                 read.echoes += 1;
