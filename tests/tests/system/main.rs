@@ -10,6 +10,7 @@ mod crash;
 mod delivery_issues;
 mod doctor;
 mod documents;
+mod examples;
 mod file_crash;
 mod floods;
 mod held_flood;
