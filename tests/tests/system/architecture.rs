@@ -4,7 +4,9 @@
 //! Each rule fails with the sentence that forbids the new thing, so that the person who met
 //! it knows what to do without reading this file. `ARCHITECTURE.md` says why.
 
-use std::collections::{BTreeMap, BTreeSet};
+mod layers;
+
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -308,46 +310,6 @@ fn front_ends_use_the_engine_only_in_the_named_files() {
 }
 
 #[test]
-fn relay_modules_have_no_import_cycle() {
-    let root = workspace_folder().join("relay/src");
-    let files = files_below("relay/src", &["rs"]);
-    let test_modules: Vec<_> = files
-        .iter()
-        .flat_map(|file| test_modules_of(file))
-        .collect();
-    let mut imports = BTreeMap::<String, BTreeSet<String>>::new();
-    for file in files {
-        let stem = file.with_extension("");
-        if !test_modules.iter().any(|module| stem.starts_with(module)) {
-            let module = stem.strip_prefix(&root).unwrap().iter().next().unwrap();
-            let used = imports.entry(module.display().to_string()).or_default();
-            used.extend(imported_modules(&code_of(&file)));
-        }
-    }
-    assert!(imports["relay"].contains("store"));
-    // Removing the modules that import none of the others leaves those in or above a cycle.
-    while let Some(leaf) = imports.iter().find_map(|(module, used)| {
-        let is_leaf = used
-            .iter()
-            .all(|one| one == module || !imports.contains_key(one));
-        is_leaf.then(|| module.clone())
-    }) {
-        imports.remove(&leaf);
-    }
-    assert!(
-        imports.is_empty(),
-        "move what both sides of the cycle need into the lower module: {imports:#?}"
-    );
-}
-
-/// The first name of every path that starts with `crate::`.
-fn imported_modules(code: &str) -> impl Iterator<Item = String> {
-    let is_part = |c: &char| c.is_alphanumeric() || *c == '_';
-    let paths = code.split("crate::").skip(1);
-    paths.map(move |path| path.chars().take_while(is_part).collect())
-}
-
-#[test]
 fn pure_code_touches_nothing_outside_itself() {
     let mut broken = Vec::new();
     let mut seen = 0;
@@ -421,7 +383,7 @@ fn no_file_is_too_long_or_named_for_nothing() {
 }
 
 #[test]
-fn the_interface_has_one_door_to_the_shell() {
+fn the_interface_calls_the_shell_from_one_file() {
     let files = files_below("ui/src", &["ts", "svelte"]);
     let talks = |file: &PathBuf| {
         std::fs::read_to_string(file)
@@ -517,15 +479,14 @@ fn code_of(file: &Path) -> String {
     strip(&std::fs::read_to_string(file).expect("source files are text"))
 }
 
-/// Whether the file holds nothing but tests or measurements, which may use what tests may: it
-/// stands in a crate's folder for them, or in one of the modules that are called so.
+/// Whether the file holds only tests or an example, which may use the dev-dependencies.
 fn is_test(file: &Path) -> bool {
     let below = file.strip_prefix(workspace_folder()).unwrap_or(file);
     below
         .with_extension("")
         .iter()
         .skip(1)
-        .any(|part| part == "tests" || part == "benches")
+        .any(|part| part == "tests" || part == "examples")
 }
 
 /// The modules that a file declares for tests only, as paths without an ending.
