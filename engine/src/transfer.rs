@@ -412,8 +412,8 @@ impl Group {
     }
 }
 
-/// Returns the stem of a transfer's file names. An offer that replaces a passed-on one gets a
-/// different stem, so that the old offer's files are removed as orphans.
+/// Returns the stem of a transfer's file names. If the author's own offer replaces a copy from another
+/// member's history, it gets a different stem, so that the copy's files are removed as orphans.
 fn label_of(row: &OfferRow) -> String {
     let suffix = if row.replaces_offer { "-2" } else { "" };
     storage::label(&row.author, &row.app_id) + suffix

@@ -625,8 +625,8 @@ impl Device {
     }
 
     /// Returns whether `Sync` messages for `to` must stay in the outbox: because the group is
-    /// ending, the inbox hasn't been read, the user hasn't confirmed the pairing words, or the
-    /// member list currently lacks this device or the recipient.
+    /// ending, this device is still fetching its own inbox, the user hasn't confirmed the pairing
+    /// words, or the member list currently lacks this device or the recipient.
     fn holds_sync(&self, to: &DeviceKeys) -> bool {
         let Some(membership) = &self.membership else {
             return true;

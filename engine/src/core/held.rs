@@ -79,7 +79,7 @@ impl HeldBlobs {
         self.raise(digest, version, is_new, now_ms, step);
     }
 
-    /// Deletes the row of a blob that is no longer held. Returns whether there was one.
+    /// Stops tracking a blob as waiting for an upgrade. Returns whether it was tracked.
     pub(super) fn release(&mut self, digest: &[u8; 32], step: &mut Step) -> bool {
         if self.remove(digest).is_none() {
             return false;

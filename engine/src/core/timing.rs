@@ -112,7 +112,7 @@ pub const FINDING_ANY_PAUSE_MAX_MS: u64 = 5_000;
 pub const FINDING_FAILED_MAX: usize = 256;
 
 /// How many connection attempts of a liveness probe must fail before other addresses are tried. A
-/// relay is probed when its session seems to be up, but it is announced only at other addresses.
+/// relay is probed when a session with it seems to be up, but mDNS lists it only elsewhere.
 ///
 /// With a single attempt, one refused connection would make a device leave a live relay.
 pub const FINDING_DOUBTS: u32 = 3;

@@ -1,5 +1,5 @@
 //! Receipts, timers, renames and offers of a history, against members that don't follow the rules.
-//! `tests/src/receipt_simulation.rs` covers those that do.
+//! `tests/src/simulations/receipt.rs` covers those that do.
 
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::conversation::{
