@@ -330,7 +330,10 @@ impl Device {
         outcome: inbox::ReadOutcome,
     ) {
         let at = inbox::BlobRef { session, blob };
-        self.inbox.add(at, envelope, outcome);
+        // After a change of keys, the old identity's session lives on until the next commit.
+        if !self.step.restarts_identity() {
+            self.inbox.add(at, envelope, outcome);
+        }
     }
 
     /// Raises a delivery issue for an unexpected frame from the relay. The shell closes the

@@ -10,7 +10,7 @@ use crate::core::event::{Event, JoinRequestId};
 use crate::core::issue::DeliveryIssue;
 use crate::core::rig::{Post, Rig, SECOND_MS, acknowledged, issues, pushes, words};
 use crate::core::status::{Phase, Status, StatusReason};
-use crate::core::step::{Change, Effect, OutboxKind, PushOutcome, WordsTarget};
+use crate::core::step::{Change, Effect, OutboxKind, PushOutcome, SessionId, WordsTarget};
 use crate::core::timing;
 
 fn statuses(events: &[Event]) -> Vec<(Status, Option<StatusReason>)> {
@@ -292,6 +292,24 @@ fn cancelling_or_replacing_a_join_deletes_its_pair() {
     assert_eq!(rig.device.status(), Status::NotJoined);
     rig.device.handle_cancel_join(&mut rig.rng);
     assert!(rig.drain().is_empty(), "nothing to cancel");
+}
+
+#[test]
+fn blob_for_the_keys_of_a_cancelled_join_is_ignored() {
+    let (mut inviter, mut rig) = (Rig::new(1, "A"), Rig::new(2, "B"));
+    let token = inviter
+        .device
+        .handle_start_pairing(inviter.now_ms, &mut inviter.rng);
+    rig.device.handle_join(&token.unwrap(), rig.now_ms).unwrap();
+    rig.connect();
+    rig.device.handle_cancel_join(&mut rig.rng);
+    let mut deliver = |session| {
+        rig.device.handle_session_started(session);
+        rig.device.handle_deliver(session, 1, vec![0]);
+        acknowledged(&rig.drain())
+    };
+    assert!(deliver(SessionId(8)).is_empty(), "before the commit");
+    assert_eq!(deliver(SessionId(9)), [1], "after the commit");
 }
 
 #[test]
