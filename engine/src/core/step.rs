@@ -153,7 +153,7 @@ pub enum Change {
         before_ms: u64,
     },
     /// Adds a message to the history, with a delivery state for each recipient. The change is
-    /// ignored if a row with the same Message ID, or the same author and app id, exists.
+    /// ignored if a row with the same Message ID, or the same author and body id, exists.
     MessageStored(NewMessage),
     /// Deletes a message and its delivery states from the history.
     MessageDeleted {
@@ -546,7 +546,7 @@ pub trait Lookup {
     /// If the store can't be read.
     fn stored_message(&self, id: &MessageId) -> Result<Option<StoredContent>, LookupError>;
 
-    /// Looks up a message in the history by its author and app id, the id inside its body.
+    /// Looks up a message in the history by its author and the id inside its body.
     ///
     /// # Errors
     ///
@@ -557,7 +557,7 @@ pub trait Lookup {
         app_id: &AppMessageId,
     ) -> Result<Option<StoredContent>, LookupError>;
 
-    /// Returns whether the message with this author and app id was deleted from the history.
+    /// Returns whether the message with this author and body id was deleted from the history.
     ///
     /// # Errors
     ///

@@ -24,11 +24,11 @@ pub async fn probe_relay(address: &RelayAddress) -> Connection {
     with_timeout(async { probe_receive(address).await.map_err(fault) }).await
 }
 
-/// The URL of a relay's web port, for a process that has had no session with the relay.
+/// Returns the relay's HTTP base URL, which depends on the transport that reaches the relay.
 ///
 /// # Errors
 ///
-/// The relay's host can't be part of a URL.
+/// Fails if the relay's host name isn't valid in a URL.
 pub async fn probe_web_url(address: &RelayAddress) -> Result<RelayUrl, RelayUrlError> {
     if has_fallback(address) {
         // As a side effect, the probe records the working transport, which `web_url` reads.

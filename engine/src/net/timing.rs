@@ -16,7 +16,7 @@ pub(crate) const JITTER_PERCENT: u64 = 20;
 /// How many delivered frames may wait for the actor.
 pub(crate) const QUEUE_FRAMES_MAX: usize = 256;
 
-/// How many bytes of delivered frames may wait for the actor.
+/// How many bytes of delivered frames may wait for the actor. Their plaintext takes as much again.
 pub(crate) const QUEUE_BYTES_MAX: usize = 8 * 1024 * 1024;
 
 /// The timeout for a whole probe of a relay, including DNS. It is short because a user is waiting.

@@ -61,7 +61,8 @@ pub(super) struct Record {
     pub(super) deletions: u64,
 }
 
-/// A count of durable chunks. Its file is overwritten in place, which is atomic for four bytes.
+/// Selects a counter of synced chunks: those kept in the profile, or those saved to a folder. Each
+/// counter is a file of four bytes, which can be overwritten atomically.
 #[derive(Clone, Copy)]
 pub(super) enum Count {
     Kept,

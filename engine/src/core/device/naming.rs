@@ -104,7 +104,7 @@ impl Device {
     }
 }
 
-/// Derives a unique app id for an engine-generated message by truncating its Message ID.
+/// Derives a unique body id for an engine-generated message by truncating its Message ID.
 pub(super) fn app_id(id: &MessageId) -> [u8; APP_MESSAGE_ID_BYTES] {
     let mut short = [0; APP_MESSAGE_ID_BYTES];
     for (to, from) in short.iter_mut().zip(id.as_bytes()) {

@@ -45,7 +45,8 @@ impl Device {
         self.untracked_pushes
     }
 
-    /// Adds a stored message to the next receipt for its author. `is_unread` marks it as new.
+    /// Adds a stored message to the next receipt for its author. `is_unread` says that the local
+    /// user has yet to read it.
     pub(super) fn note_stored(
         &mut self,
         author: &SigningPublic,

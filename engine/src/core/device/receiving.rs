@@ -29,7 +29,7 @@ enum DedupOutcome {
     Redelivered,
     /// The author resent an already received message under a new Message ID.
     Resent,
-    /// The Message ID or app id was already used for a message with different content.
+    /// The envelope's Message ID, or the id in its body, already belongs to different content.
     ConflictingId,
 }
 
@@ -221,7 +221,7 @@ impl Device {
         }
     }
 
-    /// Checks whether a message was already received, first by Message ID and then by app id.
+    /// Checks whether a message was already received, first by Message ID and then by body id.
     fn check_duplicate(
         &self,
         id: &MessageId,

@@ -231,7 +231,8 @@ impl Device {
         }
     }
 
-    /// Pushes the run marker to this device's own inbox, if a check for a copied profile is due.
+    /// Pushes a marker that identifies this process to the device's own inbox, when one is due. A
+    /// process that receives another's marker can tell that the profile has been copied.
     pub(super) fn push_marker(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
         if self.phase != Phase::Member {
             return;

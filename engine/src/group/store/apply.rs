@@ -261,7 +261,7 @@ fn add_outbox(
     )
 }
 
-/// Inserts a message and its deliveries, unless it was deleted or its Message ID or app id already
+/// Inserts a message and its deliveries, unless it was deleted or its Message ID or body id already
 /// exists. If the existing row came from a passed-on history, this message replaces it.
 fn store_message(
     transaction: &Transaction<'_>,

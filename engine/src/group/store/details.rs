@@ -50,7 +50,7 @@ impl Store {
         Ok(found)
     }
 
-    /// Returns the author and app id by which other devices identify the message at `position`.
+    /// Returns the author and body id by which other devices identify the message at `position`.
     pub(crate) fn reference(&self, position: u64) -> Result<Option<MessageRef>, StorageFault> {
         let sql = "SELECT author, app_id FROM message WHERE position = ?1 AND app_id IS NOT NULL";
         let row = self

@@ -25,7 +25,7 @@ pub(super) fn kept_seconds(message: &NewMessage, body: &Body) -> Option<i64> {
     let wait_ms = match message.own {
         true if message.recipients.is_empty() => 0,
         true => offered_ms.min(TRANSFER_LIFE_MS_MAX),
-        // The sender controls the offer's expiry time, so a received offer gets a lower cap.
+        // The sender chooses when its files expire, so a recipient waits at most the default time.
         false => offered_ms.min(TRANSFER_LIFE_MS),
     };
     Some(integer(lifetime_s + wait_ms / 1_000))

@@ -76,7 +76,7 @@ impl Store {
         number(self.connection.value(&sql, [])?)
     }
 
-    /// Looks up a Message ID by author and app id (the id inside the body). This device's own
+    /// Looks up a Message ID by author and the id inside the body. This device's own
     /// messages are found even after deletion, so that a repeated write doesn't send them again.
     pub(crate) fn message_of_app_id(
         &self,

@@ -19,7 +19,7 @@ pub(super) const IS_OFFER: &str = "substr(body, 19, 1) = x'22'";
 /// How a former member departed from the group.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Departure {
-    /// The member left, or was already gone when this device learned of it.
+    /// The member left, or this device never saw it as a member.
     Left,
     /// Another member removed it.
     Removed,

@@ -1,4 +1,4 @@
-//! Detection of copied profiles, and deduplication by Message ID and app id.
+//! Detection of copied profiles, and deduplication by Message ID and body id.
 
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
