@@ -1,7 +1,7 @@
 //! The API: every command of the client, declared once.
 //!
-//! One table gives a command its method on [`Session`], its name for the window and for JSON-RPC,
-//! and its typed method on [`Connection`]. `docs/api.md` describes the protocol.
+//! Each row of the table becomes a method on [`Session`] and on [`Connection`], a command for the
+//! window and for JSON-RPC (`docs/api.md`), and a row of `docs/api/methods.md` (`make bindings`).
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -140,9 +140,9 @@ pub(crate) fn decode<T: DeserializeOwned>(value: Value) -> Result<T, Error> {
 api! {
     this;
     true => {
-        /// The whole state but for the messages.
+        /// Returns the profile's whole state, except for messages.
         state() -> AppView = { this.client.groups.ensure_all_open().await?; Ok(this.snapshot().await) } => crate::json::state;
-        /// The device's name and where its keys are.
+        /// Returns this device's name and the kind of its key store.
         profile() -> ProfileView = {
             let profile = this.client.context.opened_data()?.0;
             Ok(ProfileView { device_name: profile.device_name(), key_store: KeyStoreChoice::of(Some(&profile)) })
@@ -152,204 +152,204 @@ api! {
         /// Sets the name with which this device starts or joins groups.
         set_device_name(args: SetDeviceName) -> () = this.client.set_device_name(&args.name).await;
 
-        /// The ids of the groups, in the order of their creation.
+        /// Returns the ids of all groups, oldest first.
         list_groups() -> Vec<String> = this.client.groups.list();
-        /// The id of a group by its id, number or name, or of the only one.
+        /// Returns the id of the group whose name, number or id is `name`, or of the only group if `name` is absent.
         find_group(args: FindGroup) -> String = this.client.groups.find(args.name.as_deref()).await;
-        /// One group's state.
+        /// Returns one group's state.
         group(args: InGroup) -> GroupView = this.client.groups.view(&args.group).await => crate::json::group;
-        /// Fetches messages from the relay. The app and the daemon always do.
+        /// Starts fetching messages and resumes transfers, in one group or in all. The app and the daemon always do this.
         receive(args: Receive) -> () = this.client.groups.receive(args.group.as_deref()).await;
-        /// As `receive`, and waits a few seconds at most until the relay has nothing more. Returns whether it hasn't.
+        /// Does the same as `receive`, then waits up to 5 s for the inbox to be empty. Returns whether it is.
         catch_up(args: InGroup) -> bool = this.client.groups.catch_up(&args.group).await;
-        /// Fetches what waits on the relay, and starts neither downloads nor timers. A connection gets 30 s for that.
+        /// Fetches the messages that wait on the relay, for up to 30 s, without starting downloads or timers.
         prepare_to_write(args: InGroup) -> Freshness = this.client.groups.prepare_to_write(&args.group).await;
         /// Renames a group for every member.
         rename_group(args: RenameGroup) -> () = this.client.groups.rename_group(args).await;
-        /// Takes this device's part of a group to another relay.
+        /// Changes the relay that this device uses for a group.
         set_group_relay(args: SetGroupRelay) -> () = this.client.set_group_relay(args).await;
         /// Checks and stores an access token for a group's private relay.
         set_access_token(args: SetAccessToken) -> () = this.client.groups.set_access_token(&args).await;
         /// Asks a group's relay whether it is private or full, and what it rejects.
         check_relay(args: InGroup) -> RelayCheck = this.client.groups.check_relay(&args.group).await;
-        /// Hides the notice that a group's relay was found again.
+        /// Dismisses the notice that a group's relay was found at a new address.
         note_found_again(args: InGroup) -> () = this.client.groups.note_found_again(&args.group);
 
-        /// Queues a text for the other members. It is on disk on return. Repeatable with an `id`.
+        /// Queues a text, and returns once it is on disk. `replyTo` is a position. Only a call with an `id` is safe to repeat.
         send_message(args: SendMessage) -> SentMessage = this.client.groups.send_message(args).await;
-        /// The messages before a position, oldest first.
+        /// Returns the latest messages, or those before a position, oldest first.
         messages(args: ReadMessages) -> MessagePage = this.client.groups.messages(args).await => crate::json::conversation_page;
-        /// The messages after a position, oldest first.
+        /// Returns the messages after a position, oldest first. Pass 0 to start at the beginning.
         messages_after(args: MessagesAfter) -> Vec<MessageView> = this.client.groups.messages_after(args).await => crate::json::messages;
-        /// The whole text of a message.
+        /// Returns the full text of a message.
         message_text(args: MessageIn) -> MessageText = this.client.groups.message_text(args).await;
-        /// What waits for the relay, and how far one message is.
+        /// Counts the copies that wait for the relay, and returns the delivery state of the Message ID in `message`.
         outbox(args: ReadOutbox) -> OutboxView = this.client.groups.outbox(args).await;
         /// Deletes a message on this device.
         delete_message(args: MessageIn) -> () = this.client.groups.delete_message(args).await;
-        /// A message by its Message ID or its position.
+        /// Returns the message whose Message ID or position is `id`.
         find_message(args: FindMessage) -> MessageView = this.client.groups.find_message(args).await => crate::json::message;
-        /// Who passed messages on, such as search hits or quoted ones. Unknown positions are left out.
+        /// Returns which device passed each message on as history, for up to 1,000 positions. Unknown ones are left out.
         provenance(args: ReadProvenance) -> Vec<Provenance> = this.client.groups.provenance(args).await;
-        /// Sets or takes back this device's reaction to a message.
+        /// Sets this device's reaction to a message, or removes it if `emoji` is absent.
         react(args: React) -> () = this.client.groups.react(args).await;
-        /// Replaces the text of an own message, for everyone.
+        /// Replaces the text of a message that this device wrote, for all members.
         edit_message(args: EditMessage) -> () = this.client.groups.edit_message(args).await;
-        /// Sets how long every member keeps a group's future messages.
+        /// Sets how long every member keeps a group's future messages. Without `seconds`, they don't expire.
         set_timer(args: SetTimer) -> () = this.client.groups.set_timer(args).await;
         /// Sets which receipts this device sends.
         set_receipts(args: SetReceipts) -> () = this.client.groups.set_receipts(args.receipts).await;
-        /// Marks everything up to a position as read.
+        /// Marks all messages up to a position as read.
         mark_read(args: MarkRead) -> () = this.client.groups.mark_read(args).await;
-        /// Stores what was typed and not sent.
+        /// Stores a group's unsent text.
         save_draft(args: SaveDraft) -> () = this.client.groups.save_draft(args).await;
         /// Searches the messages of all groups.
         search(args: Search) -> SearchPage = this.client.groups.search(args).await => crate::json::search_page;
-        /// The delivery issues, newest first.
+        /// Returns the delivery issues of one group or of all, newest first.
         delivery_issues(args: ReadIssues) -> IssuePage = this.client.groups.delivery_issues(args).await;
         /// Dismisses all delivery issues of a group.
         dismiss_all_issues(args: InGroup) -> () = this.client.groups.dismiss_issues(&args.group, None).await.map(drop);
 
-        /// Fails if a group's relay is known to take no files.
+        /// Fails if a group's relay is known not to accept files.
         check_files(args: InGroup) -> () = this.client.groups.check_files(&args.group).await;
-        /// Fails if a group's relay is known not to carry a history to a new device.
+        /// Fails if a group's relay is known to be unable to carry earlier messages to a new device.
         check_history(args: InGroup) -> () = this.client.groups.check_history(&args.group).await;
-        /// Appends bytes to a spool of this session, for `send_files`.
+        /// Appends up to 4 MiB to a temporary file that this session can pass to `send_files`. Choose 32 hex digits as `spool`.
         spool(args: SpoolPiece) -> () = this.append_to_spool(args).await;
-        /// Queues files and folders for the other members. Repeatable with an `id`.
+        /// Queues files and folders, and returns before they are uploaded. Only a call with an `id` is safe to repeat.
         send_files(args: SendFiles) -> SentFiles = this.client.groups.send_files(args, None, this.spools.clone()).await;
-        /// Like `send_files`, for an answer to a message.
+        /// Does the same as `send_files`, as a reply to the message at the position `replyTo`.
         reply_with_files(args: ReplyWithFiles) -> SentFiles = this.client.groups.send_files(args.files, Some(args.reply_to), this.spools.clone()).await;
-        /// The file messages before a position, newest first.
+        /// Returns the latest messages with files, or those before a position, newest first.
         files(args: ReadMessages) -> MessagePage = this.client.groups.files(args).await => crate::json::message_page;
-        /// How far a message's transfer is.
+        /// Returns the state and progress of a message's transfer.
         file_status(args: MessageIn) -> TransferView = this.client.groups.file_status(args).await;
-        /// The files and folders of a readable transfer.
+        /// Lists the files and folders of a transfer whose contents are on this device.
         file_entries(args: ReadEntries) -> EntryPage = this.client.groups.file_entries(args).await;
-        /// A piece of a readable transfer's contents.
+        /// Returns up to 4 MiB of a transfer whose contents are on this device. `file_entries` has each file's offset.
         read_file(args: ReadFile) -> FilePiece = this.client.groups.read_file(args).await;
         /// Starts downloading a transfer into the profile, where it stays encrypted.
         fetch_file(args: MessageIn) -> () = this.client.groups.fetch_file(args).await;
-        /// Starts writing a transfer to a folder, from the kept copy or from the relay.
+        /// Starts saving a transfer in a folder, and downloads it if necessary. `name` and `replace` apply to a single item.
         save_file(args: SaveFile) -> () = this.client.groups.save_file(args).await;
         /// Pauses a transfer until `resume_file`.
         pause_file(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.pause(args.position).await?);
         /// Continues a paused transfer, or retries a failed one.
         resume_file(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.resume(args.position).await?);
-        /// Gives up a download or a save. An own transfer is deleted on the relay.
+        /// Cancels a download or a save. If this device sent the transfer, it is deleted on the relay.
         cancel_file(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.cancel(args.position).await?);
-        /// Gives up a download or a save, and never deletes a transfer on the relay.
+        /// Cancels a download or a save, but never deletes the transfer on the relay.
         cancel_download(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.cancel_download(args.position).await?);
         /// Removes a transfer's copy from the profile. The message stays.
         remove_file_copy(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.remove_copy(args.position).await?);
-        /// The space that files take in the profile.
+        /// Returns the disk space that transfers use in the profile.
         file_space() -> FileSpace = this.client.groups.file_space(false).await;
-        /// Removes all complete copies that no upload or save needs.
+        /// Removes the profile's copies of all complete transfers, unless an upload or a save needs them.
         free_file_space() -> FileSpace = this.client.groups.file_space(true).await;
         /// Sets the size up to which files are fetched automatically.
         set_auto_fetch(args: SetAutoFetch) -> () = this.client.groups.set_auto_fetch(args.bytes).await;
         /// Sets whether a group's files are fetched whatever their size.
         set_fetch_all(args: SetFetchAll) -> () = this.client.groups.set_fetch_all(args).await;
-        /// Where a group's files are saved automatically, if they are.
+        /// Returns the folder in which a group's files are saved automatically, or null if that is off.
         auto_save(args: InGroup) -> Option<AutoSaveView> = this.client.groups.engine(&args.group).map(|_| this.client.groups.auto_save(&args.group));
-        /// Sets the folder in which the app and the daemon save a group's new files.
+        /// Sets an existing folder in which the app and the daemon save a group's new files. Omit `folder` to stop that.
         set_auto_save(args: SetAutoSave) -> () = this.client.groups.set_auto_save(&args.group, args.folder.map(Into::into), None).await;
 
-        /// Who came and went, newest first.
+        /// Returns a group's membership changes, newest first.
         membership_history(args: ReadHistory) -> HistoryPage = this.client.groups.membership_history(args).await;
-        /// The code that this device and a member both show for each other.
+        /// Returns the verification code that this device and a member should both show.
         compare_code(args: MemberIn) -> CompareCode = this.client.groups.compare_code(&args);
-        /// What speaks against leaving a group now.
+        /// Reports a recent admission that could be lost if this device left the group now.
         leaving_warning(args: InGroup) -> LeavingWarning = this.client.groups.leaving_warning(args).await;
-        /// Opens a pairing window, unless one is open.
+        /// Opens an invitation, unless one is open. The group's state then has it, and the requests to join.
         start_pairing(args: InGroup) -> () = this.client.groups.start_pairing(&args.group).await;
-        /// Closes the pairing window.
+        /// Closes the open invitation.
         cancel_pairing(args: InGroup) -> () = this.client.groups.cancel_pairing(args).await;
-        /// What an invitation names.
+        /// Parses an invitation and returns its relay, without connecting.
         read_invitation(args: ReadInvitation) -> InvitationPreview = this.client.groups.read_invitation(&args.text);
         /// Fails if `join_group` would refuse an invitation.
         check_invitation(args: JoinGroup) -> () = this.client.check_invitation(args).await;
-        /// Confirms that both devices show the same words.
+        /// Confirms, on the joining device, that both devices show the same four words.
         words_same(args: InGroup) -> () = this.client.groups.words_same(args).await;
-        /// Reads what was typed so far as a short code.
+        /// Checks a partly typed short code and suggests words. With `any`, codes of other programs are accepted too.
         read_code(args: ReadCode) -> CodeReading = Ok(this.client.codes.read_code(&args.text, args.any));
 
-        /// The address of a group's relay, or of the embedded one.
+        /// Returns the address and QR code of a group's relay, or of the embedded relay if `group` is absent.
         relay_code(args: RelayOf) -> RelayCode = this.client.relay_code(args.group.as_deref());
-        /// Switches the embedded relay.
+        /// Starts or stops the embedded relay.
         set_relay_running(args: SetRelayRunning) -> () = this.client.switch_relay(Some(args.on)).await;
         /// Moves the embedded relay to other ports.
         set_relay_ports(args: SetRelayPorts) -> () = this.client.set_relay_ports(args).await;
-        /// Chooses the interface whose address invitations and phone codes name.
+        /// Selects the network interface whose address goes into invitations and phone codes.
         set_relay_interface(args: SetRelayInterface) -> () = this.client.set_relay_interface(args.interface).await;
-        /// Switches whether the router forwards the ports of the embedded relay, which must be private.
+        /// Sets whether the router forwards the ports of the embedded relay, which must be private.
         set_relay_outside(args: SetRelayOutside) -> () = this.client.relay.set_outside(args.on).await;
-        /// The proxy that connections go through.
+        /// Returns the proxy that outgoing connections use, if there is one.
         proxy() -> Option<ProxyView> = this.client.context.opened().map(|_| crate::proxy::view());
-        /// Sets or removes the profile's proxy, and connects again.
+        /// Sets the profile's proxy, or removes it if `url` is absent, and reconnects.
         set_proxy(args: SetProxy) -> () = crate::proxy::set(&this.client.context, args.url.as_deref());
-        /// Who uses the embedded relay.
+        /// Returns the groups and access tokens that use the embedded relay.
         relay_users() -> RelayUsers = this.client.relay.usage(&this.client.groups).await;
-        /// Makes the embedded relay private or open.
+        /// Makes the embedded relay private or open. `keepDevices` first registers the unknown devices that used it recently.
         set_relay_private(args: SetRelayPrivate) -> () = this.client.relay.set_private(args).await;
-        /// Lists the relays on the local network in this subscriber's state, or stops that.
+        /// Starts or stops listing the local network's relays in this session's `state`.
         look_for_relays(args: LookForRelays) -> () = Ok(this.relay_list(|list| list.is_listed = args.on));
-        /// Starts a relay test, whose steps come as `relay_test` events.
+        /// Starts a connection test, which reports its progress in `relay_test` events.
         test_relay(args: TestRelay) -> RelayTestStarted = this.start_relay_test(args).await;
 
-        /// How far the running backup, restore or export is.
+        /// Returns the progress of the running backup, restore or export.
         data_work() -> Option<DataWorkView> = Ok(this.client.backups.view());
-        /// Cancels it.
+        /// Cancels the running backup, restore or export.
         cancel_data_work() -> () = Ok(this.client.backups.cancel());
-        /// Opens what can be read of a group, also of a damaged one, for `read_export`.
+        /// Opens the group `id` for `read_export`, even if its database is damaged.
         open_export(args: OpenExport) -> ExportView = this.start_export(&args.id).await;
 
-        /// The links to other devices.
+        /// Lists the links to other devices.
         links() -> LinksView = this.client.links.list().await;
-        /// Queues a text on a link. Repeatable with an `id`.
+        /// Queues a text on a link, replacing an unsent one with the same `key`. Only a call with an `id` is safe to repeat.
         send_link(args: SendLink) -> SentMessage = this.client.links.send(args).await;
-        /// What the other device hasn't confirmed, and what failed.
+        /// Lists a link's messages that have failed or that the other device hasn't confirmed.
         link_outbox(args: OnLink) -> Vec<LinkSent> = this.client.links.outbox(&args.link).await;
-        /// Takes failed messages off a link's outbox.
+        /// Removes failed messages from a link's outbox.
         dismiss_link_messages(args: LinkMessageIds) -> () = this.client.links.dismiss(args).await;
-        /// The oldest messages that arrived and weren't acknowledged. For one caller at a time.
+        /// Returns a link's oldest unacknowledged messages. Only one caller can read a link at a time, and none a phone's.
         link_inbox(args: OnLink) -> Vec<LinkArrived> = this.client.links.inbox(this.claim_inbox(&args.link)?).await;
-        /// Forgets messages that arrived.
+        /// Removes handled messages from a link's inbox.
         acknowledge_link(args: LinkMessageIds) -> () = this.client.links.acknowledge(args).await;
         /// Renames a phone, or the other device of any link.
         rename_phone(args: RenamePhone) -> () = this.client.links.rename(args).await;
 
-        /// The lasting wormholes.
+        /// Lists the lasting wormholes.
         wormholes() -> Vec<WormholeView> = this.client.wormholes.list().await;
-        /// The oldest messages that arrived and weren't acknowledged. For one caller at a time.
+        /// Returns a wormhole's oldest unacknowledged messages. Only one caller can read a wormhole at a time.
         wormhole_inbox(args: OnWormhole) -> Vec<WormholeMessage> = this.client.wormholes.inbox(this.claim_inbox(&args.wormhole)?).await;
-        /// Tries a wormhole that has stopped again.
+        /// Resumes a wormhole that has stopped.
         retry_wormhole(args: OnWormhole) -> () = this.client.wormholes.retry(&args.wormhole).await;
-        /// Looks for a wormhole's relay at another URL.
+        /// Changes the URL of a wormhole's relay to `text`.
         move_wormhole(args: WormholeText) -> () = this.client.wormholes.move_to(args).await;
     }
     false => {
-        /// Creates a group with a name.
+        /// Creates a named group on the relay at `address`.
         create_group(args: CreateGroup) -> OpenedGroup = this.client.create_group(args).await;
-        /// Creates a group with a default name and opens its pairing window.
+        /// Creates a group with a default name, and opens an invitation.
         start_group(args: StartGroup) -> OpenedGroup = this.client.start_group(args).await;
-        /// Asks to join a group.
+        /// Asks to join a group. `relayAddress` is needed only if the invitation is a bare pairing token.
         join_group(args: JoinGroup) -> OpenedGroup = this.client.join_group(args).await;
-        /// Asks to join again, keeping a group's history.
+        /// Asks to join a group again, and continues the history of `group`.
         rejoin_group(args: RejoinGroup) -> OpenedGroup = this.client.groups.rejoin_group(args).await;
-        /// Takes a request to join back.
+        /// Cancels this device's request to join.
         cancel_join(args: InGroup) -> () = this.client.groups.cancel_join(args).await;
-        /// Takes the request back, or leaves the group, because the words differ.
+        /// Reports that the four words differ. This cancels the join, or leaves the group if the device was admitted.
         words_different(args: InGroup) -> () = this.client.groups.words_different(args).await;
-        /// Takes a group off the list if this device isn't in it and it has no message.
+        /// Removes a group from the list if this device isn't a member and the group has no messages.
         discard_group(args: InGroup) -> () = this.client.groups.discard(&args.group).await;
-        /// Deletes an own message on all devices.
+        /// Deletes a message that this device wrote, for all members.
         delete_for_everyone(args: MessageIn) -> () = this.client.groups.delete_for_everyone(args).await;
         /// Deletes all messages of a group on this device.
         clear_history(args: InGroup) -> () = this.client.groups.clear_history(&args.group).await;
-        /// Admits the device that made a request, and passes earlier messages on to it.
+        /// Admits a device that asked to join, and passes on the earlier messages that `history` selects.
         accept_request(args: AcceptRequest) -> Accepted = this.client.groups.accept_request(args).await;
-        /// Declines a request.
+        /// Declines a request to join.
         dismiss_request(args: JoinRequestIn) -> () = this.client.groups.dismiss_request(args).await;
         /// Removes a member.
         remove_member(args: MemberIn) -> () = this.client.groups.remove_member(args).await;
@@ -357,15 +357,15 @@ api! {
         leave_group(args: InGroup) -> () = this.client.groups.leave_group(args).await;
         /// Ends a group for all its members.
         destroy_group(args: InGroup) -> () = this.client.groups.destroy_group(args).await;
-        /// Ends leaving or destroying without waiting for the relay.
+        /// Finishes leaving or destroying a group without waiting for the relay, so the others may not be notified.
         forget_group(args: InGroup) -> () = this.client.groups.forget_group(args).await;
-        /// Deletes all that this device has of a group that has ended.
+        /// Deletes this device's data of a group that has ended.
         delete_group_history(args: InGroup) -> () = this.client.groups.delete_group_history(args).await;
-        /// Goes on without the groups that are damaged.
+        /// Sets the databases of damaged groups aside, and continues without them.
         retire_damaged_groups() -> () = this.client.groups.retire_damaged().await;
-        /// Sends a message again to those at whom it failed.
+        /// Resends the message with the Message ID `id` to the recipients for whom it failed.
         retry_message(args: RetryMessage) -> () = this.client.groups.retry_message(args).await;
-        /// Dismisses a delivery issue, and returns whether it was there.
+        /// Dismisses a delivery issue, and returns whether it existed.
         dismiss_issue(args: IssueIn) -> bool = this.client.groups.dismiss_issues(&args.group, Some(args.issue)).await;
 
         /// Creates an access token for the embedded relay. Only this call returns it.
@@ -375,58 +375,58 @@ api! {
         /// Gives the embedded relay a new key, and returns the address that all other devices then need.
         replace_relay_key() -> String = this.client.replace_relay_key().await;
 
-        /// Gets a short code for a group's open invitation.
+        /// Requests a short code for a group's open invitation. The code appears under `codes` in `state`.
         start_code(args: StartCode) -> () = this.client.codes.start_code(args).await;
         /// Exchanges a short code for its invitation.
         take_code(args: TakeCode) -> TakenInvitation = this.client.codes.take_code(args).await;
         /// Cancels `take_code`.
         cancel_taking() -> () = Ok(this.client.codes.drop_code(Which::Taken));
-        /// Gets a short code for a text.
+        /// Offers a one-time text under a short code. The code appears under `codes` in `state`.
         send_text(args: SendText) -> () = this.client.codes.send_text(args).await;
         /// Cancels `send_text`.
         cancel_text() -> () = Ok(this.client.codes.drop_code(Which::TextGiven));
         /// Exchanges a short code for its text.
         receive_text(args: TakeCode) -> ReceivedText = this.client.codes.receive_text(args).await;
-        /// Tells the other side that the text has arrived.
+        /// Confirms to the sender that the text from `receive_text` has arrived.
         text_shown() -> () = this.client.codes.text_shown().await;
-        /// Cancels `receive_text`, or forgets its text.
+        /// Cancels `receive_text`, or discards the text that it received.
         cancel_receiving() -> () = Ok(this.client.codes.drop_code(Which::TextTaken));
-        /// Hides the notice of a code that an earlier run left unfinished.
+        /// Dismisses the notice that a code was lost when the program last stopped.
         dismiss_lost_code() -> () = this.client.codes.dismiss_lost_code();
 
-        /// Shows a code to a phone.
+        /// Creates a pairing code for a phone, which appears under `phones` in `state`. `insteadOf` is a phone to replace.
         start_phone_pairing(args: StartPhonePairing) -> () = this.client.start_phone_pairing(args).await;
-        /// Takes that code back.
+        /// Cancels the pairing of a phone.
         cancel_phone_pairing() -> () = this.client.cancel_phone_pairing().await;
-        /// Admits the phone whose digits match.
+        /// Confirms that the six digits match, and admits the phone.
         confirm_phone() -> () = this.client.phones.confirm_phone().await;
-        /// Declines it.
+        /// Declines the phone that is being paired.
         decline_phone() -> () = this.client.phones.decline_phone().await;
-        /// Chooses which groups a phone sees.
+        /// Sets which groups a phone sees. Without `phone`, it applies to the one that is being paired.
         set_phone_sharing(args: SetPhoneSharing) -> () = this.client.phones.set_phone_sharing(args).await;
         /// Ends the link to a phone, or any other link.
         unpair_phone(args: OfPhone) -> () = this.client.phones.unpair_phone(args).await;
-        /// Resets a link's count of unreadable envelopes.
+        /// Dismisses `count` of the unreadable envelopes that were counted on a link.
         note_passed_over(args: NotePassedOver) -> () = this.client.links.note_passed_over(args).await;
-        /// Switches whether phones may connect.
+        /// Sets whether phones may connect.
         set_phones_on(args: SetPhonesOn) -> () = this.client.phones.set_phones_on(args).await;
         /// Tries again to open the port for phones.
         retry_phone_port() -> () = this.client.phones.retry_phone_port().await;
-        /// Moves phones to another port; all have to be paired again.
+        /// Picks another port for phones, which then have to be paired again.
         choose_phone_port() -> () = this.client.phones.choose_phone_port().await;
-        /// Gives up all phones when their data is lost.
+        /// Starts again without any phones, after their stored data has become unusable.
         start_phones_anew() -> () = this.client.phones.start_phones_anew().await;
 
         /// Writes a backup to a file.
         write_backup(args: BackupFile) -> BackedUp = this.client.backups.write(args.path.into(), &args.passphrase.passphrase).await;
         /// Restores a backup from a file.
         read_backup(args: BackupFile) -> RestoredBackup = this.client.backups.restore(args.path.into(), &args.passphrase.passphrase).await;
-        /// The messages after a position in what `open_export` opened.
+        /// Returns the messages after a position in the group that `open_export` opened.
         read_export(args: ReadExport) -> Vec<MessageView> = this.export_page(args.after).await => crate::json::exported_messages;
 
-        /// Starts a link's pairing on a relay; `links` then has its code.
+        /// Starts pairing a link through the web port at `url`. `links` then returns its code.
         start_link(args: LinkUrl) -> OnLink = this.client.links.start(&args.url).await;
-        /// Joins a pairing with another device's code.
+        /// Joins the pairing of a link. `url` is the code that the other device shows.
         join_link(args: LinkUrl) -> OnLink = this.client.links.join(&args.url).await;
         /// Confirms that both devices show the same digits.
         confirm_link(args: OnLink) -> () = this.client.links.end_pairing(&args.link, true).await;
@@ -435,11 +435,11 @@ api! {
 
         /// Opens a lasting wormhole, with a new code or with the other side's.
         open_wormhole(args: OpenWormhole) -> OnWormhole = this.client.wormholes.open(args).await;
-        /// Queues a text, and returns its number.
+        /// Queues a text in a wormhole, and returns its message number.
         send_wormhole(args: WormholeText) -> u64 = this.client.wormholes.send(args).await;
-        /// Forgets messages that arrived or were lost.
+        /// Removes handled messages up to the number `through`, and dismisses `missed` lost ones.
         acknowledge_wormhole(args: AcknowledgeWormhole) -> () = this.client.wormholes.acknowledge(args).await;
-        /// Ends a wormhole, or takes one that has ended off the list.
+        /// Ends a wormhole, or removes one that has ended. With `forget`, the other side isn't notified.
         end_wormhole(args: EndWormhole) -> () = this.client.wormholes.end(args).await;
     }
 }

@@ -2,6 +2,7 @@
 //! keys, and a fake window that records its calls.
 
 mod access;
+mod api_reference;
 mod attachments;
 mod attention;
 mod backup;

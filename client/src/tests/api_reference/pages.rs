@@ -1,0 +1,224 @@
+//! Renders the reference as Markdown.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::source::{Item, Method, Types};
+
+const NOTICE: &str = "<!-- Generated from client/src by `make bindings`. Do not edit. -->\n\n";
+
+/// The three methods in this table are served by `rpc/server.rs`, and aren't rows of `api.rs`.
+const METHODS_INTRODUCTION: &str = "\
+# Local API: methods
+
+These are all the methods of [the local API](../api.md). See also their [types](types.md), and
+[errors and events](../wire/local-api.md).
+
+- `?` marks a parameter that can be left out.
+- `group` is a group's id, from `list_groups` or `find_group`. `position` is a message's place in
+  that group on this device. Paths must be absolute.
+- To read the next page of a result that has `next`, pass that value as `before` or `from`.
+- † marks a method that is not safe to [repeat](../api.md#handover) if its response was lost.
+
+## Connection
+
+| Method | Description | Parameters | Result |
+|---|---|---|---|
+| `authenticate` | Authorises this connection if the keys have a passphrase, or fails with `passphrase-wrong`. | `passphrase`: string | null |
+| `subscribe` | Starts sending [events](../wire/local-api.md#events) on this connection. | `omitMessages?`: boolean | null |
+| `release` | Asks the holder to [hand the profile over](../api.md#handover), and returns whether it will. It needs no passphrase. | | boolean |
+";
+
+const TYPES_INTRODUCTION: &str = "\
+# Local API: types
+
+These are the JSON shapes that [the methods](methods.md) take and return. `?` marks a field that may
+be absent. Ignore fields and values that you don't know. Each heading links to the Rust type, whose
+comments explain the fields.
+";
+
+/// Each section's title, and the methods in `api.rs` at which a run of its methods begins.
+const SECTIONS: &[(&str, &[&str])] = &[
+    ("Profile", &["state"]),
+    ("Groups", &["list_groups", "create_group", "leave_group"]),
+    (
+        "Messages",
+        &["send_message", "delete_for_everyone", "retry_message"],
+    ),
+    ("Files", &["check_files"]),
+    (
+        "Members and pairing",
+        &["membership_history", "join_group", "accept_request"],
+    ),
+    ("Short codes", &["read_code", "start_code"]),
+    ("Relays and proxies", &["relay_code", "allow_group"]),
+    ("Backups and exports", &["data_work", "write_backup"]),
+    ("Phones", &["rename_phone", "start_phone_pairing"]),
+    ("Links", &["links", "start_link"]),
+    ("Lasting wormholes", &["wormholes", "open_wormhole"]),
+];
+
+/// Returns the file name and the text of each page.
+pub(super) fn render(methods: &[Method], types: &Types) -> [(&'static str, String); 2] {
+    let mut renderer = Renderer {
+        types,
+        linked: BTreeSet::new(),
+        is_methods_page: true,
+    };
+    let methods = renderer.methods(methods);
+    renderer.is_methods_page = false;
+    let types = renderer.linked_types();
+    [
+        (
+            "methods.md",
+            [NOTICE, METHODS_INTRODUCTION, &methods].concat(),
+        ),
+        ("types.md", [NOTICE, TYPES_INTRODUCTION, &types].concat()),
+    ]
+}
+
+/// Whether a caller can leave this parameter out.
+pub(super) fn is_optional(field: &Item) -> bool {
+    field.option("default").is_some() || field.rust_type.as_ref().unwrap().starts_with("Option<")
+}
+
+/// Returns `T` if `rust_type` is `container<T>`.
+pub(super) fn inner<'a>(rust_type: &'a str, container: &str) -> Option<&'a str> {
+    rust_type
+        .strip_prefix(container)?
+        .strip_prefix('<')?
+        .strip_suffix('>')
+}
+
+struct Renderer<'a> {
+    types: &'a Types,
+    /// The types that have been linked to, and so need a section.
+    linked: BTreeSet<String>,
+    is_methods_page: bool,
+}
+
+impl Renderer<'_> {
+    fn methods(&mut self, methods: &[Method]) -> String {
+        let header = "| Method | Description | Parameters | Result |\n|---|---|---|---|\n";
+        let sections = SECTIONS
+            .iter()
+            .map(|(title, _)| format!("\n## {title}\n\n{header}"));
+        let (mut sections, mut current) = (Vec::from_iter(sections), 0);
+        for method in methods {
+            let Method {
+                name, description, ..
+            } = method;
+            let started = SECTIONS
+                .iter()
+                .position(|(_, first)| first.contains(&name.as_str()));
+            current = started.unwrap_or(current);
+            let mark = if method.is_repeatable { "" } else { " †" };
+            let parameters = match method.parameters.as_ref().map(|name| &self.types[name]) {
+                Some(item) if item.is_enum => self.variants(item).join(" or<br>"),
+                Some(item) => self.fields(item).join("<br>"),
+                None => String::new(),
+            };
+            let result = self.json_type(&method.result);
+            sections[current] +=
+                &format!("| `{name}`{mark} | {description} | {parameters} | {result} |\n");
+        }
+        sections.concat()
+    }
+
+    fn linked_types(&mut self) -> String {
+        let mut sections = BTreeMap::new();
+        while let Some(name) = self.linked.pop_first() {
+            sections
+                .entry(name)
+                .or_insert_with_key(|name| self.type_section(name));
+        }
+        sections.into_values().collect()
+    }
+
+    fn type_section(&mut self, name: &str) -> String {
+        let item = self
+            .types
+            .get(name)
+            .unwrap_or_else(|| panic!("unknown type: {name}"));
+        let body = if item.is_enum {
+            format!("One of {}.", self.variants(item).join(", "))
+        } else {
+            // The socket sends the `…Json` twin from `json.rs`, if there is one.
+            let twin = self
+                .types
+                .get(&format!("{}Json", name.trim_end_matches("View")));
+            let twin = twin.filter(|twin| twin.children[0].option("flatten").is_some());
+            format!("- {}", self.fields(twin.unwrap_or(item)).join("\n- "))
+        };
+        format!("\n## [{name}](../../client/src/{})\n\n{body}\n", item.file)
+    }
+
+    fn fields(&mut self, item: &Item) -> Vec<String> {
+        let mut fields = Vec::new();
+        for field in &item.children {
+            let (name, rust_type) = (&field.name, field.rust_type.as_ref().unwrap());
+            let may_be_absent = match self.is_methods_page {
+                true => is_optional(field),
+                false => field.option("skip_serializing_if").is_some(),
+            };
+            match field.option("flatten").map(|_| &self.types[rust_type]) {
+                Some(flattened) if flattened.is_enum => {
+                    fields.push(format!("the fields of {}", self.json_type(rust_type)));
+                }
+                Some(flattened) => fields.extend(self.fields(flattened)),
+                None if may_be_absent => {
+                    let rust_type = inner(rust_type, "Option").unwrap_or(rust_type);
+                    fields.push(format!("`{name}?`: {}", self.json_type(rust_type)));
+                }
+                None => fields.push(format!("`{name}`: {}", self.json_type(rust_type))),
+            }
+        }
+        fields
+    }
+
+    fn variants(&mut self, item: &Item) -> Vec<String> {
+        let variants = item.children.iter().map(|variant| {
+            let name = format!("`\"{}\"`", variant.name);
+            let content = variant.rust_type.as_ref().map(|name| self.json_type(name));
+            let mut fields = self.fields(variant);
+            if let Some(tag) = item.option("tag") {
+                fields.insert(0, format!("`{tag}`: {name}"));
+                fields.extend(content.map(|content| format!("the fields of {content}")));
+            } else if item.option("untagged").is_none() {
+                assert!(content.is_none() && fields.is_empty(), "{name} needs a tag");
+                return name;
+            } else if let Some(content) = content {
+                return content;
+            }
+            format!("{{{}}}", fields.join(", "))
+        });
+        variants.collect()
+    }
+
+    fn json_type(&mut self, rust_type: &str) -> String {
+        let rust_type = inner(rust_type, "Box").unwrap_or(rust_type);
+        if let Some(value) = inner(rust_type, "Option") {
+            return format!("{} or null", self.json_type(value));
+        }
+        let array = || Some(rust_type.strip_prefix('[')?.split_once(';')?.0);
+        if let Some(element) = inner(rust_type, "Vec").or_else(array) {
+            return format!("array of {}", self.json_type(element));
+        }
+        if let Some((_, value)) =
+            inner(rust_type, "BTreeMap").and_then(|pair| pair.split_once(", "))
+        {
+            return format!("object with values of {}", self.json_type(value));
+        }
+        match rust_type.rsplit("::").next().unwrap() {
+            "()" => "null".into(),
+            "bool" => "boolean".into(),
+            "String" => "string".into(),
+            "u8" | "u16" | "u32" | "u64" | "usize" | "i32" | "i64" => "integer".into(),
+            "OsString" => "{`Unix`: array of bytes}, {`Windows`: array of UTF-16 units}".into(),
+            name => {
+                self.linked.insert(name.to_owned());
+                let page = if self.is_methods_page { "types.md" } else { "" };
+                format!("[{name}]({page}#{})", name.to_lowercase())
+            }
+        }
+    }
+}

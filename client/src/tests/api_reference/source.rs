@@ -1,0 +1,173 @@
+//! Reads the API's methods and the JSON shapes of their types from the client's source files.
+//!
+//! The `ts-rs` definitions can't serve here, because they omit the types and fields that only the
+//! socket uses. The parser relies on rustfmt's layout and rejects serde options that it doesn't know.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::mem::take;
+use std::path::Path;
+
+const KNOWN_OPTIONS: &[&str] = &[
+    "default",
+    "flatten",
+    "other",
+    "rename",
+    "rename_all",
+    "rename_all_fields",
+    "skip_serializing_if",
+    "tag",
+    "untagged",
+];
+
+/// A row of the table in `api.rs`. The types are Rust source text.
+pub(super) struct Method {
+    pub(super) name: String,
+    pub(super) description: String,
+    pub(super) parameters: Option<String>,
+    pub(super) result: String,
+    pub(super) is_repeatable: bool,
+}
+
+/// A struct, an enum, a variant or a field.
+#[derive(Default)]
+pub(super) struct Item {
+    /// The Rust name of a type, or the JSON name of a variant or field.
+    pub(super) name: String,
+    /// The Rust type of a field or of a newtype variant.
+    pub(super) rust_type: Option<String>,
+    pub(super) is_enum: bool,
+    /// The fields or variants.
+    pub(super) children: Vec<Self>,
+    /// The file that declares a type, relative to `client/src`.
+    pub(super) file: String,
+    options: BTreeMap<String, String>,
+}
+
+impl Item {
+    /// The value of a `#[serde(…)]` option, which is empty for a flag.
+    pub(super) fn option(&self, name: &str) -> Option<&str> {
+        self.options.get(name).map(String::as_str)
+    }
+
+    fn rename_children(&mut self, inherited_rule: Option<&str>) {
+        let rule = |name: &str| self.options.get(name).map(String::as_str);
+        for child in &mut self.children {
+            child.name = match child.option("rename") {
+                Some(name) => name.to_owned(),
+                None => rename(&child.name, rule("rename_all").or(inherited_rule)),
+            };
+            child.rename_children(rule("rename_all_fields"));
+        }
+    }
+}
+
+/// The types by their Rust names.
+pub(super) type Types = BTreeMap<String, Item>;
+
+pub(super) fn methods() -> Vec<Method> {
+    let (_, table) = include_str!("../../api.rs").split_once("\napi! {").unwrap();
+    let (mut methods, mut comment, mut is_repeatable) = (Vec::new(), Vec::new(), true);
+    for line in table.lines().map(str::trim) {
+        if line == "false => {" {
+            is_repeatable = false;
+        } else if let Some(text) = line.strip_prefix("/// ") {
+            comment.push(text);
+        } else if !comment.is_empty() {
+            let (name, rest) = line.split_once('(').unwrap();
+            let (parameters, rest) = rest.split_once(") -> ").unwrap();
+            methods.push(Method {
+                name: name.to_owned(),
+                description: take(&mut comment).join(" "),
+                parameters: parameters.split_once(": ").map(|(_, name)| name.to_owned()),
+                result: rest.split_once(" = ").unwrap().0.to_owned(),
+                is_repeatable,
+            });
+        }
+    }
+    methods
+}
+
+pub(super) fn types() -> Types {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
+    let views = fs::read_dir(folder.join("view")).unwrap();
+    let views = views.map(|entry| format!("view/{}", entry.unwrap().file_name().display()));
+    let others = ["error.rs", "json.rs", "timeline.rs", "view.rs"].map(str::to_owned);
+    let mut types = Types::new();
+    for file in views.chain(others).filter(|file| file.ends_with(".rs")) {
+        let text = fs::read_to_string(folder.join(&file)).unwrap();
+        for declaration in text.split("\n#[derive(").skip(1) {
+            let (derives, rest) = declaration.split_once(")]\n").unwrap();
+            if derives.contains("Serialize") {
+                let mut item = parse_item(&mut rest.lines().map(str::trim)).unwrap();
+                item.rename_children(None);
+                item.file.clone_from(&file);
+                types.insert(item.name.clone(), item);
+            }
+        }
+    }
+    types
+}
+
+/// Parses the next item with its attributes and children. Returns `None` at a closing brace.
+fn parse_item<'a>(lines: &mut impl Iterator<Item = &'a str>) -> Option<Item> {
+    let mut item = Item::default();
+    let line = loop {
+        let line = lines.next().filter(|line| !line.starts_with('}'))?;
+        if line.starts_with("#[") {
+            let mut attribute = line.to_owned();
+            while !attribute.ends_with(']') {
+                attribute.push_str(lines.next()?);
+            }
+            item.options.extend(serde_options(&attribute));
+        } else if !line.is_empty() && !line.starts_with("//") {
+            break line.trim_end_matches(',');
+        }
+    };
+    let newtype = || line.strip_suffix(')')?.split_once('(');
+    let head = if let Some(head) = line.strip_suffix(" {") {
+        item.is_enum = head.contains("enum ");
+        item.children = std::iter::from_fn(|| parse_item(lines)).collect();
+        head
+    } else if let Some((head, rust_type)) = line.split_once(": ").or_else(newtype) {
+        item.rust_type = Some(rust_type.to_owned());
+        head
+    } else {
+        line
+    };
+    item.name = head.rsplit(' ').next()?.to_owned();
+    Some(item)
+}
+
+fn serde_options(attribute: &str) -> Vec<(String, String)> {
+    let Some(options) = attribute.strip_prefix("#[serde(") else {
+        return Vec::new();
+    };
+    let options = options.trim_end_matches(")]").split(',').map(str::trim);
+    let options = options.map(|option| {
+        let (name, value) = option.split_once(" = ").unwrap_or((option, ""));
+        assert!(KNOWN_OPTIONS.contains(&name), "unsupported: {attribute}");
+        (name.to_owned(), value.trim_matches('"').to_owned())
+    });
+    options.collect()
+}
+
+/// Applies a serde renaming rule to the name of a field or variant.
+fn rename(name: &str, rule: Option<&str>) -> String {
+    let Some(rule) = rule else {
+        return name.to_owned();
+    };
+    let (mut renamed, mut follows_underscore) = (String::new(), false);
+    for letter in name.chars() {
+        let starts_word = !renamed.is_empty() && (follows_underscore || letter.is_uppercase());
+        follows_underscore = letter == '_';
+        match rule {
+            _ if letter == '_' => {}
+            "camelCase" if starts_word => renamed.push(letter.to_ascii_uppercase()),
+            "kebab-case" if starts_word => renamed.extend(['-', letter.to_ascii_lowercase()]),
+            "camelCase" | "kebab-case" => renamed.push(letter.to_ascii_lowercase()),
+            _ => panic!("unsupported renaming rule: {rule}"),
+        }
+    }
+    renamed
+}
