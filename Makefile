@@ -111,7 +111,7 @@ keep-data: setup ## keep data of this version in tests/kept_data; every later on
 setup: ## install what the tests need: system packages, node modules, cargo-deny, nextest
 	@scripts/setup
 
-bindings: ## regenerate the TypeScript types of the app's view
+bindings: ## regenerate the window's TypeScript types and the local API's reference
 	@SEALPOST_WRITE_BINDINGS=1 cargo test --quiet --lib -- bindings qr_code
 
 screenshots: setup ## a picture of every screen in target/screenshots; ONLY=name, or ONLY=--docs for docs/pictures
