@@ -34,7 +34,8 @@ const RULES: &str = r#"
         if (errors.length > 0) return `the page logged: ${errors}`;
         const [list] = shown("messages");
         if (list === undefined) return null;
-        const frame = [...shown("connection"), ...shown("composer")];
+        // While messages are selected, a bar takes the place of the composer.
+        const frame = [...shown("connection"), ...shown("composer"), ...shown("selection-bar")];
         if (frame.filter(isOnScreen).length !== 2) return "the header or the composer is off the screen";
         if (list.isPinned && !isAtEnd(list)) return "the list has left its end";
         return null;
