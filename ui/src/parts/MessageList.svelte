@@ -273,6 +273,7 @@
 
   .jump {
     position: absolute;
+    z-index: 1;
     inset-inline-end: 1.25rem;
     bottom: 0.75rem;
     border-radius: 2rem;
