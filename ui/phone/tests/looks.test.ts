@@ -219,7 +219,8 @@ describe("every look holds", () => {
     await holds(page, "files-preview");
     computer.cutFrom = 2;
     await page.getByTestId("preview-send").click();
-    await scene.accept(film.length + content.length + exif().length + 10);
+    await scene.accept(content.length + exif().length + 10);
+    await scene.accept(film.length);
     await scene.sees("file-state", "No connection");
     await holds(page, "files-sending");
     await scene.phone.close();
