@@ -18,7 +18,7 @@ mod store;
 mod world;
 
 pub use account::{Account, History};
-pub use line::Dice;
+pub use line::SeededRng;
 use world::World;
 
 /// Which events a history has besides lost requests, lost answers and crashes.

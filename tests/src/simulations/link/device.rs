@@ -9,7 +9,7 @@ use sealpost_engine::core::link::{
 use sealpost_protocol::link::key::Direction;
 use sealpost_protocol::link::payload::PayloadId;
 
-use super::line::Dice;
+use super::line::SeededRng;
 use super::store::ModelStore;
 
 /// A crash at one of the points of a step, in per mille.
@@ -55,12 +55,12 @@ impl Device {
     }
 
     /// Starts the process.
-    pub(super) fn start(&mut self, now_ms: u64, dice: &mut Dice) {
+    pub(super) fn start(&mut self, now_ms: u64, rng: &mut SeededRng) {
         let mut link = Link::restore(self.store.snapshot(), now_ms);
-        link.set_visible(self.is_watching, now_ms, &mut dice.0);
-        link.start(now_ms, &mut dice.0);
+        link.set_visible(self.is_watching, now_ms, &mut rng.0);
+        link.start(now_ms, &mut rng.0);
         self.link = Some(link);
-        self.settle(dice, false);
+        self.settle(rng, false);
     }
 
     /// The process ends: everything that isn't on the disk is gone, and so are its
@@ -74,37 +74,37 @@ impl Device {
     }
 
     /// Gives the machine one input and carries out what it asks.
-    pub(super) fn take(&mut self, input: Input, now_ms: u64, dice: &mut Dice, may_crash: bool) {
+    pub(super) fn take(&mut self, input: Input, now_ms: u64, rng: &mut SeededRng, may_crash: bool) {
         let Some(link) = &mut self.link else { return };
         match input {
-            Input::Answer(id, answer) => link.handle_answer(id, answer, now_ms, &mut dice.0),
+            Input::Answer(id, answer) => link.handle_answer(id, answer, now_ms, &mut rng.0),
             Input::Watch(direction, event) => {
                 if matches!(event, WatchEvent::Closed(_)) {
                     self.watches.remove(&direction);
                 }
-                link.handle_watch(direction, event, now_ms, &mut dice.0);
+                link.handle_watch(direction, event, now_ms, &mut rng.0);
             }
-            Input::Timer => link.handle_timer(now_ms, &mut dice.0),
-            Input::Online => link.handle_online(now_ms, &mut dice.0),
+            Input::Timer => link.handle_timer(now_ms, &mut rng.0),
+            Input::Online => link.handle_online(now_ms, &mut rng.0),
             Input::Look(is_watching) => {
                 self.is_watching = is_watching;
-                link.set_visible(is_watching, now_ms, &mut dice.0);
+                link.set_visible(is_watching, now_ms, &mut rng.0);
             }
             Input::Queue(kind, id) => {
                 let row = (kind, id.as_bytes().to_vec());
                 // A full outbox is told to the caller: nothing was promised.
-                let _ = link.queue(row, Some(id), now_ms, &mut dice.0);
+                let _ = link.queue(row, Some(id), now_ms, &mut rng.0);
             }
         }
-        self.settle(dice, may_crash);
+        self.settle(rng, may_crash);
     }
 
     /// Commits a step, then does what it asks; or stops somewhere in between.
-    fn settle(&mut self, dice: &mut Dice, may_crash: bool) {
+    fn settle(&mut self, rng: &mut SeededRng, may_crash: bool) {
         let Some(link) = &mut self.link else { return };
         let LinkStep { changes, effects } = link.drain();
         let points = effects.len() as u64 + 2;
-        let crash_at = (may_crash && dice.happens(CRASH_PER_MILLE)).then(|| dice.below(points));
+        let crash_at = (may_crash && rng.happens(CRASH_PER_MILLE)).then(|| rng.below(points));
         if crash_at == Some(0) {
             self.crash();
             return;

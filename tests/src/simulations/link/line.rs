@@ -11,10 +11,10 @@ use sealpost_protocol::link::key::LinkKeys;
 use sealpost_relay::mailbox::{DirectionHead, MailboxAccess, Making, MemoryMailboxes, Refusal};
 
 /// Everything that happens by chance in a history.
-pub struct Dice(pub ChaCha8Rng);
+pub struct SeededRng(pub ChaCha8Rng);
 
-impl Dice {
-    /// The dice of a seed.
+impl SeededRng {
+    /// Creates the generator for a seed.
     #[must_use]
     pub fn new(seed: u64) -> Self {
         Self(ChaCha8Rng::seed_from_u64(seed))

@@ -15,7 +15,7 @@ use sealpost_protocol::link::payload::PayloadId;
 
 use super::Row;
 use super::account::History;
-use super::line::{Dice, ModelRelay};
+use super::line::{ModelRelay, SeededRng};
 
 /// Operations of a history while things go wrong.
 const OPERATIONS: u32 = 300;
@@ -46,7 +46,7 @@ struct Disk {
 struct Cut;
 
 struct Scene {
-    dice: Dice,
+    rng: SeededRng,
     keys: LinkKeys,
     relay: ModelRelay,
     now_ms: u64,
@@ -57,13 +57,10 @@ struct Scene {
 
 /// Runs one history.
 pub(super) fn run(row: Row, seed: u64) -> History {
-    let mut dice = Dice::new(seed);
-    let (key, id) = (
-        LinkKey::generate(&mut dice.0),
-        LinkId::generate(&mut dice.0),
-    );
+    let mut rng = SeededRng::new(seed);
+    let (key, id) = (LinkKey::generate(&mut rng.0), LinkId::generate(&mut rng.0));
     let mut scene = Scene {
-        dice,
+        rng,
         keys: LinkKeys::derive(&key, &id),
         relay: ModelRelay::default(),
         now_ms: 1_795_000_000_000,
@@ -76,9 +73,9 @@ pub(super) fn run(row: Row, seed: u64) -> History {
     let mut queued: [Vec<PayloadId>; 2] = [Vec::new(), Vec::new()];
     for _ in 0..OPERATIONS {
         scene.go_wrong(row, &mut devices, &mut copies);
-        let at = usize::from(scene.dice.happens(500));
-        for _ in 0..scene.dice.below(2) {
-            let id = PayloadId::generate(&mut scene.dice.0);
+        let at = usize::from(scene.rng.happens(500));
+        for _ in 0..scene.rng.below(2) {
+            let id = PayloadId::generate(&mut scene.rng.0);
             devices[at].disk.to_send.push(id);
             queued[at].push(id);
         }
@@ -125,20 +122,20 @@ impl Scene {
         (relays, disks): &mut (Vec<ModelRelay>, Vec<[Disk; 2]>),
     ) {
         self.now_ms += 1_000;
-        if self.dice.happens(100) {
+        if self.rng.happens(100) {
             relays.push(self.relay.clone());
             disks.push([devices[0].disk.clone(), devices[1].disk.clone()]);
         }
-        if row.vanishes() && self.dice.happens(20) {
+        if row.vanishes() && self.rng.happens(20) {
             self.relay.vanish(&self.keys, self.now_ms);
             self.now_ms += 1_000;
         }
         let newest = relays.len().saturating_sub(1);
-        if row.restores_relay() && !relays.is_empty() && self.dice.happens(20) {
+        if row.restores_relay() && !relays.is_empty() && self.rng.happens(20) {
             self.relay = relays[newest].clone();
         }
-        if row.restores_clients() && !disks.is_empty() && self.dice.happens(15) {
-            let at = usize::from(self.dice.happens(500));
+        if row.restores_clients() && !disks.is_empty() && self.rng.happens(15) {
+            let at = usize::from(self.rng.happens(500));
             devices[at].disk = disks[newest][at].clone();
             devices[at].restart();
         }
@@ -147,11 +144,11 @@ impl Scene {
     /// One request; `Err` where no answer came.
     fn request(&mut self, request: &LinkRequest) -> Result<Result<Done, (u16, Option<u64>)>, Cut> {
         self.requests += 1;
-        if !self.is_quiet && self.dice.happens(LOSS_PER_MILLE) {
+        if !self.is_quiet && self.rng.happens(LOSS_PER_MILLE) {
             return Err(Cut);
         }
         let answer = self.relay.perform(&self.keys, request, self.now_ms);
-        if !self.is_quiet && self.dice.happens(LOSS_PER_MILLE) {
+        if !self.is_quiet && self.rng.happens(LOSS_PER_MILLE) {
             return Err(Cut);
         }
         match answer {
@@ -179,7 +176,7 @@ impl Literal {
 
     /// Sends or receives; a request without an answer ends the operation, and so does a crash.
     fn act(&mut self, scene: &mut Scene) {
-        let _cut = if scene.dice.happens(500) {
+        let _cut = if scene.rng.happens(500) {
             self.send_all(scene)
         } else {
             self.receive(scene)
@@ -187,7 +184,7 @@ impl Literal {
     }
 
     fn point(&mut self, scene: &mut Scene) -> Result<(), Cut> {
-        if !scene.is_quiet && scene.dice.happens(CRASH_PER_MILLE) {
+        if !scene.is_quiet && scene.rng.happens(CRASH_PER_MILLE) {
             scene.crashes += 1;
             self.restart();
             return Err(Cut);
@@ -230,7 +227,7 @@ impl Literal {
             };
             let sequence = last + 1;
             let plain = id.as_bytes();
-            let sealed = envelope::seal(&scene.keys, direction, sequence, plain, &mut scene.dice.0);
+            let sealed = envelope::seal(&scene.keys, direction, sequence, plain, &mut scene.rng.0);
             let Ok(envelope) = sealed else {
                 return Ok(false);
             };

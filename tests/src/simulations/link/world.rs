@@ -9,7 +9,7 @@ use sealpost_protocol::link::payload::PayloadId;
 use super::Row;
 use super::account::History;
 use super::device::{Device, Input};
-use super::line::{Dice, ModelRelay};
+use super::line::{ModelRelay, SeededRng};
 use super::store::ModelStore;
 
 /// Steps of a history while things go wrong.
@@ -34,7 +34,7 @@ const KEYS: u64 = 3;
 /// One history of the engine's machine.
 pub(super) struct World {
     row: Row,
-    dice: Dice,
+    rng: SeededRng,
     now_ms: u64,
     keys: LinkKeys,
     relay: ModelRelay,
@@ -51,17 +51,14 @@ pub(super) struct World {
 
 impl World {
     pub(super) fn new(row: Row, seed: u64) -> Self {
-        let mut dice = Dice::new(seed);
-        let (key, id) = (
-            LinkKey::generate(&mut dice.0),
-            LinkId::generate(&mut dice.0),
-        );
+        let mut rng = SeededRng::new(seed);
+        let (key, id) = (LinkKey::generate(&mut rng.0), LinkId::generate(&mut rng.0));
         let keys = LinkKeys::derive(&key, &id);
         let store = |role| ModelStore::new(key.clone(), id, role);
         let devices = [Role::A, Role::B].map(|role| Device::new(store(role), true));
         Self {
             row,
-            dice,
+            rng,
             now_ms: 1_795_000_000_000,
             keys,
             relay: ModelRelay::default(),
@@ -83,7 +80,7 @@ impl World {
         self.is_quiet = true;
         for at in 0..2 {
             if self.devices[at].link.is_none() {
-                self.devices[at].start(self.now_ms, &mut self.dice);
+                self.devices[at].start(self.now_ms, &mut self.rng);
             }
             self.give(at, Input::Look(true));
         }
@@ -106,10 +103,10 @@ impl World {
 
     /// One of the two devices does one thing.
     fn step(&mut self) {
-        let at = usize::from(self.dice.happens(500));
+        let at = usize::from(self.rng.happens(500));
         if self.devices[at].link.is_none() {
-            if self.dice.happens(300) {
-                self.devices[at].start(self.now_ms, &mut self.dice);
+            if self.rng.happens(300) {
+                self.devices[at].start(self.now_ms, &mut self.rng);
             }
         } else if let Some(input) = self.devices[at].inbox.pop_front() {
             self.give(at, input);
@@ -124,14 +121,14 @@ impl World {
 
     fn give(&mut self, at: usize, input: Input) {
         let may_crash = !self.is_quiet;
-        self.devices[at].take(input, self.now_ms, &mut self.dice, may_crash);
+        self.devices[at].take(input, self.now_ms, &mut self.rng, may_crash);
     }
 
     /// A request over the line; watchers hear of what it changed.
     fn send(&mut self, request: &LinkRequest) -> Answer {
         self.history.requests += 1;
-        self.now_ms += self.dice.below(40);
-        if !self.is_quiet && self.dice.happens(LOSS_PER_MILLE) {
+        self.now_ms += self.rng.below(40);
+        if !self.is_quiet && self.rng.happens(LOSS_PER_MILLE) {
             return Answer::NoAnswer;
         }
         let answer = self.relay.perform(&self.keys, request, self.now_ms);
@@ -149,7 +146,7 @@ impl World {
                 self.tell_watchers(direction, event);
             }
         }
-        let is_lost = !self.is_quiet && self.dice.happens(LOSS_PER_MILLE);
+        let is_lost = !self.is_quiet && self.rng.happens(LOSS_PER_MILLE);
         if is_lost { Answer::NoAnswer } else { answer }
     }
 
@@ -163,10 +160,10 @@ impl World {
 
     /// Nothing to do: a message is queued, or time goes by until somebody has something to do.
     fn pass_time(&mut self, at: usize) {
-        if !self.is_quiet && self.dice.happens(500) {
-            let id = PayloadId::generate(&mut self.dice.0);
-            let kind = if self.dice.happens(250) {
-                let key = self.dice.below(KEYS);
+        if !self.is_quiet && self.rng.happens(500) {
+            let id = PayloadId::generate(&mut self.rng.0);
+            let kind = if self.rng.happens(250) {
+                let key = self.rng.below(KEYS);
                 RowKind::State {
                     collapse: format!("key {key}"),
                 }
@@ -178,7 +175,7 @@ impl World {
         }
         let is_busy = |device: &Device| device.request.is_some() || !device.inbox.is_empty();
         if self.devices.iter().any(is_busy) {
-            self.now_ms += self.dice.below(50);
+            self.now_ms += self.rng.below(50);
         } else {
             let timer = |device: &Device| device.link.as_ref().and_then(|link| link.next_timer());
             let next = self.devices.iter().filter_map(timer).min();
@@ -209,33 +206,33 @@ impl World {
 
     /// Copies are made, and now and then something goes wrong that a row has.
     fn go_wrong(&mut self) {
-        if self.dice.happens(30) {
+        if self.rng.happens(30) {
             keep(&mut self.relay_copies, self.relay.clone());
             for at in 0..2 {
                 let copy = self.devices[at].store.clone();
                 keep(&mut self.device_copies[at], copy);
             }
         }
-        if self.dice.happens(10) {
-            let at = usize::from(self.dice.happens(500));
+        if self.rng.happens(10) {
+            let at = usize::from(self.rng.happens(500));
             self.give(at, Input::Online);
         }
-        if self.dice.happens(10) {
-            let at = usize::from(self.dice.happens(500));
+        if self.rng.happens(10) {
+            let at = usize::from(self.rng.happens(500));
             self.devices[at].disconnect();
         }
-        if self.dice.happens(10) {
+        if self.rng.happens(10) {
             // The phone goes into a pocket, or comes out of it.
-            let is_watching = self.dice.happens(500);
+            let is_watching = self.rng.happens(500);
             self.give(1, Input::Look(is_watching));
         }
-        if self.row.vanishes() && self.dice.happens(6) {
+        if self.row.vanishes() && self.rng.happens(6) {
             self.vanish();
         }
-        if self.row.restores_relay() && self.dice.happens(6) {
+        if self.row.restores_relay() && self.rng.happens(6) {
             self.restore_relay();
         }
-        if self.row.restores_clients() && self.dice.happens(4) {
+        if self.row.restores_clients() && self.rng.happens(4) {
             self.restore_client();
         }
     }
@@ -244,7 +241,7 @@ impl World {
         self.relay.vanish(&self.keys, self.now_ms);
         self.now_ms += 1_000;
         // The close frame arrives or the connection is gone without one.
-        let close = if self.dice.happens(500) {
+        let close = if self.rng.happens(500) {
             WatchClose::Expired
         } else {
             WatchClose::Other
@@ -265,7 +262,7 @@ impl World {
         if self.relay_copies.is_empty() {
             return;
         }
-        let at = self.dice.below(self.relay_copies.len() as u64);
+        let at = self.rng.below(self.relay_copies.len() as u64);
         self.relay = self.relay_copies[usize::try_from(at).unwrap_or(0)].clone();
         for device in &mut self.devices {
             device.disconnect();
@@ -274,11 +271,11 @@ impl World {
 
     /// A device is set back: what it queued or got since then is gone with it.
     fn restore_client(&mut self) {
-        let at = usize::from(self.dice.happens(500));
+        let at = usize::from(self.rng.happens(500));
         if self.device_copies[at].is_empty() {
             return;
         }
-        let which = self.dice.below(self.device_copies[at].len() as u64);
+        let which = self.rng.below(self.device_copies[at].len() as u64);
         let copy = self.device_copies[at][usize::try_from(which).unwrap_or(0)].clone();
         let device = &mut self.devices[at];
         device.crash();

@@ -107,12 +107,12 @@ impl Scenario {
             return;
         };
         let size = world.devices[by].machine().map_or(0, |m| m.view().len());
-        let dice = world.below(100);
+        let rng = world.below(100);
         match self.removals {
             // A group that only grows would be a big one, not an old one.
             _ if self.pace == Pace::Quiet && size > OLD_GROUP_MEMBERS => self.remove(world, by),
-            Removals::Any if dice < LEAVE_PERCENT && size > 1 => world.leave(by),
-            Removals::Any | Removals::Passive | Removals::Joiners if dice < GOING_PERCENT => {
+            Removals::Any if rng < LEAVE_PERCENT && size > 1 => world.leave(by),
+            Removals::Any | Removals::Passive | Removals::Joiners if rng < GOING_PERCENT => {
                 self.remove(world, by)
             }
             Removals::Any | Removals::Passive | Removals::Joiners | Removals::None => {

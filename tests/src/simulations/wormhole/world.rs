@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::Row;
 use super::account::History;
 use super::side::{Crash, Side, Store};
-use crate::simulations::link::Dice;
+use crate::simulations::link::SeededRng;
 use rand_chacha::ChaCha8Rng;
 use sealpost_engine::core::wormhole::WormholeEnd;
 
@@ -32,7 +32,7 @@ const LONG_TEXT_BYTES: u64 = 1_500;
 /// One history.
 pub(super) struct World {
     row: Row,
-    dice: Dice,
+    rng: SeededRng,
     now_ms: u64,
     server: MemoryServer<ChaCha8Rng>,
     server_copies: Vec<MemoryShelf>,
@@ -49,18 +49,18 @@ pub(super) struct World {
 
 impl World {
     pub(super) fn new(row: Row, seed: u64) -> Self {
-        let mut dice = Dice::new(seed);
+        let mut rng = SeededRng::new(seed);
         let now_ms = 1_795_000_000_000;
         let mut key = [0; 32];
         key[..8].copy_from_slice(&seed.to_be_bytes());
-        let sides = [0, 1].map(|_| Side::new(key, now_ms, &mut dice.0));
-        let mut server = MemoryServer::new(dice.0.clone());
+        let sides = [0, 1].map(|_| Side::new(key, now_ms, &mut rng.0));
+        let mut server = MemoryServer::new(rng.0.clone());
         if row.is_full() {
             server.rules.limits.bytes_max = NARROW_BYTES;
         }
         Self {
             row,
-            dice,
+            rng,
             now_ms,
             server,
             server_copies: Vec::new(),
@@ -76,7 +76,7 @@ impl World {
     pub(super) fn run(mut self) -> History {
         for _ in 0..STEPS {
             self.go_wrong();
-            let at = usize::from(self.dice.happens(500));
+            let at = usize::from(self.rng.happens(500));
             self.step(at, true);
             if self.history.broken.is_some() {
                 return self.history;
@@ -121,25 +121,25 @@ impl World {
             }
             return self.take(at, crash);
         }
-        if is_wild && self.dice.happens(250) {
+        if is_wild && self.rng.happens(250) {
             return self.say(at, crash);
         }
-        self.now_ms += if is_wild { self.dice.below(900) } else { 1_500 };
+        self.now_ms += if is_wild { self.rng.below(900) } else { 1_500 };
         self.server.now_ms = self.now_ms;
         let side = &mut self.sides[at];
-        side.machine.handle_timer(self.now_ms, &mut self.dice.0);
+        side.machine.handle_timer(self.now_ms, &mut self.rng.0);
         self.settle(at, None, crash);
     }
 
     fn crash(&mut self, is_wild: bool) -> Option<Crash> {
-        if !is_wild || !self.dice.happens(20) {
+        if !is_wild || !self.rng.happens(20) {
             return None;
         }
         self.history.crashes += 1;
-        Some(match self.dice.below(3) {
+        Some(match self.rng.below(3) {
             0 => Crash::BeforeCommit,
             1 => Crash::BehindCommit,
-            _ => Crash::Within(usize::try_from(self.dice.below(4)).unwrap_or_default()),
+            _ => Crash::Within(usize::try_from(self.rng.below(4)).unwrap_or_default()),
         })
     }
 
@@ -244,11 +244,11 @@ impl World {
         let is_message = |frame: Option<&String>| {
             frame.is_some_and(|frame| frame.contains(r#""type":"message""#))
         };
-        if self.dice.happens(100) && is_message(inbox.front()) {
+        if self.rng.happens(100) && is_message(inbox.front()) {
             let again = inbox.front().cloned().unwrap_or_default();
             inbox.insert(1, again);
         }
-        if self.dice.happens(150) && is_message(inbox.front()) && is_message(inbox.get(1)) {
+        if self.rng.happens(150) && is_message(inbox.front()) && is_message(inbox.get(1)) {
             inbox.swap(0, 1);
         }
     }
@@ -257,22 +257,22 @@ impl World {
         let side = &mut self.sides[at];
         if let Some(frame) = side.inbox.pop_front() {
             side.machine
-                .handle_frame(&frame, self.now_ms, &mut self.dice.0);
+                .handle_frame(&frame, self.now_ms, &mut self.rng.0);
             self.settle(at, None, crash);
         }
     }
 
     fn say(&mut self, at: usize, crash: Option<Crash>) {
-        let count = self.dice.below(4) + 1;
+        let count = self.rng.below(4) + 1;
         for _ in 0..count {
-            let mut text = format!("{at} says {}", self.dice.below(u64::MAX));
-            if self.row.is_full() && self.dice.happens(500) {
-                let long = usize::try_from(self.dice.below(LONG_TEXT_BYTES)).unwrap_or_default();
+            let mut text = format!("{at} says {}", self.rng.below(u64::MAX));
+            if self.row.is_full() && self.rng.happens(500) {
+                let long = usize::try_from(self.rng.below(LONG_TEXT_BYTES)).unwrap_or_default();
                 text.extend(std::iter::repeat_n('.', long));
             }
             let said = self.sides[at]
                 .machine
-                .send(text.as_bytes(), &mut self.dice.0)
+                .send(text.as_bytes(), &mut self.rng.0)
                 .is_ok();
             let is_saved = said && crash != Some(Crash::BeforeCommit);
             self.history.said += u64::from(is_saved);
@@ -291,15 +291,13 @@ impl World {
         self.history.losses += 1;
         self.cut(at);
         let side = &mut self.sides[at];
-        side.machine.handle_lost(self.now_ms, &mut self.dice.0);
+        side.machine.handle_lost(self.now_ms, &mut self.rng.0);
         self.settle(at, None, None);
     }
 
     fn cut(&mut self, at: usize) {
         let count = self.sides[at].out.len();
-        let arrives = self
-            .dice
-            .below(u64::try_from(count).unwrap_or_default() + 1);
+        let arrives = self.rng.below(u64::try_from(count).unwrap_or_default() + 1);
         for _ in 0..arrives {
             if let Some(frame) = self.sides[at].out.pop_front() {
                 self.send(at, &frame);
@@ -315,14 +313,14 @@ impl World {
 
     fn go_wrong(&mut self) {
         for at in 0..2 {
-            if self.dice.happens(12) {
+            if self.rng.happens(12) {
                 self.lose(at);
             }
         }
-        if self.dice.happens(4) {
+        if self.rng.happens(4) {
             self.restart_server();
         }
-        if self.row.prunes() && self.dice.happens(8) {
+        if self.row.prunes() && self.rng.happens(8) {
             self.restart_server();
             self.now_ms += LONG_MS;
             self.server.now_ms = self.now_ms;
@@ -345,15 +343,15 @@ impl World {
     }
 
     fn restore_server(&mut self) {
-        if self.dice.happens(30) {
+        if self.rng.happens(30) {
             self.server_copies.push(self.server.shelf.clone());
             if self.server_copies.len() > COPIES {
                 self.server_copies.remove(0);
             }
         }
-        if self.dice.happens(8) && !self.server_copies.is_empty() {
+        if self.rng.happens(8) && !self.server_copies.is_empty() {
             let count = u64::try_from(self.server_copies.len()).unwrap_or(1);
-            let at = usize::try_from(self.dice.below(count)).unwrap_or_default();
+            let at = usize::try_from(self.rng.below(count)).unwrap_or_default();
             let copy = self.server_copies[at].clone();
             self.restart_server();
             self.server.shelf = copy;
@@ -363,15 +361,15 @@ impl World {
 
     fn restore_side(&mut self) {
         for at in 0..2 {
-            if self.dice.happens(30) {
+            if self.rng.happens(30) {
                 self.side_copies[at].push(self.sides[at].store.clone());
                 if self.side_copies[at].len() > COPIES {
                     self.side_copies[at].remove(0);
                 }
             }
         }
-        if !self.was_set_back && self.dice.happens(4) {
-            let at = usize::from(self.dice.happens(500));
+        if !self.was_set_back && self.rng.happens(4) {
+            let at = usize::from(self.rng.happens(500));
             if let Some(copy) = self.side_copies[at].first().cloned() {
                 self.cut(at);
                 self.was_set_back = true;
