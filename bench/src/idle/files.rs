@@ -56,14 +56,14 @@ pub(super) async fn measure(relay: &Path, folder: &Path, table: &mut Table) -> R
     tell("80 MiB fill up and are drained")?;
     let (peak, rest) = measure_drain(&process).await?;
     table.add(
-        "largest file before the drain",
+        "largest store before the drain",
         peak as f64 / MIB,
         "MiB",
         Goal::None,
     );
     table.add(
-        "file after the drain, of its peak",
-        rest.database as f64 * 100.0 / peak as f64,
+        "store after the drain, of its peak",
+        rest.store as f64 * 100.0 / peak as f64,
         "%",
         Goal::AtMost(5.0),
     );
@@ -151,7 +151,7 @@ async fn measure_drain(process: &RelayProcess) -> Result<(u64, Files)> {
     }
     finish(&mut tasks).await?;
     // The last pages reach the file with a checkpoint, some of them only during the drain.
-    let mut peak = process.files()?.database;
+    let mut peak = process.files()?.store;
     for device in devices {
         let relay = process.address()?.clone();
         tasks.spawn(async move {
@@ -169,7 +169,7 @@ async fn measure_drain(process: &RelayProcess) -> Result<(u64, Files)> {
     let mut shrunk_at = Instant::now();
     while began.elapsed() < PATIENCE && shrunk_at.elapsed() < SHRUNK {
         tokio::time::sleep(LOOK).await;
-        let size = process.files()?.database;
+        let size = process.files()?.store;
         peak = peak.max(size);
         if size < least {
             (least, shrunk_at) = (size, Instant::now());

@@ -75,11 +75,20 @@ pub(super) struct Memory {
     pub(super) resident: u64,
 }
 
-/// A database and its WAL.
+/// The sizes of a relay's files.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Files {
-    pub(super) database: u64,
+    /// Everything but the WAL. Large blobs are in segment files beside the database.
+    pub(super) store: u64,
     pub(super) log: u64,
+}
+
+/// The size of a file, or of all files in a folder. One that is deleted meanwhile counts as empty.
+fn total_bytes(path: &Path) -> u64 {
+    match std::fs::read_dir(path) {
+        Ok(entries) => entries.flatten().map(|one| total_bytes(&one.path())).sum(),
+        Err(_) => std::fs::metadata(path).map_or(0, |file| file.len()),
+    }
 }
 
 impl RelayProcess {
@@ -146,10 +155,11 @@ impl RelayProcess {
         let database = self.database.as_ref().context("a relay names its file")?;
         let mut log = database.clone().into_os_string();
         log.push("-wal");
-        let length = |path: &Path| std::fs::metadata(path).map_or(0, |data| data.len());
+        let log = total_bytes(Path::new(&log));
+        let folder = database.parent().context("a store is in a folder")?;
         Ok(Files {
-            database: length(database),
-            log: length(Path::new(&log)),
+            store: total_bytes(folder).saturating_sub(log),
+            log,
         })
     }
 
