@@ -6,7 +6,7 @@
 //!
 //! Invariants:
 //! - A group raises no notification while the user is viewing its newest messages.
-//! - A burst raises one notification immediately, then at most one update every [`BURST_MS`].
+//! - A burst raises one notification immediately, then at most one update every `BURST_MS`.
 //! - Read or muted messages are never shown later, and reading withdraws a notification.
 //! - A message's text is retained only if the user has enabled texts in notifications.
 

@@ -1,7 +1,7 @@
 //! The desktop app's session, and its interface to the window and the desktop.
 //!
 //! [`WindowSession`] adds the state and the commands that only a window has (notifications, focus,
-//! file dialogs, the clipboard, the automatic lock) to a [`Session`]. It doesn't depend on Tauri:
+//! file dialogs, the clipboard, the automatic lock) to a [`crate::Session`]. It doesn't depend on Tauri:
 //! the app implements [`Window`] with a real window, and the tests with a fake that records calls.
 
 mod attachments;

@@ -11,7 +11,7 @@
 //! A relay in a member's app may also have a public address, which that member has sent. It is
 //! tried after the local ones. When the network changes, the given address is preferred again.
 //!
-//! A flood of announcements can influence which addresses are tried, within the bounds of [`near`],
+//! A flood of announcements can influence which addresses are tried, within the bounds of `near`,
 //! but not how often. Services take turns, and each failure backs off both that address and the
 //! search as a whole.
 //!

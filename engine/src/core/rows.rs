@@ -1,6 +1,6 @@
 //! An in-memory store for one group, which is the reference implementation of every [`Change`].
 //!
-//! The state machines' tests and the simulations use it. The real store, [`crate::group::store`],
+//! The state machines' tests and the simulations use it. The real store, `group::store`,
 //! must behave the same way.
 //!
 //! Reactions and edits aren't applied, because no decision of a state machine depends on them. This

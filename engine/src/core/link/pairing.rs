@@ -2,7 +2,7 @@
 //!
 //! Owns the order of the four messages on both sides, the five-minute timeout, and everything that
 //! ends a pairing early. A shows the code and B scans it. One machine serves both roles, because
-//! only the messages differ: [`a`] and [`b`] handle those.
+//! only the messages differ: `a` and `b` handle those.
 //!
 //! Invariants:
 //! - B accepts exactly one `challenge`, A exactly one `hello` and one `reveal`. A different second
