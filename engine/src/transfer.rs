@@ -22,6 +22,7 @@ mod reading;
 mod relay;
 mod removal;
 mod requests;
+mod saving;
 mod sending;
 mod slots;
 mod source;

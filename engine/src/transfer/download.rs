@@ -1,25 +1,22 @@
 //! One attempt to download a transfer into the profile, or to save its files in a folder.
 
-use std::io::ErrorKind;
 use std::ops::Range;
 use std::sync::Arc;
 
 use futures_util::FutureExt as _;
 use futures_util::future::OptionFuture;
 use sealpost_protocol::extension::{Rejection, Request, Response};
-use sealpost_protocol::limit::{CHUNK_BYTES, CHUNKS_IN_FLIGHT_MAX, TAG_BYTES};
+use sealpost_protocol::limit::TAG_BYTES;
 use sealpost_protocol::transfer::PayloadKey;
 
-use super::folder::{self, FolderWriter};
+use super::folder::FolderWriter;
 use super::handle::Transfer;
 use super::relay::unexpected;
 use super::slots::Slot;
-use super::storage::{self, Count, Record};
+use super::storage::Count;
 use super::{Destination, TransferError, joined};
 use crate::core::transfer::{Download, Failure, Fault, Wait};
 use crate::net::session::extension::ExtensionSession;
-
-const IN_FLIGHT_BYTES: u64 = CHUNKS_IN_FLIGHT_MAX as u64 * CHUNK_BYTES as u64;
 
 type Syncing = crate::actor::BoxFuture<Result<(), TransferError>>;
 
@@ -287,67 +284,5 @@ impl Transfer {
             Ok(())
         });
         Ok(Some(joined(task).boxed()))
-    }
-
-    /// Reopens the partial folder at its last checkpoint, or starts over if files are missing.
-    fn open_folder(&self, destination: &Destination) -> Result<FolderWriter, TransferError> {
-        let (access, label) = (&self.offer.access, &self.record().partial_label);
-        // Always redo the last chunk: resuming removes trailing empty files and folders, and only
-        // writing the last chunk creates them again.
-        let saved = self.live().saved.min(access.layout().chunks() - 1);
-        self.live().saved = saved;
-        let offset = access.parts(saved).content.start;
-        let resumed = (offset > 0).then(|| self.listing()).transpose()?;
-        let writer =
-            match resumed.map(|listing| FolderWriter::open(destination, label, listing, offset)) {
-                Some(Err(error)) if error.kind() == ErrorKind::NotFound => None,
-                opened => opened.transpose().map_err(TransferError::destination)?,
-            };
-        let (writer, offset) = match writer {
-            Some(writer) => (writer, offset),
-            None => {
-                self.storage
-                    .set_count(Count::Saved, 0)
-                    .map_err(TransferError::storage)?;
-                self.live().saved = 0;
-                let writer = FolderWriter::open(destination, label, self.listing()?, 0);
-                (writer.map_err(TransferError::destination)?, 0)
-            }
-        };
-        // Chunks written after the last checkpoint may already occupy disk space.
-        let missing = (access.content_bytes() - offset).saturating_sub(if offset > 0 {
-            IN_FLIGHT_BYTES
-        } else {
-            0
-        });
-        storage::check_room(&destination.folder, missing).map_err(TransferError::destination)?;
-        Ok(writer)
-    }
-
-    /// Moves the saved items to their final names. The names are recorded first, so that the move
-    /// can be completed after a crash between two renames.
-    fn publish(&self, destination: &Destination) -> Result<(), Fault> {
-        let Record {
-            mut names,
-            partial_label,
-            ..
-        } = self.record();
-        if names.is_empty() {
-            names = folder::choose_names(destination, &self.listing()?)
-                .map_err(TransferError::destination)?;
-            self.update(|record| record.names.clone_from(&names))?;
-        }
-        match folder::publish(destination, &partial_label, &mut names) {
-            // The written files have been deleted, so make the next attempt write them again.
-            Err(error) if error.kind() == ErrorKind::NotFound => {
-                self.update(|record| record.names.clear())?;
-                return Err(Fault::Connection);
-            }
-            published => published.map_err(TransferError::destination)?,
-        }
-        if let Some(record) = &mut self.live().record {
-            record.names = names;
-        }
-        Ok(())
     }
 }
