@@ -27,8 +27,8 @@ use crate::session::Session;
 use crate::settings::{AUTO_SAVE_DECLINED_GROUPS, KEEP_LOCATION_GROUPS};
 use crate::timeline::Content;
 use crate::view::{
-    AppView, AutoSaveView, ClipboardSender, GroupView, MessagePage, MessageView, Provenance, Quote,
-    ReadProvenance, SearchHit, SearchPage,
+    AppView, AutoSaveView, ClipboardSender, FileDownload, GroupView, MessagePage, MessageView,
+    Provenance, Quote, ReadDownloads, ReadProvenance, SearchHit, SearchPage,
 };
 
 /// Where the added fields of one call are read from.
@@ -125,6 +125,10 @@ pub(crate) struct MessageJson {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[ts(optional)]
     continues_album: Option<bool>,
+    /// For this device's files, the recipients that have downloaded them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    downloads: Option<Vec<FileDownload>>,
 }
 
 /// Some consecutive messages of a group.
@@ -200,7 +204,15 @@ pub(crate) async fn messages(
         source.group.clone(),
         views.iter().filter_map(quoted).collect(),
     );
-    Ok(mark_quotes(views, &source.session.provenance(args).await?))
+    let offers = ReadDownloads::new(source.group.clone(), &views);
+    let mut messages = mark_quotes(views, &source.session.provenance(args).await?);
+    for download in source.session.file_downloads(offers).await? {
+        let is_its_offer = |one: &&mut MessageJson| one.message.position == download.position;
+        if let Some(offer) = messages.iter_mut().find(is_its_offer) {
+            offer.downloads.get_or_insert_default().push(download);
+        }
+    }
+    Ok(messages)
 }
 
 pub(crate) async fn exported_messages(
@@ -294,6 +306,7 @@ fn mark_quotes(views: Vec<MessageView>, found: &[Provenance]) -> Vec<MessageJson
         quote_passed_on_by: quoted(&message).and_then(|position| passed_on_by(found, position)),
         is_openable: is_openable(&message).then_some(true),
         continues_album: None,
+        downloads: None,
         message,
     });
     marked.collect()

@@ -8,6 +8,7 @@
 //! Invariants: a count of chunks is recorded only after those chunks are durable, and at most one
 //! job works on a transfer.
 
+mod asking;
 mod cleanup;
 mod commands;
 mod download;
@@ -18,12 +19,15 @@ mod handle;
 pub(crate) mod history;
 mod history_erasure;
 mod job;
+mod notices;
 mod reading;
+mod rebuilding;
 mod relay;
 mod removal;
 mod requests;
 mod saving;
 mod sending;
+mod serving;
 mod slots;
 mod source;
 mod storage;
@@ -31,10 +35,12 @@ mod upload;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
+use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::TRANSFER_LIFE_MS_MAX;
+use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::transfer::TransferId;
 use tokio::sync::watch;
 use tokio::task::JoinError;
@@ -50,6 +56,9 @@ use self::requests::RequestTasks;
 pub use self::sending::{Outgoing, Sent};
 use self::slots::Slots;
 pub use self::source::{Item, Measure, Patch, SourceError, Spool, measure};
+use crate::actor::subscription::Subscription;
+use crate::core::conversation::ConversationEvent;
+use crate::core::event::Member;
 use crate::core::history::PAGE_ROWS_MAX;
 pub use crate::core::transfer::{Failure, State, Wait};
 use crate::group::Engine;
@@ -73,6 +82,8 @@ const FOLLOWING_MAX: usize = 8;
 pub struct Status {
     /// Whether the transfer is running, waiting, paused or finished.
     pub state: State,
+    /// In the state [`Wait::Sender`], the member that was asked to upload the files again, if any.
+    pub awaited_member: Option<DeviceName>,
     /// Whether this device or its phone is the sender.
     pub is_own: bool,
     /// `false` if this device is the sender and its upload is incomplete or was withdrawn.
@@ -85,7 +96,8 @@ pub struct Status {
     pub bytes_per_second: Option<u64>,
     /// Whether the profile has a complete copy.
     pub is_kept: bool,
-    /// Whether the contents can be read without the relay.
+    /// Whether the contents can be read without the relay. For a source or saved files, that is
+    /// assumed until a read finds them changed or missing.
     pub is_readable: bool,
     /// The paths from the last completed save, one for each top-level item that the offer names.
     pub saved: Vec<PathBuf>,
@@ -133,6 +145,11 @@ struct Group {
     cleaning: tokio::sync::Mutex<()>,
     closing: CancellationToken,
     requests: RequestTasks,
+    /// The id of the last request for files that a task has been spawned for.
+    last_served_request: AtomicI64,
+    has_sent_notices: AtomicBool,
+    /// The listener that wakes a download when a member answers it. Closing cancels it.
+    answers: Mutex<Option<Subscription>>,
     /// Tracks the sends in progress, so that closing can wait for them.
     background: TaskTracker,
 }
@@ -147,6 +164,16 @@ impl Transfers {
         folder: PathBuf,
         on_change: impl Fn(u64) + Send + Sync + 'static,
     ) -> Self {
+        let loaded = Arc::<Mutex<BTreeMap<u64, Arc<Transfer>>>>::default();
+        let waiting = Arc::downgrade(&loaded);
+        let answers = engine.on_conversation_event(move |event| {
+            if let ConversationEvent::FileRequestAnswered(position) = event
+                && let Some(loaded) = waiting.upgrade()
+                && let Some(transfer) = lock(&loaded).get(&position)
+            {
+                transfer.answered.notify_one();
+            }
+        });
         let group = Group {
             engine,
             folder,
@@ -163,11 +190,14 @@ impl Transfers {
             cleaning: tokio::sync::Mutex::default(),
             closing: CancellationToken::new(),
             requests: RequestTasks::default(),
+            last_served_request: AtomicI64::new(0),
+            has_sent_notices: AtomicBool::new(false),
+            answers: Mutex::new(Some(answers)),
             background: TaskTracker::new(),
         };
         Self {
             group: Arc::new(group),
-            loaded: Arc::default(),
+            loaded,
             unloaded: Arc::default(),
             scan_from: Arc::default(),
         }
@@ -191,8 +221,9 @@ impl Transfers {
         self.scan_from.fetch_min(position, Ordering::Relaxed);
     }
 
-    /// Runs [`Self::clean_up`], then starts the automatic downloads of newly arrived offers. The
-    /// first call also resumes the transfers that an earlier run left unfinished.
+    /// Runs [`Self::clean_up`], then starts the automatic downloads of newly arrived offers and the
+    /// uploads that members have requested. The first call also resumes the transfers that an
+    /// earlier run left unfinished.
     pub async fn refresh(&self) {
         self.clean_up().await;
         let _guard = self.group.refreshing.lock().await;
@@ -202,24 +233,27 @@ impl Transfers {
     }
 
     async fn try_refresh(&self) -> Result<(), TransferError> {
+        self.serve_requests().await?;
         let from = self.scan_from.load(Ordering::Relaxed);
         let creating = match from {
             0 => Some(self.group.creating.lock().await),
             _ => None,
         };
         let rows = self.rows_from(from).await?;
-        let mut saving = BTreeSet::new();
+        let (mut saving, mut requested) = (BTreeSet::new(), BTreeSet::new());
         if let Some(_creating) = creating {
             let (folder, labels) = (
                 self.group.folder.clone(),
                 rows.iter().map(label_of).collect(),
             );
             saving = blocking(move || storage::remove_orphans(&folder, &labels)).await;
+            let actor = self.group.engine.actor();
+            requested = actor.query(|store, _| store.requested_positions()).await?;
         }
         let now_ms = self.group.engine.now_ms();
         for row in &rows {
             let is_recent = now_ms.saturating_sub(row.stored_at_ms) < TRANSFER_LIFE_MS_MAX;
-            if is_recent || saving.contains(&label_of(row)) {
+            if is_recent || requested.contains(&row.position) || saving.contains(&label_of(row)) {
                 ignore_unknown(self.start(row).await)?;
             }
         }
@@ -271,7 +305,10 @@ impl Transfers {
             self.group.background.wait().await;
         };
         let _ = timeout(LAST_REQUEST_GRACE, grace).await;
-        self.group.finish_requests().await;
+        tokio::join!(self.group.finish_requests(), self.group.flush_notices());
+        if let Some(answers) = lock(&self.group.answers).take() {
+            answers.cancel();
+        }
         self.group.closing.cancel();
         self.group.background.wait().await;
         let _no_refresh = self.group.refreshing.lock().await;
@@ -405,6 +442,11 @@ impl Transfers {
 }
 
 impl Group {
+    /// Finds a current member other than this device.
+    fn member(&self, id: &MemberId) -> Option<Member> {
+        self.engine.members().into_iter().find(|one| one.id == *id)
+    }
+
     fn check_open(&self) -> Result<(), TransferError> {
         if self.closing.is_cancelled() {
             return Err(crate::core::error::EngineError::Closed.into());

@@ -6,7 +6,7 @@
 
 use crate::app_message::{AppMessage, AppMessageKind};
 use crate::control_message::ControlMessage;
-use crate::conversation::{Action, Attributes, HistoryNotice, ReceiptMessage};
+use crate::conversation::{Action, Attributes, FileNotice, HistoryNotice, ReceiptMessage};
 use crate::limit::APP_MESSAGE_ID_BYTES;
 use crate::name::DeviceName;
 use crate::transfer::FileOffer;
@@ -52,6 +52,8 @@ pub enum BodyKind {
     HistoryOffer(Box<FileOffer>),
     /// Tells an author which of its messages were passed on to a new member.
     HistoryNotice(HistoryNotice),
+    /// A request for offered files, its answer, or news of their download or cancellation.
+    FileNotice(FileNotice),
     /// A message that isn't meant to be shown, and is malformed or from a later release.
     UnknownHidden,
     /// A message from a later release, or a program's own bytes. The history keeps it.
@@ -119,6 +121,7 @@ fn hidden_kind(bytes: &[u8], offer: Option<Box<FileOffer>>) -> BodyKind {
         .or_else(|| Action::read_field(bytes).map(BodyKind::Action))
         .or_else(|| offer.map(BodyKind::HistoryOffer))
         .or_else(|| HistoryNotice::read_field(bytes).map(BodyKind::HistoryNotice))
+        .or_else(|| FileNotice::read_field(bytes).map(BodyKind::FileNotice))
         .unwrap_or(BodyKind::UnknownHidden)
 }
 

@@ -263,9 +263,16 @@ impl Capabilities {
     /// The member sends delivery receipts. Its user can switch that off.
     pub const RECEIPTS: u64 = 1 << 3;
 
+    /// The member understands [file notices](crate::conversation::FileNotice).
+    pub const FILE_NOTICES: u64 = 1 << 4;
+
     /// The capabilities of this build.
     pub const HERE: Self = Self {
-        features: Self::DELIVERY_TOKENS | Self::FILES | Self::CONVERSATION | Self::RECEIPTS,
+        features: Self::DELIVERY_TOKENS
+            | Self::FILES
+            | Self::CONVERSATION
+            | Self::RECEIPTS
+            | Self::FILE_NOTICES,
         end_to_end_version: END_TO_END_VERSION as u32,
     };
 }

@@ -5,6 +5,7 @@
 //! group name, so that release 0.1 ignores it. See `docs/wire/conversation.md` for the format.
 
 mod action;
+mod file_notice;
 mod history_notice;
 mod receipt;
 #[cfg(test)]
@@ -14,6 +15,7 @@ use prost::Message as _;
 use sha2::{Digest as _, Sha256};
 
 pub use self::action::{Action, is_emoji, with_text};
+pub use self::file_notice::{FileAnswer, FileNotice, FileNoticeKind};
 pub use self::history_notice::HistoryNotice;
 pub use self::receipt::{CounterRange, Receipt, ReceiptMessage, ReceiptRequest};
 use crate::body::Body;

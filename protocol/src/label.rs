@@ -128,6 +128,9 @@ pub const TRANSFER_ID: &[u8] = b"sealpost transfer id v1\0";
 /// Prefixes the transfer id and the recipient's key in the HMAC that derives a release token.
 pub const TRANSFER_RELEASE: &[u8] = b"sealpost transfer release token v1\0";
 
+/// Starts the input of the HMAC with which a member proves that it holds an offer.
+pub const OFFER_PROOF: &[u8] = b"sealpost offer proof v1\0";
+
 /// Prefixes the content key in the hash that derives the key for a transfer's local records.
 pub const TRANSFER_RECORD: &[u8] = b"sealpost transfer record v1\0";
 
@@ -182,6 +185,7 @@ mod tests {
             TRANSFER_SIGNER,
             TRANSFER_ID,
             TRANSFER_RELEASE,
+            OFFER_PROOF,
             TRANSFER_RECORD,
             CHUNK_KEY,
             CHUNK_SIGNATURE,

@@ -248,6 +248,12 @@ pub const TRANSFER_LIFE_MS: u64 = 7 * DAY_MS;
 /// The longest time that a relay keeps a transfer.
 pub const TRANSFER_LIFE_MS_MAX: u64 = 30 * DAY_MS;
 
+/// How long a member's request for files is valid. A member that still wants them then asks again.
+pub const FILE_REQUEST_LIFE_MS: u64 = 7 * DAY_MS;
+
+/// How many requests for files a device keeps for each member. It ignores further ones.
+pub const FILE_REQUESTS_MAX: u32 = 10_000;
+
 /// How often a device sends a Heartbeat.
 pub const HEARTBEAT_INTERVAL_MS: u64 = 25 * SECOND_MS;
 

@@ -12,9 +12,9 @@ mod listing;
 mod offer;
 mod payload;
 
-pub use chunk::{ChunkError, ChunkSealer, TransferAccess};
+pub use chunk::{ChunkError, ChunkSealer, ChunkStamp, TransferAccess};
 pub use file_name::{safe_item_name, safe_name};
-pub use keys::{ContentKey, ReleaseToken, TransferId, TransferSeed, UploadSecret};
+pub use keys::{ContentKey, OfferProof, ReleaseToken, TransferId, TransferSeed, UploadSecret};
 pub use layout::{ChunkParts, Layout};
 pub use listing::{Entry, Listing, ListingError};
 pub use offer::{FileOffer, OfferItem, Thumbnail};

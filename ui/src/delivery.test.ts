@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import type { DeliveryView } from "./bindings/DeliveryView";
 import type { RecipientView } from "./bindings/RecipientView";
-import { deliveryStage, deliverySummary, recipientSummary } from "./delivery";
+import { deliveryOf, deliveryStage, deliverySummary, recipientSummary } from "./delivery";
 import { pending } from "./samples/messages";
 import { setLanguage } from "./text";
 
@@ -73,4 +73,16 @@ describe("the state of an own message", () => {
     setLanguage("de-AT");
     expect(plain(deliverySummary(delivery("waiting", recipients("waiting", "onRelay"))))).toBe("Auf dem Relay für 1 von 2 · eine wartet");
   });
+});
+
+it("marks files as delivered only for those who have downloaded them", () => {
+  setLanguage("en");
+  const offered = delivery("onRelay", [{ ...seen, member: "a" }, { ...stored, member: "b" }]);
+  const summary = (...members: string[]): string | null => {
+    const downloads = members.map((member) => ({ member, position: 1, atMs: 5 }));
+    const shown = deliveryOf({ kind: "files", delivery: offered, downloads });
+    return shown && plain(deliverySummary(shown, true));
+  };
+  expect(summary()).toBe("On relay for 2 of 2");
+  expect(summary("b")).toBe("Downloaded by 1 of 2");
 });

@@ -4,6 +4,7 @@
 import type { DeliveryState } from "./bindings/DeliveryState";
 import type { DeliveryView } from "./bindings/DeliveryView";
 import type { FailureReason } from "./bindings/FailureReason";
+import type { MessageJson } from "./bindings/MessageJson";
 import type { RecipientView } from "./bindings/RecipientView";
 import { rejectionAction, rejectionText } from "./rejections";
 import { t } from "./text";
@@ -27,6 +28,18 @@ const reasonKeys: Record<FailureReason, string> = {
   upload: "delivery-upload",
 };
 
+/** A message's delivery as the window shows it: files count as delivered once they are downloaded. */
+export function deliveryOf({ kind, delivery, downloads }: Pick<MessageJson, "kind" | "delivery" | "downloads">): DeliveryView | null {
+  if (kind !== "files" || delivery === null) return delivery;
+  const recipients = delivery.recipients.map((one) => {
+    const deliveredAtMs = downloads?.find(({ member }) => member === one.member)?.atMs ?? null;
+    if (deliveredAtMs !== null) return { ...one, deliveredAtMs };
+    return { ...one, deliveredAtMs, readAtMs: null, isAwaited: one.isAwaited || one.deliveredAtMs !== null };
+  });
+  const count = (time: "deliveredAtMs" | "readAtMs"): number => recipients.filter((one) => one[time] !== null).length;
+  return { ...delivery, recipients, delivered: count("deliveredAtMs"), read: count("readAtMs") };
+}
+
 /** The mark of a message. Receipts count once no copy is left on this device. */
 export function deliveryStage({ state, delivered, read, recipients }: DeliveryView): Stage {
   const isOut = recipients.every((one) => one.state === "onRelay" || one.deliveredAtMs !== null);
@@ -39,10 +52,10 @@ export function recipientStage({ state, deliveredAtMs, readAtMs }: RecipientView
 }
 
 /** The state of a message in one short line. */
-export function deliverySummary(delivery: DeliveryView): string {
+export function deliverySummary(delivery: DeliveryView, hasFiles = false): string {
   const { onRelay, total } = delivery;
   const state = deliveryStage(delivery);
-  if (state === "delivered" || state === "read") return total === 1 ? t(stateKeys[state]) : receiptsText(delivery);
+  if (state === "delivered" || state === "read") return total === 1 ? receiptText(state, hasFiles) : receiptsText(delivery, hasFiles);
   if (state === "kept") return t(stateKeys.kept);
   const done = onRelay > 0 ? [t("delivery-on-relay", { count: onRelay, total })] : [];
   if (state === "onRelay") return total === 1 ? t(stateKeys.onRelay) : done.join("");
@@ -55,9 +68,9 @@ export function deliverySummary(delivery: DeliveryView): string {
 }
 
 /** The state of one recipient. */
-export function recipientSummary(recipient: RecipientView): string {
+export function recipientSummary(recipient: RecipientView, hasFiles = false): string {
   const stage = recipientStage(recipient);
-  if (stage === "delivered" || stage === "read") return t(stateKeys[stage]);
+  if (stage === "delivered" || stage === "read") return receiptText(stage, hasFiles);
   if (stage === "failed") return failureText(recipient.reason, 0);
   if (recipient.rejection !== null) return rejectionText(recipient.rejection, recipient.name);
   return t(stateKeys[recipient.state]);
@@ -76,8 +89,13 @@ export function failureAction(reason: FailureReason | null): string | null {
 /** The order in which the detail view lists recipients: trouble first. */
 export const stateOrder: readonly Stage[] = ["failed", "waiting", "sending", "onRelay", "delivered", "read", "kept"];
 
-function receiptsText({ delivered, read, total }: DeliveryView): string {
-  const parts = [delivered > read && t("delivery-delivered", { count: delivered, total }), read > 0 && t("delivery-read", { count: read, total })];
+function receiptText(stage: Stage, hasFiles: boolean): string {
+  return t(hasFiles && stage === "delivered" ? "delivery-downloaded-one" : stateKeys[stage]);
+}
+
+function receiptsText({ delivered, read, total }: DeliveryView, hasFiles: boolean): string {
+  const key = hasFiles ? "delivery-downloaded" : "delivery-delivered";
+  const parts = [delivered > read && t(key, { count: delivered, total }), read > 0 && t("delivery-read", { count: read, total })];
   return parts.filter((part) => part !== false).join(" · ");
 }
 

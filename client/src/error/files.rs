@@ -88,6 +88,11 @@ impl Error {
     pub(crate) fn relay_storage() -> Self {
         refused("storage")
     }
+
+    /// Names the member from which a transfer is to come.
+    pub(crate) fn awaited_member(name: &str) -> Self {
+        unavailable("awaitedMember").with_word("name", name)
+    }
 }
 
 impl From<Failure> for Error {

@@ -208,6 +208,11 @@ impl Groups {
                 self.revisit_transfers(id, from);
                 Event::HistoryAdded { group, from }
             }
+            ConversationEvent::FileRequestsChanged => {
+                self.clean_up_transfers(id);
+                return self.refresh_transfers(id);
+            }
+            ConversationEvent::FileRequestAnswered(_) => return,
             _ => {
                 self.refresh_transfers(id);
                 return self.context.changed();

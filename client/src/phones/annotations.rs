@@ -11,7 +11,8 @@ use sealpost_protocol::link::feed::{
 
 use super::Phones;
 use crate::view::{
-    GroupView, HistoryEntry, HistoryKind, MessageView, Quote, ReactionView, ReadHistory,
+    GroupView, HistoryEntry, HistoryKind, MessageView, Quote, ReactionView, ReadDownloads,
+    ReadHistory,
 };
 
 /// These limits leave room in a body for the longest message.
@@ -37,6 +38,8 @@ impl Phones {
         });
         let engine = self.groups.engine(group).ok()?;
         let quoted = engine.details(quoted.collect()).await.ok()?;
+        let offers = ReadDownloads::new(group.to_owned(), &views);
+        let downloads = self.groups.file_downloads(offers).await.ok()?;
         let mut annotations = Annotations::default();
         let positions = rows.iter().map(|row| row.position).collect();
         annotations.files = self.files_of(group, positions).await?;
@@ -44,6 +47,13 @@ impl Phones {
             let mut details = details(view, &quoted);
             let mut files = annotations.files.iter();
             let files = files.find(|files| files.position == row.position);
+            if files.is_some() {
+                let count = downloads
+                    .iter()
+                    .filter(|one| one.position == row.position)
+                    .count();
+                details.receipts = download_receipts(details.receipts, count as u32);
+            }
             details.tag = phone_feed::tag(&phone_feed::message(row), files, &details);
             if details.tag != 0 {
                 annotations.details.push(details);
@@ -124,6 +134,13 @@ fn details(view: MessageView, originals: &BTreeMap<u64, history::Details>) -> De
         receipts
     });
     details
+}
+
+/// Files count as delivered only once they have been downloaded.
+fn download_receipts(for_offer: Option<Receipts>, downloads: u32) -> Option<Receipts> {
+    let mut receipts = for_offer.unwrap_or_default();
+    (receipts.delivered, receipts.read) = (downloads, receipts.read.min(downloads));
+    (downloads > 0).then_some(receipts)
 }
 
 fn quote(quoted: Quote, originals: &BTreeMap<u64, history::Details>) -> FeedQuote {

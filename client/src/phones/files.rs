@@ -255,12 +255,15 @@ async fn get(
     position: u64,
     index: u32,
 ) -> Result<ChunkAnswer, TransferError> {
-    // In this order, a download that ends in between can't make a valid index look invalid.
-    let status = transfers.status(position).await?;
-    Ok(match transfers.chunk(position, index).await? {
-        Some(chunk) => ChunkAnswer::Chunk(chunk),
-        None if status.is_readable => ChunkAnswer::Invalid,
-        None => ChunkAnswer::Blocked(state_of(&status)),
+    // The status is read before and after. A download may end in between, or the read may find that
+    // the saved files have changed, and neither makes the index invalid.
+    let was_readable = transfers.status(position).await?.is_readable;
+    if let Some(chunk) = transfers.chunk(position, index).await? {
+        return Ok(ChunkAnswer::Chunk(chunk));
+    }
+    Ok(match transfers.status(position).await? {
+        status if was_readable && status.is_readable => ChunkAnswer::Invalid,
+        status => ChunkAnswer::Blocked(state_of(&status)),
     })
 }
 

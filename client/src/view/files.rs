@@ -4,7 +4,9 @@ use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
 use super::FilePath;
+use super::MessageView;
 use crate::error::Error;
+use crate::timeline::Content;
 
 /// The name of the event that carries a [`TransferChanged`].
 pub const TRANSFER_EVENT: &str = "transfer";
@@ -68,7 +70,8 @@ pub struct TransferView {
     pub state: TransferState,
     /// What it waits for, in the state `waiting`.
     pub wait: Option<TransferWait>,
-    /// Why it stopped, in the state `failed`; or why it is `waiting` for a relay that answers.
+    /// Why it stopped, in the state `failed`. While `waiting`, it may say more than `wait`: that the
+    /// relay's storage fails, or which member was asked for the files.
     pub failure: Option<Error>,
     /// How many bytes of the running upload, download or save are done.
     pub done_bytes: u64,
@@ -114,7 +117,7 @@ pub enum TransferState {
 pub enum TransferWait {
     /// The relay can't be reached, or its file storage fails.
     Relay,
-    /// The sender hasn't uploaded the rest yet.
+    /// The sender, or a member that was asked for the files, hasn't uploaded the rest yet.
     Sender,
     /// The phone that sends it hasn't delivered the rest yet.
     Phone,
@@ -281,6 +284,39 @@ pub struct FileSpace {
     pub used_bytes: u64,
     /// How many bytes this call freed.
     pub freed_bytes: u64,
+}
+
+/// The arguments of `file_downloads`.
+#[derive(Clone, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ReadDownloads {
+    /// The group.
+    pub group: String,
+    /// The messages. Only the first 1,000 are read.
+    pub positions: Vec<u64>,
+}
+
+impl ReadDownloads {
+    /// Asks about those of `messages` in which this device offers files.
+    pub fn new<'a>(group: String, messages: impl IntoIterator<Item = &'a MessageView>) -> Self {
+        let is_own_offer = |one: &&MessageView| one.own && matches!(one.content, Content::Files(_));
+        let offers = messages.into_iter().filter(is_own_offer);
+        let positions = offers.map(|offer| offer.position).collect();
+        Self { group, positions }
+    }
+}
+
+/// A recipient's report that it has downloaded a message's files.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct FileDownload {
+    /// The message's position.
+    pub position: u64,
+    /// The recipient's id.
+    pub member: String,
+    /// When its download ended.
+    pub at_ms: u64,
 }
 
 /// The arguments of `set_auto_fetch`.

@@ -10,6 +10,7 @@
 )]
 
 mod device;
+mod fetching;
 mod model;
 mod reading;
 mod relay;

@@ -31,6 +31,10 @@ pub(crate) enum Step {
     DeleteText,
     DeleteFile,
     DeleteLocally,
+    /// Asks for a file again, without waiting for it.
+    AskAgain,
+    /// Fetches a file again while all members run.
+    FetchAgain,
     SetTimer,
     Admit {
         has_history: bool,
@@ -48,7 +52,7 @@ pub(crate) enum Step {
 }
 
 /// How often each step is chosen while the relay is up, and while it is down.
-const WEIGHTS: [(Step, usize, usize); 18] = [
+const WEIGHTS: [(Step, usize, usize); 20] = [
     (Step::Text, 10, 6),
     (Step::Reply, 2, 1),
     (Step::File, 6, 1),
@@ -56,6 +60,8 @@ const WEIGHTS: [(Step, usize, usize); 18] = [
     (Step::DeleteText, 2, 2),
     (Step::DeleteFile, 1, 4),
     (Step::DeleteLocally, 1, 0),
+    (Step::AskAgain, 4, 0),
+    (Step::FetchAgain, 2, 0),
     (Step::SetTimer, 3, 0),
     (Step::Admit { has_history: false }, 3, 0),
     (Step::Admit { has_history: true }, 3, 0),
@@ -115,6 +121,7 @@ impl World {
             Step::SwitchRelay => self.relay.set_up(!is_up).await,
             Step::Sleep => self.clock.advance(SLEEP_MS),
             Step::Converge => self.converge().await,
+            Step::FetchAgain => self.fetch_again(actor).await,
             command => {
                 device.start(Mode::Command).await;
                 self.run_command(actor, command).await;
@@ -127,6 +134,7 @@ impl World {
         match step {
             Step::Text => self.send_text(actor, None).await,
             Step::File => self.send_file(actor).await,
+            Step::AskAgain => drop(self.ask_again(actor).await),
             Step::SetTimer => self.set_timer(actor).await,
             Step::Admit { has_history } => self.admit(actor, has_history).await,
             Step::Remove => self.remove(actor).await,

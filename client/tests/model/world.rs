@@ -1,6 +1,6 @@
 //! The devices, the relay and the clock of one history, and the checks that follow every step.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -8,12 +8,15 @@ use rand_chacha::ChaCha8Rng;
 use rand_core::{RngCore as _, SeedableRng as _};
 use sealpost_client::Mode;
 use sealpost_client::view::CreateGroup;
-use sealpost_protocol::conversation::Attributes;
+use sealpost_protocol::body::{Body, BodyKind};
+use sealpost_protocol::conversation::FileNoticeKind;
+use sealpost_protocol::envelope::OpenedEnvelope;
 use sealpost_protocol::transfer::{FileOffer, TransferId};
 use sealpost_testkit::TestClock;
 use sealpost_testkit::wait::{TIMEOUT, until};
 
 use crate::device::Device;
+use crate::fetching::SeenRequest;
 use crate::model::{Marker, Model};
 use crate::reading::marker_of;
 use crate::relay::RecordingRelay;
@@ -25,6 +28,9 @@ pub(crate) struct World {
     pub(crate) model: Model,
     /// The transfer of each message whose offer has reached the relay.
     transfers: BTreeMap<usize, TransferId>,
+    /// The number of each offer, by the id in its body.
+    offers: BTreeMap<[u8; 16], usize>,
+    pub(crate) requests: Vec<SeenRequest>,
     sealed_markers: usize,
     rng: ChaCha8Rng,
 }
@@ -50,6 +56,8 @@ impl World {
             clock,
             model,
             transfers: BTreeMap::new(),
+            offers: BTreeMap::new(),
+            requests: Vec::new(),
             sealed_markers: 0,
             rng: ChaCha8Rng::seed_from_u64(seed),
         }
@@ -94,14 +102,20 @@ impl World {
         self.check_sealed();
     }
 
-    /// Runs all members until each lists what the model says, and stops those that were off.
-    pub(crate) async fn converge(&mut self) {
-        self.relay.set_up(true).await;
+    /// Starts the daemons of the members that are off, and returns those members.
+    pub(crate) async fn start_all(&mut self) -> BTreeSet<usize> {
         let mut were_off = self.model.members.clone();
         were_off.retain(|&member| self.devices[member].mode().is_none());
         for &member in &were_off {
             self.devices[member].start(Mode::Resident).await;
         }
+        were_off
+    }
+
+    /// Runs all members until each lists what the model says, and stops those that were off.
+    pub(crate) async fn converge(&mut self) {
+        self.relay.set_up(true).await;
+        let were_off = self.start_all().await;
         let deadline = Instant::now() + TIMEOUT;
         self.finish_step().await;
         for member in self.model.members.clone() {
@@ -120,6 +134,7 @@ impl World {
         }
         self.model.converge();
         self.finish_step().await;
+        self.check_uploads_on_request().await;
         for member in were_off {
             self.devices[member].stop().await;
         }
@@ -146,17 +161,35 @@ impl World {
     pub(crate) fn check_sealed(&mut self) {
         for envelope in self.relay.take_envelopes() {
             let mut devices = self.devices.iter().enumerate();
-            let opened = devices.find_map(|(to, device)| {
-                Some((to, envelope.open(&device.secrets().noise).ok()?.body))
-            });
-            let (to, body) = opened.expect("every envelope is for one of the devices");
-            let lifetime_s = Attributes::of_body(&body).lifetime_s;
+            let opened = devices
+                .find_map(|(to, device)| Some((to, envelope.open(&device.secrets().noise).ok()?)));
+            let (to, OpenedEnvelope { author, body, .. }) =
+                opened.expect("every envelope is for one of the devices");
+            let decoded = Body::decode(&body);
+            if let BodyKind::FileNotice(notice) = &decoded.kind
+                && let FileNoticeKind::Request { secret, .. } = &notice.kind
+                && let Some(&message) = self.offers.get(&notice.offer.id)
+            {
+                let is_author = |device: &Device| device.secrets().keys().signing == author;
+                let (from, upload) = (
+                    self.devices.iter().position(is_author).unwrap(),
+                    secret.id(),
+                );
+                self.requests.push(SeenRequest {
+                    from,
+                    to,
+                    message,
+                    upload,
+                });
+            }
+            let lifetime_s = decoded.attributes.lifetime_s;
             for marker in Marker::all_in(&String::from_utf8_lossy(&body)) {
                 if let Some(fault) = self.model.fault_in_sealing(marker, to, lifetime_s) {
                     panic!("{marker} was sealed for device {to}, but {fault}");
                 }
                 if let Some(offer) = FileOffer::of_body(&body) {
                     self.transfers.insert(marker.message, *offer.access.id());
+                    self.offers.insert(decoded.id.unwrap(), marker.message);
                 }
                 self.sealed_markers += 1;
             }

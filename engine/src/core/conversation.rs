@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use sealpost_protocol::body::Body;
-use sealpost_protocol::conversation::checksum;
+use sealpost_protocol::conversation::{FileNotice, checksum};
 use sealpost_protocol::key::{MemberId, SigningPublic};
 use sealpost_protocol::message_id::MessageId;
 
@@ -114,6 +114,16 @@ pub struct HiddenMessage {
 
 redacted_debug!(HiddenMessage(..));
 
+/// A notice about offered files that this device has sent or received.
+#[derive(Clone, Debug)]
+pub struct StoredFileNotice {
+    /// The other member or, for this device's own cancellation, this device.
+    pub(crate) member: MemberId,
+    pub(crate) notice: FileNotice,
+    /// When it was sent, by the sender's clock but not in the future.
+    pub(crate) sent_at_ms: u64,
+}
+
 /// A member's receipt for some of this device's messages.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -181,12 +191,17 @@ pub enum ConversationEvent {
     Edited(u64),
     /// The reactions to the message at this position changed.
     Reacted(u64),
-    /// A delivery or read receipt arrived for the sent message at this position.
+    /// A delivery, read or download receipt arrived for the sent message at this position.
     Confirmed(u64),
     /// Passed-on messages were added from this position on, or the author's original replaced one.
     PassedOn(u64),
     /// A history was offered, by this device or to it.
     HistoryOffered,
+    /// A member has asked for files, or may no longer have them. Call
+    /// [`Transfers::refresh`](crate::transfer::Transfers::refresh) to answer it.
+    FileRequestsChanged,
+    /// A member has answered this device's request for the files at this position.
+    FileRequestAnswered(u64),
 }
 
 /// Why a reply, reaction, edit, deletion or rename was refused.

@@ -51,6 +51,7 @@ mod audience;
 mod catching_up;
 mod conversation;
 mod ending;
+mod file_notices;
 mod joining;
 mod members;
 mod naming;

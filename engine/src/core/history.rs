@@ -78,6 +78,8 @@ pub struct Details {
     pub wants_receipt: bool,
     /// For an outgoing message, the receipts that have arrived.
     pub receipts: Vec<Receipt>,
+    /// For outgoing files, the recipients that have reported their download, with its Unix ms.
+    pub downloads: Vec<(MemberId, u64)>,
 }
 
 redacted_debug!(Details(..));

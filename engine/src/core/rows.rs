@@ -271,8 +271,10 @@ impl Rows {
             Change::HistoryOffered(_)
             | Change::HistoryNoticeStored(..)
             | Change::MissedActionQueued(..) => {}
-            // This store doesn't model disappearing messages.
-            Change::TimerDeferred(_) => {}
+            // This store doesn't model disappearing messages or files.
+            Change::TimerDeferred(_)
+            | Change::FileNoticeSent(_)
+            | Change::FileNoticeReceived(_) => {}
             Change::Confirmed(confirmation) => self.confirm(confirmation),
             Change::PeerSaved(member, peer) => {
                 let peers = &mut self.roster.conversation.peers;

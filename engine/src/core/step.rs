@@ -22,7 +22,7 @@ use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::token::PairingSecret;
 
-use super::conversation::{Confirmation, HiddenMessage, Options, Resendable};
+use super::conversation::{Confirmation, HiddenMessage, Options, Resendable, StoredFileNotice};
 use super::event::{Event, JoinRequestId};
 use super::group_name::GroupName;
 use super::issue::{DeliveryIssue, SendFailure};
@@ -241,6 +241,10 @@ pub enum Change {
     MissedActionQueued(SigningPublic, u64),
     /// Delays the expiry timer of a newly stored disappearing message until it is first listed.
     TimerDeferred(MessageId),
+    /// Records a notice about offered files that this device has sent.
+    FileNoticeSent(Box<StoredFileNotice>),
+    /// Records a member's notice about offered files.
+    FileNoticeReceived(Box<StoredFileNotice>),
 }
 
 redacted_debug!(
@@ -251,7 +255,7 @@ redacted_debug!(
     HeldBlobAdded, HeldBlobRemoved, Membership, MembershipNoted, GroupWiped, IdentityReplaced,
     PinSaved, PinRemoved, MemberChangeNoted, AccessTokenSaved, ConversationSaved, ActionStored,
     HistoryOffered, Confirmed, PeerSaved, HistoryNoticeStored, HistoryNoticeSent,
-    MissedActionQueued, TimerDeferred
+    MissedActionQueued, TimerDeferred, FileNoticeSent, FileNoticeReceived
 );
 
 /// An action that the shell performs after the step's changes have been committed.

@@ -196,6 +196,12 @@ pub(crate) const TRANSFER_RETRY_LATE_MS: u64 = 120_000;
 /// The jitter of a transfer's retry delays, in per cent in either direction.
 pub(crate) const TRANSFER_RETRY_JITTER_PERCENT: u64 = 20;
 
+/// How long a device waits for a member's answer or next chunk before it also asks another member.
+pub(crate) const MEMBER_WAIT_MS: u64 = 15_000;
+
+/// How long a device waits for an upload that the author has promised before it asks again.
+pub(crate) const FIRST_UPLOAD_WAIT_MS: u64 = 600_000;
+
 /// The shortest time between two reports of a transfer's progress.
 pub(crate) const TRANSFER_PROGRESS_MS: u64 = 200;
 

@@ -6,11 +6,13 @@
 //! Chunks move in order, so the state of every copy is one number: how many leading chunks are
 //! durable. After a crash, a transfer continues from that number.
 
+mod asking;
 mod flow;
 mod plan;
 mod retries;
 mod speed;
 
+pub(crate) use asking::{Asking, AskingStep, RequestState, SentRequest};
 pub use flow::{Download, Upload};
 pub use plan::{Holdings, Plan, Task, UploadState};
 pub use retries::{Fault, Next, Retries};
@@ -45,7 +47,7 @@ pub enum State {
 pub enum Wait {
     /// The relay can't be reached.
     Relay,
-    /// The sender hasn't uploaded the next chunk.
+    /// The sender, or a member that was asked for the files, hasn't uploaded the next chunk.
     Sender,
     /// This device's phone is the sender, and hasn't delivered all chunks yet.
     Phone,
@@ -75,13 +77,13 @@ pub enum Failure {
     /// A chunk fails verification, or the contents don't match the offer.
     #[error("the transfer is damaged")]
     Damaged,
-    /// The transfer's lifetime on the relay is over.
+    /// The transfer's lifetime on the relay is over, and no member could supply it.
     #[error("the transfer has expired")]
     Expired,
     /// The sender has cancelled the transfer.
     #[error("the transfer was cancelled")]
     Cancelled,
-    /// The relay deleted the transfer after every recipient had fetched it.
+    /// The relay no longer has the transfer, and no member could supply it.
     #[error("the transfer is no longer on the relay")]
     Released,
     /// The relay's version doesn't support file transfers.

@@ -18,6 +18,8 @@ mod backup;
 mod details;
 mod device_info;
 mod erasure;
+mod file_notices;
+pub(crate) mod file_requests;
 mod file_timers;
 mod history;
 mod issues;

@@ -27,6 +27,8 @@ impl Transfers {
     async fn try_clean_up(&self) -> Result<(), TransferError> {
         self.group.check_open()?;
         let actor = self.group.engine.actor();
+        self.refuse_closed_requests().await?;
+        self.withdraw_leftover_requests().await?;
         let due = actor.query(|store, _| store.cleanups_due()).await?;
         if due > 0 {
             let ended = self.end_removed().await;
@@ -103,8 +105,8 @@ impl Transfers {
 }
 
 impl Transfer {
-    /// Reloads whether the offer is passed on and whether its author is still a member. Fails with
-    /// [`TransferError::Unknown`] if the offer has been deleted or replaced.
+    /// Reloads whether the offer is passed on or cancelled, and whether its author is still a
+    /// member. Fails with [`TransferError::Unknown`] if the offer has been deleted or replaced.
     pub(super) async fn check_current(&self) -> Result<(), TransferError> {
         let (actor, position) = (self.group.engine.actor(), self.position);
         let row = actor
@@ -114,6 +116,7 @@ impl Transfer {
         let row = row.ok_or(TransferError::Unknown)?;
         let mut live = self.live();
         (live.is_passed_on, live.departure) = (row.is_passed_on, row.departure);
+        live.is_cancelled = row.is_cancelled;
         Ok(())
     }
 

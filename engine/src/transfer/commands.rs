@@ -11,13 +11,15 @@ use crate::core::transfer::{Failure, Holdings, Plan, Task, UploadState};
 use crate::os::mutex::lock;
 
 impl Transfers {
-    /// Fetches a transfer into the profile, where it stays encrypted.
+    /// Fetches a transfer into the profile, where it stays encrypted, unless it is readable already.
+    /// If the relay no longer has it, the other members are asked for it.
     ///
     /// # Errors
     ///
-    /// Fails if the message is not an offer, or the profile can't be written.
+    /// Fails if the message is not an offer, or the profile can't be written. Also fails if the
+    /// transfer was saved before, is gone here and on the relay, and no member can be asked.
     pub async fn fetch(&self, position: u64) -> Result<(), TransferError> {
-        let transfer = self.load(position).await?;
+        let transfer = self.load_for_download(position).await?;
         let (plan, held) = transfer.plan();
         if plan.is_readable(held)
             || plan.awaits_phone(held)
@@ -34,23 +36,18 @@ impl Transfers {
         .await
     }
 
-    /// Saves a transfer's files, from the profile's copy or else directly from the relay. An
+    /// Saves a transfer's files, from what this device has or else directly from the relay. An
     /// unfinished save is resumed if it has the same destination, and discarded otherwise.
     ///
     /// # Errors
     ///
-    /// As [`Self::fetch`]. Also fails if the destination is unusable, or if the transfer was saved
-    /// before and neither this device nor the relay still has it.
+    /// As [`Self::fetch`]. Also fails if the destination is unusable.
     pub async fn save(&self, position: u64, destination: Destination) -> Result<(), TransferError> {
-        let transfer = self.load(position).await?;
+        let transfer = self.load_for_download(position).await?;
         let record = transfer.record();
         if record.destination.as_ref() == Some(&destination) && is_active(&record.plan) {
             transfer.ensure_running().await;
             return Ok(());
-        }
-        // Refuse an impossible second save now, or it would mark a saved transfer as failed.
-        if record.plan.is_saved && !record.plan.is_readable(transfer.plan().1) {
-            transfer.check_not_gone().await?;
         }
         // Add the save to a running download without stopping it, to keep the chunks in flight.
         let (job, wanted) = (transfer.job.lock().await, destination.clone());
@@ -74,6 +71,23 @@ impl Transfers {
         }
         transfer.ensure_running().await;
         Ok(())
+    }
+
+    /// Loads a transfer, and checks that a source or saved files that it relies on are still there.
+    async fn load_for_download(&self, position: u64) -> Result<Arc<Transfer>, TransferError> {
+        let transfer = self.load(position).await?;
+        let (plan, held) = transfer.plan();
+        if plan.is_readable(held) && !held.is_kept() {
+            drop(self.chunk(position, 0).await);
+        }
+        // Refuse an impossible download now, or it would mark a saved transfer as failed.
+        if plan.is_saved && !transfer.status().is_readable {
+            let (members, _) = transfer.members_and_requests().await?;
+            if members.is_empty() {
+                transfer.check_not_gone().await?;
+            }
+        }
+        Ok(transfer)
     }
 
     /// Pauses an upload, a download or a save, also across restarts.
@@ -217,11 +231,16 @@ impl Transfers {
     async fn remove_if_unneeded(&self, position: u64) -> Result<bool, TransferError> {
         let transfer = self.load(position).await?;
         let (plan, held) = transfer.plan();
+        let is_downloading = plan.wants_save || (plan.wants_copy && is_active(&plan));
         if held.is_kept() && !plan.needs_copy(held) {
             self.remove_copy(position).await?;
-        } else if !held.is_kept() && !plan.wants_save && transfer.is_expired() {
-            let expire = |plan: &mut Plan, _| {
-                plan.handle_failure(Failure::Expired);
+        } else if !held.is_kept() && !is_downloading && transfer.is_expired() {
+            let expire = |plan: &mut Plan, held| {
+                if plan.awaits_phone(held) {
+                    plan.handle_failure(Failure::Expired);
+                } else {
+                    plan.handle_cancel_download(held);
+                }
                 Ok(())
             };
             self.change_plan(position, expire).await?;
@@ -237,14 +256,16 @@ impl Transfers {
     }
 
     /// Runs `change` on a thread that may block, while the transfer's job is stopped.
-    async fn change(
+    pub(super) async fn change(
         &self,
         position: u64,
         change: impl FnOnce(&Transfer) -> Result<(), TransferError> + Send + 'static,
     ) -> Result<(), TransferError> {
         let transfer = self.load(position).await?;
         let _stopped = transfer.stop().await?;
-        transfer.on_disk(change).await
+        transfer.on_disk(change).await?;
+        transfer.withdraw_unneeded_requests().await;
+        Ok(())
     }
 
     async fn change_plan(

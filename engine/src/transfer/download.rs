@@ -2,12 +2,14 @@
 
 use std::ops::Range;
 use std::sync::Arc;
+use std::time::Duration;
 
 use futures_util::FutureExt as _;
 use futures_util::future::OptionFuture;
 use sealpost_protocol::extension::{Rejection, Request, Response};
 use sealpost_protocol::limit::TAG_BYTES;
 use sealpost_protocol::transfer::PayloadKey;
+use tokio::time::Instant;
 
 use super::folder::FolderWriter;
 use super::handle::Transfer;
@@ -15,7 +17,8 @@ use super::relay::unexpected;
 use super::slots::Slot;
 use super::storage::Count;
 use super::{Destination, TransferError, joined};
-use crate::core::transfer::{Download, Failure, Fault, Wait};
+use crate::core::timing::MEMBER_WAIT_MS;
+use crate::core::transfer::{Download, Failure, Fault, SentRequest, Task};
 use crate::net::session::extension::ExtensionSession;
 
 type Syncing = crate::actor::BoxFuture<Result<(), TransferError>>;
@@ -33,11 +36,30 @@ struct Fetcher<'a> {
     /// Whether the download has had to wait for the sender's upload. It then holds one of the
     /// `following_slots`, which frees its regular slot for another transfer.
     is_following: bool,
+    /// The request whose upload is read, or `None` for the author's first upload.
+    request: Option<&'a SentRequest>,
+    /// Since when the relay has said that the next chunk is still to come.
+    pending_since: Option<Instant>,
 }
 
 impl Transfer {
+    /// Runs a fetch or a save. Missing chunks come from the upload that a member makes for
+    /// `request`, or else from the author's first upload.
+    pub(super) async fn download(
+        self: &Arc<Self>,
+        task: Task,
+        request: Option<&SentRequest>,
+    ) -> Result<(), Fault> {
+        let outcome = match task {
+            Task::Fetch(end) => self.fetch(end, request).await,
+            _ => self.save(request).await,
+        };
+        self.disk_work.wait().await;
+        outcome
+    }
+
     /// Downloads chunks until the profile holds the first `end` of them.
-    pub(super) async fn fetch(self: &Arc<Self>, end: u32) -> Result<(), Fault> {
+    async fn fetch(self: &Arc<Self>, end: u32, request: Option<&SentRequest>) -> Result<(), Fault> {
         let room = self.on_disk(move |transfer| transfer.storage.check_room(end));
         room.await.map_err(TransferError::storage)?;
         let start = self.live().held.kept;
@@ -45,19 +67,19 @@ impl Transfer {
             folder: None,
             chunk: Vec::new(),
         };
-        self.transfer(start..end, Some(self.fetcher().await?), sink)
+        self.transfer(start..end, Some(self.fetcher(request).await?), sink)
             .await
             .map(drop)
     }
 
     /// Writes the files into the partial folder, from local chunks first and then from the relay,
     /// and moves them to their final names.
-    pub(super) async fn save(self: &Arc<Self>) -> Result<(), Fault> {
+    async fn save(self: &Arc<Self>, request: Option<&SentRequest>) -> Result<(), Fault> {
         let record = self.record();
         let destination = record.destination.ok_or(Failure::Destination)?;
         if record.names.is_empty() {
             self.register_partial_folder(&destination).await?;
-            let written = self.write_files(destination.clone()).await;
+            let written = self.write_files(destination.clone(), request).await;
             if let Err(Fault::Failed(failure)) = written
                 && self
                     .on_disk(move |transfer| transfer.forget_unreadable(failure))
@@ -72,12 +94,16 @@ impl Transfer {
             .await
     }
 
-    async fn write_files(self: &Arc<Self>, destination: Destination) -> Result<(), Fault> {
+    async fn write_files(
+        self: &Arc<Self>,
+        destination: Destination,
+        request: Option<&SentRequest>,
+    ) -> Result<(), Fault> {
         let writer = self
             .on_disk(move |transfer| transfer.open_folder(&destination))
             .await?;
         let ((plan, held), start) = (self.plan(), self.live().saved);
-        let here = if plan.has_source {
+        let here = if plan.is_readable(held) {
             held.chunks
         } else {
             held.kept.max(start)
@@ -88,13 +114,13 @@ impl Transfer {
         };
         let sink = self.transfer(start..here, None, sink).await?;
         if here < held.chunks {
-            self.transfer(here..held.chunks, Some(self.fetcher().await?), sink)
+            self.transfer(here..held.chunks, Some(self.fetcher(request).await?), sink)
                 .await?;
         }
         Ok(())
     }
 
-    /// Stops using the source files or a damaged local copy after a save failed to read them, so
+    /// Stops using changed files or a damaged local copy after a save failed to read them, so
     /// that the next attempt uses the relay. Returns whether the save should be retried.
     fn forget_unreadable(&self, failure: Failure) -> Result<bool, TransferError> {
         let mut chunk = Vec::new();
@@ -113,10 +139,10 @@ impl Transfer {
         Ok(true)
     }
 
-    async fn fetcher(&self) -> Result<Fetcher<'_>, Fault> {
-        let slot = self.slot().await?;
+    async fn fetcher<'a>(&'a self, request: Option<&'a SentRequest>) -> Result<Fetcher<'a>, Fault> {
+        let slot = self.slot(self.origin()).await?;
         self.check_current().await?;
-        if self.is_cut_off(&self.live()) {
+        if request.is_none() && self.is_cut_off(&self.live()) {
             return Err(Failure::Removed.into());
         }
         let (session, _) = self.group.connect().await?;
@@ -124,6 +150,8 @@ impl Transfer {
             session,
             slot,
             is_following: false,
+            request,
+            pending_since: None,
         })
     }
 
@@ -134,12 +162,17 @@ impl Transfer {
         mut relay: Option<Fetcher<'a>>,
         mut sink: Sink,
     ) -> Result<Sink, Fault> {
-        let id = *self.offer.access.id();
+        let (id, first) = match relay.as_ref().and_then(|relay| relay.request) {
+            Some(request) => (request.upload, request.first_chunk),
+            None => (*self.offer.access.id(), 0),
+        };
         let mut download = Download::new(chunks);
         let mut syncing = None;
         while !download.is_done() {
             while let Some(index) = download.next_request() {
                 if let Some(relay) = &mut relay {
+                    // A save that has had to start over needs a new request.
+                    let index = index.checked_sub(first).ok_or(Fault::Connection)?;
                     relay.session.send(&Request::GetChunk { id, index }).await?;
                 }
             }
@@ -189,16 +222,12 @@ impl Transfer {
     ) -> Result<(PayloadKey, usize), Fault> {
         loop {
             match relay.session.response().await? {
-                Response::Chunk { key, bytes } => return Ok((key, bytes as usize)),
-                Response::Pending if self.is_expired() => return Err(Failure::Expired.into()),
-                Response::Pending => {
-                    if !std::mem::replace(&mut relay.is_following, true) {
-                        // If no slot is free, disconnect and retry as if the upload hadn't begun.
-                        let slot = self.group.following_slots.try_acquire(self.origin());
-                        relay.slot = slot.ok_or(Fault::Rejected(Rejection::TransferUnknown))?;
-                    }
-                    self.set_wait(Some(Wait::Sender));
+                Response::Chunk { key, bytes } => {
+                    relay.pending_since = None;
+                    return Ok((key, bytes as usize));
                 }
+                Response::Pending => self.follow_upload(relay)?,
+                other if relay.request.is_some() => return Err(unexpected(other)),
                 // This device is the sender, so there is no upload to wait for.
                 Response::Rejected(Rejection::TransferUnknown) if self.plan().1.is_own => {
                     return Err(Failure::Released.into());
@@ -213,6 +242,27 @@ impl Transfer {
         }
     }
 
+    /// Decides whether to stay connected while the next chunk is still being uploaded.
+    fn follow_upload<'a>(&'a self, relay: &mut Fetcher<'a>) -> Result<(), Fault> {
+        let waited = relay
+            .pending_since
+            .get_or_insert_with(Instant::now)
+            .elapsed();
+        self.wait_for_member(relay.request.map(|request| &request.member));
+        match relay.request {
+            Some(_) if waited >= Duration::from_millis(MEMBER_WAIT_MS) => {
+                return Err(Fault::Stalled);
+            }
+            None if self.is_expired() => return Err(Failure::Expired.into()),
+            _ => {}
+        }
+        if !std::mem::replace(&mut relay.is_following, true) {
+            let slot = self.group.following_slots.try_acquire(self.origin());
+            relay.slot = slot.ok_or(Fault::Stalled)?;
+        }
+        Ok(())
+    }
+
     /// Verifies chunk `index` and writes it to the sink. With a `key`, the sink's buffer holds the
     /// payload from the relay; without one, the chunk is read locally.
     fn write(&self, index: u32, key: Option<PayloadKey>, mut sink: Sink) -> Result<Sink, Fault> {
@@ -224,6 +274,9 @@ impl Transfer {
         if let Some(writer) = &mut sink.folder {
             let (_, content) = access.open(index, chunk).map_err(|_| Failure::Damaged)?;
             writer.write(content).map_err(TransferError::destination)?;
+            if !self.plan().0.has_source {
+                self.storage.set_stamp(index, chunk);
+            }
             if index + 1 == access.layout().chunks() {
                 writer.complete().map_err(TransferError::destination)?;
             }

@@ -4,14 +4,17 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use rand_core::{OsRng, RngCore as _};
+use sealpost_protocol::conversation::MessageRef;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::TRANSFER_LIFE_MS_MAX;
 use sealpost_protocol::transfer::{FileOffer, TransferSeed};
+use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 use tokio_util::task::TaskTracker;
 
 use super::job::Job;
 use super::reading::Sealing;
+use super::rebuilding::SavedCopy;
 use super::storage::{Count, Record, Storage};
 use super::{Group, Status, TransferError, folder, joined, label_of};
 use crate::core::transfer::{Failure, Holdings, Plan, Speed, State, UploadState, Wait};
@@ -22,6 +25,9 @@ pub(super) struct Transfer {
     pub(super) group: Arc<Group>,
     pub(super) position: u64,
     pub(super) author: MemberId,
+    /// How other members name the offer; `None` for a history.
+    pub(super) message: Option<MessageRef>,
+    pub(super) stored_at_ms: u64,
     pub(super) is_history: bool,
     /// For an outgoing history, the store's deletion count when its file was last updated.
     pub(super) erased_deletions: Arc<tokio::sync::Mutex<u64>>,
@@ -33,6 +39,9 @@ pub(super) struct Transfer {
     /// Tracks blocking disk tasks. They outlive a cancelled job, so `stop` waits for them.
     pub(super) disk_work: TaskTracker,
     pub(super) sealing: Mutex<Option<Arc<Sealing>>>,
+    pub(super) saved_copy: Mutex<Option<Arc<SavedCopy>>>,
+    /// Notified when a member answers a request for this transfer.
+    pub(super) answered: Notify,
     /// Serialises record updates between the running job and a command that doesn't stop it.
     pub(super) updating: Mutex<()>,
     live: Mutex<Live>,
@@ -52,7 +61,11 @@ pub(super) struct Live {
     pub(super) is_passed_on: bool,
     /// Set if the offer's author is no longer a member.
     pub(super) departure: Option<Departure>,
+    /// Whether the author has told this device that it cancelled the transfer.
+    pub(super) is_cancelled: bool,
     wait: Option<Wait>,
+    /// The member that was last waited for. It counts only while `wait` is [`Wait::Sender`].
+    awaited_member: Option<MemberId>,
     speed: Speed,
 }
 
@@ -110,15 +123,23 @@ impl Transfer {
             is_deleted: false,
             is_passed_on: row.is_passed_on,
             departure: row.departure,
+            is_cancelled: row.is_cancelled,
             wait: None,
+            awaited_member: None,
             speed: Speed::default(),
         };
         let disk_work = TaskTracker::new();
         disk_work.close();
+        let author = row.author.signing_key().filter(|_| !row.is_history);
         Ok(Self {
             group,
             position: row.position,
             author: row.author,
+            message: author.map(|author| MessageRef {
+                author,
+                id: row.app_id,
+            }),
+            stored_at_ms: row.stored_at_ms,
             is_history: row.is_history,
             erased_deletions: Arc::new(deletions.into()),
             offer,
@@ -126,6 +147,8 @@ impl Transfer {
             job: tokio::sync::Mutex::default(),
             disk_work,
             sealing: Mutex::default(),
+            saved_copy: Mutex::default(),
+            answered: Notify::new(),
             updating: Mutex::default(),
             live: Mutex::new(live),
         })
@@ -178,15 +201,21 @@ impl Transfer {
     pub(super) fn status(&self) -> Status {
         let live = self.live();
         let (plan, held, record) = (live.plan(), live.held, live.record.as_ref());
-        let state = match plan.state(held, live.wait, self.is_expired()) {
+        // An offer that has expired on the relay can still be had from other members.
+        let is_expired = self.is_expired() && (held.is_own || self.is_history);
+        let state = match plan.state(held, live.wait, is_expired) {
+            State::Offered if live.is_cancelled => State::Failed(Failure::Cancelled),
             State::Offered if self.is_cut_off(&live) => State::Failed(Failure::Removed),
             state => state,
         };
         let total_bytes = self.offer.access.content_bytes();
         let is_moving = matches!(state, State::Uploading | State::Downloading | State::Saving);
         let destination = record.and_then(|record| record.destination.as_ref());
+        let awaited = live.awaited_member.as_ref();
+        let awaited = awaited.filter(|_| state == State::Waiting(Wait::Sender));
         Status {
             state,
+            awaited_member: awaited.and_then(|id| Some(self.group.member(id)?.name)),
             is_own: held.is_own,
             is_uploaded: plan.upload == UploadState::Done && !plan.awaits_phone(held),
             done_bytes: if state == State::Done {
@@ -233,6 +262,15 @@ impl Transfer {
         if live.wait != wait {
             (live.wait, live.speed) = (wait, Speed::default());
             drop(live);
+            self.report();
+        }
+    }
+
+    /// Shows that the transfer waits for a member's upload, or else for the author's first one.
+    pub(super) fn wait_for_member(&self, member: Option<&MemberId>) {
+        let before = std::mem::replace(&mut self.live().awaited_member, member.cloned());
+        self.set_wait(Some(Wait::Sender));
+        if before.as_ref() != member {
             self.report();
         }
     }

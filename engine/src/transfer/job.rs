@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use rand_core::{OsRng, RngCore as _};
+use sealpost_protocol::conversation::FileNoticeKind;
 use tokio::sync::MutexGuard;
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
@@ -98,7 +99,7 @@ impl Transfer {
             }
             transfer.disk_work.wait().await;
             ended.run_until_cancelled(transfer.run()).await;
-            *lock(&transfer.sealing) = None;
+            transfer.drop_readers();
             ended.cancel();
         });
         *job = Some(Job { task, end });
@@ -120,7 +121,10 @@ impl Transfer {
             if self.progress() != before {
                 retries = Retries::default();
             }
-            let mut after = |fault| retries.after(task, fault, self.is_expired(), OsRng.next_u64());
+            // A download outlives its offer's expiry, because members can upload the files again.
+            let is_download = matches!(task, Task::Fetch(_) | Task::Save) && self.message.is_some();
+            let is_expired = self.is_expired() && !is_download;
+            let mut after = |fault| retries.after(task, fault, is_expired, OsRng.next_u64());
             let outcome = match result.map_err(&mut after) {
                 Ok(()) | Err(Next::Done) => Ok(()),
                 Err(Next::Fail(failure)) => Err(failure),
@@ -138,6 +142,9 @@ impl Transfer {
             }
             self.on_disk(move |transfer| transfer.record_outcome(task, outcome))
                 .await;
+            if is_download {
+                self.withdraw_unneeded_requests().await;
+            }
         }
     }
 
@@ -160,10 +167,17 @@ impl Transfer {
     async fn attempt(self: &Arc<Self>, task: Task) -> Result<(), Fault> {
         match task {
             Task::Upload => self.upload().await,
-            Task::Withdraw => Ok(self.withdraw().await?),
-            Task::Fetch(chunks) => self.fetch(chunks).await,
-            Task::Save => self.save().await,
-            Task::Release => Ok(self.release().await?),
+            Task::Withdraw => {
+                self.withdraw().await?;
+                Ok(self.notify(&self.author, FileNoticeKind::Cancelled).await?)
+            }
+            Task::Fetch(_) | Task::Save => self.receive(task).await,
+            Task::Release => {
+                self.release().await?;
+                Ok(self
+                    .notify(&self.author, FileNoticeKind::Downloaded)
+                    .await?)
+            }
         }
     }
 
@@ -190,20 +204,23 @@ impl Transfer {
         [live.held.kept, live.saved, live.uploaded]
     }
 
-    /// Sleeps for `delay_ms`, or until the group reconnects or changes its relay.
+    /// Sleeps for `delay_ms`, or until a member answers or the group reconnects or changes its relay.
     async fn sleep(&self, delay_ms: u64) {
         let mut routes = self.group.engine.actor().routes();
-        let _ = timeout(Duration::from_millis(delay_ms), routes.changed()).await;
+        tokio::select! {
+            _ = timeout(Duration::from_millis(delay_ms), routes.changed()) => {}
+            () = self.answered.notified() => {}
+        }
     }
 
     /// Waits for a concurrency slot in the pool for this transfer's size.
-    pub(super) async fn slot(&self) -> Result<Slot<'_>, TransferError> {
+    pub(super) async fn slot(&self, origin: Origin) -> Result<Slot<'_>, TransferError> {
         let slots = if self.offer.access.content_bytes() <= SMALL_BYTES_MAX {
             &self.group.small_slots
         } else {
             &self.group.large_slots
         };
-        let slot = slots.acquire(self.origin()).await;
+        let slot = slots.acquire(origin).await;
         Ok(slot.ok_or(EngineError::Closed)?)
     }
 

@@ -1,4 +1,4 @@
-//! Reads a transfer from local data: the copy in the profile, or the sender's source files.
+//! Reads a transfer from local data: the copy in the profile, the sender's source or saved files.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use sealpost_protocol::transfer::{ChunkSealer, Listing, TransferSeed};
 use super::handle::Transfer;
 use super::source::Source;
 use super::{TransferError, Transfers, blocking};
-use crate::core::transfer::Failure;
+use crate::core::transfer::{Failure, Fault, UploadState};
 use crate::os::mutex::lock;
 
 /// Produces sealed chunks from the sender's source files.
@@ -41,8 +41,7 @@ impl Transfers {
     ///
     /// [`TransferError::NotHere`] if the listing isn't downloaded. Also fails if it is damaged.
     pub async fn listing(&self, position: u64) -> Result<Listing, TransferError> {
-        let transfer = self.load(position).await?;
-        blocking(move || transfer.listing()).await
+        self.read_locally(position, Transfer::listing).await
     }
 
     /// Returns the decrypted bytes in `range` of the concatenated files, clipped to their end.
@@ -51,8 +50,8 @@ impl Transfers {
     ///
     /// [`TransferError::NotHere`] if the range isn't downloaded. Also fails if it is unreadable.
     pub async fn read(&self, position: u64, range: Range<u64>) -> Result<Vec<u8>, TransferError> {
-        let transfer = self.load(position).await?;
-        blocking(move || transfer.read_content(range)).await
+        self.read_locally(position, |transfer| transfer.read_content(range))
+            .await
     }
 
     /// Returns a sealed chunk to forward to a phone, or `None` if this device doesn't have it.
@@ -61,10 +60,33 @@ impl Transfers {
     ///
     /// Fails if the transfer is unknown, or its local copy or source files can't be read.
     pub async fn chunk(&self, position: u64, index: u32) -> Result<Option<Vec<u8>>, TransferError> {
-        let (transfer, mut chunk) = (self.load(position).await?, Vec::new());
-        match blocking(move || transfer.read_sealed(index, &mut chunk).map(|()| chunk)).await {
+        let mut chunk = Vec::new();
+        let read =
+            move |transfer: &Transfer| transfer.read_sealed(index, &mut chunk).map(|()| chunk);
+        match self.read_locally(position, read).await {
             Err(TransferError::NotHere) => Ok(None),
             chunk => chunk.map(Some),
+        }
+    }
+
+    /// Runs `read` on a thread that may block. If it finds the source or the saved files changed or
+    /// missing, the transfer no longer counts as readable, so that it can be downloaded again.
+    async fn read_locally<T: Send + 'static>(
+        &self,
+        position: u64,
+        read: impl FnOnce(&Transfer) -> Result<T, TransferError> + Send + 'static,
+    ) -> Result<T, TransferError> {
+        let transfer = self.load(position).await?;
+        let is_uploaded = transfer.plan().0.upload == UploadState::Done;
+        let outcome = blocking(move || read(&transfer)).await;
+        match outcome.as_ref().err().cloned().map(Fault::from) {
+            Some(Fault::Failed(Failure::SourceChanged | Failure::SourceMissing)) if is_uploaded => {
+                let forget =
+                    |transfer: &Transfer| transfer.update(|record| record.plan.handle_unreadable());
+                self.change(position, forget).await?;
+                Err(TransferError::NotHere)
+            }
+            _ => outcome,
         }
     }
 }
@@ -72,24 +94,27 @@ impl Transfers {
 // These methods block on disk I/O.
 impl Transfer {
     pub(super) fn read_sealed(&self, index: u32, chunk: &mut Vec<u8>) -> Result<(), TransferError> {
-        let (plan, held) = self.plan();
+        let held = self.live().held;
         if index < held.kept {
             self.storage
                 .read_chunk(index, chunk)
                 .map_err(|_| Failure::Damaged.into())
-        } else if plan.has_source && index < held.chunks {
-            self.sealing()?.seal(index, chunk)
+        } else if index < held.chunks {
+            self.read_from_files(index, chunk)
         } else {
             Err(TransferError::NotHere)
         }
     }
 
-    /// Like [`Self::read_sealed`], but verifies the signature of a chunk read from the profile.
+    /// Like [`Self::read_sealed`], but makes sure that the chunk is the one that was offered.
     pub(super) fn read_verified(
         &self,
         index: u32,
         chunk: &mut Vec<u8>,
     ) -> Result<(), TransferError> {
+        if self.is_unverifiable(index) {
+            return Err(TransferError::NotHere);
+        }
         self.read_sealed(index, chunk)?;
         if index < self.live().held.kept {
             self.offer.access.verify(index, chunk)?;
@@ -131,7 +156,7 @@ impl Transfer {
         Ok(bytes)
     }
 
-    fn sealing(&self) -> Result<Arc<Sealing>, TransferError> {
+    pub(super) fn sealing(&self) -> Result<Arc<Sealing>, TransferError> {
         if let Some(sealing) = lock(&self.sealing).clone() {
             return Ok(sealing);
         }

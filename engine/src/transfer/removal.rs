@@ -60,8 +60,8 @@ impl Group {
 }
 
 impl Transfer {
-    /// Whether downloading is forbidden, because the sender was removed or this device is no longer
-    /// a member.
+    /// Whether the sender's upload is off limits, because the sender was removed or this device is
+    /// no longer a member.
     pub(super) fn is_cut_off(&self, live: &Live) -> bool {
         live.departure == Some(Departure::Removed) || self.group.has_ended()
     }
@@ -72,7 +72,12 @@ impl Transfer {
             return Ok(plan.upload == UploadState::Pending && self.recipients().await?.is_empty());
         }
         let is_pending = self.is_history || !(held.is_kept() || plan.is_finished(held));
-        Ok(is_pending && self.is_cut_off(&self.live()))
+        if !is_pending || !self.is_cut_off(&self.live()) {
+            return Ok(false);
+        }
+        // A download from other members doesn't depend on the author.
+        let (members, requests) = self.members_and_requests().await.unwrap_or_default();
+        Ok(members.is_empty() || requests.is_empty())
     }
 
     async fn end_as_removed(self: &Arc<Self>) -> Result<(), TransferError> {

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-use sealpost_protocol::key::MemberId;
+use sealpost_protocol::key::{MemberId, SigningPublic};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
 
 use crate::os::mutex::lock;
@@ -19,6 +19,8 @@ pub(super) enum Origin {
     /// The member that passed the history on. All passed-on offers share one limit, because that
     /// member can forge their authors.
     Admitter,
+    /// The member for which this device uploads a transfer again.
+    Requester(SigningPublic),
 }
 
 /// The concurrency limits for one class of transfers, such as the small ones.
@@ -69,7 +71,6 @@ impl Slots {
 #[cfg(test)]
 mod tests {
     use futures_util::FutureExt as _;
-    use sealpost_protocol::key::SigningPublic;
 
     use super::*;
 

@@ -8,6 +8,8 @@
 //! | `LABEL.resealed` | the chunks that are about to replace them |
 //! | `LABEL.kept` | how many chunks in `LABEL.chunks` are durable |
 //! | `LABEL.saved` | how many chunks a running save has made durable |
+//! | `LABEL.paths` | where the last save put the files, sealed |
+//! | `LABEL.stamps` | the salt and signature of each chunk, to rebuild it from ordinary files |
 //!
 //! Every key is derived from the offer, so deleting the message makes them all unreadable.
 
@@ -22,7 +24,7 @@ use rand_core::OsRng;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::label::TRANSFER_RECORD;
 use sealpost_protocol::limit::KEY_BYTES;
-use sealpost_protocol::transfer::{Layout, TransferAccess};
+use sealpost_protocol::transfer::{ChunkStamp, Layout, TransferAccess};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
@@ -33,6 +35,8 @@ use crate::os::durable_file;
 
 const RECORD: &str = "record";
 const SOURCE: &str = "source";
+const SAVED_FILES: &str = "paths";
+const STAMPS: &str = "stamps";
 const CHUNKS: &str = "chunks";
 const NEW_CHUNKS: &str = "resealed";
 const NONCE_BYTES: usize = 24;
@@ -47,7 +51,7 @@ pub(super) struct Record {
     pub(super) plan: Plan,
     /// The sender's [`sealpost_protocol::transfer::TransferSeed`].
     pub(super) seed: Option<[u8; KEY_BYTES]>,
-    /// How many chunks the relay had when the upload was paused or failed. Only for display.
+    /// How many chunks the relay had when the upload was paused, failed or ended.
     pub(super) uploaded: u32,
     /// The destination of the save in progress.
     pub(super) destination: Option<Destination>,
@@ -126,6 +130,32 @@ impl Storage {
 
     pub(super) fn set_source(&self, source: &[u8]) -> io::Result<()> {
         self.write_sealed(SOURCE, source)
+    }
+
+    pub(super) fn saved_files(&self) -> io::Result<Option<Vec<u8>>> {
+        self.read_sealed(SAVED_FILES)
+    }
+
+    pub(super) fn set_saved_files(&self, files: &[u8]) -> io::Result<()> {
+        self.write_sealed(SAVED_FILES, files)
+    }
+
+    /// Returns a chunk's stamp, if one was recorded.
+    pub(super) fn stamp(&self, index: u32) -> Option<ChunkStamp> {
+        let (mut file, mut bytes) = (File::open(self.path(STAMPS)).ok()?, [0; ChunkStamp::BYTES]);
+        file.seek(stamp_offset(index)).ok()?;
+        file.read_exact(&mut bytes).ok()?;
+        (bytes != [0; ChunkStamp::BYTES]).then(|| ChunkStamp::from_bytes(bytes))
+    }
+
+    /// Records a chunk's stamp. It isn't synced and errors are ignored, because a lost stamp only
+    /// means that this device can't supply the transfer again.
+    pub(super) fn set_stamp(&self, index: u32, chunk: &[u8]) {
+        if let (Some(stamp), Ok(mut file)) = (ChunkStamp::of(chunk), self.open_for_writing(STAMPS))
+        {
+            let moved = file.seek(stamp_offset(index));
+            drop(moved.and_then(|_| file.write_all(stamp.as_bytes())));
+        }
     }
 
     /// Reads a chunk count. Returns 0 if it is missing, damaged or exceeds the stored chunks.
@@ -229,8 +259,9 @@ impl Storage {
     pub(super) fn remove_all(&self) -> io::Result<()> {
         self.remove_chunks()?;
         self.remove_count(Count::Saved)?;
-        durable_file::remove_unsynced(&self.path(SOURCE))?;
-        durable_file::remove_unsynced(&self.path(RECORD))
+        [STAMPS, SAVED_FILES, SOURCE, RECORD]
+            .into_iter()
+            .try_for_each(|extension| durable_file::remove_unsynced(&self.path(extension)))
     }
 
     fn path(&self, extension: &str) -> PathBuf {
@@ -273,6 +304,10 @@ impl Storage {
             .map_err(|_| io::ErrorKind::InvalidInput)?;
         durable_file::replace(&self.path(extension), &[&nonce[..], &sealed].concat())
     }
+}
+
+fn stamp_offset(index: u32) -> SeekFrom {
+    SeekFrom::Start(u64::from(index) * ChunkStamp::BYTES as u64)
 }
 
 /// Fails with `StorageFull` if the disk of `folder` is known to have less than `bytes` free.

@@ -11,51 +11,70 @@ use super::handle::Transfer;
 use super::relay::unexpected;
 use super::{TransferError, joined};
 use crate::core::transfer::{Fault, Upload};
+use crate::group::store::file_requests::ReceivedRequest;
+use crate::net::session::extension::ExtensionSession;
 
 impl Transfer {
     pub(super) async fn upload(self: &Arc<Self>) -> Result<(), Fault> {
-        let _slot = self.slot().await?;
-        let (mut session, stored) = self.open_upload().await?;
+        let _slot = self.slot(self.origin()).await?;
+        let (session, stored) = self.open_upload().await?;
         self.erase_deleted().await?;
-        let mut upload = Upload::new(self.offer.access.layout().chunks(), stored)?;
-        self.advance(|live| live.uploaded = stored);
+        self.send_chunks(session, stored, None).await
+    }
+
+    /// Sends the chunks that follow the relay's `stored` ones, for the first time or on a `request`.
+    pub(super) async fn send_chunks(
+        self: &Arc<Self>,
+        mut session: ExtensionSession,
+        stored: u32,
+        request: Option<&ReceivedRequest>,
+    ) -> Result<(), Fault> {
+        let first = request.map_or(0, |request| request.first_chunk);
+        let chunks = self.offer.access.layout().chunks().saturating_sub(first);
+        let mut upload = Upload::new(chunks, stored)?;
+        if request.is_none() {
+            self.advance(|live| live.uploaded = stored);
+        }
         // The next chunk is sealed in the spare buffer while this one is sent.
         let (mut sealing, mut spare) = (None, Vec::new());
         while !upload.is_done() {
             let sealed = OptionFuture::from(sealing.map(joined)).await.transpose()?;
             sealing = upload.next_chunk().map(|index| {
                 let buffer = std::mem::take(&mut spare);
-                self.spawn(move |transfer| transfer.payload(index, buffer))
+                self.spawn(move |transfer| transfer.payload(first, index, buffer))
             });
-            if let Some((request, payload)) = sealed {
-                let on_response = |response| self.handle_response(&mut upload, response);
-                session
-                    .send_payload(&request, &payload, on_response)
-                    .await?;
+            let mut on_response = |response| {
+                let Response::Stored { chunks } = response else {
+                    return Err(unexpected(response));
+                };
+                upload.handle_stored(chunks)?;
+                if request.is_none() {
+                    self.set_wait(None);
+                    self.advance(|live| live.uploaded = chunks);
+                }
+                Ok(())
+            };
+            if let Some((put, payload)) = sealed {
+                if let Some(request) = request {
+                    self.check_may_serve(request).await?;
+                }
+                session.send_payload(&put, &payload, on_response).await?;
                 spare = payload;
             } else if sealing.is_none() {
-                self.handle_response(&mut upload, session.response().await?)?;
+                on_response(session.response().await?)?;
             }
         }
         Ok(())
     }
 
-    fn handle_response(&self, upload: &mut Upload, response: Response) -> Result<(), Fault> {
-        let Response::Stored { chunks } = response else {
-            return Err(unexpected(response));
-        };
-        upload.handle_stored(chunks)?;
-        self.set_wait(None);
-        self.advance(|live| live.uploaded = chunks);
-        Ok(())
-    }
-
+    /// Prepares chunk `index` of an upload that begins with the transfer's chunk `first`.
     fn payload(
         &self,
+        first: u32,
         index: u32,
         mut buffer: Vec<u8>,
     ) -> Result<(Request, Vec<u8>), TransferError> {
-        self.read_verified(index, &mut buffer)?;
+        self.read_verified(first + index, &mut buffer)?;
         let key = PayloadKey::seal(&mut buffer, &mut OsRng)?;
         Ok((Request::PutChunk { index, key }, buffer))
     }

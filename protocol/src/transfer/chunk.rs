@@ -136,6 +136,64 @@ impl TransferAccess {
         Ok((listing, content))
     }
 
+    /// Recreates a chunk that the sender has sealed, from its stamp, the encoded `listing` and the
+    /// files. `read` is as for [`ChunkSealer::seal`].
+    ///
+    /// # Errors
+    ///
+    /// Fails if `read` fails, or its bytes aren't those that the sender signed. `chunk` is then
+    /// empty: other bytes under the same key and nonce would reveal both versions.
+    pub fn rebuild<E: From<ChunkError>>(
+        &self,
+        index: u32,
+        stamp: &ChunkStamp,
+        listing: &[u8],
+        chunk: &mut Vec<u8>,
+        read: impl FnOnce(u64, &mut [u8]) -> Result<(), E>,
+    ) -> Result<(), E> {
+        let mut unverified = core::mem::take(chunk);
+        let (salt, signature) = stamp.0.split_first_chunk().ok_or(ChunkError)?;
+        self.encrypt(index, salt, listing, &mut unverified, read)?;
+        let end = unverified.last_chunk_mut::<SIGNATURE_BYTES>();
+        end.ok_or(ChunkError)?.copy_from_slice(signature);
+        self.verify(index, &unverified)?;
+        *chunk = unverified;
+        Ok(())
+    }
+
+    /// Fills all of `chunk` but its signature.
+    fn encrypt<E: From<ChunkError>>(
+        &self,
+        index: u32,
+        salt: &[u8; CHUNK_SALT_BYTES],
+        whole_listing: &[u8],
+        chunk: &mut Vec<u8>,
+        read: impl FnOnce(u64, &mut [u8]) -> Result<(), E>,
+    ) -> Result<(), E> {
+        let parts = self.parts(index);
+        chunk.resize(self.layout().chunk_bytes(index).ok_or(ChunkError)?, 0);
+        let (signed, _) = chunk
+            .split_last_chunk_mut::<SIGNATURE_BYTES>()
+            .ok_or(ChunkError)?;
+        let (start, rest) = signed.split_first_chunk_mut().ok_or(ChunkError)?;
+        let (plain, tag) = rest.split_last_chunk_mut::<TAG_BYTES>().ok_or(ChunkError)?;
+
+        let (listing, content) = split_parts(plain, &parts).ok_or(ChunkError)?;
+        let skipped = usize::try_from(parts.listing.start).map_err(|_| ChunkError)?;
+        let source = whole_listing.get(skipped..).ok_or(ChunkError)?;
+        listing.copy_from_slice(source.get(..listing.len()).ok_or(ChunkError)?);
+        read(parts.content.start, content)?;
+        let used = listing.len().saturating_add(content.len());
+        plain.get_mut(used..).unwrap_or_default().fill(0);
+
+        *start = *salt;
+        let computed_tag = self.cipher(salt).and_then(|cipher| {
+            cipher.seal_in_place_separate_tag(zero_nonce(), self.associated_data(index), plain)
+        });
+        tag.copy_from_slice(computed_tag.map_err(ChunkError::from)?.as_ref());
+        Ok(())
+    }
+
     fn cipher(&self, salt: &[u8; CHUNK_SALT_BYTES]) -> Result<LessSafeKey, Unspecified> {
         let key = Zeroizing::new(derive(self.key.as_bytes(), &[label::CHUNK_KEY, salt]));
         UnboundKey::new(&CHACHA20_POLY1305, key.as_slice()).map(LessSafeKey::new)
@@ -177,6 +235,12 @@ impl ChunkSealer {
         &self.access
     }
 
+    /// Returns the encoded listing.
+    #[must_use]
+    pub fn listing(&self) -> &[u8] {
+        &self.listing
+    }
+
     /// Encrypts and signs chunk number `index`, overwriting the buffer `chunk`. The callback
     /// `read(offset, buffer)` must fill its buffer from the concatenated file contents.
     ///
@@ -190,27 +254,34 @@ impl ChunkSealer {
         rng: &mut (impl RngCore + CryptoRng),
         read: impl FnOnce(u64, &mut [u8]) -> Result<(), E>,
     ) -> Result<(), E> {
-        let (access, parts) = (&self.access, self.access.parts(index));
-        chunk.resize(access.layout().chunk_bytes(index).ok_or(ChunkError)?, 0);
+        let mut salt = [0; CHUNK_SALT_BYTES];
+        rng.fill_bytes(&mut salt);
+        self.access
+            .encrypt(index, &salt, &self.listing, chunk, read)?;
         let (signed, signature) = chunk.split_last_chunk_mut().ok_or(ChunkError)?;
-        let (salt, rest) = signed.split_first_chunk_mut().ok_or(ChunkError)?;
-        let (plain, tag) = rest.split_last_chunk_mut::<TAG_BYTES>().ok_or(ChunkError)?;
-
-        let (listing, content) = split_parts(plain, &parts).ok_or(ChunkError)?;
-        let skipped = usize::try_from(parts.listing.start).map_err(|_| ChunkError)?;
-        let source = self.listing.get(skipped..).ok_or(ChunkError)?;
-        listing.copy_from_slice(source.get(..listing.len()).ok_or(ChunkError)?);
-        read(parts.content.start, content)?;
-        let used = listing.len().saturating_add(content.len());
-        plain.get_mut(used..).unwrap_or_default().fill(0);
-
-        rng.fill_bytes(salt);
-        let computed_tag = access.cipher(salt).and_then(|cipher| {
-            cipher.seal_in_place_separate_tag(zero_nonce(), access.associated_data(index), plain)
-        });
-        tag.copy_from_slice(computed_tag.map_err(ChunkError::from)?.as_ref());
-        *signature = self.signer.sign(&access.signature_input(index, signed));
+        *signature = self
+            .signer
+            .sign(&self.access.signature_input(index, signed));
         Ok(())
+    }
+}
+
+/// A chunk's salt, followed by its signature. [`TransferAccess::rebuild`] needs both.
+#[derive(Clone, Copy)]
+pub struct ChunkStamp([u8; ChunkStamp::BYTES]);
+
+opaque_bytes!(ChunkStamp, ChunkStamp::BYTES);
+
+impl ChunkStamp {
+    /// The size of a stamp.
+    pub const BYTES: usize = CHUNK_SALT_BYTES + SIGNATURE_BYTES;
+
+    /// Copies the stamp out of a chunk, which may have been opened. `None` if that is too short.
+    #[must_use]
+    pub fn of(chunk: &[u8]) -> Option<Self> {
+        let (salt, rest) = chunk.split_at_checked(CHUNK_SALT_BYTES)?;
+        let signature = rest.last_chunk::<SIGNATURE_BYTES>()?;
+        [salt, signature].concat().try_into().ok().map(Self)
     }
 }
 

@@ -1,7 +1,8 @@
 //! The id and the secrets of a transfer.
 
+use super::TransferAccess;
 use crate::access::{TokenHash, derive};
-use crate::key::{NoisePublic, NoiseSecret, SigningSecret};
+use crate::key::{NoisePublic, NoiseSecret, SigningPublic, SigningSecret};
 use crate::label;
 use crate::limit::{HASH_BYTES, KEY_BYTES};
 use crate::secret::secret_bytes;
@@ -53,6 +54,26 @@ impl UploadSecret {
 pub struct ContentKey([u8; KEY_BYTES]);
 
 secret_bytes!(ContentKey);
+
+/// Proves that the member that requests a transfer holds its offer.
+#[derive(Clone)]
+pub struct OfferProof([u8; KEY_BYTES]);
+
+secret_bytes!(OfferProof);
+
+impl OfferProof {
+    /// Derives the proof for `requester` and the new `upload`. It is useless for any other.
+    #[must_use]
+    pub fn new(access: &TransferAccess, requester: &SigningPublic, upload: &TransferId) -> Self {
+        let input = [
+            label::OFFER_PROOF,
+            access.id.as_bytes(),
+            requester.as_bytes(),
+            upload.as_bytes(),
+        ];
+        Self(derive(&access.key.0, &input))
+    }
+}
 
 /// Lets one recipient tell the relay that it no longer needs a transfer.
 ///

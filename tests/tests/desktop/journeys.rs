@@ -9,6 +9,7 @@ mod clipboard;
 mod computer;
 mod conversation;
 mod files;
+mod files_from_members;
 mod first_start;
 mod history;
 mod input;

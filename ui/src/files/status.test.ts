@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { TransferView } from "../bindings/TransferView";
 import { fileMessage, item, kept } from "../samples/files";
 import { group } from "../samples/view";
-import { actionsOf, sentenceOf, withExpiry } from "./status";
+import { actionsOf, sentenceOf } from "./status";
 
 function message(transfer: Partial<TransferView>, own = false) {
   return fileMessage(group("a", "A", []), 1, 0, { items: [item("a.bin", 1_000_000_000)], own, transfer });
@@ -33,20 +33,15 @@ describe("the actions of a transfer", () => {
     [{ state: "paused" }, ["resume", "cancel"]],
     [kept, ["save", "saveAs"]],
     [{ ...kept, saved: ["/a/b"] }, ["show", "saveAs"]],
-    [{ state: "done", saved: ["/a/b"] }, ["show"]],
+    [{ state: "done", saved: ["/a/b"] }, ["show", "download", "saveAs"]],
     [failed("damaged"), ["retry", "cancel"]],
-    [failed("expired"), []],
-    [{ ...failed("released"), saved: ["/a/b"] }, ["show"]],
+    [failed("cancelled"), []],
+    [failed("expired"), ["download", "saveAs"]],
+    [{ ...failed("released"), saved: ["/a/b"] }, ["show", "download", "saveAs"]],
     [{ state: "failed", failure: { code: "file-not-saved", args: {} } }, ["retry", "saveAs", "cancel"]],
   ])("in %j are %j", (transfer, actions) => {
     const made = message(transfer);
     expect(actionsOf(made, made.transfer)).toEqual(actions);
-  });
-
-  it("end when an offer expires, unless the files are here", () => {
-    const [offered, here] = [message({}), message(kept)];
-    expect(actionsOf(offered, withExpiry(offered.transfer, true))).toEqual([]);
-    expect(withExpiry(here.transfer, true)).toEqual(here.transfer);
   });
 });
 
@@ -59,7 +54,7 @@ describe("Open", () => {
     [kept, true],
     [{ state: "waiting", wait: "phone" }, true],
     [{ state: "done", saved: ["/a/b"] }, true],
-    [{ state: "done" }, false],
+    [{ state: "done" }, true],
     [{ state: "downloading" }, false],
     [failed("expired"), false],
   ])("comes first in %j: %j", (transfer, isOffered) => {
@@ -91,6 +86,14 @@ describe("the sentence of a transfer", () => {
   it("names the folder on any system", () => {
     expect(sentence({ state: "done", saved: ["/home/anna/Downloads/a.bin"] })).toBe("Saved in Downloads");
     expect(sentence({ state: "done", saved: ["C:\\Users\\Anna\\Desktop\\a.bin"] })).toBe("Saved in Desktop");
+  });
+
+  it("says where files come from that the relay no longer has", () => {
+    const offered = message({});
+    expect(sentenceOf(offered, offered.transfer, true)?.text).toBe("Downloads from another device");
+    const failure = { code: "file-unavailable", args: { kind: "awaitedMember", name: "Laptop" } } as const;
+    expect(sentence({ state: "waiting", wait: "sender", failure })).toBe("Waiting for Laptop");
+    expect(sentence(failed("released"))).toBe("No device has this file any more");
   });
 
   it("says who cancelled", () => {

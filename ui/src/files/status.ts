@@ -27,7 +27,14 @@ const waitKeys: Record<TransferWait, string> = {
 };
 
 /** The kinds of failure that only sending the files again can fix. */
-const FINAL = ["expired", "cancelled", "released", "removed", "changed"];
+const FINAL = ["cancelled", "changed"];
+
+/** The kinds of failure after which the files can come only from a member that still has them. */
+const GONE = ["expired", "released", "removed"];
+
+function hasFailedAs(kinds: string[], { state, failure }: TransferView): boolean {
+  return state === "failed" && kinds.includes(String(failure?.args["kind"]));
+}
 
 export function isRunning({ state }: TransferView): boolean {
   return state in runningKeys;
@@ -38,16 +45,9 @@ export function isUnfinished(transfer: TransferView): boolean {
   return isRunning(transfer) || transfer.state === "waiting" || transfer.state === "paused";
 }
 
-/** An offer that nobody asked for expires without an event, so the clock decides. */
-export function withExpiry(transfer: TransferView, isExpired: boolean): TransferView {
-  if (!isExpired || transfer.state !== "offered") return transfer;
-  return { ...transfer, state: "failed", failure: { code: "file-unavailable", args: { kind: "expired" } } };
-}
-
 /** Whether the files are on this computer, or can still get here. */
-export function isObtainable({ state, isReadable, saved, failure }: TransferView): boolean {
-  if (isReadable || saved.length > 0) return true;
-  return state !== "done" && (state !== "failed" || !FINAL.includes(String(failure?.args["kind"])));
+export function isObtainable(transfer: TransferView): boolean {
+  return transfer.isReadable || transfer.saved.length > 0 || !hasFailedAs([...FINAL, ...GONE], transfer);
 }
 
 /** What can be done now. `isViewed`: whether its image is in the viewer, which a click opens first. */
@@ -67,16 +67,22 @@ function transferActions(message: FileMessage, transfer: TransferView): Action[]
   // Only the phone decides when its part arrives.
   if (transfer.wait === "phone") return ["cancel"];
   if (isUnfinished(transfer)) return [state === "paused" ? "resume" : "pause", "cancel"];
-  // An image goes into the profile, where the viewer reads it. Anything else is wanted as a file.
-  if (state === "offered") return [...shown, message.thumbnail === null ? "download" : "fetch", "saveAs"];
   if (failure?.code === "file-not-saved") return ["retry", "saveAs", "cancel"];
-  if (state === "failed" && !FINAL.includes(String(failure?.args["kind"]))) return ["retry", "cancel"];
-  if (!isReadable) return shown;
+  if (state === "failed" && !hasFailedAs([...FINAL, ...GONE], transfer)) return ["retry", "cancel"];
+  if (!isReadable) {
+    if (hasFailedAs(FINAL, transfer) || message.delivery?.reason === "upload") return shown;
+    // An image goes into the profile, where the viewer reads it. Anything else is wanted as a file.
+    return [...shown, message.thumbnail === null ? "download" : "fetch", "saveAs"];
+  }
   return saved.length > 0 || isWrittenHere(message) ? [...shown, "saveAs"] : ["save", "saveAs"];
 }
 
-export function sentenceOf(message: FileMessage, transfer: TransferView): Sentence | null {
-  const until = (): string => t("transfer-until", { when: formatShort(message.expiresAtMs) });
+export function sentenceOf(message: FileMessage, transfer: TransferView, isExpired = false): Sentence | null {
+  // A passed-on offer's files have usually left the relay, whatever its expiry says.
+  const until = (): string =>
+    isExpired || message.passedOnBy !== null
+      ? t("transfer-from-members")
+      : t("transfer-until", { when: formatShort(message.expiresAtMs) });
   switch (transfer.state) {
     case "offered":
       return { text: until(), detail: null };

@@ -2,7 +2,7 @@
 <script lang="ts">
   import type { MessageView } from "../bindings/MessageView";
   import { plainText } from "../content";
-  import { failureAction, recipientStage, recipientSummary, rejectionActions, stateOrder } from "../delivery";
+  import { deliveryOf, failureAction, recipientStage, recipientSummary, rejectionActions, stateOrder } from "../delivery";
   import { isFileMessage } from "../files/offer";
   import { cleanName } from "../names";
   import { formatDate, formatList, formatMoment, formatShort, t } from "../text";
@@ -19,7 +19,7 @@
   const { group, message, onclose }: Props = $props();
 
   const text = $derived(plainText(message));
-  const delivery = $derived(message.delivery);
+  const delivery = $derived(deliveryOf(message));
   const recipients = $derived(
     [...(delivery?.recipients ?? [])].sort((one, other) => stateOrder.indexOf(recipientStage(one)) - stateOrder.indexOf(recipientStage(other))),
   );
@@ -40,7 +40,7 @@
         {@const atMs = recipient.readAtMs ?? recipient.deliveredAtMs}
         <li class={stage} class:rejected={recipient.rejection !== null} data-state={stage}>
           <bdi>{cleanName(recipient.name)}</bdi>
-          <span><Icon name={recipient.rejection === null ? stage : "waiting"} size="small" />{recipientSummary(recipient)}{#if atMs !== null}&nbsp;· {formatShort(atMs)}{/if}</span>
+          <span><Icon name={recipient.rejection === null ? stage : "waiting"} size="small" />{recipientSummary(recipient, isFileMessage(message))}{#if atMs !== null}&nbsp;· {formatShort(atMs)}{/if}</span>
         </li>
       {/each}
     </ul>

@@ -8,12 +8,13 @@
 
   interface Props {
     delivery: DeliveryView;
+    hasFiles: boolean;
     onclick: () => void;
   }
-  const { delivery, onclick }: Props = $props();
+  const { delivery, hasFiles, onclick }: Props = $props();
 
   const stage = $derived(deliveryStage(delivery));
-  const summary = $derived(deliverySummary(delivery));
+  const summary = $derived(deliverySummary(delivery, hasFiles));
   const isRejected = $derived(stage !== "failed" && delivery.recipients.some(({ rejection }) => rejection !== null));
 </script>
 

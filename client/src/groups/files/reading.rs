@@ -11,8 +11,8 @@ use crate::groups::Groups;
 use crate::groups::membership::page_rows;
 use crate::timeline::Content;
 use crate::view::{
-    EntryPage, FileEntry, FilePiece, MessagePage, PIECE_BYTES_MAX, ReadEntries, ReadFile,
-    ReadMessages,
+    EntryPage, FileDownload, FileEntry, FilePiece, MessagePage, PIECE_BYTES_MAX, ReadDownloads,
+    ReadEntries, ReadFile, ReadMessages,
 };
 
 impl Groups {
@@ -32,6 +32,27 @@ impl Groups {
         let more = messages.len() > limit;
         messages.truncate(limit);
         Ok(MessagePage { messages, more })
+    }
+
+    pub(crate) async fn file_downloads(
+        &self,
+        mut args: ReadDownloads,
+    ) -> Result<Vec<FileDownload>, Error> {
+        let (engine, mut found) = (self.engine(&args.group)?, Vec::new());
+        args.positions.truncate(PAGE_ROWS_MAX);
+        if !args.positions.is_empty() {
+            for (position, details) in engine.details(args.positions).await? {
+                for (member, at_ms) in details.downloads {
+                    let member = member.as_str().to_owned();
+                    found.push(FileDownload {
+                        position,
+                        member,
+                        at_ms,
+                    });
+                }
+            }
+        }
+        Ok(found)
     }
 
     pub(crate) async fn file_entries(&self, args: ReadEntries) -> Result<EntryPage, Error> {

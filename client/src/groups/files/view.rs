@@ -121,8 +121,11 @@ pub(crate) fn transfer_view(status: Status) -> TransferView {
         }
         State::Waiting(cause) => {
             wait = Some(wait_view(cause));
-            // The released `TransferWait` enum has no variant for this cause, so report it here.
-            failure = (cause == Wait::RelayStorage).then(Error::relay_storage);
+            // The released `TransferWait` enum has no variant for these causes, so report them here.
+            failure = match &status.awaited_member {
+                Some(name) => Some(Error::awaited_member(name.as_str())),
+                None => (cause == Wait::RelayStorage).then(Error::relay_storage),
+            };
             TransferState::Waiting
         }
         _ => TransferState::Waiting,

@@ -145,6 +145,9 @@ impl Device {
             BodyKind::Receipt(message) if self.roster.is_some() => {
                 self.receive_receipt(&opened.author, message, now_ms, lookup);
             }
+            BodyKind::FileNotice(notice) if self.roster.is_some() => {
+                self.receive_file_notice(&opened, notice, now_ms);
+            }
             _ => return self.receive_content(at, opened, &body, now_ms, lookup),
         }
         acknowledge(at, &mut self.step);

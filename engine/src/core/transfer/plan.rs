@@ -21,6 +21,8 @@ pub struct Plan {
     pub wants_save: bool,
     /// The files have been saved at least once.
     pub is_saved: bool,
+    /// The chunks can be rebuilt from the files of the last save.
+    pub has_saved_files: bool,
     /// This recipient no longer needs the relay's chunks, and has finished [`Task::Release`].
     pub is_released: bool,
     /// The user has paused the transfer.
@@ -130,7 +132,7 @@ impl Plan {
     /// Whether the contents can be read without the relay.
     #[must_use]
     pub const fn is_readable(&self, held: Holdings) -> bool {
-        self.has_source || held.is_kept()
+        self.has_source || self.has_saved_files || held.is_kept()
     }
 
     /// Whether the transfer comes from this device's phone, and chunks are still missing.
@@ -156,7 +158,7 @@ impl Plan {
         has_arrived || self.failure.is_some_and(Failure::is_final)
     }
 
-    const fn is_withdrawn(&self) -> bool {
+    pub(crate) const fn is_withdrawn(&self) -> bool {
         matches!(
             self.upload,
             UploadState::Withdrawing | UploadState::Withdrawn
@@ -205,9 +207,9 @@ impl Plan {
         (self.wants_copy, self.is_from_phone, self.is_paused) = (false, false, false);
     }
 
-    /// Records that the source files or the local copy are unreadable, so a save uses the relay.
+    /// Records that this device's files or its copy are unreadable, so a save uses the relay.
     pub const fn handle_unreadable(&mut self) {
-        (self.has_source, self.is_from_phone) = (false, false);
+        (self.has_source, self.has_saved_files, self.is_from_phone) = (false, false, false);
     }
 
     /// Pauses the current upload, download or save, if there is one.
@@ -250,7 +252,7 @@ impl Plan {
         }
     }
 
-    const fn is_receiving(&self, held: Holdings) -> bool {
+    pub(crate) const fn is_receiving(&self, held: Holdings) -> bool {
         self.wants_save || (self.wants_copy && !self.is_readable(held))
     }
 }

@@ -20,6 +20,8 @@ pub enum Fault {
     DiskFull,
     /// A failure that an automatic retry can't fix.
     Failed(Failure),
+    /// Another device has yet to upload the next chunk.
+    Stalled,
 }
 
 impl From<Failure> for Fault {
@@ -78,6 +80,7 @@ impl Retries {
 const fn cause(fault: Fault) -> Result<Wait, Failure> {
     match fault {
         Fault::Connection => Ok(Wait::Relay),
+        Fault::Stalled => Ok(Wait::Sender),
         Fault::DiskFull => Ok(Wait::DiskFull),
         Fault::Failed(failure) => Err(failure),
         Fault::Rejected(rejection) => match rejection {

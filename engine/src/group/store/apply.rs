@@ -8,8 +8,8 @@ use sealpost_protocol::message_id::MessageId;
 
 use super::file_timers::kept_seconds;
 use super::{
-    Store, actions, audience, erasure, issues, membership, passed_on, receipts, roster, search,
-    wipe,
+    Store, actions, audience, erasure, file_notices, issues, membership, passed_on, receipts,
+    roster, search, wipe,
 };
 use crate::core::conversation::ConversationEvent;
 use crate::core::edit;
@@ -205,6 +205,10 @@ fn write(
         Change::HistoryNoticeSent(body) => receipts::count_action(transaction, body, None),
         Change::MissedActionQueued(member, counter) => {
             audience::mark_queued(transaction, member, *counter)
+        }
+        Change::FileNoticeSent(notice) => file_notices::store_sent(transaction, notice, applied),
+        Change::FileNoticeReceived(notice) => {
+            file_notices::store_received(transaction, notice, now_ms, applied)
         }
         Change::GroupWiped => wipe::wipe(transaction),
         Change::IdentityReplaced(_) => match identity {

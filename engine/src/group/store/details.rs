@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use rusqlite::params;
-use sealpost_protocol::body::Body;
+use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::conversation::MessageRef;
+use sealpost_protocol::key::MemberId;
 
 use super::Store;
 use super::history::{COLUMNS, member, read_message};
@@ -28,7 +29,9 @@ impl Store {
             else {
                 continue;
             };
-            let attributes = Body::decode(&body).attributes;
+            let Body {
+                attributes, kind, ..
+            } = Body::decode(&body);
             let details = Details {
                 is_reply: attributes.reply_to.is_some(),
                 quoted: attributes
@@ -43,6 +46,10 @@ impl Store {
                     self.receipts(position)?
                 } else {
                     Vec::new()
+                },
+                downloads: match kind {
+                    BodyKind::Files(_) if own => self.downloads(position)?,
+                    _ => Vec::new(),
                 },
             };
             found.insert(position, details);
@@ -87,6 +94,15 @@ impl Store {
                 delivered_at_ms: number(delivered)?,
                 read_at_ms: read.map(number).transpose()?,
             })
+        })
+    }
+
+    fn downloads(&self, position: u64) -> Result<Vec<(MemberId, u64)>, StorageFault> {
+        let sql = "SELECT member, downloaded_ms FROM delivery
+                   WHERE position = ?1 AND downloaded_ms IS NOT NULL ORDER BY place";
+        self.connection.all(sql, [integer(position)], |row| {
+            let (id, at_ms) = row.try_into().map_err(fault)?;
+            Ok((member(id)?, number(at_ms)?))
         })
     }
 

@@ -41,6 +41,8 @@ pub(crate) struct OfferRow {
     pub(crate) is_passed_on: bool,
     /// Whether it has replaced a passed-on message that offered other files.
     pub(crate) replaces_offer: bool,
+    /// Whether its author has cancelled the transfer.
+    pub(crate) is_cancelled: bool,
 }
 
 /// Schedules a transfer cleanup after the author's `message` replaced the body `passed_on` at
@@ -73,10 +75,10 @@ impl Store {
         let messages = self.unexpired()?;
         let sql = format!(
             "SELECT position, own, author, app_id, stored_at_ms, passed_on_by IS NOT NULL,
-                 replaces_offer, 0, expires_at_ms IS NOT NULL
+                 replaces_offer, 0, expires_at_ms IS NOT NULL, is_cancelled
              FROM {messages} WHERE {IS_OFFER} AND position >= ?1 AND app_id IS NOT NULL
              UNION ALL
-             SELECT position, own, member, app_id, stored_at_ms, 0, 0, 1, 0
+             SELECT position, own, member, app_id, stored_at_ms, 0, 0, 1, 0, 0
              FROM history_offer WHERE position >= ?1
              ORDER BY position LIMIT ?2"
         );
@@ -154,5 +156,6 @@ fn read_row(row: &Row<'_>) -> Result<OfferRow, StorageFault> {
         replaces_offer: row.get(6).map_err(fault)?,
         is_history: row.get(7).map_err(fault)?,
         has_timer: row.get(8).map_err(fault)?,
+        is_cancelled: row.get(9).map_err(fault)?,
     })
 }

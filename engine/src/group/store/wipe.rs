@@ -32,6 +32,8 @@ pub(super) fn wipe(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
          DELETE FROM missed_action;
          DELETE FROM early_action;
          DELETE FROM history_offer;
+         DELETE FROM sent_file_request;
+         DELETE FROM received_file_request;
          UPDATE device SET lifetime_s = NULL, timer_version = 0, history_from = NULL;
          DELETE FROM sent;
          DELETE FROM pending_join;

@@ -2,6 +2,7 @@
 
 mod deletion;
 mod fairness;
+mod from_members;
 mod passed_on;
 mod removal;
 mod timers;
@@ -349,7 +350,7 @@ async fn a_private_relay_takes_the_files_of_a_member_without_the_token() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_transfer_that_the_relay_no_longer_has_expires_and_leaves_nothing() {
+async fn an_expired_transfer_that_no_member_has_fails_and_leaves_nothing() {
     let mut relay = TestRelay::start().await;
     let (clock, mut home) = (
         Arc::new(SteppedClock::new(SystemClock.now_ms())),
@@ -361,7 +362,11 @@ async fn a_transfer_that_the_relay_no_longer_has_expires_and_leaves_nothing() {
         Member::start(home, &relay).await,
     );
     pair(&a.device, &b.device).await;
-    a.upload(b"hello").await;
+    a.transfers
+        .remove_copy(a.upload(b"hello").await)
+        .await
+        .unwrap();
+    a.serve().await;
     let position = b.arrival(1).await;
     relay.stop().await;
     fs::remove_dir_all(relay_folder(&relay)).unwrap();
@@ -418,7 +423,7 @@ async fn files_without_a_message_are_removed_at_the_next_start() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_saved_transfer_stays_done_when_the_relay_no_longer_has_it_for_a_second_save() {
+async fn a_second_save_reads_the_first_and_is_refused_if_that_is_gone_and_nobody_can_be_asked() {
     let relay = TestRelay::start().await;
     let ((a, b), bytes) = (two(&relay).await, content(2));
     a.upload(&bytes).await;
@@ -431,9 +436,18 @@ async fn a_saved_transfer_stays_done_when_the_relay_no_longer_has_it_for_a_secon
         name: None,
         replace: false,
     };
+    b.transfers
+        .save(position, destination.clone())
+        .await
+        .unwrap();
+    b.until(position, State::Done).await;
+    assert!(fs::read(b.path("again/secret plan.bin")).unwrap() == bytes);
+
+    fs::remove_dir_all(b.path("again")).unwrap();
+    b.remove(&a).await;
     let again = b.transfers.save(position, destination).await;
     assert_eq!(again, Err(Failure::Released.into()));
-    b.assert_saved(position, &bytes).await;
+    b.until(position, State::Done).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

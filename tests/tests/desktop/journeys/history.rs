@@ -7,7 +7,7 @@ use serde_json::json;
 use super::computer::Computer;
 
 /// Opens the page for adding a computer to the open group, and returns its invitation.
-async fn invite(host: &mut Computer, group: &str) -> anyhow::Result<String> {
+pub(super) async fn invite(host: &mut Computer, group: &str) -> anyhow::Result<String> {
     host.click("pair-device").await?;
     host.click("tab-computer").await?;
     let link = host.until_group(group, "/pairing/link").await?;

@@ -4,6 +4,7 @@
   import type { MessageView } from "../../bindings";
   import { clock } from "../../clock.svelte";
   import type { MessageActions } from "../../conversation/actions.svelte";
+  import { deliveryOf } from "../../delivery";
   import { cleanName } from "../../names";
   import { formatMoment, formatTime, isoTime, t } from "../../text";
   import DeliveryState from "../DeliveryState.svelte";
@@ -21,7 +22,7 @@
   const isOwn = $derived(isWrittenHere(message));
   const isLate = $derived(!message.own && Math.abs(message.storedAtMs - message.sentAtMs) > LATE_MS);
   // A phone's message has arrived here. Its way on to other computers matters only if there are any.
-  const delivery = $derived(isOwn || message.delivery?.state !== "kept" ? message.delivery : null);
+  const delivery = $derived(isOwn || message.delivery?.state !== "kept" ? deliveryOf(message) : null);
   // Written anew when the computer comes into another time zone.
   const times = $derived.by(() => {
     void clock.zone;
@@ -50,7 +51,7 @@
     </span>
   {/if}
   {#if delivery}
-    <DeliveryState {delivery} onclick={() => (actions.dialog = { kind: "details", id: message.id })} />
+    <DeliveryState {delivery} hasFiles={message.kind === "files"} onclick={() => (actions.dialog = { kind: "details", id: message.id })} />
   {/if}
 </footer>
 

@@ -14,7 +14,6 @@
     isRunning,
     isUnfinished,
     sentenceOf,
-    withExpiry,
   } from "../../files/status";
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
@@ -47,14 +46,14 @@
 
   const at = $derived({ group, position: message.position });
   const isExpired = $derived(clock.nowMs >= message.expiresAtMs);
-  const transfer = $derived(withExpiry(desk.files.statuses.of(group, message), isExpired));
+  const transfer = $derived(desk.files.statuses.of(group, message));
   const phase = $derived(transfer.state);
   const item = $derived(onlyItem(message));
   const name = $derived(offerTitle(message));
   const actions = $derived(actionsOf(message, transfer, isViewed));
   const hasIcons = $derived(isUnfinished(transfer) || (isCompact && phase !== "failed"));
   const isQuiet = $derived(isCompact && isRunning(transfer) && message.bytes <= QUICK_BYTES);
-  const sentence = $derived(isQuiet ? null : sentenceOf(message, transfer));
+  const sentence = $derived(isQuiet ? null : sentenceOf(message, transfer, isExpired));
 
   // A new state replaces the button that led to it; the focus stays in the card.
   $effect.pre(() => {
@@ -70,7 +69,8 @@
   });
 
   async function run(action: Action): Promise<void> {
-    if (action === "cancel" && message.own && transfer.savingTo === null) isCancelling = true;
+    const isSending = message.own && transfer.savingTo === null && (transfer.isReadable || transfer.wait === "phone");
+    if (action === "cancel" && isSending) isCancelling = true;
     else failure = await attempt(() => desk.files.saving.run(action, group, message));
   }
 </script>

@@ -1,0 +1,66 @@
+//! Queues file notices for other members.
+
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use sealpost_protocol::conversation::{FileNotice, FileNoticeKind};
+use sealpost_protocol::key::MemberId;
+use tokio::time::{sleep, timeout};
+
+use super::handle::Transfer;
+use super::{Group, TransferError};
+use crate::core::status::Connection;
+use crate::net::timing::LAST_REQUEST_GRACE;
+
+const POLL_INTERVAL: Duration = Duration::from_millis(2);
+
+impl Group {
+    /// Records a notice durably, and queues it for `member`.
+    pub(super) async fn notify(
+        &self,
+        member: MemberId,
+        notice: FileNotice,
+    ) -> Result<(), TransferError> {
+        self.has_sent_notices.store(true, Ordering::Relaxed);
+        let actor = self.engine.actor();
+        let queued =
+            actor.call(move |device, now_ms, _| device.handle_file_notice(member, notice, now_ms));
+        Ok(queued.await?)
+    }
+
+    /// Gives the queued notices a moment to leave, because a single command ends with its download.
+    pub(super) async fn flush_notices(&self) {
+        let is_connected = self.engine.actor().view().connection == Connection::Connected;
+        if is_connected && self.has_sent_notices.load(Ordering::Relaxed) {
+            let flushed = async {
+                while self
+                    .engine
+                    .outbox_copies()
+                    .await
+                    .is_ok_and(|copies| copies > 0)
+                {
+                    sleep(POLL_INTERVAL).await;
+                }
+            };
+            let _ = timeout(LAST_REQUEST_GRACE, flushed).await;
+        }
+    }
+}
+
+impl Transfer {
+    /// Sends `member` a notice about this transfer. A history has no message that one could name.
+    pub(super) async fn notify(
+        &self,
+        member: &MemberId,
+        kind: FileNoticeKind,
+    ) -> Result<(), TransferError> {
+        match self.message {
+            Some(offer) => {
+                self.group
+                    .notify(member.clone(), FileNotice::new(offer, kind))
+                    .await
+            }
+            None => Ok(()),
+        }
+    }
+}

@@ -1,0 +1,117 @@
+//! Produces sealed chunks from ordinary files: the sender's source, or those that were saved. All
+//! I/O in this module is blocking.
+//!
+//! A device records each chunk's salt and signature when it first seals or saves it. With those, the
+//! same bytes give the same chunk again, and other bytes fail the signature.
+
+use std::sync::Arc;
+
+use super::TransferError;
+use super::folder::SavedFiles;
+use super::handle::Transfer;
+use crate::core::transfer::{Failure, UploadState};
+use crate::os::mutex::lock;
+
+/// The files of the last save, ready to be read.
+pub(super) struct SavedCopy {
+    files: SavedFiles,
+    encoded_listing: Vec<u8>,
+}
+
+impl Transfer {
+    /// Reads a chunk from the source, or else from the saved files. It also tries files that were
+    /// missing before, because their drive may be back.
+    pub(super) fn read_from_files(
+        &self,
+        index: u32,
+        chunk: &mut Vec<u8>,
+    ) -> Result<(), TransferError> {
+        let Err(source_error) = self.read_from_source(index, chunk) else {
+            return Ok(());
+        };
+        self.read_from_saved(index, chunk)
+            .map_err(|saved_error| match self.plan().0 {
+                plan if plan.has_source => source_error,
+                plan if plan.has_saved_files => saved_error,
+                _ => TransferError::NotHere,
+            })
+    }
+
+    fn read_from_source(&self, index: u32, chunk: &mut Vec<u8>) -> Result<(), TransferError> {
+        let (sealing, plan) = (self.sealing()?, self.plan().0);
+        // Until the first upload is complete, a crash may have left a stamp half written.
+        let is_first_upload = plan.upload == UploadState::Pending;
+        if let Some(stamp) = self.storage.stamp(index).filter(|_| !is_first_upload) {
+            let read = |offset, content: &mut [u8]| Ok(sealing.source.read_at(offset, content)?);
+            let (access, listing) = (&self.offer.access, sealing.sealer.listing());
+            return access
+                .rebuild(index, &stamp, listing, chunk, read)
+                .map_err(as_changed);
+        }
+        if !plan.has_source {
+            return Err(TransferError::NotHere);
+        }
+        sealing.seal(index, chunk)?;
+        if !self.is_unverifiable(index) {
+            self.storage.set_stamp(index, chunk);
+        }
+        Ok(())
+    }
+
+    /// Whether a chunk was uploaded from the source without a stamp, as release 0.2 did. Nothing
+    /// then proves that the source still has the bytes that the other members got.
+    pub(super) fn is_unverifiable(&self, index: u32) -> bool {
+        let (plan, held) = self.plan();
+        let was_uploaded = (held.kept..self.live().uploaded).contains(&index);
+        was_uploaded && plan.upload != UploadState::Pending && self.storage.stamp(index).is_none()
+    }
+
+    fn read_from_saved(&self, index: u32, chunk: &mut Vec<u8>) -> Result<(), TransferError> {
+        let found = self.saved_copy().zip(self.storage.stamp(index));
+        let (copy, stamp) = found.ok_or(Failure::SourceMissing)?;
+        let read = |offset, content: &mut [u8]| {
+            let read = copy.files.read_at(offset, content);
+            read.map_err(|_| Failure::SourceMissing.into())
+        };
+        let (access, listing) = (&self.offer.access, &copy.encoded_listing);
+        access
+            .rebuild(index, &stamp, listing, chunk, read)
+            .map_err(as_changed)
+    }
+
+    fn saved_copy(&self) -> Option<Arc<SavedCopy>> {
+        let mut cached = lock(&self.saved_copy);
+        if cached.is_none() {
+            let files = SavedFiles::decode(&self.storage.saved_files().ok()??)?;
+            let encoded_listing = files.listing().encode();
+            *cached = Some(Arc::new(SavedCopy {
+                files,
+                encoded_listing,
+            }));
+        }
+        cached.clone()
+    }
+
+    /// Records where a save has put the files. The save succeeds even if that can't be stored.
+    pub(super) fn note_saved_files(&self, files: &SavedFiles) {
+        let is_stored = self.storage.set_saved_files(&files.encode()).is_ok();
+        *lock(&self.saved_copy) = None;
+        if let Some(record) = &mut self.live().record {
+            record.plan.has_saved_files = is_stored;
+        }
+    }
+
+    /// Frees the cached listings of the source and the saved files, which can be large.
+    pub(super) fn drop_readers(&self) {
+        *lock(&self.sealing) = None;
+        *lock(&self.saved_copy) = None;
+    }
+}
+
+/// A rebuilt chunk fails its signature if a file has changed.
+fn as_changed(error: TransferError) -> TransferError {
+    match error {
+        TransferError::Failed(Failure::Damaged) => Failure::SourceChanged.into(),
+        other => other,
+    }
+}

@@ -1,0 +1,172 @@
+//! Uploads a transfer again for a member that asks for it. `asking.rs` is that member's side.
+//!
+//! Serving changes nothing in the transfer, so it runs beside the transfer's own job.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use rand_core::{OsRng, RngCore as _};
+use sealpost_protocol::conversation::{FileAnswer, FileNotice, FileNoticeKind};
+use sealpost_protocol::extension::{Rejection, Request, Response};
+use sealpost_protocol::transfer::{Layout, OfferProof};
+use tokio::time::timeout;
+
+use super::handle::Transfer;
+use super::relay::unexpected;
+use super::slots::Origin;
+use super::{Group, TransferError, Transfers, blocking};
+use crate::core::catch_up::InboxState;
+use crate::core::transfer::{Failure, Fault, Next, Retries, Task, UploadState};
+use crate::group::store::file_requests::ReceivedRequest;
+use crate::net::session::extension::ExtensionSession;
+
+impl Transfers {
+    /// Spawns a task for each new request. The caller holds the lock `refreshing`.
+    pub(super) async fn serve_requests(&self) -> Result<(), TransferError> {
+        let (actor, last) = (self.group.engine.actor(), &self.group.last_served_request);
+        let after = last.load(Ordering::Relaxed);
+        for request in actor
+            .query(move |store, _| store.unserved_requests(after))
+            .await?
+        {
+            last.store(request.id, Ordering::Relaxed);
+            let this = self.clone();
+            tokio::spawn(async move {
+                this.group
+                    .closing
+                    .run_until_cancelled(this.serve(&request))
+                    .await
+            });
+        }
+        Ok(())
+    }
+
+    /// Refuses the requests whose offer or sender is gone, which also ends their uploads.
+    pub(super) async fn refuse_closed_requests(&self) -> Result<(), TransferError> {
+        let (actor, now_ms) = (self.group.engine.actor(), self.group.engine.now_ms());
+        for request in actor
+            .change_store(move |store| store.prune_requests(now_ms))
+            .await?
+        {
+            self.group.answer(&request, FileAnswer::Unavailable).await?;
+        }
+        Ok(())
+    }
+
+    async fn serve(&self, request: &ReceivedRequest) {
+        let (mut routes, mut retries) = (self.group.engine.actor().routes(), Retries::default());
+        let mut has_answered = false;
+        while let Err(fault) = self.try_serve(request, &mut has_answered).await {
+            let next = retries.after(Task::Upload, fault, false, OsRng.next_u64());
+            let Next::Retry(_, delay_ms) = next else {
+                // If this can't be stored, the request is handled again after a restart.
+                drop(self.group.answer(request, FileAnswer::Unavailable).await);
+                return self.group.start_requests();
+            };
+            let _ = timeout(Duration::from_millis(delay_ms), routes.changed()).await;
+        }
+    }
+
+    async fn try_serve(
+        &self,
+        request: &ReceivedRequest,
+        has_answered: &mut bool,
+    ) -> Result<(), Fault> {
+        // The inbox may hold the deletion of the message, or the removal of the member that asks.
+        if self.group.engine.wait_for_inbox().await != InboxState::Current {
+            return Err(Fault::Connection);
+        }
+        let transfer = self
+            .load(request.position.ok_or(Failure::Cancelled)?)
+            .await?;
+        let outcome = transfer.serve(request, has_answered).await;
+        transfer.drop_readers();
+        outcome
+    }
+}
+
+impl Group {
+    async fn answer(
+        &self,
+        request: &ReceivedRequest,
+        answer: FileAnswer,
+    ) -> Result<(), TransferError> {
+        let kind = FileNoticeKind::Answer(request.secret.id(), answer);
+        self.notify(
+            request.member.member_id(),
+            FileNotice::new(request.offer, kind),
+        )
+        .await
+    }
+
+    async fn note_serving(&self, id: i64, is_served: bool) -> Result<(), TransferError> {
+        let actor = self.engine.actor();
+        Ok(actor
+            .change_store(move |store| store.note_serving(id, is_served))
+            .await?)
+    }
+}
+
+impl Transfer {
+    async fn serve(
+        self: &Arc<Self>,
+        request: &ReceivedRequest,
+        has_answered: &mut bool,
+    ) -> Result<(), Fault> {
+        self.check_may_serve(request).await?;
+        let (plan, held) = self.plan();
+        if plan.upload == UploadState::Pending && !self.is_expired() {
+            return Ok(self.group.answer(request, FileAnswer::NotYet).await?);
+        }
+        if plan.awaits_phone(held) && !self.is_expired() {
+            return Err(Fault::Stalled);
+        }
+        let _slot = self.slot(Origin::Requester(request.member)).await?;
+        let (transfer, first) = (Arc::clone(self), request.first_chunk);
+        blocking(move || transfer.read_verified(first, &mut Vec::new())).await?;
+        self.group.note_serving(request.id, false).await?;
+        let (session, stored) = self.open_requested_upload(request).await?;
+        if !*has_answered {
+            self.group.answer(request, FileAnswer::Uploading).await?;
+            *has_answered = true;
+        }
+        self.send_chunks(session, stored, Some(request)).await?;
+        Ok(self.group.note_serving(request.id, true).await?)
+    }
+
+    /// Fails unless the request may be served at this moment. It is called before every chunk.
+    pub(super) async fn check_may_serve(
+        &self,
+        request: &ReceivedRequest,
+    ) -> Result<(), TransferError> {
+        let proof = OfferProof::new(&self.offer.access, &request.member, &request.secret.id());
+        let (actor, id) = (self.group.engine.actor(), request.id);
+        let may_serve = actor.query(move |store, _| store.may_serve(id)).await?
+            && proof == request.proof
+            && self.group.member(&request.member.member_id()).is_some()
+            && !self.plan().0.is_withdrawn();
+        may_serve.then_some(()).ok_or(Failure::Cancelled.into())
+    }
+
+    /// Creates or resumes the upload. It lists no recipient, because the member deletes it.
+    async fn open_requested_upload(
+        &self,
+        request: &ReceivedRequest,
+    ) -> Result<(ExtensionSession, u32), Fault> {
+        let (mut session, relay) = self.group.connect().await?;
+        let all_bytes = self.offer.access.layout().sealed_bytes();
+        let upload = Request::Upload {
+            secret: request.secret.clone(),
+            sealed_bytes: all_bytes.saturating_sub(Layout::offset(request.first_chunk)),
+            recipients: Vec::new(),
+            sender: self.group.sender_proof(&mut session, &relay).await?,
+        };
+        match session.request(&upload).await? {
+            Response::Stored { chunks } => Ok((session, chunks)),
+            // The member has created the upload with another size, in order to delete it.
+            Response::Rejected(Rejection::Malformed) => Err(Failure::Cancelled.into()),
+            other => Err(unexpected(other)),
+        }
+    }
+}
