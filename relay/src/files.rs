@@ -10,6 +10,7 @@ mod chunk_store;
 pub(crate) mod ledger;
 mod local;
 pub(crate) mod record;
+mod running;
 mod transfer;
 
 use std::fmt::Display;
@@ -26,6 +27,7 @@ use self::buffers::Buffers;
 pub(crate) use self::chunk_store::{ChunkFolder, ChunkStore};
 pub(crate) use self::ledger::UploadRequest;
 pub(crate) use self::local::LocalTransfers;
+pub(crate) use self::running::RunningUploads;
 use crate::clock::Clock;
 use crate::config::FilesConfig;
 
@@ -124,6 +126,7 @@ pub(crate) struct Files {
     pub(crate) config: FilesConfig,
     pub(crate) counters: Counters,
     pub(crate) clock: Arc<dyn Clock>,
+    pub(crate) uploads: RunningUploads<TransferId>,
     buffers: Buffers,
 }
 
@@ -133,6 +136,7 @@ impl Files {
             config,
             counters: Counters::default(),
             clock,
+            uploads: RunningUploads::new(),
             buffers: Buffers::new(),
         })
     }

@@ -33,6 +33,10 @@ pub(crate) const FALLBACK_DELAY: Duration = Duration::from_secs(1);
 /// How long the other transport gets after the preferred one has failed.
 pub(crate) const FALLBACK_TIMEOUT: Duration = Duration::from_secs(3);
 
+/// A download whose chunk has been arriving for this long no longer counts as waiting. A faster
+/// chunk has to be written first, so that the status doesn't flicker while the disk is full.
+pub(crate) const SLOW_CHUNK_DELAY: Duration = Duration::from_secs(1);
+
 /// How long closing waits to notify the relay that a transfer is released or withdrawn. Otherwise a
 /// command that saves a file would exit before the relay can free its space.
 pub(crate) const LAST_REQUEST_GRACE: Duration = Duration::from_secs(1);

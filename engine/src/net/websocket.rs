@@ -7,6 +7,7 @@ use hyper::StatusCode;
 use hyper::header::{AUTHORIZATION, HeaderValue, USER_AGENT};
 use sealpost_protocol::limit::{RECEIVE_IDLE_MS, STREAM_MESSAGE_BYTES_MAX};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _, DuplexStream};
+use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
 use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
@@ -110,11 +111,17 @@ pub(crate) async fn open_stream(
 async fn pump(socket: WebSocket, pipe: DuplexStream) {
     let (mut sink, mut source) = socket.split();
     let (mut reader, mut writer) = tokio::io::split(pipe);
+    let delivered = Notify::new();
     let inbound = async {
         while let Some(Ok(message)) = source.next().await {
             match message {
                 // After the stream is dropped, the server's last bytes are discarded.
-                Message::Binary(bytes) => drop(writer.write_all(&bytes).await),
+                Message::Binary(bytes) => {
+                    let written = writer.write_all(&bytes).await;
+                    if written.is_ok() {
+                        delivered.notify_waiters();
+                    }
+                }
                 Message::Ping(_) | Message::Pong(_) => {}
                 _ => break,
             }
@@ -124,9 +131,12 @@ async fn pump(socket: WebSocket, pipe: DuplexStream) {
         let mut buffer = vec![0; STREAM_MESSAGE_BYTES_MAX];
         while let Ok(count @ 1..) = reader.read(&mut buffer).await {
             let message = Message::binary(buffer[..count].to_vec());
-            // Use the session's idle timeout, so that a stuck send can't keep this task alive.
-            let sent = timeout(Duration::from_millis(RECEIVE_IDLE_MS), sink.send(message)).await;
-            if !matches!(sent, Ok(Ok(()))) {
+            let is_sent = tokio::select! {
+                biased;
+                sent = sink.send(message) => sent.is_ok(),
+                () = idle(&delivered) => false,
+            };
+            if !is_sent {
                 break;
             }
         }
@@ -136,5 +146,37 @@ async fn pump(socket: WebSocket, pipe: DuplexStream) {
     tokio::select! {
         () = inbound => {}
         () = outbound => {}
+    }
+}
+
+/// Completes once nothing was delivered for a session's idle timeout. A stuck send therefore can't
+/// keep [`pump`] alive, while one that waits for a slow line goes on as long as the server answers.
+async fn idle(delivered: &Notify) {
+    let limit = Duration::from_millis(RECEIVE_IDLE_MS);
+    while timeout(limit, delivered.notified()).await.is_ok() {}
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::io::duplex;
+    use tokio_tungstenite::tungstenite::protocol::Role;
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn blocked_send_lasts_only_while_the_server_answers() {
+        let ((near, far), (mut stream, pipe)) = (duplex(64), duplex(1_024));
+        let near: Box<dyn Stream> = Box::new(near);
+        let client = WebSocketStream::from_raw_socket(near, Role::Client, None).await;
+        let mut server = WebSocketStream::from_raw_socket(far, Role::Server, None).await;
+        let pumping = tokio::spawn(pump(client, pipe));
+        stream.write_all(&[0; 1_024]).await.unwrap();
+        for _ in 0..10 {
+            sleep(Duration::from_mins(1)).await;
+            server.send(Message::binary(vec![7_u8])).await.unwrap();
+            assert_eq!(stream.read_u8().await.unwrap(), 7);
+        }
+        sleep(Duration::from_mins(2)).await;
+        assert!(pumping.is_finished());
     }
 }

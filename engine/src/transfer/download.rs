@@ -17,6 +17,7 @@ use super::storage::Count;
 use super::{Destination, TransferError, joined};
 use crate::core::transfer::{Download, Failure, Fault, Wait};
 use crate::net::session::extension::ExtensionSession;
+use crate::net::timing::SLOW_CHUNK_DELAY;
 
 type Syncing = crate::actor::BoxFuture<Result<(), TransferError>>;
 
@@ -197,7 +198,8 @@ impl Transfer {
                         let slot = self.group.following_slots.try_acquire(self.origin());
                         relay.slot = slot.ok_or(Fault::Rejected(Rejection::TransferUnknown))?;
                     }
-                    self.set_wait(Some(Wait::Sender));
+                    let is_stalled = !relay.session.is_sender_uploading();
+                    self.set_wait(is_stalled.then_some(Wait::Sender));
                 }
                 // This device is the sender, so there is no upload to wait for.
                 Response::Rejected(Rejection::TransferUnknown) if self.plan().1.is_own => {
@@ -249,6 +251,7 @@ impl Transfer {
         loop {
             tokio::select! {
                 read = &mut reading => return Ok(read),
+                () = tokio::time::sleep(SLOW_CHUNK_DELAY) => self.set_wait(None),
                 Some(synced) = OptionFuture::from(syncing.as_mut()) => {
                     synced?;
                     download.handle_synced();

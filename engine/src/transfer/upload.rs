@@ -44,9 +44,13 @@ impl Transfer {
         let Response::Stored { chunks } = response else {
             return Err(unexpected(response));
         };
+        // The relay repeats its count while a slow chunk arrives, which says nothing about speed.
+        let is_new = chunks > upload.stored();
         upload.handle_stored(chunks)?;
         self.set_wait(None);
-        self.advance(|live| live.uploaded = chunks);
+        if is_new {
+            self.advance(|live| live.uploaded = chunks);
+        }
         Ok(())
     }
 

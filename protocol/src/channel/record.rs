@@ -60,6 +60,12 @@ impl RecordBuffer {
         count
     }
 
+    /// Returns the number of buffered bytes.
+    #[must_use]
+    pub fn len(&self) -> usize {
+        self.bytes.len()
+    }
+
     /// Returns whether the buffer is empty.
     #[must_use]
     pub fn is_empty(&self) -> bool {

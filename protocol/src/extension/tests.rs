@@ -107,3 +107,12 @@ fn unknown_response_is_never_success_or_permanent() {
     assert_eq!(unknown, Some(Response::Rejected(Rejection::Unavailable)));
     assert!(!Rejection::Unsupported.refusal().is_permanent());
 }
+
+#[test]
+fn pending_says_whether_the_sender_is_uploading() {
+    for (is_uploading, bytes) in [(false, vec![0x32, 0]), (true, vec![0x32, 2, 0x08, 1])] {
+        assert_eq!(Response::encode_pending(is_uploading), bytes);
+        assert_eq!(Response::decode(&bytes), Some(Response::Pending));
+        assert_eq!(Response::is_sender_uploading(&bytes), is_uploading);
+    }
+}

@@ -157,7 +157,7 @@ impl Response {
             Self::Chunk { key, bytes } => {
                 WireOutcome::Chunk(WireNumbered::new(key.as_bytes(), bytes))
             }
-            Self::Pending => WireOutcome::Pending(WireDone {}),
+            Self::Pending => WireOutcome::Pending(WirePending::default()),
         };
         let outcome = Some(outcome);
         WireResponse { outcome }.encode_to_vec()
@@ -186,8 +186,22 @@ impl Response {
                 key: PayloadKey::from_bytes(field(&chunk.field).ok()?),
                 bytes: Some(chunk.number).filter(|bytes| *bytes as usize <= CHUNK_BYTES)?,
             },
-            WireOutcome::Pending(WireDone {}) => Self::Pending,
+            WireOutcome::Pending(_) => Self::Pending,
         })
+    }
+
+    /// Encodes a [`Self::Pending`] that also says whether the sender is uploading right now.
+    #[must_use]
+    pub fn encode_pending(is_uploading: bool) -> Vec<u8> {
+        let outcome = Some(WireOutcome::Pending(WirePending { is_uploading }));
+        WireResponse { outcome }.encode_to_vec()
+    }
+
+    /// Whether `bytes` are a [`Self::Pending`] that says that the sender is uploading right now.
+    #[must_use]
+    pub fn is_sender_uploading(bytes: &[u8]) -> bool {
+        let outcome = WireResponse::decode(bytes).map(|response| response.outcome);
+        matches!(outcome, Ok(Some(WireOutcome::Pending(pending))) if pending.is_uploading)
     }
 }
 
@@ -374,7 +388,13 @@ enum WireOutcome {
     #[prost(message, tag = "5")]
     Chunk(WireNumbered),
     #[prost(message, tag = "6")]
-    Pending(WireDone),
+    Pending(WirePending),
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WirePending {
+    #[prost(bool, tag = "1")]
+    is_uploading: bool,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]

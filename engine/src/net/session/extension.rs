@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::channel::Opener;
 use sealpost_protocol::extension::{Rejection, Request, Response};
 use sealpost_protocol::limit::HASH_BYTES;
 use tokio::io::AsyncWriteExt as _;
@@ -21,6 +20,11 @@ pub(crate) struct ExtensionSession {
     opened_at: Instant,
     response_timeout: Duration,
     idle_timeout: Duration,
+    keepalive_interval: Duration,
+    sent_at: Instant,
+    /// How many keepalives the relay has yet to answer.
+    keepalives: u32,
+    is_sender_uploading: bool,
 }
 
 impl ExtensionSession {
@@ -38,6 +42,10 @@ impl ExtensionSession {
                 opened_at: Instant::now(),
                 response_timeout: timing.handshake,
                 idle_timeout: timing.idle_timeout,
+                keepalive_interval: timing.heartbeat,
+                sent_at: Instant::now(),
+                keepalives: 0,
+                is_sender_uploading: false,
             })),
             Err(HandshakeFault::Known(SessionFault::Unsupported { .. })) => Ok(None),
             Err(fault) => Err(fault.fault()),
@@ -50,6 +58,11 @@ impl ExtensionSession {
 
     pub(crate) const fn handshake_hash(&self) -> &[u8; HASH_BYTES] {
         &self.open.handshake_hash
+    }
+
+    /// Whether the last response was a [`Response::Pending`] for an upload that is running.
+    pub(crate) const fn is_sender_uploading(&self) -> bool {
+        self.is_sender_uploading
     }
 
     /// Sends a request and waits for its response. After an error the session is unusable.
@@ -76,12 +89,20 @@ impl ExtensionSession {
 
     /// Reads the next response. Cancel safe.
     pub(crate) async fn response(&mut self) -> Result<Response, ConnectFailure> {
-        let record = timeout(self.idle_timeout, self.open.records.next()).await;
-        let record = record.map_err(|_| ConnectFailure::NoAnswer)??;
-        decode(&mut self.open.opener, &record)
+        loop {
+            let record = timeout(self.idle_timeout, self.open.records.next()).await;
+            let record = record.map_err(|_| ConnectFailure::NoAnswer)??;
+            match self.decode(&record)? {
+                Response::Info(_) if self.keepalives > 0 => self.keepalives -= 1,
+                response => return Ok(response),
+            }
+        }
     }
 
     /// Reads the payload that follows a response. The timeout applies to each read, not the total.
+    ///
+    /// The relay can't see its bytes leave the buffers on the way, and would take a slow reader for
+    /// an idle one. So this sends `Info` as a keepalive, which relays of every version answer.
     pub(crate) async fn read_payload(
         &mut self,
         mut payload: &mut [u8],
@@ -89,32 +110,57 @@ impl ExtensionSession {
         while !payload.is_empty() {
             let read = timeout(self.idle_timeout, self.open.records.read_raw(payload)).await;
             payload = &mut payload[read.map_err(|_| ConnectFailure::NoAnswer)??..];
+            if self.sent_at.elapsed() >= self.keepalive_interval {
+                self.send(&Request::Info { token: None }).await?;
+                self.keepalives += 1;
+            }
         }
         Ok(())
     }
 
     /// Sends a request and its payload, and passes on the responses that arrive meanwhile.
+    ///
+    /// Kernels and proxies accept bytes in bursts that can be minutes apart on a slow line, so a
+    /// response restarts the idle timeout too.
     pub(crate) async fn send_payload<E: From<ConnectFailure>>(
         &mut self,
         request: &Request,
         payload: &[u8],
         mut on_response: impl FnMut(Response) -> Result<(), E>,
     ) -> Result<(), E> {
-        self.send(request).await?;
-        let open = &mut self.open;
-        let mut writing = std::pin::pin!(write(&mut open.writer, payload, self.idle_timeout));
-        loop {
-            let record = tokio::select! {
-                biased;
-                record = open.records.next() => record.map_err(ConnectFailure::from)?,
-                written = &mut writing => return Ok(written?),
-            };
-            on_response(decode(&mut open.opener, &record)?)?;
+        let header = self.open.sealer.seal_bytes(&request.encode());
+        let header = header.map_err(|_| ConnectFailure::Lost)?;
+        for mut bytes in [header.as_slice(), payload] {
+            while !bytes.is_empty() {
+                tokio::select! {
+                    biased;
+                    record = self.open.records.next() => {
+                        let record = record.map_err(ConnectFailure::from)?;
+                        on_response(self.decode(&record)?)?;
+                    }
+                    count = write_some(&mut self.open.writer, bytes, self.idle_timeout) => {
+                        bytes = &bytes[count?..];
+                    }
+                }
+            }
         }
+        Ok(())
     }
 
-    async fn write(&mut self, bytes: &[u8]) -> Result<(), ConnectFailure> {
-        write(&mut self.open.writer, bytes, self.idle_timeout).await
+    async fn write(&mut self, mut bytes: &[u8]) -> Result<(), ConnectFailure> {
+        while !bytes.is_empty() {
+            let count = write_some(&mut self.open.writer, bytes, self.idle_timeout).await?;
+            bytes = &bytes[count..];
+        }
+        self.sent_at = Instant::now();
+        Ok(())
+    }
+
+    fn decode(&mut self, record: &[u8]) -> Result<Response, ConnectFailure> {
+        let plain = self.open.opener.open(record);
+        let plain = plain.map_err(|_| ConnectFailure::SomethingElse)?;
+        self.is_sender_uploading = Response::is_sender_uploading(&plain);
+        Response::decode(&plain).ok_or(ConnectFailure::SomethingElse)
     }
 
     /// Sends a request that expects [`Response::Done`]. Returns the relay's rejection, if any.
@@ -130,24 +176,15 @@ impl ExtensionSession {
     }
 }
 
-fn decode(opener: &mut Opener, record: &[u8]) -> Result<Response, ConnectFailure> {
-    let plain = opener.open(record).ok();
-    let response = plain.and_then(|plain| Response::decode(&plain));
-    response.ok_or(ConnectFailure::SomethingElse)
-}
-
-/// Writes all of `bytes`. Fails if the write makes no progress for `idle_timeout`.
-async fn write(
+/// Writes at least one byte within `idle_timeout`, and returns the number written. Cancel safe.
+async fn write_some(
     writer: &mut Writer,
-    mut bytes: &[u8],
+    bytes: &[u8],
     idle_timeout: Duration,
-) -> Result<(), ConnectFailure> {
-    while !bytes.is_empty() {
-        match timeout(idle_timeout, writer.write(bytes)).await {
-            Ok(Ok(count)) if count > 0 => bytes = &bytes[count..],
-            Ok(_) => return Err(ConnectFailure::Lost),
-            Err(_) => return Err(ConnectFailure::NoAnswer),
-        }
+) -> Result<usize, ConnectFailure> {
+    match timeout(idle_timeout, writer.write(bytes)).await {
+        Ok(Ok(count)) if count > 0 => Ok(count),
+        Ok(_) => Err(ConnectFailure::Lost),
+        Err(_) => Err(ConnectFailure::NoAnswer),
     }
-    Ok(())
 }

@@ -105,7 +105,10 @@ impl Session<'_> {
                     .begin_upload(id, sealed_bytes, recipients, sender)
                     .await
                 {
-                    Ok(upload) => return until_stopping(endpoint, self.upload(upload)).await,
+                    Ok(upload) => {
+                        let _running = endpoint.files.uploads.enter(id);
+                        return until_stopping(endpoint, self.upload(upload)).await;
+                    }
                     Err(rejection) => Err(rejection),
                 }
             }
@@ -124,8 +127,13 @@ impl Session<'_> {
         };
         self.malformed_count += u32::from(result == Err(Rejection::Malformed));
         let response = result.unwrap_or_else(Response::Rejected);
-        self.outgoing.response(response).await?;
+        self.respond(&response.encode()).await?;
         Ok(None)
+    }
+
+    async fn respond(&mut self, response: &[u8]) -> Result<(), Ending> {
+        let reader = &mut self.incoming.reader;
+        self.outgoing.message(response, reader).await
     }
 
     fn become_transfer(&mut self) {

@@ -5,6 +5,9 @@ use sealpost_protocol::channel::RecordBuffer;
 use super::ending::Ending;
 use super::socket::Socket;
 
+/// [`RecordReader::read_ahead`] stops reading once this much is buffered.
+const READ_AHEAD_BYTES: usize = 16 * 1_024;
+
 pub(super) struct RecordReader<'a> {
     stream: &'a Socket,
     buffer: RecordBuffer,
@@ -51,6 +54,14 @@ impl<'a> RecordReader<'a> {
         let count = self.buffer.take_into(target);
         self.release();
         count
+    }
+
+    /// Buffers more input for later calls. Never completes if the buffer is full or the input has
+    /// ended, because a device that has closed its write half may still be reading. Cancel safe.
+    pub(super) async fn read_ahead(&mut self) {
+        if self.buffer.len() >= READ_AHEAD_BYTES || self.read_more().await.is_err() {
+            std::future::pending::<()>().await;
+        }
     }
 
     async fn read_more(&mut self) -> Result<(), Ending> {

@@ -110,7 +110,7 @@ impl Extension {
         let mut count = indexes.start;
         while count < indexes.end {
             match self.next().await.unwrap() {
-                Response::Stored { chunks } if chunks > count => count = chunks,
+                Response::Stored { chunks } if chunks >= count => count = chunks,
                 other => panic!("{other:?} after {count} chunks"),
             }
         }

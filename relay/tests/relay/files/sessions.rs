@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use sealpost_protocol::extension::Response::{Done, Info, Pending, Rejected};
 use sealpost_protocol::frame::Frame;
-use sealpost_testkit::wait::{TIMEOUT, until};
+use sealpost_testkit::wait::{TIMEOUT, until, until_async};
 
 use super::*;
 use crate::peer::client::{Said, Session, device};
@@ -172,6 +172,28 @@ async fn transfer_outlives_the_deadline_that_ends_other_sessions() {
     while other.next().await.is_ok() {}
     sender.put_all(sample, 0..1).await;
     assert_eq!(recipient.take(sample, 0).await, Ok(()));
+}
+
+#[tokio::test]
+async fn slow_upload_is_reported_to_its_sender_and_its_recipient() {
+    let (relay, sample) = (TestRelay::start().await, Sample::new(1, MIB));
+    let is_uploading = async || {
+        let mut recipient = Extension::open(&relay).await;
+        recipient.ask(sample, 0).await;
+        Response::is_sender_uploading(&recipient.raw.read().await.unwrap())
+    };
+    let mut sender = upload(&relay, sample, 0).await;
+    let payload = sender.announce(sample, 0).await.unwrap();
+    // Each `Pending` takes a second. In a cluster, only the sender's relay knows of the upload.
+    let mut was_reported = false;
+    for piece in payload.chunks(100).take(4) {
+        was_reported |= is_uploading().await;
+        sender.raw.stream.write_all(piece).await.unwrap();
+    }
+    assert!(was_reported);
+    assert_eq!(sender.next().await.unwrap(), stored(0));
+    drop(sender);
+    until_async("the upload has ended", async || !is_uploading().await).await;
 }
 
 #[tokio::test]

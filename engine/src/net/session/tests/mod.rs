@@ -4,6 +4,7 @@ mod played;
 mod played_push;
 mod push;
 mod receive;
+mod slow_line;
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -49,15 +49,18 @@ impl Session<'_> {
             match timeout(delay, &mut reading).await {
                 Ok(Ok(chunk)) => break chunk,
                 Ok(Err(rejection)) => return Ok(Err(rejection)),
-                Err(_) => self.outgoing.response(Response::Pending).await?,
+                Err(_) => {
+                    let pending = Response::encode_pending(files.uploads.contains(&id));
+                    self.respond(&pending).await?;
+                }
             }
             delay = PENDING_INTERVAL;
         };
         let bytes = u32::try_from(payload.len() - TAG_BYTES).unwrap_or(u32::MAX);
-        self.outgoing
-            .response(Response::Chunk { key, bytes })
-            .await?;
-        self.outgoing.write(&payload).await?;
+        let header = Response::Chunk { key, bytes };
+        self.respond(&header.encode()).await?;
+        let reader = &mut self.incoming.reader;
+        self.outgoing.write(&payload, reader).await?;
         files
             .counters
             .sent_bytes

@@ -142,7 +142,9 @@ async fn receive(
         let has_room = stored.wait_for(|stored| next < writable_chunks(*stored));
         has_room.await.map_err(|_| Rejection::Unavailable)?;
         let mut payload = files.buffer(length + TAG_BYTES).await?;
-        incoming.payload(&mut payload).await?;
+        // The device can't see its bytes leave the buffers on the way, so repeat the last `Stored`.
+        let repeat_count = || written.send_modify(|_| ());
+        incoming.payload(&mut payload, repeat_count).await?;
         upload.write(next, key, payload).await?;
         next += 1;
         written.send_replace(next);
@@ -159,8 +161,11 @@ async fn commit(
 ) -> Result<(), Stop> {
     while written.changed().await.is_ok() {
         let chunks = *written.borrow_and_update();
-        upload.commit(chunks).await?;
-        stored.send_replace(chunks);
+        let is_new = chunks > *stored.borrow();
+        if is_new {
+            upload.commit(chunks).await?;
+            stored.send_replace(chunks);
+        }
         outgoing.response(Response::Stored { chunks }).await?;
     }
     Ok(())
