@@ -18,6 +18,7 @@ mod handle;
 pub(crate) mod history;
 mod history_erasure;
 mod job;
+mod probe;
 mod reading;
 mod relay;
 mod removal;
@@ -121,6 +122,7 @@ struct Group {
     /// After a request for the relay's limits times out, sends skip that request until this time.
     /// Otherwise each photo of an album would wait for the same timeout.
     skip_probe_until: Mutex<Option<Instant>>,
+    spare_session: probe::SpareSession,
     small_slots: Slots,
     large_slots: Slots,
     following_slots: Slots,
@@ -155,6 +157,7 @@ impl Transfers {
             history_tasks: Mutex::default(),
             auto_fetch_bytes: AtomicU64::new(0),
             skip_probe_until: Mutex::default(),
+            spare_session: Arc::default(),
             small_slots: Slots::new(RUNNING_MAX),
             large_slots: Slots::new(RUNNING_MAX),
             following_slots: Slots::new(FOLLOWING_MAX),

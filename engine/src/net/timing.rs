@@ -24,6 +24,9 @@ pub(crate) fn probe_timeout() -> Duration {
     crate::net::with_allowance(Duration::from_secs(5))
 }
 
+/// How long a probe's session stays open for an upload. It is far below the relay's deadline.
+pub(crate) const SPARE_SESSION_LIFE: Duration = Duration::from_secs(3);
+
 /// The extra time that a connection gets through a proxy. Tor needs it to build a circuit.
 pub(crate) const PROXY_ALLOWANCE: Duration = Duration::from_secs(20);
 

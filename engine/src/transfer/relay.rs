@@ -45,10 +45,13 @@ impl Group {
     }
 }
 
-/// Requests the relay's features and limits.
+/// Requests the relay's features and limits, once per session.
 pub(super) async fn info(session: &mut ExtensionSession) -> Result<RelayInfo, Fault> {
+    if let Some(info) = session.info {
+        return Ok(info);
+    }
     match session.request(&Request::Info { token: None }).await? {
-        Response::Info(info) => Ok(info),
+        Response::Info(info) => Ok(*session.info.insert(info)),
         other => Err(unexpected(other)),
     }
 }
@@ -70,7 +73,7 @@ impl Transfer {
         if recipients.is_empty() {
             return Err(Failure::Removed.into());
         }
-        let (mut session, relay) = self.group.connect().await?;
+        let (mut session, relay) = self.group.connect_or_reuse().await?;
         let (device, access) = (self.group.device_secret().await?, &self.offer.access);
         let (id, mut hashes, mut releases) = (*access.id(), Vec::new(), Vec::new());
         for keys in recipients {

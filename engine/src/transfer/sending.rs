@@ -15,7 +15,7 @@ use tokio::time::{Instant, timeout};
 use super::reading::Sealing;
 use super::source::Source;
 use super::storage::{self, Record, Storage};
-use super::{Group, Item, SMALL_BYTES_MAX, TransferError, Transfers, blocking, joined, relay};
+use super::{Group, Item, SMALL_BYTES_MAX, TransferError, Transfers, blocking, joined};
 use crate::core::error::EngineError;
 use crate::core::message::AppMessageId;
 use crate::core::status::Status;
@@ -258,8 +258,7 @@ impl Group {
     }
 
     async fn ask_relay(&self) -> Result<Option<RelayInfo>, TransferError> {
-        let ask = async { relay::info(&mut self.connect().await?.0).await };
-        match timeout(probe_timeout(), ask).await {
+        match timeout(probe_timeout(), self.probe()).await {
             Ok(Ok(info)) if info.features & RelayInfo::FILES != 0 => Ok(Some(info)),
             // A relay that reports a transfer lifetime supports files, but has them disabled.
             Ok(Ok(info)) if info.transfer_lifetime_s > 0 => Err(Failure::FilesDisabled.into()),

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::extension::{Rejection, Request, Response};
+use sealpost_protocol::extension::{Rejection, RelayInfo, Request, Response};
 use sealpost_protocol::limit::HASH_BYTES;
 use tokio::io::AsyncWriteExt as _;
 use tokio::time::{Instant, timeout};
@@ -16,6 +16,8 @@ use crate::net::dial::{Dialler, Reader, Writer};
 use crate::net::timing::Timing;
 
 pub(crate) struct ExtensionSession {
+    /// The relay's answer to `Info`, if the session's user has cached it.
+    pub(crate) info: Option<RelayInfo>,
     open: Open<Reader, Writer>,
     opened_at: Instant,
     response_timeout: Duration,
@@ -38,6 +40,7 @@ impl ExtensionSession {
         let handshake = |reader, writer| open_push(timing, peer, reader, writer);
         match dialler.open(timing, relay, Port::Push, handshake).await {
             Ok((open, _)) => Ok(Some(Self {
+                info: None,
                 open,
                 opened_at: Instant::now(),
                 response_timeout: timing.handshake,
