@@ -230,7 +230,9 @@ impl Invitation<'_> {
             .filter(|history| history.own)
         {
             progress.show(&history.transfer);
-            if std::mem::replace(&mut done_bytes, history.transfer.done_bytes) != done_bytes {
+            let before = std::mem::replace(&mut done_bytes, history.transfer.done_bytes);
+            // One chunk can take minutes. The state changes if its bytes stop moving.
+            if before != done_bytes || history.transfer.state == view::TransferState::Uploading {
                 advanced = Instant::now();
             } else if advanced.elapsed() > UPLOAD_STALL {
                 return Ok(false);

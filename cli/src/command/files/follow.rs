@@ -19,8 +19,11 @@ use crate::output::Output;
 use crate::progress::Progress;
 use crate::report::{progress_text, wait_cause};
 
-/// Without `--wait`, how long a slow sender or a lost connection may hold a transfer up.
+/// Without `--wait`, how long an absent sender or a lost connection may hold a transfer up.
 const STALL_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// The same for a phone, whose progress shows only in whole chunks. One takes 131 s at 64 kbit/s.
+const PHONE_STALL_TIMEOUT: Duration = Duration::from_secs(150);
 
 /// What ends a command's waiting: `--wait`, or a signal.
 pub(super) struct Limit {
@@ -109,12 +112,14 @@ pub(super) async fn follow(
         }
         let give_up = transfer.wait.map(|wait| {
             let timeout = match wait {
-                TransferWait::Sender | TransferWait::Phone => STALL_TIMEOUT,
+                TransferWait::Sender => STALL_TIMEOUT,
+                TransferWait::Phone => PHONE_STALL_TIMEOUT,
                 TransferWait::Relay if has_moved => STALL_TIMEOUT,
                 _ => DEFAULT_WAIT,
             };
             *held_since.get_or_insert_with(Instant::now) + timeout
         });
+        let checked_at = Instant::now();
         tokio::select! {
             biased;
             exit = limit.reached(give_up) => {
@@ -127,6 +132,10 @@ pub(super) async fn follow(
             is_resync = changed(group, position) => if is_resync {
                 restart(group, position).await?;
             }
+        }
+        // The time that a slow chunk spends on its way doesn't count as a stall.
+        if transfer.wait.is_none() {
+            held_since = held_since.map(|since: Instant| since + checked_at.elapsed());
         }
     }
 }
