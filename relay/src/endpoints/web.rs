@@ -6,7 +6,7 @@
 //! the wormhole endpoint. Addresses, paths and headers are never logged or stored.
 //!
 //! Invariants:
-//! - a client that sends nothing, sends slowly or doesn't read times out, and blocks no other;
+//! - a client that sends nothing, only trickles or doesn't read times out, and blocks no other;
 //! - client addresses are kept only in memory, in [`addresses`].
 
 mod addresses;
@@ -36,6 +36,7 @@ use hyper::service::service_fn;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use sealpost_protocol::limit::{PUSH_SESSION_PATH, RECEIVE_SESSION_PATH};
 use sealpost_protocol::link::key::MailboxId;
+use sealpost_protocol::transfer::TransferId;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::timeout;
@@ -59,6 +60,7 @@ use super::page;
 use super::wormhole::{self, Wormholes};
 use crate::clock::Clock;
 use crate::config::{Claims, WebConfig};
+use crate::files::RunningUploads;
 use crate::in_process::Mailboxes;
 use crate::limits::WebLimits;
 use crate::listener::{Acceptor, listen, local_port};
@@ -90,6 +92,7 @@ pub(crate) struct WebEndpoint {
     serves_links: bool,
     files: Option<Arc<dyn PhoneFiles>>,
     computers: Computers,
+    uploads: RunningUploads<(MailboxId, TransferId)>,
     /// Set if native sessions are served here too.
     native: Option<Arc<NativeEndpoint>>,
     names: Names,
@@ -183,6 +186,7 @@ impl OpenEndpoint {
             serves_links: port.serves_links,
             files: port.files,
             computers: Computers::default(),
+            uploads: RunningUploads::new(),
             native: native.filter(|_| port.serves_links),
             tls: port.tls,
             metrics,
@@ -438,16 +442,12 @@ impl WebEndpoint {
         body: RequestBody,
     ) -> Result<Response<Body>, Problem> {
         let (path, addresses) = (parts.uri.path(), &self.addresses);
-        if let Some(files) = &self.files
-            && path.starts_with(files::BASE)
-        {
+        if self.files.is_some() && path.starts_with(files::BASE) {
             // A phone's chunks would use up the rate that its link needs. Guesses still count
             // as failures.
             let paused = addresses.check_pause(asked.address, asked.at_ms);
             paused.map_err(Problem::RateLimited)?;
-            let route = ChunkRoute::parse(&parts)?;
-            files::authorize(&self.mailboxes, &route.mailbox, &parts).await?;
-            return route.answer(files.as_ref(), body).await;
+            return self.answer_chunk(asked, parts, body).await;
         }
         let taken = addresses.take_request(asked.address, asked.at_ms);
         taken.map_err(Problem::RateLimited)?;
@@ -471,6 +471,33 @@ impl WebEndpoint {
         Err(Problem::NotFound)
     }
 
+    /// Passes a phone's chunk request to the embedding program, or else to the phone's computer.
+    async fn answer_chunk(
+        &self,
+        asked: &Asked,
+        parts: Parts,
+        body: RequestBody,
+    ) -> Result<Response<Body>, Problem> {
+        let route = ChunkRoute::parse(&parts)?;
+        files::authorize(&self.mailboxes, &route.mailbox, &parts).await?;
+        let key = (route.mailbox, route.transfer);
+        // A browser can't see whether the bytes of its upload still arrive, so it asks.
+        if parts.method == Method::HEAD {
+            return Ok(link::empty(match self.uploads.contains(&key) {
+                true => StatusCode::NO_CONTENT,
+                false => StatusCode::GONE,
+            }));
+        }
+        let _running = (parts.method == Method::PUT).then(|| self.uploads.enter(key));
+        if let Some(files) = &self.files {
+            asked.deadline.begin_chunk(self.config.limits.body_read);
+            return route.answer(files.as_ref(), body).await;
+        }
+        // The computer's line may be the slow one, so allow it the time of an answer.
+        asked.deadline.begin_chunk(self.config.limits.idle);
+        self.computers.forward(route.mailbox, &parts, body).await
+    }
+
     /// Attaches a computer, or forwards its phone's chunk request to it.
     async fn answer_forwarded(
         &self,
@@ -480,9 +507,7 @@ impl WebEndpoint {
     ) -> Result<Response<Body>, Problem> {
         let rest = parts.uri.path().strip_prefix(files::BASE);
         let Some(mailbox) = rest.and_then(MailboxId::parse) else {
-            let mailbox = ChunkRoute::parse(&parts)?.mailbox;
-            files::authorize(&self.mailboxes, &mailbox, &parts).await?;
-            return self.computers.forward(mailbox, &parts, body).await;
+            return self.answer_chunk(asked, parts, body).await;
         };
         files::authorize(&self.mailboxes, &mailbox, &parts).await?;
         let (computers, ended) = (self.computers.clone(), self.stopping.child_token());

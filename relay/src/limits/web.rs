@@ -51,7 +51,8 @@ pub struct WebLimits {
     pub creation_rate: Rate,
     /// From the first byte of a request to the end of its header.
     pub header_read: Duration,
-    /// From the end of a request's header to the end of its body.
+    /// From the end of a request's header to the end of its body. A file chunk's progress restarts
+    /// it.
     pub body_read: Duration,
     /// The longest silence between two requests, and the longest time that an answer may take
     /// to be read.

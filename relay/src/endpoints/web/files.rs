@@ -74,7 +74,7 @@ pub enum ChunkAnswer {
 /// A request whose method and path are valid.
 pub(super) struct ChunkRoute {
     pub(super) mailbox: MailboxId,
-    transfer: TransferId,
+    pub(super) transfer: TransferId,
     /// For a `Put`, the chunk is empty until [`Self::answer`] reads the HTTP body.
     request: ChunkRequest,
 }
@@ -98,9 +98,9 @@ impl ChunkRoute {
         let segments: Vec<&str> = path.unwrap_or_default().split('/').take(4).collect();
         let index = |text: &str| text.parse().map_err(|_| Problem::BadRequest);
         let request = match (segments.as_slice(), parts.method.as_str()) {
-            ([_, _], "GET") => ChunkRequest::Count,
+            ([_, _], "GET" | "HEAD") => ChunkRequest::Count,
             ([_, _], "POST") => ChunkRequest::Fetch,
-            ([_, _], _) => return Err(Problem::MethodNotAllowed("GET, POST")),
+            ([_, _], _) => return Err(Problem::MethodNotAllowed("GET, HEAD, POST")),
             ([_, _, text], "GET") => ChunkRequest::Get(index(text)?),
             ([_, _, text], "PUT") => ChunkRequest::Put(index(text)?, Vec::new()),
             ([_, _, _], _) => return Err(Problem::MethodNotAllowed("GET, PUT")),

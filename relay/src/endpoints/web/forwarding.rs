@@ -14,13 +14,13 @@ use std::time::Duration;
 
 use axum::body::Body;
 use axum::http::request::Parts;
-use axum::http::{Request, Response, StatusCode};
+use axum::http::{Method, Request, Response, StatusCode};
 use http_body_util::Limited;
 use hyper::body::Incoming;
 use hyper::client::conn::http2::{self, SendRequest};
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
-use sealpost_protocol::limit::{CHUNK_BYTES, HEARTBEAT_INTERVAL_MS};
+use sealpost_protocol::limit::{CHUNK_BYTES, HEARTBEAT_INTERVAL_MS, RECEIVE_IDLE_MS};
 use sealpost_protocol::link::key::MailboxId;
 use tokio::io::{AsyncRead, AsyncWrite, DuplexStream};
 use tokio::sync::Semaphore;
@@ -35,7 +35,11 @@ use crate::mutex::lock;
 /// How often each end pings the other.
 const PING_INTERVAL: Duration = Duration::from_millis(HEARTBEAT_INTERVAL_MS);
 
-/// How many bytes of responses the relay buffers for one computer.
+/// How long the answer to a ping may take. On a slow line, it queues behind a window of data.
+const PING_TIMEOUT: Duration = Duration::from_millis(RECEIVE_IDLE_MS);
+
+/// How many bytes may be in flight in each direction. This bounds what the relay buffers for one
+/// computer, and what is still on its way when the relay has read the end of a phone's upload.
 const WINDOW_BYTES: u32 = 512 * 1_024;
 
 /// How many requests a computer answers at once.
@@ -44,7 +48,7 @@ const REQUESTS_MAX: u32 = 8;
 /// How many more may wait for it. The queue of the HTTP/2 client has no bound of its own.
 const QUEUED_MAX: usize = 16;
 
-/// How long a computer may take to begin its response.
+/// How long a computer may take to begin its response to a request without a chunk.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(25);
 
 /// The connected computers, by the mailbox of their link.
@@ -70,6 +74,7 @@ impl Computers {
         builder
             .timer(TokioTimer::new())
             .keep_alive_interval(PING_INTERVAL)
+            .keep_alive_timeout(PING_TIMEOUT)
             .keep_alive_while_idle(true)
             .initial_stream_window_size(WINDOW_BYTES / 2)
             .initial_connection_window_size(WINDOW_BYTES);
@@ -112,8 +117,14 @@ impl Computers {
             .uri(format!("http://computer{}", parts.uri.path()))
             .body(body.stream_up_to(CHUNK_BYTES)?);
         let request = request.map_err(|_| Problem::BadRequest)?;
-        let response = timeout(RESPONSE_TIMEOUT, sender.send_request(request)).await;
-        let response = response.ok().and_then(Result::ok);
+        let responding = sender.send_request(request);
+        let response = if parts.method == Method::PUT {
+            // The phone's connection times out once the chunk stops moving, which drops this call.
+            responding.await.ok()
+        } else {
+            let response = timeout(RESPONSE_TIMEOUT, responding).await;
+            response.ok().and_then(Result::ok)
+        };
         Ok(response.and_then(sanitise).unwrap_or_else(unavailable))
     }
 }
@@ -158,6 +169,9 @@ pub async fn answer_forwarded(
     builder
         .timer(TokioTimer::new())
         .keep_alive_interval(PING_INTERVAL)
+        .keep_alive_timeout(PING_TIMEOUT)
+        .initial_stream_window_size(WINDOW_BYTES / 2)
+        .initial_connection_window_size(WINDOW_BYTES)
         .max_concurrent_streams(REQUESTS_MAX);
     // However it ends, the caller connects again.
     let _ = builder

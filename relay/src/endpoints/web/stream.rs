@@ -15,6 +15,9 @@ use tokio_util::either::Either;
 
 use crate::mutex::lock;
 
+/// How many bytes of a chunk restart its timeout. A client that only trickles still times out.
+const PROGRESS_BYTES: usize = 16 * 1_024;
+
 /// What a connection waits for.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 enum Phase {
@@ -30,6 +33,10 @@ enum Phase {
 struct Times {
     phase: Phase,
     ends_at: Instant,
+    /// The timeout of the current phase.
+    timeout: Duration,
+    /// For a chunk request and its answer, the bytes moved since the timeout last started.
+    progress: Option<usize>,
 }
 
 /// The moment at which a connection ends, as what serves it sees and sets it.
@@ -45,6 +52,8 @@ impl Deadline {
         let times = Times {
             phase: Phase::Busy,
             ends_at: Instant::now() + header_read,
+            timeout: header_read,
+            progress: None,
         };
         Self {
             times: Arc::new(Mutex::new(times)),
@@ -55,12 +64,31 @@ impl Deadline {
     fn set(&self, phase: Phase, after: Duration) {
         let mut times = lock(&self.times);
         times.phase = phase;
+        times.timeout = after;
         times.ends_at = Instant::now() + after;
     }
 
     /// A header was read; its body may take so long.
     pub(crate) fn begin_body(&self, body_read: Duration) {
         self.set(Phase::Busy, body_read);
+        lock(&self.times).progress = None;
+    }
+
+    /// The request is an authorised one for a chunk. It times out after `stall` without progress,
+    /// and progress restarts the timeout of its answer too.
+    pub(crate) fn begin_chunk(&self, stall: Duration) {
+        self.set(Phase::Busy, stall);
+        lock(&self.times).progress = Some(0);
+    }
+
+    /// Records that `count` bytes were read or written.
+    fn moved(&self, count: usize) {
+        let mut times = lock(&self.times);
+        times.progress = times.progress.map(|bytes| bytes.saturating_add(count));
+        if times.progress.is_some_and(|bytes| bytes >= PROGRESS_BYTES) {
+            times.progress = Some(0);
+            times.ends_at = Instant::now() + times.timeout;
+        }
     }
 
     /// A request was answered; reading that and the next request may take so long.
@@ -80,6 +108,7 @@ impl Deadline {
         let mut times = lock(&self.times);
         if times.phase == Phase::Idle {
             times.phase = Phase::Busy;
+            times.progress = None;
             times.ends_at = Instant::now() + self.header_read;
         }
     }
@@ -145,6 +174,7 @@ impl<Place: Unpin> AsyncRead for TimedStream<Place> {
         let read = self.in_time(context, |stream, context| stream.poll_read(context, buffer));
         if buffer.filled().len() > before {
             self.deadline.arrived();
+            self.deadline.moved(buffer.filled().len() - before);
         }
         read
     }
@@ -156,7 +186,11 @@ impl<Place: Unpin> AsyncWrite for TimedStream<Place> {
         context: &mut Context<'_>,
         bytes: &[u8],
     ) -> Poll<io::Result<usize>> {
-        self.in_time(context, |stream, context| stream.poll_write(context, bytes))
+        let written = self.in_time(context, |stream, context| stream.poll_write(context, bytes));
+        if let Poll::Ready(Ok(count)) = written {
+            self.deadline.moved(count);
+        }
+        written
     }
 
     fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
@@ -180,6 +214,30 @@ mod tests {
 
     impl Wake for Task {
         fn wake(self: Arc<Self>) {}
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn only_real_progress_of_a_chunk_restarts_the_timeout() {
+        let (second, limit) = (Duration::from_secs(1), Duration::from_secs(30));
+        let deadline = Deadline::new(limit);
+        let is_restarted_by = async |count: usize| {
+            tokio::time::sleep(second).await;
+            let before = deadline.ends_at();
+            deadline.moved(count);
+            deadline.ends_at() > before
+        };
+        deadline.begin_chunk(limit);
+        assert!(!is_restarted_by(PROGRESS_BYTES - 1).await);
+        assert!(is_restarted_by(1).await);
+        assert!(!is_restarted_by(1).await);
+        deadline.answered(limit);
+        assert!(is_restarted_by(PROGRESS_BYTES).await);
+        deadline.arrived();
+        assert!(!is_restarted_by(PROGRESS_BYTES).await);
+        // A pipelined request begins without a further read.
+        deadline.begin_chunk(limit);
+        deadline.begin_body(limit);
+        assert!(!is_restarted_by(PROGRESS_BYTES).await);
     }
 
     /// The task that served the request for it is kilobytes, and there is one for each of

@@ -2,15 +2,22 @@
 
 use std::pin::Pin;
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use sealpost_protocol::limit::CHUNK_BYTES;
 use sealpost_protocol::link::feed::FileState;
 use sealpost_protocol::link::key::MailboxId;
 use sealpost_protocol::transfer::TransferId;
 use sealpost_relay::{ChunkAnswer, ChunkRequest, PhoneFiles, WebConfig};
+use sealpost_testkit::wait::{until_async, within};
+use tokio::io::AsyncWriteExt as _;
+use tokio::net::TcpStream;
 
-use super::client::{Answer, Request};
+use super::client::{Answer, Request, read_answer};
 use super::web_relay::{MAILBOX, OTHER_MAILBOX, OTHER_TOKEN, TOKEN, WebRelay, mailbox, token};
+
+/// The shortened timeout of the tests of slow uploads.
+pub(super) const STALL: Duration = Duration::from_secs(2);
 
 /// Records each request. Only chunk 0 is there, and the later ones have one obstacle each.
 #[derive(Default)]
@@ -40,11 +47,16 @@ impl PhoneFiles for Host {
 
 /// A port with the default rates and a frozen clock, so that no bucket refills.
 async fn open() -> (WebRelay, Arc<Host>) {
+    open_with(|_| ()).await
+}
+
+async fn open_with(change: impl FnOnce(&mut WebConfig)) -> (WebRelay, Arc<Host>) {
     let (mut server, host) = (WebRelay::open().await, Arc::<Host>::default());
     let relay = server.relay.running();
     relay.close_web().await;
     relay.mailboxes().claim(&mailbox(), &token()).await.unwrap();
-    let config = WebConfig::server("127.0.0.1:0".parse().unwrap());
+    let mut config = WebConfig::server("127.0.0.1:0".parse().unwrap());
+    change(&mut config);
     let files: Arc<dyn PhoneFiles> = Arc::<Host>::clone(&host);
     server.port = relay.open_web_with_files(config, Some(files)).unwrap();
     (server, host)
@@ -82,6 +94,35 @@ pub(super) async fn assert_answers_arrive(server: &WebRelay, host: &Host) {
     for (index, status) in [("/1", 409), ("/2", 422), ("/3", 503), ("/4", 410)] {
         assert_eq!(send(request("GET", index)).await.status, status);
     }
+}
+
+#[tokio::test]
+async fn upload_times_out_only_if_it_stalls() {
+    let (server, _) = open_with(|config| config.limits.body_read = STALL).await;
+    assert_only_a_stall_ends_an_upload(&server).await;
+}
+
+pub(super) async fn assert_only_a_stall_ends_an_upload(server: &WebRelay) {
+    let probe = async || request("HEAD", "").send(server.port).await.status;
+    let chunk = vec![5; CHUNK_BYTES];
+    let head = request("PUT", "/6").body(&chunk).head();
+    let mut stream = TcpStream::connect(("127.0.0.1", server.port))
+        .await
+        .unwrap();
+    assert_eq!(probe().await, 410);
+    stream.write_all(head.as_bytes()).await.unwrap();
+    until_async("the upload is running", async || probe().await == 204).await;
+    for piece in chunk.chunks(CHUNK_BYTES / 32) {
+        tokio::time::sleep(STALL / 20).await;
+        stream.write_all(piece).await.unwrap();
+    }
+    assert_eq!(read_answer(&mut stream, false).await.unwrap().status, 204);
+
+    stream.write_all(head.as_bytes()).await.unwrap();
+    stream.write_all(&chunk[1..]).await.unwrap();
+    let answer = within("the relay gives up", read_answer(&mut stream, false)).await;
+    assert!(answer.is_none_or(|answer| answer.status >= 400));
+    until_async("the upload has ended", async || probe().await == 410).await;
 }
 
 #[tokio::test]

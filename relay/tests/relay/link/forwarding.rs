@@ -12,11 +12,14 @@ use hyper_util::rt::{TokioExecutor, TokioIo};
 use sealpost_protocol::limit::CHUNK_BYTES;
 use sealpost_relay::answer_forwarded;
 use sealpost_testkit::wait::{until_async, until_some, within};
-use tokio::io::DuplexStream;
+use tokio::io::{AsyncWriteExt as _, DuplexStream};
+use tokio::net::TcpStream;
 use tokio::time::timeout;
 
-use super::client::{Answer, Request};
-use super::files::{Host, assert_answers_arrive, path, request};
+use super::client::{Answer, Request, read_answer};
+use super::files::{
+    Host, STALL, assert_answers_arrive, assert_only_a_stall_ends_an_upload, path, request,
+};
 use super::web_relay::{MAILBOX, OTHER_TOKEN, TOKEN, WebRelay, mailbox};
 use crate::peer::bridge::{Socket, carry, upgrade};
 
@@ -55,6 +58,41 @@ async fn server_passes_requests_to_the_newest_connection_of_the_computer() {
     serve(computers_end(&server).await, Arc::clone(&host));
     within("the older connection's end", older).await.unwrap();
     assert_answers_arrive(&server, &host).await;
+}
+
+async fn server_with_short_timeout() -> WebRelay {
+    let server = WebRelay::open_with(|config| {
+        config.page = true;
+        config.limits.idle = STALL;
+    })
+    .await;
+    server.claim().await;
+    server
+}
+
+#[tokio::test]
+async fn forwarded_upload_times_out_only_if_it_stalls() {
+    let (server, host) = (server_with_short_timeout().await, Arc::<Host>::default());
+    let stream = computers_end(&server).await;
+    tokio::spawn(answer_forwarded(stream, mailbox(), host));
+    first_forwarded(&server).await;
+    assert_only_a_stall_ends_an_upload(&server).await;
+}
+
+#[tokio::test]
+async fn upload_to_a_silent_computer_times_out() {
+    let server = server_with_short_timeout().await;
+    let _silent = computers_end(&server).await;
+    let put = request("PUT", "/0").body(b"sealed").head() + "sealed";
+    // The answer is 503 until the computer is attached.
+    until_async("the server closes without an answer", async || {
+        let mut stream = TcpStream::connect(("127.0.0.1", server.port))
+            .await
+            .unwrap();
+        stream.write_all(put.as_bytes()).await.unwrap();
+        read_answer(&mut stream, false).await.is_none()
+    })
+    .await;
 }
 
 #[tokio::test]

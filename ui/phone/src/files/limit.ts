@@ -35,8 +35,12 @@ export const MEMORY_BYTES_MAX = IMAGE_BYTES_MAX;
 /** Safari on iOS is reported to end pages that save more than this. */
 export const IOS_DOWNLOAD_BYTES = 200_000_000;
 
-/** A little more than the relay allows for a request's body. */
-export const CHUNK_REQUEST_MS = 35_000;
+/** How long a request may show no progress: a little more than the relay allows. */
+export const STALL_MS = 35_000;
+/** What that grows to for uploads, if a proxy hides their progress. */
+export const STALL_MS_MAX = 600_000;
+/** How often the relay is asked whether a slow upload is still arriving. */
+export const PROBE_MS = 10_000;
 /** The pause before a transfer that waits tries again. It doubles up to the maximum. */
 export const RETRY_MS = 250;
 export const RETRY_MS_MAX = 5_000;

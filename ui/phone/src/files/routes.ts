@@ -1,9 +1,11 @@
 // The routes that carry chunks between this phone and its computer (docs/wire/link.md). Owns their
 // addresses and the form of their answers.
 
+import { join } from "../link/bytes";
 import type { LinkAddress } from "../shell/http";
 import { type FileState, readFileState } from "./feed";
-import { CHUNK_REQUEST_MS } from "./limit";
+import { PROBE_MS, STALL_MS, STALL_MS_MAX } from "./limit";
+import { Watchdog } from "./watchdog";
 
 /** Why a request achieved nothing. `unknown`: the computer has no such transfer for this phone. */
 export type Obstacle = FileState | "offline" | "unknown";
@@ -15,6 +17,7 @@ const OBSTACLES: Record<number, Obstacle> = { 404: "unknown", 410: "unknown", 41
 export class ChunkRoutes {
   /** Uploads take turns, so that the browser has connections left for the link. */
   #lastPut: Promise<unknown> = Promise.resolve();
+  #putStallMs = STALL_MS;
 
   constructor(
     private readonly base: URL,
@@ -28,14 +31,13 @@ export class ChunkRoutes {
 
   /** Returns the same as `count`. */
   put(transfer: string, index: number, chunk: Uint8Array): Promise<Outcome<number>> {
-    const put = this.#lastPut.then(() => this.#request("PUT", `${transfer}/${index}`, chunk, readCount));
+    const put = this.#lastPut.then(() => this.#put(transfer, index, chunk));
     this.#lastPut = put;
     return put;
   }
 
   get(transfer: string, index: number): Promise<Outcome<Uint8Array>> {
-    const read = async (response: Response): Promise<Uint8Array> => new Uint8Array(await response.arrayBuffer());
-    return this.#request("GET", `${transfer}/${index}`, null, read);
+    return this.#request("GET", `${transfer}/${index}`, null, readChunk);
   }
 
   /** Asks the computer to download a transfer from the group's relay. */
@@ -43,14 +45,24 @@ export class ChunkRoutes {
     return this.#request("POST", transfer, null, () => null);
   }
 
+  async #put(transfer: string, index: number, chunk: Uint8Array): Promise<Outcome<number>> {
+    const watchdog = new Watchdog(this.#putStallMs);
+    // A browser can't see its bytes leave the buffers on the way, but the relay sees them arrive.
+    const probing = setInterval(() => void this.#request("HEAD", transfer, null, () => watchdog.restart()), PROBE_MS);
+    const outcome = await this.#request("PUT", `${transfer}/${index}`, chunk, readCount, watchdog);
+    clearInterval(probing);
+    // Behind a proxy that buffers requests, not even the relay does. Allow for that next time.
+    this.#putStallMs = Math.min(STALL_MS_MAX, Math.max(STALL_MS, 2 * (Date.now() - watchdog.startedAtMs)));
+    return outcome;
+  }
+
   async #request<Value>(
     method: string,
     path: string,
     body: Uint8Array | null,
-    read: (response: Response) => Value | Promise<Value>,
+    read: (response: Response, watchdog: Watchdog) => Value | Promise<Value>,
+    watchdog = new Watchdog(STALL_MS),
   ): Promise<Outcome<Value>> {
-    const timeout = new AbortController();
-    const timer = setTimeout(() => timeout.abort(), CHUNK_REQUEST_MS);
     try {
       const address = await this.address();
       if (address === null) return { obstacle: "unknown" };
@@ -62,16 +74,27 @@ export class ChunkRoutes {
         credentials: "omit",
         redirect: "error",
         referrerPolicy: "no-referrer",
-        signal: timeout.signal,
+        signal: watchdog.controller.signal,
       });
-      if (response.ok) return { value: await read(response) };
+      if (response.ok) return { value: await read(response, watchdog) };
       if (response.status === 409) return { obstacle: readFileState(response.headers.get("x-transfer-state")) };
       return { obstacle: OBSTACLES[response.status] ?? "offline" };
     } catch {
       return { obstacle: "offline" };
     } finally {
-      clearTimeout(timer);
+      watchdog.stop();
     }
+  }
+}
+
+async function readChunk(response: Response, watchdog: Watchdog): Promise<Uint8Array> {
+  const reader = response.body?.getReader();
+  const pieces: Uint8Array[] = [];
+  for (;;) {
+    watchdog.restart();
+    const piece = (await reader?.read())?.value;
+    if (piece === undefined) return join(...pieces);
+    pieces.push(piece);
   }
 }
 
