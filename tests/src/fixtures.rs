@@ -14,6 +14,7 @@
 //! | the app's window and a phone's browser | [`driver`], [`phone`], [`page`] |
 //! | isolated networks | [`local_network`], [`home_network`], [`home_faults`], [`internet`] |
 //! | observing traffic | [`home_traffic`], [`counting_proxy`] |
+//! | a slow line | [`throttling_proxy`] |
 //! | test data | [`file_tree`], [`photo`], [`kept_data`] |
 //! | workloads | [`conversation`], [`soak`], [`flood`] |
 //! | checking results | [`delivery_account`], [`stream_account`], [`log_canary`] |
@@ -54,4 +55,5 @@ pub mod soak;
 pub mod stepped_clock;
 pub mod stream_account;
 pub mod terminal;
+pub mod throttling_proxy;
 pub mod time_goal;

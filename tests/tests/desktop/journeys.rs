@@ -20,6 +20,7 @@ mod phone_conversation;
 mod phone_files;
 mod phone_interruptions;
 mod phone_routes;
+mod phone_slow_line;
 mod phone_to_folder;
 mod private_relay;
 mod random_walk;

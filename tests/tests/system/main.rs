@@ -36,6 +36,7 @@ mod reverse_proxy;
 mod setup;
 mod simulation;
 mod skipping;
+mod slow_line;
 mod soak;
 mod source_files;
 mod strict_network;
