@@ -20,6 +20,7 @@ pub(crate) mod history;
 mod history_erasure;
 mod job;
 mod notices;
+mod probe;
 mod reading;
 mod rebuilding;
 mod relay;
@@ -133,6 +134,7 @@ struct Group {
     /// After a request for the relay's limits times out, sends skip that request until this time.
     /// Otherwise each photo of an album would wait for the same timeout.
     skip_probe_until: Mutex<Option<Instant>>,
+    spare_session: probe::SpareSession,
     small_slots: Slots,
     large_slots: Slots,
     following_slots: Slots,
@@ -182,6 +184,7 @@ impl Transfers {
             history_tasks: Mutex::default(),
             auto_fetch_bytes: AtomicU64::new(0),
             skip_probe_until: Mutex::default(),
+            spare_session: Arc::default(),
             small_slots: Slots::new(RUNNING_MAX),
             large_slots: Slots::new(RUNNING_MAX),
             following_slots: Slots::new(FOLLOWING_MAX),

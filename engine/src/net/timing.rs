@@ -24,6 +24,9 @@ pub(crate) fn probe_timeout() -> Duration {
     crate::net::with_allowance(Duration::from_secs(5))
 }
 
+/// How long a probe's session stays open for an upload. It is far below the relay's deadline.
+pub(crate) const SPARE_SESSION_LIFE: Duration = Duration::from_secs(3);
+
 /// The extra time that a connection gets through a proxy. Tor needs it to build a circuit.
 pub(crate) const PROXY_ALLOWANCE: Duration = Duration::from_secs(20);
 
@@ -32,6 +35,10 @@ pub(crate) const FALLBACK_DELAY: Duration = Duration::from_secs(1);
 
 /// How long the other transport gets after the preferred one has failed.
 pub(crate) const FALLBACK_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// A download whose chunk has been arriving for this long no longer counts as waiting. A faster
+/// chunk has to be written first, so that the status doesn't flicker while the disk is full.
+pub(crate) const SLOW_CHUNK_DELAY: Duration = Duration::from_secs(1);
 
 /// How long closing waits to notify the relay that a transfer is released or withdrawn. Otherwise a
 /// command that saves a file would exit before the relay can free its space.

@@ -20,6 +20,7 @@ use super::{Destination, TransferError, joined};
 use crate::core::timing::MEMBER_WAIT_MS;
 use crate::core::transfer::{Download, Failure, Fault, SentRequest, Task};
 use crate::net::session::extension::ExtensionSession;
+use crate::net::timing::SLOW_CHUNK_DELAY;
 
 type Syncing = crate::actor::BoxFuture<Result<(), TransferError>>;
 
@@ -244,11 +245,16 @@ impl Transfer {
 
     /// Decides whether to stay connected while the next chunk is still being uploaded.
     fn follow_upload<'a>(&'a self, relay: &mut Fetcher<'a>) -> Result<(), Fault> {
+        if relay.session.is_sender_uploading() {
+            relay.pending_since = None;
+            self.set_wait(None);
+        } else {
+            self.wait_for_member(relay.request.map(|request| &request.member));
+        }
         let waited = relay
             .pending_since
             .get_or_insert_with(Instant::now)
             .elapsed();
-        self.wait_for_member(relay.request.map(|request| &request.member));
         match relay.request {
             Some(_) if waited >= Duration::from_millis(MEMBER_WAIT_MS) => {
                 return Err(Fault::Stalled);
@@ -302,6 +308,7 @@ impl Transfer {
         loop {
             tokio::select! {
                 read = &mut reading => return Ok(read),
+                () = tokio::time::sleep(SLOW_CHUNK_DELAY) => self.set_wait(None),
                 Some(synced) = OptionFuture::from(syncing.as_mut()) => {
                     synced?;
                     download.handle_synced();

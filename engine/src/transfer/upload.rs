@@ -47,10 +47,14 @@ impl Transfer {
                 let Response::Stored { chunks } = response else {
                     return Err(unexpected(response));
                 };
+                // The relay repeats its count while a slow chunk arrives, which isn't progress.
+                let is_new = chunks > upload.stored();
                 upload.handle_stored(chunks)?;
                 if request.is_none() {
                     self.set_wait(None);
-                    self.advance(|live| live.uploaded = chunks);
+                    if is_new {
+                        self.advance(|live| live.uploaded = chunks);
+                    }
                 }
                 Ok(())
             };

@@ -123,7 +123,7 @@ async fn sender_sees_the_download_and_later_that_no_device_has_the_file() -> any
 
     fs::remove_file(video)?;
     fs::remove_file(saved)?;
-    desktop.click("file-open-saved").await?;
+    desktop.click("file-launch").await?;
     desktop
         .see_text("files", "No device has this file any more")
         .await?;
