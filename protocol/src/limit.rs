@@ -230,6 +230,9 @@ pub const CAPTION_BYTES_MAX: usize = 8 * 1024;
 /// The maximum size of a file offer's JPEG thumbnail.
 pub const THUMBNAIL_BYTES_MAX: usize = 16 * 1024;
 
+/// The maximum encoded size of a file offer's attributes. The largest offer still fits a message.
+pub const FILE_ATTRIBUTES_BYTES_MAX: usize = 8 * 1024;
+
 const SECOND_MS: u64 = 1_000;
 const DAY_MS: u64 = 24 * 60 * 60 * SECOND_MS;
 

@@ -4,6 +4,7 @@
 //! stream is split into chunks, which are sealed (encrypted and signed) individually and stored on
 //! a relay once for all recipients. A [`FileOffer`] gives the members the transfer's id and keys.
 
+mod attributes;
 mod chunk;
 mod file_name;
 mod keys;
@@ -12,8 +13,9 @@ mod listing;
 mod offer;
 mod payload;
 
+pub use attributes::{ChangeKind, EntrySet, FileAttributes, Symlink};
 pub use chunk::{ChunkError, ChunkSealer, TransferAccess};
-pub use file_name::{safe_item_name, safe_name};
+pub use file_name::{safe_inner_name, safe_item_name, safe_name};
 pub use keys::{ContentKey, ReleaseToken, TransferId, TransferSeed, UploadSecret};
 pub use layout::{ChunkParts, Layout};
 pub use listing::{Entry, Listing, ListingError};

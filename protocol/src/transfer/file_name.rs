@@ -39,6 +39,31 @@ pub fn safe_item_name(raw: &str) -> String {
     name
 }
 
+/// Like [`safe_name`], for a name inside a folder on a POSIX file system. A name that is one path
+/// component and can't disguise itself stays as it is, even if Windows would refuse it.
+#[must_use]
+pub fn safe_inner_name(raw: &str) -> String {
+    let (mut previous, mut spaces) = (None, 0_usize);
+    let is_kept = |c: char| {
+        spaces = if c.is_whitespace() {
+            spaces.saturating_add(1)
+        } else {
+            0
+        };
+        let before = previous.replace(c);
+        c != '/'
+            && spaces <= SPACES_MAX
+            && (c.is_ascii_graphic() || kept_char(c, before) == Some(c))
+    };
+    if !matches!(raw, "" | "." | "..")
+        && raw.len() <= FILE_NAME_BYTES_MAX
+        && raw.chars().all(is_kept)
+    {
+        return raw.to_owned();
+    }
+    safe_name(raw)
+}
+
 fn sanitise_chars(raw: &str) -> String {
     let mut name = String::new();
     let mut spaces: usize = 0;

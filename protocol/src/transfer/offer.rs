@@ -5,7 +5,7 @@
 
 use prost::Message as _;
 
-use super::{ContentKey, Listing, TransferAccess, TransferId, safe_name};
+use super::{ContentKey, FileAttributes, Listing, TransferAccess, TransferId, safe_name};
 use crate::app_message::{AppMessage, AppMessageKind};
 use crate::body::Body;
 use crate::conversation::hidden_body;
@@ -43,6 +43,8 @@ pub struct FileOffer {
     pub thumbnail: Option<Thumbnail>,
     /// When the sender expects the relay to delete the transfer.
     pub expires_at_ms: u64,
+    /// The files' permissions and symlinks, and what the sender left out.
+    pub attributes: FileAttributes,
 }
 
 /// A file or folder at the top level of a transfer.
@@ -106,6 +108,7 @@ impl FileOffer {
             caption: String::new(),
             thumbnail: None,
             expires_at_ms,
+            attributes: FileAttributes::default(),
         }
     }
 
@@ -186,6 +189,7 @@ impl FileOffer {
             caption: self.caption.clone(),
             thumbnail,
             expires_at_ms: self.expires_at_ms,
+            attributes: self.attributes.encode(),
         };
         wire.encode_to_vec()
     }
@@ -227,6 +231,7 @@ impl FileOffer {
             caption: wire.caption,
             thumbnail: thumbnail.filter(|thumbnail| thumbnail.jpeg.len() <= THUMBNAIL_BYTES_MAX),
             expires_at_ms: wire.expires_at_ms,
+            attributes: FileAttributes::decode(&wire.attributes),
         })
     }
 
@@ -286,6 +291,8 @@ struct WireOffer {
     thumbnail: Option<WireThumbnail>,
     #[prost(uint64, tag = "11")]
     expires_at_ms: u64,
+    #[prost(bytes = "vec", tag = "12")]
+    attributes: Vec<u8>,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]

@@ -42,8 +42,11 @@ fn the_largest_offer_fits_a_message() {
         width: u32::MAX,
         height: u32::MAX,
     });
+    offer.attributes.symlinks = vec![Symlink::new(0, "a".into(), "b".into()); 2_000];
+    assert!(!offer.attributes.truncate().is_empty());
     let body = offer.to_body([3; 16], DeviceName::of_phone(&"p".repeat(64)));
-    assert!(body.len() <= BODY_BYTES_MAX);
+    // A reply and a timer add their fields later.
+    assert!(body.len() + 512 <= BODY_BYTES_MAX);
     assert_eq!(FileOffer::of_body(&body), Some(offer));
 }
 
