@@ -8,6 +8,7 @@
 //! Invariants: a count of chunks is recorded only after those chunks are durable, and at most one
 //! job works on a transfer.
 
+mod changes;
 mod cleanup;
 mod commands;
 mod download;
@@ -27,6 +28,7 @@ mod sending;
 mod slots;
 mod source;
 mod storage;
+mod symlinks;
 mod upload;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -42,14 +44,15 @@ use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+pub use self::changes::{Change, Changes};
 pub use self::error::TransferError;
 pub use self::folder::Destination;
 use self::handle::Transfer;
 pub use self::history::HistoryStatus;
 use self::requests::RequestTasks;
-pub use self::sending::{Outgoing, Sent};
+pub use self::sending::{Outgoing, SendOptions, Sent};
 use self::slots::Slots;
-pub use self::source::{Item, Measure, Patch, SourceError, Spool, measure};
+pub use self::source::{Item, Measure, Patch, SourceError, Spool, measure, survey};
 use crate::core::history::PAGE_ROWS_MAX;
 pub use crate::core::transfer::{Failure, State, Wait};
 use crate::group::Engine;
@@ -75,6 +78,8 @@ pub struct Status {
     pub state: State,
     /// Whether this device or its phone is the sender.
     pub is_own: bool,
+    /// The path, for display, of the source file that last couldn't be read.
+    pub failed_source: Option<String>,
     /// `false` if this device is the sender and its upload is incomplete or was withdrawn.
     pub is_uploaded: bool,
     /// How many bytes the current upload, download or save has completed.

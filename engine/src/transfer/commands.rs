@@ -42,6 +42,29 @@ impl Transfers {
     /// As [`Self::fetch`]. Also fails if the destination is unusable, or if the transfer was saved
     /// before and neither this device nor the relay still has it.
     pub async fn save(&self, position: u64, destination: Destination) -> Result<(), TransferError> {
+        self.start_save(position, destination, true).await
+    }
+
+    /// Like [`Self::save`], for a save that the user didn't ask for. It creates no symlinks and no
+    /// executable files.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::save`].
+    pub async fn save_automatically(
+        &self,
+        position: u64,
+        destination: Destination,
+    ) -> Result<(), TransferError> {
+        self.start_save(position, destination, false).await
+    }
+
+    async fn start_save(
+        &self,
+        position: u64,
+        destination: Destination,
+        is_manual: bool,
+    ) -> Result<(), TransferError> {
         let transfer = self.load(position).await?;
         let record = transfer.record();
         if record.destination.as_ref() == Some(&destination) && is_active(&record.plan) {
@@ -59,13 +82,15 @@ impl Transfers {
             if !transfer.is_only_fetching() {
                 return Ok(false);
             }
-            transfer.request_save(wanted).map(|()| true)
+            transfer.request_save(wanted, is_manual).map(|()| true)
         });
         let is_added = is_added.await?;
         drop(job);
         if !is_added {
             return self
-                .change(position, |transfer| transfer.request_save(destination))
+                .change(position, move |transfer| {
+                    transfer.request_save(destination, is_manual)
+                })
                 .await;
         }
         if transfer.plan().1.is_kept() {
@@ -268,7 +293,7 @@ impl Transfer {
     }
 
     /// Creates the destination folder and records the save in the plan. Blocks on disk I/O.
-    fn request_save(&self, destination: Destination) -> Result<(), TransferError> {
+    fn request_save(&self, destination: Destination, is_manual: bool) -> Result<(), TransferError> {
         let is_name_usable = destination.name.is_none() || self.offer.item_count == 1;
         if destination.folder.to_str().is_none() || !is_name_usable {
             return Err(TransferError::Destination(ErrorKind::InvalidInput));
@@ -276,7 +301,13 @@ impl Transfer {
         destination.create().map_err(TransferError::destination)?;
         let (mut plan, held) = self.plan();
         plan.handle_save(held, self.should_auto_fetch())?;
-        self.update(|record| (record.plan, record.destination) = (plan, Some(destination)))
+        self.update(|record| {
+            // A resumed save keeps its kind, because some of its files already exist.
+            if record.destination.as_ref() != Some(&destination) {
+                record.is_manual_save = is_manual;
+            }
+            (record.plan, record.destination) = (plan, Some(destination));
+        })
     }
 }
 

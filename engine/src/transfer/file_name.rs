@@ -1,12 +1,13 @@
 //! Unique names on disk for the entries of a listing.
 //!
-//! [`safe_name`] sanitises a single name. This module prevents two names from colliding on any file
-//! system, by numbering the later one: `a.txt`, `A (2).txt`.
+//! [`safe_name`] sanitises a single name. This module prevents two names from colliding on the
+//! destination's file system, by numbering the later one: `a.txt`, `A (2).txt`.
 
 use std::collections::{HashMap, HashSet};
 
 use sealpost_protocol::limit::FILE_NAME_BYTES_MAX;
-use sealpost_protocol::transfer::{Entry, Listing, safe_item_name, safe_name};
+use sealpost_protocol::transfer::{Entry, Listing, safe_inner_name, safe_item_name, safe_name};
+use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use unicode_normalization::UnicodeNormalization;
 
@@ -20,26 +21,62 @@ pub(super) const UNNUMBERED: u32 = 1;
 /// A hash of the parent's index and the case-folded name. Hashing bounds memory for long names.
 type Key = [u8; 16];
 
+/// Which names a file system can hold inside a saved folder. It is part of the stored format. The
+/// default suits every file system, and is what release 0.2 used.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Naming {
+    /// Whether it accepts the characters and names that Windows reserves.
+    pub(super) is_posix: bool,
+    pub(super) folding: Folding,
+}
+
+/// Which differences between two names a file system ignores.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum Folding {
+    #[default]
+    CaseAndForm,
+    /// Only the Unicode normalisation form.
+    Form,
+    Exact,
+}
+
+impl Naming {
+    /// Whether `name` can be saved as it is.
+    pub(super) fn keeps(self, name: &str) -> bool {
+        self.sanitise(name) == name
+    }
+
+    fn sanitise(self, name: &str) -> String {
+        if self.is_posix {
+            safe_inner_name(name)
+        } else {
+            safe_name(name)
+        }
+    }
+}
+
 /// A safe name, before numbering.
 pub(super) struct Name {
     text: String,
     parent: Option<u32>,
     is_folder: bool,
+    folding: Folding,
 }
 
 impl Name {
     /// Returns the sanitised name of an entry.
     ///
     /// A top-level name never starts with a dot, so it can't collide with a partial folder.
-    pub(super) fn of(entry: &Entry) -> Self {
+    pub(super) fn of(entry: &Entry, naming: Naming) -> Self {
         let text = match entry.parent {
-            Some(_) => safe_name(&entry.name),
+            Some(_) => naming.sanitise(&entry.name),
             None => safe_item_name(&entry.name),
         };
         Self {
             text,
             parent: entry.parent,
             is_folder: entry.size.is_none(),
+            folding: naming.folding,
         }
     }
 
@@ -49,6 +86,7 @@ impl Name {
             text,
             parent: None,
             is_folder,
+            folding: Folding::CaseAndForm,
         }
     }
 
@@ -76,9 +114,15 @@ impl Name {
     }
 
     fn key(&self, number: u32) -> Key {
+        let name = self.numbered(number);
+        let folded = match self.folding {
+            Folding::CaseAndForm => fold(&name),
+            Folding::Form => fold_form(&name),
+            Folding::Exact => name,
+        };
         let hash = Sha256::new()
             .chain_update(self.parent.map_or(u64::MAX, u64::from).to_be_bytes())
-            .chain_update(fold(&self.numbered(number)))
+            .chain_update(folded)
             .finalize();
         let mut key = Key::default();
         key.copy_from_slice(&hash[..size_of::<Key>()]);
@@ -91,9 +135,16 @@ fn fold(name: &str) -> String {
     if name.is_ascii() {
         return name.to_ascii_uppercase();
     }
-    let visible: String = name.nfd().filter(|c| !is_ignorable(*c)).collect();
     // Lower case first: the upper case of ẞ is itself, but that of ß is SS.
-    visible.to_lowercase().to_uppercase().nfd().collect()
+    fold_form(name)
+        .to_lowercase()
+        .to_uppercase()
+        .nfd()
+        .collect()
+}
+
+fn fold_form(name: &str) -> String {
+    name.nfd().filter(|c| !is_ignorable(*c)).collect()
 }
 
 /// Whether HFS+, or ext4 with case folding, ignores this character when it compares names.
@@ -143,16 +194,17 @@ impl Taken {
     }
 }
 
-/// The names of a listing's entries. They depend on the listing alone, so that a resumed save
-/// finds its files again.
+/// The names of a listing's entries. They depend only on the listing and the naming, so that a
+/// resumed save finds its files again.
 pub(super) struct UniqueNames {
     listing: Listing,
+    naming: Naming,
     numbers: Vec<u32>,
 }
 
 impl UniqueNames {
     /// Assigns the names. Top-level items are called 0, 1, 2 and so on in the partial folder.
-    pub(super) fn new(listing: Listing) -> Self {
+    pub(super) fn new(listing: Listing, naming: Naming) -> Self {
         let entries = listing.entries();
         let mut taken = Taken::default();
         let mut numbers = vec![UNNUMBERED; entries.len()];
@@ -163,14 +215,34 @@ impl UniqueNames {
             if entry.parent.is_none() {
                 numbers[index] = items;
                 items += 1;
-            } else if !taken.claim(&Name::of(entry)) {
+            } else if !taken.claim(&Name::of(entry, naming)) {
                 duplicates.push(index);
             }
         }
         for index in duplicates {
-            numbers[index] = taken.claim_number(&Name::of(&entries[index]));
+            numbers[index] = taken.claim_number(&Name::of(&entries[index], naming));
         }
-        Self { listing, numbers }
+        Self {
+            listing,
+            naming,
+            numbers,
+        }
+    }
+
+    pub(super) const fn listing(&self) -> &Listing {
+        &self.listing
+    }
+
+    pub(super) const fn naming(&self) -> Naming {
+        self.naming
+    }
+
+    /// An entry's name once the top-level items have been moved to the names `items`.
+    pub(super) fn published(&self, index: usize, items: &[String]) -> Option<String> {
+        match self.entries()[index].parent {
+            None => items.get(self.numbers[index] as usize).cloned(),
+            Some(_) => Some(self.get(index)),
+        }
     }
 
     pub(super) fn entries(&self) -> &[Entry] {
@@ -181,7 +253,7 @@ impl UniqueNames {
         let (entry, number) = (&self.entries()[index], self.numbers[index]);
         match entry.parent {
             None => number.to_string(),
-            Some(_) => Name::of(entry).numbered(number),
+            Some(_) => Name::of(entry, self.naming).numbered(number),
         }
     }
 }
@@ -207,7 +279,7 @@ mod tests {
     fn unique(names: &[impl AsRef<str>]) -> Vec<String> {
         let files = names.iter().map(|n| entry(Some(0), n.as_ref(), Some(0)));
         let entries = std::iter::once(entry(None, "folder", None)).chain(files);
-        let unique = UniqueNames::new(Listing::new(entries.collect()).unwrap());
+        let unique = UniqueNames::new(Listing::new(entries.collect()).unwrap(), Naming::default());
         (1..=names.len()).map(|index| unique.get(index)).collect()
     }
 
@@ -223,7 +295,7 @@ mod tests {
                 "b (2).tar.gz"
             ]
         );
-        let folder = Name::of(&entry(None, "v1.2", None));
+        let folder = Name::of(&entry(None, "v1.2", None), Naming::default());
         assert_eq!(folder.numbered(2), "v1.2 (2)");
     }
 
@@ -237,7 +309,7 @@ mod tests {
 
     #[test]
     fn only_top_level_names_lose_their_leading_dot() {
-        let top = Name::of(&entry(None, ".bash_profile", Some(1)));
+        let top = Name::of(&entry(None, ".bash_profile", Some(1)), Naming::default());
         assert_eq!(top.numbered(UNNUMBERED), "_.bash_profile");
         assert_eq!(unique(&[".gitignore"]), [".gitignore"]);
     }

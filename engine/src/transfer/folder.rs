@@ -5,8 +5,12 @@
 //! partial file never has its final name. Files are only ever created, never opened if they
 //! exist, except for the one that a resumed save continues.
 
+mod finish;
 mod mark;
+mod modes;
+mod probe;
 mod publish;
+mod saved;
 mod sync;
 #[cfg(test)]
 mod tests;
@@ -24,10 +28,13 @@ use cap_std::ambient_authority;
 #[cfg(not(windows))]
 use cap_std::fs::Dir;
 use cap_std::fs::OpenOptions;
-use sealpost_protocol::transfer::Listing;
 use serde::{Deserialize, Serialize};
 
+pub(super) use self::finish::finish;
+pub(crate) use self::modes::Modes;
+pub(super) use self::probe::probe_naming;
 pub(crate) use self::publish::{choose_names, publish};
+pub(crate) use self::saved::SavedFiles;
 use self::sync::Syncer;
 use self::tree::{Cursor, Tree};
 #[cfg(windows)]
@@ -76,6 +83,7 @@ pub(crate) struct FolderWriter {
     tree: Arc<Tree>,
     cursor: Cursor,
     syncer: Arc<Syncer>,
+    modes: Modes,
     /// The index of the first listing entry that hasn't been created yet.
     next: usize,
     /// The partly written file, if any. It is the entry before `next`.
@@ -94,29 +102,25 @@ impl FolderWriter {
     ///
     /// `NotFound` if earlier output is missing or truncated; the caller must then restart at 0.
     /// `InvalidInput` if the destination's name is invalid for the listing. Any I/O error.
-    pub(crate) fn open(
+    pub(super) fn open(
         destination: &Destination,
         label: &str,
-        listing: Listing,
+        names: Arc<UniqueNames>,
         content_offset: u64,
     ) -> io::Result<Self> {
-        publish::check_name(destination, &listing)?;
-        if content_offset > listing.content_bytes() {
+        publish::check_name(destination, names.listing())?;
+        if content_offset > names.listing().content_bytes() {
             return Err(io::ErrorKind::InvalidInput.into());
         }
-        let name = partial_name(label);
         if content_offset == 0 {
-            create_partial(&destination.create()?, &name)?;
+            create_partial(&destination.create()?, &partial_name(label))?;
         }
-        let tree = Arc::new(Tree {
-            root: open_partial(&destination.open()?, &name)?,
-            path: destination.folder.join(name),
-            names: UniqueNames::new(listing),
-        });
+        let tree = Tree::open(destination, label, names)?;
         let mut writer = Self {
             cursor: Cursor::new(Arc::clone(&tree)),
             syncer: Arc::new(Syncer::new(Arc::clone(&tree))?),
             tree,
+            modes: Modes::default(),
             next: 0,
             current: None,
         };
@@ -124,6 +128,11 @@ impl FolderWriter {
             writer.resume(content_offset)?;
         }
         Ok(writer)
+    }
+
+    /// Sets the permissions of the files and folders that are still to be created.
+    pub(super) fn with_modes(self, modes: Modes) -> Self {
+        Self { modes, ..self }
     }
 
     /// Appends to the content stream.
@@ -190,19 +199,18 @@ impl FolderWriter {
     fn create_next(&mut self) -> io::Result<()> {
         let index = self.next;
         let entry = self.tree.names.entries().get(index);
-        let size = entry.ok_or(io::ErrorKind::InvalidInput)?.size;
+        let entry = entry.ok_or(io::ErrorKind::InvalidInput)?;
+        let (size, mode) = (entry.size, self.modes.of(index, entry));
         let (parent, name) = self.cursor.locate(index)?;
         if let Some(missing_bytes) = size {
-            // The default mode has no execute bits, and `create_new` doesn't follow symlinks.
-            let file = parent.open_with(name, OpenOptions::new().write(true).create_new(true))?;
-            let file = file.into_std();
+            let file = modes::create_file(parent, name, mode)?.into_std();
             mark::as_downloaded(&file, || self.tree.path_of(index));
             self.current = Some(OpenFile {
                 file,
                 missing_bytes,
             });
         } else {
-            parent.create_dir(name)?;
+            modes::create_folder(parent, &name, mode)?;
         }
         self.next += 1;
         self.close_if_whole();
@@ -285,10 +293,7 @@ fn partial_name(label: &str) -> String {
 fn create_partial(folder: &Dir, name: &str) -> io::Result<()> {
     remove(folder, name)?;
     #[cfg(unix)]
-    {
-        use cap_std::fs::{DirBuilder, DirBuilderExt as _};
-        folder.create_dir_with(name, DirBuilder::new().mode(0o700))?;
-    }
+    modes::create_folder(folder, name, 0o700)?;
     #[cfg(windows)]
     folder.create_hidden_dir(name)?;
     sync::folder(folder)

@@ -188,6 +188,7 @@ impl Transfer {
         Status {
             state,
             is_own: held.is_own,
+            failed_source: record.and_then(|record| record.failed_source.clone()),
             is_uploaded: plan.upload == UploadState::Done && !plan.awaits_phone(held),
             done_bytes: if state == State::Done {
                 total_bytes

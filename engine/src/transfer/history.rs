@@ -13,7 +13,7 @@ use sealpost_protocol::limit::BODY_BYTES_MAX;
 use sealpost_protocol::name::DeviceName;
 use tokio::time::sleep;
 
-use super::sending::Prepared;
+use super::sending::{Prepared, SendOptions};
 use super::{Item, Spool, State, Status, TransferError, Transfers, blocking, joined, storage};
 use crate::core::backup_record::MessagePart;
 use crate::core::conversation::PassedMessages;
@@ -81,7 +81,8 @@ impl Transfers {
                 storage,
                 mut record,
                 ..
-            } = blocking(move || owner.prepare(label, items, limits)).await?;
+            } = blocking(move || owner.prepare(label, items, limits, SendOptions::default()))
+                .await?;
             record.deletions = deletions;
             blocking(move || storage.set_record(&record))
                 .await

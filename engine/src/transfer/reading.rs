@@ -78,7 +78,8 @@ impl Transfer {
                 .read_chunk(index, chunk)
                 .map_err(|_| Failure::Damaged.into())
         } else if plan.has_source && index < held.chunks {
-            self.sealing()?.seal(index, chunk)
+            let sealed = self.sealing()?.seal(index, chunk);
+            sealed.inspect_err(|error| self.note_failed_source(error))
         } else {
             Err(TransferError::NotHere)
         }

@@ -1,11 +1,13 @@
 //! The first and last step of a save: opening its partial folder, and publishing the files. Both
 //! block on disk I/O.
 
-use std::io::ErrorKind;
+use std::io::{self, ErrorKind};
+use std::sync::Arc;
 
 use sealpost_protocol::limit::{CHUNK_BYTES, CHUNKS_IN_FLIGHT_MAX};
 
-use super::folder::{self, FolderWriter};
+use super::file_name::UniqueNames;
+use super::folder::{self, FolderWriter, Modes, SavedFiles};
 use super::handle::Transfer;
 use super::storage::{self, Count, Record};
 use super::{Destination, TransferError};
@@ -25,22 +27,15 @@ impl Transfer {
         let saved = self.live().saved.min(access.layout().chunks() - 1);
         self.live().saved = saved;
         let offset = access.parts(saved).content.start;
-        let resumed = (offset > 0).then(|| self.listing()).transpose()?;
+        let resumed = (offset > 0).then(|| self.unique_names()).transpose()?;
         let writer =
-            match resumed.map(|listing| FolderWriter::open(destination, label, listing, offset)) {
+            match resumed.map(|names| FolderWriter::open(destination, label, names, offset)) {
                 Some(Err(error)) if error.kind() == ErrorKind::NotFound => None,
                 opened => opened.transpose().map_err(TransferError::destination)?,
             };
         let (writer, offset) = match writer {
             Some(writer) => (writer, offset),
-            None => {
-                self.storage
-                    .set_count(Count::Saved, 0)
-                    .map_err(TransferError::storage)?;
-                self.live().saved = 0;
-                let writer = FolderWriter::open(destination, label, self.listing()?, 0);
-                (writer.map_err(TransferError::destination)?, 0)
-            }
+            None => (self.start_folder(destination, label)?, 0),
         };
         // Chunks written after the last checkpoint may already occupy disk space.
         let missing = (access.content_bytes() - offset).saturating_sub(if offset > 0 {
@@ -49,33 +44,75 @@ impl Transfer {
             0
         });
         storage::check_room(&destination.folder, missing).map_err(TransferError::destination)?;
-        Ok(writer)
+        Ok(writer.with_modes(self.modes()))
     }
 
-    /// Moves the saved items to their final names. The names are recorded first, so that the move
-    /// can be completed after a crash between two renames.
+    /// Creates an empty partial folder. Its naming is recorded before any file is written.
+    fn start_folder(
+        &self,
+        destination: &Destination,
+        label: &str,
+    ) -> Result<FolderWriter, TransferError> {
+        self.storage
+            .set_count(Count::Saved, 0)
+            .map_err(TransferError::storage)?;
+        self.live().saved = 0;
+        let (listing, mut naming) = (self.listing()?, self.record().naming);
+        if listing.entries().iter().any(|entry| entry.size.is_none()) {
+            naming =
+                folder::probe_naming(destination, label).map_err(TransferError::destination)?;
+            self.update(|record| record.naming = naming)?;
+        }
+        let names = Arc::new(UniqueNames::new(listing, naming));
+        FolderWriter::open(destination, label, names, 0).map_err(TransferError::destination)
+    }
+
+    /// Creates the symlinks, and moves the saved items to their final names. The names are recorded
+    /// first, so that the move can be completed after a crash between two renames.
     pub(super) fn publish(&self, destination: &Destination) -> Result<(), Fault> {
         let Record {
-            mut names,
-            partial_label,
+            names: mut items,
+            partial_label: label,
             ..
         } = self.record();
-        if names.is_empty() {
-            names = folder::choose_names(destination, &self.listing()?)
+        let names = self.unique_names()?;
+        if items.is_empty() {
+            items = folder::choose_names(destination, names.listing())
                 .map_err(TransferError::destination)?;
-            self.update(|record| record.names.clone_from(&names))?;
+            let finished = folder::finish(destination, &label, &names, &items, &self.modes());
+            let changes = self.retry_if_deleted(finished)?;
+            self.update(|record| (record.names, record.changes) = (items.clone(), Some(changes)))?;
         }
-        match folder::publish(destination, &partial_label, &mut names) {
-            // The written files have been deleted, so make the next attempt write them again.
+        self.retry_if_deleted(folder::publish(destination, &label, &mut items))?;
+        if let Some(record) = &mut self.live().record {
+            record.names.clone_from(&items);
+        }
+        self.note_saved_files(SavedFiles::new(destination.folder.clone(), items, names));
+        Ok(())
+    }
+
+    /// If the written files have been deleted, makes the next attempt write them again.
+    fn retry_if_deleted<T>(&self, result: io::Result<T>) -> Result<T, Fault> {
+        match result {
             Err(error) if error.kind() == ErrorKind::NotFound => {
                 self.update(|record| record.names.clear())?;
-                return Err(Fault::Connection);
+                Err(Fault::Connection)
             }
-            published => published.map_err(TransferError::destination)?,
+            other => Ok(other.map_err(TransferError::destination)?),
         }
-        if let Some(record) = &mut self.live().record {
-            record.names = names;
+    }
+
+    fn unique_names(&self) -> Result<Arc<UniqueNames>, TransferError> {
+        Ok(Arc::new(UniqueNames::new(
+            self.listing()?,
+            self.record().naming,
+        )))
+    }
+
+    fn modes(&self) -> Modes {
+        Modes {
+            attributes: self.offer.attributes.clone(),
+            is_manual: self.record().is_manual_save,
         }
-        Ok(())
     }
 }

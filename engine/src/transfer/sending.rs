@@ -9,7 +9,7 @@ use sealpost_protocol::extension::RelayInfo;
 use sealpost_protocol::limit::{CAPTION_BYTES_MAX, THUMBNAIL_BYTES_MAX, TRANSFER_LIFE_MS};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
-use sealpost_protocol::transfer::{FileOffer, Thumbnail, TransferAccess, TransferSeed};
+use sealpost_protocol::transfer::{EntrySet, FileOffer, Thumbnail, TransferAccess, TransferSeed};
 use tokio::time::{Instant, timeout};
 
 use super::reading::Sealing;
@@ -37,6 +37,39 @@ pub struct Outgoing {
 
 redacted_debug!(Outgoing(..));
 
+/// How files are sent.
+#[derive(Clone, Copy, Debug, Default)]
+#[non_exhaustive]
+pub struct SendOptions {
+    /// The position of the message that the offer replies to.
+    pub reply_to: Option<u64>,
+    /// Whether to leave out what can't be read or has no Unicode name, instead of failing.
+    pub skips_unreadable: bool,
+    /// Whether all files are marked as private, also those from a spool.
+    pub is_private: bool,
+}
+
+impl SendOptions {
+    /// The default options, as a reply if `reply_to` is set.
+    #[must_use]
+    pub const fn new(reply_to: Option<u64>) -> Self {
+        Self {
+            reply_to,
+            skips_unreadable: false,
+            is_private: false,
+        }
+    }
+
+    /// Sets [`Self::skips_unreadable`].
+    #[must_use]
+    pub const fn skipping_unreadable(self, skips_unreadable: bool) -> Self {
+        Self {
+            skips_unreadable,
+            ..self
+        }
+    }
+}
+
 /// The result of a send. The offer is durable, but the upload may still be running.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -45,7 +78,7 @@ pub struct Sent {
     pub position: u64,
     /// The offer's Message ID.
     pub id: MessageId,
-    /// How many symlinks and special files were skipped; 0 for a repeated call.
+    /// How many things were left out; 0 for a repeated call. [`Transfers::changes`] names them.
     pub skipped: u64,
 }
 
@@ -80,7 +113,7 @@ impl Transfers {
     /// As [`Self::check_relay`], before any file is read. Also fails if an item can't be sent, a
     /// limit is exceeded, the disk is full, or the group refuses the message.
     pub async fn send(&self, outgoing: Outgoing) -> Result<Sent, TransferError> {
-        self.send_with(outgoing, None).await
+        self.send_with(outgoing, SendOptions::default()).await
     }
 
     /// Like [`Self::send`], as a reply to the message at `position`.
@@ -89,13 +122,19 @@ impl Transfers {
     ///
     /// [`TransferError::RepliedMessageUnknown`], or as [`Self::send`].
     pub async fn reply(&self, position: u64, outgoing: Outgoing) -> Result<Sent, TransferError> {
-        self.send_with(outgoing, Some(position)).await
+        self.send_with(outgoing, SendOptions::new(Some(position)))
+            .await
     }
 
-    async fn send_with(
+    /// Like [`Self::send`], with options.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::reply`].
+    pub async fn send_with(
         &self,
         outgoing: Outgoing,
-        reply_to: Option<u64>,
+        options: SendOptions,
     ) -> Result<Sent, TransferError> {
         let Outgoing {
             id,
@@ -108,8 +147,9 @@ impl Transfers {
                 return Err(TransferError::CaptionTooLong);
             }
             let limits = group.relay_limits().await?;
-            let mut prepared = blocking(move || group.prepare(label, items, limits)).await?;
-            (prepared.offer.caption, prepared.reply_to) = (caption, reply_to);
+            let prepare = move || group.prepare(label, items, limits, options);
+            let mut prepared = blocking(prepare).await?;
+            prepared.offer.caption = caption;
             prepared.offer.thumbnail =
                 thumbnail.filter(|one| one.jpeg.len() <= THUMBNAIL_BYTES_MAX);
             Ok(prepared)
@@ -152,7 +192,6 @@ impl Transfers {
                 offer,
                 storage,
                 record,
-                skipped: 0,
                 reply_to: None,
             })
         })
@@ -222,7 +261,7 @@ impl Transfers {
                 }
                 let label = storage::label(&group.engine.me().id, &id);
                 let prepared = prepare(Arc::clone(group), label).await?;
-                skipped = prepared.skipped;
+                skipped = prepared.offer.attributes.omitted_count.into();
                 group.commit(id, via, prepared).await?;
             }
             let (position, id) = group.find(id).await?.ok_or(TransferError::Unknown)?;
@@ -242,7 +281,6 @@ pub(super) struct Prepared {
     pub(super) offer: FileOffer,
     pub(super) storage: Storage,
     pub(super) record: Record,
-    skipped: u64,
     /// The position of the message that the offer replies to.
     reply_to: Option<u64>,
 }
@@ -300,11 +338,13 @@ impl Group {
         label: String,
         items: Vec<Item>,
         limits: Option<RelayInfo>,
+        options: SendOptions,
     ) -> Result<Prepared, TransferError> {
         let seed = TransferSeed::generate(&mut OsRng);
-        let sealing = Sealing::new(&seed, Source::scan(items)?)?;
+        let (source, findings) = Source::scan_for_sending(items, options.skips_unreadable)?;
+        let sealing = Sealing::new(&seed, source)?;
         let (source, access) = (&sealing.source, sealing.sealer.access());
-        let offer = FileOffer::new(
+        let mut offer = FileOffer::new(
             access.clone(),
             source.listing(),
             self.expiry(access, limits)?,
@@ -313,6 +353,13 @@ impl Group {
             Storage::new(&self.folder, label, access),
             self.record(&seed),
         );
+        (offer.attributes, record.changes) = (findings.attributes, Some(findings.changes));
+        if options.is_private {
+            offer.attributes.private = EntrySet::default();
+            for index in 0..source.listing().entries().len() as u32 {
+                offer.attributes.private.push(index);
+            }
+        }
         // An earlier attempt with this id may have left files, sealed under another seed.
         storage.remove_all().map_err(TransferError::storage)?;
         let in_place = (access.content_bytes() > SMALL_BYTES_MAX).then(|| source.encode());
@@ -329,8 +376,7 @@ impl Group {
             offer,
             storage,
             record,
-            skipped: source.skipped(),
-            reply_to: None,
+            reply_to: options.reply_to,
         })
     }
 

@@ -1,8 +1,10 @@
 //! Reads the files that are being sent, as one content stream. All I/O in this module is blocking.
 //!
 //! A scan records each file's size and modification time. Every read compares them afterwards,
-//! so the bytes of a file that changed are never returned.
+//! so the bytes of a file that changed are never returned. Only a log may grow; see [`growth`].
 
+mod findings;
+mod growth;
 mod scan;
 mod spool;
 mod stored;
@@ -17,10 +19,12 @@ use std::time::UNIX_EPOCH;
 
 use cap_std::ambient_authority;
 use cap_std::fs::Dir;
-use sealpost_protocol::transfer::Listing;
+use sealpost_protocol::transfer::{Entry, Listing};
 
+use self::findings::Findings;
 use self::scan::Scan;
 pub use self::spool::Spool;
+use super::changes::Changes;
 
 /// Why something can't be sent. The paths are for the user, and are left out of `Display`.
 #[derive(Clone, PartialEq, Eq, thiserror::Error)]
@@ -66,6 +70,14 @@ impl SourceError {
             kind => Self::Unreadable(path.into(), kind),
         }
     }
+
+    /// Like [`Self::from_io`], for a read within the scanned size. An early end means a change.
+    fn from_read(path: &Path, error: &io::Error) -> Self {
+        match error.kind() {
+            io::ErrorKind::UnexpectedEof => Self::Changed(path.into()),
+            _ => Self::from_io(path, error),
+        }
+    }
 }
 
 /// Bytes that replace part of a file as it is sent. A patch never changes the file's size.
@@ -96,7 +108,7 @@ impl Patch {
 pub enum Item {
     /// A file or a folder.
     Path {
-        /// The item's path. It may be a symlink, but symlinks inside a folder are skipped.
+        /// The item's path. It may be a symlink, but symlinks inside a folder are never followed.
         path: PathBuf,
         /// The patches for each file, keyed by its path relative to `path` (empty for `path`).
         patches: BTreeMap<PathBuf, Vec<Patch>>,
@@ -129,7 +141,7 @@ pub struct Measure {
     pub bytes: u64,
     /// How many files there are.
     pub files: u64,
-    /// How many symlinks and special files would be skipped.
+    /// How many symlinks, special files and unreadable files would be left out.
     pub skipped: u64,
     /// Whether the path is a folder.
     pub is_folder: bool,
@@ -141,14 +153,26 @@ pub struct Measure {
 ///
 /// Returns the error that would prevent `path` from being sent.
 pub fn measure(path: &Path) -> Result<Measure, SourceError> {
-    let source = Source::scan(vec![Item::unpatched(path.to_owned())])?;
+    survey(path, false).map(|(measure, _)| measure)
+}
+
+/// Like [`measure`], and also returns what would be changed or left out. `skips_unreadable` is as in
+/// [`SendOptions`](super::SendOptions).
+///
+/// # Errors
+///
+/// As [`measure`].
+pub fn survey(path: &Path, skips_unreadable: bool) -> Result<(Measure, Changes), SourceError> {
+    let items = vec![Item::unpatched(path.to_owned())];
+    let (source, findings) = Scan::new(skips_unreadable, 0).run(items)?;
     let entries = source.listing.entries();
-    Ok(Measure {
+    let measure = Measure {
         bytes: source.listing.content_bytes(),
         files: entries.iter().filter(|entry| entry.size.is_some()).count() as u64,
-        skipped: source.skipped,
+        skipped: findings.attributes.omitted_count.into(),
         is_folder: entries.first().is_some_and(|entry| entry.size.is_none()),
-    })
+    };
+    Ok((measure, findings.changes))
 }
 
 /// The scanned items of one transfer.
@@ -160,55 +184,46 @@ pub(crate) struct Source {
     modified_ns: Vec<i64>,
     /// For each entry, where it ends in the content stream.
     ends: Vec<u64>,
-    skipped: u64,
+    /// The block hashes of the files that may grow, by their index in the listing.
+    hashes: BTreeMap<u32, Vec<u8>>,
 }
 
 impl Source {
-    /// Lists the items, and checks that every file can be opened. Symlinks and special files inside
-    /// folders are skipped and counted.
+    /// Lists the items, checks that every file can be opened, and hashes those that may be logs.
     ///
     /// # Errors
     ///
     /// The first item that can't be sent, or the first limit that is exceeded.
-    pub(crate) fn scan(items: Vec<Item>) -> Result<Self, SourceError> {
-        if items.is_empty() {
-            return Err(SourceError::Empty);
-        }
-        let mut scan = Scan::default();
-        let roots = items.into_iter().map(|item| scan.add_item(item));
-        let roots = roots.collect::<Result<_, _>>()?;
-        // The scan has checked every limit but the encoded size.
-        let listing = Listing::new(scan.entries).map_err(|_| SourceError::TooManyEntries)?;
-        Self::new(listing, roots, scan.modified_ns, scan.skipped).ok_or(SourceError::Empty)
+    pub(crate) fn scan_for_sending(
+        items: Vec<Item>,
+        skips_unreadable: bool,
+    ) -> Result<(Self, Findings), SourceError> {
+        Scan::new(skips_unreadable, growth::HASHED_BYTES_MAX).run(items)
     }
 
     /// Returns `None` if the number of roots or of times doesn't match the listing.
-    fn new(listing: Listing, roots: Vec<Item>, times: Vec<i64>, skipped: u64) -> Option<Self> {
+    fn new(
+        listing: Listing,
+        roots: Vec<Item>,
+        times: Vec<i64>,
+        hashes: BTreeMap<u32, Vec<u8>>,
+    ) -> Option<Self> {
         let entries = listing.entries();
         let top_level = (0..entries.len()).filter(|index| entries[*index].parent.is_none());
         if top_level.clone().count() != roots.len() || times.len() != entries.len() {
             return None;
         }
-        let ends = entries.iter().scan(0, |end, entry| {
-            *end += entry.size.unwrap_or(0);
-            Some(*end)
-        });
         Some(Self {
             roots: top_level.zip(roots).collect(),
-            ends: ends.collect(),
+            ends: content_ends(entries),
             listing,
             modified_ns: times,
-            skipped,
+            hashes,
         })
     }
 
     pub(crate) fn listing(&self) -> &Listing {
         &self.listing
-    }
-
-    /// Returns how many symlinks and special files were skipped.
-    pub(crate) fn skipped(&self) -> u64 {
-        self.skipped
     }
 
     /// Fills `buffer` from the content stream.
@@ -255,7 +270,7 @@ impl Source {
         };
         let path = || root_path.iter().chain(&inner).collect::<PathBuf>();
         let failed = |error| SourceError::from_io(&path(), &error);
-        let mut file = if is_top_level {
+        let file = if is_top_level {
             open_file(root_path).map_err(failed)?
         } else {
             let folder = match open_root.take().filter(|(open, _)| *open == root) {
@@ -267,24 +282,42 @@ impl Source {
             let file = folder.open_with(&inner, &read_options());
             file.map_err(failed)?.into_std()
         };
-        let check = |file: &File| {
-            let now = file.metadata().map_err(failed)?;
-            let is_same = now.is_file()
-                && Some(now.len()) == self.listing.entries()[index].size
-                && modified_ns(&now) == self.modified_ns[index];
-            is_same
-                .then_some(())
-                .ok_or_else(|| SourceError::Changed(path()))
-        };
-        // Check before reading too, so that a device node that replaced the file is never read.
-        check(&file)?;
-        let read = (file.seek(SeekFrom::Start(offset))).and_then(|_| file.read_exact(buffer));
-        check(&file)?;
-        read.map_err(failed)?;
+        let read = self.read_as_scanned(index, &file, offset, buffer);
+        if !read.map_err(|error| SourceError::from_read(&path(), &error))? {
+            return Err(SourceError::Changed(path()));
+        }
         for patch in patches.into_iter().flatten() {
             patch.apply(offset, buffer);
         }
         Ok(())
+    }
+
+    /// Reads part of the open file at `index`. Returns whether the bytes are those of the scan.
+    fn read_as_scanned(
+        &self,
+        index: usize,
+        mut file: &File,
+        offset: u64,
+        buffer: &mut [u8],
+    ) -> io::Result<bool> {
+        let size = self.listing.entries()[index].size.unwrap_or(0);
+        let is_same =
+            |now: &Metadata| now.len() == size && modified_ns(now) == self.modified_ns[index];
+        // Check before reading too, so that a device node that replaced the file is never read.
+        let before = file.metadata()?;
+        if !before.is_file() {
+            return Ok(false);
+        }
+        if is_same(&before) {
+            let read = (file.seek(SeekFrom::Start(offset))).and_then(|_| file.read_exact(buffer));
+            if is_same(&file.metadata()?) {
+                return read.map(|()| true);
+            }
+        }
+        match self.hashes.get(&(index as u32)) {
+            Some(hashes) => growth::read_verified(file, size, hashes, offset, buffer),
+            None => Ok(false),
+        }
     }
 
     /// Returns the index in `roots` of an entry's top-level item, and the entry's path within it.
@@ -298,6 +331,15 @@ impl Source {
         let root = self.roots.partition_point(|(at, _)| *at < index);
         (root, names.iter().rev().collect())
     }
+}
+
+/// Returns where each entry ends in the content stream.
+pub(super) fn content_ends(entries: &[Entry]) -> Vec<u64> {
+    let ends = entries.iter().scan(0, |end, entry| {
+        *end += entry.size.unwrap_or(0);
+        Some(*end)
+    });
+    ends.collect()
 }
 
 /// The modification time in nanoseconds from the epoch, wrapping; 0 if there is none.
@@ -323,7 +365,7 @@ fn open_file(path: &Path) -> io::Result<File> {
     options.read(true).open(path)
 }
 
-fn read_options() -> cap_std::fs::OpenOptions {
+pub(super) fn read_options() -> cap_std::fs::OpenOptions {
     let mut options = cap_std::fs::OpenOptions::new();
     #[cfg(unix)]
     cap_std::fs::OpenOptionsExt::custom_flags(&mut options, OPEN_FLAGS);

@@ -26,7 +26,8 @@ use sealpost_protocol::transfer::{Layout, TransferAccess};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
-use super::{Destination, TransferError};
+use super::file_name::Naming;
+use super::{Changes, Destination, TransferError};
 use crate::core::message::AppMessageId;
 use crate::core::transfer::Plan;
 use crate::os::durable_file;
@@ -53,6 +54,14 @@ pub(super) struct Record {
     pub(super) destination: Option<Destination>,
     /// The label in the partial folder's name. It is random, as devices may share a destination.
     pub(super) partial_label: String,
+    /// How the files in the partial folder are named.
+    pub(super) naming: Naming,
+    /// Whether the user asked for the save in progress. Release 0.2 didn't record that.
+    pub(super) is_manual_save: bool,
+    /// What the send or the last save changed or left out.
+    pub(super) changes: Option<Changes>,
+    /// The path, for display, of the source file that last couldn't be read.
+    pub(super) failed_source: Option<String>,
     /// The final names of the top-level items, set when the save is about to rename them.
     pub(super) names: Vec<String>,
     /// The paths from the last completed save, one for each top-level item that the offer names.

@@ -6,7 +6,7 @@ use std::path::{Component, Path};
 use sealpost_protocol::transfer::{Entry, Listing};
 
 use super::{Destination, Dir, if_found, open_partial, partial_name, remove, sync};
-use crate::transfer::file_name::{Name, Taken, UNNUMBERED};
+use crate::transfer::file_name::{Name, Naming, Taken, UNNUMBERED};
 
 /// Checks that a name chosen by the user is one path component, and names the only item.
 pub(super) fn check_name(destination: &Destination, listing: &Listing) -> io::Result<()> {
@@ -39,7 +39,7 @@ pub(crate) fn choose_names(
     let folder = destination.create()?;
     let name_of = |entry: &Entry| match &destination.name {
         Some(name) => Name::top_level(name.clone(), entry.size.is_none()),
-        None => Name::of(entry),
+        None => Name::of(entry, Naming::default()),
     };
     let mut taken = Taken::default();
     let mut names = Vec::new();

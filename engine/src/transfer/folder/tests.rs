@@ -1,11 +1,16 @@
+#[cfg(unix)]
+mod attributes;
+mod saved;
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use sealpost_protocol::transfer::Entry;
+use sealpost_protocol::transfer::{Entry, Listing};
 use tempfile::{TempDir, tempdir};
 
 use super::*;
+use crate::transfer::file_name::Naming;
 
 const LABEL: &str = "test";
 const MODIFIED_S: u64 = 1_000_000_000;
@@ -19,6 +24,10 @@ fn listing(entries: &[(Option<u32>, &str, Option<u64>)]) -> Listing {
         modified_s: MODIFIED_S,
     });
     Listing::new(entries.collect()).unwrap()
+}
+
+fn portable(listing: Listing) -> Arc<UniqueNames> {
+    Arc::new(UniqueNames::new(listing, Naming::default()))
 }
 
 /// A listing that isn't depth first, with empty entries at its start, middle and end.
@@ -62,7 +71,7 @@ fn destination() -> (TempDir, Destination) {
 /// Writes the rest of the content, and leaves the result unpublished.
 fn write_from(destination: &Destination, listing: &Listing, offset: usize) {
     let mut writer =
-        FolderWriter::open(destination, LABEL, listing.clone(), offset as u64).unwrap();
+        FolderWriter::open(destination, LABEL, portable(listing.clone()), offset as u64).unwrap();
     let end = listing.content_bytes() as usize;
     writer.write(&CONTENT[offset..end]).unwrap();
     writer.complete().unwrap();
@@ -116,7 +125,8 @@ fn resuming_at_any_checkpoint_gives_the_same_files() {
             CONTENT.len() - checkpoint,
         ] {
             let (_root, destination) = destination();
-            let mut writer = FolderWriter::open(&destination, LABEL, sample(), 0).unwrap();
+            let mut writer =
+                FolderWriter::open(&destination, LABEL, portable(sample()), 0).unwrap();
             writer.write(&CONTENT[..checkpoint]).unwrap();
             let sync = writer.checkpoint().unwrap();
             writer.write(&b"?".repeat(lost)).unwrap();
@@ -153,7 +163,7 @@ fn resuming_fails_if_earlier_output_is_missing_or_short() {
         let (_root, destination) = destination();
         write_from(&destination, &sample(), 0);
         damage(&destination.folder.join(partial_name(LABEL))).unwrap();
-        let error = FolderWriter::open(&destination, LABEL, sample(), 7).err();
+        let error = FolderWriter::open(&destination, LABEL, portable(sample()), 7).err();
         assert_eq!(error.unwrap().kind(), io::ErrorKind::NotFound);
         save_from(&destination, &sample(), 0);
         assert_contents(&destination.folder, &SAMPLE);
@@ -167,7 +177,7 @@ fn too_little_or_too_much_content_is_an_error_and_can_be_discarded() {
         (&b"012"[..], io::ErrorKind::UnexpectedEof),
         (b"0123456789+", io::ErrorKind::InvalidInput),
     ] {
-        let mut writer = FolderWriter::open(&destination, LABEL, sample(), 0).unwrap();
+        let mut writer = FolderWriter::open(&destination, LABEL, portable(sample()), 0).unwrap();
         let result = writer.write(content).and_then(|()| writer.complete());
         assert_eq!(result.unwrap_err().kind(), kind);
     }
@@ -357,7 +367,7 @@ fn links_in_the_target_are_not_followed() {
     symlink(&outside, destination.folder.join("top")).unwrap();
     symlink(outside.join("new"), destination.folder.join("single")).unwrap();
     symlink(&outside, destination.folder.join(partial_name(LABEL))).unwrap();
-    let error = FolderWriter::open(&destination, LABEL, sample(), 1).err();
+    let error = FolderWriter::open(&destination, LABEL, portable(sample()), 1).err();
     assert_eq!(error.unwrap().kind(), io::ErrorKind::NotFound);
     assert_eq!(
         save_from(&destination, &sample(), 0),

@@ -4,17 +4,30 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use super::Dir;
+use super::{Destination, Dir, open_partial, partial_name};
 use crate::transfer::file_name::UniqueNames;
 
 /// An open partial folder, with the names of the entries to be written into it.
 pub(super) struct Tree {
     pub(super) root: Dir,
     pub(super) path: PathBuf,
-    pub(super) names: UniqueNames,
+    pub(super) names: Arc<UniqueNames>,
 }
 
 impl Tree {
+    pub(super) fn open(
+        destination: &Destination,
+        label: &str,
+        names: Arc<UniqueNames>,
+    ) -> io::Result<Arc<Self>> {
+        let name = partial_name(label);
+        Ok(Arc::new(Self {
+            root: open_partial(&destination.open()?, &name)?,
+            path: destination.folder.join(name),
+            names,
+        }))
+    }
+
     pub(super) fn parent_of(&self, index: usize) -> Option<usize> {
         self.names.entries()[index].parent.map(|at| at as usize)
     }

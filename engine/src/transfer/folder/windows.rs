@@ -66,6 +66,11 @@ impl Dir {
         Ok(())
     }
 
+    /// Always fails, because Windows lets only privileged users create symlinks.
+    pub(super) fn symlink(&self, _target: &str, _name: &str) -> io::Result<()> {
+        Err(io::ErrorKind::Unsupported.into())
+    }
+
     pub(super) fn rename(&self, name: &str, to: &Self, new: impl AsRef<Path>) -> io::Result<()> {
         fs::rename(self.path_of(name)?, to.path_of(new)?)
     }

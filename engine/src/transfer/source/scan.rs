@@ -1,34 +1,66 @@
 //! Builds the listing of the files to send: depth first, with each folder sorted by name.
 
+use std::collections::BTreeMap;
+use std::ffi::OsString;
 use std::fs::{self, Metadata};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
 
 use sealpost_protocol::limit::{TRANSFER_BYTES_MAX, TRANSFER_DEPTH_MAX, TRANSFER_ENTRIES_MAX};
-use sealpost_protocol::transfer::{Entry, safe_name};
+use sealpost_protocol::transfer::{ChangeKind, Entry, Listing, safe_name};
 
-use super::{Item, SourceError, modified_ns, open_file};
+use super::findings::Findings;
+use super::{Item, Source, SourceError, growth, modified_ns, open_file};
 
 #[derive(Default)]
 pub(super) struct Scan {
-    pub(super) entries: Vec<Entry>,
-    pub(super) modified_ns: Vec<i64>,
-    pub(super) skipped: u64,
+    skips_unreadable: bool,
+    /// How many more bytes of possible logs may be hashed.
+    hash_budget: u64,
+    entries: Vec<Entry>,
+    modified_ns: Vec<i64>,
+    hashes: BTreeMap<u32, Vec<u8>>,
+    findings: Findings,
+    /// The first error that was skipped. It is returned if nothing is left to send.
+    first_skipped: Option<SourceError>,
     bytes: u64,
     /// How many entries were discovered, including those not yet added to `entries`.
     found: usize,
 }
 
 impl Scan {
-    /// Adds a top-level item, and returns it with its path made canonical.
-    pub(super) fn add_item(&mut self, item: Item) -> Result<Item, SourceError> {
+    pub(super) fn new(skips_unreadable: bool, hash_budget: u64) -> Self {
+        Self {
+            skips_unreadable,
+            hash_budget,
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn run(mut self, items: Vec<Item>) -> Result<(Source, Findings), SourceError> {
+        let mut roots = Vec::new();
+        for item in items {
+            roots.extend(self.add_item(item)?);
+        }
+        if roots.is_empty() {
+            return Err(self.first_skipped.unwrap_or(SourceError::Empty));
+        }
+        self.findings.finish(&self.entries);
+        // Every limit but the encoded size has been checked.
+        let listing = Listing::new(self.entries).map_err(|_| SourceError::TooManyEntries)?;
+        let source = Source::new(listing, roots, self.modified_ns, self.hashes);
+        Ok((source.ok_or(SourceError::Empty)?, self.findings))
+    }
+
+    /// Adds a top-level item. Unless it is skipped, returns it with its path made canonical.
+    fn add_item(&mut self, item: Item) -> Result<Option<Item>, SourceError> {
         self.count_one()?;
         match item {
-            Item::Path { path, patches } => {
-                let path = self.add_path(&path)?;
-                Ok(Item::Path { path, patches })
-            }
+            Item::Path { path, patches } => match self.add_path(&path) {
+                Ok(path) => Ok(Some(Item::Path { path, patches })),
+                Err(error) => self.skip(None, &path, error).map(|()| None),
+            },
             Item::Spooled { name, spool } => {
                 let entry = Entry {
                     parent: None,
@@ -37,7 +69,7 @@ impl Scan {
                     modified_s: 0,
                 };
                 self.push(entry, 0)?;
-                Ok(Item::Spooled { name, spool })
+                Ok(Some(Item::Spooled { name, spool }))
             }
         }
     }
@@ -71,39 +103,92 @@ impl Scan {
             return Err(SourceError::TooDeep(path.into()));
         }
         let index = u32::try_from(self.entries.len()).map_err(|_| SourceError::TooManyEntries)?;
+        // Read before adding the entry, so that a skipped one leaves nothing behind.
+        let names = if metadata.is_file() {
+            let checked = self.check_file(index, path, metadata);
+            checked.map_err(|error| SourceError::from_read(path, &error))?;
+            Vec::new()
+        } else {
+            self.names_in(path)?
+        };
+        self.findings.add_permissions(index, &own, metadata);
         self.push(own, modified_ns(metadata))?;
-        if metadata.is_file() {
-            let opened = open_file(path).map(drop);
-            return opened.map_err(|error| SourceError::from_io(path, &error));
-        }
-        for name in self.names_in(path)? {
-            let path = path.join(&name);
-            match fs::symlink_metadata(&path) {
-                Ok(found) if found.is_file() || found.is_dir() => {
-                    self.add(&path, entry(Some(index), name, &found), &found, depth + 1)?;
-                }
-                Ok(_) => self.skipped += 1,
-                Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-                Err(error) => return Err(SourceError::from_io(&path, &error)),
+        for name in names {
+            let path = path.join(name);
+            if let Err(error) = self.add_child(index, &path, depth + 1) {
+                self.skip(Some(index), &path, error)?;
             }
         }
         Ok(())
     }
 
+    fn add_child(&mut self, parent: u32, path: &Path, depth: usize) -> Result<(), SourceError> {
+        let found = match fs::symlink_metadata(path) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
+            found => found.map_err(|error| SourceError::from_io(path, &error))?,
+        };
+        if found.is_file() || found.is_dir() {
+            let name = path.file_name().and_then(|name| name.to_str());
+            let name = name.ok_or_else(|| SourceError::NameNotUnicode(path.into()))?;
+            self.add(
+                path,
+                entry(Some(parent), name.to_owned(), &found),
+                &found,
+                depth,
+            )?;
+        } else if !found.is_symlink() {
+            self.omit(Some(parent), path, ChangeKind::Special);
+        } else if let Err(kind) = self.findings.add_symlink(parent, path) {
+            self.omit(Some(parent), path, kind);
+        }
+        Ok(())
+    }
+
+    /// Checks that a file can be opened, and hashes it if it may be a log.
+    fn check_file(&mut self, index: u32, path: &Path, metadata: &Metadata) -> io::Result<()> {
+        let (file, size) = (open_file(path)?, metadata.len());
+        if (1..=self.hash_budget).contains(&size) && growth::may_be_log(path, &file, metadata)? {
+            self.hashes.insert(index, growth::hash_blocks(&file, size)?);
+            self.hash_budget -= size;
+        }
+        Ok(())
+    }
+
+    /// Leaves `path` out if the user has allowed that for this error, and fails otherwise.
+    fn skip(
+        &mut self,
+        parent: Option<u32>,
+        path: &Path,
+        error: SourceError,
+    ) -> Result<(), SourceError> {
+        let kind = match error {
+            SourceError::Unreadable(..) if self.skips_unreadable => ChangeKind::Unreadable,
+            SourceError::NameNotUnicode(_) if self.skips_unreadable => ChangeKind::NameNotUnicode,
+            _ => return Err(error),
+        };
+        self.omit(parent, path, kind);
+        self.first_skipped.get_or_insert(error);
+        Ok(())
+    }
+
+    fn omit(&mut self, parent: Option<u32>, path: &Path, kind: ChangeKind) {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        self.findings
+            .changes
+            .add(&self.entries, parent, &name, kind);
+    }
+
     /// Returns the sorted names in a folder. Fails as soon as the entry limit is exceeded.
-    fn names_in(&mut self, folder: &Path) -> Result<Vec<String>, SourceError> {
+    fn names_in(&mut self, folder: &Path) -> Result<Vec<OsString>, SourceError> {
         let failed = |error| SourceError::from_io(folder, &error);
         let mut names = Vec::new();
         for child in fs::read_dir(folder).map_err(failed)? {
             let child = child.map_err(failed)?;
             let kind = child.file_type().map_err(failed)?;
-            if !kind.is_file() && !kind.is_dir() {
-                self.skipped += 1;
-                continue;
+            if kind.is_file() || kind.is_dir() {
+                self.count_one()?;
             }
-            self.count_one()?;
-            let name = child.file_name().into_string();
-            names.push(name.map_err(|_| SourceError::NameNotUnicode(child.path()))?);
+            names.push(child.file_name());
         }
         names.sort_unstable();
         Ok(names)

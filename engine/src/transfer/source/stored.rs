@@ -17,10 +17,11 @@ struct StoredSource {
     roots: Vec<Vec<u8>>,
     #[prost(sfixed64, repeated, tag = "3")]
     modified_ns: Vec<i64>,
-    #[prost(uint64, tag = "4")]
-    skipped: u64,
+    // Release 0.2 wrote a count of skipped files as field 4.
     #[prost(message, repeated, tag = "5")]
     patches: Vec<StoredPatch>,
+    #[prost(btree_map = "uint32, bytes", tag = "6")]
+    hashes: BTreeMap<u32, Vec<u8>>,
 }
 
 redacted_debug!(StoredSource(..));
@@ -48,7 +49,7 @@ impl Source {
         let mut stored = StoredSource {
             listing: self.listing.encode(),
             modified_ns: self.modified_ns.clone(),
-            skipped: self.skipped,
+            hashes: self.hashes.clone(),
             ..StoredSource::default()
         };
         for (root, (_, item)) in (0..).zip(&self.roots) {
@@ -88,7 +89,7 @@ impl Source {
             .map(|(path, patches)| path_from_bytes(path).map(|path| Item::Path { path, patches }));
         let roots = roots.collect::<Option<_>>()?;
         let listing = Listing::decode(&stored.listing).ok()?;
-        Self::new(listing, roots, stored.modified_ns, stored.skipped)
+        Self::new(listing, roots, stored.modified_ns, stored.hashes)
     }
 }
 

@@ -1,3 +1,5 @@
+mod logs;
+
 use std::fs;
 use std::time::Duration;
 
@@ -6,6 +8,13 @@ use tempfile::{TempDir, tempdir};
 
 use super::spool::BLOCK_BYTES;
 use super::*;
+
+impl Source {
+    /// Scans without hashing, so that no file counts as a log.
+    fn scan(items: Vec<Item>) -> Result<Self, SourceError> {
+        Scan::new(false, 0).run(items).map(|(source, _)| source)
+    }
+}
 
 fn item(path: impl Into<PathBuf>) -> Item {
     Item::unpatched(path.into())
@@ -188,6 +197,41 @@ mod special_files {
         let source = Source::scan(vec![item(root.join("alias"))]).unwrap();
         assert_eq!(source.listing().entries()[0].name, "alias");
         assert_eq!(read(&source, 0, 8).unwrap(), b"01234567");
+    }
+
+    #[test]
+    fn symlinks_that_overflow_the_offer_are_named() {
+        let (_folder, root, _) = sample();
+        for index in 0..500 {
+            symlink("a", root.join(format!("top/{index:030}"))).unwrap();
+        }
+        let (_, found) = Source::scan_for_sending(vec![item(root.join("top"))], false).unwrap();
+        assert!(found.attributes.is_truncated && found.changes.is_truncated);
+        assert_eq!(
+            found.attributes.symlinks.len() + found.changes.named.len(),
+            500
+        );
+    }
+
+    #[test]
+    fn unreadable_item_is_skipped_only_by_choice_and_never_as_the_only_one() {
+        let (_folder, root, _) = sample();
+        // Unlike a file without permissions, this is unreadable for root too.
+        symlink("cycle", root.join("cycle")).unwrap();
+        let scan = |names: &[&str], skips| {
+            let items = names.iter().map(|name| item(root.join(name)));
+            Source::scan_for_sending(items.collect(), skips)
+        };
+        for refused in [scan(&["cycle", "single"], false), scan(&["cycle"], true)] {
+            assert!(matches!(refused, Err(SourceError::Unreadable(..))));
+        }
+        assert!(matches!(
+            scan(&["typo", "single"], true),
+            Err(SourceError::Missing(_))
+        ));
+        let (source, found) = scan(&["cycle", "single"], true).unwrap();
+        assert_eq!(read(&source, 0, 2).unwrap(), b"89");
+        assert_eq!(found.changes.named[0].path, "cycle");
     }
 
     #[test]
