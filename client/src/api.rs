@@ -3,6 +3,7 @@
 //! Each row of the table becomes a method on [`Session`] and on [`Connection`], a command for the
 //! window and for JSON-RPC (`docs/api.md`), and a row of `docs/api/methods.md` (`make bindings`).
 
+use sealpost_engine::transfer::SendOptions;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -83,6 +84,7 @@ const WRITING_METHODS: &[&str] = &[
     "send_message",
     "send_files",
     "reply_with_files",
+    "send_readable_files",
     "resume_file",
     "retry_message",
     "react",
@@ -217,9 +219,13 @@ api! {
         /// Appends up to 4 MiB to a temporary file that this session can pass to `send_files`. Choose 32 hex digits as `spool`.
         spool(args: SpoolPiece) -> () = this.append_to_spool(args).await;
         /// Queues files and folders, and returns before they are uploaded. Only a call with an `id` is safe to repeat.
-        send_files(args: SendFiles) -> SentFiles = this.client.groups.send_files(args, None, this.spools.clone()).await;
+        send_files(args: SendFiles) -> SentFiles = this.client.groups.send_files(args, SendOptions::default(), this.spools.clone()).await;
         /// Does the same as `send_files`, as a reply to the message at the position `replyTo`.
-        reply_with_files(args: ReplyWithFiles) -> SentFiles = this.client.groups.send_files(args.files, Some(args.reply_to), this.spools.clone()).await;
+        reply_with_files(args: ReplyWithFiles) -> SentFiles = this.client.groups.send_files(args.files, SendOptions::new(Some(args.reply_to)), this.spools.clone()).await;
+        /// Does the same as `send_files`, but leaves out what can't be read or has no Unicode name.
+        send_readable_files(args: SendReadableFiles) -> SentFiles = this.client.groups.send_files(args.files, SendOptions::new(args.reply_to).skipping_unreadable(true), this.spools.clone()).await;
+        /// Names what a transfer's sender left out, and what its last save changed.
+        file_changes(args: MessageIn) -> FileChanges = this.client.groups.file_changes(args).await;
         /// Returns the latest messages with files, or those before a position, newest first.
         files(args: ReadMessages) -> MessagePage = this.client.groups.files(args).await => crate::json::message_page;
         /// Returns the state and progress of a message's transfer.

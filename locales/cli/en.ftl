@@ -157,9 +157,26 @@ note-files-not-included = The contents of files are not included, only their nam
        *[other] { $count } messages
     }). `sealpost save POSITION` saves them.
 note-files-skipped = { $count ->
-        [one] 1 link or special file inside a folder was
-       *[other] { $count } links or special files inside folders were
+        [one] 1 link or file was
+       *[other] { $count } links or files were
     } left out.
+note-file-differs = { $path }: { $kind ->
+        [linkOutside] left out, because the link is absolute or may lead outside the folder.
+        [linkOverflow] left out, because the message has no room for more links.
+        [special] left out, because it is a device, a pipe or a socket.
+        [unreadable] left out, because it couldn't be read.
+        [nameNotUnicode] left out, because its name isn't valid Unicode.
+        [linkNotCreated] the link wasn't created, because the save was automatic or it isn't possible here.
+        [renamed] is saved as { $name }
+        [notExecutable] saved without its executable bit.
+        [notPrivate] was private, but has this drive's usual permissions here.
+       *[omitted] left out.
+    }
+note-more-files-differ = { $count ->
+        [one] 1 more link or file was
+       *[other] { $count } more links or files were
+    } changed or left out.
+note-folder-made-private = Not all links and permissions fit in the message, so the folder is saved as private. An archive would keep them all.
 note-no-files = No files were sent in this group. `sealpost send --file PATH` sends some.
 note-not-fetched = New messages couldn't be fetched, so there may be newer files. { $has_cause ->
         [yes] { $cause }
@@ -1027,7 +1044,10 @@ error-file-unreadable = { the-file } can't be read.
             [yes] { system-says }
            *[no] It may belong to someone else, or its drive has failed.
         }
-    .action = Check its permissions, { then-retry }.
+    .action = { $has_position ->
+            [yes] Check its permissions
+           *[no] Check its permissions or pass --skip-unreadable
+        }, { then-retry }.
 error-file-changed = { the-file } changed while it was being sent.
     .why = Files are read in place, so the copy would be a mix of two versions.
     .action = Send it again once it has stopped changing.
@@ -1036,7 +1056,7 @@ error-file-not-regular = { the-file } is not a regular file or a folder.
     .action = Pipe its contents into `sealpost send --file - --name NAME`.
 error-file-name-not-unicode = { the-file } has a name that isn't valid Unicode.
     .why = Other devices couldn't show or save it.
-    .action = Rename it, for example with convmv, or send an archive. Nothing was sent.
+    .action = Rename it, for example with convmv, send an archive, or pass --skip-unreadable. Nothing was sent.
 error-files-too-many = There are too many files.
     .why = One message holds up to { $max } files and folders.
     .action = Send them in parts, or as an archive. Nothing was sent.

@@ -18,6 +18,9 @@ pub(crate) struct Attachments {
     /// Remove location data from photos, also inside folders; videos keep theirs.
     #[arg(long, requires = "files", conflicts_with = "name")]
     pub(crate) remove_location: bool,
+    /// Leave out files that can't be read or whose names aren't valid Unicode, and name them.
+    #[arg(long, requires = "files")]
+    pub(crate) skip_unreadable: bool,
 }
 
 impl Attachments {

@@ -1,6 +1,7 @@
 //! `files`: lists a group's transfers, and pauses, resumes or cancels one.
 
 pub(super) mod auto_save;
+mod changes;
 mod follow;
 pub(super) mod save;
 pub(super) mod save_all;

@@ -289,7 +289,9 @@ impl Pass<'_> {
             name: None,
             replace: false,
         };
-        self.transfers.save(position, destination).await?;
+        self.transfers
+            .save_automatically(position, destination)
+            .await?;
         self.room = self
             .room
             .map(|room| room.saturating_sub(status.total_bytes));

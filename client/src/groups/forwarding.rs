@@ -5,8 +5,8 @@
 
 use std::ops::Range;
 
-use sealpost_engine::transfer::{Item, Outgoing, Spool, Transfers};
-use sealpost_protocol::transfer::{FileOffer, Listing};
+use sealpost_engine::transfer::{Item, Outgoing, SendOptions, Spool, Transfers};
+use sealpost_protocol::transfer::{EntrySet, FileOffer, Listing};
 
 use super::Groups;
 use super::messages::message_at;
@@ -45,8 +45,10 @@ impl Groups {
         }
         for (position, text) in positions.into_iter().zip(texts) {
             if let Some(offer) = offers.remove(&position) {
+                let mut options = SendOptions::default();
+                options.is_private = offer.attributes.private != EntrySet::default();
                 let outgoing = self.copy_of(&transfers, position, offer).await?;
-                self.send_outgoing(to, outgoing, None).await?;
+                self.send_outgoing(to, outgoing, options).await?;
             } else {
                 self.send_message(SendMessage::plain(to, text)).await?;
             }

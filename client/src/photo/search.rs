@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use sealpost_engine::transfer::{Item, Measure, Patch, SourceError, measure};
+use sealpost_engine::transfer::{Item, Measure, Patch, SourceError, survey};
 
 use super::location::{is_photo, may_keep_location, patches};
 use super::{open_if, read_if};
@@ -21,6 +21,8 @@ pub(crate) struct Locations {
     /// A photo that wasn't searched because of its size or its folder's.
     pub(crate) too_large: Option<PathBuf>,
     has_other_media: bool,
+    /// Whether to pass over what the user may not read, because sending will leave it out.
+    skips_unreadable: bool,
 }
 
 impl Locations {
@@ -29,8 +31,13 @@ impl Locations {
     /// # Errors
     ///
     /// Whatever would prevent sending `path`.
-    pub(crate) fn search(path: &Path, folder_bytes_max: u64) -> Result<Self, SourceError> {
-        Self::search_measured(path, measure(path)?, folder_bytes_max)
+    pub(crate) fn search(
+        path: &Path,
+        folder_bytes_max: u64,
+        skips_unreadable: bool,
+    ) -> Result<Self, SourceError> {
+        let (size, _) = survey(path, skips_unreadable)?;
+        Self::search_measured(path, size, folder_bytes_max, skips_unreadable)
     }
 
     /// Like [`Self::search`], for a caller that has measured `path`.
@@ -38,9 +45,11 @@ impl Locations {
         path: &Path,
         size: Measure,
         folder_bytes_max: u64,
+        skips_unreadable: bool,
     ) -> Result<Self, SourceError> {
         let mut found = Self {
             path: path.to_owned(),
+            skips_unreadable,
             ..Self::default()
         };
         if !size.is_folder {
@@ -80,17 +89,24 @@ impl Locations {
         Item::Path { path, patches }
     }
 
-    /// Skips links and special files, as sending does.
+    /// Follows no links and reads no special files, like sending.
     fn add_folder(&mut self, inner: &Path, photo_bytes_max: u64) -> Result<(), SourceError> {
         let folder = self.path.join(inner);
         let failed = |error| SourceError::from_io(&folder, &error);
         for child in fs::read_dir(&folder).map_err(failed)? {
             let child = child.map_err(failed)?;
             let (name, kind) = (child.file_name(), child.file_type().map_err(failed)?);
-            if kind.is_dir() {
-                self.add_folder(&inner.join(name), photo_bytes_max)?;
+            let added = if kind.is_dir() {
+                self.add_folder(&inner.join(name), photo_bytes_max)
             } else if kind.is_file() {
-                self.add_file(&folder.join(&name), inner.join(name), photo_bytes_max)?;
+                self.add_file(&folder.join(&name), inner.join(name), photo_bytes_max)
+            } else {
+                continue;
+            };
+            match added {
+                Err(SourceError::Unreadable(_, io::ErrorKind::PermissionDenied))
+                    if self.skips_unreadable => {}
+                other => other?,
             }
         }
         Ok(())

@@ -136,7 +136,7 @@ fn files_without_a_location_get_no_patches() {
 fn folder_is_searched_at_any_depth_unless_it_is_too_large() {
     let folder = tempfile::tempdir().unwrap();
     let search = |bytes_max| {
-        let found = Locations::search(folder.path(), bytes_max).unwrap();
+        let found = Locations::search(folder.path(), bytes_max, false).unwrap();
         (found.removable(), found.may_remain())
     };
     let inner = folder.path().join("a/b");
@@ -163,7 +163,7 @@ fn videos_and_raw_formats_may_keep_a_location() {
         (b"", false),
     ] {
         fs::write(&file, start).unwrap();
-        let found = Locations::search(file.path(), 0).unwrap();
+        let found = Locations::search(file.path(), 0, false).unwrap();
         assert_eq!(found.may_remain(), may_remain, "{start:?}");
     }
 }

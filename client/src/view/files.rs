@@ -182,7 +182,7 @@ pub struct SentFiles {
     pub id: String,
     /// The message's position.
     pub position: u64,
-    /// How many links and special files inside folders were left out.
+    /// How many links and files were left out. `file_changes` names them.
     pub skipped: u64,
 }
 

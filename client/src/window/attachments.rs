@@ -80,6 +80,12 @@ impl Attachments {
         }
     }
 
+    pub(super) fn skip_unreadable(&mut self, id: u32) -> Result<(), Error> {
+        let held = self.held.get_mut(&id).ok_or(ErrorCode::AttachmentUnknown)?;
+        held.skips_unreadable = true;
+        Ok(())
+    }
+
     pub(super) fn clear(&mut self) {
         self.held.clear();
     }

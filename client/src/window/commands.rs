@@ -117,6 +117,10 @@ methods! {
     attach_text(args: AttachText) -> Attached = this.take_text(args.text).await;
     /// An attachment's size, thumbnail and location data.
     preview_attachment(args: AttachmentId) -> AttachmentPreview = this.preview(args.id).await;
+    /// Names what sending an attachment would change or leave out.
+    attachment_changes(args: AttachmentId) -> FileChanges = this.preview_changes(args.id).await;
+    /// Leaves out the files of an attached folder that can't be read or have no Unicode name.
+    skip_unreadable(args: AttachmentId) -> () = this.state().attachments.skip_unreadable(args.id);
     /// Forgets attachments.
     remove_attachments(args: AttachmentIds) -> () = Ok(this.state().attachments.remove(&args.ids));
     /// Sends attachments to a group.

@@ -35,7 +35,7 @@ pub struct AttachmentPreview {
     pub bytes: u64,
     /// How many files it has.
     pub files: u64,
-    /// How many links and special files inside a folder are left out.
+    /// How many links and files inside a folder are left out.
     pub skipped: u64,
     /// The `data:` URL of a small JPEG, for an image.
     pub thumbnail: Option<String>,

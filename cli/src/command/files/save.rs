@@ -52,6 +52,7 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Save) -> Result<(),
     if folder.holds(&before, name) {
         let fields = json!({ "position": position });
         cli.output.note("already-saved", "already-saved", &fields);
+        super::changes::note(&group, position).await?;
         return cli.output.print_all(saved(position, before, true));
     }
     // The name of a running save isn't known here; the holder ignores a repeated request.
@@ -67,6 +68,7 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Save) -> Result<(),
         false => folder.was_saved_into(transfer),
     };
     let transfer = follow(&group, position, &mut limit, is_done).await?;
+    super::changes::note(&group, position).await?;
     cli.output.print_all(saved(position, transfer, false))
 }
 

@@ -75,6 +75,7 @@ impl<'a> Saver<'a> {
         };
         display.show(&transfer);
         if !transfer.saved.is_empty() {
+            super::changes::note(self.group, position).await?;
             return (self.group.output).print_all(saved(position, transfer, false));
         } else if is_running(transfer.state) || transfer.state == TransferState::Paused {
             self.pending.insert(position, display);

@@ -59,6 +59,9 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
         id: Some(view::new_client_id()),
     };
     let sent = match &args.reply {
+        _ if attachments.skip_unreadable => {
+            super::changes::send_readable(&group, args, files).await?
+        }
         Some(id) => {
             let reply = view::ReplyWithFiles::new(files, group.message(id).await?.position);
             group.api.reply_with_files(reply).await?
@@ -70,6 +73,7 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
         let fields = json!({ "count": sent.skipped });
         cli.output.note("files-skipped", "files-skipped", &fields);
     }
+    super::changes::note(&group, sent.position).await?;
     if outbox.is_held {
         return note_held(args.wait, cli.output);
     }

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::Path;
 
-use sealpost_engine::transfer::{Item, Outgoing, SourceError, Spool};
+use sealpost_engine::transfer::{Item, Outgoing, SendOptions, SourceError, Spool};
 
 use super::absolute;
 use crate::context::blocking;
@@ -23,7 +23,7 @@ impl Groups {
     pub(crate) async fn send_files(
         &self,
         args: SendFiles,
-        reply_to: Option<u64>,
+        options: SendOptions,
         spools: Spools,
     ) -> Result<SentFiles, Error> {
         let id = read_client_id(&args.id.unwrap_or_else(new_client_id))?;
@@ -33,7 +33,7 @@ impl Groups {
             self.check_files(&args.group).await?;
         }
         let (items, thumbnail) = blocking(move || -> Result<_, Error> {
-            let items = read_sources(sources, &spools, remove_location)?;
+            let items = read_sources(sources, &spools, remove_location, options.skips_unreadable)?;
             let thumbnail = match items.as_deref() {
                 Some([Item::Path { path, .. }]) => photo::thumbnail_of_file(path),
                 _ => None,
@@ -50,7 +50,7 @@ impl Groups {
             caption: args.caption,
             thumbnail,
         };
-        match self.send_outgoing(&args.group, outgoing, reply_to).await {
+        match self.send_outgoing(&args.group, outgoing, options).await {
             Err(error) if is_spool_lost && error.code == ErrorCode::FileSourceUnusable => {
                 Err(spool_lost())
             }
@@ -63,13 +63,10 @@ impl Groups {
         &self,
         group: &str,
         outgoing: Outgoing,
-        reply_to: Option<u64>,
+        options: SendOptions,
     ) -> Result<SentFiles, Error> {
         let transfers = self.transfers(group)?;
-        let sent = match reply_to {
-            Some(position) => transfers.reply(position, outgoing).await?,
-            None => transfers.send(outgoing).await?,
-        };
+        let sent = transfers.send_with(outgoing, options).await?;
         Ok(SentFiles {
             id: sent.id.to_text(),
             position: sent.position,
@@ -89,12 +86,13 @@ fn read_sources(
     sources: Vec<FileSource>,
     spools: &Spools,
     remove_location: bool,
+    skips_unreadable: bool,
 ) -> Result<Option<Vec<Item>>, Error> {
     let items = sources.into_iter().map(|source| match source {
         FileSource::Path { path } => {
             let path = absolute(path)?;
             Ok(Some(match remove_location {
-                true => without_location(&path)?,
+                true => without_location(&path, skips_unreadable)?,
                 false => Item::unpatched(path),
             }))
         }
@@ -112,8 +110,15 @@ fn read_sources(
 
 /// Prepares `path` for sending without location data. A photo that is too large to scan is an
 /// error, because there is no preview in which to warn the user.
-fn without_location(path: &Path) -> Result<Item, SourceError> {
-    let found = Locations::search(path, u64::MAX)?;
+fn without_location(path: &Path, skips_unreadable: bool) -> Result<Item, SourceError> {
+    let found = match Locations::search(path, u64::MAX, skips_unreadable) {
+        // The engine meets the same error, and then leaves the item out and names it.
+        Err(
+            SourceError::NameNotUnicode(_)
+            | SourceError::Unreadable(_, io::ErrorKind::PermissionDenied),
+        ) if skips_unreadable => return Ok(Item::unpatched(path.to_owned())),
+        found => found?,
+    };
     match found.too_large {
         Some(photo) => Err(SourceError::Unreadable(photo, io::ErrorKind::FileTooLarge)),
         None => Ok(found.into_item()),

@@ -10,7 +10,7 @@ use sealpost_engine::transfer::{State, Status, TransferError, Transfers, Wait};
 use sealpost_protocol::transfer::{FileOffer, Thumbnail};
 
 use crate::context::blocking;
-use crate::error::Error;
+use crate::error::{Error, ErrorCode};
 use crate::photo;
 use crate::timeline::Content;
 use crate::view::{
@@ -116,7 +116,11 @@ pub(crate) fn transfer_view(status: Status) -> TransferView {
         State::Paused => TransferState::Paused,
         State::Done => TransferState::Done,
         State::Failed(cause) => {
-            failure = Some(cause.into());
+            let mut error = Error::from(cause);
+            if error.code == ErrorCode::FileSourceUnusable {
+                error.path.clone_from(&status.failed_source);
+            }
+            failure = Some(error);
             TransferState::Failed
         }
         State::Waiting(cause) => {

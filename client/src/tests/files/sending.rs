@@ -1,6 +1,6 @@
 //! Tests which files can be sent, and the delivery state that the sender sees.
 
-use sealpost_engine::transfer::{Item, Outgoing};
+use sealpost_engine::transfer::{Item, Outgoing, SendOptions};
 use sealpost_protocol::limit::CAPTION_BYTES_MAX;
 use sealpost_protocol::transfer::Thumbnail;
 
@@ -251,7 +251,7 @@ async fn only_a_small_jpeg_is_shown_as_a_thumbnail() {
             }),
         };
         let groups = &sender.api().client.groups;
-        let sent = groups.send_outgoing(&sender.group, outgoing, None);
+        let sent = groups.send_outgoing(&sender.group, outgoing, SendOptions::default());
         let sent = sent.await.unwrap();
         let position = scene.recipient.arrival(&sent.id).await;
         let message = scene.recipient.message(position).await;

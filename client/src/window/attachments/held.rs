@@ -18,6 +18,8 @@ pub(super) const COPIED_BYTES_MAX: u64 = 128 << 20;
 pub(super) struct Held {
     source: Source,
     copy: Option<Arc<[u8]>>,
+    /// Whether the user chose to leave out the files that can't be read.
+    pub(super) skips_unreadable: bool,
 }
 
 impl Held {
@@ -30,7 +32,11 @@ impl Held {
             _ => None,
         };
         let copy = copy.map(Arc::from);
-        let held = Self { source, copy };
+        let held = Self {
+            source,
+            copy,
+            skips_unreadable: false,
+        };
         *room -= held.copied_bytes();
         held
     }

@@ -1,6 +1,6 @@
 //! Builds the preview of an attachment that hasn't been sent yet.
 
-use sealpost_engine::transfer::measure;
+use sealpost_engine::transfer::{Changes, survey};
 use sealpost_protocol::transfer::Thumbnail;
 use tokio::sync::Semaphore;
 
@@ -8,6 +8,7 @@ use super::{SEARCHED_FOLDER_BYTES_MAX, Source};
 use crate::context::blocking;
 use crate::error::{Error, ErrorCode};
 use crate::photo::{self, Locations};
+use crate::view::FileChanges;
 use crate::window::WindowSession;
 use crate::window::view::AttachmentPreview;
 
@@ -32,7 +33,21 @@ impl WindowSession {
         let _turn = turn.map_err(|_| ErrorCode::Closed)?;
         // Looked up only now, so that cancelling empties the queue at once.
         let held = self.state().attachments.get(id)?;
-        blocking(move || held.into_source().preview()).await?
+        let skips_unreadable = held.skips_unreadable;
+        blocking(move || held.into_source().preview(skips_unreadable)).await?
+    }
+
+    /// # Errors
+    ///
+    /// As [`Self::preview`].
+    pub(in crate::window) async fn preview_changes(&self, id: u32) -> Result<FileChanges, Error> {
+        let held = self.state().attachments.get(id)?;
+        let skips_unreadable = held.skips_unreadable;
+        let changes = blocking(move || match held.into_source() {
+            Source::Path(path) => survey(&path, skips_unreadable).map(|(_, changes)| changes),
+            Source::Memory { .. } => Ok(Changes::default()),
+        });
+        Ok(changes.await??.into())
     }
 }
 
@@ -45,11 +60,16 @@ impl Source {
         }
     }
 
-    fn preview(&self) -> Result<AttachmentPreview, Error> {
+    fn preview(&self, skips_unreadable: bool) -> Result<AttachmentPreview, Error> {
         let (bytes, files, skipped, locations) = match self {
             Self::Path(path) => {
-                let size = measure(path)?;
-                let locations = Locations::search_measured(path, size, SEARCHED_FOLDER_BYTES_MAX)?;
+                let (size, _) = survey(path, skips_unreadable)?;
+                let locations = Locations::search_measured(
+                    path,
+                    size,
+                    SEARCHED_FOLDER_BYTES_MAX,
+                    skips_unreadable,
+                )?;
                 (size.bytes, size.files, size.skipped, locations)
             }
             Self::Memory { bytes, .. } => {

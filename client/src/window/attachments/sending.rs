@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use rand_core::{OsRng, RngCore as _};
-use sealpost_engine::transfer::{Item, Outgoing};
+use sealpost_engine::transfer::{Item, Outgoing, SendOptions};
 
 use super::{Held, SEARCHED_FOLDER_BYTES_MAX, Source};
 use crate::context::blocking;
@@ -63,6 +63,8 @@ impl WindowSession {
         reply_to: Option<u64>,
     ) -> Result<(), Error> {
         let (client, keep_location) = (Arc::clone(&self.client), args.keep_location);
+        let skips_unreadable = sources.iter().any(|held| held.skips_unreadable);
+        let options = SendOptions::new(reply_to).skipping_unreadable(skips_unreadable);
         let (thumbnail, items) = blocking(move || {
             let sources = Vec::from_iter(sources.into_iter().map(Held::into_source));
             // Not the preview's thumbnail: the user may have edited the image since.
@@ -70,7 +72,8 @@ impl WindowSession {
                 [only] => only.thumbnail(),
                 _ => None,
             };
-            let item = |source: Source| source.into_item(&client.groups, keep_location);
+            let item =
+                |source: Source| source.into_item(&client.groups, keep_location, skips_unreadable);
             let items: Result<Vec<Item>, Error> = sources.into_iter().map(item).collect();
             (thumbnail, items)
         })
@@ -86,7 +89,7 @@ impl WindowSession {
         let sent = self
             .client
             .groups
-            .send_outgoing(&args.group, outgoing, reply_to);
+            .send_outgoing(&args.group, outgoing, options);
         sent.await.map(drop)
     }
 }
@@ -99,11 +102,19 @@ impl Source {
         }
     }
 
-    fn into_item(self, groups: &Groups, keep_location: bool) -> Result<Item, Error> {
+    fn into_item(
+        self,
+        groups: &Groups,
+        keep_location: bool,
+        skips_unreadable: bool,
+    ) -> Result<Item, Error> {
         match self {
             Self::Path(path) if keep_location => Ok(Item::unpatched(path)),
             Self::Path(path) => {
-                Ok(Locations::search(&path, SEARCHED_FOLDER_BYTES_MAX)?.into_item())
+                Ok(
+                    Locations::search(&path, SEARCHED_FOLDER_BYTES_MAX, skips_unreadable)?
+                        .into_item(),
+                )
             }
             Self::Memory { name, bytes } => {
                 let mut spool = groups.new_spool()?;

@@ -1,0 +1,52 @@
+//! Leaves unreadable files out by choice, and names what a send or a save changed or left out.
+
+use sealpost_client::ErrorCode;
+use sealpost_client::view::{SendFiles, SendReadableFiles, SentFiles};
+use serde_json::{Value, json};
+
+use crate::arguments::Send;
+use crate::failure::Failure;
+use crate::open_group::OpenGroup;
+
+/// Queues `files` for `send --skip-unreadable`.
+pub(super) async fn send_readable(
+    group: &OpenGroup<'_>,
+    args: &Send,
+    files: SendFiles,
+) -> Result<SentFiles, Failure> {
+    let reply_to = match &args.reply {
+        Some(id) => Some(group.message(id).await?.position),
+        None => None,
+    };
+    let readable = SendReadableFiles::new(files, reply_to);
+    Ok(group.api.send_readable_files(readable).await?)
+}
+
+/// Prints a note for each change to the transfer at `position`.
+pub(super) async fn note(group: &OpenGroup<'_>, position: u64) -> Result<(), Failure> {
+    let changes = match group.api.file_changes(group.at(position)).await {
+        Ok(changes) => changes,
+        // A holder of release 0.2 lacks the method, and a message can disappear after its save.
+        Err(error)
+            if matches!(
+                error.code,
+                ErrorCode::InvalidRequest | ErrorCode::FileUnknown
+            ) =>
+        {
+            return Ok(());
+        }
+        Err(error) => return Err(error.into()),
+    };
+    let note = |id: &str, fields: Value| group.output.note(id, id, &fields);
+    for change in changes.named {
+        let fields = json!({ "path": change.path, "kind": change.kind, "name": change.new_name });
+        note("file-differs", fields);
+    }
+    if changes.more > 0 {
+        note("more-files-differ", json!({ "count": changes.more }));
+    }
+    if changes.is_truncated {
+        note("folder-made-private", Value::Null);
+    }
+    Ok(())
+}
