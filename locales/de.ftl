@@ -597,10 +597,25 @@ attach-caption = Begleittext hinzufügen
 attach-remove = Entfernen
 attach-measuring = Wird geprüft …
 attach-preparing = Wird vorbereitet …
-attach-skipped = { $count ->
-    [one] Eine Verknüpfung oder Spezialdatei wird ausgelassen.
-   *[other] { $count } Verknüpfungen oder Spezialdateien werden ausgelassen.
+attach-skip-unreadable = Unlesbare Dateien auslassen
+changes-count = { $count ->
+    [one] Ein Element ist geändert oder ausgelassen
+   *[other] { $count } Elemente sind geändert oder ausgelassen
 }
+changes-kind = { $kind ->
+    [linkOutside] Ausgelassen: Die Verknüpfung ist absolut oder könnte aus dem Ordner hinausführen.
+    [linkOverflow] Ausgelassen: Die Nachricht hat keinen Platz für weitere Verknüpfungen.
+    [special] Ausgelassen: Es ist eine Gerätedatei, eine Pipe oder ein Socket.
+    [unreadable] Ausgelassen: Es ließ sich nicht lesen.
+    [nameNotUnicode] Ausgelassen: Der Name ist kein gültiges Unicode.
+    [linkNotCreated] Die Verknüpfung wurde nicht angelegt: Es wurde automatisch gespeichert, oder sie ist hier nicht möglich.
+    [renamed] Es wird als „{ $name }“ gespeichert.
+    [notExecutable] Es wurde ohne das Recht zum Ausführen gespeichert.
+    [notPrivate] Es war privat, hat hier aber die üblichen Rechte dieses Laufwerks.
+   *[omitted] Ausgelassen.
+}
+changes-more = Nicht aufgeführt: { $count }
+changes-truncated = Nicht alle Verknüpfungen und Rechte passen in die Nachricht, deshalb wird der Ordner als privat gespeichert. In einem Archiv blieben alle erhalten.
 attach-keep-location = Das Original mit Aufnahmeort senden
 attach-location-removed = { $count ->
     [one] Ein Foto enthält seinen Aufnahmeort. Sealpost entfernt ihn; deine Datei bleibt unverändert.

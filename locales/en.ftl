@@ -593,10 +593,25 @@ attach-caption = Add a caption
 attach-remove = Remove
 attach-measuring = Checking…
 attach-preparing = Preparing…
-attach-skipped = { $count ->
-    [one] 1 link or special file is left out.
-   *[other] { $count } links or special files are left out.
+attach-skip-unreadable = Leave out unreadable files
+changes-count = { $count ->
+    [one] 1 item is changed or left out
+   *[other] { $count } items are changed or left out
 }
+changes-kind = { $kind ->
+    [linkOutside] Left out: the link is absolute or may lead outside the folder.
+    [linkOverflow] Left out: the message has no room for more links.
+    [special] Left out: it is a device, a pipe or a socket.
+    [unreadable] Left out: it couldn’t be read.
+    [nameNotUnicode] Left out: its name isn’t valid Unicode.
+    [linkNotCreated] The link wasn’t created: the save was automatic, or it isn’t possible here.
+    [renamed] It is saved as “{ $name }”.
+    [notExecutable] It was saved without permission to run.
+    [notPrivate] It was private, but has this drive’s usual permissions here.
+   *[omitted] Left out.
+}
+changes-more = Not listed: { $count }
+changes-truncated = Not all links and permissions fit in the message, so the folder is saved as private. An archive would keep them all.
 attach-keep-location = Send the original, with its location
 attach-location-removed = { $count ->
     [one] A photo records where it was taken. Sealpost removes that; your file doesn’t change.

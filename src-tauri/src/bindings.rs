@@ -124,6 +124,7 @@ fn export_file_types(directory: &Path) {
     let config = config(directory);
     export!(config;
         view::EntryPage,
+        view::FileChanges,
         view::FileSpace,
         view::FilesView,
         view::ReadEntries,
@@ -292,6 +293,7 @@ fn the_window_may_not_name_a_path() {
         "reply_with_files",
         "save_file",
         "send_files",
+        "send_readable_files",
         "set_auto_save",
         "write_backup",
     ] {

@@ -81,6 +81,24 @@ describe("the preview", () => {
     expect(await at(page, "attach-send").isDisabled()).toBe(true);
   });
 
+  it("leaves out a folder's unreadable files by choice, and names what is left out", async () => {
+    const page = await open();
+    await sample(page, (app) => {
+      app.files.chosen.push("Locked/");
+      app.files.changes.named.push({ path: "Locked/key.pem", kind: "unreadable", newName: null });
+    });
+    await attach(page);
+    await at(page, "attachment-error").waitFor();
+    expect(await at(page, "attach-send").isDisabled()).toBe(true);
+    await at(page, "attachment-skip").click();
+    await at(page, "attachment-skipped").locator("summary").click();
+    await at(page, "attachment-skipped").getByText("Holiday photos/Originals").waitFor();
+    await at(page, "attach-send").click();
+    await closed(page);
+    await at(page, "file-changes").last().locator("summary").click();
+    await page.getByText("Locked/key.pem").waitFor();
+  });
+
   it("holds back an early Enter if a location turns out to stay", async () => {
     const page = await open();
     await sample(page, (app) => {

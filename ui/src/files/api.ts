@@ -3,6 +3,7 @@
 
 import type { Attached } from "../bindings/Attached";
 import type { AttachmentPreview } from "../bindings/AttachmentPreview";
+import type { FileChanges } from "../bindings/FileChanges";
 import type { FileSpace } from "../bindings/FileSpace";
 import type { ImageView } from "../bindings/ImageView";
 import type { MessageIn } from "../bindings/MessageIn";
@@ -30,6 +31,9 @@ export function makeFilesApi(call: Call, listen: Listen) {
     attachClipboard: (): Promise<Attached> => call("attach_clipboard"),
     attachText: (text: string): Promise<Attached> => call("attach_text", { text }),
     preview: (id: number): Promise<AttachmentPreview> => call("preview_attachment", { id }),
+    previewChanges: (id: number): Promise<FileChanges> => call("attachment_changes", { id }),
+    skipUnreadable: (id: number): Promise<void> => call("skip_unreadable", { id }),
+    changes: (at: MessageIn): Promise<FileChanges> => call("file_changes", at),
     detach: (ids: number[]): Promise<void> => call("remove_attachments", { ids }),
     checkRelay: (group: string): Promise<void> => call("check_files", { group }),
     send: (args: SendAttachments): Promise<SentAttachments> => call("send_attachments", args),

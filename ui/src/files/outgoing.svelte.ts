@@ -4,11 +4,15 @@ import { asAppError } from "../api";
 import type { AppError } from "../bindings/AppError";
 import type { Attachment } from "../bindings/Attachment";
 import type { AttachmentPreview } from "../bindings/AttachmentPreview";
+import type { FileChanges } from "../bindings/FileChanges";
 import type { FilesApi } from "./api";
 
 export interface Row extends Attachment {
   /** Null until the app has measured it. */
   preview: AttachmentPreview | null;
+  /** Null unless something is left out. */
+  changes: FileChanges | null;
+  skipsUnreadable?: boolean;
   failure: AppError | null;
 }
 
@@ -39,14 +43,15 @@ export class Outgoing {
   add(attachments: Attachment[]): void {
     this.failure = null;
     const first = this.rows.length;
-    this.rows.push(...attachments.map((attachment) => ({ ...attachment, preview: null, failure: null })));
-    for (const row of this.rows.slice(first)) {
-      const measured = this.#api.preview(row.id).then(
-        (preview) => (row.preview = preview),
-        (thrown: unknown) => (row.failure = asAppError(thrown)),
-      );
-      this.#measuring.set(row, measured);
-    }
+    this.rows.push(...attachments.map((one) => ({ ...one, preview: null, changes: null, failure: null })));
+    for (const row of this.rows.slice(first)) this.#measuring.set(row, this.#measure(row));
+  }
+
+  /** Measures a folder again, without the files that can't be read. */
+  skipUnreadable(row: Row): void {
+    row.failure = null;
+    row.skipsUnreadable = true;
+    this.#measuring.set(row, this.#measure(row));
   }
 
   remove(ids: number[]): void {
@@ -76,6 +81,16 @@ export class Outgoing {
     this.failure = error;
     if (sent.length > 0) this.caption = "";
     return sent;
+  }
+
+  async #measure(row: Row): Promise<void> {
+    try {
+      if (row.skipsUnreadable) await this.#api.skipUnreadable(row.id);
+      row.preview = await this.#api.preview(row.id);
+      if (row.preview.skipped > 0) row.changes = await this.#api.previewChanges(row.id);
+    } catch (thrown) {
+      row.failure = asAppError(thrown);
+    }
   }
 
   #forget(ids: number[]): void {

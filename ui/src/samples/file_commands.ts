@@ -2,6 +2,7 @@
 
 import type { Attached } from "../bindings/Attached";
 import type { AttachmentPreview } from "../bindings/AttachmentPreview";
+import type { FileChanges } from "../bindings/FileChanges";
 import type { GroupJson } from "../bindings/GroupJson";
 import type { MessagePage } from "../bindings/MessagePage";
 import type { SentAttachments } from "../bindings/SentAttachments";
@@ -14,6 +15,14 @@ const DOWNLOADS = "/home/anna/Downloads";
 const IMAGE = /\.(jpg|png)$/;
 const IMAGE_SIZE: [number, number] = [4000, 3000];
 const FILE_BYTES = 2_400_000;
+const FOLDER_CHANGES: FileChanges = {
+  named: [
+    { path: "Holiday photos/Last year", kind: "linkOutside", newName: null },
+    { path: "Holiday photos/Originals", kind: "linkOutside", newName: null },
+  ],
+  more: 0,
+  isTruncated: false,
+};
 
 export class SampleFiles {
   /** What the file dialog or a drop gives. "Missing" can't be read, and a JPEG has a location. */
@@ -22,6 +31,8 @@ export class SampleFiles {
   droppedLink: string | null = null;
   /** A text, the names of copied files, or nothing. */
   clipboard: string | string[] | null = ["Screenshot.png"];
+  /** What every transfer has changed or left out. */
+  changes: FileChanges = { named: [], more: 0, isTruncated: false };
   /** How many attachments go out before sending fails. */
   sendsMax = Infinity;
   /** The names of the attachments that the app holds. */
@@ -55,6 +66,9 @@ export class SampleFiles {
         return this.#attach(["Text.txt"]);
       },
       preview_attachment: ({ id }: Args) => preview(this.attached.get(Number(id)) ?? "Missing"),
+      attachment_changes: () => FOLDER_CHANGES,
+      skip_unreadable: ({ id }: Args) => void this.attached.set(Number(id), "Readable/"),
+      file_changes: () => this.changes,
       remove_attachments: ({ ids }: Args) => (ids as number[]).forEach((id) => this.attached.delete(id)),
       check_files: () => undefined,
       send_attachments: (args: Args) => this.#send(args),
@@ -213,6 +227,7 @@ export class SampleFiles {
 
 function preview(name: string): AttachmentPreview {
   if (name.startsWith("Missing")) throw refusal("file-source-unusable", { kind: "missing" });
+  if (name.startsWith("Locked")) throw refusal("file-source-unusable", { kind: "unreadable" });
   const plain = { bytes: FILE_BYTES, files: 1, skipped: 0, thumbnail: null, locatedPhotos: 0, mayKeepLocation: false };
   if (name.endsWith("/")) return { ...plain, bytes: 880_000_000, files: 214, skipped: 2, mayKeepLocation: true };
   const thumbnail = IMAGE.test(name) ? drawImage(...IMAGE_SIZE, 320) : null;

@@ -5,6 +5,7 @@
   import { cleanName } from "../../names";
   import { errorText, t } from "../../text";
   import Icon from "../Icon.svelte";
+  import ChangeList from "./ChangeList.svelte";
   import FileIcon from "./FileIcon.svelte";
   import FileName from "./FileName.svelte";
 
@@ -14,11 +15,15 @@
     isAlone: boolean;
     disabled: boolean;
     onremove: () => void;
+    onskip: () => void;
   }
-  const { row, isAlone, disabled, onremove }: Props = $props();
+  const { row, isAlone, disabled, onremove, onskip }: Props = $props();
 
-  const { name, isFolder, preview, failure } = $derived(row);
+  const { name, isFolder, preview, changes, failure } = $derived(row);
   const thumbnail = $derived(preview?.thumbnail ?? null);
+  const canSkip = $derived(
+    isFolder && !row.skipsUnreadable && ["unreadable", "nameNotUnicode"].includes(String(failure?.args["kind"])),
+  );
 
   /** What can hold up the whole preview must not be scrolled out of sight. */
   function showProblem(element: HTMLElement): void {
@@ -40,17 +45,18 @@
           {why}
           {action}
         </span>
+        {#if canSkip}
+          <button type="button" class="button small skip" {disabled} onclick={onskip} data-testid="attachment-skip">
+            {t("attach-skip-unreadable")}
+          </button>
+        {/if}
       {:else if preview === null}
         <span class="hint">{t("attach-measuring")}</span>
       {:else}
         <span class="hint" data-testid="attachment-size">
           {sizeLine(preview.bytes, isFolder ? preview.files : null)}
         </span>
-        {#if preview.skipped > 0}
-          <span class="hint note" data-testid="attachment-skipped">
-            {t("attach-skipped", { count: preview.skipped })}
-          </span>
-        {/if}
+        {#if changes !== null}<div data-testid="attachment-skipped"><ChangeList {changes} /></div>{/if}
         {#if preview.mayKeepLocation}
           <span class="hint note" role="alert" data-testid="attachment-location">
             {t(isFolder ? "attach-location-folder" : "attach-location-kept")}
@@ -95,6 +101,11 @@
     grid-template-columns: minmax(0, 1fr);
     min-width: 0;
     line-height: 1.4;
+  }
+
+  .skip {
+    justify-self: start;
+    margin-top: 0.375rem;
   }
 
   .note {

@@ -3,6 +3,7 @@
 <script lang="ts">
   import { type Snippet, untrack } from "svelte";
   import type { AppError } from "../../bindings/AppError";
+  import type { FileChanges } from "../../bindings/FileChanges";
   import { clock } from "../../clock.svelte";
   import { useDesk } from "../../desk";
   import { controls } from "../../files/actions";
@@ -16,11 +17,13 @@
     sentenceOf,
     withExpiry,
   } from "../../files/status";
+  import { cleanName } from "../../names";
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
   import ConfirmDialog from "../ConfirmDialog.svelte";
   import ErrorText from "../ErrorText.svelte";
   import Icon from "../Icon.svelte";
+  import ChangeList from "./ChangeList.svelte";
   import FileIcon from "./FileIcon.svelte";
   import FileItems from "./FileItems.svelte";
   import FileName from "./FileName.svelte";
@@ -42,6 +45,7 @@
   const desk = useDesk();
   let card: HTMLElement | undefined = $state();
   let failure = $state.raw<AppError | null>(null);
+  let changes = $state.raw<FileChanges | null>(null);
   let isCancelling = $state(false);
   let hadFocus = false;
 
@@ -55,6 +59,19 @@
   const hasIcons = $derived(isUnfinished(transfer) || (isCompact && phase !== "failed"));
   const isQuiet = $derived(isCompact && isRunning(transfer) && message.bytes <= QUICK_BYTES);
   const sentence = $derived(isQuiet ? null : sentenceOf(message, transfer));
+
+  /** Changes with the message and with each completed save, but not with progress. */
+  const saveKey = $derived([group, message.position, transfer.savingTo, transfer.saved[0]].join("\n"));
+  $effect(() => {
+    void saveKey;
+    if (isCompact) return undefined;
+    let isCurrent = true;
+    void attempt(async () => {
+      const found = await untrack(() => desk.api.files.changes(at));
+      if (isCurrent) changes = found;
+    });
+    return () => (isCurrent = false);
+  });
 
   // A new state replaces the button that led to it; the focus stays in the card.
   $effect.pre(() => {
@@ -126,6 +143,10 @@
       {#if sentence.detail !== null}<span class="detail">{sentence.detail}</span>{/if}
     </p>
   {/if}
+  {#if transfer.failure?.path}
+    <bdi class="fact mono" data-testid="file-failed-path">{cleanName(transfer.failure.path, Infinity)}</bdi>
+  {/if}
+  {#if changes !== null}<ChangeList {changes} />{/if}
   {#if !hasIcons && actions.length > 0}<div class="labelled">{@render buttons()}</div>{/if}
   {#if failure}<ErrorText error={failure} onclose={() => (failure = null)} />{/if}
 </div>
@@ -176,6 +197,10 @@
     font-size: 0.8125rem;
     font-variant-numeric: tabular-nums;
     line-height: 1.35;
+  }
+
+  .mono {
+    overflow-wrap: anywhere;
   }
 
   .detail {

@@ -7,7 +7,7 @@
   import { useDesk } from "../../desk";
   import { DRAFT_BYTES_MAX } from "../../drafts";
   import { sizeLine } from "../../files/offer";
-  import type { Outgoing } from "../../files/outgoing.svelte";
+  import type { Outgoing, Row } from "../../files/outgoing.svelte";
   import { groupName } from "../../groups";
   import { cleanName } from "../../names";
   import { attempt } from "../../state.svelte";
@@ -74,6 +74,11 @@
     if (outgoing.rows.length === 0) files.close();
   }
 
+  function skipUnreadable(row: Row): void {
+    outgoing.skipUnreadable(row);
+    field?.focus();
+  }
+
   function send(event: Event): void {
     event.preventDefault();
     if (canSend) void files.send();
@@ -114,7 +119,13 @@
   {#if hasRows}
     <ul>
       {#each rows as row (row.id)}
-        <AttachmentRow {row} isAlone={rows.length === 1} disabled={isSending} onremove={() => remove(row.id)} />
+        <AttachmentRow
+          {row}
+          isAlone={rows.length === 1}
+          disabled={isSending}
+          onremove={() => remove(row.id)}
+          onskip={() => skipUnreadable(row)}
+        />
       {/each}
     </ul>
     <div class="row more" class:over={files.isDraggedOver}>
