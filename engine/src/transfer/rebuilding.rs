@@ -51,7 +51,9 @@ impl Transfer {
         if !plan.has_source {
             return Err(TransferError::NotHere);
         }
-        sealing.seal(index, chunk)?;
+        sealing
+            .seal(index, chunk)
+            .inspect_err(|error| self.note_failed_source(error))?;
         if !self.is_unverifiable(index) {
             self.storage.set_stamp(index, chunk);
         }
