@@ -45,7 +45,7 @@ pub(crate) async fn run(cli: &Invocation, command: &Command) -> Result<(), Failu
         Command::Group(group) => group::run(cli, group).await,
         Command::Pair(pair) => pair::run(cli, pair).await,
         Command::Join(join) => join::run(cli, join).await,
-        Command::Send(send) if send.attachments.files.is_empty() => send::run(cli, send).await,
+        Command::Send(send) if send.attachments.is_empty() => send::run(cli, send).await,
         Command::Send(send) => files::send::run(cli, send).await,
         Command::React(react) => conversation::react(cli, react).await,
         Command::Edit(edit) => conversation::edit(cli, edit).await,

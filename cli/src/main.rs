@@ -57,7 +57,7 @@ fn main() -> ! {
 fn run(global: Global, command: &Command, output: Output) -> Result<(), Failure> {
     // Sending a text is brief and reads its input first, so it needs no thread to serve others.
     let mut builder = match command {
-        Command::Send(send) if send.attachments.files.is_empty() => Builder::new_current_thread(),
+        Command::Send(send) if send.attachments.is_empty() => Builder::new_current_thread(),
         _ => Builder::new_multi_thread(),
     };
     let runtime = builder.worker_threads(2).enable_all().build();

@@ -113,6 +113,7 @@ bar-figures = { $progress }{ $has_speed ->
         [yes] , { $speed }/s, { $left } left
        *[no] {""}
     }
+usage-caption-is-file = { $path } is a file, but would become the caption, because `--file` takes one path. Use `--files` to send several files, or `--caption` if you meant this caption.
 usage-input-twice = The input can be read only once, but `-` is given twice.
 usage-name-needed = `--file -` needs `--name NAME`, the name that the others see.
 usage-name-unused = `--name` is only for `--file -`.

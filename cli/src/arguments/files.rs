@@ -2,16 +2,23 @@
 
 use std::path::PathBuf;
 
-use clap::{Args, Subcommand};
+use clap::{ArgGroup, Args, Subcommand};
 
 use super::InGroup;
 
 // What `send` takes besides a text.
 #[derive(Args, Debug)]
+#[command(group(ArgGroup::new("files").args(["file", "file_list"]).multiple(true)))]
 pub(crate) struct Attachments {
     /// File or folder to send; may be repeated. `-` reads a file from the input.
-    #[arg(long = "file", value_name = "PATH")]
-    pub(crate) files: Vec<PathBuf>,
+    #[arg(long, value_name = "PATH")]
+    file: Vec<PathBuf>,
+    /// Several files or folders to send, as in `--files *.pdf`.
+    #[arg(long = "files", value_name = "PATH", num_args = 1..)]
+    file_list: Vec<PathBuf>,
+    /// Caption of the files; `-` reads it from the input.
+    #[arg(long, value_name = "TEXT", requires = "files", conflicts_with = "text")]
+    pub(crate) caption: Option<String>,
     /// Name of the file that `--file -` reads.
     #[arg(long, requires = "files", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     pub(crate) name: Option<String>,
@@ -21,9 +28,18 @@ pub(crate) struct Attachments {
 }
 
 impl Attachments {
+    /// The values of `--file`, and then those of `--files`.
+    pub(crate) fn paths(&self) -> impl Iterator<Item = &PathBuf> {
+        self.file.iter().chain(&self.file_list)
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.paths().next().is_none()
+    }
+
     /// How often the input is named.
     pub(crate) fn inputs(&self) -> usize {
-        self.files.iter().filter(|path| is_stream(path)).count()
+        self.paths().filter(|path| is_stream(path)).count()
     }
 }
 

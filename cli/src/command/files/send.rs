@@ -7,7 +7,7 @@ use std::time::Duration;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use sealpost_client::view::{self, FileSource, TransferState, TransferView};
 use sealpost_client::{Error, ErrorCode};
-use serde_json::{Value, json};
+use serde_json::json;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
@@ -30,7 +30,7 @@ const SIGNAL_DELAY: Duration = Duration::from_millis(20);
 pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(), Failure> {
     let attachments = &args.attachments;
     check_usage(args)?;
-    let caption = match args.text.as_deref() {
+    let caption = match caption_argument(args) {
         None | Some("") => String::new(),
         Some(text) => input::message(text)?,
     };
@@ -42,7 +42,7 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
         }
         _ => resolve(path).map(|path| FileSource::Path { path: path.into() }),
     };
-    let items = attachments.files.iter().map(source);
+    let items = attachments.paths().map(source);
     let items = items.collect::<Result<_, _>>()?;
     let group = cli.group(args.group.group.as_ref()).await?;
     if attachments.inputs() > 0 {
@@ -96,20 +96,43 @@ pub(super) async fn wait_for_offer(
     wait_for_relay(group, message_id, wait, &mut limit.interrupt).await
 }
 
+fn caption_argument(args: &Send) -> Option<&str> {
+    args.attachments.caption.as_deref().or(args.text.as_deref())
+}
+
 fn check_usage(args: &Send) -> Result<(), Failure> {
     let inputs = args.attachments.inputs();
     let has_name = args.attachments.name.is_some();
-    let problem = if inputs + usize::from(args.text.as_deref() == Some("-")) > 1 {
+    let problem = if inputs + usize::from(caption_argument(args) == Some("-")) > 1 {
         "usage-input-twice"
     } else if inputs == 1 && !has_name {
         "usage-name-needed"
     } else if inputs == 0 && has_name {
         "usage-name-unused"
+    } else if is_caption_second_match(args) {
+        "usage-caption-is-file"
     } else {
         return Ok(());
     };
-    let cause = crate::texts::text(problem, &Value::Null);
+    let cause = crate::texts::text(problem, &json!({ "path": args.text }));
     Err(Failure::new("usage", Exit::Usage).with("cause", cause))
+}
+
+/// Whether the positional caption looks like the second match of a pattern, as in `--file *.pdf`:
+/// it names a file that isn't sent, with the folder and the extension of one that is.
+fn is_caption_second_match(args: &Send) -> bool {
+    let absolute = |path: &Path| std::path::absolute(path).ok().filter(|_| !is_stream(path));
+    let Some(caption) = args.text.as_deref().map(Path::new).and_then(absolute) else {
+        return false;
+    };
+    let paths = args.attachments.paths().map(PathBuf::as_path);
+    let sent: Vec<PathBuf> = paths.filter_map(absolute).collect();
+    let is_sibling = |path: &PathBuf| {
+        path.parent() == caption.parent()
+            && path.extension() == caption.extension()
+            && path.is_file()
+    };
+    !sent.contains(&caption) && sent.iter().any(is_sibling) && caption.is_file()
 }
 
 /// The path as another process finds it. That has another working folder, and its own
