@@ -125,8 +125,8 @@ impl Connection {
         is_repeatable: bool,
     ) -> Result<Value, Error> {
         // Without an id, the new holder couldn't recognise a message that it has already.
-        let is_repeatable =
-            is_repeatable && (!method.starts_with("send_") || params["id"].is_string());
+        let is_send = method.starts_with("send_") || method == "reply_with_files";
+        let is_repeatable = is_repeatable && (!is_send || params["id"].is_string());
         let mut attempts = 1;
         loop {
             let channel = self.channel().await?;
