@@ -18,6 +18,7 @@ mod handle;
 pub(crate) mod history;
 mod history_erasure;
 mod job;
+mod parallel;
 mod reading;
 mod relay;
 mod removal;
@@ -121,6 +122,9 @@ struct Group {
     /// After a request for the relay's limits times out, sends skip that request until this time.
     /// Otherwise each photo of an album would wait for the same timeout.
     skip_probe_until: Mutex<Option<Instant>>,
+    /// The large transfer that was last sealed into the profile, until its first upload attempt.
+    /// That attempt doesn't verify the chunks, which would cost almost as much as sealing them.
+    just_sealed: Mutex<Option<TransferId>>,
     small_slots: Slots,
     large_slots: Slots,
     following_slots: Slots,
@@ -155,6 +159,7 @@ impl Transfers {
             history_tasks: Mutex::default(),
             auto_fetch_bytes: AtomicU64::new(0),
             skip_probe_until: Mutex::default(),
+            just_sealed: Mutex::default(),
             small_slots: Slots::new(RUNNING_MAX),
             large_slots: Slots::new(RUNNING_MAX),
             following_slots: Slots::new(FOLLOWING_MAX),

@@ -12,6 +12,7 @@ use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::transfer::{FileOffer, Thumbnail, TransferAccess, TransferSeed};
 use tokio::time::{Instant, timeout};
 
+use super::parallel::for_each_chunk;
 use super::reading::Sealing;
 use super::source::Source;
 use super::storage::{self, Record, Storage};
@@ -22,6 +23,9 @@ use crate::core::status::Status;
 use crate::core::transfer::{Failure, Fault, UploadState};
 use crate::net::timing::probe_timeout;
 use crate::os::mutex::lock;
+
+/// While a transfer is sealed into the profile, its chunks are synced after every this many.
+const CHUNKS_PER_SYNC: u32 = 32;
 
 /// Files to send.
 pub struct Outgoing {
@@ -335,14 +339,23 @@ impl Group {
     }
 
     fn copy(&self, sealing: &Sealing, storage: &Storage) -> Result<(), TransferError> {
-        let (chunks, mut chunk) = (sealing.sealer.access().layout().chunks(), Vec::new());
+        let access = sealing.sealer.access();
+        let chunks = access.layout().chunks();
         storage.check_room(chunks).map_err(TransferError::storage)?;
-        for index in 0..chunks {
+        for_each_chunk(chunks, |index, chunk| -> Result<(), TransferError> {
             self.check_open()?;
-            sealing.seal(index, &mut chunk)?;
+            sealing.seal(index, chunk)?;
             storage
-                .write_chunk(index, &chunk)
+                .write_chunk(index, chunk)
                 .map_err(TransferError::storage)?;
+            // The disk then works while the other threads seal, and not only afterwards.
+            if (index + 1).is_multiple_of(CHUNKS_PER_SYNC) {
+                storage.sync_chunks().map_err(TransferError::storage)?;
+            }
+            Ok(())
+        })?;
+        if access.content_bytes() > SMALL_BYTES_MAX {
+            *lock(&self.just_sealed) = Some(*access.id());
         }
         storage.keep(chunks).map_err(TransferError::storage)
     }

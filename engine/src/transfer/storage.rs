@@ -191,9 +191,13 @@ impl Storage {
         replace().inspect_err(|_| drop(durable_file::remove_unsynced(&path)))
     }
 
+    pub(super) fn sync_chunks(&self) -> io::Result<()> {
+        durable_file::sync(&self.path(CHUNKS))
+    }
+
     /// Syncs the chunk file, then records that the first `chunks` chunks are durable.
     pub(super) fn keep(&self, chunks: u32) -> io::Result<()> {
-        durable_file::sync(&self.path(CHUNKS))?;
+        self.sync_chunks()?;
         self.set_count(Count::Kept, chunks)
     }
 

@@ -11,9 +11,13 @@ use super::handle::Transfer;
 use super::relay::unexpected;
 use super::{TransferError, joined};
 use crate::core::transfer::{Fault, Upload};
+use crate::os::mutex::lock;
 
 impl Transfer {
     pub(super) async fn upload(self: &Arc<Self>) -> Result<(), Fault> {
+        let is_just_sealed = lock(&self.group.just_sealed)
+            .take_if(|id| *id == *self.offer.access.id())
+            .is_some();
         let _slot = self.slot().await?;
         let (mut session, stored) = self.open_upload().await?;
         self.erase_deleted().await?;
@@ -25,7 +29,7 @@ impl Transfer {
             let sealed = OptionFuture::from(sealing.map(joined)).await.transpose()?;
             sealing = upload.next_chunk().map(|index| {
                 let buffer = std::mem::take(&mut spare);
-                self.spawn(move |transfer| transfer.payload(index, buffer))
+                self.spawn(move |transfer| transfer.payload(index, buffer, is_just_sealed))
             });
             if let Some((request, payload)) = sealed {
                 let on_response = |response| self.handle_response(&mut upload, response);
@@ -54,8 +58,13 @@ impl Transfer {
         &self,
         index: u32,
         mut buffer: Vec<u8>,
+        is_just_sealed: bool,
     ) -> Result<(Request, Vec<u8>), TransferError> {
-        self.read_verified(index, &mut buffer)?;
+        if is_just_sealed {
+            self.read_sealed(index, &mut buffer)?;
+        } else {
+            self.read_verified(index, &mut buffer)?;
+        }
         let key = PayloadKey::seal(&mut buffer, &mut OsRng)?;
         Ok((Request::PutChunk { index, key }, buffer))
     }

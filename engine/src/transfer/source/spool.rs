@@ -12,8 +12,9 @@ use sealpost_protocol::transfer::PayloadKey;
 use crate::os::durable_file::create_private_directory;
 use crate::os::mutex::lock;
 
-/// The size of the plaintext in one sealed block.
-pub(super) const BLOCK_BYTES: usize = 512 * 1024;
+/// The size of the plaintext in one sealed block. Chunks don't align with blocks, so one block is
+/// decrypted twice for each chunk. Smaller blocks would need more memory for their keys.
+pub(super) const BLOCK_BYTES: usize = 128 * 1024;
 const SEALED_BLOCK_BYTES: usize = BLOCK_BYTES + TAG_BYTES;
 
 /// An encrypted temporary file without a name. Its keys are only in memory, so nothing readable
