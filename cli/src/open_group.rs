@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
+use sealpost_client::Error;
 use sealpost_client::event::Event;
 use sealpost_client::rpc::Connection;
 use sealpost_client::view::{
     self, Freshness, GroupStatus, GroupView, MessageView, OutboxView, StatusReason,
 };
-use sealpost_client::{Error, ErrorCode};
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
@@ -81,7 +81,7 @@ impl OpenGroup<'_> {
     pub(crate) async fn read_inbox(&self) -> Result<Freshness, Error> {
         match self.api.prepare_to_write(self.args()).await {
             // The app or the daemon of release 0.2 may still be running after an upgrade.
-            Err(error) if error.code == ErrorCode::InvalidRequest && error.reason == "method" => {
+            Err(error) if error.is_unknown_method() => {
                 Ok(match self.api.catch_up(self.args()).await? {
                     true => Freshness::Current,
                     false => Freshness::Offline,

@@ -152,12 +152,13 @@ pub(crate) fn print_status(line: &str) {
 }
 
 pub(crate) fn write_out(text: &str) -> Result<(), Failure> {
-    write_bytes(text.as_bytes())
+    above_bars(|| write_bytes(text.as_bytes()))
 }
 
+/// Leaves the progress bars in place, so that a slow reader doesn't block them.
 pub(crate) fn write_bytes(bytes: &[u8]) -> Result<(), Failure> {
     let mut output = io::stdout().lock();
-    let written = above_bars(|| output.write_all(bytes).and_then(|()| output.flush()));
+    let written = output.write_all(bytes).and_then(|()| output.flush());
     written.map_err(|error| match error.kind() {
         io::ErrorKind::BrokenPipe => Failure::new(OUTPUT_CLOSED, Exit::Other),
         _ => Failure::new("output", Exit::Other).with_system(&error),

@@ -6,6 +6,7 @@
 mod channel;
 mod connection;
 pub(crate) mod fuzzing;
+mod payload;
 mod server;
 mod socket;
 
@@ -34,6 +35,15 @@ impl<T: AsyncRead + AsyncWrite + Send + Unpin + 'static> Stream for T {}
 fn frame(mut message: Value) -> Vec<u8> {
     message["jsonrpc"] = "2.0".into();
     format!("{message}\n").into_bytes()
+}
+
+impl Error {
+    /// Whether the holder doesn't have the method that was called. An earlier release's app or
+    /// daemon may still be running after an upgrade.
+    #[must_use]
+    pub fn is_unknown_method(&self) -> bool {
+        self.code == ErrorCode::InvalidRequest && self.reason == "method"
+    }
 }
 
 fn unavailable(reason: &str) -> Error {

@@ -32,10 +32,20 @@ struct Filling {
 impl Spools {
     /// Appends a piece, unless the spool has it already. A spool that can't take it is dropped.
     pub(crate) fn append(&self, piece: &SpoolPiece, groups: &Groups) -> Result<(), Error> {
-        let invalid = |reason| Error::new(ErrorCode::InvalidRequest).with_reason(reason);
-        let id = read_client_id(&piece.spool)?;
         let bytes = STANDARD.decode(&piece.bytes_base64);
         let bytes = Zeroizing::new(bytes.map_err(|_| invalid("base64"))?);
+        self.append_bytes(&piece.spool, piece.offset, &bytes, groups)
+    }
+
+    /// Like [`Self::append`], for a piece that isn't encoded.
+    pub(crate) fn append_bytes(
+        &self,
+        spool: &str,
+        offset: u64,
+        bytes: &[u8],
+        groups: &Groups,
+    ) -> Result<(), Error> {
+        let id = read_client_id(spool)?;
         if bytes.len() > PIECE_BYTES_MAX {
             return Err(invalid("size").with_number("max", PIECE_BYTES_MAX));
         }
@@ -43,7 +53,7 @@ impl Spools {
         let is_full = spools.len() >= SPOOLS_MAX;
         let filling = match spools.entry(id) {
             Entry::Occupied(known) => known.into_mut(),
-            Entry::Vacant(_) if piece.offset > 0 => return Err(spool_lost()),
+            Entry::Vacant(_) if offset > 0 => return Err(spool_lost()),
             Entry::Vacant(_) if is_full => {
                 return Err(invalid("spools").with_number("max", SPOOLS_MAX));
             }
@@ -52,7 +62,7 @@ impl Spools {
                 bytes: 0,
             }),
         };
-        let appended = filling.append(piece.offset, &bytes);
+        let appended = filling.append(offset, bytes);
         appended.inspect_err(|_| drop(spools.remove(&id)))
     }
 
@@ -61,6 +71,10 @@ impl Spools {
         let filling = lock(&self.0).remove(&read_client_id(id)?);
         Ok(filling.map(|filling| filling.spool))
     }
+}
+
+fn invalid(reason: &str) -> Error {
+    Error::new(ErrorCode::InvalidRequest).with_reason(reason)
 }
 
 impl Filling {

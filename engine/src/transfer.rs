@@ -28,6 +28,7 @@ mod sending;
 mod slots;
 mod source;
 mod storage;
+mod streaming;
 mod upload;
 
 use std::collections::{BTreeMap, BTreeSet};

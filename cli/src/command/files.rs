@@ -5,6 +5,7 @@ mod follow;
 pub(super) mod save;
 pub(super) mod save_all;
 pub(super) mod send;
+mod stream;
 
 use sealpost_client::timeline::Content;
 use sealpost_client::view::{self, FilesView, MessageView, TransferState};

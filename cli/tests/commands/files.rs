@@ -3,6 +3,7 @@
 #![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
 
 mod captions;
+mod pipes;
 
 use std::fs::{self, File};
 use std::io::{BufRead as _, BufReader};
@@ -62,6 +63,12 @@ impl Pair {
 
     fn start(&self, profile: &str, arguments: &[&str]) -> Running {
         Running::start(self.folder.path(), profile, arguments)
+    }
+
+    fn daemon(&self, profile: &str) -> Running {
+        let mut daemon = self.start(profile, &["daemon"]);
+        daemon.wait_for_type("daemon_running");
+        daemon
     }
 
     fn run(&self, profile: &str, arguments: &[&str]) -> Ended {

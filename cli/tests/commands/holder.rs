@@ -68,6 +68,29 @@ fn init(folder: &Path, profile: &str) {
     assert_eq!(init.exit, 0, "{init:?}");
 }
 
+#[test]
+fn payload_is_never_run_as_a_request() {
+    let folder = tempfile::tempdir().unwrap();
+    init(folder.path(), "host");
+    let (_daemon, socket) = daemon(folder.path(), "host");
+    let mut caller = Caller::connect(&socket);
+    let contents = json!({ "id": 2, "method": "list_groups" }).to_string();
+    let mut spool = |spool: &str, length: usize| {
+        let params = json!({ "spool": spool, "offset": 0, "payloadBytes": length });
+        let request = json!({ "id": 1, "method": "spool_bytes", "params": params });
+        let bytes = format!("{request}\n{contents}\n").into_bytes();
+        caller.0.get_mut().write_all(&bytes).unwrap();
+        let answer = caller.read();
+        assert_eq!(answer["id"], 1);
+        answer["error"]["code"].as_i64()
+    };
+    let (id, length) = ("0".repeat(32), contents.len() + 1);
+    assert_eq!(spool(&id, length), None);
+    assert_eq!(spool("not an id", length), Some(-32602));
+    assert_eq!(spool(&id, usize::MAX), Some(-32600));
+    assert_eq!(caller.read()["method"], "closing");
+}
+
 fn numbered(count: usize) -> Vec<String> {
     (0..count).map(|number| format!("{number:03}")).collect()
 }

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::sync::{broadcast, oneshot};
 
+use super::payload::{self, WithPayload};
 use super::{CLOSING, Stream, frame};
 use crate::api::decode;
 use crate::context::lock;
@@ -22,7 +23,9 @@ pub(crate) struct Channel {
 #[derive(Default)]
 struct State {
     last_id: u64,
-    waiting: BTreeMap<u64, oneshot::Sender<Result<Value, Error>>>,
+    waiting: BTreeMap<u64, oneshot::Sender<Result<WithPayload, Error>>>,
+    /// Whether the holder is known to read payloads.
+    takes_payloads: bool,
     end: Option<End>,
 }
 
@@ -62,7 +65,13 @@ impl Channel {
                             let data = error.get_mut("data").map(Value::take);
                             Err(decode(data.unwrap_or_default()).unwrap_or_else(|error| error))
                         }
-                        None => Ok(message["result"].take()),
+                        None => {
+                            let json = message["result"].take();
+                            let Some(payload) = payload::read(lines.get_mut(), &json).await else {
+                                break;
+                            };
+                            Ok(WithPayload { json, payload })
+                        }
                     };
                     let _ = lock(&shared)
                         .waiting
@@ -91,6 +100,34 @@ impl Channel {
         method: &str,
         params: &Value,
     ) -> Result<Result<Value, Error>, End> {
+        let outcome = self.request(method, params, &[]).await?;
+        Ok(outcome.map(|answer| answer.json))
+    }
+
+    /// Like [`Self::call`], with payloads. The first request that has one is sent without it
+    /// beforehand, because a holder that lacks the method would run the payload as requests.
+    pub(super) async fn exchange(
+        &self,
+        method: &str,
+        params: &Value,
+        payload: &[u8],
+    ) -> Result<Result<WithPayload, Error>, End> {
+        let takes_payloads = lock(&self.state).takes_payloads;
+        if !payload.is_empty() && !takes_payloads {
+            if let Err(error) = self.call(method, params).await? {
+                return Ok(Err(error));
+            }
+            lock(&self.state).takes_payloads = true;
+        }
+        self.request(method, params, payload).await
+    }
+
+    async fn request(
+        &self,
+        method: &str,
+        params: &Value,
+        payload: &[u8],
+    ) -> Result<Result<WithPayload, Error>, End> {
         let (sender, answer) = oneshot::channel();
         let id = {
             let mut state = lock(&self.state);
@@ -106,8 +143,16 @@ impl Channel {
         if !params.is_null() {
             request["params"] = params.clone();
         }
+        if !payload.is_empty() {
+            request["params"][payload::LENGTH] = payload.len().into();
+        }
+        let written = async {
+            let mut output = self.output.lock().await;
+            output.write_all(&frame(request)).await?;
+            output.write_all(payload).await
+        };
         // If this fails, the reader learns how the connection ended.
-        let _ = self.output.lock().await.write_all(&frame(request)).await;
+        let _ = written.await;
         answer.await.map_err(|_| self.end().unwrap_or(End::Lost))
     }
 
@@ -119,5 +164,33 @@ impl Channel {
 impl Drop for Channel {
     fn drop(&mut self) {
         self.reader.abort();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::rpc::fuzzing::answer_without_running;
+
+    #[tokio::test]
+    async fn holder_that_lacks_the_method_gets_no_payload() {
+        let (ours, theirs) = tokio::io::duplex(4_096);
+        let holder = tokio::spawn(async move {
+            let (mut lines, mut seen) = (BufReader::new(theirs).lines(), String::new());
+            while let Some(line) = lines.next_line().await.unwrap() {
+                // Like release 0.2, this knows only the methods of `api.rs`.
+                let answer = answer_without_running(line.as_bytes()).unwrap();
+                lines.get_mut().write_all(&answer).await.unwrap();
+                seen += &line;
+            }
+            seen
+        });
+        let (channel, params) = (Channel::new(ours, broadcast::Sender::new(1)), json!({}));
+        for _ in 0..2 {
+            let answer = channel.exchange(payload::SPOOL_BYTES, &params, b"contents\n");
+            assert!(matches!(answer.await, Ok(Err(error)) if error.is_unknown_method()));
+        }
+        drop(channel);
+        assert!(!holder.await.unwrap().contains("contents"));
     }
 }

@@ -15,6 +15,7 @@ use tokio::time::{Instant, sleep, timeout};
 use zeroize::Zeroizing;
 
 use super::channel::{Channel, End};
+use super::payload::WithPayload;
 use super::{EVENTS_MAX, socket, unavailable};
 use crate::client::Client;
 use crate::context::{Mode, Setup, blocking};
@@ -124,13 +125,28 @@ impl Connection {
         params: &Value,
         is_repeatable: bool,
     ) -> Result<Value, Error> {
+        let answer = self.exchange(method, params, &[], is_repeatable).await?;
+        Ok(answer.json)
+    }
+
+    /// Like [`Self::call`], with payloads.
+    pub(super) async fn exchange(
+        &self,
+        method: &str,
+        params: &Value,
+        payload: &[u8],
+        is_repeatable: bool,
+    ) -> Result<WithPayload, Error> {
         // Without an id, the new holder couldn't recognise a message that it has already.
         let is_send = method.starts_with("send_") || method == "reply_with_files";
         let is_repeatable = is_repeatable && (!is_send || params["id"].is_string());
         let mut attempts = 1;
         loop {
             let channel = self.channel().await?;
-            match self.call_authenticated(&channel, method, params).await {
+            match self
+                .call_authenticated(&channel, method, params, payload)
+                .await
+            {
                 Ok(outcome) => return outcome,
                 Err(End::Closed | End::Released) => {}
                 Err(End::Lost) if is_repeatable && attempts < ATTEMPTS_MAX => attempts += 1,
@@ -144,8 +160,9 @@ impl Connection {
         channel: &Channel,
         method: &str,
         params: &Value,
-    ) -> Result<Result<Value, Error>, End> {
-        let outcome = channel.call(method, params).await?;
+        payload: &[u8],
+    ) -> Result<Result<WithPayload, Error>, End> {
+        let outcome = channel.exchange(method, params, payload).await?;
         if let Err(Error {
             code: ErrorCode::PassphraseNeeded,
             ..
@@ -159,8 +176,8 @@ impl Connection {
                 .await
                 .map_err(|_| End::Closed)?
             {
-                Ok(_) => channel.call(method, params).await,
-                refused => Ok(refused),
+                Ok(_) => channel.exchange(method, params, payload).await,
+                Err(refusal) => Ok(Err(refusal)),
             };
         }
         Ok(outcome)
@@ -191,10 +208,11 @@ impl Connection {
             let channel = Arc::clone(&route.insert(new).channel);
             let params = json!({ "omitMessages": true });
             // A holder that was stopped, as by Ctrl+Z, accepts connections and never answers.
-            let answered = timeout(HOLDER_TIMEOUT, channel.call("subscribe", &params)).await;
+            let answered =
+                timeout(HOLDER_TIMEOUT, channel.exchange("subscribe", &params, &[])).await;
             let subscribed = match answered.map_err(|_| ErrorCode::ProfileInUse)? {
                 Ok(Err(error)) if error.code == ErrorCode::PassphraseNeeded => {
-                    self.call_authenticated(&channel, "subscribe", &params)
+                    self.call_authenticated(&channel, "subscribe", &params, &[])
                         .await
                 }
                 answer => answer,

@@ -24,6 +24,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::task_tracker::{TaskTracker, TaskTrackerToken};
 use zeroize::Zeroizing;
 
+use super::payload::{self, READ_BYTES, SPOOL_BYTES, WithPayload};
 use super::socket::{self, Socket};
 use super::{CLOSING, EVENTS_MAX, Stream, frame, unavailable};
 use crate::api::decode;
@@ -155,10 +156,11 @@ impl Peer {
     async fn run(self: Arc<Self>, stream: impl Stream) {
         let server = &self.session.client.server;
         let (input, mut output) = tokio::io::split(stream);
-        let (sender, mut outgoing) = mpsc::channel::<Value>(REQUESTS_MAX as usize);
+        let (sender, mut outgoing) = mpsc::channel::<WithPayload>(REQUESTS_MAX as usize);
         let mut writer = tokio::spawn(async move {
             while let Some(message) = outgoing.recv().await {
-                output.write_all(&frame(message)).await?;
+                output.write_all(&frame(message.json)).await?;
+                output.write_all(&message.payload).await?;
             }
             output.shutdown().await
         });
@@ -175,7 +177,7 @@ impl Peer {
         }
         if timeout(DRAIN_TIMEOUT, all_answered()).await.is_ok() {
             let params = json!({ "released": server.is_released.load(Ordering::SeqCst) });
-            let _ = sender.try_send(json!({ "method": CLOSING, "params": params }));
+            let _ = sender.try_send(json!({ "method": CLOSING, "params": params }).into());
         }
         self.session.close_export();
         drop(sender);
@@ -186,7 +188,7 @@ impl Peer {
     async fn read(
         self: &Arc<Self>,
         input: impl tokio::io::AsyncRead + Unpin,
-        sender: &mpsc::Sender<Value>,
+        sender: &mpsc::Sender<WithPayload>,
         running: &Arc<Semaphore>,
     ) {
         let mut input = BufReader::new(input);
@@ -200,15 +202,27 @@ impl Peer {
                 Ok(0) | Err(_) => return,
                 Ok(REQUEST_BYTES_MAX) if !line.ends_with(b"\n") => {
                     let error = invalid("size").with_number("max", REQUEST_BYTES_MAX);
-                    return drop(sender.send(response(Value::Null, Err(error))).await);
+                    return drop(sender.send(response(Value::Null, Err(error)).into()).await);
                 }
                 Ok(_) if line.trim_ascii().is_empty() => continue,
                 Ok(_) => {}
             }
+            let (id, method, json) = match parse_request(&line) {
+                Ok(request) => request,
+                Err(refusal) => {
+                    let _ = sender.send(refusal.into()).await;
+                    continue;
+                }
+            };
+            let Some(payload) = payload::read(&mut input, &json).await else {
+                let refusal = response(id.unwrap_or_default(), Err(payload::invalid_size()));
+                return drop(sender.send(refusal.into()).await);
+            };
+            let params = WithPayload { json, payload };
             let (this, sender) = (Arc::clone(self), sender.clone());
             // A task of its own, so that the end of the connection interrupts no command.
             tokio::spawn(async move {
-                if let Some(answer) = this.answer(&line).await {
+                if let Some(answer) = this.answer(id, &method, params).await {
                     let _ = sender.send(answer).await;
                 }
                 drop(permit);
@@ -216,43 +230,55 @@ impl Peer {
         }
     }
 
-    /// The response to a line; none for a notification.
-    async fn answer(&self, line: &[u8]) -> Option<Value> {
-        let (id, method, params) = match parse_request(line) {
-            Ok(request) => request,
-            Err(refusal) => return Some(refusal),
+    /// Runs a request, and returns its response; none for a notification.
+    async fn answer(
+        &self,
+        id: Option<Value>,
+        method: &str,
+        params: WithPayload,
+    ) -> Option<WithPayload> {
+        let (outcome, payload) = match self.call(method, params).await {
+            Ok(result) => (Ok(result.json), result.payload),
+            Err(error) => (Err(error), Vec::new()),
         };
-        let outcome = self.call(&method, params).await;
-        Some(response(id?, outcome))
+        let json = response(id?, outcome);
+        Some(WithPayload { json, payload })
     }
 
-    async fn call(&self, method: &str, params: Value) -> Result<Value, Error> {
+    async fn call(&self, method: &str, params: WithPayload) -> Result<WithPayload, Error> {
         let client = &self.session.client;
         if method == "release" {
-            return Ok(self.release().into());
+            return Ok(Value::Bool(self.release()).into());
         }
         let profile = self.unlocked_profile().await?;
         let has_passphrase = profile.key_store() == Some(KeyStoreKind::PassphraseFile);
         if method == "authenticate" {
-            let given: Passphrase = decode(params)?;
+            let given: Passphrase = decode(params.json)?;
             if has_passphrase {
                 let _one_at_a_time = client.server.authenticating.lock().await;
                 blocking(move || keys::open_passphrase_file(&profile, &given.passphrase)).await??;
                 self.is_trusted.store(true, Ordering::SeqCst);
             }
-            return Ok(Value::Null);
+            return Ok(Value::Null.into());
         }
         drop(profile);
         if !self.is_authorized() {
             return Err(ErrorCode::PassphraseNeeded.into());
         }
         if method == "subscribe" {
-            let Subscribe { omit_messages } = decode(params)?;
+            let Subscribe { omit_messages } = decode(params.json)?;
             self.omits_messages.store(omit_messages, Ordering::SeqCst);
             self.is_subscribed.store(true, Ordering::SeqCst);
-            return Ok(Value::Null);
+            return Ok(Value::Null.into());
         }
-        self.session.call_caught_up(method, params).await
+        match method {
+            SPOOL_BYTES => payload::serve_spool(&self.session, params).await,
+            READ_BYTES => payload::serve_read(&self.session, params.json).await,
+            _ => {
+                let result = self.session.call_caught_up(method, params.json).await?;
+                Ok(result.into())
+            }
+        }
     }
 
     fn is_authorized(&self) -> bool {
@@ -294,7 +320,7 @@ impl Peer {
     async fn forward(
         &self,
         mut events: broadcast::Receiver<Box<Event>>,
-        sender: &mpsc::Sender<Value>,
+        sender: &mpsc::Sender<WithPayload>,
     ) {
         let mut changes = self.session.client.context.watch();
         let mut quiet_until = Instant::now();
@@ -316,7 +342,11 @@ impl Peer {
             if !self.is_authorized() {
                 // The profile got a passphrase after the caller had subscribed.
                 self.locked.cancel();
-            } else if sender.send(self.notification(&event).await).await.is_err() {
+            } else if sender
+                .send(self.notification(&event).await.into())
+                .await
+                .is_err()
+            {
                 // The requests that it sent before it left are still run.
                 self.is_subscribed.store(false, Ordering::SeqCst);
             }

@@ -126,6 +126,20 @@ impl TransferAccess {
         chunk: &'a mut [u8],
     ) -> Result<(&'a [u8], &'a [u8]), ChunkError> {
         self.verify(index, chunk)?;
+        self.open_verified(index, chunk)
+    }
+
+    /// Like [`Self::open`], for a chunk that passed [`Self::verify`] before this device stored it.
+    /// The tag still detects damage, but **not a forgery by another recipient**.
+    ///
+    /// # Errors
+    ///
+    /// Fails if decryption fails.
+    pub fn open_verified<'a>(
+        &self,
+        index: u32,
+        chunk: &'a mut [u8],
+    ) -> Result<(&'a [u8], &'a [u8]), ChunkError> {
         let (salt, rest) = chunk.split_first_chunk_mut().ok_or(ChunkError)?;
         let (sealed, _) = rest
             .split_last_chunk_mut::<SIGNATURE_BYTES>()

@@ -6,24 +6,20 @@
 use std::io::{self, IsTerminal as _};
 use std::path::{Component, Path, PathBuf};
 
-use base64::prelude::{BASE64_STANDARD, Engine as _};
 use sealpost_client::event::Event;
-use sealpost_client::view::{self, FilesView, MessageView, TransferView};
+use sealpost_client::view::{self, MessageView, TransferView};
 use sealpost_client::{Error, ErrorCode};
 use serde_json::json;
 
 use super::follow::{Limit, follow, is_running};
+use super::stream::write_to_output;
 use super::{fetch_messages, files_of, message_at, newest_first, unknown};
 use crate::arguments::{Save, is_stream};
 use crate::command::backup::cancelled;
 use crate::failure::{Exit, Failure};
 use crate::invocation::Invocation;
 use crate::open_group::{OpenGroup, check_not_ended, track_connection};
-use crate::output::write_bytes;
 use crate::report::Report;
-
-/// How much of a file one call reads.
-const PIECE_BYTES: u64 = 2 << 20;
 
 pub(in crate::command) async fn run(cli: &Invocation, args: &Save) -> Result<(), Failure> {
     let to_output = is_stream(&args.to);
@@ -186,40 +182,4 @@ impl Folder {
         };
         self.was_saved_into(transfer) && transfer.saved.iter().all(is_here)
     }
-}
-
-/// The file goes through the profile, so nothing is written before all of it is verified.
-async fn write_to_output(
-    group: &OpenGroup<'_>,
-    position: u64,
-    files: &FilesView,
-    limit: &mut Limit,
-) -> Result<(), Failure> {
-    if files.item_count != 1 || files.items.iter().any(|item| item.is_folder) {
-        return Err(Failure::new("save-not-one-file", Exit::Input));
-    }
-    if !files.transfer.is_readable {
-        group.api.fetch_file(group.at(position)).await?;
-        follow(group, position, limit, |transfer| transfer.is_readable).await?;
-    }
-    let mut offset = 0;
-    while offset < files.bytes {
-        let read = group.api.read_file(view::ReadFile {
-            group: group.id.clone(),
-            position,
-            offset,
-            length: PIECE_BYTES,
-        });
-        let piece = tokio::select! {
-            biased;
-            () = &mut limit.interrupt => return Err(cancelled()),
-            piece = read => piece?,
-        };
-        let bytes = BASE64_STANDARD.decode(piece.bytes_base64).ok();
-        let bytes = bytes.filter(|bytes| !bytes.is_empty());
-        let bytes = bytes.ok_or_else(|| Error::new(ErrorCode::Internal))?;
-        write_bytes(&bytes)?;
-        offset += bytes.len() as u64;
-    }
-    Ok(())
 }

@@ -4,7 +4,6 @@ use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use base64::prelude::{BASE64_STANDARD, Engine as _};
 use sealpost_client::view::{self, FileSource, TransferState, TransferView};
 use sealpost_client::{Error, ErrorCode};
 use serde_json::json;
@@ -157,7 +156,7 @@ async fn spool_input(group: &OpenGroup<'_>, spool: &str, limit: &mut Limit) -> R
     std::thread::spawn(move || {
         loop {
             let piece = read_piece();
-            let is_last = !matches!(piece, Ok((PIECE_BYTES, _)));
+            let is_last = !matches!(&piece, Ok(bytes) if bytes.len() == PIECE_BYTES);
             if sender.blocking_send(piece).is_err() || is_last {
                 return;
             }
@@ -170,26 +169,21 @@ async fn spool_input(group: &OpenGroup<'_>, spool: &str, limit: &mut Limit) -> R
             () = &mut limit.interrupt => return Err(cancelled()),
             piece = pieces.recv() => piece.ok_or_else(cancelled)?,
         };
-        let (length, bytes_base64) = piece.map_err(|error| input::unreadable(&error))?;
-        let piece = view::SpoolPiece {
-            spool: spool.to_owned(),
-            offset,
-            bytes_base64,
-        };
-        group.api.spool(piece).await?;
-        offset += length as u64;
-        if length < PIECE_BYTES {
+        let piece = piece.map_err(|error| input::unreadable(&error))?;
+        group.api.spool_bytes(spool, offset, &piece).await?;
+        offset += piece.len() as u64;
+        if piece.len() < PIECE_BYTES {
             let signal = timeout(SIGNAL_DELAY, &mut limit.interrupt).await;
             return signal.map_or(Ok(()), |()| Err(cancelled()));
         }
     }
 }
 
-/// The length of the next piece, which is short only at the end, and the piece in base64.
-fn read_piece() -> io::Result<(usize, String)> {
+/// Reads the next piece, which is short only at the end.
+fn read_piece() -> io::Result<Vec<u8>> {
     let mut bytes = Vec::with_capacity(PIECE_BYTES);
-    let length = io::stdin()
+    io::stdin()
         .take(PIECE_BYTES as u64)
         .read_to_end(&mut bytes)?;
-    Ok((length, BASE64_STANDARD.encode(bytes)))
+    Ok(bytes)
 }

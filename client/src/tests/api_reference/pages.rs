@@ -6,7 +6,7 @@ use super::source::{Item, Method, Types};
 
 const NOTICE: &str = "<!-- Generated from client/src by `make bindings`. Do not edit. -->\n\n";
 
-/// The three methods in this table are served by `rpc/server.rs`, and aren't rows of `api.rs`.
+/// The methods in this table are served by `rpc/server.rs`, and aren't rows of `api.rs`.
 const METHODS_INTRODUCTION: &str = "\
 # Local API: methods
 
@@ -26,6 +26,8 @@ These are all the methods of [the local API](../api.md). See also their [types](
 | `authenticate` | Authorises this connection if the keys have a passphrase, or fails with `passphrase-wrong`. | `passphrase`: string | null |
 | `subscribe` | Starts sending [events](../wire/local-api.md#events) on this connection. | `omitMessages?`: boolean | null |
 | `release` | Asks the holder to [hand the profile over](../api.md#handover), and returns whether it will. It needs no passphrase. | | boolean |
+| `spool_bytes` | Does the same as `spool`, with [raw bytes](../api.md#raw-bytes) after the request. | `spool`: string<br>`offset`: integer<br>`payloadBytes?`: integer | null |
+| `read_bytes` | Does the same as `read_file`, with up to 1 MiB of [raw bytes](../api.md#raw-bytes) after the response. | those of `read_file` | {`payloadBytes`: integer} |
 ";
 
 const TYPES_INTRODUCTION: &str = "\

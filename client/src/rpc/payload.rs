@@ -1,0 +1,126 @@
+//! The two methods that carry a file's bytes as a *payload*: raw, directly after a line of JSON.
+//!
+//! Invariant: a payload is never read as requests. A caller sends one only to a holder that has
+//! accepted an empty one, and a holder ends the connection if it can't tell where a payload ends.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use serde::Deserialize;
+use serde_json::{Value, json};
+use tokio::io::{AsyncRead, AsyncReadExt as _};
+
+use super::Connection;
+use crate::api::{decode, encode};
+use crate::context::blocking;
+use crate::error::{Error, ErrorCode};
+use crate::session::Session;
+use crate::view::{PIECE_BYTES_MAX, ReadFile, SpoolPiece};
+
+pub(super) const SPOOL_BYTES: &str = "spool_bytes";
+pub(super) const READ_BYTES: &str = "read_bytes";
+
+/// The field of the parameters or of the result that announces a payload.
+pub(super) const LENGTH: &str = "payloadBytes";
+
+/// JSON and the bytes that follow its line, of which there are usually none.
+pub(super) struct WithPayload {
+    pub(super) json: Value,
+    pub(super) payload: Vec<u8>,
+}
+
+impl From<Value> for WithPayload {
+    fn from(json: Value) -> Self {
+        let payload = Vec::new();
+        Self { json, payload }
+    }
+}
+
+/// The parameters of `spool_bytes`, apart from the payload's length.
+#[derive(Deserialize)]
+struct SpoolBytes {
+    spool: String,
+    offset: u64,
+}
+
+/// Reads the payload that `fields` announce. Returns `None` if it is too large or cut short.
+pub(super) async fn read(input: &mut (impl AsyncRead + Unpin), fields: &Value) -> Option<Vec<u8>> {
+    let Some(length) = fields.get(LENGTH) else {
+        return Some(Vec::new());
+    };
+    let length = length
+        .as_u64()
+        .filter(|length| *length <= PIECE_BYTES_MAX as u64)?;
+    let mut payload = vec![0; length as usize];
+    input.read_exact(&mut payload).await.ok()?;
+    Some(payload)
+}
+
+pub(super) async fn serve_spool(
+    session: &Session,
+    params: WithPayload,
+) -> Result<WithPayload, Error> {
+    let WithPayload { json, payload } = params;
+    let SpoolBytes { spool, offset } = decode(json)?;
+    let (spools, groups) = (session.spools.clone(), session.client.groups.clone());
+    blocking(move || spools.append_bytes(&spool, offset, &payload, &groups)).await??;
+    Ok(Value::Null.into())
+}
+
+pub(super) async fn serve_read(session: &Session, params: Value) -> Result<WithPayload, Error> {
+    let args: ReadFile = decode(params)?;
+    session.client.groups.ensure_open(&args.group).await?;
+    let transfers = session.client.groups.transfers(&args.group)?;
+    let range = args.offset..args.offset.saturating_add(args.length);
+    let payload = transfers.read_some(args.position, range).await?;
+    let json = json!({ LENGTH: payload.len() });
+    Ok(WithPayload { json, payload })
+}
+
+impl Connection {
+    /// Like [`Self::spool`], but without base64 unless the holder is of release 0.2.
+    ///
+    /// This is not cancel safe: if you drop the future, close the connection.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::spool`].
+    pub async fn spool_bytes(&self, spool: &str, offset: u64, bytes: &[u8]) -> Result<(), Error> {
+        if bytes.len() > PIECE_BYTES_MAX {
+            return Err(invalid_size());
+        }
+        let params = json!({ "spool": spool, "offset": offset });
+        match self.exchange(SPOOL_BYTES, &params, bytes, true).await {
+            Err(error) if error.is_unknown_method() => {
+                let piece = SpoolPiece {
+                    spool: spool.to_owned(),
+                    offset,
+                    bytes_base64: STANDARD.encode(bytes),
+                };
+                self.spool(piece).await
+            }
+            answer => answer.map(drop),
+        }
+    }
+
+    /// Like [`Self::read_file`], but without base64 unless the holder is of release 0.2. It may
+    /// return fewer bytes than requested before the end; continue directly after them.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::read_file`].
+    pub async fn read_bytes(&self, args: ReadFile) -> Result<Vec<u8>, Error> {
+        let params = encode(&args)?;
+        match self.exchange(READ_BYTES, &params, &[], true).await {
+            Err(error) if error.is_unknown_method() => {
+                let bytes = STANDARD.decode(self.read_file(args).await?.bytes_base64);
+                bytes.map_err(|_| ErrorCode::Internal.into())
+            }
+            answer => answer.map(|answer| answer.payload),
+        }
+    }
+}
+
+pub(super) fn invalid_size() -> Error {
+    let error = Error::new(ErrorCode::InvalidRequest).with_reason("size");
+    error.with_number("max", PIECE_BYTES_MAX)
+}

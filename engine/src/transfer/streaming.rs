@@ -1,0 +1,41 @@
+//! Reads a transfer's contents one chunk at a time, for a caller that streams them.
+
+use std::ops::Range;
+
+use super::handle::Transfer;
+use super::{Failure, TransferError, Transfers, blocking};
+
+impl Transfers {
+    /// Like [`Self::read`], but stops at the end of the chunk in which `range` starts. A caller
+    /// that continues from there has each chunk decrypted only once.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::read`].
+    pub async fn read_some(
+        &self,
+        position: u64,
+        range: Range<u64>,
+    ) -> Result<Vec<u8>, TransferError> {
+        let transfer = self.load(position).await?;
+        blocking(move || transfer.read_some(range)).await
+    }
+}
+
+impl Transfer {
+    fn read_some(&self, range: Range<u64>) -> Result<Vec<u8>, TransferError> {
+        let access = &self.offer.access;
+        let index = access.chunk_of(range.start);
+        let held = access.parts(index).content;
+        let (start, end) = (range.start, range.end.min(held.end));
+        if start >= end || index >= self.plan().1.kept {
+            return self.read_content(start..end);
+        }
+        let mut chunk = Vec::new();
+        let read = self.storage.read_chunk(index, &mut chunk);
+        read.map_err(|_| Failure::Damaged)?;
+        // The profile keeps only chunks that this device has signed or verified.
+        let (_, content) = access.open_verified(index, &mut chunk)?;
+        Ok(content[(start - held.start) as usize..(end - held.start) as usize].to_vec())
+    }
+}
