@@ -232,6 +232,10 @@ api! {
         fetch_file(args: MessageIn) -> () = this.client.groups.fetch_file(args).await;
         /// Starts saving a transfer in a folder, and downloads it if necessary. `name` and `replace` apply to a single item.
         save_file(args: SaveFile) -> () = this.client.groups.save_file(args).await;
+        /// Returns the latest completed save to each of a transfer's last 16 destinations, newest first.
+        file_saves(args: MessageIn) -> Vec<FileSave> = this.client.groups.file_saves(args).await;
+        /// Returns whether the files of a save in `file_saves` are still there and unchanged, judging by their metadata.
+        check_save(args: CheckSave) -> bool = this.client.groups.check_save(args).await;
         /// Pauses a transfer until `resume_file`.
         pause_file(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.pause(args.position).await?);
         /// Continues a paused transfer, or retries a failed one.

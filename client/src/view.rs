@@ -22,6 +22,7 @@ mod network;
 mod phones;
 mod reach;
 mod relay_test;
+mod saves;
 mod settings;
 mod wormholes;
 
@@ -43,6 +44,7 @@ pub use network::*;
 pub use phones::*;
 pub use reach::*;
 pub use relay_test::*;
+pub use saves::*;
 pub use settings::*;
 pub use wormholes::*;
 

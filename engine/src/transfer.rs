@@ -13,6 +13,7 @@ mod commands;
 mod download;
 mod error;
 mod file_name;
+mod finished_saves;
 mod folder;
 mod handle;
 pub(crate) mod history;
@@ -45,6 +46,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 pub use self::error::TransferError;
+pub use self::finished_saves::FinishedSave;
 pub use self::folder::Destination;
 use self::handle::Transfer;
 pub use self::history::HistoryStatus;

@@ -152,6 +152,7 @@ prompt-again = The same passphrase again:
 
 ## Notes, on stderr
 
+note-saved-and-changed = Transfer { $position } was saved here before, and its files have since been changed or removed. `sealpost save { $position }` saves it again.
 note-already-saved = Transfer { $position } was saved here before. Nothing was written.
 note-files-not-included = The contents of files are not included, only their names ({ $count ->
         [one] 1 message
@@ -1125,6 +1126,9 @@ error-save-to-terminal = The file was not written to the terminal.
 error-transfer-deleted = Transfer { $position } was not saved.
     .why = Its message was deleted before the files had arrived.
     .action = If the files are still needed, they have to be sent again.
+error-saves-unfinished = Some files are not saved yet.
+    .why = The command was asked to stop.
+    .action = Run it again to continue.
 error-not-all-saved = Some files were not saved.
     .why = The errors above give the reasons.
     .action = `sealpost files` shows which. Running this command again retries only those.

@@ -6,6 +6,7 @@ pub(super) mod save;
 pub(super) mod save_all;
 pub(super) mod send;
 mod stream;
+mod target;
 
 use sealpost_client::timeline::Content;
 use sealpost_client::view::{self, FilesView, MessageView, TransferState};

@@ -69,7 +69,12 @@ pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
             () = sleep_until(follower.check_at.unwrap_or_else(Instant::now)), if follower.check_at.is_some() => {
                 follower.check_group().await?;
             }
-            outcome = &mut end => return outcome,
+            outcome = &mut end => {
+                outcome?;
+                // Without `--count`, a signal is the normal end.
+                let saver = follower.saver.as_ref().filter(|_| args.count.is_some());
+                return saver.map_or(Ok(()), Saver::outcome_when_interrupted);
+            }
         }
     }
     follower.check_group().await?;

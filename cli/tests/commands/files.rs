@@ -4,6 +4,7 @@
 
 mod captions;
 mod pipes;
+mod saving_again;
 
 use std::fs::{self, File};
 use std::io::{BufRead as _, BufReader};
@@ -210,11 +211,19 @@ fn tail_saves_each_transfer_once_across_kills() {
     assert_eq!(pair.names("out"), ["large.bin", "same (2).txt", "same.txt"]);
     assert!(fs::read(pair.path("out/large.bin")).unwrap() == content);
 
-    // What a script has taken away doesn't come back.
-    fs::remove_dir_all(pair.path("out")).unwrap();
     let printed = pair.succeed("guest", &tail);
     let saved = printed.iter().filter(|report| report["already"] == true);
     assert_eq!(saved.count(), 3);
+
+    // What a script has taken away doesn't come back, and isn't reported as being there.
+    fs::remove_dir_all(pair.path("out")).unwrap();
+    let ended = pair.run("guest", &tail);
+    let is_note = |note: &&Value| note["code"] == "saved-and-changed";
+    assert_eq!(
+        (ended.exit, ended.errors.iter().filter(is_note).count()),
+        (0, 3)
+    );
+    assert!(ended.said.iter().all(|report| report["type"] != "saved"));
     assert_eq!(pair.names("out"), [""; 0]);
 }
 

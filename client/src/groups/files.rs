@@ -4,6 +4,7 @@
 //! transfer runs only if a command asks for it, so that sending a text never starts a download.
 
 mod reading;
+mod saves;
 mod sending;
 mod view;
 

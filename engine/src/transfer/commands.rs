@@ -274,6 +274,7 @@ impl Transfer {
             return Err(TransferError::Destination(ErrorKind::InvalidInput));
         }
         destination.create().map_err(TransferError::destination)?;
+        self.finish_published_save(&destination);
         let (mut plan, held) = self.plan();
         plan.handle_save(held, self.should_auto_fetch())?;
         self.update(|record| (record.plan, record.destination) = (plan, Some(destination)))

@@ -11,7 +11,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::handle::Transfer;
 use super::slots::{Origin, Slot};
-use super::{SMALL_BYTES_MAX, TransferError, joined};
+use super::{Destination, SMALL_BYTES_MAX, TransferError, joined};
 use crate::core::error::EngineError;
 use crate::core::transfer::{Failure, Fault, Next, Plan, Retries, Task};
 use crate::os::mutex::lock;
@@ -167,6 +167,19 @@ impl Transfer {
         }
     }
 
+    /// Completes a save that was stopped while it moved its files to their final names, before a
+    /// save to `next` replaces it. Those files would otherwise stay without being recorded.
+    pub(super) fn finish_published_save(&self, next: &Destination) {
+        let record = self.record();
+        if let Some(destination) = &record.destination
+            && destination != next
+            && !record.names.is_empty()
+            && self.publish(destination).is_ok()
+        {
+            self.record_outcome(Task::Save, Ok(()));
+        }
+    }
+
     /// Records a task's outcome. If the write fails, the task is repeated after a restart.
     fn record_outcome(&self, task: Task, outcome: Result<(), Failure>) {
         let _updating = lock(&self.updating);
@@ -178,6 +191,7 @@ impl Transfer {
         if let (Task::Save, Ok(()), Some(destination)) = (task, outcome, &record.destination) {
             let names = record.names.iter().take(self.offer.items.len());
             record.saved = names.map(|name| destination.folder.join(name)).collect();
+            record.add_finished_save();
         }
         if self.update(|stored| stored.clone_from(&record)).is_err() {
             record.destination = record.destination.filter(|_| record.plan.wants_save);

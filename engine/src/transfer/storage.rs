@@ -26,7 +26,7 @@ use sealpost_protocol::transfer::{Layout, TransferAccess};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
-use super::{Destination, TransferError};
+use super::{Destination, FinishedSave, TransferError};
 use crate::core::message::AppMessageId;
 use crate::core::transfer::Plan;
 use crate::os::durable_file;
@@ -55,6 +55,8 @@ pub(super) struct Record {
     pub(super) partial_label: String,
     /// The final names of the top-level items, set when the save is about to rename them.
     pub(super) names: Vec<String>,
+    /// The completed saves, newest first.
+    pub(super) finished_saves: Vec<FinishedSave>,
     /// The paths from the last completed save, one for each top-level item that the offer names.
     pub(super) saved: Vec<PathBuf>,
     /// For an outgoing history, the store's count of deleted messages when it was exported.

@@ -2,3 +2,4 @@
 
 mod conversation;
 mod local_api;
+mod old_daemon;

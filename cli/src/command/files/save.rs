@@ -1,18 +1,19 @@
 //! `save`: writes one transfer into a folder, or a single file to the output.
 //!
 //! The holder remembers a save durably, so running the command again continues it, or only
-//! reports it if it has finished.
+//! reports it if it has finished and its files are unchanged.
 
 use std::io::{self, IsTerminal as _};
 use std::path::{Component, Path, PathBuf};
 
 use sealpost_client::event::Event;
-use sealpost_client::view::{self, MessageView, TransferView};
+use sealpost_client::view::{MessageView, TransferView};
 use sealpost_client::{Error, ErrorCode};
 use serde_json::json;
 
-use super::follow::{Limit, follow, is_running};
+use super::follow::{Limit, follow, stopped};
 use super::stream::write_to_output;
+use super::target::{Earlier, Step, Target, is_saving};
 use super::{fetch_messages, files_of, message_at, newest_first, unknown};
 use crate::arguments::{Save, is_stream};
 use crate::command::backup::cancelled;
@@ -43,37 +44,35 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Save) -> Result<(),
     } else if args.name.is_some() && files.item_count != 1 {
         return Err(Failure::new("save-name", Exit::Input));
     }
-    let (folder, name) = (Folder::create(&args.to)?, args.name.as_deref());
-    let before = group.api.file_status(group.at(position)).await?;
-    if folder.holds(&before, name) {
+    let folder = Folder::create(&args.to)?;
+    let mut target = Target::new(&group, position, &folder, args.name.clone());
+    let mut transfer = group.api.file_status(group.at(position)).await?;
+    if let Earlier::Unchanged(paths) = target.find_earlier(&transfer).await? {
         let fields = json!({ "position": position });
         cli.output.note("already-saved", "already-saved", &fields);
-        return cli.output.print_all(saved(position, before, true));
+        return cli.output.print_all(saved(position, paths, true));
     }
-    // The name of a running save isn't known here; the holder ignores a repeated request.
-    if name.is_some() || !(folder.is_target_of(&before) && is_running(before.state)) {
-        folder.request(&group, position, name).await?;
-    } else {
-        group.receive().await?;
+    target.start(&transfer).await?;
+    loop {
+        let last_saved = transfer.saved;
+        let has_save_ended = |now: &TransferView| !is_saving(now) || now.saved != last_saved;
+        transfer = follow(&group, position, &mut limit, has_save_ended).await?;
+        match target.advance(&transfer).await? {
+            Step::Saved(paths) => return cli.output.print_all(saved(position, paths, false)),
+            Step::Running => {}
+            Step::Stopped => return Err(stopped(&transfer, position)),
+        }
     }
-    // A save that fails leaves the paths of an earlier one, which prove nothing by themselves.
-    let was_here = folder.holds(&before, None);
-    let is_done = |transfer: &TransferView| match transfer.saved == before.saved {
-        true => !was_here && folder.holds(transfer, None),
-        false => folder.was_saved_into(transfer),
-    };
-    let transfer = follow(&group, position, &mut limit, is_done).await?;
-    cli.output.print_all(saved(position, transfer, false))
 }
 
 /// One report for each top-level item.
-pub(super) fn saved(position: u64, transfer: TransferView, already: bool) -> Vec<Report> {
+pub(super) fn saved(position: u64, paths: Vec<String>, already: bool) -> Vec<Report> {
     let report = |path| Report::Saved {
         position,
         path,
         already,
     };
-    transfer.saved.into_iter().map(report).collect()
+    paths.into_iter().map(report).collect()
 }
 
 /// The chosen or the newest transfer. With `--wait`, it may still have to arrive.
@@ -143,43 +142,5 @@ impl Folder {
             failure("").with_system(&kind.into())
         })?;
         unicode(&created).map(|()| Self(created))
-    }
-
-    /// Asks for a save, or for one that has stopped to go on.
-    pub(super) async fn request(
-        &self,
-        group: &OpenGroup<'_>,
-        position: u64,
-        name: Option<&str>,
-    ) -> Result<(), Error> {
-        let save = view::SaveFile {
-            group: group.id.clone(),
-            position,
-            folder: self.0.clone().into(),
-            name: name.map(str::to_owned),
-            replace: false,
-        };
-        group.api.save_file(save).await
-    }
-
-    /// Whether an unfinished save writes here.
-    pub(super) fn is_target_of(&self, transfer: &TransferView) -> bool {
-        transfer.saving_to.as_deref() == Some(&self.0.to_string_lossy())
-    }
-
-    fn was_saved_into(&self, transfer: &TransferView) -> bool {
-        let first = transfer.saved.first().map(Path::new);
-        let folder = first.and_then(Path::parent).and_then(Path::to_str);
-        transfer.saving_to.is_none() && folder == Some(&self.0.to_string_lossy())
-    }
-
-    /// Whether all items of an earlier save are still here, under `name` if that is given.
-    fn holds(&self, transfer: &TransferView, name: Option<&str>) -> bool {
-        let is_here = |path: &String| {
-            Path::new(path).file_name().is_some_and(|found| {
-                name.is_none_or(|name| found == name) && self.0.join(found).exists()
-            })
-        };
-        self.was_saved_into(transfer) && transfer.saved.iter().all(is_here)
     }
 }

@@ -1,16 +1,18 @@
 //! `tail --save-to`: saves every transfer that arrives, without waiting for any.
 //!
-//! Invariant: a transfer is saved once. The holder records durably that a save was requested and
-//! that it finished, and only a transfer with neither record is requested here.
+//! Invariant: a transfer is saved in the folder once, so what a script takes away doesn't come
+//! back. The holder records durably where a save was requested and where saves have finished.
 
 use std::collections::BTreeMap;
 use std::path::Path;
 
 use sealpost_client::ErrorCode;
 use sealpost_client::view::{TransferState, TransferView};
+use serde_json::json;
 
-use super::follow::{Display, is_running, stopped};
+use super::follow::{Display, stopped};
 use super::save::{Folder, saved};
+use super::target::{Earlier, Step, Target};
 use crate::failure::{Exit, Failure};
 use crate::open_group::OpenGroup;
 
@@ -18,7 +20,7 @@ pub(in crate::command) struct Saver<'a> {
     group: &'a OpenGroup<'a>,
     folder: Folder,
     /// The unfinished saves, by position.
-    pending: BTreeMap<u64, Display>,
+    pending: BTreeMap<u64, (Target<'a>, Display)>,
     /// The last failure, which has been printed.
     failure: Option<Failure>,
 }
@@ -43,24 +45,38 @@ impl<'a> Saver<'a> {
         exit.map_or(Ok(()), |exit| Err(Failure::new("not-all-saved", exit)))
     }
 
+    /// Like [`Self::outcome`] after a signal, but also fails if a save is unfinished.
+    pub(in crate::command) fn outcome_when_interrupted(&self) -> Result<(), Failure> {
+        match self.is_idle() {
+            true => self.outcome(),
+            false => Err(Failure::new("saves-unfinished", Exit::Interrupted)),
+        }
+    }
+
     /// Begins to save a message's files.
     pub(in crate::command) async fn add(&mut self, position: u64) -> Result<(), Failure> {
         let output = self.group.output;
         let Some(transfer) = self.status(position).await? else {
             return Ok(());
         };
-        if !transfer.saved.is_empty() {
-            return output.print_all(saved(position, transfer, true));
-        }
-        // Receiving has restarted a running save, which may finish at any moment.
-        let is_requested = self.folder.is_target_of(&transfer)
-            && (is_running(transfer.state) || transfer.state == TransferState::Paused);
-        if !is_requested && let Err(error) = self.folder.request(self.group, position, None).await {
-            self.fail(Failure::from(error).with("position", position));
-            return Ok(());
+        let mut target = Target::new(self.group, position, &self.folder, None);
+        let is_unfinished = target.is_folder_of(&transfer);
+        let started = match target.find_earlier(&transfer).await {
+            Ok(Earlier::Unchanged(paths)) => return output.print_all(saved(position, paths, true)),
+            Ok(Earlier::Changed) if !is_unfinished => {
+                let id = "saved-and-changed";
+                output.note(id, id, &json!({ "position": position }));
+                return Ok(());
+            }
+            Ok(_) if is_unfinished && transfer.state == TransferState::Paused => Ok(()),
+            Ok(_) => target.start(&transfer).await,
+            Err(failure) => Err(failure),
+        };
+        if let Err(failure) = started {
+            return self.fail_call(failure, position).await;
         }
         self.pending
-            .insert(position, Display::new(output, position));
+            .insert(position, (target, Display::new(output, position)));
         self.update(position).await
     }
 
@@ -70,16 +86,18 @@ impl<'a> Saver<'a> {
             return Ok(());
         }
         let transfer = self.status(position).await?;
-        let Some((transfer, mut display)) = transfer.zip(self.pending.remove(&position)) else {
+        let pending = self.pending.remove(&position);
+        let Some((transfer, (mut target, mut display))) = transfer.zip(pending) else {
             return Ok(());
         };
         display.show(&transfer);
-        if !transfer.saved.is_empty() {
-            return (self.group.output).print_all(saved(position, transfer, false));
-        } else if is_running(transfer.state) || transfer.state == TransferState::Paused {
-            self.pending.insert(position, display);
-        } else {
-            self.fail(stopped(&transfer, position));
+        match target.advance(&transfer).await {
+            Ok(Step::Saved(paths)) => self.group.output.print_all(saved(position, paths, false))?,
+            Ok(Step::Stopped) if transfer.state != TransferState::Paused => {
+                self.fail(stopped(&transfer, position));
+            }
+            Ok(_) => drop(self.pending.insert(position, (target, display))),
+            Err(failure) => self.fail_call(failure, position).await?,
         }
         Ok(())
     }
@@ -101,6 +119,14 @@ impl<'a> Saver<'a> {
             }
             status => Ok(Some(status?)),
         }
+    }
+
+    /// Reports a failed call, or the message's deletion if that was the cause.
+    async fn fail_call(&mut self, failure: Failure, position: u64) -> Result<(), Failure> {
+        if self.status(position).await?.is_some() {
+            self.fail(failure.with("position", position));
+        }
+        Ok(())
     }
 
     fn fail(&mut self, failure: Failure) {

@@ -1,0 +1,40 @@
+//! The completed saves of a transfer.
+
+use serde::{Deserialize, Serialize};
+
+/// The latest completed save of a transfer to one destination.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct FileSave {
+    /// An id that differs for every save.
+    pub id: String,
+    /// The folder that was requested.
+    pub folder: String,
+    /// The name that was requested, if any.
+    pub name: Option<String>,
+    /// The paths that all top-level items got.
+    pub paths: Vec<String>,
+}
+
+/// The arguments of `check_save`.
+#[derive(Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct CheckSave {
+    /// The group.
+    pub group: String,
+    /// The message's position.
+    pub position: u64,
+    /// The save's id.
+    pub id: String,
+}
+
+impl CheckSave {
+    /// Checks the save `id` of the message at `position`.
+    pub const fn new(group: String, position: u64, id: String) -> Self {
+        Self {
+            group,
+            position,
+            id,
+        }
+    }
+}

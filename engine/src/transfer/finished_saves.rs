@@ -1,0 +1,121 @@
+//! Remembers where a transfer has been saved, and detects later changes to those files.
+
+use std::fs::{self, Metadata};
+use std::io;
+use std::path::PathBuf;
+
+use serde::{Deserialize, Serialize};
+use sha2::{Digest as _, Sha256};
+
+use super::storage::Record;
+use super::{Destination, TransferError, Transfers, blocking};
+
+/// How many destinations a transfer remembers. The oldest is forgotten first.
+const SAVES_MAX: usize = 16;
+
+/// The latest completed save of a transfer to one destination.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FinishedSave {
+    /// A random id, which differs for every save.
+    pub id: String,
+    /// The destination that was requested.
+    pub destination: Destination,
+    /// The names that the top-level items got.
+    names: Vec<String>,
+    /// The files' fingerprint at the end of the save, if it could be read.
+    fingerprint: Option<String>,
+}
+
+redacted_debug!(FinishedSave(..));
+
+impl FinishedSave {
+    /// The paths of all top-level items.
+    pub fn paths(&self) -> impl Iterator<Item = PathBuf> {
+        self.names
+            .iter()
+            .map(|name| self.destination.folder.join(name))
+    }
+
+    /// Whether nothing at or below the paths was changed, added or removed since the save. Like
+    /// Git's index, this compares metadata and reads no contents.
+    pub async fn is_unchanged(self) -> bool {
+        blocking(move || {
+            self.read_fingerprint()
+                .is_ok_and(|now| Some(now) == self.fingerprint)
+        })
+        .await
+    }
+
+    /// Hashes every path, and the metadata of all but folders. Follows no link. Blocks on disk I/O.
+    fn read_fingerprint(&self) -> io::Result<String> {
+        let (mut hash, mut pending) = (Sha256::new(), Vec::from_iter(self.paths()));
+        while let Some(path) = pending.pop() {
+            let metadata = fs::symlink_metadata(&path)?;
+            hash.update(path.as_os_str().as_encoded_bytes());
+            hash.update([0, u8::from(metadata.is_dir())]);
+            if metadata.is_dir() {
+                let names = fs::read_dir(&path)?.map(|child| child.map(|child| child.file_name()));
+                let mut names = names.collect::<io::Result<Vec<_>>>()?;
+                names.sort_unstable();
+                pending.extend(names.into_iter().map(|name| path.join(name)));
+            } else {
+                hash.update(metadata.len().to_be_bytes());
+                for time in times(&metadata) {
+                    hash.update(time.to_be_bytes());
+                }
+            }
+        }
+        Ok(hex::encode(hash.finalize()))
+    }
+}
+
+/// The modification time isn't enough: it is the sender's, so another transfer's file can have it.
+#[cfg(unix)]
+fn times(metadata: &Metadata) -> [i64; 3] {
+    use std::os::unix::fs::MetadataExt as _;
+    [metadata.mtime(), metadata.ctime(), metadata.ctime_nsec()]
+}
+
+#[cfg(windows)]
+fn times(metadata: &Metadata) -> [u64; 2] {
+    use std::os::windows::fs::MetadataExt as _;
+    [metadata.last_write_time(), metadata.creation_time()]
+}
+
+impl Record {
+    /// Remembers the save whose files have just been published. Blocks on disk I/O.
+    pub(super) fn add_finished_save(&mut self) {
+        let Some(destination) = self.destination.clone() else {
+            return;
+        };
+        let mut save = FinishedSave {
+            id: self.partial_label.clone(),
+            destination,
+            names: self.names.clone(),
+            fingerprint: None,
+        };
+        save.fingerprint = save.read_fingerprint().ok();
+        let saves = &mut self.finished_saves;
+        saves.retain(|earlier| earlier.destination != save.destination);
+        saves.insert(0, save);
+        saves.truncate(SAVES_MAX);
+    }
+}
+
+impl Transfers {
+    /// Returns the latest save to each of a transfer's last 16 destinations, newest first. Saves by
+    /// release 0.2 aren't among them.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::status`].
+    pub async fn finished_saves(&self, position: u64) -> Result<Vec<FinishedSave>, TransferError> {
+        self.group.check_open()?;
+        // Don't cache the transfer, because a caller may go through the whole history.
+        let record = match self.find_current(position).await? {
+            Some(transfer) => transfer.record(),
+            None => self.read_stored(position).await?.record(),
+        };
+        Ok(record.finished_saves)
+    }
+}

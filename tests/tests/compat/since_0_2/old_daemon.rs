@@ -1,0 +1,38 @@
+//! The new command line as a caller of an old daemon, which still runs after an upgrade.
+
+use std::fs::{self, File};
+
+use sealpost_tests::fixtures::device_process::pair;
+use sealpost_tests::fixtures::file_tree::write_random;
+use sealpost_tests::fixtures::relay_process::{FILES_ON, RelayProcess};
+
+use crate::version::Version::{New, Old};
+
+#[test]
+fn new_commands_pipe_and_save_through_an_old_daemon() {
+    let relay = RelayProcess::start_with(&FILES_ON).unwrap();
+    let [(anna, _first), (ben, _second)] = ["Anna", "Ben"].map(|name| New.served_device(name, Old));
+    pair(&anna, &ben, "Home", &relay.address().unwrap()).unwrap();
+    let input = anna.folder().join("input");
+    write_random(&input, 3 << 20).unwrap();
+    let content = fs::read(&input).unwrap();
+    let mut send = anna.command(&["send", "--file", "-", "--name", "data", "--wait", "60"]);
+    let sent = send.stdin(File::open(input).unwrap()).output().unwrap();
+    assert!(sent.status.success());
+    let piped = ben.command(&["save", "--to", "-"]).output().unwrap();
+    assert!(piped.status.success() && piped.stdout == content);
+
+    let out = ben.folder().join("out");
+    let save = |already: bool| {
+        let reports = ben.run_well(&["save", "--to", out.to_str().unwrap()]);
+        let report = reports.unwrap().remove(0);
+        assert_eq!(report["already"], already);
+        assert!(fs::read(report["path"].as_str().unwrap()).unwrap() == content);
+    };
+    save(false);
+    save(true);
+    fs::remove_file(out.join("data")).unwrap();
+    save(false);
+    fs::write(out.join("data"), "changed").unwrap();
+    save(false);
+}
