@@ -1,5 +1,5 @@
 //! `make bench NAME=files`: files from one command line to another through a relay on loopback,
-//! beside croc and magic-wormhole through their own relays.
+//! beside release 0.2, and beside croc and magic-wormhole through their own relays.
 //!
 //! A time runs from starting the sender until sender and recipients have exited. Relays run and
 //! devices are paired beforehand; the source is in the page cache, and the disk is synced before
@@ -8,8 +8,10 @@
 //!
 //! `scripts/bench-files` provides the peers and a network with nothing but loopback.
 
+mod delay;
 mod large;
 mod peers;
+mod pipes;
 mod sealpost;
 
 use std::path::{Path, PathBuf};
@@ -20,7 +22,7 @@ use sealpost_tests::fixtures::file_tree::{digest, write_random};
 use sealpost_tests::fixtures::terminal::say;
 
 use peers::Peers;
-use sealpost::Group;
+use sealpost::{Group, Setup};
 
 const MIB: u64 = 1 << 20;
 
@@ -30,7 +32,13 @@ const RUN_TIMEOUT: Duration = Duration::from_secs(300);
 /// A variant that is this many times slower than its tool's best isn't repeated.
 const HOPELESS: f64 = 2.0;
 
-const CASES: [&str; 4] = ["file", "folder", "group", "large"];
+/// How many times as long as release 0.2 a transfer may take.
+const RELEASE_RATIO_MAX: f64 = 1.1;
+
+const CASES: [&str; 6] = ["file", "folder", "group", "pipes", "latency", "large"];
+
+/// croc's variants for a single file.
+const CROC_FILE_FLAGS: &[&[&str]] = &[&[], &["--hash=imohash"], &["--hash=imohash", "--no-multi"]];
 
 struct Options {
     only: Vec<String>,
@@ -119,6 +127,7 @@ struct Variant {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Tool {
     Sealpost,
+    Release,
     Croc,
     Wormhole,
     SyncedCopies,
@@ -128,6 +137,7 @@ impl Variant {
     fn name(&self) -> String {
         let tool = match self.tool {
             Tool::Sealpost => "sealpost",
+            Tool::Release => "sealpost 0.2",
             Tool::Croc => "croc",
             Tool::Wormhole => "wormhole",
             Tool::SyncedCopies => "two synced copies",
@@ -135,11 +145,17 @@ impl Variant {
         [&[tool], self.flags].concat().join(" ")
     }
 
-    fn run(&self, peers: &Peers, source: &Source) -> anyhow::Result<f64> {
+    fn run(&self, peers: &Peers, source: &Source, is_delayed: bool) -> anyhow::Result<f64> {
+        let setup = Setup {
+            is_release: self.tool == Tool::Release,
+            is_delayed,
+        };
         let target = tempfile::tempdir()?;
         let seconds = match self.tool {
-            Tool::Sealpost => Group::new(1)?.transfer(source, &[target.path()]),
-            Tool::Croc => peers.croc(self.flags, source, target.path()),
+            Tool::Sealpost | Tool::Release => {
+                Group::with(1, setup)?.transfer(source, &[target.path()])
+            }
+            Tool::Croc => peers.croc(self.flags, is_delayed, source, target.path()),
             Tool::Wormhole => peers.wormhole(source, target.path()),
             Tool::SyncedCopies => peers::synced_copies(source, target.path()),
         }?;
@@ -151,15 +167,16 @@ impl Variant {
 fn main() -> anyhow::Result<()> {
     let (options, peers) = (options()?, Peers::start()?);
     let mut misses = Vec::new();
+    let (file_mib, rounds) = (options.file_mib, options.rounds);
     for case in &options.only {
         let folder = tempfile::tempdir()?;
         let file = |mib| Source::file(folder.path(), mib * MIB);
         match case.as_str() {
             "file" => {
-                say(&format!("\nOne file of {} MiB", options.file_mib));
-                let croc: &[&[&str]] =
-                    &[&[], &["--hash=imohash"], &["--hash=imohash", "--no-multi"]];
-                let ratio = compare(&peers, &file(options.file_mib)?, croc, options.rounds)?;
+                say(&format!("\nOne file of {file_mib} MiB"));
+                let source = file(file_mib)?;
+                let (ratio, miss) = compare(&peers, &source, CROC_FILE_FLAGS, false, rounds)?;
+                misses.extend(miss);
                 say(&format!(
                     "  Sealpost is {ratio:.2} times as fast as the faster peer (floor 1, aim 1.5)"
                 ));
@@ -168,17 +185,30 @@ fn main() -> anyhow::Result<()> {
             "folder" => {
                 say(&format!("\n{} files of 4 KiB", options.folder_files));
                 let source = Source::folder(folder.path(), options.folder_files)?;
-                let ratio = compare(&peers, &source, &[&["--zip"], &[]], options.rounds)?;
+                let (ratio, miss) = compare(&peers, &source, &[&["--zip"], &[]], false, rounds)?;
+                misses.extend(miss);
                 say(&format!(
                     "  Sealpost is {ratio:.2} times as fast as the faster peer (aim 3)"
                 ));
             }
             "group" => {
+                say(&format!("\nOne file of {file_mib} MiB to five recipients"));
+                misses.extend(five_recipients(&file(file_mib)?, rounds)?);
+            }
+            "pipes" => {
+                say(&format!("\nOne file of {file_mib} MiB through pipes"));
+                misses.extend(pipes::measure(&file(file_mib)?, rounds)?);
+            }
+            "latency" => {
+                let (source, round_trip) = (file(file_mib)?, delay::ROUND_TRIP);
                 say(&format!(
-                    "\nOne file of {} MiB to five recipients",
-                    options.file_mib
+                    "\nOne file of {file_mib} MiB with a round trip of {round_trip:?} to the relay"
                 ));
-                misses.extend(five_recipients(&file(options.file_mib)?, options.rounds)?);
+                let (ratio, miss) = compare(&peers, &source, CROC_FILE_FLAGS, true, rounds)?;
+                misses.extend(miss);
+                say(&format!(
+                    "  Sealpost is {ratio:.2} times as fast as croc (aim 1)"
+                ));
             }
             _ => {
                 say(&format!(
@@ -193,16 +223,20 @@ fn main() -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Prints each variant's times, and returns the faster peer's median divided by Sealpost's.
+/// Prints each variant's times, and returns the faster peer's median divided by Sealpost's, and
+/// the result of [`compare_with_release`]. With a delay, croc is the only peer.
 fn compare(
     peers: &Peers,
     source: &Source,
     croc_flags: &[&'static [&'static str]],
+    is_delayed: bool,
     rounds: u64,
-) -> anyhow::Result<f64> {
-    let mut variants = vec![(Tool::Sealpost, &[][..])];
+) -> anyhow::Result<(f64, Option<&'static str>)> {
+    let mut variants = vec![(Tool::Sealpost, &[][..]), (Tool::Release, &[][..])];
     variants.extend(croc_flags.iter().map(|flags| (Tool::Croc, *flags)));
-    variants.extend([(Tool::Wormhole, &[][..]), (Tool::SyncedCopies, &[])]);
+    if !is_delayed {
+        variants.extend([(Tool::Wormhole, &[][..]), (Tool::SyncedCopies, &[])]);
+    }
     let variants = variants.into_iter().map(|(tool, flags)| Variant {
         tool,
         flags,
@@ -219,9 +253,11 @@ fn compare(
             if variant.is_dropped {
                 continue;
             }
-            match variant.run(peers, source) {
+            match variant.run(peers, source, is_delayed) {
                 Ok(seconds) => variant.seconds.push(seconds),
-                Err(error) if variant.tool == Tool::Sealpost => return Err(error),
+                Err(error) if matches!(variant.tool, Tool::Sealpost | Tool::Release) => {
+                    return Err(error);
+                }
                 Err(error) => say(&format!("  {} failed: {error:#}", variant.name())),
             }
         }
@@ -236,31 +272,52 @@ fn compare(
         ));
     }
     let [croc, wormhole] = [Tool::Croc, Tool::Wormhole].map(|tool| best_of(&variants, tool));
-    ensure!(croc.max(wormhole).is_finite(), "a peer never finished");
-    Ok(croc.min(wormhole) / own)
+    let have_finished = croc.is_finite() && (is_delayed || wormhole.is_finite());
+    ensure!(have_finished, "a peer never finished");
+    let miss = compare_with_release(own, best_of(&variants, Tool::Release));
+    Ok((croc.min(wormhole) / own, miss))
 }
 
-fn five_recipients(source: &Source, rounds: u64) -> anyhow::Result<Option<&'static str>> {
-    let (mut seconds, mut uploaded) = (Vec::new(), 0);
+/// Prints the ratio of two times, and returns the goal if it was missed.
+fn compare_with_release(own: f64, release: f64) -> Option<&'static str> {
+    let ratio = own / release;
+    say(&format!(
+        "  Sealpost takes {ratio:.2} times as long as release 0.2 (limit {RELEASE_RATIO_MAX})"
+    ));
+    (ratio > RELEASE_RATIO_MAX).then_some("over 10 % slower than release 0.2")
+}
+
+fn five_recipients(source: &Source, rounds: u64) -> anyhow::Result<Vec<&'static str>> {
+    let (mut own, mut release, mut uploaded) = (Vec::new(), Vec::new(), 0);
     for _ in 0..rounds {
-        let (group, folder) = (Group::new(5)?, tempfile::tempdir()?);
-        let targets = ["1", "2", "3", "4", "5"].map(|name| folder.path().join(name));
-        seconds.push(group.transfer(source, &targets.each_ref().map(PathBuf::as_path))?);
-        targets
-            .iter()
-            .try_for_each(|target| source.verify(target))?;
-        uploaded = group.uploaded_bytes()?.max(uploaded);
+        for (is_release, seconds) in [(false, &mut own), (true, &mut release)] {
+            let setup = Setup {
+                is_release,
+                is_delayed: false,
+            };
+            let (group, folder) = (Group::with(5, setup)?, tempfile::tempdir()?);
+            let targets = ["1", "2", "3", "4", "5"].map(|name| folder.path().join(name));
+            seconds.push(group.transfer(source, &targets.each_ref().map(PathBuf::as_path))?);
+            targets
+                .iter()
+                .try_for_each(|target| source.verify(target))?;
+            if !is_release {
+                uploaded = group.uploaded_bytes()?.max(uploaded);
+            }
+        }
+    }
+    for (name, seconds) in [("sealpost", &own), ("sealpost 0.2", &release)] {
+        say(&format!("  {name:32} {}", times(seconds, 5 * source.bytes)));
     }
     let ratio = uploaded as f64 / source.bytes as f64;
     say(&format!(
-        "  {:32} {}",
-        "sealpost",
-        times(&seconds, 5 * source.bytes)
-    ));
-    say(&format!(
         "  The sender uploaded {ratio:.3} times the file's size, padding included"
     ));
-    Ok((ratio > 1.05).then_some("uploaded more than once"))
+    let misses = [
+        (ratio > 1.05).then_some("uploaded more than once"),
+        compare_with_release(median(&own), median(&release)),
+    ];
+    Ok(misses.into_iter().flatten().collect())
 }
 
 fn best_of(variants: &[Variant], tool: Tool) -> f64 {

@@ -13,7 +13,11 @@ use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
 use sealpost_tests::fixtures::terminal::say;
 use tempfile::TempDir;
 
-use crate::{RUN_TIMEOUT, Source, timed};
+use crate::{RUN_TIMEOUT, Source, delay, timed};
+
+/// The croc relay behind the delaying proxy. Given 127.0.0.1, croc would listen on all addresses.
+const DELAYED_CROC_HOST: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 3);
+const DELAYED_CROC_PORTS: [u16; 5] = [9_109, 9_110, 9_111, 9_112, 9_113];
 
 /// The peers' relays, on their usual ports: the network is the benchmark's own.
 pub(crate) struct Peers {
@@ -80,7 +84,20 @@ impl Peers {
                 TcpStream::connect((Ipv4Addr::LOCALHOST, port)).ok()
             })?;
         }
+        peers.start_delayed_croc()?;
         Ok(peers)
+    }
+
+    fn start_delayed_croc(&mut self) -> anyhow::Result<()> {
+        let ports = DELAYED_CROC_PORTS.map(|port| port.to_string()).join(",");
+        let line = format!("croc relay --host {DELAYED_CROC_HOST} --ports {ports}");
+        let relay = self.spawn(&mut command(&line, self.home.path()))?;
+        self.relays.push(relay);
+        for port in DELAYED_CROC_PORTS {
+            wait_until(&line, || TcpStream::connect((DELAYED_CROC_HOST, port)).ok())?;
+            delay::start(DELAYED_CROC_HOST, port)?;
+        }
+        Ok(())
     }
 
     /// Compression is off, since the data is random. `--no-local` keeps the sender from serving the
@@ -88,14 +105,21 @@ impl Peers {
     pub(crate) fn croc(
         &self,
         flags: &[&str],
+        is_delayed: bool,
         source: &Source,
         target: &Path,
     ) -> anyhow::Result<f64> {
-        const CROC: &str = "croc --relay 127.0.0.1:9009 --relay6 127.0.0.1:9009 --yes --no-compress \
-            --ignore-stdin --disable-clipboard";
+        let relay = match is_delayed {
+            true => format!("{}:{}", delay::HOST, DELAYED_CROC_PORTS[0]),
+            false => "127.0.0.1:9009".to_owned(),
+        };
+        let croc = format!(
+            "croc --relay {relay} --relay6 {relay} --yes --no-compress --ignore-stdin \
+             --disable-clipboard"
+        );
         let code = format!("{}-bench-files", 1_000 + self.next_number());
         let scratch = tempfile::tempdir()?;
-        let mut send = command(&format!("{CROC} send --no-local"), scratch.path());
+        let mut send = command(&format!("{croc} send --no-local"), scratch.path());
         send.args(flags).arg(&source.path).env("CROC_SECRET", &code);
         timed(|| {
             let sender = self.spawn(&mut send)?;
@@ -105,7 +129,11 @@ impl Peers {
                 ensure!(Instant::now() < deadline, "croc shows no code");
                 std::thread::sleep(Duration::from_millis(2));
             }
-            let recipient = self.spawn(command(CROC, target).env("CROC_SECRET", &code))?;
+            if is_delayed {
+                // The sender shows the code before it has reached the relay.
+                std::thread::sleep(delay::ROUND_TRIP);
+            }
+            let recipient = self.spawn(command(&croc, target).env("CROC_SECRET", &code))?;
             recipient.finish().and_then(|()| sender.finish())
         })
     }

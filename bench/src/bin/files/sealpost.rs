@@ -2,13 +2,21 @@
 
 use std::io::{Read as _, Write as _};
 use std::net::{Ipv4Addr, TcpStream};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, ensure};
 use sealpost_tests::fixtures::device_process::{Device, RunningCommand, admit};
 use sealpost_tests::fixtures::relay_process::{FILES_ON, RelayProcess};
 
-use crate::{RUN_TIMEOUT, Source, timed};
+use crate::{RUN_TIMEOUT, Source, delay, timed};
+
+/// Which programs run, and how they reach their relay.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Setup {
+    /// Whether the programs are those of release 0.2.
+    pub(crate) is_release: bool,
+    pub(crate) is_delayed: bool,
+}
 
 pub(crate) struct Group {
     pub(crate) relay: RelayProcess,
@@ -18,16 +26,32 @@ pub(crate) struct Group {
 
 impl Group {
     pub(crate) fn new(recipients: usize) -> anyhow::Result<Self> {
+        Self::with(recipients, Setup::default())
+    }
+
+    pub(crate) fn with(recipients: usize, setup: Setup) -> anyhow::Result<Self> {
         let mut relay = RelayProcess::stopped(&FILES_ON)?;
+        if setup.is_release {
+            relay.use_program(&released("sealpost-relay")?);
+        }
         relay.use_default_log();
         relay.resume()?;
         let device = |number| {
-            let mut device = Device::new("cli", &format!("Device {number}"))?;
+            let mut device = Device::bare("cli")?;
+            if setup.is_release {
+                device.use_program(&released("sealpost")?);
+            }
+            let name = format!("Device {number}");
+            device.run_well(&["init", "--name", &name, "--key-store", "file"])?;
             device.use_default_log();
             anyhow::Ok(device)
         };
+        let address = match setup.is_delayed {
+            true => delayed_address(&relay)?,
+            false => relay.address()?,
+        };
         let sender = device(0)?;
-        sender.run_well(&["group", "new", "Bench", "--relay", &relay.address()?])?;
+        sender.run_well(&["group", "new", "Bench", "--relay", &address])?;
         let recipients: Vec<_> = (1..=recipients).map(device).collect::<Result<_, _>>()?;
         for recipient in &recipients {
             admit(&sender, recipient)?;
@@ -71,6 +95,29 @@ impl Group {
         let value = page.lines().find_map(|line| line.strip_prefix(name));
         Ok(value.context("the relay doesn't count chunks")?.parse()?)
     }
+}
+
+/// A program of release 0.2, which `scripts/bench` puts beside this one.
+fn released(program: &str) -> anyhow::Result<PathBuf> {
+    let path = std::env::current_exe()?.with_file_name(format!("{program}-0.2"));
+    ensure!(
+        path.exists(),
+        "{program}-0.2 is missing; run `make bench NAME=files`"
+    );
+    Ok(path)
+}
+
+/// Puts the delaying proxy in front of a relay, and returns the address that leads through it.
+fn delayed_address(relay: &RelayProcess) -> anyhow::Result<String> {
+    let [receive, push, _] = relay.ports();
+    let mut command = relay.command(&["address", "--host", delay::HOST]);
+    for (flag, port) in [("--receive-port", receive), ("--push-port", push)] {
+        delay::start(Ipv4Addr::LOCALHOST, port)?;
+        command.arg(flag).arg(port.to_string());
+    }
+    let output = command.output()?;
+    ensure!(output.status.success(), "the relay printed no address");
+    Ok(String::from_utf8(output.stdout)?.trim().to_owned())
 }
 
 pub(crate) fn finish(command: &mut RunningCommand) -> anyhow::Result<()> {
