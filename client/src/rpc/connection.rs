@@ -125,7 +125,8 @@ impl Connection {
         params: &Value,
         is_repeatable: bool,
     ) -> Result<Value, Error> {
-        let answer = self.exchange(method, params, &[], is_repeatable).await?;
+        // Boxed, because the future can open a whole profile, and every caller would embed it.
+        let answer = Box::pin(self.exchange(method, params, &[], is_repeatable)).await?;
         Ok(answer.json)
     }
 
