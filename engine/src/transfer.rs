@@ -15,12 +15,14 @@ mod commands;
 mod download;
 mod error;
 mod file_name;
+mod finished_saves;
 mod folder;
 mod handle;
 pub(crate) mod history;
 mod history_erasure;
 mod job;
 mod notices;
+mod parallel;
 mod probe;
 mod reading;
 mod rebuilding;
@@ -33,6 +35,7 @@ mod serving;
 mod slots;
 mod source;
 mod storage;
+mod streaming;
 mod symlinks;
 mod upload;
 
@@ -53,6 +56,7 @@ use tokio_util::task::TaskTracker;
 
 pub use self::changes::{Change, Changes};
 pub use self::error::TransferError;
+pub use self::finished_saves::FinishedSave;
 pub use self::folder::Destination;
 use self::handle::Transfer;
 pub use self::history::HistoryStatus;
@@ -140,6 +144,9 @@ struct Group {
     /// Otherwise each photo of an album would wait for the same timeout.
     skip_probe_until: Mutex<Option<Instant>>,
     spare_session: probe::SpareSession,
+    /// The large transfer that was last sealed into the profile, until its first upload attempt.
+    /// That attempt doesn't verify the chunks, which would cost almost as much as sealing them.
+    just_sealed: Mutex<Option<TransferId>>,
     small_slots: Slots,
     large_slots: Slots,
     following_slots: Slots,
@@ -190,6 +197,7 @@ impl Transfers {
             auto_fetch_bytes: AtomicU64::new(0),
             skip_probe_until: Mutex::default(),
             spare_session: Arc::default(),
+            just_sealed: Mutex::default(),
             small_slots: Slots::new(RUNNING_MAX),
             large_slots: Slots::new(RUNNING_MAX),
             following_slots: Slots::new(FOLLOWING_MAX),

@@ -113,6 +113,7 @@ bar-figures = { $progress }{ $has_speed ->
         [yes] , { $speed }/s, { $left } left
        *[no] {""}
     }
+usage-caption-is-file = { $path } is a file, but would become the caption, because `--file` takes one path. Use `--files` to send several files, or `--caption` if you meant this caption.
 usage-input-twice = The input can be read only once, but `-` is given twice.
 usage-name-needed = `--file -` needs `--name NAME`, the name that the others see.
 usage-name-unused = `--name` is only for `--file -`.
@@ -151,6 +152,7 @@ prompt-again = The same passphrase again:
 
 ## Notes, on stderr
 
+note-saved-and-changed = Transfer { $position } was saved here before, and its files have since been changed or removed. `sealpost save { $position }` saves it again.
 note-already-saved = Transfer { $position } was saved here before. Nothing was written.
 note-files-not-included = The contents of files are not included, only their names ({ $count ->
         [one] 1 message
@@ -1144,6 +1146,9 @@ error-save-to-terminal = The file was not written to the terminal.
 error-transfer-deleted = Transfer { $position } was not saved.
     .why = Its message was deleted before the files had arrived.
     .action = If the files are still needed, they have to be sent again.
+error-saves-unfinished = Some files are not saved yet.
+    .why = The command was asked to stop.
+    .action = Run it again to continue.
 error-not-all-saved = Some files were not saved.
     .why = The errors above give the reasons.
     .action = `sealpost files` shows which. Running this command again retries only those.

@@ -5,6 +5,7 @@
 
 mod changes;
 mod reading;
+mod saves;
 mod sending;
 mod view;
 

@@ -15,6 +15,7 @@ use tokio::time::timeout;
 use super::handle::Transfer;
 use super::relay::unexpected;
 use super::slots::Origin;
+use super::upload::Purpose;
 use super::{Group, TransferError, Transfers, blocking};
 use crate::core::catch_up::InboxState;
 use crate::core::transfer::{Failure, Fault, Next, Retries, Task, UploadState};
@@ -131,7 +132,8 @@ impl Transfer {
             self.group.answer(request, FileAnswer::Uploading).await?;
             *has_answered = true;
         }
-        self.send_chunks(session, stored, Some(request)).await?;
+        self.send_chunks(session, stored, Purpose::Requested(request))
+            .await?;
         Ok(self.group.note_serving(request.id, true).await?)
     }
 

@@ -29,7 +29,7 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
 use super::file_name::Naming;
-use super::{Changes, Destination, TransferError};
+use super::{Changes, Destination, FinishedSave, TransferError};
 use crate::core::message::AppMessageId;
 use crate::core::transfer::Plan;
 use crate::os::durable_file;
@@ -68,6 +68,8 @@ pub(super) struct Record {
     pub(super) failed_source: Option<String>,
     /// The final names of the top-level items, set when the save is about to rename them.
     pub(super) names: Vec<String>,
+    /// The completed saves, newest first.
+    pub(super) finished_saves: Vec<FinishedSave>,
     /// The paths from the last completed save, one for each top-level item that the offer names.
     pub(super) saved: Vec<PathBuf>,
     /// For an outgoing history, the store's count of deleted messages when it was exported.
@@ -230,9 +232,13 @@ impl Storage {
         replace().inspect_err(|_| drop(durable_file::remove_unsynced(&path)))
     }
 
+    pub(super) fn sync_chunks(&self) -> io::Result<()> {
+        durable_file::sync(&self.path(CHUNKS))
+    }
+
     /// Syncs the chunk file, then records that the first `chunks` chunks are durable.
     pub(super) fn keep(&self, chunks: u32) -> io::Result<()> {
-        durable_file::sync(&self.path(CHUNKS))?;
+        self.sync_chunks()?;
         self.set_count(Count::Kept, chunks)
     }
 

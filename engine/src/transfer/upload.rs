@@ -13,22 +13,39 @@ use super::{TransferError, joined};
 use crate::core::transfer::{Fault, Upload};
 use crate::group::store::file_requests::ReceivedRequest;
 use crate::net::session::extension::ExtensionSession;
+use crate::os::mutex::lock;
+
+/// Why chunks are uploaded.
+pub(super) enum Purpose<'a> {
+    /// The author's upload for all recipients. Chunks that were sealed a moment ago aren't verified.
+    First { is_just_sealed: bool },
+    /// An upload for one member that has asked for it.
+    Requested(&'a ReceivedRequest),
+}
 
 impl Transfer {
     pub(super) async fn upload(self: &Arc<Self>) -> Result<(), Fault> {
+        let is_just_sealed = lock(&self.group.just_sealed)
+            .take_if(|id| *id == *self.offer.access.id())
+            .is_some();
         let _slot = self.slot(self.origin()).await?;
         let (session, stored) = self.open_upload().await?;
         self.erase_deleted().await?;
-        self.send_chunks(session, stored, None).await
+        self.send_chunks(session, stored, Purpose::First { is_just_sealed })
+            .await
     }
 
-    /// Sends the chunks that follow the relay's `stored` ones, for the first time or on a `request`.
+    /// Sends the chunks that follow the relay's `stored` ones.
     pub(super) async fn send_chunks(
         self: &Arc<Self>,
         mut session: ExtensionSession,
         stored: u32,
-        request: Option<&ReceivedRequest>,
+        purpose: Purpose<'_>,
     ) -> Result<(), Fault> {
+        let (request, is_just_sealed) = match purpose {
+            Purpose::First { is_just_sealed } => (None, is_just_sealed),
+            Purpose::Requested(request) => (Some(request), false),
+        };
         let first = request.map_or(0, |request| request.first_chunk);
         let chunks = self.offer.access.layout().chunks().saturating_sub(first);
         let mut upload = Upload::new(chunks, stored)?;
@@ -41,7 +58,7 @@ impl Transfer {
             let sealed = OptionFuture::from(sealing.map(joined)).await.transpose()?;
             sealing = upload.next_chunk().map(|index| {
                 let buffer = std::mem::take(&mut spare);
-                self.spawn(move |transfer| transfer.payload(first, index, buffer))
+                self.spawn(move |transfer| transfer.payload(first, index, buffer, is_just_sealed))
             });
             let mut on_response = |response| {
                 let Response::Stored { chunks } = response else {
@@ -77,8 +94,13 @@ impl Transfer {
         first: u32,
         index: u32,
         mut buffer: Vec<u8>,
+        is_just_sealed: bool,
     ) -> Result<(Request, Vec<u8>), TransferError> {
-        self.read_verified(first + index, &mut buffer)?;
+        if is_just_sealed {
+            self.read_sealed(first + index, &mut buffer)?;
+        } else {
+            self.read_verified(first + index, &mut buffer)?;
+        }
         let key = PayloadKey::seal(&mut buffer, &mut OsRng)?;
         Ok((Request::PutChunk { index, key }, buffer))
     }
