@@ -3,9 +3,9 @@
 //! `seal.rs` encrypts the file, `record.rs` frames its records, `make.rs` and `place.rs` write it,
 //! and `restore.rs` reads it back.
 //!
-//! A backup never contains a device's keys, so restoring one can't clone a device. Only history is
-//! restored: each group is added beside the existing ones, with a new database and new keys, and
-//! without its membership.
+//! A backup never contains a device's keys, so restoring one can't clone a device. Only history and
+//! files are restored: each group is added beside the existing ones, with a new database and new
+//! keys, and without its membership.
 //!
 //! Invariants:
 //! - The destination never holds a partial backup. The file is written under a temporary name,
@@ -32,11 +32,11 @@ use crate::core::error::{EngineError, StorageFault};
 use crate::keys::KeyStoreError;
 use crate::profile::{NotWritable, ProfileError};
 
-pub use self::make::{Contents, make};
+pub use self::make::{BackupWriter, Contents, MissingTransfer, Written, make};
 pub(crate) use self::place::{Place, Unfinished};
 pub(crate) use self::restore::restore_plaintext;
-pub use self::restore::{Restored, clear_unfinished, restore};
-pub use self::seal::FORMAT;
+pub use self::restore::{Restored, clear_unfinished, restore, restore_stream};
+pub use self::seal::{FORMAT, HEAD_BYTES};
 pub use crate::profile::settings::{ShellSettings, portable_settings};
 
 /// The most groups of a backup. A file with more of them, each a database, isn't read on.
@@ -61,6 +61,8 @@ pub struct Progress {
 struct Shared {
     done: AtomicU64,
     total: AtomicU64,
+    done_bytes: AtomicU64,
+    total_bytes: AtomicU64,
     is_cancelled: AtomicBool,
 }
 
@@ -74,6 +76,14 @@ impl Progress {
         (done, (total > 0).then_some(total.max(done)))
     }
 
+    /// How many bytes of files are done, and of how many. `None` unless files are expected.
+    #[must_use]
+    pub fn file_bytes(&self) -> Option<(u64, u64)> {
+        let total = self.shared.total_bytes.load(Ordering::Relaxed);
+        let done = self.shared.done_bytes.load(Ordering::Relaxed);
+        (total > 0).then_some((done, total.max(done)))
+    }
+
     /// Stops it at its next step; it ends with [`BackupError::Cancelled`] unless it is done.
     pub fn cancel(&self) {
         self.shared.is_cancelled.store(true, Ordering::Relaxed);
@@ -85,6 +95,14 @@ impl Progress {
 
     pub(crate) fn expect(&self, messages: u64) {
         self.shared.total.store(messages, Ordering::Relaxed);
+    }
+
+    fn add_bytes(&self, bytes: u64) {
+        self.shared.done_bytes.fetch_add(bytes, Ordering::Relaxed);
+    }
+
+    fn expect_bytes(&self, bytes: u64) {
+        self.shared.total_bytes.store(bytes, Ordering::Relaxed);
     }
 
     /// Whether it may go on.

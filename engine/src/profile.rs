@@ -36,6 +36,7 @@ const FORMAT: u32 = 1;
 const RECORD_BYTES_MAX: u64 = 1024 * 1024;
 
 pub(crate) const LINKS_DATABASE: &str = "links.db";
+const FILES_FOLDER: &str = "files";
 const DATABASE_PREFIX: &str = "trueseal_";
 const DATABASE_SUFFIX: &str = ".db";
 
@@ -363,6 +364,12 @@ pub fn database_path(directory: &Path, namespace: &Namespace) -> PathBuf {
         "{DATABASE_PREFIX}{}{DATABASE_SUFFIX}",
         namespace.as_str()
     ))
+}
+
+/// The folder of a group's file transfers, in the profile's `directory`.
+#[must_use]
+pub fn files_path(directory: &Path, group: &str) -> PathBuf {
+    directory.join(FILES_FOLDER).join(group)
 }
 
 /// Reads a [setting](Profile::setting) of the profile in `directory` without taking its lock.

@@ -8,6 +8,7 @@
 //! Invariants: a count of chunks is recorded only after those chunks are durable, and at most one
 //! job works on a transfer.
 
+pub(crate) mod backup;
 mod cleanup;
 mod commands;
 mod download;

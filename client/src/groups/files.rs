@@ -12,7 +12,7 @@ use std::path::PathBuf;
 use std::sync::Weak;
 
 use sealpost_engine::group::Engine;
-use sealpost_engine::profile::Profile;
+use sealpost_engine::profile::{Profile, files_path};
 use sealpost_engine::transfer::{Destination, Transfers};
 use sealpost_protocol::limit::TRANSFER_BYTES_MAX;
 use tokio::sync::{mpsc, watch};
@@ -28,14 +28,11 @@ pub(crate) use self::reading::count_file_messages;
 pub(super) use self::reading::file_rows_after;
 pub(super) use self::view::{add_files, files_at, transfer_view, upload_state};
 
-/// The folder in the profile that holds one folder of transfers for each group.
-const FILES_FOLDER: &str = "files";
-
 /// The maximum number of transfer change notifications that are coalesced into one batch.
 const CHANGES_PER_ROUND: usize = 1_024;
 
 pub(super) fn files_folder(profile: &Profile, group: &str) -> PathBuf {
-    profile.directory().join(FILES_FOLDER).join(group)
+    files_path(profile.directory(), group)
 }
 
 impl Groups {

@@ -4,20 +4,23 @@
 //! read up to the message that was its newest at the start. The pages therefore form a snapshot of
 //! that moment, except for messages that are deleted in the meantime.
 
-use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::Path;
 
 use rand_core::{CryptoRng, RngCore};
+use sealpost_protocol::body::Body;
+use sealpost_protocol::transfer::{FileOffer, safe_name};
 use tokio::runtime::Handle;
 
 use super::place::{Place, Unfinished};
 use super::record::write;
 use super::seal::Sealer;
 use super::{BackupError, Counts, GROUPS_MAX, Progress, ShellSettings};
-use crate::core::backup_record::{EndPart, GroupPart, Kind, ProfilePart};
+use crate::core::backup_record::{EndPart, GroupPart, Kind, ProfilePart, TombstonePart};
+use crate::core::error::StorageFault;
 use crate::group::Engine;
 use crate::group::store::Store;
+use crate::transfer::Transfers;
 
 /// What goes into a backup.
 pub struct Contents {
@@ -31,6 +34,32 @@ pub struct Contents {
     pub settings: ShellSettings,
     /// The time.
     pub now_ms: u64,
+}
+
+/// What a backup holds.
+#[derive(Clone, Default)]
+#[non_exhaustive]
+pub struct Written {
+    /// Its groups and messages.
+    pub counts: Counts,
+    /// How many of the messages have their files in it.
+    pub transfers: u64,
+    /// The size of those files.
+    pub file_bytes: u64,
+    /// The messages whose files were asked for, but aren't in it.
+    pub missing: Vec<MissingTransfer>,
+}
+
+/// A message whose files aren't on this device, have changed or were cancelled.
+#[derive(Clone)]
+#[non_exhaustive]
+pub struct MissingTransfer {
+    /// The group's index in [`Contents::groups`].
+    pub group: usize,
+    /// The message's position.
+    pub position: u64,
+    /// The cleaned names of the files and folders that the message lists.
+    pub names: Vec<String>,
 }
 
 /// Writes a backup to `path`, in place of a backup of that name. On an error that one stays.
@@ -52,101 +81,224 @@ pub fn make(
     runtime: &Handle,
     rng: &mut (impl RngCore + CryptoRng),
 ) -> Result<Counts, BackupError> {
-    if contents.groups.len() > GROUPS_MAX {
-        return Err(BackupError::TooManyGroups);
-    }
-    let place = Place::of(path)?;
-    place.check(contents.left_out > 0)?;
-    place.clear_left_over();
-    let unfinished = Unfinished::start(&place, rng)?;
-    let sealer = Sealer::start(BufWriter::new(unfinished.file()?), passphrase, rng)?;
-    let counts = write_all(contents, sealer, progress, runtime)?;
-    // It took its time: something else may stand there by now.
-    place.check(contents.left_out > 0)?;
-    unfinished.put_in_place(&place)?;
-    Ok(counts)
+    let writer = BackupWriter::new(contents, &[], progress, runtime);
+    Ok(writer.write_file(path, passphrase, rng)?.counts)
 }
 
-fn write_all(
-    contents: &Contents,
-    mut sealer: Sealer<BufWriter<File>>,
-    progress: &Progress,
-    runtime: &Handle,
-) -> Result<Counts, BackupError> {
-    let mut heads = Vec::new();
-    let mut messages = 0_u64;
-    for group in &contents.groups {
-        let head = runtime.block_on(group.actor().query(|store, _| store.backup_head()))?;
-        messages = messages.saturating_add(head.messages);
-        heads.push(head);
-    }
-    progress.expect(messages);
-    let settings = serde_json::to_string(&contents.settings).unwrap_or_default();
-    let profile = ProfilePart {
-        made_at_ms: contents.now_ms,
-        device_name: contents.device_name.clone(),
-        settings,
-        messages,
-    };
-    write(&mut sealer, Kind::Profile(profile))?;
-    let mut counts = Counts::default();
-    for (group, head) in contents.groups.iter().zip(heads) {
-        let part = GroupPart {
-            name: head.name.clone(),
-            read_position: head.read_position,
-        };
-        write(&mut sealer, Kind::Group(part))?;
-        let mut sink = |kind: Kind| write(&mut sealer, kind);
-        let written = write_group(group, head.last_position, progress, runtime, &mut sink)?;
-        counts.messages = counts.messages.saturating_add(written);
-        counts.groups = counts.groups.saturating_add(1);
-    }
-    let end = EndPart {
-        groups: counts.groups,
-    };
-    write(&mut sealer, Kind::End(end))?;
-    let mut file = sealer.finish()?;
-    file.flush()
-        .and_then(|()| crate::os::fsync::all(file.get_ref()))
-        .map_err(BackupError::of_writing)?;
-    progress.check()?;
-    Ok(counts)
+/// Writes a backup like [`make`], and can also include files or write to a stream.
+pub struct BackupWriter<'a> {
+    contents: &'a Contents,
+    transfers: &'a [Transfers],
+    progress: &'a Progress,
+    runtime: &'a Handle,
+    written: Written,
 }
 
-fn write_group(
-    group: &Engine,
-    last: u64,
-    progress: &Progress,
-    runtime: &Handle,
-    sink: &mut impl FnMut(Kind) -> Result<(), BackupError>,
-) -> Result<u64, BackupError> {
-    let (mut after, mut count) = (0, 0_u64);
-    loop {
-        progress.check()?;
-        let page = group
-            .actor()
-            .query(move |store, _| store.backup_messages(after, last));
-        let page = runtime.block_on(page)?;
-        let Some(newest) = page.last() else { break };
-        after = newest.position;
-        let rows = u64::try_from(page.len()).unwrap_or(u64::MAX);
-        count = count.saturating_add(rows);
-        for message in page {
-            sink(Kind::Message(message))?;
+impl<'a> BackupWriter<'a> {
+    /// `transfers` has each group's transfers in the order of [`Contents::groups`], or is empty for
+    /// a backup without files. `runtime` is the one that the groups run in.
+    #[must_use]
+    pub fn new(
+        contents: &'a Contents,
+        transfers: &'a [Transfers],
+        progress: &'a Progress,
+        runtime: &'a Handle,
+    ) -> Self {
+        Self {
+            contents,
+            transfers,
+            progress,
+            runtime,
+            written: Written::default(),
         }
-        progress.add(rows);
     }
-    for read in [Store::backup_issues, Store::backup_notes] {
+
+    /// Writes the backup to `path`, by the rules of [`make`]. Blocks.
+    ///
+    /// # Errors
+    ///
+    /// As [`make`].
+    pub fn write_file(
+        self,
+        path: &Path,
+        passphrase: &str,
+        rng: &mut (impl RngCore + CryptoRng),
+    ) -> Result<Written, BackupError> {
+        let (is_incomplete, progress) = (self.contents.left_out > 0, self.progress);
+        let place = Place::of(path)?;
+        place.check(is_incomplete)?;
+        place.clear_left_over();
+        let unfinished = Unfinished::start(&place, rng)?;
+        let written = self.write_stream(BufWriter::new(unfinished.file()?), passphrase, rng)?;
+        crate::os::fsync::all(&unfinished.file()?).map_err(BackupError::of_writing)?;
+        progress.check()?;
+        // It took its time: something else may stand there by now.
+        place.check(is_incomplete)?;
+        unfinished.put_in_place(&place)?;
+        Ok(written)
+    }
+
+    /// Writes the backup to a stream and flushes it. Blocks.
+    ///
+    /// # Errors
+    ///
+    /// As [`make`]. A restore refuses the part that was written before an error.
+    pub fn write_stream(
+        mut self,
+        to: impl Write,
+        passphrase: &str,
+        rng: &mut (impl RngCore + CryptoRng),
+    ) -> Result<Written, BackupError> {
+        if self.contents.groups.len() > GROUPS_MAX {
+            return Err(BackupError::TooManyGroups);
+        }
+        let mut sealer = Sealer::start(to, passphrase, rng)?;
+        self.write_records(&mut sealer)?;
+        sealer.finish()?.flush().map_err(BackupError::of_writing)?;
+        Ok(self.written)
+    }
+
+    fn write_records(&mut self, to: &mut Sealer<impl Write>) -> Result<(), BackupError> {
+        let groups = &self.contents.groups;
+        let mut heads = Vec::new();
+        for group in groups {
+            heads.push(self.query(group, Store::backup_head)?);
+        }
+        self.write_profile(to, heads.iter().map(|head| head.messages).sum())?;
+        for (index, head) in heads.into_iter().enumerate() {
+            let part = GroupPart {
+                name: head.name,
+                read_position: head.read_position,
+            };
+            write(to, Kind::Group(part))?;
+            self.write_messages(to, index, head.last_position)?;
+            self.write_issues_and_notes(to, &groups[index])?;
+            self.write_tombstones(to, &groups[index])?;
+            self.written.counts.groups += 1;
+        }
+        let groups = self.written.counts.groups;
+        write(to, Kind::End(EndPart { groups }))
+    }
+
+    fn write_profile(&self, to: &mut Sealer<impl Write>, messages: u64) -> Result<(), BackupError> {
+        let mut file_bytes = 0;
+        for transfers in self.transfers {
+            file_bytes += self.runtime.block_on(transfers.backup_bytes())?;
+        }
+        self.progress.expect(messages);
+        self.progress.expect_bytes(file_bytes);
+        let profile = ProfilePart {
+            made_at_ms: self.contents.now_ms,
+            device_name: self.contents.device_name.clone(),
+            settings: serde_json::to_string(&self.contents.settings).unwrap_or_default(),
+            messages,
+            file_bytes,
+        };
+        write(to, Kind::Profile(profile))
+    }
+
+    /// Writes a group's messages up to the position `last`, each followed by its files.
+    fn write_messages(
+        &mut self,
+        to: &mut Sealer<impl Write>,
+        group: usize,
+        last: u64,
+    ) -> Result<(), BackupError> {
         let mut after = 0;
         loop {
-            progress.check()?;
-            let page = runtime.block_on(group.actor().query(move |store, _| read(store, after)))?;
-            let Some((newest, _)) = page.last() else {
-                break;
+            let engine = &self.contents.groups[group];
+            let page = self.query(engine, move |store| store.backup_messages(after, last))?;
+            let Some(newest) = page.last() else {
+                return Ok(());
             };
-            after = *newest;
-            page.into_iter().try_for_each(|(_, kind)| sink(kind))?;
+            after = newest.position;
+            for message in page {
+                let position = message.position;
+                let offer = Body::decode(&message.body).kind.into_offer();
+                write(to, Kind::Message(message))?;
+                if let Some(offer) = offer {
+                    self.write_chunks(to, group, position, &offer)?;
+                }
+                self.written.counts.messages += 1;
+                self.progress.add(1);
+            }
         }
     }
-    Ok(count)
+
+    fn write_chunks(
+        &mut self,
+        to: &mut Sealer<impl Write>,
+        group: usize,
+        position: u64,
+        offer: &FileOffer,
+    ) -> Result<(), BackupError> {
+        let Some(transfers) = self.transfers.get(group) else {
+            return Ok(());
+        };
+        let sink = |chunk: Vec<u8>, file_bytes: u64| {
+            write(to, Kind::Chunk(chunk))?;
+            self.progress.add_bytes(file_bytes);
+            self.progress.check()
+        };
+        if transfers.read_for_backup(position, &offer.access, self.runtime, sink)? {
+            self.written.transfers += 1;
+            self.written.file_bytes += offer.access.content_bytes();
+        } else {
+            let names = offer.items.iter().map(|item| safe_name(&item.name));
+            self.written.missing.push(MissingTransfer {
+                group,
+                position,
+                names: names.collect(),
+            });
+        }
+        Ok(())
+    }
+
+    fn write_issues_and_notes(
+        &self,
+        to: &mut Sealer<impl Write>,
+        group: &Engine,
+    ) -> Result<(), BackupError> {
+        for read in [Store::backup_issues, Store::backup_notes] {
+            let mut after = 0;
+            loop {
+                let page = self.query(group, move |store| read(store, after))?;
+                let Some((newest, _)) = page.last() else {
+                    break;
+                };
+                after = *newest;
+                page.into_iter().try_for_each(|(_, kind)| write(to, kind))?;
+            }
+        }
+        Ok(())
+    }
+
+    fn write_tombstones(
+        &self,
+        to: &mut Sealer<impl Write>,
+        group: &Engine,
+    ) -> Result<(), BackupError> {
+        let mut after = TombstonePart::default();
+        loop {
+            let page = self.query(group, move |store| store.backup_tombstones(&after))?;
+            let Some(last) = page.last() else {
+                return Ok(());
+            };
+            after = last.clone();
+            for tombstone in page {
+                write(to, Kind::Tombstone(tombstone))?;
+            }
+        }
+    }
+
+    /// Reads from a group's store, unless the backup was cancelled.
+    fn query<T: Send + 'static>(
+        &self,
+        group: &Engine,
+        read: impl FnOnce(&Store) -> Result<T, StorageFault> + Send + 'static,
+    ) -> Result<T, BackupError> {
+        self.progress.check()?;
+        let answer = group.actor().query(move |store, _| read(store));
+        Ok(self.runtime.block_on(answer)?)
+    }
 }

@@ -1,7 +1,7 @@
 //! Frames the records of a backup, each with a length of four bytes.
 //!
-//! The profile comes first. Each group follows with its messages, issues and membership history.
-//! The last record counts the groups.
+//! The profile comes first. Each group follows with its messages and their files, its issues, its
+//! membership history and its tombstones. The last record counts the groups.
 
 use std::io::{Read, Write};
 
@@ -11,8 +11,8 @@ use super::BackupError;
 use super::seal::{Opener, Sealer};
 use crate::core::backup_record::{Kind, Record};
 
-/// The longest record: a message has up to 60 KiB, and 31 recipients.
-pub(super) const RECORD_BYTES_MAX: usize = 256 * 1024;
+/// The longest record: a chunk of 1 MiB, with its field's key and length.
+pub(super) const RECORD_BYTES_MAX: usize = (1 << 20) + 4;
 
 /// Writes a record.
 pub(super) fn write<W: Write>(to: &mut Sealer<W>, kind: Kind) -> Result<(), BackupError> {

@@ -1,9 +1,9 @@
 //! Restores a backup into a profile, beside the existing groups.
 //!
-//! Two staging folders make this atomic. The new databases are written to `restore.new`; leftovers
-//! of an interrupted restore are removed from there, with their keys. Once the folder is complete
-//! and durable, renaming it to `restore.ready` commits the restore. If the process stops after
-//! that, the databases are moved into place when the profile is next opened.
+//! Two staging folders make this atomic. The new databases and files are written to `restore.new`;
+//! leftovers of an interrupted restore are removed from there, with their keys. Once the folder is
+//! complete and durable, renaming it to `restore.ready` commits the restore. If the process stops
+//! after that, its contents are moved into place when the profile is next opened.
 
 use std::fs::{self, File};
 use std::io::{BufReader, Read};
@@ -15,13 +15,16 @@ use super::record::read;
 use super::seal::Opener;
 use super::{BackupError, Counts, GROUPS_MAX, Progress, ShellSettings};
 use crate::core::backup_record::{GroupPart, Kind, ProfilePart};
+use crate::core::error::StorageFault;
 use crate::core::namespace::Namespace;
 use crate::group::store::{HistoryWriter, RestoreFault, TIME_MS_MAX};
 use crate::keys::{GroupKeys, KeyItemName, KeyStore};
 use crate::os::durable_file;
 use crate::profile::restore::{PLAN, Plan, READY};
 use crate::profile::settings::bounded;
-use crate::profile::{Profile, database_path, list_namespaces};
+use crate::profile::{Profile, database_path, files_path, list_namespaces};
+use crate::transfer::backup::RestoredCopy;
+use crate::transfer::{Failure, TransferError};
 
 const UNFINISHED: &str = "restore.new";
 
@@ -57,10 +60,28 @@ pub fn restore(
         return Err(BackupError::NotABackup);
     }
     let file = File::open(path).map_err(BackupError::of_reading)?;
+    let from = BufReader::new(file);
+    restore_stream(profile, key_store, from, passphrase, progress, rng)
+}
+
+/// As [`restore`], from a stream, which is read to its end.
+///
+/// # Errors
+///
+/// As [`restore`]. After [`BackupError::WrongPassphrase`], exactly
+/// [`HEAD_BYTES`](super::HEAD_BYTES) have been read.
+pub fn restore_stream(
+    profile: &Profile,
+    key_store: &dyn KeyStore,
+    from: impl Read,
+    passphrase: &str,
+    progress: &Progress,
+    rng: &mut (impl RngCore + CryptoRng),
+) -> Result<Restored, BackupError> {
     // An earlier one that couldn't be put in place comes first: there is room for one.
     profile.finish_restore()?;
     clear_unfinished(profile, key_store)?;
-    let opener = Opener::start(BufReader::new(file), passphrase)?;
+    let opener = Opener::start(from, passphrase)?;
     progress.check()?;
     let staging = Staging::start(profile, key_store)?;
     let (restored, plan) = staging.fill(opener, progress, rng)?;
@@ -101,6 +122,11 @@ pub fn clear_unfinished(profile: &Profile, key_store: &dyn KeyStore) -> Result<(
     for namespace in list_namespaces(&folder)? {
         if !in_use.contains(&namespace) {
             key_store.remove(&KeyItemName::group(&profile.id(), &namespace))?;
+            // A commit that was taken back may have moved the group's files already.
+            let files = files_path(profile.directory(), namespace.as_str());
+            if files.exists() {
+                fs::remove_dir_all(files).map_err(BackupError::of_writing)?;
+            }
         }
     }
     fs::remove_dir_all(&folder).map_err(BackupError::of_writing)
@@ -138,28 +164,42 @@ impl<'a> Staging<'a> {
             return Err(BackupError::Damaged);
         };
         progress.expect(head.messages);
+        progress.expect_bytes(head.file_bytes);
         let mut groups = Vec::new();
         let mut messages = 0_u64;
         let mut writer: Option<HistoryWriter> = None;
+        let mut files = PathBuf::new();
+        let mut copy: Option<RestoredCopy> = None;
         loop {
             progress.check()?;
-            match (read(&mut from)?, writer.as_mut()) {
+            let record = read(&mut from)?;
+            if let Some(ended) = copy.take_if(|_| !matches!(record, Kind::Chunk(_))) {
+                ended.finish().map_err(of_copy)?;
+            }
+            match (record, writer.as_mut()) {
                 (Kind::Group(group), _) => {
                     finish_writer(writer.take())?;
                     if groups.len() == GROUPS_MAX {
                         return Err(BackupError::Damaged);
                     }
                     let (namespace, fresh) = self.make_group(&group, rng)?;
+                    files = files_path(&self.folder, namespace.as_str());
                     groups.push(namespace);
                     writer = Some(fresh);
                 }
                 (Kind::Message(message), Some(writer)) => {
                     writer.message(&message)?;
+                    copy = RestoredCopy::of(&message, &files);
                     messages = messages.saturating_add(1);
                     progress.add(1);
                 }
+                (Kind::Chunk(chunk), _) => {
+                    let copy = copy.as_mut().ok_or(BackupError::Damaged)?;
+                    progress.add_bytes(copy.append(&chunk).map_err(of_copy)?);
+                }
                 (Kind::Issue(issue), Some(writer)) => writer.issue(&issue)?,
                 (Kind::Note(note), Some(writer)) => writer.note(&note)?,
+                (Kind::Tombstone(tombstone), Some(writer)) => writer.tombstone(&tombstone)?,
                 (Kind::End(end), _) if end.groups == groups.len() as u64 => break,
                 _ => return Err(BackupError::Damaged),
             }
@@ -228,6 +268,14 @@ impl Drop for Staging<'_> {
 
 fn finish_writer(writer: Option<HistoryWriter>) -> Result<(), BackupError> {
     writer.map_or(Ok(()), |writer| Ok(writer.finish()?))
+}
+
+fn of_copy(error: TransferError) -> BackupError {
+    match error {
+        TransferError::Failed(Failure::Damaged) => BackupError::Damaged,
+        TransferError::DiskFull => BackupError::Full,
+        _ => StorageFault::Unavailable.into(),
+    }
 }
 
 fn outcome(head: &ProfilePart, groups: Vec<Namespace>, messages: u64) -> (Restored, Plan) {

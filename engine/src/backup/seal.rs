@@ -22,7 +22,7 @@ use crate::keys::passphrase::{Cost, NoKey, SALT_BYTES, derive};
 pub(super) const MAGIC: &[u8; 8] = b"SPBACKUP";
 
 /// The format that this version writes.
-pub const FORMAT: u16 = 1;
+pub const FORMAT: u16 = 2;
 
 /// The check detects damage to the head, not tampering.
 const CHECK_LABEL: &[u8] = b"sealpost backup head check v1";
@@ -32,7 +32,8 @@ const TAG_BYTES: usize = 16;
 const COVERED_BYTES: usize = MAGIC.len() + 2 + 12 + SALT_BYTES;
 /// What the proof covers.
 const UNPROVEN_BYTES: usize = COVERED_BYTES + CHECK_BYTES;
-pub(super) const HEAD_BYTES: usize = UNPROVEN_BYTES + TAG_BYTES;
+/// The size of a backup's header, which is enough to check a passphrase.
+pub const HEAD_BYTES: usize = UNPROVEN_BYTES + TAG_BYTES;
 
 /// A file may come from anywhere: more than this is not paid for it.
 const COST_MAX: Cost = Cost {

@@ -1,5 +1,6 @@
 //! Tests of backup round trips, interruptions and invalid files.
 
+mod files;
 mod place;
 mod seal;
 mod stopped;

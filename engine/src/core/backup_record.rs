@@ -6,7 +6,7 @@
 #[derive(Clone, PartialEq, prost::Message)]
 #[prost(skip_debug)]
 pub(crate) struct Record {
-    #[prost(oneof = "Kind", tags = "1, 2, 3, 4, 5, 6")]
+    #[prost(oneof = "Kind", tags = "1, 2, 3, 4, 5, 6, 7, 8")]
     pub(crate) kind: Option<Kind>,
 }
 
@@ -25,6 +25,11 @@ pub(crate) enum Kind {
     Note(NotePart),
     #[prost(message, tag = "6")]
     End(EndPart),
+    #[prost(message, tag = "7")]
+    Tombstone(TombstonePart),
+    /// The next sealed chunk of the files that the preceding message offers.
+    #[prost(bytes, tag = "8")]
+    Chunk(Vec<u8>),
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -40,6 +45,9 @@ pub(crate) struct ProfilePart {
     /// The number of messages in the whole backup, for showing the progress of a restore.
     #[prost(uint64, tag = "4")]
     pub(crate) messages: u64,
+    /// The expected size of all files in the backup, also for showing the progress.
+    #[prost(uint64, tag = "5")]
+    pub(crate) file_bytes: u64,
 }
 
 /// The record that starts a group's section of the backup.
@@ -176,6 +184,16 @@ pub(crate) struct NotePart {
     pub(crate) by_me: bool,
 }
 
+/// A message that was deleted or has expired, and that no copy may revive.
+#[derive(Clone, PartialEq, prost::Message)]
+#[prost(skip_debug)]
+pub(crate) struct TombstonePart {
+    #[prost(string, tag = "1")]
+    pub(crate) author: String,
+    #[prost(bytes = "vec", tag = "2")]
+    pub(crate) app_id: Vec<u8>,
+}
+
 /// The end of a backup.
 #[derive(Clone, Copy, PartialEq, prost::Message)]
 #[prost(skip_debug)]
@@ -193,4 +211,5 @@ redacted_debug!(DeliveryPart(..));
 redacted_debug!(ReactionPart(..));
 redacted_debug!(IssuePart(..));
 redacted_debug!(NotePart(..));
+redacted_debug!(TombstonePart(..));
 redacted_debug!(EndPart(..));

@@ -1,7 +1,7 @@
 //! Finishes a restore that [`crate::backup::restore`] has committed.
 //!
-//! The folder `restore.ready` holds the restored databases and a plan. They are moved into place at
-//! the end of the restore or, after a crash, when the profile is next opened.
+//! The folder `restore.ready` holds the restored databases, their files and a plan. They are moved
+//! into place at the end of the restore or, after a crash, when the profile is next opened.
 
 use std::fs::{self, File};
 use std::io::{self, Read};
@@ -10,7 +10,7 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 
 use super::settings::ShellSettings;
-use super::{ProfileError, database_path, list_namespaces};
+use super::{FILES_FOLDER, ProfileError, database_path, files_path, list_namespaces};
 use crate::core::namespace::Namespace;
 use crate::os::durable_file;
 
@@ -66,6 +66,8 @@ pub(crate) fn finish(
                 // Its name was never used before; whatever that is, it isn't replaced.
                 return Err(ProfileError::Damaged);
             }
+            // The files go first, so that no group opens without them.
+            move_files(&ready, directory, &namespace)?;
             fs::rename(from, to)?;
         }
         durable_file::sync_directory(directory)?;
@@ -75,6 +77,19 @@ pub(crate) fn finish(
     }
     fs::remove_dir_all(&ready)?;
     Ok(())
+}
+
+/// Moves a group's files into the profile, unless it has none or they were moved before a crash.
+fn move_files(ready: &Path, directory: &Path, namespace: &Namespace) -> io::Result<()> {
+    let from = files_path(ready, namespace.as_str());
+    if !from.try_exists()? {
+        return Ok(());
+    }
+    let parent = directory.join(FILES_FOLDER);
+    durable_file::create_private_directory(&parent)?;
+    durable_file::sync_directory(directory)?;
+    fs::rename(from, files_path(directory, namespace.as_str()))?;
+    durable_file::sync_directory(&parent)
 }
 
 fn read_plan(path: &Path) -> Result<Plan, ProfileError> {

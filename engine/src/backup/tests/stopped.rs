@@ -138,7 +138,7 @@ async fn a_restore_that_is_killed_once_it_counts_is_whole_at_the_next_start() {
 }
 
 /// A restore of the file that came up to the point from which on it counts.
-fn made_ready(home: &Home, profile: &Profile, file: &Path) -> Restored {
+pub(super) fn made_ready(home: &Home, profile: &Profile, file: &Path) -> Restored {
     let staging = Staging::start(profile, &*home.keys).unwrap();
     let opener = super::super::seal::Opener::start(fs::File::open(file).unwrap(), PASSPHRASE);
     let filled = staging.fill(opener.unwrap(), &Progress::default(), &mut rand_core::OsRng);
@@ -214,7 +214,7 @@ async fn settings_wait_for_the_databases_and_never_replace_newer_ones() {
 }
 
 /// A file of records that somebody made who knows the passphrase.
-fn made_by_hand(kinds: Vec<Kind>) -> Vec<u8> {
+pub(super) fn made_by_hand(kinds: Vec<Kind>) -> Vec<u8> {
     let cheap = Cost {
         memory_kib: 8,
         passes: 1,
@@ -228,7 +228,7 @@ fn made_by_hand(kinds: Vec<Kind>) -> Vec<u8> {
     sealer.finish().unwrap()
 }
 
-fn message_part(position: u64) -> MessagePart {
+pub(super) fn message_part(position: u64) -> MessagePart {
     let stored = text(u32::try_from(position % 1_000).unwrap(), false);
     MessagePart {
         position,
@@ -364,6 +364,7 @@ fn made_up() -> Vec<Kind> {
         settings: format!(r#"{{"preferences":{}1{}}}"#, "[".repeat(90), "]".repeat(90)),
         made_at_ms: u64::MAX,
         messages: u64::MAX,
+        file_bytes: u64::MAX,
     };
     vec![
         Kind::Profile(head),

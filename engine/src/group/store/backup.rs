@@ -14,7 +14,7 @@ use sealpost_protocol::name::{self, DeviceName};
 use super::history::delivery_state;
 use super::{Store, passed_on};
 use crate::core::backup_record::{
-    DeliveryPart, IssuePart, Kind, MessagePart, NotePart, ReactionPart,
+    DeliveryPart, IssuePart, Kind, MessagePart, NotePart, ReactionPart, TombstonePart,
 };
 use crate::core::error::StorageFault;
 use crate::core::group_name::GroupName;
@@ -165,6 +165,22 @@ impl Store {
                 }))
             },
         )
+    }
+
+    /// A page of the tombstones that sort after `after`; empty at the end. Those without an author
+    /// block nothing, and are left out.
+    pub(crate) fn backup_tombstones(
+        &self,
+        after: &TombstonePart,
+    ) -> Result<Vec<TombstonePart>, StorageFault> {
+        let sql = "SELECT author, app_id FROM deleted
+                   WHERE (author, app_id) > (?1, ?2) AND author <> ''
+                   ORDER BY author, app_id LIMIT ?3";
+        let page = params![after.author, after.app_id, PAGE_ROWS];
+        self.connection.all(sql, page, |row| {
+            let (author, app_id) = row.try_into().map_err(fault)?;
+            Ok(TombstonePart { author, app_id })
+        })
     }
 
     fn backup_page(
@@ -418,6 +434,17 @@ impl HistoryWriter {
                 part.is_me,
                 part.by_me,
             ],
+        )?;
+        self.count_row()
+    }
+
+    /// Adds a tombstone, so that a history that is passed on later doesn't revive its message.
+    pub(crate) fn tombstone(&mut self, part: &TombstonePart) -> Result<(), RestoreFault> {
+        let author = MemberId::parse(&part.author).ok_or(RestoreFault::InvalidRecord)?;
+        let app_id = id_bytes::<16>(&part.app_id)?;
+        self.store.connection.write(
+            "INSERT OR IGNORE INTO deleted (author, app_id) VALUES (?1, ?2)",
+            params![author.as_str(), app_id],
         )?;
         self.count_row()
     }
