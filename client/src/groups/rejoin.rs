@@ -8,25 +8,37 @@ use std::collections::BTreeSet;
 use sealpost_engine::core::history::PAGE_ROWS_MAX;
 use sealpost_engine::core::status::Status;
 use sealpost_engine::group::Engine;
+use sealpost_engine::transfer::TransferError;
 use sealpost_protocol::message_id::MessageId;
 
 use super::Groups;
+use super::files::file_rows_after;
 use crate::error::{Error, ErrorCode};
 use crate::settings::{ENDED_GROUPS, GROUPS_ON_RELAY_HERE};
 use crate::view::{OpenedGroup, RejoinGroup, StatusReason};
 
-/// The message ids of a group of which this device is no longer a member.
+/// What a local group would lose if it were deleted.
+struct Contents {
+    messages: BTreeSet<MessageId>,
+    /// The messages whose files have a copy in the profile.
+    kept_files: BTreeSet<MessageId>,
+}
+
+/// A group of which this device is no longer a member.
 struct EndedHistory {
     group: String,
     is_restored: bool,
-    messages: BTreeSet<MessageId>,
+    contents: Contents,
 }
 
 impl EndedHistory {
-    /// Returns whether this history was restored from a backup and is contained in `messages`. An
+    /// Returns whether this history was restored from a backup and is contained in `other`. An
     /// empty history never matches, because it would be a subset of every group's.
-    fn is_restored_copy_of(&self, messages: &BTreeSet<MessageId>) -> bool {
-        self.is_restored && !self.messages.is_empty() && self.messages.is_subset(messages)
+    fn is_restored_copy_of(&self, other: &Contents) -> bool {
+        self.is_restored
+            && !self.contents.messages.is_empty()
+            && self.contents.messages.is_subset(&other.messages)
+            && self.contents.kept_files.is_subset(&other.kept_files)
     }
 }
 
@@ -76,9 +88,9 @@ impl Groups {
         if ended.is_empty() {
             return Ok(());
         }
-        let messages = message_ids(&self.engine(group)?).await?;
+        let contents = self.contents_of(group).await?;
         for copy in ended {
-            if copy.group != group && copy.is_restored_copy_of(&messages) {
+            if copy.group != group && copy.is_restored_copy_of(&contents) {
                 self.delete_ended_group(copy.group).await?;
             }
         }
@@ -93,8 +105,14 @@ impl Groups {
         };
         let original = ended
             .iter()
-            .filter(|one| copy.is_restored_copy_of(&one.messages))
-            .max_by_key(|one| (!one.is_restored, one.messages.len(), one.group == group));
+            .filter(|one| copy.is_restored_copy_of(&one.contents))
+            .max_by_key(|one| {
+                (
+                    !one.is_restored,
+                    one.contents.messages.len(),
+                    one.group == group,
+                )
+            });
         Ok(original.map(|one| one.group.clone()))
     }
 
@@ -107,15 +125,32 @@ impl Groups {
         ended.retain(|(_, engine)| engine.status() == Status::NotJoined);
         let mut histories = Vec::new();
         if ended.iter().any(|(group, _)| is_restored(group)) {
-            for (group, engine) in ended {
+            for (group, _) in ended {
                 histories.push(EndedHistory {
                     is_restored: is_restored(&group),
-                    messages: message_ids(&engine).await?,
+                    contents: self.contents_of(&group).await?,
                     group,
                 });
             }
         }
         Ok(histories)
+    }
+
+    async fn contents_of(&self, group: &str) -> Result<Contents, Error> {
+        let (engine, transfers) = (self.engine(group)?, self.transfers(group)?);
+        let mut kept_files = BTreeSet::new();
+        for row in file_rows_after(&engine, 0).await? {
+            match transfers.status(row.position).await {
+                Ok(status) => kept_files.extend(status.is_kept.then_some(row.id)),
+                // The offer is malformed, or has just been deleted.
+                Err(TransferError::Unknown) => {}
+                Err(error) => return Err(error.into()),
+            }
+        }
+        Ok(Contents {
+            messages: message_ids(&engine).await?,
+            kept_files,
+        })
     }
 }
 
