@@ -299,6 +299,8 @@ api! {
 
         /// Returns the progress of the running backup, restore or export.
         data_work() -> Option<DataWorkView> = Ok(this.client.backups.view());
+        /// Returns the progress of the running backup or restore with its files, if it has any.
+        data_work_bytes() -> Option<DataWorkBytes> = Ok(this.client.backups.file_bytes());
         /// Cancels the running backup, restore or export.
         cancel_data_work() -> () = Ok(this.client.backups.cancel());
         /// Opens the group `id` for `read_export`, even if its database is damaged.
@@ -417,10 +419,20 @@ api! {
         /// Starts again without any phones, after their stored data has become unusable.
         start_phones_anew() -> () = this.client.phones.start_phones_anew().await;
 
-        /// Writes a backup to a file.
-        write_backup(args: BackupFile) -> BackedUp = this.client.backups.write(args.path.into(), &args.passphrase.passphrase).await;
+        /// Writes a backup to a file, without the contents of files.
+        write_backup(args: BackupFile) -> BackedUp = Ok(this.client.backups.write(args.path.into(), &args.passphrase.passphrase, false).await?.backup);
+        /// Writes a backup to a file, with the files that this device has.
+        write_backup_with_files(args: BackupFile) -> BackupSummary = this.client.backups.write(args.path.into(), &args.passphrase.passphrase, true).await;
+        /// Starts a backup for `read_backup_stream`. It ends with this connection.
+        start_backup_stream(args: StartBackupStream) -> () = this.backup_streams.start_backup(&this.client, args).await;
+        /// Returns the next piece of that backup. It is whole once a `summary` with a `file` arrives.
+        read_backup_stream() -> BackupPiece = this.backup_streams.read().await;
         /// Restores a backup from a file.
         read_backup(args: BackupFile) -> RestoredBackup = this.client.backups.restore(args.path.into(), &args.passphrase.passphrase).await;
+        /// Starts a restore for `write_restore_stream`. It ends with this connection.
+        start_restore_stream(args: Passphrase) -> () = this.backup_streams.start_restore(&this.client, args).await;
+        /// Passes the next piece of a backup, or an empty one at its end. Returns null while more is expected. Wait for each answer.
+        write_restore_stream(args: FilePiece) -> Option<RestoredBackup> = this.backup_streams.write(args).await;
         /// Returns the messages after a position in the group that `open_export` opened.
         read_export(args: ReadExport) -> Vec<MessageView> = this.export_page(args.after).await => crate::json::exported_messages;
 

@@ -3,20 +3,27 @@
 //! Each job holds the lifecycle lock, so that no group can close and be left out. A job is
 //! registered as soon as it is requested, so that closing the profile can cancel it.
 
+mod stream;
+
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use rand_core::OsRng;
-use sealpost_engine::backup::{self, BackupError, Contents, Progress, portable_settings};
+use sealpost_engine::backup::{
+    self, BackupError, BackupWriter, Contents, Progress, Restored, Written, portable_settings,
+};
 use sealpost_engine::core::history::PAGE_ROWS_MAX;
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::export::{Export, Scratch, write_text};
 use sealpost_engine::group::Engine;
+use sealpost_engine::keys::KeyStore;
+use sealpost_engine::profile::Profile;
 use tokio::runtime::Handle;
 use tokio::time::timeout;
 use zeroize::Zeroizing;
 
+pub(crate) use self::stream::BackupStreams;
 use crate::context::{Context, blocking, lock};
 use crate::error::{Error, ErrorCode};
 use crate::groups::{Groups, count_file_messages};
@@ -24,7 +31,8 @@ use crate::passphrase;
 use crate::settings::{PREFERENCES, stored_groups};
 use crate::timeline::{message_view, provenance};
 use crate::view::{
-    BackedUp, DataWork, DataWorkView, ExportView, Exported, MessageView, Provenance, RestoredBackup,
+    BackedUp, BackupSummary, DataWork, DataWorkBytes, DataWorkView, ExportView, Exported,
+    MessageView, MissingFiles, Provenance, RestoredBackup,
 };
 
 /// How often subscribers see a job's progress.
@@ -101,42 +109,63 @@ impl Backups {
     }
 
     /// Writes a backup of all groups that can be opened.
-    pub(crate) async fn write(&self, path: PathBuf, passphrase: &str) -> Result<BackedUp, Error> {
-        let passphrase = passphrase::prepare(passphrase)?;
+    pub(crate) async fn write(
+        &self,
+        path: PathBuf,
+        passphrase: &str,
+        with_files: bool,
+    ) -> Result<BackupSummary, Error> {
+        let (file, passphrase) = (path.display().to_string(), passphrase::prepare(passphrase)?);
+        let written = self.run_backup(file, with_files, move |writer, _| {
+            writer.write_file(&path, &passphrase, &mut OsRng)
+        });
+        written.await
+    }
+
+    /// Runs a backup job, in which `write` blocks. `file` names its destination in the result.
+    async fn run_backup<F>(
+        &self,
+        file: String,
+        with_files: bool,
+        write: F,
+    ) -> Result<BackupSummary, Error>
+    where
+        F: FnOnce(BackupWriter<'_>, &Progress) -> Result<Written, BackupError> + Send + 'static,
+    {
         let job = self.begin(DataWork::Backup);
         let _lifecycle = self.context.lifecycle.lock().await;
         let (profile, _) = self.context.opened()?;
         self.groups.load_all().await?;
-        let groups = self.open_engines();
+        let groups = self.groups.engines();
         let left_out = stored_groups(&profile)?.len().saturating_sub(groups.len());
-        let file_messages = count_file_messages(&groups).await;
         let contents = Contents {
-            groups,
+            groups: groups.iter().map(|(_, engine)| engine.clone()).collect(),
             left_out,
             device_name: profile.device_name(),
             settings: portable_settings(&profile),
             now_ms: self.context.now_ms(),
         };
-        let (file, runtime) = (path.display().to_string(), Handle::current());
+        let (mut transfers, mut without_files) = (Vec::new(), 0);
+        if with_files {
+            for (group, _) in &groups {
+                transfers.push(self.groups.transfers(group)?);
+            }
+        } else {
+            without_files = count_file_messages(&contents.groups).await;
+        }
+        let runtime = Handle::current();
         let written = job.run(move |progress| {
-            backup::make(
-                &contents,
-                &path,
-                &passphrase,
-                progress,
-                &runtime,
-                &mut OsRng,
-            )
+            let writer = BackupWriter::new(&contents, &transfers, progress, &runtime);
+            write(writer, progress)
         });
-        Ok(written
-            .await?
-            .map_or_else(BackedUp::default, |counts| BackedUp {
-                file: Some(file),
-                groups: counts.groups,
-                messages: counts.messages,
-                left_out: left_out as u64,
-                file_messages,
-            }))
+        let Some(written) = written.await? else {
+            return Ok(BackupSummary::default());
+        };
+        let mut summary = summary(written, &groups);
+        summary.backup.file = Some(file);
+        summary.backup.left_out = left_out as u64;
+        summary.backup.file_messages = without_files + summary.missing.len() as u64;
+        Ok(summary)
     }
 
     /// Restores a backup beside the groups that are there.
@@ -145,16 +174,27 @@ impl Backups {
         path: PathBuf,
         passphrase: &str,
     ) -> Result<RestoredBackup, Error> {
+        let passphrase = Zeroizing::new(passphrase.to_owned());
+        let restored = self.run_restore(move |profile, keys, progress| {
+            let restore =
+                |form: &str| backup::restore(profile, keys, &path, form, progress, &mut OsRng);
+            passphrase::try_forms(&passphrase, BackupError::WrongPassphrase, restore)
+        });
+        restored.await
+    }
+
+    /// Runs a restore job, in which `restore` blocks, and opens the restored groups.
+    async fn run_restore<F>(&self, restore: F) -> Result<RestoredBackup, Error>
+    where
+        F: FnOnce(&Profile, &dyn KeyStore, &Progress) -> Result<Restored, BackupError>
+            + Send
+            + 'static,
+    {
         let job = self.begin(DataWork::Restore);
         let _lifecycle = self.context.lifecycle.lock().await;
         let unlocked = self.context.opened_data()?;
-        let ((profile, keys), passphrase) =
-            (unlocked.clone(), Zeroizing::new(passphrase.to_owned()));
-        let restored = job.run(move |progress| {
-            let restore =
-                |form: &str| backup::restore(&profile, &*keys, &path, form, progress, &mut OsRng);
-            passphrase::try_forms(&passphrase, BackupError::WrongPassphrase, restore)
-        });
+        let (profile, keys) = unlocked.clone();
+        let restored = job.run(move |progress| restore(&profile, &*keys, progress));
         let Some(restored) = restored.await? else {
             return Ok(RestoredBackup::default());
         };
@@ -256,6 +296,12 @@ impl Backups {
         })
     }
 
+    /// The running job's progress with files, if it has any.
+    pub(crate) fn file_bytes(&self) -> Option<DataWorkBytes> {
+        let (done, total) = lock(&self.jobs).first()?.1.file_bytes()?;
+        Some(DataWorkBytes { done, total })
+    }
+
     fn open_engines(&self) -> Vec<Engine> {
         let engines = self.groups.engines().into_iter();
         engines.map(|(_, engine)| engine).collect()
@@ -269,6 +315,29 @@ impl Backups {
             backups: self,
             entry,
         }
+    }
+}
+
+/// Describes a backup of `groups`, apart from its name and what was left out.
+fn summary(written: Written, groups: &[(String, Engine)]) -> BackupSummary {
+    let missing = written.missing.into_iter().map(|transfer| {
+        let (group, engine) = &groups[transfer.group];
+        MissingFiles {
+            group: group.clone(),
+            group_name: engine.group_name().unwrap_or_default(),
+            position: transfer.position,
+            names: transfer.names,
+        }
+    });
+    BackupSummary {
+        backup: BackedUp {
+            groups: written.counts.groups,
+            messages: written.counts.messages,
+            ..BackedUp::default()
+        },
+        transfers: written.transfers,
+        file_bytes: written.file_bytes,
+        missing: missing.collect(),
     }
 }
 

@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, Weak};
 use sealpost_engine::profile::Profile;
 use sealpost_protocol::limit;
 
-use crate::backups::OpenedExport;
+use crate::backups::{BackupStreams, OpenedExport};
 use crate::client::Client;
 use crate::context::{Stage, blocking, lock};
 use crate::doctor::RelayTest;
@@ -31,6 +31,7 @@ pub struct Session {
     relay_list: Mutex<RelayList>,
     /// The number of the newest relay test; older ones report nothing more.
     relay_test: Arc<AtomicU32>,
+    pub(crate) backup_streams: BackupStreams,
     export: Mutex<Option<OpenedExport>>,
     pub(crate) spools: Spools,
     /// Stands for this session in [`Client::readers`].
@@ -45,6 +46,7 @@ impl Session {
             listener,
             relay_list: Mutex::default(),
             relay_test: Arc::default(),
+            backup_streams: BackupStreams::default(),
             export: Mutex::default(),
             spools: Spools::default(),
             token: Arc::default(),

@@ -1,6 +1,7 @@
 //! Files through the API, between two apps on a real relay.
 
 mod auto_save;
+mod backups;
 mod clipboard;
 mod deletion;
 mod forwarding;

@@ -48,6 +48,83 @@ pub struct BackedUp {
     pub file_messages: u64,
 }
 
+/// What a backup holds, including its files.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct BackupSummary {
+    /// Its `file_messages` counts only the messages whose files aren't included. For a stream, its
+    /// `file` is `-`.
+    #[serde(flatten)]
+    pub backup: BackedUp,
+    /// How many messages have their files in it.
+    pub transfers: u64,
+    /// The size of those files.
+    pub file_bytes: u64,
+    /// The messages whose files were asked for, but aren't in it.
+    pub missing: Vec<MissingFiles>,
+}
+
+/// A message whose files aren't on this device, have changed or were cancelled.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct MissingFiles {
+    /// The group's id.
+    pub group: String,
+    /// The group's name.
+    pub group_name: String,
+    /// The message's position.
+    pub position: u64,
+    /// The names of the files and folders that the message lists.
+    pub names: Vec<String>,
+}
+
+/// How far a backup or a restore is with its files.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[non_exhaustive]
+pub struct DataWorkBytes {
+    /// How many bytes are done.
+    pub done: u64,
+    /// How many bytes are expected.
+    pub total: u64,
+}
+
+/// The arguments of `start_backup_stream`.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct StartBackupStream {
+    /// The backup's passphrase.
+    #[serde(flatten)]
+    pub passphrase: Passphrase,
+    /// Whether to include the contents of files.
+    #[serde(default)]
+    pub with_files: bool,
+}
+
+impl StartBackupStream {
+    /// Creates the arguments.
+    #[must_use]
+    pub const fn new(passphrase: Passphrase, with_files: bool) -> Self {
+        Self {
+            passphrase,
+            with_files,
+        }
+    }
+}
+
+/// The answer of `read_backup_stream`.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct BackupPiece {
+    /// The next bytes of the backup; empty at its end.
+    pub bytes_base64: String,
+    /// Set at the end.
+    pub summary: Option<BackupSummary>,
+}
+
 /// The answer of `export_messages`.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]

@@ -151,7 +151,9 @@ methods! {
     show_in_folder(args: MessageIn) -> () = this.show_saved(&args).await;
 
     /// Writes a backup where the user chooses.
-    back_up(args: Passphrase) -> BackedUp = this.save_backup(&args.passphrase).await;
+    back_up(args: Passphrase) -> BackedUp = Ok(this.save_backup(&args.passphrase, false).await?.backup);
+    /// As `back_up`, with the files that this device has.
+    back_up_with_files(args: Passphrase) -> BackupSummary = this.save_backup(&args.passphrase, true).await;
     /// Asks the user for a backup to restore.
     choose_backup() -> ChosenFile = this.pick_backup().await;
     /// Restores the backup that was chosen.

@@ -7,15 +7,24 @@ use super::FileProposal;
 use super::session::WindowSession;
 use crate::context::blocking;
 use crate::error::{Error, ErrorCode};
-use crate::view::{BackedUp, ChosenFile, Exported, RestoredBackup, SavedFile};
+use crate::view::{BackupSummary, ChosenFile, Exported, RestoredBackup, SavedFile};
 use crate::{passphrase, qr_code};
 
 impl WindowSession {
-    pub(super) async fn save_backup(&self, passphrase: &str) -> Result<BackedUp, Error> {
+    pub(super) async fn save_backup(
+        &self,
+        passphrase: &str,
+        with_files: bool,
+    ) -> Result<BackupSummary, Error> {
         passphrase::prepare(passphrase)?;
         match self.choose_new_file(self.backup_proposal()).await? {
-            Some(path) => self.client.backups.write(path, passphrase).await,
-            None => Ok(BackedUp::default()),
+            Some(path) => {
+                self.client
+                    .backups
+                    .write(path, passphrase, with_files)
+                    .await
+            }
+            None => Ok(BackupSummary::default()),
         }
     }
 
