@@ -1487,6 +1487,7 @@ backup-about = Eine Sicherung enthält alle Gruppen und Nachrichten dieses Profi
 backup-make = Sichern …
 backup-title = Sicherung anlegen
 backup-holds = Sie enthält die Gruppen, ihre Nachrichten und deine Einstellungen. Schlüssel enthält sie nicht: Niemand kann sich mit ihr für dich ausgeben.
+backup-with-files = Dateien und Fotos mitsichern
 backup-passphrase = Wähle eine Passphrase für diese Sicherung. Ohne sie kann niemand die Sicherung öffnen, auch du nicht.
 backup-choose-place = Speicherort wählen …
 backup-working = Die Sicherung wird geschrieben …
@@ -1501,6 +1502,13 @@ backup-messages = { $count ->
    *[other] { $count } Nachrichten
 }
 backup-counts = Inhalt: { $groups } mit { $messages }.
+backup-files = Dazu kommen { $size } an Dateien und Fotos.
+backup-missing = { $count ->
+    [one] Die Dateien einer Nachricht fehlen
+   *[other] Die Dateien von { $count } Nachrichten fehlen
+}
+backup-missing-why = Sie sind nicht auf diesem Gerät, wurden verändert oder ihr Versand wurde abgebrochen.
+backup-missing-files = { $names } in { $group }
 backup-left-out = { $count ->
     [one] Eine Gruppe lässt sich nicht öffnen und fehlt darin.
    *[other] { $count } Gruppen lassen sich nicht öffnen und fehlen darin.
@@ -1527,7 +1535,7 @@ restore-choose = Sicherung wählen …
 restore-choose-other = Andere Datei wählen …
 restore-chosen = Die Sicherung
 restore-go = Einspielen
-restore-working = Die Nachrichten werden zurückgeholt …
+restore-working = Die Sicherung wird eingespielt …
 restore-done = { $groups } mit { $messages } wiederhergestellt.
 restore-cancelled = Es wurde nichts eingespielt.
 settings-help = Hilfe

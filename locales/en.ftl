@@ -1479,6 +1479,7 @@ backup-about = A backup contains all of this profile’s groups and messages, en
 backup-make = Back up…
 backup-title = Create a backup
 backup-holds = It contains your groups, messages and settings. It contains no keys, so nobody can use it to impersonate you.
+backup-with-files = Include files and photos
 backup-passphrase = Choose a passphrase for this backup. Without it, nobody can open the backup, not even you.
 backup-choose-place = Choose where to save it…
 backup-working = Saving the backup…
@@ -1493,6 +1494,13 @@ backup-messages = { $count ->
    *[other] { $count } messages
 }
 backup-counts = The file contains { $groups } with { $messages }.
+backup-files = It includes { $size } of files and photos.
+backup-missing = { $count ->
+    [one] The files of 1 message aren’t included
+   *[other] The files of { $count } messages aren’t included
+}
+backup-missing-why = They aren’t on this device, have changed or were cancelled.
+backup-missing-files = { $names } in { $group }
 backup-left-out = { $count ->
     [one] 1 group can’t be opened and wasn’t included.
    *[other] { $count } groups can’t be opened and weren’t included.
@@ -1519,7 +1527,7 @@ restore-choose = Choose a backup…
 restore-choose-other = Choose another file…
 restore-chosen = Backup file
 restore-go = Restore
-restore-working = Restoring messages…
+restore-working = Restoring the backup…
 restore-done = Restored { $groups } with { $messages }.
 restore-cancelled = Nothing was restored.
 settings-help = Help

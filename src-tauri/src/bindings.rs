@@ -48,6 +48,8 @@ fn export_types(directory: &Path) {
         view::AppView,
         view::Arrived,
         view::BackedUp,
+        view::BackupSummary,
+        view::DataWorkBytes,
         view::ChangePassphrase,
         view::ChosenFile,
         view::CompareCode,
@@ -294,6 +296,7 @@ fn the_window_may_not_name_a_path() {
         "send_files",
         "set_auto_save",
         "write_backup",
+        "write_backup_with_files",
     ] {
         assert!(METHODS.contains(&command), "{command} was renamed");
         assert!(!allowed_commands().contains(command), "{command}");

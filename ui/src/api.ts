@@ -5,6 +5,7 @@ import type { Accepted, AcceptRequest } from "./bindings";
 import type { AppError } from "./bindings/AppError";
 import type { AppView } from "./bindings/AppView";
 import type { BackedUp } from "./bindings/BackedUp";
+import type { BackupSummary } from "./bindings/BackupSummary";
 import type { ChangePassphrase } from "./bindings/ChangePassphrase";
 import type { ChosenFile } from "./bindings/ChosenFile";
 import type { CompareCode } from "./bindings/CompareCode";
@@ -25,6 +26,7 @@ import type { ReadIssues } from "./bindings/ReadIssues";
 import type { ReadMessages } from "./bindings/ReadMessages";
 import type { PhoneSharingView } from "./bindings/PhoneSharingView";
 import type { RejoinGroup } from "./bindings/RejoinGroup";
+import type { DataWorkBytes } from "./bindings/DataWorkBytes";
 import type { Exported } from "./bindings/Exported";
 import type { RestoredBackup } from "./bindings/RestoredBackup";
 import type { SavedFile } from "./bindings/SavedFile";
@@ -141,9 +143,11 @@ export interface Api extends CodesApi {
   supportBundle(): Promise<SupportBundle>;
   saveSupportBundle(): Promise<SavedFile>;
   backUp(passphrase: string): Promise<BackedUp>;
+  backUpWithFiles(passphrase: string): Promise<BackupSummary>;
   chooseBackup(): Promise<ChosenFile>;
   restoreBackup(passphrase: string): Promise<RestoredBackup>;
   exportMessages(): Promise<Exported>;
+  dataWorkBytes(): Promise<DataWorkBytes | null>;
   cancelDataWork(): Promise<void>;
   quit(): Promise<void>;
 }
@@ -251,9 +255,11 @@ export function makeApi(channel: Channel): Api {
     supportBundle: () => call("support_bundle"),
     saveSupportBundle: () => call("save_support_bundle"),
     backUp: (passphrase) => call("back_up", { passphrase }),
+    backUpWithFiles: (passphrase) => call("back_up_with_files", { passphrase }),
     chooseBackup: () => call("choose_backup"),
     exportMessages: () => call("export_messages"),
     restoreBackup: (passphrase) => call("restore_backup", { passphrase }),
+    dataWorkBytes: () => call("data_work_bytes"),
     cancelDataWork: () => call("cancel_data_work"),
     quit: () => call("quit"),
   };

@@ -33,6 +33,30 @@ describe("a backup", () => {
     expect(await at(page, "backup").evaluate((button) => button === document.activeElement)).toBe(true);
   });
 
+  it("includes files unless that is switched off, and names the missing ones", async () => {
+    const page = await open();
+    const submit = async () => {
+      await at(page, "passphrase").fill("four plain words");
+      await at(page, "passphrase-again").fill("four plain words");
+      await at(page, "passphrase-submit").click();
+    };
+    await sample(page, (app) => void (app.isWorkHeld = true));
+    await at(page, "settings").click();
+    await at(page, "backup").click();
+    await submit();
+    await at(page, "data-bytes").waitFor();
+    await sample(page, (app) => void (app.isWorkHeld = false));
+    await at(page, "backup-files").waitFor();
+    expect(await at(page, "backup-missing").innerText()).toContain("Holiday.mp4");
+    await at(page, "backup-close").click();
+
+    await at(page, "backup").click();
+    await at(page, "backup-with-files").click();
+    await submit();
+    await at(page, "backup-without-files").waitFor();
+    expect(await at(page, "backup-files").count()).toBe(0);
+  });
+
   itFull("is cancelled by its button and by closing its dialog", async () => {
     const page = await open();
     await sample(page, (app) => void (app.isWorkHeld = true));
@@ -57,7 +81,7 @@ describe("a backup", () => {
 
   itFull("says what kept it from being written, and keeps what was typed", async () => {
     const page = await open();
-    await play(page, "refuse", "back_up", "backup-no-room");
+    await play(page, "refuse", "back_up_with_files", "backup-no-room");
     await at(page, "settings").click();
     await at(page, "backup").click();
     await at(page, "passphrase").fill("four plain words");

@@ -1,10 +1,13 @@
 <!-- Makes a backup: what is in it, a passphrase, a place, and where it was written. -->
 <script lang="ts">
   import type { BackedUp } from "../bindings/BackedUp";
+  import type { BackupSummary } from "../bindings/BackupSummary";
   import { useDesk } from "../desk";
   import { t } from "../text";
+  import BackedUpFiles from "./BackedUpFiles.svelte";
   import DataDialog from "./DataDialog.svelte";
   import PassphraseForm from "./PassphraseForm.svelte";
+  import Switch from "./Switch.svelte";
   import WrittenFile from "./WrittenFile.svelte";
 
   interface Props {
@@ -15,18 +18,22 @@
   const { onclose, onexport }: Props = $props();
 
   const desk = useDesk();
-  let outcome = $state.raw<BackedUp | null>(null);
+  let outcome = $state.raw<BackedUp | BackupSummary | null>(null);
+  let withFiles = $state(true);
 
   async function backUp(passphrase: string): Promise<void> {
     outcome = null;
-    outcome = await desk.api.backUp(passphrase);
+    outcome = await (withFiles ? desk.api.backUpWithFiles(passphrase) : desk.api.backUp(passphrase));
   }
 </script>
 
 <DataDialog title={t("backup-title")} kind="backup" working={t("backup-working")} {onclose} testid="backup-dialog">
   {#if outcome !== null && outcome.file !== null}
-    {@const { file, groups, messages, fileMessages, leftOut } = outcome}
+    {@const { file, groups, messages, leftOut } = outcome}
+    {@const summary = "missing" in outcome ? outcome : null}
+    {@const fileMessages = summary === null ? outcome.fileMessages : 0}
     <WrittenFile text={t("backup-done")} {file} {groups} {messages} {fileMessages} {onclose} testid="backup">
+      {#if summary !== null}<BackedUpFiles {summary} />{/if}
       {#if leftOut > 0}
         <p class="problem" role="alert" data-testid="backup-left-out">{t("backup-left-out", { count: leftOut })}</p>
         <div><button type="button" class="button" onclick={onexport} data-testid="backup-export">{t("export")}</button></div>
@@ -34,7 +41,7 @@
     </WrittenFile>
   {:else}
     <p>{t("backup-holds")}</p>
-    <p>{t("backup-no-files")}</p>
+    <Switch on={withFiles} label={t("backup-with-files")} onchange={(on) => (withFiles = on)} testid="backup-with-files" />
     <p>{t("backup-passphrase")}</p>
     {#if outcome !== null}<p class="notice" role="status" data-testid="backup-cancelled">{t("backup-cancelled")}</p>{/if}
     <PassphraseForm isNew action={t("backup-choose-place")} onsubmit={backUp} />

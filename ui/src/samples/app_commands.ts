@@ -1,6 +1,7 @@
 // The sample app's commands of the app as a whole: relay, settings, keys, data.
 
 import type { AppView } from "../bindings/AppView";
+import type { BackedUp } from "../bindings/BackedUp";
 import type { DataWork } from "../bindings/DataWork";
 import type { GroupView } from "../bindings/GroupView";
 import type { SettingsView } from "../bindings/SettingsView";
@@ -13,6 +14,7 @@ const STEP_MS = 30;
 /** How many messages a backup has. */
 const MESSAGES = 12_840;
 const FILE_MESSAGES = 37;
+const FILE_BYTES = 800 * 2 ** 20;
 const PASSPHRASE_SIGNS_MIN = 8;
 let runs = 0;
 
@@ -66,10 +68,15 @@ export function appCommands(app: SampleState) {
       const screen = app.view.settings.keyStore === "passphrase" ? { screen: "passphrase" as const } : { screen: "keychain" as const, keychain: { kind: "locked" as const, mayChoosePassphrase: false } };
       app.set({ ...screen, groups: [] });
     },
-    back_up: async ({ passphrase }: Args) => {
-      checkLength(passphrase);
-      const done = await work(app, "backup");
-      return { file: done ? "/home/anna/Documents/sealpost.sealpost-backup" : null, groups: app.view.groups.length, messages: MESSAGES, fileMessages: FILE_MESSAGES, leftOut: app.leftOut };
+    back_up: ({ passphrase }: Args) => backUp(app, passphrase),
+    back_up_with_files: async ({ passphrase }: Args) => {
+      const missing = [{ group: "home", groupName: "Home", position: 7, names: ["Holiday.mp4"] }];
+      const backup = await backUp(app, passphrase);
+      return { ...backup, fileMessages: 1, transfers: FILE_MESSAGES - 1, fileBytes: FILE_BYTES, missing };
+    },
+    data_work_bytes: () => {
+      const { dataWork } = app.view;
+      return dataWork?.kind === "backup" ? { done: (FILE_BYTES * dataWork.done) / MESSAGES, total: FILE_BYTES } : null;
     },
     export_messages: async () => {
       const done = await work(app, "export");
@@ -88,6 +95,12 @@ export function appCommands(app: SampleState) {
     support_bundle: () => ({ text: supportText(app.view) }),
     save_support_bundle: () => ({ saved: true }),
   };
+}
+
+async function backUp(app: SampleState, passphrase: unknown): Promise<BackedUp> {
+  checkLength(passphrase);
+  const file = (await work(app, "backup")) ? "/home/anna/Documents/sealpost.sealpost-backup" : null;
+  return { file, groups: app.view.groups.length, messages: MESSAGES, fileMessages: FILE_MESSAGES, leftOut: app.leftOut };
 }
 
 /** Whether it came to its end. It waits in the midst of it as long as the tests want. */

@@ -1,12 +1,19 @@
 //! Backing up and restoring through the system's file dialogs.
 
+use std::fs;
 use std::path::{Path, PathBuf};
 
+use sealpost_tests::fixtures::local_network::LocalNetwork;
+use sealpost_tests::fixtures::phone::Browser;
 use serde_json::json;
 
 use super::computer::Computer;
+use super::files::{in_conversation, until_saved};
 use super::input::WHEEL_DOWN;
 use super::joining::join_again;
+use super::phone_files::{open_phone, pair_phone, pick};
+
+const PHOTO: &[u8] = include_bytes!("../../../../client/src/photo/samples/located.jpg");
 
 const PASSPHRASE: &str = "four unrelated long words";
 
@@ -99,4 +106,57 @@ async fn joining_again_leaves_one_entry_for_a_removed_group_and_its_backup() -> 
     );
     desktop.finish().await?;
     laptop.finish().await
+}
+
+/// Saves the photo that is the first message of the only group, and takes it out of the downloads.
+async fn take_photo(computer: &Computer) -> anyhow::Result<Vec<u8>> {
+    let view = computer
+        .window
+        .until_view("the group", |view| view["groups"][0].is_object())
+        .await?;
+    let message = json!({ "group": view["groups"][0]["id"], "position": 1 });
+    computer.window.invoke("save_to_downloads", message).await?;
+    let saved = computer.home().join("Downloads/tower.jpg");
+    until_saved(&saved)?;
+    let bytes = fs::read(&saved)?;
+    fs::remove_file(saved)?;
+    Ok(bytes)
+}
+
+in_each_browser!(
+    #[ignore = "slow"]
+    photo_from_a_phone_survives_its_computer
+);
+async fn photo_from_a_phone_survives_its_computer(
+    browser: Browser,
+    network: LocalNetwork,
+) -> anyhow::Result<()> {
+    let (host, old) = (
+        Computer::start_in_network().await?,
+        Computer::start_in_network().await?,
+    );
+    let (mut host, mut old) = in_conversation(host, old).await?;
+    let phone = open_phone(browser, &network, &host).await?;
+    pair_phone(&old, &phone).await?;
+    let photo = host.desktop.folder().join("tower.jpg");
+    fs::write(&photo, PHOTO)?;
+    pick(&phone, "camera", &photo).await?;
+    phone.tap("keep-location").await?;
+    phone.tap("preview-send").await?;
+    host.see("thumbnail").await?;
+    assert_eq!(take_photo(&host).await?, PHOTO);
+
+    let backup = host.desktop.folder().join("old.sealpost-backup");
+    fs::copy(back_up(&mut old).await?, &backup)?;
+    old.finish().await?;
+
+    let mut new = Computer::start_in_network().await?;
+    new.click("restore").await?;
+    restore(&mut new, &backup).await?;
+    // A restored group has no relay, so the bytes can only come from the backup.
+    assert_eq!(take_photo(&new).await?, PHOTO);
+    join_again(&mut host, &mut new).await?;
+    assert_eq!(take_photo(&new).await?, PHOTO);
+    new.finish().await?;
+    host.finish().await
 }
