@@ -382,8 +382,9 @@ pub(crate) struct Join {
         env = "SEALPOST_WEB_DOOR"
     )]
     pub(crate) web: Option<String>,
-    /// Which waiting join to go on with, by its number in `group list`.
-    #[arg(long, conflicts_with = "invitation")]
+    /// Which waiting join to go on with or, with an invitation, which restored or ended group to
+    /// continue; by its name or its number in `group list`.
+    #[arg(long)]
     pub(crate) group: Option<String>,
     /// Take the relay and the four words without asking: for scripts.
     #[arg(long)]
@@ -477,8 +478,11 @@ pub(crate) enum IssuesCommand {
 // Arguments of `backup`.
 #[derive(Args, Debug)]
 pub(crate) struct Backup {
-    /// File to write, in place of an earlier one.
+    /// File to write, in place of an earlier one; `-` writes to the output.
     pub(crate) file: PathBuf,
+    /// Include the contents of the files and photos that this device has.
+    #[arg(long)]
+    pub(crate) with_files: bool,
     #[command(flatten)]
     pub(crate) passphrase: BackupPassphrase,
 }
@@ -486,7 +490,7 @@ pub(crate) struct Backup {
 // Arguments of `restore`.
 #[derive(Args, Debug)]
 pub(crate) struct Restore {
-    /// File that `backup` wrote.
+    /// File that `backup` wrote; `-` reads it from the input.
     pub(crate) file: PathBuf,
     #[command(flatten)]
     pub(crate) passphrase: BackupPassphrase,

@@ -5,12 +5,13 @@
 
 use std::io::{self, IsTerminal as _, Write as _};
 
+use sealpost_client::view::DataWorkBytes;
 use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::failure::{Exit, Failure};
 use crate::progress::above_bars;
-use crate::report::Report;
+use crate::report::{Report, size_text};
 use crate::terminal_text::is_unsafe;
 use crate::texts::{self, separate_words};
 
@@ -21,9 +22,20 @@ pub(crate) const OUTPUT_CLOSED: &str = "output-closed";
 #[derive(Serialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
 enum Notice<'a> {
-    Question { question: &'a str, answers: Value },
-    Note { code: &'a str, text: &'a str },
-    Progress { messages: u64, of: u64 },
+    Question {
+        question: &'a str,
+        answers: Value,
+    },
+    Note {
+        code: &'a str,
+        text: &'a str,
+    },
+    Progress {
+        messages: u64,
+        of: u64,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        file_bytes: Option<DataWorkBytes>,
+    },
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -121,15 +133,29 @@ impl Output {
         self.note(&failure.code, id, &fields);
     }
 
-    /// Shows how many messages are done. Returns whether a line is left open on the terminal.
-    pub(crate) fn progress(self, messages: u64, of: u64) -> bool {
+    /// Shows how much of a backup is done. Returns whether a line is left open on the terminal.
+    pub(crate) fn progress(
+        self,
+        messages: u64,
+        of: u64,
+        file_bytes: Option<DataWorkBytes>,
+    ) -> bool {
         if self.json {
-            print_status(&to_json(&Notice::Progress { messages, of }));
+            print_status(&to_json(&Notice::Progress {
+                messages,
+                of,
+                file_bytes,
+            }));
         }
-        self.overwrite(&texts::text(
-            "progress",
-            &json!({ "messages": messages, "of": of }),
-        ))
+        self.overwrite(&match file_bytes {
+            Some(bytes) => {
+                // The padding keeps the line from shrinking, which would leave old characters.
+                let (done, total) = (size_text(bytes.done), size_text(bytes.total));
+                let line = texts::text("transfer-part", &json!({ "done": done, "total": total }));
+                format!("{line:24}")
+            }
+            None => texts::text("progress", &json!({ "messages": messages, "of": of })),
+        })
     }
 
     /// Replaces the terminal's last line. Returns whether there is a terminal.

@@ -277,6 +277,18 @@ pub(crate) enum Report {
         groups: u64,
         messages: u64,
     },
+    /// The files in a backup. `messages` counts those whose files are included.
+    BackupFiles {
+        messages: u64,
+        bytes: u64,
+    },
+    /// A message whose files a backup lacks.
+    BackupMissing {
+        group: String,
+        group_name: String,
+        position: u64,
+        names: Vec<String>,
+    },
     Restored {
         groups: Vec<u32>,
         messages: u64,
@@ -600,6 +612,8 @@ impl Report {
     /// What the text needs beside the fields of the JSON.
     fn text_fields(&self) -> Value {
         match self {
+            Self::BackupFiles { bytes, .. } => json!({ "size": size_text(*bytes) }),
+            Self::BackupMissing { names, .. } => json!({ "names": names.join(", ") }),
             Self::Link { problem, .. } => json!({ "problem": problem }),
             Self::KeptWormhole { summary, problem } => {
                 json!({ "problem": problem, "pending": summary.waiting + summary.on_relay })

@@ -113,6 +113,7 @@ bar-figures = { $progress }{ $has_speed ->
         [yes] , { $speed }/s, { $left } left
        *[no] {""}
     }
+usage-backup-terminal = With `-`, a backup needs a pipe or a redirected file, not a terminal.
 usage-input-twice = The input can be read only once, but `-` is given twice.
 usage-name-needed = `--file -` needs `--name NAME`, the name that the others see.
 usage-name-unused = `--name` is only for `--file -`.
@@ -152,6 +153,9 @@ prompt-again = The same passphrase again:
 ## Notes, on stderr
 
 note-already-saved = Transfer { $position } was saved here before. Nothing was written.
+note-backup-without-files = The contents of files are not included, only their names ({ message-count }). `--with-files` includes them.
+note-join-adds-group = The inviting device is not known from any restored group, so this adds a new group. To continue a restored one instead, use `sealpost join INVITATION --group NAME`.
+note-join-continues = This continues the restored group { $name }.
 note-files-not-included = The contents of files are not included, only their names ({ $count ->
         [one] 1 message
        *[other] { $count } messages
@@ -520,10 +524,12 @@ report-backup = The backup is written: { $groups ->
         [one] 1 group
        *[other] { $groups } groups
     }, { message-count }. Nobody can open it without its passphrase, not even you.
+report-backup-files = It has the files of { message-count } ({ $size }).
+report-backup-missing = Not included: { $names } ({ $group_name }, position { $position })
 report-restored = The backup of { $made_at_ms } is restored: { $groups_count ->
         [one] 1 group
        *[other] { $groups_count } groups
-    }, { message-count }; in `group list`: { $groups }. To be a member again, this device has to be admitted again with `sealpost join`, which creates a group beside the restored one.
+    }, { message-count }; in `group list`: { $groups }. To continue a group, ask a member for an invitation and run `sealpost join` with it.
 report-export = { $number }  { $name }  { message-count }{ $complete ->
         [no] ; the rest can no longer be read
        *[yes] {""}
@@ -865,6 +871,9 @@ error-passphrase-not-utf8 = The passphrase can't be used.
 error-backup-incomplete = The backup doesn't hold every group.
     .why = Groups that could not be opened: { $count }; see above.
     .action = `sealpost export` prints what can be read of them.
+error-backup-running = The backup can't be restored now.
+    .why = This profile is being backed up.
+    .action = Wait for that backup to end, or restore into another profile. { -unchanged }
 error-backup-unreadable = The backup can't be read.
     .why = { system-says }
     .action = Check the file's name and permissions. { -unchanged }

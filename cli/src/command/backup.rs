@@ -1,18 +1,21 @@
 //! `backup` and `restore`: all groups in one file under a passphrase.
 
-use std::path::PathBuf;
+mod stream;
+
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use sealpost_client::rpc::Connection;
 use sealpost_client::view::{self, GroupView};
 use sealpost_client::{Error, ErrorCode};
+use serde_json::json;
 use tokio::time::{sleep, timeout};
 
-use crate::arguments::{Backup, Restore};
+use crate::arguments::{Backup, Restore, is_stream};
 use crate::failure::{Exit, Failure};
 use crate::interrupt::interrupted;
 use crate::invocation::{Invocation, POLL_INTERVAL};
-use crate::output::{Output, print_status};
+use crate::output::{Output, print_status, to_json};
 use crate::passphrase::BACKUP;
 use crate::report::Report;
 
@@ -20,6 +23,10 @@ use crate::report::Report;
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 
 pub(super) async fn write(cli: &Invocation, backup: &Backup) -> Result<(), Failure> {
+    let is_piped = is_stream(&backup.file);
+    if is_piped {
+        stream::refuse_terminal(&std::io::stdout())?;
+    }
     let groups = cli.groups(None).await?;
     let passphrase = BACKUP.choose(backup.passphrase.passphrase_file.as_deref())?;
     for group in groups {
@@ -27,32 +34,70 @@ pub(super) async fn write(cli: &Invocation, backup: &Backup) -> Result<(), Failu
             cli.output.fail(&error.into());
         }
     }
-    let path = std::path::absolute(&backup.file).unwrap_or_else(|_| backup.file.clone());
     let api = cli.api().await?;
-    let written = follow(api, api.write_backup(file(path, &passphrase)), cli.output).await?;
-    written.file.ok_or_else(cancelled)?;
-    cli.output.print(Report::Backup {
-        groups: written.groups,
-        messages: written.messages,
-    })?;
-    super::files::note_not_included(cli.output, written.file_messages);
+    let summary = follow(api, make(api, backup, &passphrase), cli.output).await?;
+    let written = &summary.backup;
+    written.file.as_ref().ok_or_else(cancelled)?;
+    for report in reports(&summary, backup.with_files) {
+        // A piped backup occupies the output.
+        match (is_piped, cli.output.json) {
+            (true, true) => print_status(&to_json(&report)),
+            (true, false) => cli.output.print_aside(report)?,
+            (false, _) => cli.output.print(report)?,
+        }
+    }
+    if !backup.with_files && written.file_messages > 0 {
+        let fields = json!({ "messages": written.file_messages });
+        cli.output
+            .note("files-not-included", "backup-without-files", &fields);
+    }
     match written.left_out {
         0 => Ok(()),
         count => Err(Failure::new("backup-incomplete", Exit::Data).with("count", count)),
     }
 }
 
+async fn make(
+    api: &Connection,
+    backup: &Backup,
+    passphrase: &str,
+) -> Result<view::BackupSummary, Failure> {
+    if is_stream(&backup.file) {
+        return stream::write(api, passphrase, backup.with_files).await;
+    }
+    let path = std::path::absolute(&backup.file).unwrap_or_else(|_| backup.file.clone());
+    if backup.with_files {
+        return Ok(api.write_backup_with_files(file(path, passphrase)).await?);
+    }
+    let mut summary = view::BackupSummary::default();
+    summary.backup = api.write_backup(file(path, passphrase)).await?;
+    Ok(summary)
+}
+
+fn reports(summary: &view::BackupSummary, with_files: bool) -> Vec<Report> {
+    let mut reports = vec![Report::Backup {
+        groups: summary.backup.groups,
+        messages: summary.backup.messages,
+    }];
+    reports.extend(with_files.then_some(Report::BackupFiles {
+        messages: summary.transfers,
+        bytes: summary.file_bytes,
+    }));
+    reports.extend(summary.missing.iter().map(|files| Report::BackupMissing {
+        group: files.group.clone(),
+        group_name: files.group_name.clone(),
+        position: files.position,
+        names: files.names.clone(),
+    }));
+    reports
+}
+
 pub(super) async fn restore(cli: &Invocation, restore: &Restore) -> Result<(), Failure> {
-    let api = cli.api().await?;
-    let passphrase = BACKUP.existing(restore.passphrase.passphrase_file.as_deref())?;
-    // Another process has another working folder, and another `/dev/stdin`.
-    let path = match api.is_holder().await {
-        true => restore.file.clone(),
-        false => restore.file.canonicalize().map_err(|error| {
-            Failure::from(Error::new(ErrorCode::FileUnreadable)).with_system(&error)
-        })?,
+    let passphrase_file = restore.passphrase.passphrase_file.as_deref();
+    let restored = match stream::is_pipe(&restore.file) {
+        true => stream::restore(cli, &restore.file, passphrase_file).await?,
+        false => restore_file(cli, &restore.file, passphrase_file).await?,
     };
-    let restored = follow(api, api.read_backup(file(path, &passphrase)), cli.output).await?;
     if !restored.is_done {
         return Err(cancelled());
     }
@@ -68,6 +113,21 @@ pub(super) async fn restore(cli: &Invocation, restore: &Restore) -> Result<(), F
     })
 }
 
+async fn restore_file(
+    cli: &Invocation,
+    path: &Path,
+    passphrase_file: Option<&Path>,
+) -> Result<view::RestoredBackup, Failure> {
+    let api = cli.api().await?;
+    let passphrase = BACKUP.existing(passphrase_file)?;
+    // Another process has another working folder, and another `/dev/stdin`.
+    let path = match api.is_holder().await {
+        true => path.to_owned(),
+        false => path.canonicalize().map_err(|error| unreadable(&error))?,
+    };
+    follow(api, api.read_backup(file(path, &passphrase)), cli.output).await
+}
+
 pub(super) fn cancelled() -> Failure {
     Failure::new("interrupted", Exit::Interrupted)
 }
@@ -75,16 +135,24 @@ pub(super) fn cancelled() -> Failure {
 fn file(path: PathBuf, passphrase: &str) -> view::BackupFile {
     view::BackupFile {
         path: path.into(),
-        passphrase: view::Passphrase {
-            passphrase: passphrase.to_owned(),
-        },
+        passphrase: passphrase_argument(passphrase),
     }
 }
 
+fn passphrase_argument(passphrase: &str) -> view::Passphrase {
+    view::Passphrase {
+        passphrase: passphrase.to_owned(),
+    }
+}
+
+fn unreadable(error: &std::io::Error) -> Failure {
+    Failure::from(Error::new(ErrorCode::FileUnreadable)).with_system(error)
+}
+
 /// Shows a job's progress. An interrupt cancels the job and waits for it, so that nothing is left.
-async fn follow<T>(
+async fn follow<T, E: Into<Failure>>(
     api: &Connection,
-    job: impl Future<Output = Result<T, Error>>,
+    job: impl Future<Output = Result<T, E>>,
     output: Output,
 ) -> Result<T, Failure> {
     let mut end = interrupted();
@@ -97,7 +165,9 @@ async fn follow<T>(
                 ..
             })) = api.data_work().await
             {
-                is_line_open |= output.progress(done, total);
+                // A daemon of release 0.2 lacks this method.
+                let file_bytes = api.data_work_bytes().await.unwrap_or_default();
+                is_line_open |= output.progress(done, total, file_bytes);
             }
         }
         // Again and again: the job may not have begun yet.
@@ -113,5 +183,5 @@ async fn follow<T>(
     if is_line_open {
         print_status("");
     }
-    Ok(outcome?)
+    outcome.map_err(Into::into)
 }

@@ -51,7 +51,7 @@ pub(super) async fn run(cli: &Invocation, args: &Files) -> Result<(), Failure> {
     }
 }
 
-/// Says that a backup or an export has only the names of files, if it has any.
+/// Says that an export has only the names of files, if it has any.
 pub(super) fn note_not_included(output: Output, file_messages: u64) {
     if file_messages > 0 {
         let fields = json!({ "count": file_messages });

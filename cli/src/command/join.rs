@@ -4,6 +4,8 @@
 //! read and the user has agreed to that relay. From then on the request is durable: an interrupted
 //! join stays pending, and `sealpost join` goes on with it.
 
+mod again;
+
 use std::time::Duration;
 
 use sealpost_client::doctor::probe;
@@ -69,7 +71,11 @@ async fn begin<'a>(
     args: &Join,
     lines: &mut Option<Lines>,
 ) -> Result<OpenGroup<'a>, Failure> {
-    let named = sealpost_client::parse_invitation(text)?.relay;
+    let invitation = sealpost_client::parse_invitation(text)?;
+    let (named, inviter) = (
+        invitation.relay,
+        invitation.token.keys().signing.member_id(),
+    );
     let relay = match (named, args.relay.as_deref().map(read_address).transpose()?) {
         (Some(named), Some(given)) if named != given => {
             return Err(Failure::new("relay-two", Exit::Input));
@@ -90,6 +96,7 @@ async fn begin<'a>(
         relay_address: Some(relay.to_text()),
     };
     api.check_invitation(request.clone()).await?;
+    let continued = again::group_to_continue(cli, args.group.as_ref(), &inviter).await?;
     output.print(Report::Relay {
         host: relay.host().to_owned(),
         receive_port: relay.receive_port(),
@@ -104,7 +111,17 @@ async fn begin<'a>(
         }
     }
     check_connection(probe(&relay).await, output)?;
-    let id = api.join_group(request).await?.group;
+    let id = match continued {
+        Some(group) => {
+            let request = view::RejoinGroup {
+                group,
+                invitation: request.invitation,
+                relay_address: request.relay_address,
+            };
+            api.rejoin_group(request).await?.group
+        }
+        None => api.join_group(request).await?.group,
+    };
     Ok(OpenGroup { api, output, id })
 }
 

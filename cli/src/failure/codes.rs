@@ -41,6 +41,7 @@ pub(crate) const CODES: &[(E, &str, &str, Exit)] = &[
     (E::AccessTokenNeeded, "", "access-token-needed", Exit::Relay),
     (E::AccessTokenUnknown, "", "access-token-unknown", Exit::Relay),
     (E::AlreadyInGroup, "", "already-in-group", Exit::Group),
+    (E::ApiUnavailable, "backup", "backup-running", Exit::Profile),
     (E::ApiUnavailable, "reader", "inbox-in-use", Exit::Profile),
     (E::ApiUnavailable, "", "api-unavailable", Exit::Profile),
     (E::BackupDamaged, "truncated", "backup-cut-off", Exit::Input),

@@ -3,6 +3,7 @@
 
 mod architecture;
 mod away_from_home;
+mod backups;
 mod bad_input;
 mod canary;
 mod cluster;

@@ -1,0 +1,158 @@
+//! Backups in pipes. The profile's holder may be another process, so the bytes pass through the API.
+
+use std::fs::File;
+use std::io::{self, IsTerminal, Read};
+use std::path::{Path, PathBuf};
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use sealpost_client::rpc::Connection;
+use sealpost_client::view::{BackupSummary, FilePiece, RestoredBackup, StartBackupStream};
+use sealpost_client::{Error, ErrorCode};
+use serde_json::Value;
+use tokio::io::AsyncWriteExt as _;
+use tokio::sync::mpsc;
+
+use super::{cancelled, follow, passphrase_argument, unreadable};
+use crate::arguments::is_stream;
+use crate::failure::{Exit, Failure};
+use crate::interrupt::interrupted;
+use crate::invocation::Invocation;
+use crate::passphrase::BACKUP;
+
+/// How much of the input one call carries.
+const PIECE_BYTES: u64 = 1 << 20;
+
+/// Whether a path stands for the input or names a pipe, as a shell's `<(COMMAND)` does.
+pub(super) fn is_pipe(path: &Path) -> bool {
+    #[cfg(unix)]
+    {
+        use std::os::unix::fs::FileTypeExt as _;
+        if path
+            .metadata()
+            .is_ok_and(|found| found.file_type().is_fifo())
+        {
+            return true;
+        }
+    }
+    is_stream(path)
+}
+
+pub(super) fn refuse_terminal(stream: &impl IsTerminal) -> Result<(), Failure> {
+    match stream.is_terminal() {
+        true => Err(usage("usage-backup-terminal")),
+        false => Ok(()),
+    }
+}
+
+/// Writes a backup to the output.
+pub(super) async fn write(
+    api: &Connection,
+    passphrase: &str,
+    with_files: bool,
+) -> Result<BackupSummary, Failure> {
+    let (mut output, mut end) = (tokio::io::stdout(), interrupted());
+    let args = StartBackupStream::new(passphrase_argument(passphrase), with_files);
+    api.start_backup_stream(args).await?;
+    loop {
+        let piece = api.read_backup_stream().await?;
+        if let Some(summary) = piece.summary {
+            return Ok(summary);
+        }
+        let bytes = BASE64_STANDARD
+            .decode(piece.bytes_base64)
+            .map_err(|_| Error::new(ErrorCode::Internal))?;
+        let written = async {
+            output.write_all(&bytes).await?;
+            output.flush().await
+        };
+        let written = tokio::select! {
+            biased;
+            () = &mut end => return Err(cancelled()),
+            written = written => written,
+        };
+        written.map_err(|error| Failure::new("output", Exit::Other).with_system(&error))?;
+    }
+}
+
+/// Restores a backup from the input or from a named pipe.
+pub(super) async fn restore(
+    cli: &Invocation,
+    path: &Path,
+    passphrase_file: Option<&Path>,
+) -> Result<RestoredBackup, Failure> {
+    if is_stream(path) {
+        refuse_terminal(&io::stdin())?;
+        if passphrase_file.is_some_and(is_stream) {
+            return Err(usage("usage-input-twice"));
+        }
+    }
+    // Until the pipe's writer has begun, it may need the terminal for a prompt, or this profile.
+    let mut pieces = read_pieces(path.to_owned());
+    let first = next_piece(&mut pieces).await?;
+    let api = cli.api().await?;
+    let passphrase = BACKUP.existing(passphrase_file)?;
+    api.start_restore_stream(passphrase_argument(&passphrase))
+        .await?;
+    follow(api, pass_pieces(api, first, pieces), cli.output).await
+}
+
+async fn pass_pieces(
+    api: &Connection,
+    mut bytes_base64: String,
+    mut pieces: mpsc::Receiver<io::Result<String>>,
+) -> Result<RestoredBackup, Failure> {
+    let mut end = interrupted();
+    loop {
+        if let Some(restored) = api.write_restore_stream(FilePiece { bytes_base64 }).await? {
+            return Ok(restored);
+        }
+        bytes_base64 = tokio::select! {
+            biased;
+            () = &mut end => {
+                api.cancel_data_work().await?;
+                // The answer to an empty piece comes once the job has removed what it wrote.
+                String::new()
+            }
+            piece = next_piece(&mut pieces) => piece?,
+        };
+    }
+}
+
+/// Returns the next piece in base64, which is empty at the end.
+async fn next_piece(pieces: &mut mpsc::Receiver<io::Result<String>>) -> Result<String, Failure> {
+    let piece = pieces.recv().await.transpose();
+    Ok(piece
+        .map_err(|error| unreadable(&error))?
+        .unwrap_or_default())
+}
+
+/// Reads on a thread, which ends with the process if the pipe doesn't end.
+fn read_pieces(path: PathBuf) -> mpsc::Receiver<io::Result<String>> {
+    let (sender, pieces) = mpsc::channel(1);
+    std::thread::spawn(move || {
+        let outcome = match is_stream(&path) {
+            true => send_pieces(io::stdin(), &sender),
+            false => File::open(&path).and_then(|pipe| send_pieces(pipe, &sender)),
+        };
+        if let Err(error) = outcome {
+            drop(sender.blocking_send(Err(error)));
+        }
+    });
+    pieces
+}
+
+fn send_pieces(mut from: impl Read, sender: &mpsc::Sender<io::Result<String>>) -> io::Result<()> {
+    let mut bytes = Vec::new();
+    while from.by_ref().take(PIECE_BYTES).read_to_end(&mut bytes)? > 0 {
+        let piece = BASE64_STANDARD.encode(&bytes);
+        if sender.blocking_send(Ok(piece)).is_err() {
+            break;
+        }
+        bytes.clear();
+    }
+    Ok(())
+}
+
+fn usage(problem: &str) -> Failure {
+    Failure::new("usage", Exit::Usage).with("cause", crate::texts::text(problem, &Value::Null))
+}
