@@ -14,7 +14,7 @@ use sealpost_tests::fixtures::terminal::say;
 use crate::sealpost::{Group, finish};
 use crate::{RUN_TIMEOUT, Source, median, quantile, timed};
 
-const GROWTH_MIB_MAX: f64 = 64.0;
+pub(crate) const GROWTH_MIB_MAX: f64 = 64.0;
 const MEDIAN_MS_MAX: f64 = 100.0;
 const IDLE_TEXTS: usize = 20;
 
@@ -86,7 +86,7 @@ fn text_ms(sender: &Device, tail: &mut RunningCommand) -> anyhow::Result<f64> {
     Ok(elapsed.as_secs_f64() * 1e3)
 }
 
-fn memory_mib(id: u32, field: &str) -> anyhow::Result<f64> {
+pub(crate) fn memory_mib(id: u32, field: &str) -> anyhow::Result<f64> {
     let status = std::fs::read_to_string(format!("/proc/{id}/status"))?;
     let value = status.lines().find_map(|line| line.strip_prefix(field));
     let kib = value.and_then(|value| value.trim().strip_suffix(" kB"));

@@ -8,6 +8,7 @@
 //!
 //! `scripts/bench-files` provides the peers and a network with nothing but loopback.
 
+mod backup;
 mod large;
 mod peers;
 mod sealpost;
@@ -30,7 +31,7 @@ const RUN_TIMEOUT: Duration = Duration::from_secs(300);
 /// A variant that is this many times slower than its tool's best isn't repeated.
 const HOPELESS: f64 = 2.0;
 
-const CASES: [&str; 4] = ["file", "folder", "group", "large"];
+const CASES: [&str; 5] = ["file", "folder", "group", "large", "backup"];
 
 struct Options {
     only: Vec<String>,
@@ -180,6 +181,7 @@ fn main() -> anyhow::Result<()> {
                 ));
                 misses.extend(five_recipients(&file(options.file_mib)?, options.rounds)?);
             }
+            "backup" => misses.extend(backup::measure(&file(options.large_mib)?)?),
             _ => {
                 say(&format!(
                     "\nTexts and memory during a file of {} MiB",
