@@ -9,6 +9,7 @@
 //! job works on a transfer.
 
 mod asking;
+pub(crate) mod backup;
 mod changes;
 mod cleanup;
 mod commands;
@@ -98,6 +99,8 @@ pub struct Status {
     pub failed_source: Option<String>,
     /// `false` if this device is the sender and its upload is incomplete or was withdrawn.
     pub is_uploaded: bool,
+    /// Whether the sender has withdrawn the transfer. A copy that was complete stays readable.
+    pub is_cancelled: bool,
     /// How many bytes the current upload, download or save has completed.
     pub done_bytes: u64,
     /// The total size of the files.

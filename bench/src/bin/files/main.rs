@@ -8,6 +8,7 @@
 //!
 //! `scripts/bench-files` provides the peers and a network with nothing but loopback.
 
+mod backup;
 mod delay;
 mod large;
 mod peers;
@@ -35,7 +36,9 @@ const HOPELESS: f64 = 2.0;
 /// How many times as long as release 0.2 a transfer may take.
 const RELEASE_RATIO_MAX: f64 = 1.1;
 
-const CASES: [&str; 6] = ["file", "folder", "group", "pipes", "latency", "large"];
+const CASES: [&str; 7] = [
+    "file", "folder", "group", "pipes", "latency", "large", "backup",
+];
 
 /// croc's variants for a single file.
 const CROC_FILE_FLAGS: &[&[&str]] = &[&[], &["--hash=imohash"], &["--hash=imohash", "--no-multi"]];
@@ -210,6 +213,7 @@ fn main() -> anyhow::Result<()> {
                     "  Sealpost is {ratio:.2} times as fast as croc (aim 1)"
                 ));
             }
+            "backup" => misses.extend(backup::measure(&file(options.large_mib)?)?),
             _ => {
                 say(&format!(
                     "\nTexts and memory during a file of {} MiB",
