@@ -16,7 +16,9 @@ use sealpost_client::view::{
 use serde::Serialize;
 use serde_json::{Value, json};
 
-pub(crate) use self::files::{TransferReport, progress_text, size_text, wait_cause};
+pub(crate) use self::files::{
+    TransferReport, awaited_member, progress_text, size_text, wait_cause,
+};
 use self::messages::MessageReport;
 pub(crate) use self::messages::ReceiptReport;
 use crate::arguments::Lifetime;

@@ -230,7 +230,7 @@ api! {
         files(args: ReadMessages) -> MessagePage = this.client.groups.files(args).await => crate::json::message_page;
         /// Returns the state and progress of a message's transfer.
         file_status(args: MessageIn) -> TransferView = this.client.groups.file_status(args).await;
-        /// Returns which recipients have downloaded this device's files, for up to 1,000 positions.
+        /// Returns which recipients have downloaded this device's files.
         file_downloads(args: ReadDownloads) -> Vec<FileDownload> = this.client.groups.file_downloads(args).await;
         /// Lists the files and folders of a transfer whose contents are on this device.
         file_entries(args: ReadEntries) -> EntryPage = this.client.groups.file_entries(args).await;

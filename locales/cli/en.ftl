@@ -79,7 +79,10 @@ transfer-part = { $done } of { $total }
 transfer-wait = { $wait ->
         [interrupted] The command was interrupted
         [time] The time given by --wait has passed
-        [sender] The sender hasn't uploaded the rest yet
+        [sender] { $has_waiting_for ->
+            [yes] The relay doesn't have the files; waiting for { $waiting_for } to upload them
+           *[no] The sender hasn't uploaded the rest yet
+        }
         [phone] The phone hasn't delivered the rest yet
         [relayFull] The relay has no room for it
         [relayStorage] The relay answers, but its file storage isn't working; if this lasts, tell its operator
@@ -496,7 +499,10 @@ report-transfer =
     }: { $text }
     {"  "}{ $standing ->
         [saved] saved: { $place }
-        [sent] uploaded
+        [sent] uploaded{ $has_downloaders ->
+            [yes] ; downloaded by { $downloaders }
+           *[no] {""}
+        }
         [alone] not uploaded: no other device was in the group
         [kept] downloaded; `sealpost save { $position }` saves it
         [unfinished] unfinished, { $progress }; `sealpost files resume { $position }` continues it
@@ -509,7 +515,7 @@ report-transfer =
         [uploading] uploading, { $progress }
         [downloading] downloading, { $progress }
         [saving] saving, { $progress }
-       *[offered] not downloaded; `sealpost save { $position }` saves it, until { $expires_at_ms }
+       *[offered] not downloaded; `sealpost save { $position }` saves it
     }
 report-saved = { $path }
 report-auto-save = { $has_folder ->

@@ -9,6 +9,7 @@ pub(super) mod send;
 mod stream;
 mod target;
 
+use sealpost_client::ErrorCode;
 use sealpost_client::timeline::Content;
 use sealpost_client::view::{self, FilesView, MessageView, TransferState};
 use serde_json::{Value, json};
@@ -77,11 +78,17 @@ async fn print_one(group: &OpenGroup<'_>, position: u64) -> Result<(), Failure> 
 
 async fn print(
     group: &OpenGroup<'_>,
-    messages: impl Iterator<Item = &MessageView>,
+    messages: impl Iterator<Item = &MessageView> + Clone,
 ) -> Result<(), Failure> {
+    let offers = view::ReadDownloads::new(group.id.clone(), messages.clone());
+    let downloads = match group.api.file_downloads(offers).await {
+        // A holder of release 0.2 lacks the method.
+        Err(error) if error.code == ErrorCode::InvalidRequest => Vec::new(),
+        downloads => downloads?,
+    };
     let is_served = !group.api.is_holder().await;
     group.output.print_all(messages.filter_map(|message| {
-        let report = TransferReport::new(message, files_of(message)?, is_served);
+        let report = TransferReport::new(message, files_of(message)?, &downloads, is_served);
         Some(Report::Transfer(report.into()))
     }))
 }

@@ -1,7 +1,8 @@
 //! Reports about files.
 
 use sealpost_client::view::{
-    DeliveryState, FileItem, FilesView, MessageView, TransferState, TransferView, TransferWait,
+    DeliveryState, FileDownload, FileItem, FilesView, MessageView, TransferState, TransferView,
+    TransferWait,
 };
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -51,13 +52,29 @@ pub(crate) struct TransferReport {
     is_kept: bool,
     saved: Vec<String>,
     saving_to: Option<String>,
+    /// The name of the member that was asked to upload the files again.
+    waiting_for: Option<String>,
+    /// The ids of the recipients that have downloaded this device's files.
+    downloaded_by: Vec<String>,
     #[serde(skip)]
     text_fields: Value,
 }
 
 impl TransferReport {
     /// `is_served` says whether a program will go on running transfers after this command.
-    pub(crate) fn new(message: &MessageView, files: &FilesView, is_served: bool) -> Self {
+    pub(crate) fn new(
+        message: &MessageView,
+        files: &FilesView,
+        downloads: &[FileDownload],
+        is_served: bool,
+    ) -> Self {
+        let own_downloads = downloads
+            .iter()
+            .filter(|one| one.position == message.position);
+        let downloaded_by = Vec::from_iter(own_downloads.map(|one| one.member.clone()));
+        let recipients = message.delivery.iter().flat_map(|all| &all.recipients);
+        let names = recipients.filter(|to| downloaded_by.contains(&to.member));
+        let names = Vec::from_iter(names.map(|to| to.name.as_str()));
         let transfer = files.transfer.clone();
         let failure = transfer.failure.clone().filter(|_| transfer.wait.is_none());
         let failure = failure.map(Failure::from);
@@ -67,6 +84,7 @@ impl TransferReport {
             "progress": progress_text(&transfer),
             "cause": failure.as_ref().map(Failure::what),
             "wait": wait_cause(&transfer),
+            "downloaders": (!names.is_empty()).then(|| names.join(", ")),
             "place": place(&transfer.saved),
         });
         Self {
@@ -78,6 +96,8 @@ impl TransferReport {
             sent_at_ms: message.sent_at_ms,
             files: files.into(),
             state: transfer.state,
+            waiting_for: awaited_member(&transfer),
+            downloaded_by,
             wait: transfer.wait,
             failure: failure.map(|failure| failure.code),
             done_bytes: transfer.done_bytes,
@@ -99,6 +119,15 @@ pub(crate) fn wait_cause(transfer: &TransferView) -> Option<Value> {
         Some(error) if error.reason == "storage" => json!("relayStorage"),
         _ => json!(wait),
     })
+}
+
+/// The name of the member that was asked to upload the files again, while it is waited for.
+pub(crate) fn awaited_member(transfer: &TransferView) -> Option<String> {
+    let cause = transfer
+        .failure
+        .as_ref()
+        .filter(|cause| cause.reason == "awaitedMember")?;
+    json!(cause.args)["name"].as_str().map(str::to_owned)
 }
 
 /// Selects the sentence for a transfer's state.

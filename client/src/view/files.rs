@@ -292,7 +292,7 @@ pub struct FileSpace {
 pub struct ReadDownloads {
     /// The group.
     pub group: String,
-    /// The messages. Only the first 1,000 are read.
+    /// The messages.
     pub positions: Vec<u64>,
 }
 

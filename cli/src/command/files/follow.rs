@@ -17,7 +17,7 @@ use crate::interrupt::interrupted;
 use crate::open_group::OpenGroup;
 use crate::output::Output;
 use crate::progress::Progress;
-use crate::report::{progress_text, wait_cause};
+use crate::report::{awaited_member, progress_text, wait_cause};
 
 /// Without `--wait`, how long an absent sender or a lost connection may hold a transfer up.
 const STALL_TIMEOUT: Duration = Duration::from_secs(30);
@@ -78,14 +78,19 @@ impl Display {
         }
     }
 
-    pub(super) fn show(&mut self, transfer: &TransferView) {
-        if let Some(wait) = wait_cause(transfer).filter(|wait| !self.noted.contains(wait)) {
-            self.noted.push(wait.clone());
-            let (id, position) = ("transfer-waiting", self.position);
-            let fields = json!({ "wait": wait, "position": position });
-            self.output.note(id, id, &fields);
+    /// Returns whether the transfer waits for something new.
+    pub(super) fn show(&mut self, transfer: &TransferView) -> bool {
+        let (position, member) = (self.position, awaited_member(transfer));
+        let fields = wait_cause(transfer)
+            .map(|wait| json!({ "wait": wait, "position": position, "waiting_for": member }))
+            .filter(|fields| !self.noted.contains(fields));
+        if let Some(fields) = &fields {
+            self.output
+                .note("transfer-waiting", "transfer-waiting", fields);
+            self.noted.push(fields.clone());
         }
         self.progress.show(transfer);
+        fields.is_some()
     }
 }
 
@@ -100,7 +105,10 @@ pub(super) async fn follow(
     let (mut last_bytes, mut has_moved, mut held_since) = (None, false, None);
     loop {
         let transfer = group.api.file_status(group.at(position)).await?;
-        display.show(&transfer);
+        // Members are asked in turn, and each gets the full time.
+        if display.show(&transfer) && awaited_member(&transfer).is_some() {
+            held_since = None;
+        }
         if is_done(&transfer) {
             return Ok(transfer);
         } else if !is_running(transfer.state) {
@@ -188,5 +196,7 @@ fn unfinished(transfer: &TransferView, exit: Exit) -> Failure {
         (_, Some(wait)) => wait,
         (_, None) => json!("time"),
     };
-    failure.with("wait", wait)
+    failure
+        .with("wait", wait)
+        .with("waiting_for", awaited_member(transfer))
 }

@@ -36,12 +36,11 @@ impl Groups {
 
     pub(crate) async fn file_downloads(
         &self,
-        mut args: ReadDownloads,
+        args: ReadDownloads,
     ) -> Result<Vec<FileDownload>, Error> {
         let (engine, mut found) = (self.engine(&args.group)?, Vec::new());
-        args.positions.truncate(PAGE_ROWS_MAX);
-        if !args.positions.is_empty() {
-            for (position, details) in engine.details(args.positions).await? {
+        for page in args.positions.chunks(PAGE_ROWS_MAX) {
+            for (position, details) in engine.details(page.to_vec()).await? {
                 for (member, at_ms) in details.downloads {
                     let member = member.as_str().to_owned();
                     found.push(FileDownload {

@@ -72,12 +72,6 @@ impl SavedFiles {
         self.names.listing()
     }
 
-    /// Whether every file is there with its size.
-    pub(crate) fn is_present(&self) -> bool {
-        let (mut entries, mut open) = (self.names.entries().iter().enumerate(), None);
-        entries.all(|(index, entry)| entry.size.is_none() || self.locate(index, &mut open).is_ok())
-    }
-
     /// Fills `buffer` from the content stream.
     ///
     /// # Errors

@@ -13,7 +13,6 @@ fn saved_files_are_read_under_the_names_that_they_got() {
     let (_root, destination) = destination();
     fs::write(destination.folder.join("single"), "xx").unwrap();
     let saved = saved_sample(&destination);
-    assert!(saved.is_present());
     assert_eq!(saved.listing(), &sample());
     for start in 0..CONTENT.len() {
         for end in start..=CONTENT.len() {
@@ -48,7 +47,6 @@ fn saved_file_that_was_removed_resized_or_replaced_is_not_read() {
             let (saved, path) = (saved_sample(&destination), destination.folder.join(path));
             fs::rename(&path, path.with_file_name("moved")).unwrap();
             replace(&path).unwrap();
-            assert!(!saved.is_present());
             saved.read_at(5, &mut [0; 4]).unwrap_err();
         }
     }
