@@ -280,6 +280,9 @@ fn state_of(status: &Status) -> FileState {
         State::Waiting(Wait::DiskFull) => FileState::DiskFull,
         State::Waiting(_) => FileState::WaitingForRelay,
         State::Paused => FileState::Paused,
+        // A phone can ask for files in these states, and another member may still have them.
+        State::Failed(Failure::Removed) if !status.is_own => FileState::Offered,
+        State::Failed(Failure::Expired) if !status.is_own => FileState::Gone,
         State::Failed(failure) => state_after(failure),
         _ => FileState::Failed,
     }

@@ -12,9 +12,11 @@ use tokio::time::timeout;
 
 use super::handle::Transfer;
 use super::{TransferError, Transfers};
+use crate::core::catch_up::InboxState;
 use crate::core::event::Member;
 use crate::core::timing::MEMBER_WAIT_MS;
 use crate::core::transfer::{Asking, AskingStep, Failure, Fault, RequestState, SentRequest, Task};
+use crate::os::mutex::lock;
 
 /// Why the author's own upload can't be used.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -48,18 +50,14 @@ impl Transfer {
         let Err(fault) = self.download(task, None).await else {
             return Ok(());
         };
-        let absence = self.absence(fault).ok_or(fault)?;
-        match self.receive_from_members(task, absence).await {
-            // Without the relay no request leaves, so it isn't a member that holds things up.
-            Err(Fault::Stalled) if fault == Fault::Connection => Err(fault),
-            outcome => outcome,
-        }
+        let absence = self.absence(task, fault).ok_or(fault)?;
+        self.receive_from_members(task, absence).await
     }
 
     /// Returns `None` if members can't help with `fault`.
-    fn absence(&self, fault: Fault) -> Option<Absence> {
+    fn absence(&self, task: Task, fault: Fault) -> Option<Absence> {
         let (plan, held) = self.plan();
-        if self.message.is_none() || plan.is_readable(held) {
+        if self.message.is_none() || plan.is_readable(held) || plan.next_task(held) != Some(task) {
             return None;
         }
         // An offer is sent before its upload, so a new one is normally unknown for a moment.
@@ -85,10 +83,14 @@ impl Transfer {
         task: Task,
         absence: Absence,
     ) -> Result<(), Fault> {
-        // Answers come through the inbox, which a single command doesn't read unless it has to.
-        self.group.engine.wait_for_inbox().await;
         loop {
+            // Answers come through the inbox, which a single command reads only on demand.
+            let inbox = self.group.engine.wait_for_inbox().await;
             let (members, requests) = self.members_and_requests().await?;
+            // While no request can leave, a member's silence means nothing.
+            if inbox == InboxState::Offline && !requests.is_empty() && !members.is_empty() {
+                return Err(Fault::Connection);
+            }
             let is_author_member = self.group.member(&self.author).is_some();
             let asking = Asking {
                 author: &self.author,
@@ -154,7 +156,17 @@ impl Transfer {
         }
     }
 
-    async fn ask(&self, member: &MemberId, first_chunk: u32) -> Result<(), TransferError> {
+    async fn ask(
+        self: &Arc<Self>,
+        member: &MemberId,
+        first_chunk: u32,
+    ) -> Result<(), TransferError> {
+        // An automatic download is planned only in memory, and must outlast a restart from now on.
+        let stored = self.on_disk(|transfer| {
+            let _updating = lock(&transfer.updating);
+            transfer.storage.set_record(&transfer.record())
+        });
+        stored.await.map_err(TransferError::storage)?;
         let (secret, me) = (UploadSecret::generate(&mut OsRng), self.group.engine.me());
         let request = FileNoticeKind::Request {
             proof: OfferProof::new(&self.offer.access, &me.keys.signing, &secret.id()),
@@ -168,11 +180,14 @@ impl Transfer {
     async fn note_fault(&self, request: &SentRequest, fault: Fault) -> Result<(), Fault> {
         let state = match fault {
             Fault::Stalled => RequestState::Stalled,
-            Fault::Rejected(Rejection::TransferUnknown) => RequestState::Postponed,
+            // A member deletes its upload when the request expires. A refusal has its own answer.
+            Fault::Rejected(Rejection::TransferUnknown | Rejection::TransferCancelled) => {
+                RequestState::Postponed
+            }
             Fault::Failed(Failure::Damaged)
-            | Fault::Rejected(
-                Rejection::TransferCancelled | Rejection::TransferReleased | Rejection::Malformed,
-            ) => RequestState::Unavailable,
+            | Fault::Rejected(Rejection::TransferReleased | Rejection::Malformed) => {
+                RequestState::Unavailable
+            }
             _ => return Err(fault),
         };
         let (engine, upload) = (&self.group.engine, request.upload);
@@ -186,6 +201,21 @@ impl Transfer {
         } else {
             Ok(())
         }
+    }
+
+    /// Has a waiting download ask the members again that have refused it.
+    pub(super) async fn forget_refusals(&self) -> Result<(), TransferError> {
+        let (actor, position) = (self.group.engine.actor(), self.position);
+        for request in actor
+            .query(move |store, _| store.sent_requests(position))
+            .await?
+        {
+            if request.state == RequestState::Unavailable {
+                self.withdraw_requests(Some(request.upload)).await?;
+                self.answered.notify_one();
+            }
+        }
+        Ok(())
     }
 
     /// Withdraws all requests unless a download needs them. After a failure, the next cleanup does.

@@ -65,7 +65,12 @@ impl Transfers {
     /// Returns a transfer's status if its files belong in a backup. Cancelled ones don't, because a
     /// restored copy would be served to other members.
     async fn status_for_backup(&self, position: u64) -> Result<Option<Status>, EngineError> {
-        let status = if_readable(self.status(position).await)?;
+        let mut status = if_readable(self.status(position).await)?;
+        let had_files = |one: &Status| !one.is_readable && (one.is_own || !one.saved.is_empty());
+        if status.as_ref().is_some_and(had_files) {
+            if_readable(self.recheck_files(position).await)?;
+            status = if_readable(self.status(position).await)?;
+        }
         Ok(status.filter(|status| status.is_readable && !status.is_cancelled))
     }
 }

@@ -98,15 +98,14 @@ impl Transfers {
         Ok(())
     }
 
-    /// Loads a transfer, and checks that a source or saved files that it relies on are still there.
+    /// Loads a transfer that the user wants, and looks afresh at where it could come from.
     async fn load_for_download(&self, position: u64) -> Result<Arc<Transfer>, TransferError> {
         let transfer = self.load(position).await?;
+        self.recheck_files(position).await?;
+        transfer.forget_refusals().await?;
         let (plan, held) = transfer.plan();
-        if plan.is_readable(held) && !held.is_kept() {
-            drop(self.chunk(position, 0).await);
-        }
         // Refuse an impossible download now, or it would mark a saved transfer as failed.
-        if plan.is_saved && !transfer.status().is_readable {
+        if plan.is_saved && !plan.is_readable(held) {
             let (members, _) = transfer.members_and_requests().await?;
             if members.is_empty() {
                 transfer.check_not_gone().await?;
@@ -134,6 +133,7 @@ impl Transfers {
     ///
     /// As [`Self::fetch`], or the upload was withdrawn and has to be sent again.
     pub async fn resume(&self, position: u64) -> Result<(), TransferError> {
+        self.load(position).await?.forget_refusals().await?;
         self.change_plan(position, |plan, held| Ok(plan.handle_resume(held)?))
             .await
     }

@@ -135,8 +135,12 @@ impl Transfer {
         if !is_unreadable || !self.status().is_uploaded {
             return Ok(false);
         }
-        self.remove_chunks()?;
-        self.update(|record| record.plan.handle_unreadable())?;
+        if failure == Failure::Damaged {
+            self.remove_chunks()?;
+            self.update(|record| record.plan.handle_unreadable())?;
+        } else {
+            self.set_files_readable(false)?;
+        }
         Ok(true)
     }
 
@@ -280,7 +284,8 @@ impl Transfer {
         if let Some(writer) = &mut sink.folder {
             let (_, content) = access.open(index, chunk).map_err(|_| Failure::Damaged)?;
             writer.write(content).map_err(TransferError::destination)?;
-            if !self.plan().0.has_source {
+            // Reading the source records its own stamps, and only where they prove something.
+            if key.is_some() || !self.plan().0.has_source {
                 self.storage.set_stamp(index, chunk);
             }
             if index + 1 == access.layout().chunks() {

@@ -56,6 +56,8 @@ pub(super) struct Live {
     pub(super) saved: u32,
     /// How many chunks the relay is known to have.
     pub(super) uploaded: u32,
+    /// The last chunk that the source and the saved files failed to supply.
+    pub(super) failed_chunk: u32,
     pub(super) is_deleted: bool,
     /// Whether the offer came from the member that admitted this device, which could forge it.
     pub(super) is_passed_on: bool,
@@ -120,6 +122,7 @@ impl Transfer {
             saved: storage.count(Count::Saved),
             uploaded: record.as_ref().map_or(0, |record| record.uploaded),
             record,
+            failed_chunk: 0,
             is_deleted: false,
             is_passed_on: row.is_passed_on,
             departure: row.departure,

@@ -69,6 +69,21 @@ impl Transfers {
         }
     }
 
+    /// Reads one chunk of the source or the saved files, to learn whether they have gone or are back.
+    pub(super) async fn recheck_files(&self, position: u64) -> Result<(), TransferError> {
+        let (plan, held) = self.load(position).await?.plan();
+        if plan.has_files() && !held.is_kept() {
+            let read = self
+                .chunk(position, plan.unreadable_chunk.unwrap_or(0))
+                .await;
+            if plan.unreadable_chunk.is_some() && matches!(read, Ok(Some(_))) {
+                self.change(position, |transfer| transfer.set_files_readable(true))
+                    .await?;
+            }
+        }
+        Ok(())
+    }
+
     /// Runs `read` on a thread that may block. If it finds the source or the saved files changed or
     /// missing, the transfer no longer counts as readable, so that it can be downloaded again.
     async fn read_locally<T: Send + 'static>(
@@ -81,9 +96,8 @@ impl Transfers {
         let outcome = blocking(move || read(&transfer)).await;
         match outcome.as_ref().err().cloned().map(Fault::from) {
             Some(Fault::Failed(Failure::SourceChanged | Failure::SourceMissing)) if is_uploaded => {
-                let forget =
-                    |transfer: &Transfer| transfer.update(|record| record.plan.handle_unreadable());
-                self.change(position, forget).await?;
+                self.change(position, |transfer| transfer.set_files_readable(false))
+                    .await?;
                 Err(TransferError::NotHere)
             }
             _ => outcome,

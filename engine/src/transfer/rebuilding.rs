@@ -29,12 +29,21 @@ impl Transfer {
         let Err(source_error) = self.read_from_source(index, chunk) else {
             return Ok(());
         };
-        self.read_from_saved(index, chunk)
-            .map_err(|saved_error| match self.plan().0 {
-                plan if plan.has_source => source_error,
-                plan if plan.has_saved_files => saved_error,
-                _ => TransferError::NotHere,
-            })
+        let Err(saved_error) = self.read_from_saved(index, chunk) else {
+            return Ok(());
+        };
+        self.live().failed_chunk = index;
+        Err(match self.plan().0 {
+            plan if !plan.has_files() || plan.unreadable_chunk.is_some() => TransferError::NotHere,
+            plan if plan.has_source => source_error,
+            _ => saved_error,
+        })
+    }
+
+    /// Records whether the source or the saved files can be relied on, after reading them.
+    pub(super) fn set_files_readable(&self, are_readable: bool) -> Result<(), TransferError> {
+        let failed = Some(self.live().failed_chunk).filter(|_| !are_readable);
+        self.update(|record| record.plan.unreadable_chunk = failed)
     }
 
     fn read_from_source(&self, index: u32, chunk: &mut Vec<u8>) -> Result<(), TransferError> {
@@ -100,6 +109,7 @@ impl Transfer {
         *lock(&self.saved_copy) = None;
         if let Some(record) = &mut self.live().record {
             record.plan.has_saved_files = is_stored;
+            record.plan.unreadable_chunk.take_if(|_| is_stored);
         }
     }
 

@@ -115,8 +115,12 @@ impl Transfer {
         request: &ReceivedRequest,
         has_answered: &mut bool,
     ) -> Result<(), Fault> {
-        self.check_may_serve(request).await?;
         let (plan, held) = self.plan();
+        // A newcomer, or a member that has been upgraded or restored since, doesn't know that.
+        if plan.is_withdrawn() {
+            self.notify(&self.author, FileNoticeKind::Cancelled).await?;
+        }
+        self.check_may_serve(request).await?;
         if plan.upload == UploadState::Pending && !self.is_expired() {
             return Ok(self.group.answer(request, FileAnswer::NotYet).await?);
         }

@@ -282,7 +282,7 @@ impl ChunkSealer {
 
 /// A chunk's salt, followed by its signature. [`TransferAccess::rebuild`] needs both.
 #[derive(Clone, Copy)]
-pub struct ChunkStamp([u8; ChunkStamp::BYTES]);
+pub struct ChunkStamp([u8; Self::BYTES]);
 
 opaque_bytes!(ChunkStamp, ChunkStamp::BYTES);
 

@@ -28,9 +28,9 @@ pub(crate) enum RequestState {
     Uploading,
     /// The member began to upload, but its next chunk didn't come in time.
     Stalled,
-    /// The member is to be asked again: its first upload is to come, or the relay lost its new one.
+    /// The member is to be asked again: its first upload is to come, or its new one has expired.
     Postponed,
-    /// The member refused, deleted its upload or sent a bad chunk.
+    /// The member refused, or sent a bad chunk.
     Unavailable,
 }
 
@@ -97,7 +97,11 @@ impl<'a> Asking<'a> {
         if let Some(request) = requests().find(|request| self.is_obsolete(request)) {
             AskingStep::Withdraw(request)
         } else if let Some(request) = in_state(Uploading).next() {
-            AskingStep::Download(request)
+            // One upload is enough. The others are asked again if it stalls.
+            let mut rivals = in_state(Uploading).skip(1).chain(in_state(Unanswered));
+            rivals
+                .next()
+                .map_or(AskingStep::Download(request), AskingStep::Withdraw)
         } else if self.may_still_arrive && self.state_of(self.author) == Some(Postponed) {
             AskingStep::AwaitFirstUpload
         } else if let Some(request) = in_state(Unanswered).find(is_fresh) {

@@ -23,6 +23,9 @@ pub struct Plan {
     pub is_saved: bool,
     /// The chunks can be rebuilt from the files of the last save.
     pub has_saved_files: bool,
+    /// A chunk that neither the source nor the saved files could supply. They don't count until that
+    /// chunk can be read again, as when their drive is back.
+    pub unreadable_chunk: Option<u32>,
     /// This recipient no longer needs the relay's chunks, and has finished [`Task::Release`].
     pub is_released: bool,
     /// The user has paused the transfer.
@@ -132,7 +135,11 @@ impl Plan {
     /// Whether the contents can be read without the relay.
     #[must_use]
     pub const fn is_readable(&self, held: Holdings) -> bool {
-        self.has_source || self.has_saved_files || held.is_kept()
+        (self.has_files() && self.unreadable_chunk.is_none()) || held.is_kept()
+    }
+
+    pub(crate) const fn has_files(&self) -> bool {
+        self.has_source || self.has_saved_files
     }
 
     /// Whether the transfer comes from this device's phone, and chunks are still missing.
@@ -207,9 +214,9 @@ impl Plan {
         (self.wants_copy, self.is_from_phone, self.is_paused) = (false, false, false);
     }
 
-    /// Records that this device's files or its copy are unreadable, so a save uses the relay.
+    /// Records that the source files or the local copy are unreadable, so a save uses the relay.
     pub const fn handle_unreadable(&mut self) {
-        (self.has_source, self.has_saved_files, self.is_from_phone) = (false, false, false);
+        (self.has_source, self.is_from_phone) = (false, false);
     }
 
     /// Pauses the current upload, download or save, if there is one.

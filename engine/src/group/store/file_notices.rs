@@ -156,10 +156,9 @@ fn cancel(
     }
     let position = position(connection, stored)?;
     applied.events.push(ConversationEvent::FileRequestsChanged);
-    connection.write(
-        "UPDATE message SET is_cancelled = 1 WHERE position = ?1",
-        [position],
-    )?;
+    let sql = "UPDATE message SET is_cancelled = 1 WHERE position = ?1 RETURNING id";
+    let id = connection.optional(sql, [position])?;
+    applied.changed.extend(id.map(MessageId::from_bytes));
     connection.write(
         "UPDATE received_file_request SET position = NULL WHERE position = ?1",
         [position],

@@ -160,6 +160,8 @@ fn copy_readable(
              DELETE FROM reaction WHERE position NOT IN (SELECT position FROM message);
              DELETE FROM passed_to WHERE position NOT IN (SELECT position FROM message);
              DELETE FROM unread_from_phone WHERE position NOT IN (SELECT position FROM message);
+             DELETE FROM sent_file_request WHERE position NOT IN (SELECT position FROM message);
+             DELETE FROM received_file_request WHERE position NOT IN (SELECT position FROM message);
              DELETE FROM delivery WHERE position NOT IN (SELECT position FROM message);
              DELETE FROM outbox_entry WHERE sequence NOT IN (SELECT sequence FROM outbox_message);
              DELETE FROM outbox_message WHERE sequence NOT IN (SELECT sequence FROM outbox_entry);

@@ -126,9 +126,10 @@ class FilesCard {
     return this.#isOnComputer && mayBeImage(this.#wanted, this.files.image !== null);
   }
 
-  /** Whether the computer has the contents, or may still get them from the relay. */
+  /** Whether the computer has the contents, or may still get them from the relay or a member. */
   get #isOnComputer(): boolean {
-    return !isFinal(this.files.state) && this.files.state !== "waitingForPhone";
+    const { state } = this.files;
+    return state === "gone" || (!isFinal(state) && state !== "waitingForPhone");
   }
 
   /** What the computer does with another member's file only matters once it is wanted here. */

@@ -79,6 +79,16 @@ fn a_running_upload_is_preferred_and_stalled_ones_take_turns() {
 }
 
 #[test]
+fn other_members_are_stopped_once_one_uploads() {
+    let group = Group::new();
+    let [other, author] = &group.0;
+    for state in [Unanswered, Uploading] {
+        let requests = [request(author, Uploading, 0), request(other, state, 0)];
+        assert_eq!(group.at(9, &requests).next_step(), Withdraw(&requests[1]));
+    }
+}
+
+#[test]
 fn nobody_else_is_asked_while_the_first_upload_is_to_come() {
     let group = Group::new();
     let requests = [request(&group.0[1], Postponed, 0)];

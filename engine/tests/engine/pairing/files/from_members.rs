@@ -312,3 +312,34 @@ async fn the_author_learns_of_a_download_unless_receipts_are_off() {
         assert_eq!(a.downloads().await, downloads);
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_newcomers_automatic_download_keeps_its_request_across_a_restart() {
+    let scene = Scene::new(0).await;
+    let mut newcomer = Member::start(Home::new("D"), &scene.relay).await;
+    pair(&scene.author.device, &newcomer.device).await;
+    scene.author.offer_history(&newcomer).await;
+    newcomer.until_histories(1).await;
+    newcomer.transfers.refresh().await;
+    let position = newcomer.arrival(1).await;
+    newcomer.transfers.set_auto_fetch(1_000);
+    newcomer.transfers.refresh().await;
+    newcomer.until_waiting_for(position, "A").await;
+    newcomer.restart().await;
+    scene.author.serve().await;
+    assert!(newcomer.until(position, State::Done).await.is_kept);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn saved_files_count_again_when_their_drive_is_back() {
+    let Scene {
+        saver,
+        relay: _relay,
+        ..
+    } = Scene::new(1).await;
+    fs::rename(saver.path("out"), saver.path("unplugged")).unwrap();
+    assert_eq!(saver.transfers.chunk(FILE, 1).await, Ok(None));
+    fs::rename(saver.path("unplugged"), saver.path("out")).unwrap();
+    saver.transfers.fetch(FILE).await.unwrap();
+    assert!(saver.transfers.status(FILE).await.unwrap().is_readable);
+}
