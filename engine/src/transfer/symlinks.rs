@@ -68,6 +68,10 @@ impl<'a> Resolver<'a> {
         if *hops > HOPS_MAX || !is_relative || !has_safe_place(self.entries, link) {
             return None;
         }
+        // Linux's NTFS driver reads a backslash in a target as a separator, and so does Windows.
+        if link.target.contains('\\') {
+            return None;
+        }
         let (mut folder, mut may_ascend, mut names) = (Some(link.parent), true, Vec::new());
         for component in link.target.split('/') {
             let child = folder.and_then(|folder| self.children.get(&(folder, component)).copied());

@@ -90,6 +90,8 @@ fn symlinks_follow_renamed_files_and_unsafe_ones_are_named() {
     let refused = [
         (0, "absolute", "/nowhere"),
         (0, "sibling", "../single"),
+        (0, "absolute on NTFS", "\\nowhere"),
+        (0, "sibling on NTFS", "..\\single"),
         (0, "chain", "sub/up/.."),
         (0, "other case", "sub/UP/.."),
         (0, "indirect", "absolute"),
