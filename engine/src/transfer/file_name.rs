@@ -208,18 +208,25 @@ impl UniqueNames {
         let entries = listing.entries();
         let mut taken = Taken::default();
         let mut numbers = vec![UNNUMBERED; entries.len()];
-        let mut duplicates = Vec::new();
+        let (mut cleaned, mut duplicates) = (Vec::new(), Vec::new());
         let mut items = 0;
         // Number the duplicates last, so that `a (2)` never displaces a file of that name.
         for (index, entry) in entries.iter().enumerate() {
             if entry.parent.is_none() {
                 numbers[index] = items;
                 items += 1;
-            } else if !taken.claim(&Name::of(entry, naming)) {
+                continue;
+            }
+            let name = Name::of(entry, naming);
+            // A cleaned name displaces no intact one either, except in the naming of release 0.2.
+            if naming.is_posix && name.text != entry.name {
+                cleaned.push(index);
+            } else if !taken.claim(&name) {
                 duplicates.push(index);
             }
         }
-        for index in duplicates {
+        cleaned.retain(|index| !taken.claim(&Name::of(&entries[*index], naming)));
+        for index in duplicates.into_iter().chain(cleaned) {
             numbers[index] = taken.claim_number(&Name::of(&entries[index], naming));
         }
         Self {

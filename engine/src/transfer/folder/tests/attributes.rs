@@ -163,6 +163,22 @@ fn unsafe_names_are_changed_on_every_file_system() {
     }
 }
 
+#[test]
+fn cleaned_name_never_displaces_an_intact_one() {
+    let (_root, destination) = destination();
+    let listing = listing(&[
+        (None, "top", None),
+        (Some(0), "a\tb", Some(0)),
+        (Some(0), "a b", Some(0)),
+        (Some(0), "c\td", Some(0)),
+    ]);
+    let names = UniqueNames::new(listing, probe_naming(&destination, LABEL).unwrap());
+    assert_eq!(
+        [1, 2, 3].map(|index| names.get(index)),
+        ["a b (2)", "a b", "c d"]
+    );
+}
+
 fn any_symlink() -> impl Strategy<Value = (u32, &'static str, String)> {
     use proptest::sample::select;
 
