@@ -2,6 +2,7 @@
 
 use sealpost_protocol::transfer::{ChangeKind, Entry, FileAttributes, Symlink, safe_inner_name};
 use serde::{Deserialize, Serialize};
+use unicode_normalization::UnicodeNormalization as _;
 
 use super::handle::Transfer;
 use super::{SourceError, TransferError, Transfers};
@@ -72,9 +73,11 @@ impl Changes {
         self.add(entries, Some(link.parent), &link.name, kind);
     }
 
-    /// Adds a change if `name` isn't the entry's own.
+    /// Adds a change if `name` isn't the entry's own. A top-level name may differ in its Unicode
+    /// form, because macOS decomposes accents and the two names would look the same.
     pub(super) fn add_if_renamed(&mut self, entries: &[Entry], entry: &Entry, name: String) {
-        if name != entry.name {
+        let is_only_composed = || entry.parent.is_none() && entry.name.nfc().eq(name.chars());
+        if name != entry.name && !is_only_composed() {
             let path = || path_of(entries, entry.parent, &entry.name);
             self.push(ChangeKind::Renamed, Some(name), path);
         }

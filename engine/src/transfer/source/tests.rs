@@ -44,6 +44,16 @@ fn sample() -> (TempDir, PathBuf, Source) {
 }
 
 #[test]
+fn top_level_name_is_not_reported_for_its_unicode_form_alone() {
+    let folder = tempdir().unwrap();
+    for (name, count) in [("cafe\u{301}.pdf", 0), (".cafe\u{301}", 1)] {
+        let path = folder.path().join(name);
+        fs::write(&path, "menu").unwrap();
+        assert_eq!(survey(&path, false).unwrap().1.count(), count, "{name}");
+    }
+}
+
+#[test]
 fn every_range_is_read_across_files_also_after_a_restart() {
     let (_folder, _, source) = sample();
     let entries = source.listing().entries().iter();
