@@ -54,6 +54,29 @@ async fn messages_are_forwarded_in_order_as_new_transfers() {
     assert!(offers[&both[0]].access.id() != offers[&both[1]].access.id());
 }
 
+#[cfg(unix)]
+#[tokio::test(flavor = "multi_thread")]
+async fn private_file_stays_private_when_it_is_forwarded() {
+    use std::os::unix::fs::PermissionsExt as _;
+
+    let scene = Scene::new().await;
+    let (anna, ben) = (&scene.sender, &scene.recipient);
+    let path = scene.file("key", 7).0;
+    fs::set_permissions(&path, fs::Permissions::from_mode(0o600)).unwrap();
+    let original = scene.offer(&path).await.1;
+    ben.until(original, |status| status.is_kept).await;
+    ben.forward(&[original], &ben.group).await.unwrap();
+
+    let rows = anna
+        .app
+        .until_messages(&anna.group, "the copy", |rows| rows.len() == 2);
+    let copy = rows.await[1].position;
+    anna.save(copy, &scene.downloads()).await.unwrap();
+    anna.until_saved(copy).await;
+    let saved = fs::metadata(scene.downloads().join("key")).unwrap();
+    assert_eq!(saved.permissions().mode() & 0o777, 0o600);
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn nothing_is_forwarded_if_one_message_cannot_be() {
     let scene = Scene::new().await;
