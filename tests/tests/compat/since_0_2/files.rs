@@ -33,7 +33,8 @@ fn mode(path: &Path) -> u32 {
 #[test]
 fn old_device_saves_a_folder_as_before_and_with_its_attributes_once_updated() {
     let relay = New.relay();
-    let (anna, mut ben) = (New.device("Anna"), Old.device("Ben"));
+    let (anna, _daemon) = New.served_device("Anna", New);
+    let mut ben = Old.device("Ben");
     pair(&anna, &ben, "Home", &relay.address).unwrap();
     let source = anna.folder().join("project");
     fs::create_dir(&source).unwrap();
