@@ -90,6 +90,8 @@ fn symlinks_follow_renamed_files_and_unsafe_ones_are_named() {
     let refused = [
         (0, "absolute", "/nowhere"),
         (0, "sibling", "../single"),
+        (0, "absolute on NTFS", "\\nowhere"),
+        (0, "sibling on NTFS", "..\\single"),
         (0, "chain", "sub/up/.."),
         (0, "other case", "sub/UP/.."),
         (0, "indirect", "absolute"),
@@ -159,6 +161,22 @@ fn unsafe_names_are_changed_on_every_file_system() {
     for name in ["aux.c", "17.host:2,S", "e\u{301}", "etc.", "a\\x2db.mount"] {
         assert!(naming.keeps(name), "{name:?}");
     }
+}
+
+#[test]
+fn cleaned_name_never_displaces_an_intact_one() {
+    let (_root, destination) = destination();
+    let listing = listing(&[
+        (None, "top", None),
+        (Some(0), "a\tb", Some(0)),
+        (Some(0), "a b", Some(0)),
+        (Some(0), "c\td", Some(0)),
+    ]);
+    let names = UniqueNames::new(listing, probe_naming(&destination, LABEL).unwrap());
+    assert_eq!(
+        [1, 2, 3].map(|index| names.get(index)),
+        ["a b (2)", "a b", "c d"]
+    );
 }
 
 fn any_symlink() -> impl Strategy<Value = (u32, &'static str, String)> {
