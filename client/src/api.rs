@@ -437,14 +437,10 @@ api! {
         write_backup_with_files(args: BackupFile) -> BackupSummary = this.client.backups.write(args.path.into(), &args.passphrase.passphrase, true).await;
         /// Starts a backup for `read_backup_stream`. It ends with this connection.
         start_backup_stream(args: StartBackupStream) -> () = this.backup_streams.start_backup(&this.client, args).await;
-        /// Returns the next piece of that backup. It is whole once a `summary` with a `file` arrives.
-        read_backup_stream() -> BackupPiece = this.backup_streams.read().await;
         /// Restores a backup from a file.
         read_backup(args: BackupFile) -> RestoredBackup = this.client.backups.restore(args.path.into(), &args.passphrase.passphrase).await;
         /// Starts a restore for `write_restore_stream`. It ends with this connection.
         start_restore_stream(args: Passphrase) -> () = this.backup_streams.start_restore(&this.client, args).await;
-        /// Passes the next piece of a backup, or an empty one at its end. Returns null while more is expected. Wait for each answer.
-        write_restore_stream(args: FilePiece) -> Option<RestoredBackup> = this.backup_streams.write(args).await;
         /// Returns the messages after a position in the group that `open_export` opened.
         read_export(args: ReadExport) -> Vec<MessageView> = this.export_page(args.after).await => crate::json::exported_messages;
 

@@ -7,7 +7,6 @@ use std::io::{self, BufWriter, Cursor, Read, Write};
 use std::sync::Arc;
 use std::time::Duration;
 
-use base64::prelude::{BASE64_STANDARD, Engine as _};
 use rand_core::OsRng;
 use sealpost_engine::backup::{BackupError, HEAD_BYTES, Progress, Restored, restore_stream};
 use sealpost_engine::keys::KeyStore;
@@ -22,7 +21,7 @@ use crate::context::lock;
 use crate::error::{Error, ErrorCode};
 use crate::passphrase;
 use crate::view::{
-    BackupPiece, BackupSummary, DataWork, FilePiece, Passphrase, RestoredBackup, StartBackupStream,
+    BackupPiece, BackupSummary, DataWork, Passphrase, RestoredBackup, StartBackupStream,
 };
 
 /// The largest piece of a backup that a caller is given.
@@ -79,13 +78,13 @@ impl BackupStreams {
         if let Some(bytes) = running.pieces.recv().await {
             *slot = Some(running);
             return Ok(BackupPiece {
-                bytes_base64: BASE64_STANDARD.encode(bytes),
+                bytes,
                 summary: None,
             });
         }
         let summary = running.job.await.map_err(|_| ErrorCode::Internal)??;
         Ok(BackupPiece {
-            bytes_base64: String::new(),
+            bytes: Vec::new(),
             summary: Some(summary),
         })
     }
@@ -113,15 +112,18 @@ impl BackupStreams {
         Ok(())
     }
 
-    /// Passes a piece to the restore. Returns the job's result if the piece is empty, which marks
-    /// the end, or if the job has ended early.
-    pub(crate) async fn write(&self, piece: FilePiece) -> Result<Option<RestoredBackup>, Error> {
-        let bytes = BASE64_STANDARD
-            .decode(piece.bytes_base64)
-            .map_err(|_| Error::new(ErrorCode::InvalidRequest).with_reason("params"))?;
+    /// Passes a piece to the restore. Returns the job's result after the last piece, or if the job
+    /// has ended early.
+    pub(crate) async fn write(
+        &self,
+        bytes: Vec<u8>,
+        is_last: bool,
+    ) -> Result<Option<RestoredBackup>, Error> {
         let mut slot = self.restore.lock().await;
         let running = slot.take().ok_or_else(not_started)?;
-        if !bytes.is_empty() && running.pieces.send(bytes).await.is_ok() {
+        // The job would take an empty piece for the end.
+        let is_accepted = bytes.is_empty() || running.pieces.send(bytes).await.is_ok();
+        if is_accepted && !is_last {
             *slot = Some(running);
             return Ok(None);
         }

@@ -1,4 +1,4 @@
-//! The two methods that carry a file's bytes as a *payload*: raw, directly after a line of JSON.
+//! The methods that carry a file or a backup as a *payload*: raw, directly after a line of JSON.
 //!
 //! Invariant: a payload is never read as requests. A caller sends one only to a holder that has
 //! accepted an empty one, and a holder ends the connection if it can't tell where a payload ends.
@@ -14,10 +14,12 @@ use crate::api::{decode, encode};
 use crate::context::blocking;
 use crate::error::{Error, ErrorCode};
 use crate::session::Session;
-use crate::view::{PIECE_BYTES_MAX, ReadFile, SpoolPiece};
+use crate::view::{BackupPiece, PIECE_BYTES_MAX, ReadFile, RestoredBackup, SpoolPiece};
 
 pub(super) const SPOOL_BYTES: &str = "spool_bytes";
 pub(super) const READ_BYTES: &str = "read_bytes";
+pub(super) const READ_BACKUP: &str = "read_backup_stream";
+pub(super) const WRITE_RESTORE: &str = "write_restore_stream";
 
 /// The field of the parameters or of the result that announces a payload.
 pub(super) const LENGTH: &str = "payloadBytes";
@@ -40,6 +42,13 @@ impl From<Value> for WithPayload {
 struct SpoolBytes {
     spool: String,
     offset: u64,
+}
+
+/// The parameters of `write_restore_stream`, apart from the payload's length.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct RestorePiece {
+    is_last: bool,
 }
 
 /// Reads the payload that `fields` announce. Returns `None` if it is too large or cut short.
@@ -74,6 +83,23 @@ pub(super) async fn serve_read(session: &Session, params: Value) -> Result<WithP
     let payload = transfers.read_some(args.position, range).await?;
     let json = json!({ LENGTH: payload.len() });
     Ok(WithPayload { json, payload })
+}
+
+pub(super) async fn serve_backup(session: &Session) -> Result<WithPayload, Error> {
+    let piece = session.backup_streams.read().await?;
+    let (mut json, payload) = (encode(&piece)?, piece.bytes);
+    json[LENGTH] = payload.len().into();
+    Ok(WithPayload { json, payload })
+}
+
+pub(super) async fn serve_restore(
+    session: &Session,
+    params: WithPayload,
+) -> Result<WithPayload, Error> {
+    let WithPayload { json, payload } = params;
+    let RestorePiece { is_last } = decode(json)?;
+    let restored = session.backup_streams.write(payload, is_last).await?;
+    Ok(encode(restored)?.into())
 }
 
 impl Connection {
@@ -117,6 +143,39 @@ impl Connection {
             }
             answer => answer.map(|answer| answer.payload),
         }
+    }
+
+    /// Returns the next piece of the backup that [`Self::start_backup_stream`] has started. The
+    /// backup is whole once a `summary` with a `file` arrives.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::write_backup`].
+    pub async fn read_backup_stream(&self) -> Result<BackupPiece, Error> {
+        let answer = self.exchange(READ_BACKUP, &Value::Null, &[], false).await?;
+        let mut piece: BackupPiece = decode(answer.json)?;
+        piece.bytes = answer.payload;
+        Ok(piece)
+    }
+
+    /// Passes up to 4 MiB to the restore that [`Self::start_restore_stream`] has started, or no
+    /// bytes at the backup's end. Returns `None` while more is expected.
+    ///
+    /// This is not cancel safe: if you drop the future, close the connection.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::read_backup`].
+    pub async fn write_restore_stream(
+        &self,
+        bytes: &[u8],
+    ) -> Result<Option<RestoredBackup>, Error> {
+        if bytes.len() > PIECE_BYTES_MAX {
+            return Err(invalid_size());
+        }
+        let params = json!({ "isLast": bytes.is_empty() });
+        let answer = self.exchange(WRITE_RESTORE, &params, bytes, false).await?;
+        decode(answer.json)
     }
 }
 

@@ -24,7 +24,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::task_tracker::{TaskTracker, TaskTrackerToken};
 use zeroize::Zeroizing;
 
-use super::payload::{self, READ_BYTES, SPOOL_BYTES, WithPayload};
+use super::payload::{self, READ_BACKUP, READ_BYTES, SPOOL_BYTES, WRITE_RESTORE, WithPayload};
 use super::socket::{self, Socket};
 use super::{CLOSING, EVENTS_MAX, Stream, frame, unavailable};
 use crate::api::decode;
@@ -274,6 +274,8 @@ impl Peer {
         match method {
             SPOOL_BYTES => payload::serve_spool(&self.session, params).await,
             READ_BYTES => payload::serve_read(&self.session, params.json).await,
+            READ_BACKUP => payload::serve_backup(&self.session).await,
+            WRITE_RESTORE => payload::serve_restore(&self.session, params).await,
             _ => {
                 let result = self.session.call_caught_up(method, params.json).await?;
                 Ok(result.into())

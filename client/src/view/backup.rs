@@ -119,8 +119,9 @@ impl StartBackupStream {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct BackupPiece {
-    /// The next bytes of the backup; empty at its end.
-    pub bytes_base64: String,
+    /// The next bytes of the backup; empty at its end. They follow the JSON as a payload.
+    #[serde(skip)]
+    pub bytes: Vec<u8>,
     /// Set at the end.
     pub summary: Option<BackupSummary>,
 }

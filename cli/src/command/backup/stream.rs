@@ -4,10 +4,8 @@ use std::fs::File;
 use std::io::{self, IsTerminal, Read};
 use std::path::{Path, PathBuf};
 
-use base64::prelude::{BASE64_STANDARD, Engine as _};
 use sealpost_client::rpc::Connection;
-use sealpost_client::view::{BackupSummary, FilePiece, RestoredBackup, StartBackupStream};
-use sealpost_client::{Error, ErrorCode};
+use sealpost_client::view::{BackupSummary, RestoredBackup, StartBackupStream};
 use serde_json::Value;
 use tokio::io::AsyncWriteExt as _;
 use tokio::sync::mpsc;
@@ -58,11 +56,8 @@ pub(super) async fn write(
         if let Some(summary) = piece.summary {
             return Ok(summary);
         }
-        let bytes = BASE64_STANDARD
-            .decode(piece.bytes_base64)
-            .map_err(|_| Error::new(ErrorCode::Internal))?;
         let written = async {
-            output.write_all(&bytes).await?;
+            output.write_all(&piece.bytes).await?;
             output.flush().await
         };
         let written = tokio::select! {
@@ -98,28 +93,28 @@ pub(super) async fn restore(
 
 async fn pass_pieces(
     api: &Connection,
-    mut bytes_base64: String,
-    mut pieces: mpsc::Receiver<io::Result<String>>,
+    mut bytes: Vec<u8>,
+    mut pieces: mpsc::Receiver<io::Result<Vec<u8>>>,
 ) -> Result<RestoredBackup, Failure> {
     let mut end = interrupted();
     loop {
-        if let Some(restored) = api.write_restore_stream(FilePiece { bytes_base64 }).await? {
+        if let Some(restored) = api.write_restore_stream(&bytes).await? {
             return Ok(restored);
         }
-        bytes_base64 = tokio::select! {
+        bytes = tokio::select! {
             biased;
             () = &mut end => {
                 api.cancel_data_work().await?;
                 // The answer to an empty piece comes once the job has removed what it wrote.
-                String::new()
+                Vec::new()
             }
             piece = next_piece(&mut pieces) => piece?,
         };
     }
 }
 
-/// Returns the next piece in base64, which is empty at the end.
-async fn next_piece(pieces: &mut mpsc::Receiver<io::Result<String>>) -> Result<String, Failure> {
+/// Returns the next piece, which is empty at the end.
+async fn next_piece(pieces: &mut mpsc::Receiver<io::Result<Vec<u8>>>) -> Result<Vec<u8>, Failure> {
     let piece = pieces.recv().await.transpose();
     Ok(piece
         .map_err(|error| unreadable(&error))?
@@ -127,7 +122,7 @@ async fn next_piece(pieces: &mut mpsc::Receiver<io::Result<String>>) -> Result<S
 }
 
 /// Reads on a thread, which ends with the process if the pipe doesn't end.
-fn read_pieces(path: PathBuf) -> mpsc::Receiver<io::Result<String>> {
+fn read_pieces(path: PathBuf) -> mpsc::Receiver<io::Result<Vec<u8>>> {
     let (sender, pieces) = mpsc::channel(1);
     std::thread::spawn(move || {
         let outcome = match is_stream(&path) {
@@ -141,16 +136,14 @@ fn read_pieces(path: PathBuf) -> mpsc::Receiver<io::Result<String>> {
     pieces
 }
 
-fn send_pieces(mut from: impl Read, sender: &mpsc::Sender<io::Result<String>>) -> io::Result<()> {
-    let mut bytes = Vec::new();
-    while from.by_ref().take(PIECE_BYTES).read_to_end(&mut bytes)? > 0 {
-        let piece = BASE64_STANDARD.encode(&bytes);
-        if sender.blocking_send(Ok(piece)).is_err() {
-            break;
+fn send_pieces(mut from: impl Read, sender: &mpsc::Sender<io::Result<Vec<u8>>>) -> io::Result<()> {
+    loop {
+        let mut bytes = Vec::with_capacity(PIECE_BYTES as usize);
+        from.by_ref().take(PIECE_BYTES).read_to_end(&mut bytes)?;
+        if bytes.is_empty() || sender.blocking_send(Ok(bytes)).is_err() {
+            return Ok(());
         }
-        bytes.clear();
     }
-    Ok(())
 }
 
 fn usage(problem: &str) -> Failure {

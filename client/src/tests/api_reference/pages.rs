@@ -28,6 +28,8 @@ These are all the methods of [the local API](../api.md). See also their [types](
 | `release` | Asks the holder to [hand the profile over](../api.md#handover), and returns whether it will. It needs no passphrase. | | boolean |
 | `spool_bytes` | Does the same as `spool`, with [raw bytes](../api.md#raw-bytes) after the request. | `spool`: string<br>`offset`: integer<br>`payloadBytes?`: integer | null |
 | `read_bytes` | Does the same as `read_file`, with up to 1 MiB of [raw bytes](../api.md#raw-bytes) after the response. | those of `read_file` | {`payloadBytes`: integer} |
+| `read_backup_stream` † | Returns the next raw bytes after `start_backup_stream`. The backup is whole once a `summary` with a `file` arrives. | | {`payloadBytes`: integer, `summary`: [BackupSummary](types.md#backupsummary) or null} |
+| `write_restore_stream` † | Passes the next raw bytes after `start_restore_stream`. Returns null while more are expected. Wait for each answer. | `isLast`: boolean<br>`payloadBytes?`: integer | [RestoredBackup](types.md#restoredbackup) or null |
 ";
 
 const TYPES_INTRODUCTION: &str = "\

@@ -92,21 +92,14 @@ async fn restore_that_waits_for_its_stream_can_be_cancelled() {
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;
     let api = &app.controller;
-    let piece = |bytes: &str| FilePiece {
-        bytes_base64: STANDARD.encode(bytes),
-    };
+    let streams = &api.backup_streams;
     api.start_restore_stream(passphrase()).await.unwrap();
-    // The second piece is taken only after the job has read the first.
-    for bytes in ["SP", "BACKUP"] {
-        assert!(
-            api.write_restore_stream(piece(bytes))
-                .await
-                .unwrap()
-                .is_none()
-        );
+    // The last piece is taken only after the job has read the first. An empty one isn't the end.
+    for bytes in ["SP", "", "BACKUP"] {
+        assert!(streams.write(bytes.into(), false).await.unwrap().is_none());
     }
     api.cancel_data_work().await.unwrap();
     until("the end of the job", || api.client.backups.view().is_none()).await;
-    let ended = api.write_restore_stream(piece("")).await.unwrap();
+    let ended = streams.write(Vec::new(), true).await.unwrap();
     assert!(!ended.unwrap().is_done);
 }
