@@ -89,6 +89,18 @@ fn payload_is_never_run_as_a_request() {
     assert_eq!(spool("not an id", length), Some(-32602));
     assert_eq!(spool(&id, usize::MAX), Some(-32600));
     assert_eq!(caller.read()["method"], "closing");
+
+    let without_method = json!({ "id": 1, "params": { "payloadBytes": length } }).to_string();
+    for malformed in [
+        without_method.as_str(),
+        without_method.trim_end_matches('}'),
+    ] {
+        let mut caller = Caller::connect(&socket);
+        let bytes = format!("{malformed}\n{contents}\n").into_bytes();
+        caller.0.get_mut().write_all(&bytes).unwrap();
+        assert!(caller.read()["error"].is_object());
+        assert_eq!(caller.read()["method"], "closing");
+    }
 }
 
 fn numbered(count: usize) -> Vec<String> {

@@ -211,6 +211,10 @@ impl Peer {
                 Ok(request) => request,
                 Err(refusal) => {
                     let _ = sender.send(refusal.into()).await;
+                    // A payload of unknown length may follow, which must not be run.
+                    if String::from_utf8_lossy(&line).contains(payload::LENGTH) {
+                        return;
+                    }
                     continue;
                 }
             };
