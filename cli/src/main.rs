@@ -69,6 +69,11 @@ fn run(global: Global, command: &Command, output: Output) -> Result<(), Failure>
             Ok(()) => Ok(()),
             Err(failure) => Err(cli.add_end_reason(failure).await),
         };
+        // Closing may wait for `send --file -`, which in turn may wait for the end of this output.
+        #[cfg(unix)]
+        if matches!(command, Command::Backup(_) | Command::Export(_)) {
+            output::close_output();
+        }
         cli.close().await;
         outcome.map_err(|failure| failure.with("profile", cli.profile.as_str()))
     });

@@ -177,6 +177,15 @@ pub(crate) fn print_status(line: &str) {
     let _ = above_bars(|| io::stderr().write_all(format!("{line}\n").as_bytes()));
 }
 
+/// Lets the output's reader see its end. If that fails, the reader sees it when the process exits.
+#[cfg(unix)]
+pub(crate) fn close_output() {
+    if let Ok(null) = std::fs::File::options().write(true).open("/dev/null") {
+        // `io::stdout()` would wait for its lock, which an interrupted write may still hold.
+        let _ = rustix::stdio::dup2_stdout(null);
+    }
+}
+
 pub(crate) fn write_out(text: &str) -> Result<(), Failure> {
     above_bars(|| write_bytes(text.as_bytes()))
 }

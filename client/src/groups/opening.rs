@@ -32,7 +32,13 @@ impl Groups {
 
     /// Resolves a group's id, number or name to its id. `None` selects the profile's only group.
     pub(crate) async fn find(&self, wanted: Option<&str>) -> Result<String, Error> {
-        if wanted.is_none() && self.list()?.len() > 1 {
+        // A backup holds the lock for a long time, so take it only if a group may be blank.
+        let is_named = |id: &String| self.engine(id).is_ok_and(|one| one.group_name().is_some());
+        if wanted.is_none()
+            && let groups = self.list()?
+            && groups.len() > 1
+            && !groups.iter().all(is_named)
+        {
             let _lifecycle = self.context.lifecycle.lock().await;
             self.retire_blank().await?;
         }
@@ -84,7 +90,9 @@ impl Groups {
 
     /// Opens every group that can be opened, for a command that concerns all of them.
     pub(crate) async fn ensure_all_open(&self) -> Result<(), Error> {
-        if self.context.is_resident() {
+        // A backup has opened every group, and holds the lock for a long time.
+        let are_open = |ids: Vec<String>| ids.iter().all(|id| self.engine(id).is_ok());
+        if self.context.is_resident() || self.list().is_ok_and(are_open) {
             return Ok(());
         }
         let _lifecycle = self.context.lifecycle.lock().await;

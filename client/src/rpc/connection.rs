@@ -109,10 +109,13 @@ impl Connection {
     /// waits for the others that run through it.
     pub async fn close(&self) {
         if let Some(Route {
-            own: Some(client), ..
+            channel,
+            own: Some(client),
         }) = self.route.lock().await.take()
         {
             if self.setup.mode == Mode::Interactive {
+                // This ends an abandoned backup stream, which the others may be queued behind.
+                drop(channel);
                 client.server.until_no_dependents().await;
             }
             client.close().await;

@@ -1,14 +1,14 @@
 //! Backups with files on the command line: in files and pipes, with and without a daemon.
 
 use std::fs;
-use std::io::Read as _;
+use std::io::{BufRead as _, BufReader, Read as _};
 use std::path::{Path, PathBuf};
-use std::process::Output;
+use std::process::{Command, Output};
 
 use anyhow::{Context as _, ensure};
 use sealpost_tests::fixtures::device_process::{Device, RunningCommand, admit, pair};
 use sealpost_tests::fixtures::file_tree::{digest, write_random};
-use sealpost_tests::fixtures::process::wait_until;
+use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
 use sealpost_tests::fixtures::relay_process::{FILES_ON, RelayProcess};
 use serde_json::{Value, json};
 
@@ -204,6 +204,47 @@ fn broken_pipes_fail_and_leave_the_daemons_usable() -> anyhow::Result<()> {
     assert!(new.run_well(&["group", "list"])?.is_empty());
     assert!(!new.data().join("cli/restore.new").exists());
     scene.old.run_well(&["backup", &scene.backup]).map(drop)
+}
+
+/// Starts a backup, and waits until it reports progress. Nobody reads its output.
+fn start_backup(device: &Device, to: &str) -> anyhow::Result<OwnedProcess> {
+    let mut command = device.command(&["backup", to, "--with-files"]);
+    let mut backup = OwnedProcess::start("backup", &mut command)?;
+    let errors = backup.child().stderr.as_mut().context("no error output")?;
+    let has_progress = BufReader::new(errors)
+        .lines()
+        .map_while(Result::ok)
+        .any(|line| line.contains("progress"));
+    ensure!(has_progress, "the backup ended early");
+    Ok(backup)
+}
+
+fn succeeds(mut process: OwnedProcess) -> anyhow::Result<bool> {
+    Ok(wait_until("the command's end", || process.status())?.success())
+}
+
+#[test]
+#[ignore = "slow"]
+fn piped_backup_that_holds_the_profile_blocks_no_other_command() -> anyhow::Result<()> {
+    let scene = Scene::new(6 << 20)?;
+    let old = &scene.old;
+    let run = |command: &mut Command| succeeds(OwnedProcess::start("command", command)?);
+    old.run_well(&["group", "new", "Work", "--relay", &scene.relay.address()?])?;
+
+    let mut backup = start_backup(old, "-")?;
+    assert!(run(&mut old.command(&["search", "photo"]))?);
+    assert!(!run(&mut old.command(&["send", "which group?"]))?);
+    let mut send = old.command(&["send", "--group", "Work", "--file", "-", "--name", "b"]);
+    send.stdin(backup.child().stdout.take().context("no output")?);
+    assert!(run(&mut send)?);
+    assert!(succeeds(backup)?);
+
+    let mut abandoned = start_backup(old, "-")?;
+    let queued = start_backup(old, &scene.backup)?;
+    drop(abandoned.child().stdout.take());
+    assert!(succeeds(queued)?);
+    assert!(!succeeds(abandoned)?);
+    Ok(())
 }
 
 #[test]
