@@ -181,7 +181,6 @@ pub(crate) fn print_status(line: &str) {
 #[cfg(unix)]
 pub(crate) fn close_output() {
     if let Ok(null) = std::fs::File::options().write(true).open("/dev/null") {
-        // `io::stdout()` would wait for its lock, which an interrupted write may still hold.
         let _ = rustix::stdio::dup2_stdout(null);
     }
 }

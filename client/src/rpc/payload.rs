@@ -87,8 +87,8 @@ pub(super) async fn serve_read(session: &Session, params: Value) -> Result<WithP
 
 pub(super) async fn serve_backup(session: &Session) -> Result<WithPayload, Error> {
     let piece = session.backup_streams.read().await?;
-    let (mut json, payload) = (encode(&piece)?, piece.bytes);
-    json[LENGTH] = payload.len().into();
+    let (summary, payload) = (encode(piece.summary)?, piece.bytes);
+    let json = json!({ LENGTH: payload.len(), "summary": summary });
     Ok(WithPayload { json, payload })
 }
 

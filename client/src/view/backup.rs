@@ -115,8 +115,7 @@ impl StartBackupStream {
 }
 
 /// The answer of `read_backup_stream`.
-#[derive(Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
+#[derive(Deserialize)]
 #[non_exhaustive]
 pub struct BackupPiece {
     /// The next bytes of the backup; empty at its end. They follow the JSON as a payload.

@@ -232,7 +232,7 @@ fn piped_backup_that_holds_the_profile_blocks_no_other_command() -> anyhow::Resu
     old.run_well(&["group", "new", "Work", "--relay", &scene.relay.address()?])?;
 
     let mut backup = start_backup(old, "-")?;
-    assert!(run(&mut old.command(&["search", "photo"]))?);
+    assert!(run(&mut old.command(&["receipts"]))?);
     assert!(!run(&mut old.command(&["send", "which group?"]))?);
     let mut send = old.command(&["send", "--group", "Work", "--file", "-", "--name", "b"]);
     send.stdin(backup.child().stdout.take().context("no output")?);
