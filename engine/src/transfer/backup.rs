@@ -43,23 +43,27 @@ impl Transfers {
         if status.is_none() {
             return Ok(false);
         }
-        let was_loaded = self.find_loaded(position).is_some();
+        let (was_loaded, mut is_complete) = (self.find_loaded(position).is_some(), true);
         for index in 0..access.layout().chunks() {
-            match if_readable(runtime.block_on(self.chunk(position, index)))?.flatten() {
-                Some(chunk) if access.verify(index, &chunk).is_ok() => {
-                    sink(chunk, file_bytes(access, index))?;
-                }
-                _ => return Ok(false),
-            }
+            let chunk = if_readable(runtime.block_on(self.chunk(position, index)))?.flatten();
+            let Some(chunk) = chunk.filter(|chunk| access.verify(index, chunk).is_ok()) else {
+                is_complete = false;
+                break;
+            };
+            sink(chunk, file_bytes(access, index))?;
         }
-        // Free what reading has cached, because a group can have thousands of transfers.
+        runtime.block_on(self.free_after_reading(position, was_loaded));
+        Ok(is_complete)
+    }
+
+    /// Frees what reading has cached, because a group can have thousands of transfers.
+    async fn free_after_reading(&self, position: u64, was_loaded: bool) {
         if let Some(transfer) = self.find_loaded(position) {
             transfer.drop_readers();
             if !was_loaded {
-                runtime.block_on(self.unload_if_idle(transfer));
+                self.unload_if_idle(transfer).await;
             }
         }
-        Ok(true)
     }
 
     /// Returns a transfer's status if its files belong in a backup. Cancelled ones don't, because a
@@ -68,7 +72,9 @@ impl Transfers {
         let mut status = if_readable(self.status(position).await)?;
         let had_files = |one: &Status| !one.is_readable && (one.is_own || !one.saved.is_empty());
         if status.as_ref().is_some_and(had_files) {
+            let was_loaded = self.find_loaded(position).is_some();
             if_readable(self.recheck_files(position).await)?;
+            self.free_after_reading(position, was_loaded).await;
             status = if_readable(self.status(position).await)?;
         }
         Ok(status.filter(|status| status.is_readable && !status.is_cancelled))
