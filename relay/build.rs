@@ -25,13 +25,10 @@ fn main() -> io::Result<()> {
             .map(|part| part.as_os_str().to_string_lossy())
             .collect::<Vec<_>>()
             .join("/");
-        let row = (name, kind_of(&file)?, file.display().to_string());
-        writeln!(
-            table,
-            "    ({:?}, {:?}, include_bytes!({:?})),",
-            row.0, row.1, row.2
-        )
-        .map_err(io::Error::other)?;
+        // Cargo doesn't rerun this script when the checkout moves, so the table has no absolute path.
+        let (kind, path) = (kind_of(&file)?, format!("/{PAGE}/{name}"));
+        let bytes = format!(r#"include_bytes!(concat!(env!("CARGO_MANIFEST_DIR"), {path:?}))"#);
+        writeln!(table, "    ({name:?}, {kind:?}, {bytes}),").map_err(io::Error::other)?;
     }
     table.push_str("];\n");
     let target = env::var_os("OUT_DIR").ok_or(io::ErrorKind::NotFound)?;
