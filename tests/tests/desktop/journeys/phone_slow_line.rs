@@ -32,7 +32,7 @@ async fn three_megabytes_go_up_and_down_at_128_kbit(
     browser: Browser,
     network: LocalNetwork,
 ) -> Result<()> {
-    let mut laptop = Computer::start_in_network().await?;
+    let laptop = Computer::start_in_network().await?;
     laptop.host("Laptop").await?;
     let phone = open_phone(browser, &network, &laptop).await?;
     let link = pairing_link(&laptop).await?;
