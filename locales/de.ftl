@@ -517,6 +517,8 @@ delivery-on-relay = Auf dem Relay für { $count } von { $total }
 delivery-on-relay-one = Auf dem Relay
 delivery-delivered = Zugestellt an { $count } von { $total }
 delivery-delivered-one = Zugestellt
+delivery-downloaded = Heruntergeladen von { $count } von { $total }
+delivery-downloaded-one = Heruntergeladen
 delivery-read = Gelesen von { $count } von { $total }
 delivery-read-one = Gelesen
 delivery-failed = Gescheitert
@@ -597,10 +599,25 @@ attach-caption = Begleittext hinzufügen
 attach-remove = Entfernen
 attach-measuring = Wird geprüft …
 attach-preparing = Wird vorbereitet …
-attach-skipped = { $count ->
-    [one] Eine Verknüpfung oder Spezialdatei wird ausgelassen.
-   *[other] { $count } Verknüpfungen oder Spezialdateien werden ausgelassen.
+attach-skip-unreadable = Unlesbare Dateien auslassen
+changes-count = { $count ->
+    [one] Ein Element ist geändert oder ausgelassen
+   *[other] { $count } Elemente sind geändert oder ausgelassen
 }
+changes-kind = { $kind ->
+    [linkOutside] Ausgelassen: Die Verknüpfung ist absolut oder könnte aus dem Ordner hinausführen.
+    [linkOverflow] Ausgelassen: Die Nachricht hat keinen Platz für weitere Verknüpfungen.
+    [special] Ausgelassen: Es ist eine Gerätedatei, eine Pipe oder ein Socket.
+    [unreadable] Ausgelassen: Es ließ sich nicht lesen.
+    [nameNotUnicode] Ausgelassen: Der Name ist kein gültiges Unicode.
+    [linkNotCreated] Die Verknüpfung wurde nicht angelegt: Es wurde automatisch gespeichert, oder sie ist hier nicht möglich.
+    [renamed] Es wird als „{ $name }“ gespeichert.
+    [notExecutable] Es wurde ohne das Recht zum Ausführen gespeichert.
+    [notPrivate] Es war privat, hat hier aber die üblichen Rechte dieses Laufwerks.
+   *[omitted] Ausgelassen.
+}
+changes-more = Nicht aufgeführt: { $count }
+changes-truncated = Nicht alle Verknüpfungen und Rechte passen in die Nachricht, deshalb wird der Ordner als privat gespeichert. In einem Archiv blieben alle erhalten.
 attach-keep-location = Das Original mit Aufnahmeort senden
 attach-location-removed = { $count ->
     [one] Ein Foto enthält seinen Aufnahmeort. Sealpost entfernt ihn; deine Datei bleibt unverändert.
@@ -654,7 +671,8 @@ transfer-saving = Wird gespeichert
 transfer-amount = { $done } von { $total }
 transfer-speed = { $size }/s
 transfer-left = noch { $time }
-transfer-until = Läuft ab: { $when }
+transfer-until = Auf dem Relay bis { $when }
+transfer-from-members = Kommt von einem anderen Gerät
 transfer-paused = Angehalten
 transfer-saved = Gespeichert in { $folder }
 transfer-no-copy = Sealpost hat auf diesem Computer keine Kopie.
@@ -700,7 +718,7 @@ auto-fetch-up-to = Bis { $size }
 space-used = Sealposts Kopien von Dateien belegen { $size }.
 space-free = Platz schaffen …
 space-free-title = Sealposts Kopien von Dateien löschen?
-space-free-warning = Dateien lassen sich meist kein zweites Mal herunterladen: Das Relay löscht sie, wenn sie ablaufen oder jedes Gerät sie hat. Speichere zuerst, was du behalten willst.
+space-free-warning = Eine Datei lässt sich nur erneut herunterladen, solange das Relay oder ein anderes Gerät sie noch hat. Speichere zuerst, was du behalten willst.
 space-free-does = Die Kopien aller Gruppen werden von diesem Computer gelöscht. Nachrichten, Namen und Vorschaubilder bleiben.
 space-free-not = Deine Originale und die Dateien, die du in einem Ordner gespeichert hast, bleiben unberührt.
 space-free-not-running = Was eine laufende Übertragung braucht, bleibt erhalten.
@@ -1487,6 +1505,7 @@ backup-about = Eine Sicherung enthält alle Gruppen und Nachrichten dieses Profi
 backup-make = Sichern …
 backup-title = Sicherung anlegen
 backup-holds = Sie enthält die Gruppen, ihre Nachrichten und deine Einstellungen. Schlüssel enthält sie nicht: Niemand kann sich mit ihr für dich ausgeben.
+backup-with-files = Dateien und Fotos mitsichern
 backup-passphrase = Wähle eine Passphrase für diese Sicherung. Ohne sie kann niemand die Sicherung öffnen, auch du nicht.
 backup-choose-place = Speicherort wählen …
 backup-working = Die Sicherung wird geschrieben …
@@ -1501,6 +1520,13 @@ backup-messages = { $count ->
    *[other] { $count } Nachrichten
 }
 backup-counts = Inhalt: { $groups } mit { $messages }.
+backup-files = Dazu kommen { $size } an Dateien und Fotos.
+backup-missing = { $count ->
+    [one] Die Dateien einer Nachricht fehlen
+   *[other] Die Dateien von { $count } Nachrichten fehlen
+}
+backup-missing-why = Sie sind nicht auf diesem Gerät, wurden verändert oder ihr Versand wurde abgebrochen.
+backup-missing-files = { $names } in { $group }
 backup-left-out = { $count ->
     [one] Eine Gruppe lässt sich nicht öffnen und fehlt darin.
    *[other] { $count } Gruppen lassen sich nicht öffnen und fehlen darin.
@@ -1527,7 +1553,7 @@ restore-choose = Sicherung wählen …
 restore-choose-other = Andere Datei wählen …
 restore-chosen = Die Sicherung
 restore-go = Einspielen
-restore-working = Die Nachrichten werden zurückgeholt …
+restore-working = Die Sicherung wird eingespielt …
 restore-done = { $groups } mit { $messages } wiederhergestellt.
 restore-cancelled = Es wurde nichts eingespielt.
 settings-help = Hilfe
@@ -2077,18 +2103,21 @@ error-file-unavailable = Die Dateien sind nicht auf diesem Gerät
 error-file-unavailable-damaged = Die Dateien sind beschädigt
     .why = Ein Teil entspricht nicht dem, was das sendende Gerät signiert hat, und wurde verworfen.
     .action = Versuche es erneut. Scheitert auch das, bitte darum, sie noch einmal zu senden.
-error-file-unavailable-expired = Die Dateien sind abgelaufen
-    .why = Ein Relay bewahrt Dateien nur begrenzte Zeit auf.
-    .action = Das sendende Gerät muss sie noch einmal senden.
+error-file-unavailable-awaited-member = Wartet auf { $name }
+    .why = Das Relay hat die Dateien nicht, deshalb werden die anderen Geräte danach gefragt.
+    .action = Öffne Sealpost auf einem Gerät, das sie hat.
+error-file-unavailable-expired = Kein Gerät hat diese Datei mehr
+    .why = Auf dem Relay ist sie abgelaufen, und kein anderes Gerät kann eine unveränderte Kopie liefern.
+    .action = Hat jemand sie verschoben oder nutzt eine ältere Version, bitte darum, sie noch einmal zu senden.
 error-file-unavailable-cancelled = Die Übertragung wurde abgebrochen
     .why = Das sendende Gerät hat sie beendet und die Dateien vom Relay entfernt.
     .action = Werden sie noch gebraucht, muss es sie noch einmal senden.
-error-file-unavailable-released = Die Dateien sind nicht mehr auf dem Relay
-    .why = Es löscht sie, sobald jedes Gerät sie heruntergeladen hat.
-    .action = Bitte jemanden, der sie hat, sie noch einmal zu senden.
+error-file-unavailable-released = Kein Gerät hat diese Datei mehr
+    .why = Das Relay hat sie nicht, und kein anderes Gerät kann eine unveränderte Kopie liefern.
+    .action = Hat jemand sie verschoben oder nutzt eine ältere Version, bitte darum, sie noch einmal zu senden.
 error-file-unavailable-removed = Die Übertragung wurde beendet
     .why = Das sendende oder das empfangende Gerät ist nicht mehr in der Gruppe.
-    .action = Werden die Dateien noch gebraucht, muss ein Mitglied sie noch einmal senden.
+    .action = Vielleicht hat ein anderes Mitglied die Dateien noch. Sonst müssen sie noch einmal gesendet werden.
 error-attachment-unknown = Dieser Anhang ist nicht mehr da
     .why = Anhänge werden entfernt, wenn Sealpost gesperrt wird.
     .action = Hänge ihn noch einmal an.
@@ -2539,7 +2568,7 @@ page-file-disk-full = Der Speicher von { $desktop } ist voll. Schaffe dort Platz
 page-file-paused = Auf { $desktop } angehalten
 page-file-expired = Abgelaufen. Bitte den Absender, sie erneut zu senden.
 page-file-cancelled = Abgebrochen
-page-file-gone = { $desktop } hat keine Kopie mehr zum Teilen. Wurde sie dort gespeichert, öffne sie dort.
+page-file-gone = Kein Gerät hat diese Datei mehr.
 page-file-unknown = { $desktop } teilt diese Datei nicht mehr mit diesem Handy.
 page-file-damaged = Die Datei ist beschädigt oder wurde verändert.
 page-file-failed = Die Übertragung ist fehlgeschlagen. Näheres steht auf { $desktop }.

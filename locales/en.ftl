@@ -516,6 +516,8 @@ delivery-on-relay = On relay for { $count } of { $total }
 delivery-on-relay-one = On relay
 delivery-delivered = Delivered to { $count } of { $total }
 delivery-delivered-one = Delivered
+delivery-downloaded = Downloaded by { $count } of { $total }
+delivery-downloaded-one = Downloaded
 delivery-read = Read by { $count } of { $total }
 delivery-read-one = Read
 delivery-failed = Failed
@@ -593,10 +595,25 @@ attach-caption = Add a caption
 attach-remove = Remove
 attach-measuring = Checking…
 attach-preparing = Preparing…
-attach-skipped = { $count ->
-    [one] 1 link or special file is left out.
-   *[other] { $count } links or special files are left out.
+attach-skip-unreadable = Leave out unreadable files
+changes-count = { $count ->
+    [one] 1 item is changed or left out
+   *[other] { $count } items are changed or left out
 }
+changes-kind = { $kind ->
+    [linkOutside] Left out: the link is absolute or may lead outside the folder.
+    [linkOverflow] Left out: the message has no room for more links.
+    [special] Left out: it is a device, a pipe or a socket.
+    [unreadable] Left out: it couldn’t be read.
+    [nameNotUnicode] Left out: its name isn’t valid Unicode.
+    [linkNotCreated] The link wasn’t created: the save was automatic, or it isn’t possible here.
+    [renamed] It is saved as “{ $name }”.
+    [notExecutable] It was saved without permission to run.
+    [notPrivate] It was private, but has this drive’s usual permissions here.
+   *[omitted] Left out.
+}
+changes-more = Not listed: { $count }
+changes-truncated = Not all links and permissions fit in the message, so the folder is saved as private. An archive would keep them all.
 attach-keep-location = Send the original, with its location
 attach-location-removed = { $count ->
     [one] A photo records where it was taken. Sealpost removes that; your file doesn’t change.
@@ -650,7 +667,8 @@ transfer-saving = Saving
 transfer-amount = { $done } of { $total }
 transfer-speed = { $size }/s
 transfer-left = { $time } left
-transfer-until = Expires { $when }
+transfer-until = On the relay until { $when }
+transfer-from-members = Downloads from another device
 transfer-paused = Paused
 transfer-saved = Saved in { $folder }
 transfer-no-copy = Sealpost has no copy on this computer.
@@ -696,7 +714,7 @@ auto-fetch-up-to = Up to { $size }
 space-used = Sealpost’s copies of files take up { $size }.
 space-free = Free up space…
 space-free-title = Delete Sealpost’s copies of files?
-space-free-warning = You usually can’t download files a second time: the relay deletes them when they expire or every device has them. Save what you want to keep first.
+space-free-warning = You can download a file again only while the relay or another device still has it. Save what you want to keep first.
 space-free-does = The copies are deleted from this computer, in all groups. Messages, names and previews stay.
 space-free-not = Your originals and the files that you saved to a folder aren’t touched.
 space-free-not-running = What an unfinished transfer needs is kept.
@@ -1479,6 +1497,7 @@ backup-about = A backup contains all of this profile’s groups and messages, en
 backup-make = Back up…
 backup-title = Create a backup
 backup-holds = It contains your groups, messages and settings. It contains no keys, so nobody can use it to impersonate you.
+backup-with-files = Include files and photos
 backup-passphrase = Choose a passphrase for this backup. Without it, nobody can open the backup, not even you.
 backup-choose-place = Choose where to save it…
 backup-working = Saving the backup…
@@ -1493,6 +1512,13 @@ backup-messages = { $count ->
    *[other] { $count } messages
 }
 backup-counts = The file contains { $groups } with { $messages }.
+backup-files = It includes { $size } of files and photos.
+backup-missing = { $count ->
+    [one] The files of 1 message aren’t included
+   *[other] The files of { $count } messages aren’t included
+}
+backup-missing-why = They aren’t on this device, have changed or were cancelled.
+backup-missing-files = { $names } in { $group }
 backup-left-out = { $count ->
     [one] 1 group can’t be opened and wasn’t included.
    *[other] { $count } groups can’t be opened and weren’t included.
@@ -1519,7 +1545,7 @@ restore-choose = Choose a backup…
 restore-choose-other = Choose another file…
 restore-chosen = Backup file
 restore-go = Restore
-restore-working = Restoring messages…
+restore-working = Restoring the backup…
 restore-done = Restored { $groups } with { $messages }.
 restore-cancelled = Nothing was restored.
 settings-help = Help
@@ -2069,18 +2095,21 @@ error-file-unavailable = The files aren’t on this device
 error-file-unavailable-damaged = The files are damaged
     .why = A part of them isn’t what the sender signed, so it was discarded.
     .action = Try again. If that fails too, ask the sender to send them again.
-error-file-unavailable-expired = The files have expired
-    .why = A relay keeps files only for a limited time.
-    .action = The sender has to send them again.
+error-file-unavailable-awaited-member = Waiting for { $name }
+    .why = The relay doesn’t have the files, so the other devices are asked for them.
+    .action = Open Sealpost on a device that has them.
+error-file-unavailable-expired = No device has this file any more
+    .why = It has expired on the relay, and no other device can supply an unchanged copy.
+    .action = If somebody has moved it or runs an older version, ask them to send it again.
 error-file-unavailable-cancelled = The transfer was cancelled
     .why = The sender stopped it and removed the files from the relay.
     .action = If they are still needed, the sender has to send them again.
-error-file-unavailable-released = The files are no longer on the relay
-    .why = It deletes them once every device has downloaded them.
-    .action = Ask someone who has them to send them again.
+error-file-unavailable-released = No device has this file any more
+    .why = The relay doesn’t have it, and no other device can supply an unchanged copy.
+    .action = If somebody has moved it or runs an older version, ask them to send it again.
 error-file-unavailable-removed = The transfer was ended
     .why = The sender or the recipient is no longer in the group.
-    .action = If the files are still needed, a member has to send them again.
+    .action = A remaining member may still have the files. Otherwise, they have to be sent again.
 error-attachment-unknown = This attachment is gone
     .why = Attachments are cleared when Sealpost locks.
     .action = Attach it again.
@@ -2531,7 +2560,7 @@ page-file-disk-full = The disk of { $desktop } is full. Free some space there to
 page-file-paused = Paused on { $desktop }
 page-file-expired = Expired. Ask the sender to send it again.
 page-file-cancelled = Cancelled
-page-file-gone = { $desktop } no longer has a copy to share. If it was saved there, open it there.
+page-file-gone = No device has this file any more.
 page-file-unknown = { $desktop } no longer shares this file with this phone.
 page-file-damaged = The file is damaged or was tampered with.
 page-file-failed = The transfer failed. See the details on { $desktop }.

@@ -3,6 +3,7 @@
 //! Each row of the table becomes a method on [`Session`] and on [`Connection`], a command for the
 //! window and for JSON-RPC (`docs/api.md`), and a row of `docs/api/methods.md` (`make bindings`).
 
+use sealpost_engine::transfer::SendOptions;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -83,6 +84,7 @@ const WRITING_METHODS: &[&str] = &[
     "send_message",
     "send_files",
     "reply_with_files",
+    "send_readable_files",
     "resume_file",
     "retry_message",
     "react",
@@ -217,13 +219,19 @@ api! {
         /// Appends up to 4 MiB to a temporary file that this session can pass to `send_files`. Choose 32 hex digits as `spool`.
         spool(args: SpoolPiece) -> () = this.append_to_spool(args).await;
         /// Queues files and folders, and returns before they are uploaded. Only a call with an `id` is safe to repeat.
-        send_files(args: SendFiles) -> SentFiles = this.client.groups.send_files(args, None, this.spools.clone()).await;
+        send_files(args: SendFiles) -> SentFiles = this.client.groups.send_files(args, SendOptions::default(), this.spools.clone()).await;
         /// Does the same as `send_files`, as a reply to the message at the position `replyTo`.
-        reply_with_files(args: ReplyWithFiles) -> SentFiles = this.client.groups.send_files(args.files, Some(args.reply_to), this.spools.clone()).await;
+        reply_with_files(args: ReplyWithFiles) -> SentFiles = this.client.groups.send_files(args.files, SendOptions::new(Some(args.reply_to)), this.spools.clone()).await;
+        /// Does the same as `send_files`, but leaves out what can't be read or has no Unicode name.
+        send_readable_files(args: SendReadableFiles) -> SentFiles = this.client.groups.send_files(args.files, SendOptions::new(args.reply_to).skipping_unreadable(true), this.spools.clone()).await;
+        /// Names what a transfer's sender left out, and what its last save changed.
+        file_changes(args: MessageIn) -> FileChanges = this.client.groups.file_changes(args).await;
         /// Returns the latest messages with files, or those before a position, newest first.
         files(args: ReadMessages) -> MessagePage = this.client.groups.files(args).await => crate::json::message_page;
         /// Returns the state and progress of a message's transfer.
         file_status(args: MessageIn) -> TransferView = this.client.groups.file_status(args).await;
+        /// Returns which recipients have downloaded this device's files.
+        file_downloads(args: ReadDownloads) -> Vec<FileDownload> = this.client.groups.file_downloads(args).await;
         /// Lists the files and folders of a transfer whose contents are on this device.
         file_entries(args: ReadEntries) -> EntryPage = this.client.groups.file_entries(args).await;
         /// Returns up to 4 MiB of a transfer whose contents are on this device. `file_entries` has each file's offset.
@@ -232,6 +240,10 @@ api! {
         fetch_file(args: MessageIn) -> () = this.client.groups.fetch_file(args).await;
         /// Starts saving a transfer in a folder, and downloads it if necessary. `name` and `replace` apply to a single item.
         save_file(args: SaveFile) -> () = this.client.groups.save_file(args).await;
+        /// Returns the latest completed save to each of a transfer's last 16 destinations, newest first.
+        file_saves(args: MessageIn) -> Vec<FileSave> = this.client.groups.file_saves(args).await;
+        /// Returns whether the files of a save in `file_saves` are still there and unchanged, judging by their metadata.
+        check_save(args: CheckSave) -> bool = this.client.groups.check_save(args).await;
         /// Pauses a transfer until `resume_file`.
         pause_file(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.pause(args.position).await?);
         /// Continues a paused transfer, or retries a failed one.
@@ -299,6 +311,8 @@ api! {
 
         /// Returns the progress of the running backup, restore or export.
         data_work() -> Option<DataWorkView> = Ok(this.client.backups.view());
+        /// Returns the progress of the running backup or restore with its files, if it has any.
+        data_work_bytes() -> Option<DataWorkBytes> = Ok(this.client.backups.file_bytes());
         /// Cancels the running backup, restore or export.
         cancel_data_work() -> () = Ok(this.client.backups.cancel());
         /// Opens the group `id` for `read_export`, even if its database is damaged.
@@ -417,10 +431,16 @@ api! {
         /// Starts again without any phones, after their stored data has become unusable.
         start_phones_anew() -> () = this.client.phones.start_phones_anew().await;
 
-        /// Writes a backup to a file.
-        write_backup(args: BackupFile) -> BackedUp = this.client.backups.write(args.path.into(), &args.passphrase.passphrase).await;
+        /// Writes a backup to a file, without the contents of files.
+        write_backup(args: BackupFile) -> BackedUp = Ok(this.client.backups.write(args.path.into(), &args.passphrase.passphrase, false).await?.backup);
+        /// Writes a backup to a file, with the files that this device has.
+        write_backup_with_files(args: BackupFile) -> BackupSummary = this.client.backups.write(args.path.into(), &args.passphrase.passphrase, true).await;
+        /// Starts a backup for `read_backup_stream`. It ends with this connection.
+        start_backup_stream(args: StartBackupStream) -> () = this.backup_streams.start_backup(&this.client, args).await;
         /// Restores a backup from a file.
         read_backup(args: BackupFile) -> RestoredBackup = this.client.backups.restore(args.path.into(), &args.passphrase.passphrase).await;
+        /// Starts a restore for `write_restore_stream`. It ends with this connection.
+        start_restore_stream(args: Passphrase) -> () = this.backup_streams.start_restore(&this.client, args).await;
         /// Returns the messages after a position in the group that `open_export` opened.
         read_export(args: ReadExport) -> Vec<MessageView> = this.export_page(args.after).await => crate::json::exported_messages;
 

@@ -79,7 +79,10 @@ transfer-part = { $done } of { $total }
 transfer-wait = { $wait ->
         [interrupted] The command was interrupted
         [time] The time given by --wait has passed
-        [sender] The sender hasn't uploaded the rest yet
+        [sender] { $has_waiting_for ->
+            [yes] The relay doesn't have the files; waiting for { $waiting_for } to upload them
+           *[no] The sender hasn't uploaded the rest yet
+        }
         [phone] The phone hasn't delivered the rest yet
         [relayFull] The relay has no room for it
         [relayStorage] The relay answers, but its file storage isn't working; if this lasts, tell its operator
@@ -113,6 +116,8 @@ bar-figures = { $progress }{ $has_speed ->
         [yes] , { $speed }/s, { $left } left
        *[no] {""}
     }
+usage-caption-is-file = { $path } is a file, but would become the caption, because `--file` takes one path. Use `--files` to send several files, or `--caption` if you meant this caption.
+usage-backup-terminal = With `-`, a backup needs a pipe or a redirected file, not a terminal.
 usage-input-twice = The input can be read only once, but `-` is given twice.
 usage-name-needed = `--file -` needs `--name NAME`, the name that the others see.
 usage-name-unused = `--name` is only for `--file -`.
@@ -151,15 +156,36 @@ prompt-again = The same passphrase again:
 
 ## Notes, on stderr
 
+note-saved-and-changed = Transfer { $position } was saved here before, and its files have since been changed or removed. `sealpost save { $position }` saves it again.
 note-already-saved = Transfer { $position } was saved here before. Nothing was written.
+note-backup-without-files = The contents of files are not included, only their names ({ message-count }). `--with-files` includes them.
+note-join-adds-group = The inviting device is not known from any restored group, so this adds a new group. To continue a restored one instead, use `sealpost join INVITATION --group NAME`.
+note-join-continues = This continues the restored group { $name }.
 note-files-not-included = The contents of files are not included, only their names ({ $count ->
         [one] 1 message
        *[other] { $count } messages
     }). `sealpost save POSITION` saves them.
 note-files-skipped = { $count ->
-        [one] 1 link or special file inside a folder was
-       *[other] { $count } links or special files inside folders were
+        [one] 1 link or file was
+       *[other] { $count } links or files were
     } left out.
+note-file-differs = { $path }: { $kind ->
+        [linkOutside] left out, because the link is absolute or may lead outside the folder.
+        [linkOverflow] left out, because the message has no room for more links.
+        [special] left out, because it is a device, a pipe or a socket.
+        [unreadable] left out, because it couldn't be read.
+        [nameNotUnicode] left out, because its name isn't valid Unicode.
+        [linkNotCreated] the link wasn't created, because the save was automatic or it isn't possible here.
+        [renamed] is saved as { $name }
+        [notExecutable] saved without its executable bit.
+        [notPrivate] was private, but has this drive's usual permissions here.
+       *[omitted] left out.
+    }
+note-more-files-differ = { $count ->
+        [one] 1 more link or file was
+       *[other] { $count } more links or files were
+    } changed or left out.
+note-folder-made-private = Not all links and permissions fit in the message, so the folder is saved as private. An archive would keep them all.
 note-no-files = No files were sent in this group. `sealpost send --file PATH` sends some.
 note-not-fetched = New messages couldn't be fetched, so there may be newer files. { $has_cause ->
         [yes] { $cause }
@@ -473,7 +499,10 @@ report-transfer =
     }: { $text }
     {"  "}{ $standing ->
         [saved] saved: { $place }
-        [sent] uploaded
+        [sent] uploaded{ $has_downloaders ->
+            [yes] ; downloaded by { $downloaders }
+           *[no] {""}
+        }
         [alone] not uploaded: no other device was in the group
         [kept] downloaded; `sealpost save { $position }` saves it
         [unfinished] unfinished, { $progress }; `sealpost files resume { $position }` continues it
@@ -486,7 +515,7 @@ report-transfer =
         [uploading] uploading, { $progress }
         [downloading] downloading, { $progress }
         [saving] saving, { $progress }
-       *[offered] not downloaded; `sealpost save { $position }` saves it, until { $expires_at_ms }
+       *[offered] not downloaded; `sealpost save { $position }` saves it
     }
 report-saved = { $path }
 report-auto-save = { $has_folder ->
@@ -520,10 +549,12 @@ report-backup = The backup is written: { $groups ->
         [one] 1 group
        *[other] { $groups } groups
     }, { message-count }. Nobody can open it without its passphrase, not even you.
+report-backup-files = It has the files of { message-count } ({ $size }).
+report-backup-missing = Not included: { $names } ({ $group_name }, position { $position })
 report-restored = The backup of { $made_at_ms } is restored: { $groups_count ->
         [one] 1 group
        *[other] { $groups_count } groups
-    }, { message-count }; in `group list`: { $groups }. To be a member again, this device has to be admitted again with `sealpost join`, which creates a group beside the restored one.
+    }, { message-count }; in `group list`: { $groups }. To continue a group, ask a member for an invitation and run `sealpost join` with it.
 report-export = { $number }  { $name }  { message-count }{ $complete ->
         [no] ; the rest can no longer be read
        *[yes] {""}
@@ -865,6 +896,9 @@ error-passphrase-not-utf8 = The passphrase can't be used.
 error-backup-incomplete = The backup doesn't hold every group.
     .why = Groups that could not be opened: { $count }; see above.
     .action = `sealpost export` prints what can be read of them.
+error-backup-running = The backup can't be restored now.
+    .why = This profile is being backed up.
+    .action = Wait for that backup to end, or restore into another profile. { -unchanged }
 error-backup-unreadable = The backup can't be read.
     .why = { system-says }
     .action = Check the file's name and permissions. { -unchanged }
@@ -1027,7 +1061,10 @@ error-file-unreadable = { the-file } can't be read.
             [yes] { system-says }
            *[no] It may belong to someone else, or its drive has failed.
         }
-    .action = Check its permissions, { then-retry }.
+    .action = { $has_position ->
+            [yes] Check its permissions
+           *[no] Check its permissions or pass --skip-unreadable
+        }, { then-retry }.
 error-file-changed = { the-file } changed while it was being sent.
     .why = Files are read in place, so the copy would be a mix of two versions.
     .action = Send it again once it has stopped changing.
@@ -1036,7 +1073,7 @@ error-file-not-regular = { the-file } is not a regular file or a folder.
     .action = Pipe its contents into `sealpost send --file - --name NAME`.
 error-file-name-not-unicode = { the-file } has a name that isn't valid Unicode.
     .why = Other devices couldn't show or save it.
-    .action = Rename it, for example with convmv, or send an archive. Nothing was sent.
+    .action = Rename it, for example with convmv, send an archive, or pass --skip-unreadable. Nothing was sent.
 error-files-too-many = There are too many files.
     .why = One message holds up to { $max } files and folders.
     .action = Send them in parts, or as an archive. Nothing was sent.
@@ -1124,6 +1161,9 @@ error-save-to-terminal = The file was not written to the terminal.
 error-transfer-deleted = Transfer { $position } was not saved.
     .why = Its message was deleted before the files had arrived.
     .action = If the files are still needed, they have to be sent again.
+error-saves-unfinished = Some files are not saved yet.
+    .why = The command was asked to stop.
+    .action = Run it again to continue.
 error-not-all-saved = Some files were not saved.
     .why = The errors above give the reasons.
     .action = `sealpost files` shows which. Running this command again retries only those.

@@ -230,6 +230,9 @@ pub const CAPTION_BYTES_MAX: usize = 8 * 1024;
 /// The maximum size of a file offer's JPEG thumbnail.
 pub const THUMBNAIL_BYTES_MAX: usize = 16 * 1024;
 
+/// The maximum encoded size of a file offer's attributes. The largest offer still fits a message.
+pub const FILE_ATTRIBUTES_BYTES_MAX: usize = 8 * 1024;
+
 const SECOND_MS: u64 = 1_000;
 const DAY_MS: u64 = 24 * 60 * 60 * SECOND_MS;
 
@@ -247,6 +250,12 @@ pub const TRANSFER_LIFE_MS: u64 = 7 * DAY_MS;
 
 /// The longest time that a relay keeps a transfer.
 pub const TRANSFER_LIFE_MS_MAX: u64 = 30 * DAY_MS;
+
+/// How long a member's request for files is valid. A member that still wants them then asks again.
+pub const FILE_REQUEST_LIFE_MS: u64 = 7 * DAY_MS;
+
+/// How many requests for files a device keeps for each member. It ignores further ones.
+pub const FILE_REQUESTS_MAX: u32 = 10_000;
 
 /// How often a device sends a Heartbeat.
 pub const HEARTBEAT_INTERVAL_MS: u64 = 25 * SECOND_MS;

@@ -48,6 +48,8 @@ fn export_types(directory: &Path) {
         view::AppView,
         view::Arrived,
         view::BackedUp,
+        view::BackupSummary,
+        view::DataWorkBytes,
         view::ChangePassphrase,
         view::ChosenFile,
         view::CompareCode,
@@ -124,6 +126,7 @@ fn export_file_types(directory: &Path) {
     let config = config(directory);
     export!(config;
         view::EntryPage,
+        view::FileChanges,
         view::FileSpace,
         view::FilesView,
         view::ReadEntries,
@@ -292,8 +295,10 @@ fn the_window_may_not_name_a_path() {
         "reply_with_files",
         "save_file",
         "send_files",
+        "send_readable_files",
         "set_auto_save",
         "write_backup",
+        "write_backup_with_files",
     ] {
         assert!(METHODS.contains(&command), "{command} was renamed");
         assert!(!allowed_commands().contains(command), "{command}");

@@ -1,11 +1,15 @@
 //! `files`: lists a group's transfers, and pauses, resumes or cancels one.
 
 pub(super) mod auto_save;
+mod changes;
 mod follow;
 pub(super) mod save;
 pub(super) mod save_all;
 pub(super) mod send;
+mod stream;
+mod target;
 
+use sealpost_client::ErrorCode;
 use sealpost_client::timeline::Content;
 use sealpost_client::view::{self, FilesView, MessageView, TransferState};
 use serde_json::{Value, json};
@@ -51,7 +55,7 @@ pub(super) async fn run(cli: &Invocation, args: &Files) -> Result<(), Failure> {
     }
 }
 
-/// Says that a backup or an export has only the names of files, if it has any.
+/// Says that an export has only the names of files, if it has any.
 pub(super) fn note_not_included(output: Output, file_messages: u64) {
     if file_messages > 0 {
         let fields = json!({ "count": file_messages });
@@ -74,11 +78,17 @@ async fn print_one(group: &OpenGroup<'_>, position: u64) -> Result<(), Failure> 
 
 async fn print(
     group: &OpenGroup<'_>,
-    messages: impl Iterator<Item = &MessageView>,
+    messages: impl Iterator<Item = &MessageView> + Clone,
 ) -> Result<(), Failure> {
+    let offers = view::ReadDownloads::new(group.id.clone(), messages.clone());
+    let downloads = match group.api.file_downloads(offers).await {
+        // A holder of release 0.2 lacks the method.
+        Err(error) if error.code == ErrorCode::InvalidRequest => Vec::new(),
+        downloads => downloads?,
+    };
     let is_served = !group.api.is_holder().await;
     group.output.print_all(messages.filter_map(|message| {
-        let report = TransferReport::new(message, files_of(message)?, is_served);
+        let report = TransferReport::new(message, files_of(message)?, &downloads, is_served);
         Some(Report::Transfer(report.into()))
     }))
 }

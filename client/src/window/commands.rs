@@ -117,6 +117,10 @@ methods! {
     attach_text(args: AttachText) -> Attached = this.take_text(args.text).await;
     /// An attachment's size, thumbnail and location data.
     preview_attachment(args: AttachmentId) -> AttachmentPreview = this.preview(args.id).await;
+    /// Names what sending an attachment would change or leave out.
+    attachment_changes(args: AttachmentId) -> FileChanges = this.preview_changes(args.id).await;
+    /// Leaves out the files of an attached folder that can't be read or have no Unicode name.
+    skip_unreadable(args: AttachmentId) -> () = this.state().attachments.skip_unreadable(args.id);
     /// Forgets attachments.
     remove_attachments(args: AttachmentIds) -> () = Ok(this.state().attachments.remove(&args.ids));
     /// Sends attachments to a group.
@@ -151,7 +155,9 @@ methods! {
     show_in_folder(args: MessageIn) -> () = this.show_saved(&args).await;
 
     /// Writes a backup where the user chooses.
-    back_up(args: Passphrase) -> BackedUp = this.save_backup(&args.passphrase).await;
+    back_up(args: Passphrase) -> BackedUp = Ok(this.save_backup(&args.passphrase, false).await?.backup);
+    /// As `back_up`, with the files that this device has.
+    back_up_with_files(args: Passphrase) -> BackupSummary = this.save_backup(&args.passphrase, true).await;
     /// Asks the user for a backup to restore.
     choose_backup() -> ChosenFile = this.pick_backup().await;
     /// Restores the backup that was chosen.

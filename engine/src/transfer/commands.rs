@@ -11,13 +11,15 @@ use crate::core::transfer::{Failure, Holdings, Plan, Task, UploadState};
 use crate::os::mutex::lock;
 
 impl Transfers {
-    /// Fetches a transfer into the profile, where it stays encrypted.
+    /// Fetches a transfer into the profile, where it stays encrypted, unless it is readable already.
+    /// If the relay no longer has it, the other members are asked for it.
     ///
     /// # Errors
     ///
-    /// Fails if the message is not an offer, or the profile can't be written.
+    /// Fails if the message is not an offer, or the profile can't be written. Also fails if the
+    /// transfer was saved before, is gone here and on the relay, and no member can be asked.
     pub async fn fetch(&self, position: u64) -> Result<(), TransferError> {
-        let transfer = self.load(position).await?;
+        let transfer = self.load_for_download(position).await?;
         let (plan, held) = transfer.plan();
         if plan.is_readable(held)
             || plan.awaits_phone(held)
@@ -34,23 +36,41 @@ impl Transfers {
         .await
     }
 
-    /// Saves a transfer's files, from the profile's copy or else directly from the relay. An
+    /// Saves a transfer's files, from what this device has or else directly from the relay. An
     /// unfinished save is resumed if it has the same destination, and discarded otherwise.
     ///
     /// # Errors
     ///
-    /// As [`Self::fetch`]. Also fails if the destination is unusable, or if the transfer was saved
-    /// before and neither this device nor the relay still has it.
+    /// As [`Self::fetch`]. Also fails if the destination is unusable.
     pub async fn save(&self, position: u64, destination: Destination) -> Result<(), TransferError> {
-        let transfer = self.load(position).await?;
+        self.start_save(position, destination, true).await
+    }
+
+    /// Like [`Self::save`], for a save that the user didn't ask for. It creates no symlinks and no
+    /// executable files.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::save`].
+    pub async fn save_automatically(
+        &self,
+        position: u64,
+        destination: Destination,
+    ) -> Result<(), TransferError> {
+        self.start_save(position, destination, false).await
+    }
+
+    async fn start_save(
+        &self,
+        position: u64,
+        destination: Destination,
+        is_manual: bool,
+    ) -> Result<(), TransferError> {
+        let transfer = self.load_for_download(position).await?;
         let record = transfer.record();
         if record.destination.as_ref() == Some(&destination) && is_active(&record.plan) {
             transfer.ensure_running().await;
             return Ok(());
-        }
-        // Refuse an impossible second save now, or it would mark a saved transfer as failed.
-        if record.plan.is_saved && !record.plan.is_readable(transfer.plan().1) {
-            transfer.check_not_gone().await?;
         }
         // Add the save to a running download without stopping it, to keep the chunks in flight.
         let (job, wanted) = (transfer.job.lock().await, destination.clone());
@@ -59,13 +79,15 @@ impl Transfers {
             if !transfer.is_only_fetching() {
                 return Ok(false);
             }
-            transfer.request_save(wanted).map(|()| true)
+            transfer.request_save(wanted, is_manual).map(|()| true)
         });
         let is_added = is_added.await?;
         drop(job);
         if !is_added {
             return self
-                .change(position, |transfer| transfer.request_save(destination))
+                .change(position, move |transfer| {
+                    transfer.request_save(destination, is_manual)
+                })
                 .await;
         }
         if transfer.plan().1.is_kept() {
@@ -74,6 +96,22 @@ impl Transfers {
         }
         transfer.ensure_running().await;
         Ok(())
+    }
+
+    /// Loads a transfer that the user wants, and looks afresh at where it could come from.
+    async fn load_for_download(&self, position: u64) -> Result<Arc<Transfer>, TransferError> {
+        let transfer = self.load(position).await?;
+        self.recheck_files(position).await?;
+        transfer.forget_refusals().await?;
+        let (plan, held) = transfer.plan();
+        // Refuse an impossible download now, or it would mark a saved transfer as failed.
+        if plan.is_saved && !plan.is_readable(held) {
+            let (members, _) = transfer.members_and_requests().await?;
+            if members.is_empty() {
+                transfer.check_not_gone().await?;
+            }
+        }
+        Ok(transfer)
     }
 
     /// Pauses an upload, a download or a save, also across restarts.
@@ -95,6 +133,7 @@ impl Transfers {
     ///
     /// As [`Self::fetch`], or the upload was withdrawn and has to be sent again.
     pub async fn resume(&self, position: u64) -> Result<(), TransferError> {
+        self.load(position).await?.forget_refusals().await?;
         self.change_plan(position, |plan, held| Ok(plan.handle_resume(held)?))
             .await
     }
@@ -217,11 +256,16 @@ impl Transfers {
     async fn remove_if_unneeded(&self, position: u64) -> Result<bool, TransferError> {
         let transfer = self.load(position).await?;
         let (plan, held) = transfer.plan();
+        let is_downloading = plan.wants_save || (plan.wants_copy && is_active(&plan));
         if held.is_kept() && !plan.needs_copy(held) {
             self.remove_copy(position).await?;
-        } else if !held.is_kept() && !plan.wants_save && transfer.is_expired() {
-            let expire = |plan: &mut Plan, _| {
-                plan.handle_failure(Failure::Expired);
+        } else if !held.is_kept() && !is_downloading && transfer.is_expired() {
+            let expire = |plan: &mut Plan, held| {
+                if plan.awaits_phone(held) {
+                    plan.handle_failure(Failure::Expired);
+                } else {
+                    plan.handle_cancel_download(held);
+                }
                 Ok(())
             };
             self.change_plan(position, expire).await?;
@@ -237,14 +281,16 @@ impl Transfers {
     }
 
     /// Runs `change` on a thread that may block, while the transfer's job is stopped.
-    async fn change(
+    pub(super) async fn change(
         &self,
         position: u64,
         change: impl FnOnce(&Transfer) -> Result<(), TransferError> + Send + 'static,
     ) -> Result<(), TransferError> {
         let transfer = self.load(position).await?;
         let _stopped = transfer.stop().await?;
-        transfer.on_disk(change).await
+        transfer.on_disk(change).await?;
+        transfer.withdraw_unneeded_requests().await;
+        Ok(())
     }
 
     async fn change_plan(
@@ -268,15 +314,22 @@ impl Transfer {
     }
 
     /// Creates the destination folder and records the save in the plan. Blocks on disk I/O.
-    fn request_save(&self, destination: Destination) -> Result<(), TransferError> {
+    fn request_save(&self, destination: Destination, is_manual: bool) -> Result<(), TransferError> {
         let is_name_usable = destination.name.is_none() || self.offer.item_count == 1;
         if destination.folder.to_str().is_none() || !is_name_usable {
             return Err(TransferError::Destination(ErrorKind::InvalidInput));
         }
         destination.create().map_err(TransferError::destination)?;
+        self.finish_published_save(&destination);
         let (mut plan, held) = self.plan();
         plan.handle_save(held, self.should_auto_fetch())?;
-        self.update(|record| (record.plan, record.destination) = (plan, Some(destination)))
+        self.update(|record| {
+            // A resumed save keeps its kind, because some of its files already exist.
+            if record.destination.as_ref() != Some(&destination) {
+                record.is_manual_save = is_manual;
+            }
+            (record.plan, record.destination) = (plan, Some(destination));
+        })
     }
 }
 

@@ -8,6 +8,8 @@
 //! | `LABEL.resealed` | the chunks that are about to replace them |
 //! | `LABEL.kept` | how many chunks in `LABEL.chunks` are durable |
 //! | `LABEL.saved` | how many chunks a running save has made durable |
+//! | `LABEL.paths` | where the last save put the files, sealed |
+//! | `LABEL.stamps` | the salt and signature of each chunk, to rebuild it from ordinary files |
 //!
 //! Every key is derived from the offer, so deleting the message makes them all unreadable.
 
@@ -22,17 +24,20 @@ use rand_core::OsRng;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::label::TRANSFER_RECORD;
 use sealpost_protocol::limit::KEY_BYTES;
-use sealpost_protocol::transfer::{Layout, TransferAccess};
+use sealpost_protocol::transfer::{ChunkStamp, Layout, TransferAccess};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
-use super::{Destination, TransferError};
+use super::file_name::Naming;
+use super::{Changes, Destination, FinishedSave, TransferError};
 use crate::core::message::AppMessageId;
 use crate::core::transfer::Plan;
 use crate::os::durable_file;
 
 const RECORD: &str = "record";
 const SOURCE: &str = "source";
+const SAVED_FILES: &str = "paths";
+const STAMPS: &str = "stamps";
 const CHUNKS: &str = "chunks";
 const NEW_CHUNKS: &str = "resealed";
 const NONCE_BYTES: usize = 24;
@@ -47,14 +52,24 @@ pub(super) struct Record {
     pub(super) plan: Plan,
     /// The sender's [`sealpost_protocol::transfer::TransferSeed`].
     pub(super) seed: Option<[u8; KEY_BYTES]>,
-    /// How many chunks the relay had when the upload was paused or failed. Only for display.
+    /// How many chunks the relay had when the upload was paused, failed or ended.
     pub(super) uploaded: u32,
     /// The destination of the save in progress.
     pub(super) destination: Option<Destination>,
     /// The label in the partial folder's name. It is random, as devices may share a destination.
     pub(super) partial_label: String,
+    /// How the files in the partial folder are named.
+    pub(super) naming: Naming,
+    /// Whether the user asked for the save in progress. Release 0.2 didn't record that.
+    pub(super) is_manual_save: bool,
+    /// What the send or the last save changed or left out.
+    pub(super) changes: Option<Changes>,
+    /// The path, for display, of the source file that last couldn't be read.
+    pub(super) failed_source: Option<String>,
     /// The final names of the top-level items, set when the save is about to rename them.
     pub(super) names: Vec<String>,
+    /// The completed saves, newest first.
+    pub(super) finished_saves: Vec<FinishedSave>,
     /// The paths from the last completed save, one for each top-level item that the offer names.
     pub(super) saved: Vec<PathBuf>,
     /// For an outgoing history, the store's count of deleted messages when it was exported.
@@ -128,6 +143,32 @@ impl Storage {
         self.write_sealed(SOURCE, source)
     }
 
+    pub(super) fn saved_files(&self) -> io::Result<Option<Vec<u8>>> {
+        self.read_sealed(SAVED_FILES)
+    }
+
+    pub(super) fn set_saved_files(&self, files: &[u8]) -> io::Result<()> {
+        self.write_sealed(SAVED_FILES, files)
+    }
+
+    /// Returns a chunk's stamp, if one was recorded.
+    pub(super) fn stamp(&self, index: u32) -> Option<ChunkStamp> {
+        let (mut file, mut bytes) = (File::open(self.path(STAMPS)).ok()?, [0; ChunkStamp::BYTES]);
+        file.seek(stamp_offset(index)).ok()?;
+        file.read_exact(&mut bytes).ok()?;
+        (bytes != [0; ChunkStamp::BYTES]).then(|| ChunkStamp::from_bytes(bytes))
+    }
+
+    /// Records a chunk's stamp. It isn't synced and errors are ignored, because a lost stamp only
+    /// means that this device can't supply the transfer again.
+    pub(super) fn set_stamp(&self, index: u32, chunk: &[u8]) {
+        if let (Some(stamp), Ok(mut file)) = (ChunkStamp::of(chunk), self.open_for_writing(STAMPS))
+        {
+            let moved = file.seek(stamp_offset(index));
+            drop(moved.and_then(|_| file.write_all(stamp.as_bytes())));
+        }
+    }
+
     /// Reads a chunk count. Returns 0 if it is missing, damaged or exceeds the stored chunks.
     pub(super) fn count(&self, count: Count) -> u32 {
         let bytes = fs::read(self.path(count.extension())).unwrap_or_default();
@@ -191,9 +232,13 @@ impl Storage {
         replace().inspect_err(|_| drop(durable_file::remove_unsynced(&path)))
     }
 
+    pub(super) fn sync_chunks(&self) -> io::Result<()> {
+        durable_file::sync(&self.path(CHUNKS))
+    }
+
     /// Syncs the chunk file, then records that the first `chunks` chunks are durable.
     pub(super) fn keep(&self, chunks: u32) -> io::Result<()> {
-        durable_file::sync(&self.path(CHUNKS))?;
+        self.sync_chunks()?;
         self.set_count(Count::Kept, chunks)
     }
 
@@ -229,8 +274,9 @@ impl Storage {
     pub(super) fn remove_all(&self) -> io::Result<()> {
         self.remove_chunks()?;
         self.remove_count(Count::Saved)?;
-        durable_file::remove_unsynced(&self.path(SOURCE))?;
-        durable_file::remove_unsynced(&self.path(RECORD))
+        [STAMPS, SAVED_FILES, SOURCE, RECORD]
+            .into_iter()
+            .try_for_each(|extension| durable_file::remove_unsynced(&self.path(extension)))
     }
 
     fn path(&self, extension: &str) -> PathBuf {
@@ -273,6 +319,10 @@ impl Storage {
             .map_err(|_| io::ErrorKind::InvalidInput)?;
         durable_file::replace(&self.path(extension), &[&nonce[..], &sealed].concat())
     }
+}
+
+fn stamp_offset(index: u32) -> SeekFrom {
+    SeekFrom::Start(u64::from(index) * ChunkStamp::BYTES as u64)
 }
 
 /// Fails with `StorageFull` if the disk of `folder` is known to have less than `bytes` free.

@@ -3,6 +3,7 @@
 
 mod architecture;
 mod away_from_home;
+mod backups;
 mod bad_input;
 mod canary;
 mod cluster;
@@ -36,6 +37,7 @@ mod reverse_proxy;
 mod setup;
 mod simulation;
 mod skipping;
+mod slow_line;
 mod soak;
 mod source_files;
 mod strict_network;

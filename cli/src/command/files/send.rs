@@ -4,10 +4,9 @@ use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use base64::prelude::{BASE64_STANDARD, Engine as _};
 use sealpost_client::view::{self, FileSource, TransferState, TransferView};
 use sealpost_client::{Error, ErrorCode};
-use serde_json::{Value, json};
+use serde_json::json;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
@@ -30,7 +29,7 @@ const SIGNAL_DELAY: Duration = Duration::from_millis(20);
 pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(), Failure> {
     let attachments = &args.attachments;
     check_usage(args)?;
-    let caption = match args.text.as_deref() {
+    let caption = match caption_argument(args) {
         None | Some("") => String::new(),
         Some(text) => input::message(text)?,
     };
@@ -42,7 +41,7 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
         }
         _ => resolve(path).map(|path| FileSource::Path { path: path.into() }),
     };
-    let items = attachments.files.iter().map(source);
+    let items = attachments.paths().map(source);
     let items = items.collect::<Result<_, _>>()?;
     let group = cli.group(args.group.group.as_ref()).await?;
     if attachments.inputs() > 0 {
@@ -59,6 +58,9 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
         id: Some(view::new_client_id()),
     };
     let sent = match &args.reply {
+        _ if attachments.skip_unreadable => {
+            super::changes::send_readable(&group, args, files).await?
+        }
         Some(id) => {
             let reply = view::ReplyWithFiles::new(files, group.message(id).await?.position);
             group.api.reply_with_files(reply).await?
@@ -70,6 +72,7 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
         let fields = json!({ "count": sent.skipped });
         cli.output.note("files-skipped", "files-skipped", &fields);
     }
+    super::changes::note(&group, sent.position).await?;
     if outbox.is_held {
         return note_held(args.wait, cli.output);
     }
@@ -96,20 +99,43 @@ pub(super) async fn wait_for_offer(
     wait_for_relay(group, message_id, wait, &mut limit.interrupt).await
 }
 
+fn caption_argument(args: &Send) -> Option<&str> {
+    args.attachments.caption.as_deref().or(args.text.as_deref())
+}
+
 fn check_usage(args: &Send) -> Result<(), Failure> {
     let inputs = args.attachments.inputs();
     let has_name = args.attachments.name.is_some();
-    let problem = if inputs + usize::from(args.text.as_deref() == Some("-")) > 1 {
+    let problem = if inputs + usize::from(caption_argument(args) == Some("-")) > 1 {
         "usage-input-twice"
     } else if inputs == 1 && !has_name {
         "usage-name-needed"
     } else if inputs == 0 && has_name {
         "usage-name-unused"
+    } else if is_caption_second_match(args) {
+        "usage-caption-is-file"
     } else {
         return Ok(());
     };
-    let cause = crate::texts::text(problem, &Value::Null);
+    let cause = crate::texts::text(problem, &json!({ "path": args.text }));
     Err(Failure::new("usage", Exit::Usage).with("cause", cause))
+}
+
+/// Whether the positional caption looks like the second match of a pattern, as in `--file *.pdf`:
+/// it names a file that isn't sent, with the folder and the extension of one that is.
+fn is_caption_second_match(args: &Send) -> bool {
+    let absolute = |path: &Path| std::path::absolute(path).ok().filter(|_| !is_stream(path));
+    let Some(caption) = args.text.as_deref().map(Path::new).and_then(absolute) else {
+        return false;
+    };
+    let paths = args.attachments.paths().map(PathBuf::as_path);
+    let sent: Vec<PathBuf> = paths.filter_map(absolute).collect();
+    let is_sibling = |path: &PathBuf| {
+        path.parent() == caption.parent()
+            && path.extension() == caption.extension()
+            && path.is_file()
+    };
+    !sent.contains(&caption) && sent.iter().any(is_sibling) && caption.is_file()
 }
 
 /// The path as another process finds it. That has another working folder, and its own
@@ -134,7 +160,7 @@ async fn spool_input(group: &OpenGroup<'_>, spool: &str, limit: &mut Limit) -> R
     std::thread::spawn(move || {
         loop {
             let piece = read_piece();
-            let is_last = !matches!(piece, Ok((PIECE_BYTES, _)));
+            let is_last = !matches!(&piece, Ok(bytes) if bytes.len() == PIECE_BYTES);
             if sender.blocking_send(piece).is_err() || is_last {
                 return;
             }
@@ -147,26 +173,21 @@ async fn spool_input(group: &OpenGroup<'_>, spool: &str, limit: &mut Limit) -> R
             () = &mut limit.interrupt => return Err(cancelled()),
             piece = pieces.recv() => piece.ok_or_else(cancelled)?,
         };
-        let (length, bytes_base64) = piece.map_err(|error| input::unreadable(&error))?;
-        let piece = view::SpoolPiece {
-            spool: spool.to_owned(),
-            offset,
-            bytes_base64,
-        };
-        group.api.spool(piece).await?;
-        offset += length as u64;
-        if length < PIECE_BYTES {
+        let piece = piece.map_err(|error| input::unreadable(&error))?;
+        group.api.spool_bytes(spool, offset, &piece).await?;
+        offset += piece.len() as u64;
+        if piece.len() < PIECE_BYTES {
             let signal = timeout(SIGNAL_DELAY, &mut limit.interrupt).await;
             return signal.map_or(Ok(()), |()| Err(cancelled()));
         }
     }
 }
 
-/// The length of the next piece, which is short only at the end, and the piece in base64.
-fn read_piece() -> io::Result<(usize, String)> {
+/// Reads the next piece, which is short only at the end.
+fn read_piece() -> io::Result<Vec<u8>> {
     let mut bytes = Vec::with_capacity(PIECE_BYTES);
-    let length = io::stdin()
+    io::stdin()
         .take(PIECE_BYTES as u64)
         .read_to_end(&mut bytes)?;
-    Ok((length, BASE64_STANDARD.encode(bytes)))
+    Ok(bytes)
 }

@@ -10,7 +10,7 @@ use sealpost_engine::transfer::{State, Status, TransferError, Transfers, Wait};
 use sealpost_protocol::transfer::{FileOffer, Thumbnail};
 
 use crate::context::blocking;
-use crate::error::Error;
+use crate::error::{Error, ErrorCode};
 use crate::photo;
 use crate::timeline::Content;
 use crate::view::{
@@ -116,13 +116,20 @@ pub(crate) fn transfer_view(status: Status) -> TransferView {
         State::Paused => TransferState::Paused,
         State::Done => TransferState::Done,
         State::Failed(cause) => {
-            failure = Some(cause.into());
+            let mut error = Error::from(cause);
+            if error.code == ErrorCode::FileSourceUnusable {
+                error.path.clone_from(&status.failed_source);
+            }
+            failure = Some(error);
             TransferState::Failed
         }
         State::Waiting(cause) => {
             wait = Some(wait_view(cause));
-            // The released `TransferWait` enum has no variant for this cause, so report it here.
-            failure = (cause == Wait::RelayStorage).then(Error::relay_storage);
+            // The released `TransferWait` enum has no variant for these causes, so report them here.
+            failure = match &status.awaited_member {
+                Some(name) => Some(Error::awaited_member(name.as_str())),
+                None => (cause == Wait::RelayStorage).then(Error::relay_storage),
+            };
             TransferState::Waiting
         }
         _ => TransferState::Waiting,

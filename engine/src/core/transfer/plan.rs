@@ -21,6 +21,11 @@ pub struct Plan {
     pub wants_save: bool,
     /// The files have been saved at least once.
     pub is_saved: bool,
+    /// The chunks can be rebuilt from the files of the last save.
+    pub has_saved_files: bool,
+    /// A chunk that neither the source nor the saved files could supply. They don't count until that
+    /// chunk can be read again, as when their drive is back.
+    pub unreadable_chunk: Option<u32>,
     /// This recipient no longer needs the relay's chunks, and has finished [`Task::Release`].
     pub is_released: bool,
     /// The user has paused the transfer.
@@ -130,7 +135,11 @@ impl Plan {
     /// Whether the contents can be read without the relay.
     #[must_use]
     pub const fn is_readable(&self, held: Holdings) -> bool {
-        self.has_source || held.is_kept()
+        (self.has_files() && self.unreadable_chunk.is_none()) || held.is_kept()
+    }
+
+    pub(crate) const fn has_files(&self) -> bool {
+        self.has_source || self.has_saved_files
     }
 
     /// Whether the transfer comes from this device's phone, and chunks are still missing.
@@ -156,7 +165,7 @@ impl Plan {
         has_arrived || self.failure.is_some_and(Failure::is_final)
     }
 
-    const fn is_withdrawn(&self) -> bool {
+    pub(crate) const fn is_withdrawn(&self) -> bool {
         matches!(
             self.upload,
             UploadState::Withdrawing | UploadState::Withdrawn
@@ -250,7 +259,7 @@ impl Plan {
         }
     }
 
-    const fn is_receiving(&self, held: Holdings) -> bool {
+    pub(crate) const fn is_receiving(&self, held: Holdings) -> bool {
         self.wants_save || (self.wants_copy && !self.is_readable(held))
     }
 }
