@@ -57,7 +57,11 @@ impl Transfer {
     /// Returns `None` if members can't help with `fault`.
     fn absence(&self, task: Task, fault: Fault) -> Option<Absence> {
         let (plan, held) = self.plan();
-        if self.message.is_none() || plan.is_readable(held) || plan.next_task(held) != Some(task) {
+        if self.message.is_none()
+            || self.is_ended_by_removal()
+            || plan.is_readable(held)
+            || plan.next_task(held) != Some(task)
+        {
             return None;
         }
         // An offer is sent before its upload, so a new one is normally unknown for a moment.

@@ -288,6 +288,7 @@ impl Transfers {
     ) -> Result<(), TransferError> {
         let transfer = self.load(position).await?;
         let _stopped = transfer.stop().await?;
+        transfer.note_command();
         transfer.on_disk(change).await?;
         transfer.withdraw_unneeded_requests().await;
         Ok(())

@@ -72,12 +72,22 @@ impl Transfer {
             return Ok(plan.upload == UploadState::Pending && self.recipients().await?.is_empty());
         }
         let is_pending = self.is_history || !(held.is_kept() || plan.is_finished(held));
-        if !is_pending || !self.is_cut_off(&self.live()) {
-            return Ok(false);
+        Ok(is_pending && self.is_ended_by_removal())
+    }
+
+    /// Whether the files may come neither from their sender nor from other members.
+    pub(super) fn is_ended_by_removal(&self) -> bool {
+        let live = self.live();
+        let outlives_author = live.record.as_ref().is_some_and(|one| one.outlives_author);
+        self.group.has_ended() || (self.is_cut_off(&live) && !outlives_author)
+    }
+
+    /// Notes that the user acts on the transfer, which the command's own update then stores.
+    pub(super) fn note_command(&self) {
+        let mut live = self.live();
+        if live.departure == Some(Departure::Removed) && !self.is_history {
+            live.record.get_or_insert_default().outlives_author = true;
         }
-        // A download from other members doesn't depend on the author.
-        let (members, requests) = self.members_and_requests().await.unwrap_or_default();
-        Ok(members.is_empty() || requests.is_empty())
     }
 
     async fn end_as_removed(self: &Arc<Self>) -> Result<(), TransferError> {

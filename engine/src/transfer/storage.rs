@@ -54,6 +54,9 @@ pub(super) struct Record {
     pub(super) seed: Option<[u8; KEY_BYTES]>,
     /// How many chunks the relay had when the upload was paused, failed or ended.
     pub(super) uploaded: u32,
+    /// Whether the user has acted on the transfer since its author was removed. Only then is it
+    /// fetched from other members; a removal ends the downloads that were running.
+    pub(super) outlives_author: bool,
     /// The destination of the save in progress.
     pub(super) destination: Option<Destination>,
     /// The label in the partial folder's name. It is random, as devices may share a destination.
