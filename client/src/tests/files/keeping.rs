@@ -28,6 +28,11 @@ async fn freeing_space_removes_copies_and_keeps_messages() {
     let recipient = &scene.recipient;
     let message = recipient.message(positions[1]).await;
     assert!(!files_of(&message).transfer.is_kept);
+    let again = recipient.api().fetch_file(recipient.at(positions[0]));
+    again.await.unwrap();
+    assert_eq!(recipient.kept_bytes(positions[0]).await.len(), MIB);
+
+    scene.sender.api().free_file_space().await.unwrap();
     recipient
         .api()
         .fetch_file(recipient.at(positions[1]))

@@ -52,11 +52,13 @@ fn the_bytes_are_those_of_the_description() {
     record::write(&mut sealer, Kind::End(EndPart { groups: 2 })).unwrap();
     let file = sealer.finish().unwrap();
     let hex: String = file.iter().map(|byte| format!("{byte:02x}")).collect();
-    assert_eq!(hex, GOLDEN);
-    let mut opener = Opener::start(&file[..], PASSPHRASE).unwrap();
-    let read = record::read(&mut opener).unwrap();
-    assert!(read == Kind::End(EndPart { groups: 2 }));
-    opener.finish().unwrap();
+    assert_eq!(hex, GOLDEN_FORMAT_2);
+    for file in [file, hex::decode(GOLDEN).unwrap()] {
+        let mut opener = Opener::start(&file[..], PASSPHRASE).unwrap();
+        let read = record::read(&mut opener).unwrap();
+        assert!(read == Kind::End(EndPart { groups: 2 }));
+        opener.finish().unwrap();
+    }
 }
 
 #[test]
@@ -220,4 +222,18 @@ const GOLDEN: &str = concat!(
     "01",
     "00000018",
     "6a026bac8d6063e7f9d984a00f14a34e7cf9680fd38723df",
+);
+
+/// The same in format 2, which changes the version, the head's two checks and the part's tag.
+const GOLDEN_FORMAT_2: &str = concat!(
+    "53504241434b5550",
+    "0002",
+    "000000080000000100000001",
+    "19454a27b752f905909507d6160ddc88",
+    "241a6f5b0c009f00",
+    "6a2958010c420bf581f0e48a07d34d75",
+    "0000000000000000",
+    "01",
+    "00000018",
+    "6a026bac8d6063e7552fee4a09c57a2974ab9135efac682c",
 );
