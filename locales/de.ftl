@@ -2566,7 +2566,6 @@ page-file-waiting-sender = Wartet, bis der Absender den Rest hochlädt
 page-file-waiting-relay = { $desktop } wartet auf das Relay der Gruppe
 page-file-disk-full = Der Speicher von { $desktop } ist voll. Schaffe dort Platz, dann geht es weiter.
 page-file-paused = Auf { $desktop } angehalten
-page-file-expired = Abgelaufen. Bitte den Absender, sie erneut zu senden.
 page-file-cancelled = Abgebrochen
 page-file-gone = Kein Gerät hat diese Datei mehr.
 page-file-unknown = { $desktop } teilt diese Datei nicht mehr mit diesem Handy.

@@ -2558,7 +2558,6 @@ page-file-waiting-sender = Waiting for the sender to upload the rest
 page-file-waiting-relay = { $desktop } is waiting for the group’s relay
 page-file-disk-full = The disk of { $desktop } is full. Free some space there to continue.
 page-file-paused = Paused on { $desktop }
-page-file-expired = Expired. Ask the sender to send it again.
 page-file-cancelled = Cancelled
 page-file-gone = No device has this file any more.
 page-file-unknown = { $desktop } no longer shares this file with this phone.

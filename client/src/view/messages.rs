@@ -147,7 +147,6 @@ pub enum FailureReason {
 #[serde(rename_all = "camelCase")]
 pub struct RecipientView {
     /// The recipient's Member ID.
-    #[ts(skip)]
     pub member: String,
     /// The recipient's name.
     pub name: String,

@@ -290,7 +290,7 @@ describe("receiving", () => {
     computer.chunks(files).reverse();
     expect((await scene.saved(() => page.getByTestId("file-retry").click()))[1].equals(LARGE)).toBe(true);
     await scene.post(computer.offer([{ name: "old.bin", content: Buffer.alloc(1) }], { state: "expired" }));
-    await scene.sees("file-state", "Expired");
+    await scene.sees("file-state", "No device has this file");
     expect(await page.getByTestId("file-save").count()).toBe(1);
   });
 

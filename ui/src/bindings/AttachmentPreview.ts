@@ -13,7 +13,7 @@ bytes: number,
  */
 files: number, 
 /**
- * How many links and special files inside a folder are left out.
+ * How many links and files inside a folder are left out.
  */
 skipped: number, 
 /**

@@ -8,6 +8,10 @@ import type { RelayRejection } from "./RelayRejection";
  */
 export type RecipientView = { 
 /**
+ * The recipient's Member ID.
+ */
+member: string, 
+/**
  * The recipient's name.
  */
 name: string, 

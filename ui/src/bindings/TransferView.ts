@@ -16,7 +16,8 @@ state: TransferState,
  */
 wait: TransferWait | null, 
 /**
- * Why it stopped, in the state `failed`; or why it is `waiting` for a relay that answers.
+ * Why it stopped, in the state `failed`. While `waiting`, it may say more than `wait`: that the
+ * relay's storage fails, or which member was asked for the files.
  */
 failure: AppError | null, 
 /**

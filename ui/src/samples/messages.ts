@@ -32,7 +32,7 @@ const lines = [
 export const unchanged = { replyTo: null, edited: false, reactions: [], disappearsAtMs: null, passedOnBy: null };
 
 /** The fields of a recipient without a failure or a receipt. */
-export const pending = { reason: null, rejection: null, deliveredAtMs: null, readAtMs: null, isAwaited: true };
+export const pending = { member: "", reason: null, rejection: null, deliveredAtMs: null, readAtMs: null, isAwaited: true };
 
 export function onRelay(names: string[], nowMs: number): DeliveryView {
   return {

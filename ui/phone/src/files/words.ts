@@ -10,7 +10,7 @@ const stateKeys: Partial<Record<JobState, string>> = {
   damaged: "page-file-damaged",
   diskFull: "page-file-disk-full",
   downloading: "page-file-fetching",
-  expired: "page-file-expired",
+  expired: "page-file-gone",
   failed: "page-file-failed",
   gone: "page-file-gone",
   needsFile: "page-file-needs-file",

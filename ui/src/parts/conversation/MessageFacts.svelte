@@ -51,7 +51,11 @@
     </span>
   {/if}
   {#if delivery}
-    <DeliveryState {delivery} hasFiles={message.kind === "files"} onclick={() => (actions.dialog = { kind: "details", id: message.id })} />
+    <DeliveryState
+      {delivery}
+      hasFiles={message.kind === "files"}
+      onclick={() => (actions.dialog = { kind: "details", id: message.id })}
+    />
   {/if}
 </footer>
 

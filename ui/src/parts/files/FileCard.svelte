@@ -8,14 +8,7 @@
   import { useDesk } from "../../desk";
   import { controls } from "../../files/actions";
   import { type FileMessage, offerSize, offerTitle, onlyItem } from "../../files/offer";
-  import {
-    type Action,
-    actionsOf,
-    amountOf,
-    isRunning,
-    isUnfinished,
-    sentenceOf,
-  } from "../../files/status";
+  import { type Action, actionsOf, amountOf, isRunning, isUnfinished, sentenceOf } from "../../files/status";
   import { cleanName } from "../../names";
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
