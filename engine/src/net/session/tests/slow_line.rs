@@ -4,7 +4,7 @@ use std::sync::Mutex;
 
 use sealpost_protocol::extension::{RelayInfo, Request, Response};
 use sealpost_protocol::transfer::PayloadKey;
-use sealpost_protocol::version::{PREFIX_ACCEPTED, PREFIX_BYTES, Prefix};
+use sealpost_protocol::version::{PREFIX_ACCEPTED, Prefix};
 use tokio::io::{DuplexStream, duplex, split};
 use tokio::time::{Instant, sleep};
 
@@ -22,11 +22,13 @@ struct RelayEnd {
 
 impl RelayEnd {
     async fn accept(mut stream: DuplexStream, key: &NoiseSecret) -> Self {
+        let mut prefix = [0; Prefix::Extension.bytes().len()];
+        stream.read_exact(&mut prefix).await.unwrap();
         stream.write_u8(PREFIX_ACCEPTED).await.unwrap();
-        let mut hello = [0; PREFIX_BYTES + 2 + PUSH_HELLO_BYTES];
+        let mut hello = [0; 2 + PUSH_HELLO_BYTES];
         stream.read_exact(&mut hello).await.unwrap();
         let expect = ExpectPushHello::with_prefix(Prefix::Extension, key, &mut OsRng).unwrap();
-        let (channel, reply) = expect.handle_hello(&hello[PREFIX_BYTES + 2..]).unwrap();
+        let (channel, reply) = expect.handle_hello(&hello[2..]).unwrap();
         stream.write_all(&reply).await.unwrap();
         let (sealer, opener) = channel.split();
         Self {
