@@ -173,7 +173,7 @@ describe("the settings", () => {
     await at(page, "auto-fetch").selectOption({ label: "Never" });
     await expect.poll(() => sample(page, (app) => app.view.settings.autoFetchBytes)).toBe(0);
     await at(page, "free-space").click();
-    expect(await at(page, "confirm").innerText()).toContain("can’t download files a second time");
+    expect(await at(page, "confirm").innerText()).toContain("only while the relay or another device");
     await at(page, "confirm-go").click();
     expect(await at(page, "space-freed").innerText()).toContain("7.6\u00a0MiB");
     expect(await at(page, "free-space").isDisabled()).toBe(true);
