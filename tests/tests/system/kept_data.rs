@@ -15,8 +15,9 @@ use serde_json::Value;
 #[test]
 fn devices_and_a_relay_of_every_kept_version_go_on_with_what_they_had() {
     for kept in KeptData::all().unwrap() {
+        let devices = open_devices(&kept);
         let relay = kept.relay().unwrap();
-        continue_group(&kept, &relay.address().unwrap());
+        continue_group(&kept, devices, &relay.address().unwrap());
     }
 }
 
@@ -47,32 +48,33 @@ fn kept_edits_reactions_timers_and_files_are_read_without_a_relay() {
 #[test]
 fn kept_unfinished_transfer_continues_after_its_first_chunk() {
     for kept in KeptData::since_0_2().unwrap() {
-        finish_transfer(&kept, &kept.relay().unwrap());
+        finish_transfer(&kept, open_devices(&kept), &kept.relay().unwrap());
     }
 }
 
 #[test]
 fn kept_postgres_dump_stays_private_and_delivers_what_was_under_way() {
     for kept in KeptData::since_0_2().unwrap() {
+        let devices = open_devices(&kept);
         let database = kept.database().unwrap();
         let relay = kept.relay_with_web_port(Some(&database)).unwrap();
         let new_group = ["group", "new", GROUP, "--relay", &relay.address().unwrap()];
         let stranger = kept.new_device().unwrap().run(&new_group).unwrap();
         assert_eq!(stranger.error.unwrap()["code"], "access-token-needed");
-        finish_transfer(&kept, &relay);
+        finish_transfer(&kept, devices, &relay);
         continue_link_and_wormhole(&kept);
     }
 }
 
 /// Also checks that the first chunk doesn't travel again.
-fn finish_transfer(kept: &KeptData, relay: &RelayProcess) {
+fn finish_transfer(kept: &KeptData, devices: [Device; 2], relay: &RelayProcess) {
     let [receive, push, _] = relay.ports();
     let proxy = CountingProxy::start(push).unwrap();
     let key = *RelayAddress::parse(&relay.address().unwrap())
         .unwrap()
         .public_key();
     let counted = RelayAddress::new(key, "127.0.0.1", receive, proxy.port()).unwrap();
-    let [laptop, phone] = continue_group(kept, &counted.to_text());
+    let [laptop, phone] = continue_group(kept, devices, &counted.to_text());
     laptop
         .run_well(&["files", "resume", "--group", GROUP, "--wait", "50"])
         .unwrap();
@@ -99,14 +101,20 @@ fn assert_saves(device: &Device, file: KeptFile) {
     assert!(saved == file.contents(), "{} differs", file.name);
 }
 
-fn continue_group(kept: &KeptData, address: &str) -> [Device; 2] {
+/// Checks what the devices had stored. Call it before the relay starts: that may get the ports that
+/// the devices remember, and would then deliver more.
+fn open_devices(kept: &KeptData) -> [Device; 2] {
     let contents = kept.contents().unwrap();
-    let under_way = &contents.under_way;
     let [laptop, phone] = ["laptop", "phone"].map(|profile| kept.device(profile).unwrap());
     assert_eq!(texts(&laptop, GROUP).unwrap(), contents.laptop, "{kept:?}");
     assert_eq!(texts(&phone, GROUP).unwrap(), contents.phone, "{kept:?}");
     assert_eq!(texts(&laptop, NOTES).unwrap(), contents.notes, "{kept:?}");
+    [laptop, phone]
+}
 
+fn continue_group(kept: &KeptData, [laptop, phone]: [Device; 2], address: &str) -> [Device; 2] {
+    let contents = kept.contents().unwrap();
+    let under_way = &contents.under_way;
     for device in [&laptop, &phone] {
         device
             .run_well(&["group", "relay", address, "--group", GROUP])
