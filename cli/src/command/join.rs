@@ -211,7 +211,8 @@ async fn wait(
         }
         tokio::select! {
             event = group.next_event() => match event {
-                Event::Connection { error: Some(error), .. } => {
+                // A restored group has no relay until it joins, and that event may still be queued.
+                Event::Connection { error: Some(error), .. } if error.reason != "noRelay" => {
                     prompt.end_line();
                     check_connection(Some(error), output)?;
                 }
