@@ -9,7 +9,6 @@ pub(super) mod send;
 mod stream;
 mod target;
 
-use sealpost_client::ErrorCode;
 use sealpost_client::timeline::Content;
 use sealpost_client::view::{self, FilesView, MessageView, TransferState};
 use serde_json::{Value, json};
@@ -83,7 +82,7 @@ async fn print(
     let offers = view::ReadDownloads::new(group.id.clone(), messages.clone());
     let downloads = match group.api.file_downloads(offers).await {
         // A holder of release 0.2 lacks the method.
-        Err(error) if error.code == ErrorCode::InvalidRequest => Vec::new(),
+        Err(error) if error.is_unknown_method() => Vec::new(),
         downloads => downloads?,
     };
     let is_served = !group.api.is_holder().await;

@@ -27,12 +27,7 @@ pub(super) async fn note(group: &OpenGroup<'_>, position: u64) -> Result<(), Fai
     let changes = match group.api.file_changes(group.at(position)).await {
         Ok(changes) => changes,
         // A holder of release 0.2 lacks the method, and a message can disappear after its save.
-        Err(error)
-            if matches!(
-                error.code,
-                ErrorCode::InvalidRequest | ErrorCode::FileUnknown
-            ) =>
-        {
+        Err(error) if error.is_unknown_method() || error.code == ErrorCode::FileUnknown => {
             return Ok(());
         }
         Err(error) => return Err(error.into()),
