@@ -26,9 +26,14 @@ impl Transfers {
 
     async fn try_clean_up(&self) -> Result<(), TransferError> {
         self.group.check_open()?;
+        // These two write to the database. If the disk is full, files must be deleted all the same.
+        let refused = self.refuse_closed_requests().await;
+        let withdrawn = self.withdraw_leftover_requests().await;
+        self.remove_obsolete().await.and(refused).and(withdrawn)
+    }
+
+    async fn remove_obsolete(&self) -> Result<(), TransferError> {
         let actor = self.group.engine.actor();
-        self.refuse_closed_requests().await?;
-        self.withdraw_leftover_requests().await?;
         let due = actor.query(|store, _| store.cleanups_due()).await?;
         if due > 0 {
             let ended = self.end_removed().await;
