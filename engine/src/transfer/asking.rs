@@ -108,7 +108,12 @@ impl Transfer {
                 AskingStep::Withdraw(request) => {
                     self.withdraw_requests(Some(request.upload)).await?
                 }
-                AskingStep::Ask(member) => self.ask(member, asking.first_chunk).await?,
+                AskingStep::Ask(member) => {
+                    if requests.is_empty() {
+                        self.store_plan().await?;
+                    }
+                    self.ask(member, asking.first_chunk).await?;
+                }
                 AskingStep::Download(request) => match self.download(task, Some(request)).await {
                     Ok(()) => return Ok(()),
                     Err(fault) => self.note_fault(request, fault).await?,
@@ -160,17 +165,16 @@ impl Transfer {
         }
     }
 
-    async fn ask(
-        self: &Arc<Self>,
-        member: &MemberId,
-        first_chunk: u32,
-    ) -> Result<(), TransferError> {
-        // An automatic download is planned only in memory, and must outlast a restart from now on.
+    /// Makes an automatic download outlast a restart. Until then it is planned only in memory.
+    async fn store_plan(self: &Arc<Self>) -> Result<(), TransferError> {
         let stored = self.on_disk(|transfer| {
             let _updating = lock(&transfer.updating);
             transfer.storage.set_record(&transfer.record())
         });
-        stored.await.map_err(TransferError::storage)?;
+        stored.await.map_err(TransferError::storage)
+    }
+
+    async fn ask(&self, member: &MemberId, first_chunk: u32) -> Result<(), TransferError> {
         let (secret, me) = (UploadSecret::generate(&mut OsRng), self.group.engine.me());
         let request = FileNoticeKind::Request {
             proof: OfferProof::new(&self.offer.access, &me.keys.signing, &secret.id()),

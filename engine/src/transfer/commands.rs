@@ -288,7 +288,6 @@ impl Transfers {
     ) -> Result<(), TransferError> {
         let transfer = self.load(position).await?;
         let _stopped = transfer.stop().await?;
-        transfer.note_command();
         transfer.on_disk(change).await?;
         transfer.withdraw_unneeded_requests().await;
         Ok(())
@@ -302,6 +301,7 @@ impl Transfers {
         self.change(position, |transfer| {
             let (mut plan, held) = transfer.plan();
             change(&mut plan, held)?;
+            transfer.note_command();
             transfer.update(|record| record.plan = plan)
         })
         .await
@@ -324,6 +324,7 @@ impl Transfer {
         self.finish_published_save(&destination);
         let (mut plan, held) = self.plan();
         plan.handle_save(held, self.should_auto_fetch())?;
+        self.note_command();
         self.update(|record| {
             // A resumed save keeps its kind, because some of its files already exist.
             if record.destination.as_ref() != Some(&destination) {

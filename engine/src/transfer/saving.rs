@@ -61,6 +61,8 @@ impl Transfer {
         if listing.entries().iter().any(|entry| entry.size.is_none()) {
             naming =
                 folder::probe_naming(destination, label).map_err(TransferError::destination)?;
+        }
+        if naming != self.record().naming {
             self.update(|record| record.naming = naming)?;
         }
         let names = Arc::new(UniqueNames::new(listing, naming));
