@@ -2,13 +2,13 @@
 
 use std::fs::{self, Metadata};
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
-use sha2::{Digest as _, Sha256};
+use twox_hash::XxHash3_128;
 
 use super::storage::Record;
-use super::{Destination, TransferError, Transfers, blocking};
+use super::{Destination, TransferError, Transfers, blocking, parallel};
 
 /// How many destinations a transfer remembers. The oldest is forgotten first.
 const SAVES_MAX: usize = 16;
@@ -48,24 +48,43 @@ impl FinishedSave {
 
     /// Hashes every path, and the metadata of all but folders. Follows no link. Blocks on disk I/O.
     fn read_fingerprint(&self) -> io::Result<String> {
-        let (mut hash, mut pending) = (Sha256::new(), Vec::from_iter(self.paths()));
-        while let Some(path) = pending.pop() {
-            let metadata = fs::symlink_metadata(&path)?;
-            hash.update(path.as_os_str().as_encoded_bytes());
-            hash.update([0, u8::from(metadata.is_dir())]);
-            if metadata.is_dir() {
-                let names = fs::read_dir(&path)?.map(|child| child.map(|child| child.file_name()));
-                let mut names = names.collect::<io::Result<Vec<_>>>()?;
-                names.sort_unstable();
-                pending.extend(names.into_iter().map(|name| path.join(name)));
-            } else {
-                hash.update(metadata.len().to_be_bytes());
-                for time in times(&metadata) {
-                    hash.update(time.to_be_bytes());
+        let (mut hash, mut level) = (XxHash3_128::new(), Vec::from_iter(self.paths()));
+        while !level.is_empty() {
+            let found = parallel::map(&level, |path| Entry::read(path));
+            for (path, entry) in std::mem::take(&mut level).iter().zip(found) {
+                hash.write(path.as_os_str().as_encoded_bytes());
+                hash.write(&[0]);
+                match entry? {
+                    Entry::Folder(children) => level.extend(children),
+                    Entry::Other(size_and_times) => hash.write(&size_and_times),
                 }
             }
         }
-        Ok(hex::encode(hash.finalize()))
+        Ok(format!("{:032x}", hash.finish_128()))
+    }
+}
+
+/// What one path contributes to a fingerprint.
+enum Entry {
+    /// The sorted paths in a folder.
+    Folder(Vec<PathBuf>),
+    /// The encoded size and times of anything else.
+    Other(Vec<u8>),
+}
+
+impl Entry {
+    fn read(path: &Path) -> io::Result<Self> {
+        let metadata = fs::symlink_metadata(path)?;
+        if !metadata.is_dir() {
+            let times = times(&metadata).map(|time| time.to_be_bytes());
+            return Ok(Self::Other(
+                [&metadata.len().to_be_bytes(), times.as_flattened()].concat(),
+            ));
+        }
+        let children = fs::read_dir(path)?.map(|child| child.map(|child| child.path()));
+        let mut children = children.collect::<io::Result<Vec<_>>>()?;
+        children.sort_unstable_by(|one, other| one.as_os_str().cmp(other.as_os_str()));
+        Ok(Self::Folder(children))
     }
 }
 

@@ -12,7 +12,7 @@ use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::transfer::{EntrySet, FileOffer, Thumbnail, TransferAccess, TransferSeed};
 use tokio::time::{Instant, timeout};
 
-use super::parallel::for_each_chunk;
+use super::parallel::for_each_index;
 use super::reading::Sealing;
 use super::source::Source;
 use super::storage::{self, Record, Storage};
@@ -387,7 +387,7 @@ impl Group {
         let access = sealing.sealer.access();
         let chunks = access.layout().chunks();
         storage.check_room(chunks).map_err(TransferError::storage)?;
-        for_each_chunk(chunks, |index, chunk| -> Result<(), TransferError> {
+        for_each_index(chunks, |index, chunk| -> Result<(), TransferError> {
             self.check_open()?;
             sealing.seal(index, chunk)?;
             storage

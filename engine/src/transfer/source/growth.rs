@@ -3,13 +3,15 @@
 //! Size and time can't tell a log that grew from a file that was rewritten and is now longer. The
 //! scan therefore hashes each block of a file that may be a log. Once such a file has changed, a
 //! block is sent only if it still has its hash. Hashing every file would read all data twice.
+//!
+//! The hash needn't resist an attack: whoever can write the file chooses its contents anyway.
 
 use std::fs::{File, Metadata};
 use std::io::{self, Read, Seek, SeekFrom};
 use std::path::Path;
 use std::time::Duration;
 
-use sha2::{Digest, Sha256};
+use twox_hash::XxHash3_128;
 
 /// How many bytes of one transfer are hashed at most, because its offer waits for that.
 pub(super) const HASHED_BYTES_MAX: u64 = 4 << 30;
@@ -87,7 +89,5 @@ fn read_block(
     block.resize((size - start).min(BLOCK_BYTES) as usize, 0);
     file.seek(SeekFrom::Start(start))?;
     file.read_exact(block)?;
-    let mut hash = [0; HASH_BYTES];
-    hash.copy_from_slice(&Sha256::digest(block.as_slice())[..HASH_BYTES]);
-    Ok(hash)
+    Ok(XxHash3_128::oneshot(block).to_be_bytes())
 }

@@ -5,6 +5,7 @@ use std::ffi::OsString;
 use std::fs::{self, Metadata};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::UNIX_EPOCH;
 
 use sealpost_protocol::limit::{TRANSFER_BYTES_MAX, TRANSFER_DEPTH_MAX, TRANSFER_ENTRIES_MAX};
@@ -12,12 +13,23 @@ use sealpost_protocol::transfer::{ChangeKind, Entry, Listing, safe_name};
 
 use super::findings::Findings;
 use super::{Item, Source, SourceError, growth, modified_ns, open_file};
+use crate::transfer::parallel;
+
+/// How many entries of a folder are inspected before they are added. This bounds the memory.
+const INSPECTED_AT_ONCE_MAX: usize = 1_024;
+
+/// What was read about one path.
+struct Inspection {
+    metadata: Metadata,
+    /// The block hashes of a file that may be a log, or why a file can't be read.
+    hashes: io::Result<Option<Vec<u8>>>,
+}
 
 #[derive(Default)]
 pub(super) struct Scan {
     skips_unreadable: bool,
     /// How many more bytes of possible logs may be hashed.
-    hash_budget: u64,
+    hash_budget: AtomicU64,
     entries: Vec<Entry>,
     modified_ns: Vec<i64>,
     hashes: BTreeMap<u32, Vec<u8>>,
@@ -33,7 +45,7 @@ impl Scan {
     pub(super) fn new(skips_unreadable: bool, hash_budget: u64) -> Self {
         Self {
             skips_unreadable,
-            hash_budget,
+            hash_budget: hash_budget.into(),
             ..Self::default()
         }
     }
@@ -87,7 +99,8 @@ impl Scan {
         let name = name.ok_or_else(|| SourceError::NotAFile(path.into()))?;
         let name = name.to_str();
         let name = name.ok_or_else(|| SourceError::NameNotUnicode(path.into()))?;
-        self.add(path, entry(None, name.to_owned(), &metadata), &metadata, 1)?;
+        let own = entry(None, name.to_owned(), &metadata);
+        self.add(path, own, self.inspect(path, metadata), 1)?;
         Ok(canonical)
     }
 
@@ -96,7 +109,7 @@ impl Scan {
         &mut self,
         path: &Path,
         own: Entry,
-        metadata: &Metadata,
+        Inspection { metadata, hashes }: Inspection,
         depth: usize,
     ) -> Result<(), SourceError> {
         if depth > TRANSFER_DEPTH_MAX {
@@ -105,38 +118,46 @@ impl Scan {
         let index = u32::try_from(self.entries.len()).map_err(|_| SourceError::TooManyEntries)?;
         // Read before adding the entry, so that a skipped one leaves nothing behind.
         let names = if metadata.is_file() {
-            let checked = self.check_file(index, path, metadata);
-            checked.map_err(|error| SourceError::from_read(path, &error))?;
+            let hashes = hashes.map_err(|error| SourceError::from_read(path, &error))?;
+            self.hashes.extend(hashes.map(|hashes| (index, hashes)));
             Vec::new()
         } else {
             self.names_in(path)?
         };
-        self.findings.add_permissions(index, &own, metadata);
-        self.push(own, modified_ns(metadata))?;
-        for name in names {
-            let path = path.join(name);
-            if let Err(error) = self.add_child(index, &path, depth + 1) {
-                self.skip(Some(index), &path, error)?;
+        self.findings.add_permissions(index, &own, &metadata);
+        self.push(own, modified_ns(&metadata))?;
+        for names in names.chunks(INSPECTED_AT_ONCE_MAX) {
+            let paths: Vec<PathBuf> = names.iter().map(|name| path.join(name)).collect();
+            let inspections = parallel::map(&paths, |path| {
+                fs::symlink_metadata(path).map(|metadata| self.inspect(path, metadata))
+            });
+            for (path, found) in paths.iter().zip(inspections) {
+                if let Err(error) = self.add_child(index, path, found, depth + 1) {
+                    self.skip(Some(index), path, error)?;
+                }
             }
         }
         Ok(())
     }
 
-    fn add_child(&mut self, parent: u32, path: &Path, depth: usize) -> Result<(), SourceError> {
-        let found = match fs::symlink_metadata(path) {
+    fn add_child(
+        &mut self,
+        parent: u32,
+        path: &Path,
+        found: io::Result<Inspection>,
+        depth: usize,
+    ) -> Result<(), SourceError> {
+        let found = match found {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
             found => found.map_err(|error| SourceError::from_io(path, &error))?,
         };
-        if found.is_file() || found.is_dir() {
+        let file_type = found.metadata.file_type();
+        if file_type.is_file() || file_type.is_dir() {
             let name = path.file_name().and_then(|name| name.to_str());
             let name = name.ok_or_else(|| SourceError::NameNotUnicode(path.into()))?;
-            self.add(
-                path,
-                entry(Some(parent), name.to_owned(), &found),
-                &found,
-                depth,
-            )?;
-        } else if !found.is_symlink() {
+            let own = entry(Some(parent), name.to_owned(), &found.metadata);
+            self.add(path, own, found, depth)?;
+        } else if !file_type.is_symlink() {
             self.omit(Some(parent), path, ChangeKind::Special);
         } else if let Err(kind) = self.findings.add_symlink(parent, path) {
             self.omit(Some(parent), path, kind);
@@ -144,14 +165,26 @@ impl Scan {
         Ok(())
     }
 
+    fn inspect(&self, path: &Path, metadata: Metadata) -> Inspection {
+        let hashes = if metadata.is_file() {
+            self.check_file(path, &metadata)
+        } else {
+            Ok(None)
+        };
+        Inspection { metadata, hashes }
+    }
+
     /// Checks that a file can be opened, and hashes it if it may be a log.
-    fn check_file(&mut self, index: u32, path: &Path, metadata: &Metadata) -> io::Result<()> {
-        let (file, size) = (open_file(path)?, metadata.len());
-        if (1..=self.hash_budget).contains(&size) && growth::may_be_log(path, &file, metadata)? {
-            self.hashes.insert(index, growth::hash_blocks(&file, size)?);
-            self.hash_budget -= size;
-        }
-        Ok(())
+    fn check_file(&self, path: &Path, metadata: &Metadata) -> io::Result<Option<Vec<u8>>> {
+        let (file, size, budget) = (open_file(path)?, metadata.len(), &self.hash_budget);
+        let is_hashed = (1..=budget.load(Relaxed)).contains(&size)
+            && growth::may_be_log(path, &file, metadata)?
+            && budget
+                .fetch_update(Relaxed, Relaxed, |left| left.checked_sub(size))
+                .is_ok();
+        is_hashed
+            .then(|| growth::hash_blocks(&file, size))
+            .transpose()
     }
 
     /// Leaves `path` out if the user has allowed that for this error, and fails otherwise.
