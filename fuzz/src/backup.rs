@@ -42,6 +42,8 @@ pub(crate) fn seeds() -> Vec<Vec<u8>> {
         field(6, [1; 32]),
         number(8, 2),
     ];
+    let tombstone = record(7, &[field(1, member_id(2)), field(2, [7; 16])]);
+    let chunk = record(8, &[vec![0; 128]]);
     let whole = backup(&messages.concat());
     assert_eq!(restore(&whole), 3, "the seeds reach the store");
     vec![
@@ -49,6 +51,8 @@ pub(crate) fn seeds() -> Vec<Vec<u8>> {
         backup(&messages[0]),
         backup(&record(4, &issue)),
         backup(&record(5, &note)),
+        backup(&tombstone),
+        backup(&[messages.concat(), chunk].concat()),
         [profile, record(6, &[])].concat(),
     ]
 }
