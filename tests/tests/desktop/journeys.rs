@@ -11,6 +11,7 @@ mod conversation;
 mod files;
 mod files_from_members;
 mod first_start;
+mod folders;
 mod history;
 mod input;
 mod joining;

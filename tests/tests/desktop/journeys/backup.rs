@@ -31,9 +31,12 @@ async fn back_up(computer: &mut Computer) -> anyhow::Result<PathBuf> {
     click_in_settings(computer, "backup").await?;
     computer.fill("passphrase", PASSPHRASE).await?;
     computer.fill("passphrase-again", PASSPHRASE).await?;
+    computer.settle().await?;
+    computer.screenshot("options")?;
     computer.click("passphrase-submit").await?;
     computer.choose_file(&path)?;
     computer.see("backup-done").await?;
+    computer.settle().await?;
     computer.screenshot("saved")?;
     computer.click("backup-close").await?;
     computer.click("group").await?;
