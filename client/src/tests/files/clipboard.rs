@@ -27,7 +27,7 @@ impl Scene {
     async fn leave_on_relay(&self, text: &str) {
         let anna = &self.sender;
         anna.app.send(&anna.group, text).await;
-        let position = anna.app.group(&anna.group).await.last_position;
+        let position = anna.app.messages(&anna.group).await.pop().unwrap().position;
         let is_there = async || anna.delivery(position).await.state == DeliveryState::OnRelay;
         until_async("the text is on the relay", is_there).await;
     }
