@@ -32,7 +32,8 @@ fn offer_only(pair: &mut Pair, content: &[u8]) {
 #[test]
 fn any_change_to_saved_files_makes_save_write_them_again() {
     let pair = Pair::new();
-    pair.file("album/inner/a", "sent");
+    // Wine lists streams as files, and `a:Zone.Identifier` would be a path on drive A.
+    pair.file("album/inner/photo", "sent");
     pair.send(&pair.text("album"));
     let changes: [fn(&Path); 5] = [
         |file| fs::write(file, "mine").unwrap(),
@@ -46,10 +47,13 @@ fn any_change_to_saved_files_makes_save_write_them_again() {
         let save = ["save", "--to", &pair.text(out), "--wait", "120"];
         let mut album = saved(&pair, &save).remove(0).0;
         for (number, change) in (2..).zip(changes) {
-            change(&album.join("inner").join("a"));
+            change(&album.join("inner").join("photo"));
             album = pair.path(out).join(format!("album ({number})"));
             assert_eq!(saved(&pair, &save), [(album.clone(), false)]);
-            assert_eq!(fs::read(album.join("inner").join("a")).unwrap(), b"sent");
+            assert_eq!(
+                fs::read(album.join("inner").join("photo")).unwrap(),
+                b"sent"
+            );
         }
         assert_eq!(saved(&pair, &save), [(album, true)]);
     }
