@@ -89,7 +89,8 @@ fn old_member_ignores_a_request_for_files_and_is_not_asked_once_it_is_known() {
     let mut daemon = anna.start(&["daemon"]).unwrap();
     daemon.wait_for("daemon_running").unwrap();
     let inbox = cleo.folder().join("inbox");
-    let save = ["save", "--to", inbox.to_str().unwrap(), "--wait", "45"];
+    // Without a position, `save` ignores files that were passed on.
+    let save = ["save", "1", "--to", inbox.to_str().unwrap(), "--wait", "45"];
 
     // Ben has been off since Cleo joined, so she doesn't know his release and asks him too.
     let mut saving = cleo.start(&save).unwrap();
