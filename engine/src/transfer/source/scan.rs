@@ -128,9 +128,7 @@ impl Scan {
         self.push(own, modified_ns(&metadata))?;
         for names in names.chunks(INSPECTED_AT_ONCE_MAX) {
             let paths: Vec<PathBuf> = names.iter().map(|name| path.join(name)).collect();
-            let inspections = parallel::map(&paths, |path| {
-                fs::symlink_metadata(path).map(|metadata| self.inspect(path, metadata))
-            });
+            let inspections = parallel::map(&paths, |path| self.inspect_child(path));
             for (path, found) in paths.iter().zip(inspections) {
                 if let Err(error) = self.add_child(index, path, found, depth + 1) {
                     self.skip(Some(index), path, error)?;
@@ -148,6 +146,11 @@ impl Scan {
         depth: usize,
     ) -> Result<(), SourceError> {
         let found = match found {
+            // A folder may have been deleted or replaced by a link while earlier ones were walked.
+            Ok(earlier) if earlier.metadata.is_dir() => self.inspect_child(path),
+            found => found,
+        };
+        let found = match found {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
             found => found.map_err(|error| SourceError::from_io(path, &error))?,
         };
@@ -163,6 +166,10 @@ impl Scan {
             self.omit(Some(parent), path, kind);
         }
         Ok(())
+    }
+
+    fn inspect_child(&self, path: &Path) -> io::Result<Inspection> {
+        fs::symlink_metadata(path).map(|metadata| self.inspect(path, metadata))
     }
 
     fn inspect(&self, path: &Path, metadata: Metadata) -> Inspection {
@@ -261,4 +268,38 @@ fn entry(parent: Option<u32>, name: String, metadata: &Metadata) -> Entry {
 /// they have content, and would otherwise be sent as empty files.
 fn has_fixed_size(path: &Path, metadata: &Metadata) -> io::Result<bool> {
     Ok(metadata.is_file() && (metadata.len() > 0 || open_file(path)?.read(&mut [0])? == 0))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Returns the names that are listed if a subfolder is replaced after its first inspection.
+    fn names_after_replacing(replace: impl FnOnce(&Path)) -> Vec<String> {
+        let folder = tempfile::tempdir().unwrap();
+        let (mut scan, child) = (Scan::default(), folder.path().join("child"));
+        scan.add_path(folder.path()).unwrap();
+        fs::create_dir(&child).unwrap();
+        let found = scan.inspect_child(&child);
+        fs::remove_dir(&child).unwrap();
+        replace(&child);
+        scan.add_child(0, &child, found, 2).unwrap();
+        scan.entries.drain(1..).map(|entry| entry.name).collect()
+    }
+
+    #[test]
+    fn folder_deleted_during_the_scan_is_left_out() {
+        assert!(names_after_replacing(|_| ()).is_empty());
+        let recreate = |path: &Path| fs::create_dir(path).unwrap();
+        assert_eq!(names_after_replacing(recreate), ["child"]);
+    }
+
+    #[cfg(unix)]
+    #[test]
+    fn folder_replaced_by_a_link_during_the_scan_is_not_followed() {
+        let outside = tempfile::tempdir().unwrap();
+        fs::write(outside.path().join("secret"), "text").unwrap();
+        let link = |path: &Path| std::os::unix::fs::symlink(outside.path(), path).unwrap();
+        assert!(names_after_replacing(link).is_empty());
+    }
 }
