@@ -52,9 +52,10 @@ impl FinishedSave {
         while !level.is_empty() {
             let found = parallel::map(&level, |path| Entry::read(path));
             for (path, entry) in std::mem::take(&mut level).iter().zip(found) {
+                let entry = entry?;
                 hash.write(path.as_os_str().as_encoded_bytes());
-                hash.write(&[0]);
-                match entry? {
+                hash.write(&[0, u8::from(matches!(entry, Entry::Folder(_)))]);
+                match entry {
                     Entry::Folder(children) => level.extend(children),
                     Entry::Other(size_and_times) => hash.write(&size_and_times),
                 }
