@@ -57,12 +57,14 @@ impl Transfer {
             .set_count(Count::Saved, 0)
             .map_err(TransferError::storage)?;
         self.live().saved = 0;
-        let (listing, mut naming) = (self.listing()?, self.record().naming);
-        if listing.entries().iter().any(|entry| entry.size.is_none()) {
-            naming =
-                folder::probe_naming(destination, label).map_err(TransferError::destination)?;
-        }
-        if naming != self.record().naming {
+        let (listing, recorded) = (self.listing()?, self.record().naming);
+        // Each attempt probes again, because another drive may be mounted there by now.
+        let naming = if listing.entries().iter().any(|entry| entry.size.is_none()) {
+            folder::probe_naming(destination, label).map_err(TransferError::destination)?
+        } else {
+            recorded
+        };
+        if naming != recorded {
             self.update(|record| record.naming = naming)?;
         }
         let names = Arc::new(UniqueNames::new(listing, naming));
