@@ -174,6 +174,11 @@ impl Store {
         } else {
             ("hidden", "device")
         };
+        self.rename_table(from, to);
+    }
+
+    /// Makes every statement fail that uses the table `from`.
+    pub(crate) fn rename_table(&self, from: &str, to: &str) {
         let sql = format!("ALTER TABLE {from} RENAME TO {to}");
         self.connection.execute_batch(&sql).unwrap();
     }

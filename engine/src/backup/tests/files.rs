@@ -79,6 +79,28 @@ async fn complete_files_survive_a_crash_after_the_commit_and_partial_ones_are_dr
     group.close().await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn restored_file_is_deleted_with_its_message_even_if_requests_cannot_be_updated() {
+    let home = Home::new();
+    let (profile, file) = (home.profile(), backup_of(&home, offer(1).into()));
+    let namespace = &restore_into(&home, &profile, &file).unwrap().groups[0];
+    let group = home.open(&profile, namespace).await;
+    let folder = files_path(profile.directory(), namespace.as_str());
+    let transfers = Transfers::new(group.clone(), folder, |_| {});
+    assert!(transfers.space_used().await >= FILE_BYTES);
+
+    group.delete_message(1).await.unwrap();
+    let broken = group.actor().change_store(|store| {
+        store.rename_table("received_file_request", "hidden");
+        Ok(())
+    });
+    broken.await.unwrap();
+    transfers.clean_up().await;
+    assert_eq!(transfers.space_used().await, 0);
+    transfers.close().await;
+    group.close().await;
+}
+
 #[test]
 fn misplaced_chunks_and_invalid_tombstones_are_refused_and_leave_nothing() {
     let home = Home::new();
