@@ -94,12 +94,12 @@ async fn private_relay_stores_nothing_for_made_up_keys() {
     let (relay, _, mut session) = private_group(TestRelay::start().await).await;
     let mut sender = Session::push(&relay).await;
     for number in 0..1_000 {
-        let made_up = NoisePublic::from_bytes(envelope(number, 32).try_into().unwrap());
-        assert_eq!(sender.store(made_up, b"x").await, UNAVAILABLE);
         // On a busy machine, a single Push Session would reach its time limit.
-        if number % 100 == 99 {
+        if number > 0 && number % 100 == 0 {
             sender = Session::push(&relay).await;
         }
+        let made_up = NoisePublic::from_bytes(envelope(number, 32).try_into().unwrap());
+        assert_eq!(sender.store(made_up, b"x").await, UNAVAILABLE);
     }
     assert_eq!(
         session.push(key(9), b"x", None).await,
