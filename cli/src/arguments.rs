@@ -5,6 +5,7 @@
 
 mod conversation;
 mod files;
+mod group_relays;
 mod kept_wormhole;
 mod link;
 mod wormhole;
@@ -19,6 +20,7 @@ pub(crate) use self::conversation::{
     Delete, Edit, GroupTimer, History, Lifetime, OfMessage, React, ReceiptKind,
 };
 pub(crate) use self::files::{Attachments, Files, FilesCommand, GroupSaveTo, Save, is_stream};
+pub(crate) use self::group_relays::{GroupRelays, ListedRelay, RelayChange};
 pub(crate) use self::kept_wormhole::{KeepCommand, KeepTail, OnWormhole};
 pub(crate) use self::link::{
     Link, LinkJoin, LinkList, LinkNew, LinkOutbox, LinkSend, LinkTail, OnLink,
@@ -184,6 +186,10 @@ pub(crate) struct Daemon {
     /// Host name or address that phones and invitations use for this computer.
     #[arg(long, value_name = "HOST", env = "SEALPOST_RELAY_HOST")]
     pub(crate) relay_host: Option<String>,
+    /// Run this profile's relay, so that its groups keep working while their other relays are off.
+    /// The choice is remembered.
+    #[arg(long)]
+    pub(crate) stand_in: bool,
 }
 
 // Arguments of `relays`.
@@ -233,6 +239,8 @@ pub(crate) enum Group {
     Clear(Confirmed),
     /// Let this device reach the group's relay at another address, or move to another relay.
     Relay(GroupRelay),
+    /// List the group's relays, or add, prefer or retire a server for everybody.
+    Relays(GroupRelays),
     /// Give a group the access token for its private relay. One member does that for all.
     Token(GroupToken),
     /// End a group for everybody, or go on with ending it.
@@ -322,6 +330,12 @@ pub(crate) struct Members {
 pub(crate) struct Remove {
     /// The member, by its id or its name in `members`.
     pub(crate) member: String,
+    /// Keep the servers that the member added to the group's relays.
+    #[arg(long)]
+    pub(crate) keep_servers: bool,
+    /// Let this computer's relay serve the group, whenever the app or the daemon runs.
+    #[arg(long)]
+    pub(crate) stand_in: bool,
     #[command(flatten)]
     pub(crate) confirmed: Confirmed,
 }

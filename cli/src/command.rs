@@ -7,6 +7,7 @@ pub(crate) mod doctor;
 mod export;
 mod files;
 mod group;
+mod group_relays;
 mod hand_over;
 mod issues;
 mod join;
@@ -129,6 +130,7 @@ impl Command {
         match self {
             Self::Tail(Tail { stdin, save_to, .. }) => !*stdin && save_to.is_none(),
             Self::Files(files) => files.command.is_none(),
+            Self::Group(Group::Relays(relays)) => relays.change.is_none(),
             Self::Save(save) => is_stream(&save.to),
             Self::Link(Link::Tail(LinkTail { stdin, .. }))
             | Self::Wormhole(WormholeCommand::Keep(KeepCommand::Tail(KeepTail {

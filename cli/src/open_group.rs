@@ -139,6 +139,14 @@ pub(crate) fn end_reason(view: &GroupView) -> Option<StatusReason> {
     view.status_reason.filter(|why| is_outside && why.is_end())
 }
 
+/// Treats a method that an older app or daemon lacks as if it had returned an empty result.
+pub(crate) fn or_default_if_unknown<T: Default>(answer: Result<T, Error>) -> Result<T, Error> {
+    match answer {
+        Err(error) if error.is_unknown_method() => Ok(T::default()),
+        answer => answer,
+    }
+}
+
 /// Fails for a group in which nothing can arrive any more.
 pub(crate) fn check_not_ended(view: &GroupView) -> Result<(), Failure> {
     end_reason(view).map_or(Ok(()), |reason| {

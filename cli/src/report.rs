@@ -5,12 +5,13 @@
 
 mod files;
 mod messages;
+mod relays;
 
 use sealpost_client::ErrorArgument;
 use sealpost_client::view::{
     AllowedGroup, CohesionView, ConnectReason, DroppedReason, GroupStatus, HistoryEntry, IssueView,
     JUNK_CODE, LinkArrived, LinkBody, LinkSent, LinkSummary, MessageView, OutsideState, OwnGroups,
-    ReceiptChoice, RelayCheck, RelayRejection, RelayTestCommand, RelayTestState, RelayTestStep,
+    ReceiptChoice, RelayChangeView, RelayCheck, RelayRejection, RelayTestCommand, RelayTestState, RelayTestStep,
     RelayTestStepName, SpentCode, StatusReason, WaitingView, WormholeMessage, WormholeSummary,
 };
 use serde::Serialize;
@@ -21,6 +22,7 @@ pub(crate) use self::files::{
 };
 use self::messages::MessageReport;
 pub(crate) use self::messages::ReceiptReport;
+pub(crate) use self::relays::RelayList;
 use crate::arguments::Lifetime;
 use crate::output::to_json;
 use crate::texts::{self, Fields, issue_text};
@@ -53,6 +55,14 @@ pub(crate) enum Report {
         unread: u64,
     },
     GroupStatus(StatusReport),
+    GroupRelays {
+        group: String,
+        #[serde(flatten)]
+        list: RelayList,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        told: Option<bool>,
+    },
+    RelayChange(RelayChangeView),
     Renamed {
         group: String,
         name: String,
@@ -501,6 +511,9 @@ pub(crate) struct StatusReport {
     pub(crate) rejection: Option<RelayRejection>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) waiting: Vec<WaitingView>,
+    /// Present if the group has several relays.
+    #[serde(flatten)]
+    pub(crate) list: Option<RelayList>,
 }
 
 #[derive(Clone, PartialEq, Serialize)]
@@ -620,6 +633,7 @@ impl Report {
             Self::KeptWormhole { summary, problem } => {
                 json!({ "problem": problem, "pending": summary.waiting + summary.on_relay })
             }
+            Self::GroupRelays { list, .. } | Self::GroupStatus(StatusReport { list: Some(list), .. }) => list.text_fields(),
             Self::Transfer(report) => report.text_fields(),
             Self::Delivered(report) => json!({ "silent": names(&report.no_receipts) }),
             Self::Edited { kept_by, .. } | Self::Deleted { kept_by, .. } => {

@@ -203,6 +203,12 @@ note-plain = { $cause }
 note-rejected = { $cause } { $action }
 note-save-folder = { $cause } { $action }
 note-relay-private = This relay is private and keeps no inbox for a test key, so handing a message over and getting it back were not tested.
+note-relays-not-told = No relay has the update for the others yet. { -goes-later }
+note-removal-drops-relay = The group will stop using the relay on { $name }.
+note-removal-drops-servers = The group will stop using the servers that { $name } added: { $servers }. Pass --keep-servers to keep them.
+note-removal-strands = These members are too old to follow to another relay, and will get nothing until they are updated: { $stranded }.
+note-removal-leaves-no-relay = No relay will be left. Add a server first with `sealpost group relays add`, or pass --stand-in to use this computer's relay.
+note-standing-in = This computer's relay serves the group only while the app or `sealpost daemon` runs.
 note-relay-proxied = The relay was reached through the proxy.
 note-relay-websocket = The relay's own ports can't be reached from here, so its sessions use WebSocket on port 443.
 note-relay-found = The relay was found again at { $host }.
@@ -238,8 +244,44 @@ report-group-status =
     {"    "}{ $unread } unread, { $outbox_copies } copies wait for the relay, { $issues } delivery issues{ $holds_texts ->
         [yes] {"\u000A    "}Texts stay here until the words of the join are compared: `sealpost join`.
        *[no] {""}
-    }{ waiting-lines }
+    }{ waiting-lines }{ $has_relays ->
+        [yes] {"\u000A    "}{ report-group-relays }
+       *[no] {""}
+    }
 report-group-status-waiting = { waiting-line }
+report-group-status-relays = { report-group-relays-relays }
+report-group-relays = Relays of the group:{ $relays }{ $has_old_names ->
+        [yes] {"\u000A    "}Too old to use more than one relay: { $old_names }
+       *[no] {""}
+    }
+report-group-relays-relays = {"\u000A    "}{ $name }  ({ $kind ->
+        [thisComputer] this computer
+        [member] a member's computer
+       *[server] server
+    }{ $has_added_by ->
+        [yes] {" "}added by { $added_by }
+       *[no] {""}
+    }, { $state }, { $needs_approval ->
+        [yes] needs `sealpost group relays approve`
+       *[no] { $reachable ->
+            [yes] answers
+           *[no] not connected
+        }
+    }){ rejection-suffix }{ $has_address ->
+        [yes] {"\u000A        "}{ $address }
+       *[no] {""}
+    }
+report-relay-change = { $at_ms }  { $has_server ->
+        [yes] { $kind ->
+            [preferred] { $by } made { $server } the preferred relay
+            [retired] { $by } retired the server { $server }
+           *[added] { $by } added the server { $server }
+        }
+       *[no] { $kind ->
+            [added] The relay on { $by } now serves the group
+           *[other] The relay on { $by } no longer serves the group
+        }
+    }
 group-standing = { $status ->
         [notJoined] { $has_reason ->
                 [yes] no longer a member ({ $reason_words })
@@ -452,7 +494,7 @@ report-timer = { $has_lifetime ->
     }{ change-told }{ change-kept }
 report-cleared = The group's messages were deleted on this device.
 report-receipts = { $receipts ->
-        [off] This device sends no receipts.
+        [off] This device sends no receipts. Members can still tell when it is online.
         [read] This device sends delivery and read receipts.
        *[delivery] This device sends delivery receipts, and no read receipts.
     }

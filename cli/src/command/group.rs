@@ -59,6 +59,7 @@ pub(super) async fn run(cli: &Invocation, command: &Group) -> Result<(), Failure
         Group::SaveTo(args) => super::files::auto_save::run(cli, args).await,
         Group::Clear(confirmed) => super::conversation::clear(cli, confirmed).await,
         Group::Relay(moved) => move_to_relay(cli, moved).await,
+        Group::Relays(args) => super::group_relays::run(cli, args).await,
         Group::Token(args) => set_token(cli, args).await,
         Group::Destroy(confirmed) => super::leave::destroy(cli, confirmed).await,
     }

@@ -2,11 +2,12 @@
 
 use sealpost_client::view::{self, CohesionView, GroupStatus, GroupView, ManifestView, MemberView};
 use sealpost_client::{Error, ErrorCode};
+use serde_json::json;
 
 use crate::arguments::{InGroup, Members, Remove};
 use crate::failure::{Exit, Failure};
 use crate::invocation::{Invocation, pick};
-use crate::open_group::OpenGroup;
+use crate::open_group::{OpenGroup, or_default_if_unknown};
 use crate::question::Question;
 use crate::report::Report;
 
@@ -50,11 +51,19 @@ pub(super) async fn remove(cli: &Invocation, args: &Remove) -> Result<(), Failur
         Err(_) => return Err(Failure::new("member-ambiguous", Exit::Input)),
     };
     cli.output.print(report(&view, &member, false))?;
+    warn_of_dropped_relays(&group, &member, args).await?;
     Question::new("remove")
         .confirm(args.confirmed.yes, &mut None, cli.output)
         .await?;
-    let removed = member_args(&group, &member.id);
-    group.api.remove_member(removed).await?;
+    if args.keep_servers || args.stand_in {
+        let mut removal = view::RemoveMember::new(group.id.clone(), member.id.clone());
+        removal.keep_servers = args.keep_servers;
+        removal.stand_in = args.stand_in;
+        group.api.remove_member_with(removal).await?;
+    } else {
+        // An older app or daemon has only this method.
+        group.api.remove_member(member_args(&group, &member.id)).await?;
+    }
     let told = group.flush().await;
     let mut waiting = group.view().await?.waiting;
     waiting.retain(|to| to.has_manifest);
@@ -64,6 +73,30 @@ pub(super) async fn remove(cli: &Invocation, args: &Remove) -> Result<(), Failur
         told,
         waiting,
     })
+}
+
+/// Prints which relays the group would lose with `member`, and who would be left without one.
+async fn warn_of_dropped_relays(group: &OpenGroup<'_>, member: &MemberView, args: &Remove) -> Result<(), Error> {
+    let preview = group.api.removal_preview(member_args(group, &member.id));
+    let preview = or_default_if_unknown(preview.await)?;
+    let outcome = if args.keep_servers { preview.keeping } else { preview.dropping };
+    let fields = json!({
+        "name": member.name,
+        "servers": preview.servers.join(", "),
+        "stranded": outcome.stranded.join(", "),
+    });
+    for (applies, note) in [
+        (preview.hosts_relay, "removal-drops-relay"),
+        (!preview.servers.is_empty() && !args.keep_servers, "removal-drops-servers"),
+        (!outcome.stranded.is_empty(), "removal-strands"),
+        (outcome.leaves_no_relay && !args.stand_in, "removal-leaves-no-relay"),
+        (args.stand_in, "standing-in"),
+    ] {
+        if applies {
+            group.output.note(note, note, &fields);
+        }
+    }
+    Ok(())
 }
 
 /// Fails for a device that is outside the group, because its empty member list explains nothing.

@@ -83,6 +83,9 @@ pub(super) async fn hold(cli: &Invocation, daemon: &Daemon) -> Result<(), Failur
     };
     let socket = socket_path(&setup.directory()).display().to_string();
     let api = cli.connect(setup, None).await?;
+    if daemon.stand_in {
+        api.set_stand_in(view::SetStandIn::new(None, true)).await?;
+    }
     let state = api.state().await?;
     let end = interrupted();
     for error in [state.failure, state.relay.failure, state.phones.failure]

@@ -55,6 +55,7 @@ pub(super) async fn run(cli: &Invocation, args: &InGroup) -> Result<(), Failure>
             relay_private: check.is_private,
             rejection: own.map(|obstacle| obstacle.rejection),
             waiting: view.waiting,
+            list: super::group_relays::check_several(&group).await?,
         }))?;
     }
     Ok(())

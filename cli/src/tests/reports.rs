@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use sealpost_client::view::{
-    CohesionView, DroppedReason, GroupStatus, IssueView, MessageView, RelayTestState,
+    CohesionView, DroppedReason, GroupRelaysView, GroupStatus, IssueView, MessageView, RelayTestState,
     RelayTestStep, RelayTestStepName, SpentCode,
 };
 use serde::de::DeserializeOwned;
@@ -432,6 +432,7 @@ fn every_status_is_said_in_words_and_keeps_its_code_for_programs() {
             relay_private: false,
             rejection: None,
             waiting: Vec::new(),
+            list: None,
         });
         assert!(
             text(&report).starts_with(&format!("1  Home  {words}")),
@@ -504,4 +505,23 @@ fn auto_save_names_its_folder_safely_or_says_that_it_is_off() {
     );
     assert!(text(&report(Some("/a\u{1b}[2J"))).ends_with("are saved in /a\\u{1b}[2J"));
     assert_eq!(text(&report(None)), "Files aren't saved automatically");
+}
+
+#[test]
+fn relay_list_has_safe_names_and_says_who_is_too_old() {
+    let relay = json!({
+        "key": "ab", "name": "Lap\u{202e}top", "kind": "member", "state": "active", "isHome": true,
+        "needsApproval": false, "connection": { "state": "connected" },
+    });
+    let list = json!({ "relays": [relay], "oldMembers": ["Attic", "Shed"], "standIn": "off" });
+    let report = Report::GroupRelays {
+        group: "000001".to_owned(),
+        list: view::<GroupRelaysView>(list, &json!({})).into(),
+        told: None,
+    };
+    assert_eq!(
+        text(&report),
+        "Relays of the group:\n    Lap\\u{202e}top  (a member's computer, active, answers)\n    \
+         Too old to use more than one relay: Attic, Shed"
+    );
 }

@@ -1,14 +1,14 @@
-//! Changes to the group itself: its name, members and timer, and this device's status.
+//! Changes to the group itself: its name, members, relays and timer, and this device's status.
 //!
 //! Most of them have no event of their own, so they are found by comparing states.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use sealpost_client::view::{self, GroupStatus, GroupView, HistoryEntry, StatusReason};
+use sealpost_client::view::{self, GroupStatus, GroupView, HistoryEntry, RelayChangeView, StatusReason};
 
 use crate::failure::Failure;
-use crate::open_group::{OpenGroup, end_reason};
+use crate::open_group::{OpenGroup, end_reason, or_default_if_unknown};
 use crate::report::Report;
 
 /// How many entries of the membership history are compared.
@@ -21,6 +21,7 @@ pub(super) struct GroupChanges<'a> {
     group: &'a OpenGroup<'a>,
     name: String,
     entries: BTreeSet<EntryKey>,
+    relay_changes: Vec<RelayChangeView>,
     status: Option<Report>,
 }
 
@@ -32,14 +33,16 @@ impl<'a> GroupChanges<'a> {
         started: SystemTime,
     ) -> Result<Self, Failure> {
         let mut known = history(group).await?;
+        let mut relay_changes = relay_history(group).await?;
         let since_start = started..=SystemTime::now();
-        known.retain(|entry| {
-            !since_start.contains(&(UNIX_EPOCH + Duration::from_millis(entry.at_ms)))
-        });
+        let is_earlier = |at_ms| !since_start.contains(&(UNIX_EPOCH + Duration::from_millis(at_ms)));
+        known.retain(|entry| is_earlier(entry.at_ms));
+        relay_changes.retain(|change| is_earlier(change.at_ms));
         Ok(Self {
             group,
             name: group.view().await?.name,
             entries: known.iter().map(key).collect(),
+            relay_changes,
             status: None,
         })
     }
@@ -50,6 +53,12 @@ impl<'a> GroupChanges<'a> {
         for entry in history(self.group).await?.into_iter().rev() {
             if self.entries.insert(key(&entry)) {
                 output.print_aside(entry.into())?;
+            }
+        }
+        let known = std::mem::replace(&mut self.relay_changes, relay_history(self.group).await?);
+        for change in self.relay_changes.iter().rev() {
+            if !known.contains(change) {
+                output.print_aside(Report::RelayChange(change.clone()))?;
             }
         }
         if std::mem::replace(&mut self.name, view.name.clone()) != view.name {
@@ -84,6 +93,10 @@ async fn history(group: &OpenGroup<'_>) -> Result<Vec<HistoryEntry>, Failure> {
         limit: HISTORY_ROWS,
     });
     Ok(page.await?.entries)
+}
+
+async fn relay_history(group: &OpenGroup<'_>) -> Result<Vec<RelayChangeView>, Failure> {
+    Ok(or_default_if_unknown(group.api.relay_history(group.args()).await)?)
 }
 
 fn key(entry: &HistoryEntry) -> EntryKey {

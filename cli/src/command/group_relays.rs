@@ -1,0 +1,57 @@
+//! `group relays`: lists a group's relays, and changes the list for all members.
+
+use sealpost_client::view::{AddRelay, GroupRelayView, RelayIn};
+use sealpost_client::{Error, read_address};
+use serde_json::Value;
+
+use crate::access_token::with_token;
+use crate::arguments::{GroupRelays, ListedRelay, RelayChange};
+use crate::failure::Failure;
+use crate::invocation::Invocation;
+use crate::open_group::{OpenGroup, or_default_if_unknown};
+use crate::report::{RelayList, Report};
+
+pub(super) async fn run(cli: &Invocation, args: &GroupRelays) -> Result<(), Failure> {
+    let group = cli.group(args.group.as_ref()).await?;
+    let mut told = None;
+    if let Some(change) = &args.change {
+        apply(&group, change).await?;
+        told = Some(group.flush().await);
+    }
+    if told == Some(false) {
+        cli.output.note("relays-not-told", "relays-not-told", &Value::Null);
+    }
+    if args.history {
+        let changes = group.api.relay_history(group.args()).await?;
+        return cli.output.print_all(changes.into_iter().map(Report::RelayChange));
+    }
+    let list = group.api.check_relays(group.args()).await?.into();
+    cli.output.print(Report::GroupRelays { group: group.id, list, told })
+}
+
+async fn apply(group: &OpenGroup<'_>, change: &RelayChange) -> Result<GroupRelayView, Failure> {
+    group.prepare_to_write().await?;
+    let args = |listed: &ListedRelay| RelayIn::new(group.id.clone(), listed.relay.clone());
+    Ok(match change {
+        RelayChange::Add { address, prefer, token } => {
+            let address = read_address(address)?;
+            let add = async |token| {
+                let args = AddRelay::new(group.id.clone(), address.to_text(), token, *prefer);
+                group.api.add_relay(args).await
+            };
+            with_token(token.given()?, add).await?
+        }
+        RelayChange::Prefer(listed) => group.api.prefer_relay(args(listed)).await?,
+        RelayChange::Retire(listed) => group.api.retire_relay(args(listed)).await?,
+        RelayChange::Approve(listed) => group.api.approve_relay(args(listed)).await?,
+    })
+}
+
+/// Probes and lists the relays of a group that has more than one, for `status` and `doctor`.
+pub(super) async fn check_several(group: &OpenGroup<'_>) -> Result<Option<RelayList>, Error> {
+    let listed = or_default_if_unknown(group.api.group_relays(group.args()).await)?;
+    if listed.relays.len() < 2 {
+        return Ok(None);
+    }
+    Ok(Some(group.api.check_relays(group.args()).await?.into()))
+}
