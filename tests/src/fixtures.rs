@@ -7,7 +7,7 @@
 //! | Purpose | Modules |
 //! |---|---|
 //! | building and running programs | [`program`], [`process`], [`port`], [`stepped_clock`] |
-//! | devices | [`device_process`], [`engine_device`], [`relay_session`] |
+//! | devices | [`device_process`], [`daemon`], [`engine_device`], [`relay_session`] |
 //! | relays | [`relay_process`], [`cluster`], [`hostile_relay`] |
 //! | the services around a relay | [`postgres`], [`mock_bucket`], [`reverse_proxy`] |
 //! | a desktop | [`desktop`], [`session_bus`], [`secret_service`] |
@@ -23,6 +23,7 @@
 pub mod cluster;
 pub mod conversation;
 pub mod counting_proxy;
+pub mod daemon;
 pub mod delivery_account;
 pub mod desktop;
 pub mod device_process;

@@ -10,6 +10,7 @@ mod json;
 mod mixed;
 mod only_0_1;
 mod scenario;
+mod several_relays;
 mod since_0_2;
 mod source;
 mod stored_data;

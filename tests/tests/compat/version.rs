@@ -18,6 +18,12 @@ fn release() -> PathBuf {
         .into()
 }
 
+/// The command line of release 0.1, which `scripts/compat` builds before any later release.
+pub(crate) fn oldest_client() -> PathBuf {
+    let programs = release().with_file_name("0.1.0").join("target/debug");
+    programs.join(Program::Client.file_name())
+}
+
 /// Whether the old version is release 0.1, which has no files, edits or local API.
 pub(crate) fn old_is_0_1() -> bool {
     release().ends_with("0.1.0")

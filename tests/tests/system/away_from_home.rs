@@ -1,17 +1,16 @@
 //! The relay in a daemon at home, reached from outside: by port mappings on miniupnpd, or by a VPN.
 
-use std::io::{BufRead as _, BufReader, Write as _};
-use std::os::unix::net::UnixStream;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
+use sealpost_tests::fixtures::daemon::Daemon;
 use sealpost_tests::fixtures::device_process::{Device, RunningCommand, admit};
 use sealpost_tests::fixtures::internet::{HOME, HOSTS, Internet, MappingDaemon};
 use sealpost_tests::fixtures::local_network::shell;
 use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
 use sealpost_tests::fixtures::time_goal;
-use serde_json::{Value, json};
+use serde_json::json;
 
 /// How long a device may take to have its messages in another network.
 const MOVE_GOAL: Duration = Duration::from_secs(10);
@@ -23,50 +22,13 @@ fn enter(test: &str) -> Result<Option<Internet>> {
     Internet::enter(&format!("away_from_home::{test}"))
 }
 
-/// The desktop at home, whose daemon runs the relay of a group.
-pub(crate) struct Desktop {
-    pub(crate) device: Device,
-    pub(crate) daemon: RunningCommand,
-    socket: String,
+/// Starts the desktop at home, whose daemon runs the relay of a group.
+fn start_desktop() -> Result<Daemon> {
+    Daemon::found_group(device(HOSTS[0])?, "Desktop")
 }
 
-impl Desktop {
-    fn start() -> Result<Self> {
-        let desktop = Self::resume(device(HOSTS[0])?)?;
-        let relay = json!({ "kind": "thisComputer" });
-        desktop.call(
-            "start_group",
-            &json!({ "deviceName": "Desktop", "relay": relay }),
-        )?;
-        Ok(desktop)
-    }
-
-    pub(crate) fn resume(device: Device) -> Result<Self> {
-        let mut daemon = device.start(&["daemon"])?;
-        let running = daemon.wait_for("daemon_running")?;
-        let socket = running["socket"].as_str().context("no socket")?.to_owned();
-        Ok(Self {
-            device,
-            daemon,
-            socket,
-        })
-    }
-
-    pub(crate) fn call(&self, method: &str, params: &Value) -> Result<Value> {
-        let mut socket = UnixStream::connect(std::fs::canonicalize(&self.socket)?)?;
-        let request = json!({ "jsonrpc": "2.0", "id": 1, "method": method, "params": params });
-        writeln!(socket, "{request}")?;
-        let line = BufReader::new(socket)
-            .lines()
-            .next()
-            .context("no response")??;
-        let response: Value = serde_json::from_str(&line)?;
-        ensure!(response["error"].is_null(), "{method}: {response}");
-        Ok(response["result"].clone())
-    }
-
-    fn map(&self, network: &Internet) -> Result<()> {
-        let report = self.device.run_well(&["relay", "outside", "on"])?;
+    fn map(desktop: &Daemon, network: &Internet) -> Result<()> {
+        let report = desktop.device.run_well(&["relay", "outside", "on"])?;
         let address = report[0]["address"].as_str().unwrap_or_default();
         ensure!(address.contains(&format!("@{HOME}")), "{report:?}");
         assert_eq!(network.mappings()?, MAPPINGS);
@@ -74,12 +36,11 @@ impl Desktop {
     }
 
     /// Sends a text, and waits for it on the laptop.
-    fn send(&self, laptop: &mut RunningCommand, text: &str) -> Result<()> {
-        self.device.run_well(&["send", text])?;
+    fn send(desktop: &Daemon, laptop: &mut RunningCommand, text: &str) -> Result<()> {
+        desktop.device.run_well(&["send", text])?;
         while laptop.wait_for("message")?["text"] != text {}
         Ok(())
     }
-}
 
 /// Sealpost waits only briefly for a slow router. The leases last far longer than this wait.
 fn until_unmapped(network: &Internet) -> Result<()> {
@@ -101,15 +62,15 @@ fn laptop_that_leaves_home_gets_its_messages_through_a_mapping() -> Result<()> {
         return Ok(());
     };
     let _router = MappingDaemon::start(false)?;
-    let (mut desktop, laptop) = (Desktop::start()?, device(HOSTS[1])?);
-    desktop.map(&network)?;
+    let (mut desktop, laptop) = (start_desktop()?, device(HOSTS[1])?);
+    map(&desktop, &network)?;
     admit(&desktop.device, &laptop)?;
     let mut tail = laptop.start(&["tail", "--stdin"])?;
-    desktop.send(&mut tail, "at home")?;
+    send(&desktop, &mut tail, "at home")?;
     for (from, to) in [("home", "cafe"), ("cafe", "home"), ("home", "cafe")] {
         network.move_laptop(from, to)?;
         let begun = Instant::now();
-        desktop.send(&mut tail, &format!("now at {to}"))?;
+        send(&desktop, &mut tail, &format!("now at {to}"))?;
         time_goal::report(
             &format!("a message after moving to {to}"),
             begun.elapsed(),
@@ -122,7 +83,7 @@ fn laptop_that_leaves_home_gets_its_messages_through_a_mapping() -> Result<()> {
     while at_home.wait_for("message")?["text"] != "from the café" {}
     drop(at_home);
 
-    desktop.daemon.terminate()?;
+    desktop.process.terminate()?;
     until_unmapped(&network)?;
     for device in [&desktop.device, &laptop] {
         ensure!(
@@ -139,7 +100,7 @@ fn each_protocol_maps_survives_a_crash_and_unmaps() -> Result<()> {
     let Some(network) = enter("each_protocol_maps_survives_a_crash_and_unmaps")? else {
         return Ok(());
     };
-    let mut desktop = Desktop::start()?;
+    let mut desktop = start_desktop()?;
     let refusal = desktop.device.run(&["relay", "outside", "on"])?.error;
     assert_eq!(refusal.context("no error")?["code"], "outside-unavailable");
     // The first byte is the version: 2 for PCP, 0 for NAT-PMP.
@@ -150,15 +111,15 @@ fn each_protocol_maps_survives_a_crash_and_unmaps() -> Result<()> {
                     udp dport 5351 @th,64,8 {dropped_version} drop; }}; }}'"
         ))?;
         let _router = MappingDaemon::start(is_upnp)?;
-        desktop.map(&network)?;
-        desktop.daemon.kill();
-        desktop = Desktop::resume(desktop.device)?;
-        desktop.map(&network)?;
+        map(&desktop, &network)?;
+        desktop.process.kill();
+        desktop = Daemon::start(desktop.device, &[])?;
+        map(&desktop, &network)?;
         desktop.device.run_well(&["relay", "outside", "off"])?;
         until_unmapped(&network)?;
     }
     let _router = MappingDaemon::start(true)?;
-    desktop.map(&network)?;
+    map(&desktop, &network)?;
     desktop.device.run_well(&["relay", "make-open"])?;
     until_unmapped(&network)?;
     let refusal = desktop.device.run(&["relay", "outside", "on"])?.error;
@@ -175,8 +136,8 @@ fn mappings_return_after_the_router_restarts() -> Result<()> {
     let Some(network) = enter("mappings_return_after_the_router_restarts")? else {
         return Ok(());
     };
-    let (router, desktop) = (MappingDaemon::start(false)?, Desktop::start()?);
-    desktop.map(&network)?;
+    let (router, desktop) = (MappingDaemon::start(false)?, start_desktop()?);
+    map(&desktop, &network)?;
     drop(router);
     let _router = MappingDaemon::start(false)?;
     assert_eq!(network.mappings()?, [""; 0]);
@@ -196,7 +157,7 @@ fn doctor_names_carrier_grade_nat() -> Result<()> {
         return Ok(());
     };
     shell("ip -n home -4 address flush dev wan0; ip -n home address add 100.72.3.4/10 dev wan0")?;
-    let desktop = Desktop::start()?;
+    let desktop = start_desktop()?;
     for is_upnp in [false, true] {
         let _router = MappingDaemon::start(is_upnp)?;
         for command in [&["relay", "outside", "on"][..], &["doctor"]] {
@@ -230,7 +191,7 @@ fn chosen_vpn_address_works_from_another_network() -> Result<()> {
     shell(
         "ip netns exec home nft add rule inet filter prerouting udp dport 51820-51821 dnat ip to 192.168.77.20",
     )?;
-    let desktop = Desktop::start()?;
+    let desktop = start_desktop()?;
     for (interface, prefix, port) in [
         ("tailscale0", "100.101.0", 51_820),
         ("wg0", "10.9.0", 51_821),
@@ -241,7 +202,7 @@ fn chosen_vpn_address_works_from_another_network() -> Result<()> {
         laptop.move_to(HOSTS[1]);
         let invitation = admit(&desktop.device, &laptop)?;
         ensure!(invitation.contains(&format!("@{prefix}.1")), "{invitation}");
-        desktop.send(&mut laptop.start(&["tail"])?, interface)?;
+        send(&desktop, &mut laptop.start(&["tail"])?, interface)?;
         laptop.run_well(&["doctor"])?;
     }
     Ok(())

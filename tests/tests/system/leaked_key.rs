@@ -8,8 +8,7 @@ use sealpost_tests::fixtures::kept_data::texts;
 use sealpost_tests::fixtures::postgres::Postgres;
 use sealpost_tests::fixtures::relay_process::RelayProcess;
 use serde_json::json;
-
-use crate::away_from_home::Desktop;
+use sealpost_tests::fixtures::daemon::Daemon;
 
 #[test]
 fn apps_relay_gets_a_new_key_whether_it_runs_or_not() -> Result<()> {
@@ -17,7 +16,7 @@ fn apps_relay_gets_a_new_key_whether_it_runs_or_not() -> Result<()> {
     host.set_variable("SEALPOST_RELAY_HOST", "127.0.0.1");
     let refused = host.run_well(&["relay", "replace-key"]).unwrap_err();
     ensure!(refused.to_string().contains("relay-never-ran"), "{refused}");
-    let mut host = Desktop::resume(host)?;
+    let mut host = Daemon::start(host, &[])?;
     let group = json!({ "deviceName": "Anna", "relay": { "kind": "thisComputer" } });
     host.call("start_group", &group)?;
     admit(&host.device, &guest)?;
@@ -26,13 +25,13 @@ fn apps_relay_gets_a_new_key_whether_it_runs_or_not() -> Result<()> {
         let old = RelayAddress::parse(old["address"].as_str().context("no address")?)?;
         host.device.run_well(&["send", "before", "--wait", "60"])?;
         if !is_running {
-            host.daemon.terminate()?;
+            host.process.terminate()?;
         }
         let report = host.device.run_well(&["relay", "replace-key"])?;
         let address = report[0]["address"].as_str().context("no address")?;
         ensure!(RelayAddress::parse(address)?.public_key() != old.public_key());
         if !is_running {
-            host = Desktop::resume(host.device)?;
+            host = Daemon::start(host.device, &[])?;
         }
         guest.run_well(&["group", "relay", address])?;
         guest.run_well(&["send", "answer", "--wait", "60"])?;

@@ -35,6 +35,7 @@ mod receipt_simulation;
 mod relay_program;
 mod reverse_proxy;
 mod setup;
+mod several_relays;
 mod simulation;
 mod skipping;
 mod slow_line;

@@ -1,0 +1,259 @@
+//! A group that loses its founder's relay or moves to a server, with each program on its own host.
+
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, Result, ensure};
+use sealpost_tests::fixtures::cluster::wait_for_readiness;
+use sealpost_tests::fixtures::daemon::Daemon;
+use sealpost_tests::fixtures::device_process::{Device, RunningCommand, admit};
+use sealpost_tests::fixtures::file_tree::{digest, write_random};
+use sealpost_tests::fixtures::internet::{Internet, SERVER};
+use sealpost_tests::fixtures::local_network::shell;
+use sealpost_tests::fixtures::process::wait_until;
+use sealpost_tests::fixtures::relay_process::{FILES_ON, RelayProcess};
+use sealpost_tests::fixtures::time_goal;
+use serde_json::Value;
+
+const FIRST_TEXT_GOAL: Duration = Duration::from_secs(15);
+const LATER_TEXT_GOAL: Duration = Duration::from_secs(1);
+
+const FILE_NAME: &str = "film.bin";
+
+fn enter(test: &str) -> Result<Option<Internet>> {
+    Internet::enter(&format!("several_relays::{test}"))
+}
+
+fn device(host: &str) -> Result<Device> {
+    let mut device = Device::new(host, host)?;
+    device.move_to(host);
+    Ok(device)
+}
+
+/// Returns the founder, `laptop`, and the members `desktop` and `attic`, which get `options`.
+fn group_of_three(network: &Internet, options: &[&str]) -> Result<[Daemon; 3]> {
+    network.add_host("attic", 40)?;
+    let laptop = Daemon::found_group(device("laptop")?, "laptop")?;
+    let desktop = Daemon::start(device("desktop")?, options)?;
+    let attic = Daemon::start(device("attic")?, options)?;
+    admit(&laptop.device, &desktop.device)?;
+    admit(&laptop.device, &attic.device)?;
+    wait_for_members(&desktop.device, 3)?;
+    Ok([laptop, desktop, attic])
+}
+
+fn three_hosts(network: &Internet) -> Result<[Daemon; 3]> {
+    let hosts = group_of_three(network, &["--stand-in"])?;
+    for host in &hosts {
+        host.wait_for_relays(3)?;
+    }
+    Ok(hosts)
+}
+
+fn wait_for_members(device: &Device, count: usize) -> Result<()> {
+    let mut tail = device.start(&["tail", "--members"])?;
+    while tail.wait_for("membership")?["members"].as_array().map(Vec::len) != Some(count) {}
+    Ok(())
+}
+
+fn wait_for_text(tail: &mut RunningCommand, text: &str) -> Result<()> {
+    while tail.wait_for("message").context(text.to_owned())?["text"] != text {}
+    Ok(())
+}
+
+/// Sends a text, and returns how long it took to appear in the recipient's `tail`.
+fn deliver(from: &Device, to: &mut RunningCommand, text: &str) -> Result<Duration> {
+    let begun = Instant::now();
+    from.run_well(&["send", text])?;
+    wait_for_text(to, text)?;
+    Ok(begun.elapsed())
+}
+
+/// Checks that `device` gets exactly these texts from `author`, in this order.
+fn assert_receives(device: &Device, author: &str, texts: &[&str]) -> Result<()> {
+    wait_for_text(&mut device.start(&["tail"])?, texts.last().context("no text")?)?;
+    let mut messages = device.run_well(&["messages"])?;
+    messages.retain(|message| message["author_name"] == author && message["files"].is_null());
+    let received: Vec<_> = messages.iter().filter_map(|message| message["text"].as_str()).collect();
+    assert_eq!(received, texts);
+    assert_eq!(device.run_well(&["issues"])?, [] as [Value; 0]);
+    Ok(())
+}
+
+fn start_sending_file(from: &Device, bytes: u64) -> Result<(PathBuf, RunningCommand)> {
+    let source = from.folder().join(FILE_NAME);
+    write_random(&source, bytes)?;
+    let sending = from.start(&["send", "--file", &source.to_string_lossy(), "--wait", "60"])?;
+    Ok((source, sending))
+}
+
+fn finish(mut command: RunningCommand) -> Result<()> {
+    ensure!(command.wait()?.success(), "{:?}", command.error()?);
+    Ok(())
+}
+
+fn assert_saves(device: &Device, source: &Path) -> Result<()> {
+    let folder = tempfile::tempdir()?;
+    device.run_well(&["save", "--to", &folder.path().to_string_lossy(), "--wait", "50"])?;
+    assert_eq!(digest(&folder.path().join(FILE_NAME))?, digest(source)?);
+    Ok(())
+}
+
+/// Returns the names of the relays that `device` lists in this state, sorted.
+fn relays_in_state(device: &Device, state: &str) -> Result<Vec<String>> {
+    let report = device.run_well(&["group", "relays"])?;
+    let relays = report[0]["relays"].as_array().context("no relays")?;
+    let matching = relays.iter().filter(|relay| relay["state"] == state);
+    let mut names: Vec<_> = matching.filter_map(|relay| relay["name"].as_str().map(str::to_owned)).collect();
+    names.sort();
+    Ok(names)
+}
+
+#[test]
+fn texts_a_file_and_a_removal_arrive_while_the_founder_is_cut_off() -> Result<()> {
+    let Some(network) = enter("texts_a_file_and_a_removal_arrive_while_the_founder_is_cut_off")? else {
+        return Ok(());
+    };
+    let [_laptop, desktop, attic] = three_hosts(&network)?;
+    let mut tail = attic.device.start(&["tail"])?;
+    deliver(&desktop.device, &mut tail, "before")?;
+
+    network.cut_off("laptop")?;
+    let took = deliver(&desktop.device, &mut tail, "first")?;
+    time_goal::report("the first text without the founder", took, FIRST_TEXT_GOAL)?;
+    for text in ["second", "third"] {
+        let took = deliver(&desktop.device, &mut tail, text)?;
+        time_goal::report("a later text without the founder", took, LATER_TEXT_GOAL)?;
+    }
+    let (source, sending) = start_sending_file(&desktop.device, 3_000_000)?;
+    finish(sending)?;
+    assert_saves(&attic.device, &source)?;
+
+    desktop.device.run_well(&["remove", "laptop", "--yes"])?;
+    wait_for_members(&attic.device, 2)?;
+    assert_eq!(relays_in_state(&attic.device, "active")?, ["attic", "desktop"]);
+    assert_receives(&attic.device, "desktop", &["before", "first", "second", "third"])
+}
+
+#[test]
+#[ignore = "slow"]
+fn founder_that_returns_has_everything_once_and_in_order() -> Result<()> {
+    let Some(network) = enter("founder_that_returns_has_everything_once_and_in_order")? else {
+        return Ok(());
+    };
+    let [laptop, desktop, attic] = three_hosts(&network)?;
+    let texts = ["before", "first", "second", "third", "after"];
+    let mut tail = attic.device.start(&["tail"])?;
+    deliver(&desktop.device, &mut tail, texts[0])?;
+
+    network.cut_off("laptop")?;
+    laptop.device.run_well(&["send", "alone"])?;
+    for text in &texts[1..4] {
+        deliver(&desktop.device, &mut tail, text)?;
+    }
+    let (source, sending) = start_sending_file(&attic.device, 3_000_000)?;
+    finish(sending)?;
+    network.add_host("tablet", 50)?;
+    let tablet = Daemon::start(device("tablet")?, &[])?;
+    admit(&desktop.device, &tablet.device)?;
+    deliver(&tablet.device, &mut tail, "new here")?;
+
+    network.reconnect("laptop")?;
+    deliver(&desktop.device, &mut tail, texts[4])?;
+    assert_receives(&laptop.device, "desktop", &texts)?;
+    assert_receives(&laptop.device, "tablet", &["new here"])?;
+    assert_saves(&laptop.device, &source)?;
+    laptop.device.run_well(&["send", "back"])?;
+    assert_receives(&tablet.device, "laptop", &["back"])?;
+    assert_receives(&attic.device, "laptop", &["alone", "back"])?;
+    assert_receives(&attic.device, "desktop", &texts)
+}
+
+#[test]
+#[ignore = "slow"]
+fn removed_founder_learns_of_its_removal_and_gets_nothing_later() -> Result<()> {
+    let Some(network) = enter("removed_founder_learns_of_its_removal_and_gets_nothing_later")? else {
+        return Ok(());
+    };
+    let [laptop, desktop, attic] = three_hosts(&network)?;
+    let laptop = laptop.stop()?;
+    desktop.device.run_well(&["remove", "laptop", "--yes"])?;
+    deliver(&desktop.device, &mut attic.device.start(&["tail"])?, "secret")?;
+
+    let laptop = Daemon::start(laptop, &[])?;
+    let mut tail = laptop.device.start(&["tail"])?;
+    while tail.wait_for("status")?["reason"] != "removed" {}
+    assert_eq!(laptop.device.run_well(&["messages"])?, [] as [Value; 0]);
+    desktop.wait_for_relays(2)?;
+    attic.wait_for_relays(2)
+}
+
+#[test]
+#[ignore = "slow"]
+fn command_without_a_daemon_sends_while_the_founder_is_cut_off() -> Result<()> {
+    let Some(network) = enter("command_without_a_daemon_sends_while_the_founder_is_cut_off")? else {
+        return Ok(());
+    };
+    let [_laptop, desktop, attic] = three_hosts(&network)?;
+    let desktop = desktop.stop()?;
+    network.cut_off("laptop")?;
+    let took = deliver(&desktop, &mut attic.device.start(&["tail"])?, "nightly")?;
+    time_goal::report("a command's text without the founder", took, FIRST_TEXT_GOAL)?;
+    let (source, sending) = start_sending_file(&desktop, 100_000)?;
+    finish(sending)?;
+    assert_saves(&attic.device, &source)
+}
+
+/// Starts a private relay on the internet, and returns it with an access token.
+fn private_server() -> Result<(RelayProcess, Vec<u8>)> {
+    let mut server = RelayProcess::stopped(&FILES_ON)?;
+    server.use_host(SERVER);
+    server.resume()?;
+    wait_for_readiness(&server, true)?;
+    ensure!(server.command(&["make-private"]).status()?.success());
+    let token = server.command(&["token", "new", "Family"]).output()?;
+    ensure!(token.status.success(), "{token:?}");
+    Ok((server, token.stdout))
+}
+
+#[test]
+fn group_moves_to_a_server_with_a_member_off_and_a_file_half_uploaded() -> Result<()> {
+    let Some(network) = enter("group_moves_to_a_server_with_a_member_off_and_a_file_half_uploaded")? else {
+        return Ok(());
+    };
+    let (server, token) = private_server()?;
+    let [laptop, desktop, attic] = group_of_three(&network, &[])?;
+    let attic = attic.stop()?;
+    desktop.device.run_well(&["send", "before"])?;
+    // The laptop takes half of the file, and after that only connections that carry little.
+    shell(
+        "ip netns exec laptop nft 'table inet half { chain input { type filter hook input priority 0;
+            ct original bytes > 100000 quota over 4 mbytes counter drop; }; }'",
+    )?;
+    let (source, sending) = start_sending_file(&desktop.device, 8 << 20)?;
+    wait_until("half of the upload", || {
+        let rules = shell("ip netns exec laptop nft list table inet half").ok()?;
+        (!rules.contains("counter packets 0 ")).then_some(())
+    })?;
+
+    let token_file = laptop.device.folder().join("token");
+    std::fs::write(&token_file, token)?;
+    let (address, token_file) = (server.address()?, token_file.to_string_lossy());
+    let add = ["group", "relays", "add", &address, "--prefer", "--token-file", &token_file];
+    laptop.device.run_well(&add)?;
+    finish(sending)?;
+    desktop.device.run_well(&["send", "during"])?;
+    assert_saves(&laptop.device, &source)?;
+
+    let attic = Daemon::start(attic, &[])?;
+    attic.wait_for_relays(2)?;
+    laptop.stop()?;
+    desktop.device.run_well(&["send", "after"])?;
+    assert_receives(&attic.device, "desktop", &["before", "during", "after"])?;
+    assert_saves(&attic.device, &source)?;
+    assert_eq!(relays_in_state(&attic.device, "preferred")?, [SERVER]);
+    let changes = attic.device.run_well(&["group", "relays", "--history"])?;
+    let names_the_adder = |change: &Value| change["by"] == "laptop" && change["server"] == SERVER;
+    ensure!(changes.iter().any(names_the_adder), "{changes:?}");
+    Ok(())
+}
