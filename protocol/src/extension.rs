@@ -100,9 +100,41 @@ pub enum Request {
         /// The secret that identifies the transfer and proves that the client is its sender.
         secret: UploadSecret,
     },
+    /// Stores envelopes in order, up to the first that the relay refuses. The answer is
+    /// [`Response::BatchStored`].
+    PushBatch(Batch),
 }
 
 redacted_debug!(Request);
+
+/// Envelopes for one recipient, none of which may overtake an earlier one.
+#[derive(Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Batch {
+    /// The recipient's public key, which identifies its inbox.
+    pub recipient: NoisePublic,
+    /// From one to [`BATCH_COPIES_MAX`](crate::limit::BATCH_COPIES_MAX) encoded envelopes.
+    pub envelopes: Vec<Vec<u8>>,
+    /// The token for the inbox space that the recipient has reserved for this sender.
+    pub delivery_token: Option<DeliveryToken>,
+    /// The token with which a private relay registers an unknown recipient as a group's guest.
+    pub member_token: Option<MemberToken>,
+}
+
+redacted_debug!(Batch);
+
+impl Batch {
+    /// Creates an anonymous batch, which carries no token.
+    #[must_use]
+    pub const fn new(recipient: NoisePublic, envelopes: Vec<Vec<u8>>) -> Self {
+        Self {
+            recipient,
+            envelopes,
+            delivery_token: None,
+            member_token: None,
+        }
+    }
+}
 
 /// A relay's answer to one [`Request`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -128,6 +160,13 @@ pub enum Response {
     },
     /// The requested chunk hasn't been uploaded yet. Another response will follow.
     Pending,
+    /// The answer to [`Request::PushBatch`].
+    BatchStored {
+        /// The number of envelopes that the relay has stored durably, counted from the first.
+        count: u32,
+        /// Why the relay refused the next envelope, or `None` if it has stored them all.
+        rejection: Option<Rejection>,
+    },
 }
 
 /// A relay's features, limits and state.
@@ -157,6 +196,8 @@ impl RelayInfo {
     pub const DELIVERY_TOKENS: u64 = 1 << 1;
     /// The relay stores transfers.
     pub const FILES: u64 = 1 << 2;
+    /// The relay serves [`Request::PushBatch`].
+    pub const BATCHES: u64 = 1 << 3;
 }
 
 /// Why a relay rejects a request. It is more specific than a [`Refusal`].

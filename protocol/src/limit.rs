@@ -73,6 +73,12 @@ pub const GROUP_MEMBERS_MAX: usize = 32;
 /// because devices that join concurrently can briefly take a group above [`GROUP_MEMBERS_MAX`].
 pub const EXTENSION_KEYS_MAX: usize = 2 * GROUP_MEMBERS_MAX;
 
+/// The maximum number of envelopes in a batch.
+pub const BATCH_COPIES_MAX: usize = 64;
+
+/// The total size of the envelopes that a device puts into a batch. It takes 2 s at 128 kbit/s.
+pub const BATCH_BYTES_MAX: usize = 32 * 1024;
+
 /// The longest device name, in bytes of UTF-8.
 pub const NAME_BYTES_MAX: usize = 64;
 

@@ -74,27 +74,36 @@ impl Admission {
         room: PutRoom,
         now_ms: u64,
     ) -> Result<PutTicket, Rejection> {
+        let room = self.admit(&push, room, now_ms)?;
+        let queued = self.store.put(push.recipient, push.envelope, room, now_ms);
+        Ok(queued?)
+    }
+
+    /// Runs the checks of [`Self::put`], and returns the reservation to pass to the store.
+    pub(crate) fn admit(
+        &self,
+        push: &Submission,
+        room: PutRoom,
+        now_ms: u64,
+    ) -> Result<PutRoom, Rejection> {
         let (recipient, registry) = (push.recipient, self.registry());
         if registry.excludes(&recipient) {
             return Err(Rejection::NotRegistered);
         }
         let charge = charged_bytes(1, push.envelope.len() as u64);
         let token = push.token.as_ref().map(DeliveryToken::hash);
-        let room = match token.and_then(|token| lock(&self.shares).lease(recipient, token, charge))
-        {
-            Some(lease) => room.with_lease(lease),
+        match token.and_then(|token| lock(&self.shares).lease(recipient, token, charge)) {
+            Some(lease) => Ok(room.with_lease(lease)),
             None if lock(&self.rates).take(recipient, now_ms) => {
                 let stored = || {
                     let sums = self.store.sums();
                     charged_bytes(sums.blobs, sums.bytes)
                 };
                 registry.check_quota(recipient, charge, stored, |key| self.store.usage(key))?;
-                room
+                Ok(room)
             }
-            None => return Err(Rejection::RateLimited),
-        };
-        let queued = self.store.put(recipient, push.envelope, room, now_ms);
-        Ok(queued?)
+            None => Err(Rejection::RateLimited),
+        }
     }
 
     /// Deletes acknowledged blobs. If the remaining backlog is short, each acknowledgement refunds

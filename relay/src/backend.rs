@@ -57,6 +57,14 @@ pub(crate) trait Inboxes: Send + Sync {
     /// is reported either by this call or later through the ticket.
     fn put(&self, push: Submission, room: PutRoom, now_ms: u64) -> Result<PutTicket, Rejection>;
 
+    /// Queues pushes for one commit, and returns what [`Self::put`] would for each. No push is
+    /// stored after one that is refused, and the results may end with that one.
+    fn put_batch(
+        &self,
+        pushes: Vec<(Submission, PutRoom)>,
+        now_ms: u64,
+    ) -> Vec<Result<PutTicket, Rejection>>;
+
     /// Whether an inbox has reached its limit.
     async fn is_full(&self, inbox: NoisePublic) -> bool;
 

@@ -1,5 +1,5 @@
 use super::*;
-use crate::limit::EXTENSION_KEYS_MAX;
+use crate::limit::{BATCH_BYTES_MAX, BATCH_COPIES_MAX, EXTENSION_KEYS_MAX, FRAME_BYTES_MAX};
 
 fn key(byte: u8) -> NoisePublic {
     NoisePublic::from_bytes([byte; 32])
@@ -10,6 +10,14 @@ fn add_keys(count: usize) -> Request {
         token: MemberToken::from_bytes([1; 32]),
         keys: vec![key(2); count],
     }
+}
+
+fn batch_bytes(envelopes: Vec<Vec<u8>>) -> Vec<u8> {
+    Request::PushBatch(Batch::new(key(2), envelopes)).encode()
+}
+
+fn batch_stored(count: u32, rejection: Option<Rejection>) -> Response {
+    Response::BatchStored { count, rejection }
 }
 
 #[test]
@@ -81,6 +89,8 @@ fn responses_have_the_documented_bytes() {
         (Response::Rejected(Rejection::NotRegistered), "1808"),
         (Response::Stored { chunks: 0 }, "2000"),
         (Response::Pending, "3200"),
+        (batch_stored(64, None), "3a020840"),
+        (batch_stored(2, Some(Rejection::InboxFull)), "3a0408021005"),
     ] {
         assert_eq!(hex::encode(response.encode()), bytes);
         assert_eq!(Response::decode(&response.encode()), Some(response));
@@ -114,5 +124,35 @@ fn pending_says_whether_the_sender_is_uploading() {
         assert_eq!(Response::encode_pending(is_uploading), bytes);
         assert_eq!(Response::decode(&bytes), Some(Response::Pending));
         assert_eq!(Response::is_sender_uploading(&bytes), is_uploading);
+    }
+}
+
+#[test]
+fn anonymous_batch_holds_only_its_recipient_and_envelopes() {
+    let bytes = batch_bytes(vec![vec![0xaa], vec![0xbb, 0xcc]]);
+    let recipient = "02".repeat(32);
+    let expected = format!("5a2f0a20{recipient}120b00000001aa00000002bbcc");
+    assert_eq!(hex::encode(bytes), expected);
+}
+
+#[test]
+fn largest_batch_round_trips_in_one_noise_message() {
+    let request = Request::PushBatch(Batch {
+        recipient: key(2),
+        envelopes: vec![vec![7; BATCH_BYTES_MAX / BATCH_COPIES_MAX]; BATCH_COPIES_MAX],
+        delivery_token: Some(DeliveryToken::from_bytes([3; 32])),
+        member_token: Some(MemberToken::from_bytes([4; 32])),
+    });
+    assert!(request.encode().len() <= FRAME_BYTES_MAX);
+    assert_eq!(Request::decode(&request.encode()), Ok(request));
+}
+
+#[test]
+fn empty_overlong_and_truncated_batches_are_malformed() {
+    let overlong = batch_bytes(vec![Vec::new(); BATCH_COPIES_MAX + 1]);
+    let mut truncated = batch_bytes(vec![Vec::new()]);
+    *truncated.last_mut().unwrap() = 1;
+    for bytes in [batch_bytes(Vec::new()), overlong, truncated] {
+        assert_eq!(Request::decode(&bytes), Err(Rejection::Malformed));
     }
 }

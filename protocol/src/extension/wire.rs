@@ -2,10 +2,11 @@
 
 use prost::Message as _;
 
-use super::{Rejection, RelayInfo, Request, Response};
+use super::{Batch, Rejection, RelayInfo, Request, Response};
 use crate::access::{AccessToken, DeliveryToken, InboxProof, MemberToken, TokenHash};
+use crate::field_reader::FieldReader;
 use crate::key::NoisePublic;
-use crate::limit::{CHUNK_BYTES, EXTENSION_KEYS_MAX, KEY_BYTES};
+use crate::limit::{BATCH_COPIES_MAX, CHUNK_BYTES, EXTENSION_KEYS_MAX, KEY_BYTES};
 use crate::transfer::{PayloadKey, ReleaseToken, TransferId, UploadSecret};
 
 impl Request {
@@ -75,6 +76,7 @@ impl Request {
                 token: token.as_bytes().to_vec(),
             }),
             Self::Delete { secret } => WireKind::Delete(secret.as_bytes().to_vec()),
+            Self::PushBatch(batch) => WireKind::PushBatch(batch.into()),
         };
         WireRequest { kind: Some(kind) }.encode_to_vec()
     }
@@ -133,6 +135,7 @@ impl Request {
             WireKind::Delete(secret) => Self::Delete {
                 secret: UploadSecret::from_bytes(field(&secret)?),
             },
+            WireKind::PushBatch(batch) => Self::PushBatch(batch.try_into()?),
         })
     }
 }
@@ -158,6 +161,10 @@ impl Response {
                 WireOutcome::Chunk(WireNumbered::new(key.as_bytes(), bytes))
             }
             Self::Pending => WireOutcome::Pending(WirePending::default()),
+            Self::BatchStored { count, rejection } => WireOutcome::BatchStored(WireBatchStored {
+                count,
+                rejection: rejection.map(|rejection| rejection as u64),
+            }),
         };
         let outcome = Some(outcome);
         WireResponse { outcome }.encode_to_vec()
@@ -177,16 +184,17 @@ impl Response {
                 transfer_bytes_max: info.transfer_bytes_max,
                 transfer_lifetime_s: info.transfer_lifetime_s,
             }),
-            WireOutcome::Rejected(number) => {
-                let known = Rejection::ALL.into_iter().find(|one| *one as u64 == number);
-                Self::Rejected(known.unwrap_or(Rejection::Unavailable))
-            }
+            WireOutcome::Rejected(number) => Self::Rejected(rejection(number)),
             WireOutcome::Stored(chunks) => Self::Stored { chunks },
             WireOutcome::Chunk(chunk) => Self::Chunk {
                 key: PayloadKey::from_bytes(field(&chunk.field).ok()?),
                 bytes: Some(chunk.number).filter(|bytes| *bytes as usize <= CHUNK_BYTES)?,
             },
             WireOutcome::Pending(_) => Self::Pending,
+            WireOutcome::BatchStored(stored) => Self::BatchStored {
+                count: stored.count,
+                rejection: stored.rejection.map(rejection),
+            },
         })
     }
 
@@ -203,6 +211,11 @@ impl Response {
         let outcome = WireResponse::decode(bytes).map(|response| response.outcome);
         matches!(outcome, Ok(Some(WireOutcome::Pending(pending))) if pending.is_uploading)
     }
+}
+
+fn rejection(number: u64) -> Rejection {
+    let known = Rejection::ALL.into_iter().find(|one| *one as u64 == number);
+    known.unwrap_or(Rejection::Unavailable)
 }
 
 /// A key, token, hash or proof.
@@ -238,7 +251,7 @@ fn list_bytes<T>(items: &[T], as_bytes: fn(&T) -> &Field) -> Vec<u8> {
 
 #[derive(Clone, PartialEq, prost::Message)]
 struct WireRequest {
-    #[prost(oneof = "WireKind", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10")]
+    #[prost(oneof = "WireKind", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11")]
     kind: Option<WireKind>,
 }
 
@@ -264,6 +277,8 @@ enum WireKind {
     Release(WireRelease),
     #[prost(bytes, tag = "10")]
     Delete(Vec<u8>),
+    #[prost(message, tag = "11")]
+    PushBatch(WireBatch),
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -312,6 +327,64 @@ struct WirePush {
     delivery_token: Vec<u8>,
     #[prost(bytes = "vec", tag = "4")]
     member_token: Vec<u8>,
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireBatch {
+    #[prost(bytes = "vec", tag = "1")]
+    recipient: Vec<u8>,
+    /// Each envelope follows its length. A repeated field would be allocated before it is counted.
+    #[prost(bytes = "vec", tag = "2")]
+    envelopes: Vec<u8>,
+    #[prost(bytes = "vec", tag = "3")]
+    delivery_token: Vec<u8>,
+    #[prost(bytes = "vec", tag = "4")]
+    member_token: Vec<u8>,
+}
+
+impl From<&Batch> for WireBatch {
+    fn from(batch: &Batch) -> Self {
+        let mut envelopes = Vec::new();
+        for envelope in &batch.envelopes {
+            let length = u32::try_from(envelope.len()).unwrap_or(u32::MAX);
+            envelopes.extend_from_slice(&length.to_be_bytes());
+            envelopes.extend_from_slice(envelope);
+        }
+        Self {
+            recipient: batch.recipient.as_bytes().to_vec(),
+            envelopes,
+            delivery_token: optional_bytes(
+                batch.delivery_token.as_ref().map(DeliveryToken::as_bytes),
+            ),
+            member_token: optional_bytes(batch.member_token.as_ref().map(MemberToken::as_bytes)),
+        }
+    }
+}
+
+impl TryFrom<WireBatch> for Batch {
+    type Error = Rejection;
+
+    fn try_from(wire: WireBatch) -> Result<Self, Rejection> {
+        Ok(Self {
+            recipient: NoisePublic::from_bytes(field(&wire.recipient)?),
+            envelopes: split_envelopes(&wire.envelopes).ok_or(Rejection::Malformed)?,
+            delivery_token: optional(&wire.delivery_token, DeliveryToken::from_bytes)?,
+            member_token: optional(&wire.member_token, MemberToken::from_bytes)?,
+        })
+    }
+}
+
+/// Returns `None` if there is no envelope, if there are too many, or if the last is truncated.
+fn split_envelopes(bytes: &[u8]) -> Option<Vec<Vec<u8>>> {
+    let (mut reader, mut envelopes) = (FieldReader::new(bytes), Vec::new());
+    while envelopes.len() < BATCH_COPIES_MAX {
+        let length = usize::try_from(reader.u32()?).ok()?;
+        envelopes.push(reader.bytes(length)?.to_vec());
+        if reader.is_empty() {
+            return Some(envelopes);
+        }
+    }
+    None
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -371,7 +444,7 @@ struct WireRelease {
 
 #[derive(Clone, PartialEq, prost::Message)]
 struct WireResponse {
-    #[prost(oneof = "WireOutcome", tags = "1, 2, 3, 4, 5, 6")]
+    #[prost(oneof = "WireOutcome", tags = "1, 2, 3, 4, 5, 6, 7")]
     outcome: Option<WireOutcome>,
 }
 
@@ -389,6 +462,16 @@ enum WireOutcome {
     Chunk(WireNumbered),
     #[prost(message, tag = "6")]
     Pending(WirePending),
+    #[prost(message, tag = "7")]
+    BatchStored(WireBatchStored),
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireBatchStored {
+    #[prost(uint32, tag = "1")]
+    count: u32,
+    #[prost(uint64, optional, tag = "2")]
+    rejection: Option<u64>,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]

@@ -16,7 +16,7 @@ use tokio_postgres::Row;
 use tokio_util::sync::DropGuard;
 
 use self::accounts::{Push, Rules};
-use self::writer::{Queue, Removal};
+use self::writer::{PutGroup, Queue, Removal};
 use super::connection::{Primary, TIMEOUT};
 use super::database::Database;
 use super::notifier::{Subscription, Topic};
@@ -65,6 +65,30 @@ impl ClusterInboxes {
             life_ms: config.life_ms,
             closing: Mutex::new(Some(closing)),
         })
+    }
+
+    /// Appends a push to `group`, unless its recipient has no inbox.
+    fn add_to(
+        &self,
+        group: &mut PutGroup,
+        push: Submission,
+        room: PutRoom,
+        now_ms: u64,
+    ) -> Result<PutTicket, Rejection> {
+        if self.registrations.registry().excludes(&push.recipient) {
+            return Err(Rejection::NotRegistered);
+        }
+        let (answer, ticket) = PutTicket::new(room);
+        let push = Push {
+            recipient: push.recipient,
+            envelope: push.envelope,
+            token: push.token.map(|token| token.hash()),
+            expires_at: Seconds::expiry(now_ms, self.life_ms),
+            now_ms,
+            needs_previous: !group.is_empty(),
+        };
+        group.push((push, answer));
+        Ok(ticket)
     }
 
     async fn usage(&self, inbox: NoisePublic) -> Result<InboxUsage, DatabaseError> {
@@ -123,19 +147,26 @@ impl ClusterInboxes {
 #[async_trait]
 impl Inboxes for ClusterInboxes {
     fn put(&self, push: Submission, room: PutRoom, now_ms: u64) -> Result<PutTicket, Rejection> {
-        if self.registrations.registry().excludes(&push.recipient) {
-            return Err(Rejection::NotRegistered);
-        }
-        let (answer, ticket) = PutTicket::new(room);
-        let push = Push {
-            recipient: push.recipient,
-            envelope: push.envelope,
-            token: push.token.map(|token| token.hash()),
-            expires_at: Seconds::expiry(now_ms, self.life_ms),
-            now_ms,
-        };
-        self.queue.put(push, answer);
+        let mut group = Vec::new();
+        let ticket = self.add_to(&mut group, push, room, now_ms)?;
+        self.queue.put(group);
         Ok(ticket)
+    }
+
+    fn put_batch(
+        &self,
+        pushes: Vec<(Submission, PutRoom)>,
+        now_ms: u64,
+    ) -> Vec<Result<PutTicket, Rejection>> {
+        let (mut group, mut results) = (Vec::new(), Vec::new());
+        for (push, room) in pushes {
+            results.push(self.add_to(&mut group, push, room, now_ms));
+            if results.last().is_some_and(Result::is_err) {
+                break;
+            }
+        }
+        self.queue.put(group);
+        results
     }
 
     async fn is_full(&self, inbox: NoisePublic) -> bool {

@@ -2,6 +2,7 @@
 //! file, the in-memory index, the writer and the readers, each of which has its own module.
 
 mod mailbox_commands;
+mod put_group;
 mod wormhole_commands;
 
 use std::path::Path;
@@ -17,7 +18,7 @@ use tokio::sync::{Notify, oneshot};
 use tokio_util::sync::CancellationToken;
 
 use super::disk::DiskFloor;
-use super::inbox_table::{InboxTable, Put};
+use super::inbox_table::InboxTable;
 use super::inboxes::{Capacity, InboxWatch, Inboxes, Removed, SharedInboxes, Sums};
 use super::mailbox_table::MailboxTable;
 use super::mailboxes::SharedMailboxes;
@@ -29,7 +30,7 @@ use super::wormhole_table::WormholeTable;
 use super::wormholes::SharedWormholes;
 use super::writer::{Command, Write, Writer};
 use super::{
-    Blob, BlobId, Chunk, InboxStore, PutAnswer, PutRefusal, PutRoom, PutTicket, Seconds,
+    Blob, BlobId, Chunk, InboxStore, PutRefusal, PutRoom, PutTicket, Seconds,
     StoreError, StoreFuture, StoreSettings,
 };
 use crate::limits::InboxUsage;
@@ -155,7 +156,21 @@ impl SqliteStore {
     /// Queues a write for the writer thread, or fails it with `Closed` if that thread has exited.
     fn queue(&self, write: Write) {
         if let Err(returned) = self.commands.send(Command::Write(write)) {
-            reply_closed(returned.0);
+            self.reply_closed(returned.0);
+        }
+    }
+
+    fn reply_closed(&self, command: Command) {
+        match command {
+            Command::Write(Write::Puts(puts)) => {
+                for put in puts {
+                    self.shared.lock().release(put.recipient, put.bytes);
+                    put.answer.send(Err(StoreError::Closed));
+                }
+            }
+            Command::Write(Write::Mailbox(command, _)) => command.fail(StoreError::Closed),
+            Command::Write(Write::Wormhole(command)) => command.0.fail(StoreError::Closed),
+            Command::Write(Write::Remove(_)) | Command::Run(_) | Command::Close => {}
         }
     }
 
@@ -175,27 +190,7 @@ impl InboxStore for SqliteStore {
         room: PutRoom,
         now_ms: u64,
     ) -> Result<PutTicket, PutRefusal> {
-        let bytes = u32::try_from(envelope.len()).map_err(|_| PutRefusal::Unavailable)?;
-        let mut inboxes = self.shared.lock();
-        let expired = inboxes.remove_expired_of(recipient, Seconds::at(now_ms));
-        let reserved = inboxes.reserve_in(&room, recipient, bytes);
-        drop(inboxes);
-        self.queue_expired(expired);
-        reserved?;
-        let (answer, ticket) = PutTicket::new(room);
-        let expires_at = Seconds::expiry(now_ms, self.settings.life_ms);
-        let put = Put {
-            recipient,
-            envelope,
-            bytes,
-            expires_at,
-            answer,
-        };
-        if let Err(returned) = self.commands.send(Command::Write(Write::Put(put))) {
-            self.shared.lock().release(recipient, bytes);
-            reply_closed(returned.0);
-        }
-        Ok(ticket)
+        self.put_group().add(recipient, envelope, room, now_ms)
     }
 
     fn delete_all(&self, device: NoisePublic, blobs: &[BlobId]) {
@@ -280,17 +275,6 @@ impl InboxStore for SqliteStore {
                 Ok(Some(Err(_))) | Err(_) => Err(StoreError::Closed),
             }
         })
-    }
-}
-
-fn reply_closed(command: Command) {
-    match command {
-        Command::Write(Write::Put(Put { answer, .. })) => {
-            PutAnswer::send(answer, Err(StoreError::Closed));
-        }
-        Command::Write(Write::Mailbox(command, _)) => command.fail(StoreError::Closed),
-        Command::Write(Write::Wormhole(command)) => command.0.fail(StoreError::Closed),
-        Command::Write(Write::Remove(_)) | Command::Run(_) | Command::Close => {}
     }
 }
 

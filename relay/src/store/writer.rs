@@ -65,8 +65,8 @@ impl Default for WriterPace {
 }
 
 pub(super) enum Write {
-    /// Stores a blob. The sender is waiting for the commit.
-    Put(Put),
+    /// Stores blobs in one transaction. The sender is waiting for the commit.
+    Puts(Vec<Put>),
     /// Deletes blobs. No client waits for this, so the commit may be deferred.
     Remove(Vec<Removed>),
     /// A command for a link mailbox, with the time of the request in Unix milliseconds.
@@ -113,9 +113,10 @@ impl Batch {
 
     fn add(&mut self, write: Write) {
         match write {
-            Write::Put(put) => {
-                self.bytes = self.bytes.saturating_add(put.envelope.len());
-                self.inbox.puts.push(put);
+            Write::Puts(puts) => {
+                let bytes = puts.iter().map(|put| put.envelope.len());
+                self.bytes = bytes.fold(self.bytes, usize::saturating_add);
+                self.inbox.puts.extend(puts);
             }
             Write::Remove(removed) => self.inbox.removed.extend(removed),
             Write::Mailbox(command, now_ms) => self.mailboxes.add(command, now_ms),

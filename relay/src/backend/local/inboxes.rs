@@ -32,6 +32,23 @@ impl Inboxes for LocalInboxes {
         self.admission.put(push, room, now_ms)
     }
 
+    fn put_batch(
+        &self,
+        pushes: Vec<(Submission, PutRoom)>,
+        now_ms: u64,
+    ) -> Vec<Result<PutTicket, Rejection>> {
+        let (mut group, mut results) = (self.store.put_group(), Vec::new());
+        for (push, room) in pushes {
+            let admitted = self.admission.admit(&push, room, now_ms);
+            let add = |room| Ok(group.add(push.recipient, push.envelope, room, now_ms)?);
+            results.push(admitted.and_then(add));
+            if results.last().is_some_and(Result::is_err) {
+                break;
+            }
+        }
+        results
+    }
+
     async fn is_full(&self, inbox: NoisePublic) -> bool {
         self.admission.is_inbox_full(inbox)
     }

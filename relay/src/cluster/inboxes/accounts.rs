@@ -23,6 +23,8 @@ pub(super) struct Push {
     pub(super) token: Option<TokenHash>,
     pub(super) expires_at: Seconds,
     pub(super) now_ms: u64,
+    /// Whether this push may be stored only if the one before it is.
+    pub(super) needs_previous: bool,
 }
 
 impl Push {
@@ -103,8 +105,21 @@ impl Accounts {
         }
     }
 
+    /// Decides on each push in turn. One that needs a refused push is refused for the same reason,
+    /// and counts against no limit.
+    pub(super) fn admit_all(&mut self, pushes: &[Push], registry: &Registry) -> Vec<Verdict> {
+        let mut verdicts: Vec<Verdict> = Vec::with_capacity(pushes.len());
+        for push in pushes {
+            verdicts.push(match verdicts.last() {
+                Some(&Err(rejection)) if push.needs_previous => Err(rejection),
+                _ => self.admit(push, registry),
+            });
+        }
+        verdicts
+    }
+
     /// Decides whether to store a push, and if so adds it to the usage.
-    pub(super) fn admit(&mut self, push: &Push, registry: &Registry) -> Verdict {
+    fn admit(&mut self, push: &Push, registry: &Registry) -> Verdict {
         let share = match self.check(push, registry) {
             Ok(()) => None,
             Err(rejection) => Some(self.take_share(push).ok_or(rejection)?),

@@ -93,8 +93,7 @@ impl Statements<'_> {
         let expired = self.expire(&mut accounts, work.now).await?;
         self.read_related(&mut accounts, &work.pushes).await?;
         self.read_shares(&mut accounts, &work.pushes).await?;
-        let admit = |push| accounts.admit(push, self.registry);
-        let verdicts = Vec::from_iter(work.pushes.iter().map(admit));
+        let verdicts = accounts.admit_all(&work.pushes, self.registry);
         let decided = work.pushes.iter().zip(&verdicts);
         let stored =
             Vec::from_iter(decided.filter_map(|(push, one)| Some((push, one.as_ref().ok()?))));

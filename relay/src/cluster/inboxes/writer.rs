@@ -31,10 +31,13 @@ pub(super) enum Removal {
     Expired(Vec<NoisePublic>, Seconds),
 }
 
+/// Pushes that go into the same transaction, one directly after the other.
+pub(super) type PutGroup = Vec<(Push, PutAnswer)>;
+
 type Reply = oneshot::Sender<Result<(), StoreError>>;
 
 enum Command {
-    Put(Push, PutAnswer),
+    Put(PutGroup),
     /// Deletes blobs. It carries the primary that issued the ids, as a failover invalidates them.
     Remove(Arc<Primary>, Removal, Reply),
     Close,
@@ -46,9 +49,9 @@ enum Command {
 pub(super) struct Queue(mpsc::UnboundedSender<Command>);
 
 impl Queue {
-    pub(super) fn put(&self, push: Push, answer: PutAnswer) {
-        // If the writer has stopped, `answer` is dropped, and its ticket reports a closed store.
-        let _ = self.0.send(Command::Put(push, answer));
+    pub(super) fn put(&self, group: PutGroup) {
+        // If the writer has stopped, `group` is dropped, and its tickets report a closed store.
+        let _ = self.0.send(Command::Put(group));
     }
 
     pub(super) async fn remove(
@@ -96,10 +99,12 @@ struct Waiting {
 impl Waiting {
     fn add(&mut self, command: Command, work: &mut Work) {
         match command {
-            Command::Put(push, answer) => {
-                work.now = work.now.max(Some(Seconds::at(push.now_ms)));
-                work.pushes.push(push);
-                self.pushes.push(answer);
+            Command::Put(group) => {
+                for (push, answer) in group {
+                    work.now = work.now.max(Some(Seconds::at(push.now_ms)));
+                    work.pushes.push(push);
+                    self.pushes.push(answer);
+                }
             }
             Command::Remove(primary, _, reply) if primary.lost.is_cancelled() => {
                 let _ = reply.send(Err(StoreError::Io));

@@ -1,16 +1,15 @@
-//! Extension sessions: registration, delivery tokens, pushes with a token
+//! Extension sessions: registration, delivery tokens, pushes with a token, batches
 //! (`docs/wire/extensions.md`) and file transfers (`docs/wire/files.md`).
 //!
 //! Each request is answered before the next is read. Only an upload's chunks are pipelined.
 
+mod batch;
 mod channel;
 mod download;
 mod upload;
 
-use sealpost_protocol::access::MemberToken;
 use sealpost_protocol::channel::Channel;
-use sealpost_protocol::extension::{Rejection, RelayInfo, Request, Response};
-use sealpost_protocol::frame::Frame;
+use sealpost_protocol::extension::{Batch, Rejection, RelayInfo, Request, Response};
 use sealpost_protocol::limit::{HASH_BYTES, MALFORMED_FRAMES_MAX};
 use sealpost_protocol::transfer::Layout;
 
@@ -18,12 +17,10 @@ use self::channel::{Decoded, Incoming, Outgoing};
 use super::ending::Ending;
 use super::record_reader::RecordReader;
 use super::socket::Socket;
-use super::{NativeEndpoint, push, wire};
-use crate::admission::Submission;
+use super::{NativeEndpoint, wire};
 use crate::config::AccessMode;
 use crate::files::SessionGuard;
 use crate::store::access_table::Registration;
-use crate::store::{PutFailure, StoreError};
 
 struct Session<'a> {
     endpoint: &'a NativeEndpoint,
@@ -202,13 +199,14 @@ async fn handle(
             delivery_token,
             member_token,
         } => {
-            let push = Submission::new(recipient, envelope.into(), delivery_token);
-            let stored = store(endpoint, push, member_token).await;
-            let refusal = stored.err().map(Rejection::refusal);
-            endpoint
-                .metrics
-                .answer(&refusal.map_or(Frame::Ack, Frame::Error));
-            stored
+            let mut single = Batch::new(recipient, vec![envelope]);
+            (single.delivery_token, single.member_token) = (delivery_token, member_token);
+            let (_, rejection) = batch::store(endpoint, single).await;
+            rejection.map_or(Ok(()), Err)
+        }
+        Request::PushBatch(batch) => {
+            let (count, rejection) = batch::store(endpoint, batch).await;
+            return Ok(Response::BatchStored { count, rejection });
         }
         Request::Release { id, token } => endpoint.transfers.release(id, token.hash()).await,
         Request::Delete { secret } => endpoint.transfers.cancel(secret.id()).await,
@@ -220,7 +218,7 @@ async fn handle(
 fn info(endpoint: &NativeEndpoint) -> RelayInfo {
     let capacity = endpoint.inboxes.capacity();
     let mut info = RelayInfo::default();
-    info.features = RelayInfo::REGISTRATION | RelayInfo::DELIVERY_TOKENS;
+    info.features = RelayInfo::REGISTRATION | RelayInfo::DELIVERY_TOKENS | RelayInfo::BATCHES;
     info.envelope_bytes_max = endpoint
         .limits
         .envelope_bytes_max()
@@ -240,35 +238,4 @@ fn info(endpoint: &NativeEndpoint) -> RelayInfo {
         info.features |= RelayInfo::FILES;
     }
     info
-}
-
-async fn store(
-    endpoint: &NativeEndpoint,
-    push: Submission,
-    member_token: Option<MemberToken>,
-) -> Result<(), Rejection> {
-    let (access, recipient) = (&endpoint.access, push.recipient);
-    if let Some(token) = member_token
-        && access.registry().excludes(&recipient)
-    {
-        access
-            .register(Registration::Guest(token.hash(), recipient))
-            .await?;
-    }
-    let stored = match push::store(endpoint, push).await {
-        Ok(ticket) => ticket.result().await.map_err(|failure| match failure {
-            PutFailure::Rejected(rejection) => {
-                push::count(endpoint, rejection);
-                rejection
-            }
-            PutFailure::Store(StoreError::DiskFull) => Rejection::RelayFull,
-            PutFailure::Store(_) => Rejection::Unavailable,
-        }),
-        Err(rejection) => Err(rejection),
-    };
-    // A flood hits the rate limit first. If the inbox is also full, report that more lasting cause.
-    if stored == Err(Rejection::RateLimited) && endpoint.inboxes.is_full(recipient).await {
-        return Err(Rejection::InboxFull);
-    }
-    stored
 }

@@ -22,7 +22,7 @@ use super::socket::Socket;
 use super::{NativeEndpoint, before_deadline, extension, wire};
 use crate::admission::Submission;
 use crate::limits::charged_bytes;
-use crate::store::{PutFailure, PutRefusal, PutTicket, StoreError};
+use crate::store::{PutFailure, PutRefusal, PutRoom, PutTicket, StoreError};
 
 /// How many frames the relay reads ahead of its answers. Devices pipeline up to 32 pushes.
 const UNANSWERED_MAX: usize = 64;
@@ -155,14 +155,17 @@ async fn take_frame(endpoint: &NativeEndpoint, frame: Bytes) -> Answer {
 }
 
 /// Checks a push and queues it for the next commit.
-pub(super) async fn store(
-    endpoint: &NativeEndpoint,
-    push: Submission,
-) -> Result<PutTicket, Rejection> {
+async fn store(endpoint: &NativeEndpoint, push: Submission) -> Result<PutTicket, Rejection> {
     if push.envelope.len() > endpoint.limits.envelope_bytes_max() {
         return Err(Rejection::TooLarge);
     }
-    let bytes = charged_bytes(1, push.envelope.len() as u64);
+    let room = prepare(endpoint, charged_bytes(1, push.envelope.len() as u64)).await?;
+    let queued = endpoint.inboxes.put(push, room, endpoint.clock.now_ms());
+    queued.inspect_err(|rejection| count(endpoint, *rejection))
+}
+
+/// Refreshes the registry, waits for `bytes` of the memory budget, and checks the clock.
+pub(super) async fn prepare(endpoint: &NativeEndpoint, bytes: u64) -> Result<PutRoom, Rejection> {
     let bytes = u32::try_from(bytes).map_err(|_| Rejection::TooLarge)?;
     endpoint.access.refresh().await;
     let room = endpoint.push_memory.clone().acquire_many_owned(bytes).await;
@@ -170,9 +173,7 @@ pub(super) async fn store(
     if !endpoint.clock.is_set() {
         return Err(Rejection::Unavailable);
     }
-    let now_ms = endpoint.clock.now_ms();
-    let queued = endpoint.inboxes.put(push, room.into(), now_ms);
-    queued.inspect_err(|rejection| count(endpoint, *rejection))
+    Ok(room.into())
 }
 
 /// Records a rejected push in the metrics, or wakes the capacity log if space has run out.

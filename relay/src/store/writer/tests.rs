@@ -64,7 +64,7 @@ fn put_with(writer: &Writer, bytes: usize, room: PutRoom) -> (Write, PutTicket) 
         expires_at: Seconds(u32::MAX),
         answer,
     };
-    (Write::Put(put), ticket)
+    (Write::Puts(vec![put]), ticket)
 }
 
 pub(super) fn batch_of(write: Write) -> Batch {

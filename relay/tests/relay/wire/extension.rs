@@ -1,5 +1,7 @@
 //! Extension sessions, private relays and reserved shares (`docs/wire/extensions.md`).
 
+mod batches;
+
 use sealpost_protocol::access::{AccessToken, DeliveryToken, MemberToken};
 use sealpost_protocol::extension::Response::{Done, Info, Rejected};
 use sealpost_protocol::extension::{Rejection, RelayInfo, Request};
@@ -43,7 +45,7 @@ async fn info_reports_features_mode_and_token_validity() {
     };
     assert_eq!(
         info.features,
-        RelayInfo::REGISTRATION | RelayInfo::DELIVERY_TOKENS | RelayInfo::FILES
+        RelayInfo::REGISTRATION | RelayInfo::DELIVERY_TOKENS | RelayInfo::FILES | RelayInfo::BATCHES
     );
     assert!(info.is_private && !info.is_full);
     let token = Some(AccessToken::from_bytes([9; 32]));

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use sealpost_protocol::extension::{Batch, Request};
 use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::link::key::{LinkToken, MailboxId};
 use sealpost_relay::WebConfig;
@@ -10,6 +11,7 @@ use sealpost_testkit::wait::until;
 use tokio::io::AsyncWriteExt;
 
 use crate::peer::client::{Said, Session, device, envelope};
+use crate::peer::extension::Extension;
 use crate::peer::raw_client::{connect, read_to_end};
 
 /// A page as a scraper understands it.
@@ -369,4 +371,16 @@ async fn numbers_can_be_read_and_nothing_else() {
         let answer = ask(&relay, method).await;
         assert!(answer.starts_with("HTTP/1.1 405 "), "{method}: {answer}");
     }
+}
+
+#[tokio::test]
+async fn batch_takes_one_commit_and_counts_up_to_its_first_refusal() {
+    let relay = TestRelay::start_with(|config| config.store.inbox_blobs_max = 60).await;
+    let batch = Batch::new(device(1).public(), vec![envelope(0, 9); 64]);
+    let mut session = Extension::open(&relay).await;
+    session.send(Request::PushBatch(batch)).await;
+    let page = page(&relay).await;
+    assert_eq!(page.value("commit_pushes_count"), 1.0);
+    assert_eq!(page.value(r#"pushes_total{result="acked"}"#), 60.0);
+    assert_eq!(page.value(r#"pushes_total{result="inbox_full"}"#), 1.0);
 }
