@@ -5,6 +5,7 @@
 //!
 //! - [`receive`] keeps one long-lived Receive Session open while the group wants one.
 //! - [`push`] opens short Push Sessions while there is something to push.
+//! - [`batcher`] sends several pushes for one recipient as a [`batch`].
 //! - [`registrar`] opens short [`extension`] sessions to register keys and retry refused pushes.
 //! - [`dialect`] detects which of the two transport dialects the relay speaks.
 //! - [`fallback`] connects over TCP, or over WebSocket if TCP fails.
@@ -14,7 +15,10 @@
 //! queue to the actor is bounded in frames and bytes, and the socket isn't read while that queue is
 //! full. No address, key or host is logged.
 
+pub(crate) mod activity;
 pub(crate) mod backoff;
+mod batch;
+mod batcher;
 pub(crate) mod dialect;
 mod drain;
 pub(crate) mod extension;
@@ -65,6 +69,10 @@ pub(crate) enum Report {
     Pushed(PushId, PushOutcome),
     /// A push was repeated in an extension session, and rejected again.
     Rejected(PushId, Rejection),
+    /// A push has no outcome of its own, because an earlier one of its batch wasn't acknowledged.
+    Skipped(PushId),
+    /// Whether the relay is known to take batches.
+    BatchSupport(bool),
     /// The result of registering with the relay: `Some` if a private relay rejects the group.
     Registration(Option<Rejection>),
     /// The detected dialect changed. Holds the relay's key if it now speaks TrueSeal's dialect.

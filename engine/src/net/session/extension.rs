@@ -9,15 +9,17 @@ use tokio::io::AsyncWriteExt as _;
 use tokio::time::{Instant, timeout};
 
 use super::SessionFault;
+use super::activity::Activity;
 use super::fallback::Port;
 use super::handshake::{HandshakeFault, Open, Peer, open_push};
 use crate::core::status::ConnectFailure;
-use crate::net::dial::{Dialler, Reader, Writer};
+use crate::net::dial::{Dialler, IpRoute, Reader, Writer};
 use crate::net::timing::Timing;
 
 pub(crate) struct ExtensionSession {
     /// The relay's answer to `Info`, if the session's user has cached it.
     pub(crate) info: Option<RelayInfo>,
+    pub(super) ip_route: Option<IpRoute>,
     open: Open<Reader, Writer>,
     opened_at: Instant,
     response_timeout: Duration,
@@ -39,8 +41,9 @@ impl ExtensionSession {
         let peer = Peer::extension(*relay.public_key());
         let handshake = |reader, writer| open_push(timing, peer, reader, writer);
         match dialler.open(timing, relay, Port::Push, handshake).await {
-            Ok((open, _)) => Ok(Some(Self {
+            Ok((open, ip_route)) => Ok(Some(Self {
                 info: None,
+                ip_route,
                 open,
                 opened_at: Instant::now(),
                 response_timeout: timing.handshake,
@@ -53,6 +56,10 @@ impl ExtensionSession {
             Err(HandshakeFault::Known(SessionFault::Unsupported { .. })) => Ok(None),
             Err(fault) => Err(fault.fault()),
         }
+    }
+
+    pub(crate) fn activity(&self) -> Activity {
+        self.open.records.activity()
     }
 
     pub(crate) fn age(&self) -> Duration {

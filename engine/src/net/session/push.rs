@@ -1,18 +1,19 @@
 //! Push Sessions: opened when there is something to push, closed when there isn't.
 //!
-//! The core has at most one unanswered push per recipient, and 32 in total, so this module can't
-//! reorder a recipient's messages. Every push gets exactly one outcome. A session is abandoned
-//! immediately when the relay address or the network changes.
+//! The core has at most one unanswered push or batch per recipient, so this module can't reorder a
+//! recipient's messages. Every push gets exactly one outcome. A session is abandoned immediately
+//! when the relay address or the network changes.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex};
 
 use sealpost_protocol::frame::Frame;
 use tokio::io::AsyncWriteExt;
-use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
+use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
+use super::batcher::Batcher;
 use super::dialect::DialectMemory;
 use super::fallback::Port;
 use super::handshake::{HandshakeFault, Open, open_push, probe};
@@ -37,7 +38,7 @@ impl PushFailure {
         *lock(&self.0)
     }
 
-    fn set(&self, failure: Option<ConnectFailure>) {
+    pub(super) fn set(&self, failure: Option<ConnectFailure>) {
         *lock(&self.0) = failure;
     }
 }
@@ -46,7 +47,8 @@ impl PushFailure {
 pub(crate) struct Pusher {
     /// The current relay address. Any update ends the running session.
     pub(crate) relays: watch::Receiver<Option<RelayAddress>>,
-    pub(crate) pushes: UnboundedReceiver<Push>,
+    /// Each item holds pushes for one recipient. An empty one asks for [`Report::BatchSupport`].
+    pub(crate) pushes: UnboundedReceiver<Vec<Push>>,
     pub(crate) report: Reporter,
     pub(crate) failure: PushFailure,
     /// The channel to the registrar, which retries pushes that the relay refused temporarily.
@@ -72,11 +74,28 @@ enum Stop {
 impl Pusher {
     /// Runs until the actor drops its end of the channels.
     pub(crate) async fn run(mut self) {
+        // Single pushes and batches use separate connections, and neither waits for the other.
+        let (singles, singles_rx) = unbounded_channel();
+        let (batches, batches_rx) = unbounded_channel();
+        let mut incoming = std::mem::replace(&mut self.pushes, singles_rx);
+        let dispatch = async move {
+            while let Some(pushes) = incoming.recv().await {
+                drop(match pushes.len() {
+                    1 => singles.send(pushes),
+                    _ => batches.send(pushes),
+                });
+            }
+        };
+        let batcher = Batcher::beside(&self, batches_rx);
+        tokio::join!(dispatch, self.push_singles(), batcher.run());
+    }
+
+    async fn push_singles(mut self) {
         let mut queue = VecDeque::new();
         loop {
             if queue.is_empty() {
                 match self.pushes.recv().await {
-                    Some(push) => queue.push_back(push),
+                    Some(push) => queue.extend(push),
                     None => return,
                 }
             }
@@ -118,7 +137,7 @@ impl Pusher {
             SessionFault::Unsupported { .. } => None,
         });
         while let Ok(push) = self.pushes.try_recv() {
-            queue.push_back(push);
+            queue.extend(push);
         }
         for push in queue.drain(..) {
             (self.report)(Report::Pushed(push.id, fault.push_outcome()));
@@ -193,7 +212,7 @@ impl Pusher {
                     }
                 },
                 push = self.pushes.recv() => match push {
-                    Some(push) => queue.push_back(push),
+                    Some(push) => queue.extend(push),
                     None => return Stop::Done,
                 },
                 () = sleep_until(wake_at) => {
@@ -233,7 +252,7 @@ impl Pusher {
         let id = push.id;
         if let PushOutcome::Refused(refusal) = outcome
             && !refusal.is_permanent()
-            && self.registrar.send(Job::Repeat(push, refusal)).is_ok()
+            && self.registrar.send(Job::Repeat(vec![push], refusal)).is_ok()
         {
             return;
         }

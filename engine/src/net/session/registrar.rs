@@ -16,7 +16,7 @@ use tokio::time::{Instant, sleep_until};
 
 use super::backoff::{Backoff, Failures};
 use super::extension::ExtensionSession;
-use super::{Report, Reporter, Route, SessionFault};
+use super::{Report, Reporter, Route, SessionFault, batch};
 use crate::core::relay_access::AccessPlan;
 use crate::core::status::ConnectFailure;
 use crate::core::step::{Push, PushOutcome};
@@ -35,8 +35,8 @@ pub(crate) enum Job {
     SetTarget(Box<(Route, AccessPlan)>),
     /// Sends the access plan to the relay. The waiter, if any, is dropped after the first attempt.
     Register(Option<Waiter>),
-    /// Retries a push that the relay refused temporarily, this time with a delivery token.
-    Repeat(Push, Refusal),
+    /// Retries a push or the rest of a batch after a temporary refusal, with a delivery token.
+    Repeat(Vec<Push>, Refusal),
 }
 
 /// The task that registers the group with its relay and retries refused pushes.
@@ -54,7 +54,7 @@ pub(crate) struct Registrar {
     register_at: Option<Instant>,
     /// The member token that the relay accepted.
     member_token: Option<MemberToken>,
-    repeats: VecDeque<(Push, Refusal)>,
+    repeats: VecDeque<(Vec<Push>, Refusal)>,
     waiters: Vec<Waiter>,
 }
 
@@ -125,7 +125,7 @@ impl Registrar {
                 self.register_at = Some(Instant::now());
                 self.waiters.extend(waiter);
             }
-            Job::Repeat(push, refusal) => self.repeats.push_back((push, refusal)),
+            Job::Repeat(pushes, refusal) => self.repeats.push_back((pushes, refusal)),
         }
     }
 
@@ -138,8 +138,9 @@ impl Registrar {
             self.target = Some(target);
         }
         self.waiters.clear();
-        for (push, refusal) in self.repeats.drain(..) {
-            (self.report)(Report::Pushed(push.id, PushOutcome::Refused(refusal)));
+        for (pushes, refusal) in self.repeats.drain(..) {
+            let refused = |id| Report::Pushed(id, PushOutcome::Refused(refusal));
+            batch::report_failed(&self.report, &pushes, refused);
         }
     }
 
@@ -171,7 +172,7 @@ impl Registrar {
         };
         // Only `Unavailable` can be caused by an unregistered key. If no push was refused for that
         // reason, retry the pushes first, so that they don't wait for the registration.
-        let is_unavailable = |(_, refusal): &(Push, Refusal)| *refusal == Refusal::Unavailable;
+        let is_unavailable = |(_, refusal): &(Vec<Push>, Refusal)| *refusal == Refusal::Unavailable;
         if !self.repeats.iter().any(is_unavailable) {
             self.repeat(&mut session, route).await?;
         }
@@ -188,19 +189,14 @@ impl Registrar {
         session: &mut ExtensionSession,
         route: &Route,
     ) -> Result<(), SessionFault> {
-        while let Some((push, _)) = self.repeats.front() {
-            let relay = route.relay.public_key();
-            let request = Request::Push {
-                recipient: push.recipient,
-                envelope: push.envelope.clone(),
-                delivery_token: DeliveryToken::to_recipient(&route.device, &push.recipient, relay),
-                member_token: self.member_token.clone(),
-            };
-            let rejection = session.command(&request).await?;
-            (self.report)(match rejection {
-                Some(rejection) => Report::Rejected(push.id, rejection),
-                None => Report::Pushed(push.id, PushOutcome::Stored),
-            });
+        while let Some((pushes, _)) = self.repeats.front_mut()
+            && let Some(request) = with_tokens(pushes, route, self.member_token.clone())
+        {
+            let response = session.request(&request).await?;
+            let rejection = batch::report_stored(&self.report, pushes, response)?;
+            if let Some(rejection) = rejection {
+                batch::report_failed(&self.report, pushes, |id| Report::Rejected(id, rejection));
+            }
             // The token may have been revoked since the relay accepted it.
             if matches!(
                 rejection,
@@ -272,4 +268,26 @@ impl Registrar {
         }
         Ok(outcome)
     }
+}
+
+/// Returns the request that repeats `pushes`, if there are any. A single push doesn't become a
+/// batch, which the relay may not take.
+fn with_tokens(
+    pushes: &[Push],
+    route: &Route,
+    member_token: Option<MemberToken>,
+) -> Option<Request> {
+    let (recipient, relay) = (pushes.first()?.recipient, route.relay.public_key());
+    let delivery_token = DeliveryToken::to_recipient(&route.device, &recipient, relay);
+    if let [push] = pushes {
+        return Some(Request::Push {
+            recipient,
+            envelope: push.envelope.clone(),
+            delivery_token,
+            member_token,
+        });
+    }
+    let mut batch = batch::of(pushes)?;
+    (batch.delivery_token, batch.member_token) = (delivery_token, member_token);
+    Some(Request::PushBatch(batch))
 }

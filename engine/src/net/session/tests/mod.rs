@@ -1,5 +1,6 @@
 //! Tests of sessions against a scripted relay.
 
+mod batches;
 mod played;
 mod played_push;
 mod push;

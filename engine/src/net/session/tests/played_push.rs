@@ -22,7 +22,7 @@ const WIRE_BYTES: usize = 4 * 1024;
 /// A [`Pusher`] with an in-memory relay whose first session hangs after the handshake.
 struct Rig {
     relays: watch::Sender<Option<RelayAddress>>,
-    pushes: UnboundedSender<Push>,
+    pushes: UnboundedSender<Vec<Push>>,
     reports: UnboundedReceiver<Report>,
 }
 
@@ -70,7 +70,7 @@ impl Rig {
             recipient: NoisePublic::from_bytes([7; 32]),
             envelope: vec![7; bytes],
         };
-        self.pushes.send(push).unwrap();
+        self.pushes.send(vec![push]).unwrap();
     }
 
     async fn outcome(&mut self) -> (u64, PushOutcome) {

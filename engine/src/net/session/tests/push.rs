@@ -11,7 +11,7 @@ use crate::net::session::push::{PushFailure, Pusher};
 
 struct Rig {
     relays: watch::Sender<Option<RelayAddress>>,
-    pushes: UnboundedSender<Push>,
+    pushes: UnboundedSender<Vec<Push>>,
     reports: UnboundedReceiver<Report>,
     failure: PushFailure,
 }
@@ -45,11 +45,11 @@ impl Rig {
     fn push(&self, id: u64) {
         let recipient = NoisePublic::from_bytes([u8::try_from(id).unwrap(); 32]);
         let envelope = format!("envelope {id}").into_bytes();
-        let _ = self.pushes.send(Push {
+        let _ = self.pushes.send(vec![Push {
             id: PushId(id),
             recipient,
             envelope,
-        });
+        }]);
     }
 
     async fn outcome(&mut self) -> (u64, PushOutcome) {

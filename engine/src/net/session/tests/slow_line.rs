@@ -14,14 +14,14 @@ use crate::net::session::extension::ExtensionSession;
 
 const MINUTE: Duration = Duration::from_mins(1);
 
-struct RelayEnd {
+pub(super) struct RelayEnd {
     stream: DuplexStream,
     sealer: Sealer,
     opener: Opener,
 }
 
 impl RelayEnd {
-    async fn accept(mut stream: DuplexStream, key: &NoiseSecret) -> Self {
+    pub(super) async fn accept(mut stream: DuplexStream, key: &NoiseSecret) -> Self {
         let mut prefix = [0; Prefix::Extension.bytes().len()];
         stream.read_exact(&mut prefix).await.unwrap();
         stream.write_u8(PREFIX_ACCEPTED).await.unwrap();
@@ -38,12 +38,12 @@ impl RelayEnd {
         }
     }
 
-    async fn respond(&mut self, response: &[u8]) {
+    pub(super) async fn respond(&mut self, response: &[u8]) {
         let record = self.sealer.seal_bytes(response).unwrap();
         self.stream.write_all(&record).await.unwrap();
     }
 
-    async fn request(&mut self) -> Request {
+    pub(super) async fn request(&mut self) -> Request {
         let mut record = vec![0; usize::from(self.stream.read_u16().await.unwrap())];
         self.stream.read_exact(&mut record).await.unwrap();
         Request::decode(&self.opener.open(&record).unwrap()).unwrap()
