@@ -3,6 +3,8 @@
 //! Each benchmark is a program in `src/bin`, which `scripts/bench` builds and runs. This library
 //! holds the larger benchmarks of the relay, and the code that several programs share.
 
+pub mod cpu;
+pub mod delay;
 mod figures;
 pub mod idle;
 mod knobs;

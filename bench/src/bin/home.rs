@@ -13,6 +13,7 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
+use sealpost_bench::cpu::{percent, threads};
 use sealpost_testkit::wait::TIMEOUT;
 use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
 use sealpost_tests::fixtures::device_process::{Device, RunningCommand};
@@ -185,22 +186,4 @@ async fn watch(programs: &[(&str, u32)]) -> anyhow::Result<()> {
         }
     }
     Ok(())
-}
-
-/// How long the processor worked for each thread of a process, in nanoseconds.
-fn threads(of: u32) -> BTreeMap<String, (String, u64)> {
-    let tasks = std::fs::read_dir(format!("/proc/{of}/task"));
-    let read = |task: std::fs::DirEntry| {
-        let name = std::fs::read_to_string(task.path().join("comm")).ok()?;
-        let account = std::fs::read_to_string(task.path().join("schedstat")).ok()?;
-        let worked = account.split_whitespace().next()?.parse().ok()?;
-        let thread = task.file_name().to_string_lossy().into_owned();
-        Some((thread, (name.trim().to_owned(), worked)))
-    };
-    let tasks = tasks.into_iter().flatten().flatten();
-    tasks.filter_map(read).collect()
-}
-
-fn percent(nanoseconds: u64, of: Duration) -> f64 {
-    Duration::from_nanos(nanoseconds).as_secs_f64() / of.as_secs_f64() * 100.0
 }

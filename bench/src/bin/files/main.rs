@@ -9,7 +9,6 @@
 //! `scripts/bench-files` provides the peers and a network with nothing but loopback.
 
 mod backup;
-mod delay;
 mod large;
 mod peers;
 mod pipes;
@@ -19,6 +18,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context as _, bail, ensure};
+use sealpost_bench::delay;
 use sealpost_tests::fixtures::file_tree::{digest, write_random};
 use sealpost_tests::fixtures::terminal::say;
 

@@ -95,7 +95,7 @@ impl Peers {
         self.relays.push(relay);
         for port in DELAYED_CROC_PORTS {
             wait_until(&line, || TcpStream::connect((DELAYED_CROC_HOST, port)).ok())?;
-            delay::start(DELAYED_CROC_HOST, port)?;
+            delay::start(DELAYED_CROC_HOST, port, delay::ROUND_TRIP)?;
         }
         Ok(())
     }

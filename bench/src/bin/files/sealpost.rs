@@ -112,7 +112,7 @@ fn delayed_address(relay: &RelayProcess) -> anyhow::Result<String> {
     let [receive, push, _] = relay.ports();
     let mut command = relay.command(&["address", "--host", delay::HOST]);
     for (flag, port) in [("--receive-port", receive), ("--push-port", push)] {
-        delay::start(Ipv4Addr::LOCALHOST, port)?;
+        delay::start(Ipv4Addr::LOCALHOST, port, delay::ROUND_TRIP)?;
         command.arg(flag).arg(port.to_string());
     }
     let output = command.output()?;

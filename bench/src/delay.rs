@@ -12,9 +12,10 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 /// Where the proxy listens. It keeps the server's ports, because croc's relay announces them.
-pub(crate) const HOST: &str = "127.0.0.2";
+pub const HOST: &str = "127.0.0.2";
 
-pub(crate) const ROUND_TRIP: Duration = Duration::from_millis(80);
+/// The round trip to a distant relay.
+pub const ROUND_TRIP: Duration = Duration::from_millis(80);
 
 const READ_BYTES: usize = 256 * 1024;
 
@@ -23,7 +24,11 @@ const READ_BYTES: usize = 256 * 1024;
 const READS_MAX: usize = 2_048;
 
 /// Forwards `port` of [`HOST`] to the same port of `server`, until the process exits.
-pub(crate) fn start(server: Ipv4Addr, port: u16) -> io::Result<()> {
+///
+/// # Errors
+///
+/// Fails if the port is taken.
+pub fn start(server: Ipv4Addr, port: u16, round_trip: Duration) -> io::Result<()> {
     // A later round's relay may get the same port.
     static STARTED: Mutex<BTreeSet<(Ipv4Addr, u16)>> = Mutex::new(BTreeSet::new());
     let mut started = STARTED.lock().unwrap_or_else(PoisonError::into_inner);
@@ -33,28 +38,28 @@ pub(crate) fn start(server: Ipv4Addr, port: u16) -> io::Result<()> {
     let listener = TcpListener::bind((HOST, port))?;
     thread::spawn(move || {
         for client in listener.incoming().map_while(Result::ok) {
-            thread::spawn(move || connect(client, server, port));
+            thread::spawn(move || connect(client, server, port, round_trip));
         }
     });
     Ok(())
 }
 
-fn connect(client: TcpStream, server: Ipv4Addr, port: u16) -> io::Result<()> {
+fn connect(client: TcpStream, server: Ipv4Addr, port: u16, round_trip: Duration) -> io::Result<()> {
     // This stands for TCP's handshake.
-    thread::sleep(ROUND_TRIP);
+    thread::sleep(round_trip);
     let server = TcpStream::connect((server, port))?;
     let (from, to) = (server.try_clone()?, client.try_clone()?);
-    thread::spawn(move || forward(from, to));
-    forward(client, server)
+    thread::spawn(move || forward(from, to, round_trip / 2));
+    forward(client, server, round_trip / 2)
 }
 
-fn forward(mut from: TcpStream, mut to: TcpStream) -> io::Result<()> {
+fn forward(mut from: TcpStream, mut to: TcpStream, delay: Duration) -> io::Result<()> {
     to.set_nodelay(true)?;
     let (sender, queue) = sync_channel::<(Instant, Vec<u8>)>(READS_MAX);
     thread::spawn(move || {
         let mut buffer = vec![0; READ_BYTES];
         while let Ok(bytes @ 1..) = from.read(&mut buffer) {
-            let due = Instant::now() + ROUND_TRIP / 2;
+            let due = Instant::now() + delay;
             if sender.send((due, buffer[..bytes].to_vec())).is_err() {
                 return;
             }
