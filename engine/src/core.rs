@@ -9,12 +9,15 @@
 //! | a group's state machine, its output, an in-memory store | [`device`], [`step`], [`rows`] |
 //! | sending and retrying; reading the inbox before sending | `outbox`; [`catch_up`] |
 //! | receiving; blobs that need a newer version | `inbox`; `held` |
+//! | the connections to a group's relays, and their combined state | `connections` |
+//! | which relays hold the unconfirmed copies | [`marks`] |
 //! | receipts, and resending lost messages | [`receipts`] |
 //! | replies, reactions, deletions and timers; merging edits | [`conversation`]; `edit` |
 //! | uploading and downloading files | [`transfer`] |
 //! | pairing windows and join requests | `pairing` |
 //! | who is a member; each member's pinned key and name | [`membership`]; [`roster`] |
 //! | the group's name | [`group_name`] |
+//! | which relays a group uses | [`relay_list`] |
 //! | registration and delivery tokens | [`relay_access`] |
 //! | detecting a long time offline, or a copied profile | `absence`, [`run_marker`] |
 //! | links with a phone or computer; the data that a phone sees | [`link`]; [`phone_feed`] |
@@ -32,6 +35,7 @@
 mod absence;
 pub(crate) mod backup_record;
 pub mod catch_up;
+mod connections;
 pub mod conversation;
 pub mod device;
 pub mod diagnosis;
@@ -48,6 +52,7 @@ pub mod history;
 pub(crate) mod inbox;
 pub mod issue;
 pub mod link;
+pub mod marks;
 pub mod membership;
 pub mod message;
 pub mod namespace;
@@ -58,6 +63,7 @@ pub mod phone_feed;
 pub(crate) mod profile_id;
 pub mod receipts;
 pub mod relay_access;
+pub mod relay_list;
 pub mod relay_url;
 #[cfg(test)]
 pub(crate) mod rig;

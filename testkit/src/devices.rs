@@ -92,7 +92,17 @@ impl Home {
 
     /// Starts the device: engine, message handler, listener of events.
     pub async fn start(&self, relay: Option<RelayAddress>) -> Device {
-        let engine = self.try_open(relay).await.unwrap();
+        Self::run(self.try_open(relay).await.unwrap())
+    }
+
+    /// Like [`Self::start`], but the device uses all relays of its group, as the client does.
+    pub async fn start_with_several_relays(&self, home: Option<RelayAddress>) -> Device {
+        let engine = Engine::open_with_several_relays(self.options(home)).await.unwrap();
+        engine.keep_receiving();
+        Self::run(engine)
+    }
+
+    fn run(engine: Engine) -> Device {
         let handled = Arc::new(Mutex::new(Vec::new()));
         let seen = Arc::clone(&handled);
         let handler = engine.on_message(move |message| {

@@ -3,11 +3,17 @@
 //! The inbox may hold a member's removal. A device that pushed first would seal its messages for
 //! that member. The rule is in `docs/wire/delivery.md`.
 
+use sealpost_protocol::key::NoisePublic;
+
 use super::status::{ConnectFailure, Connection};
 use super::step::SessionId;
 use super::timing::CATCH_UP_MS_MAX;
 
-/// A device's progress in reading the blobs that were waiting on its relay.
+/// Identifies one of a device's relays by its key. It is `None` for a device that doesn't use
+/// several relays, whose state machine never learns the key, and for a group without a relay.
+pub(crate) type RelaySlot = Option<NoisePublic>;
+
+/// A device's progress in reading the blobs that were waiting on its relays.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum InboxState {
@@ -26,7 +32,8 @@ pub enum InboxState {
 
 /// The receive mode: when a device reads its inbox, and whether outgoing messages wait for that.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Receiving {
+#[non_exhaustive]
+pub enum Receiving {
     /// Receives while it has a handler. Sending never waits, as the shell reports no drained inbox.
     #[default]
     Untracked,
@@ -40,7 +47,7 @@ pub(crate) enum Receiving {
     Always,
 }
 
-/// The progress of the current Receive Session. Every session starts from the beginning.
+/// The progress of one relay's Receive Session. Every session starts from the beginning.
 #[derive(Default)]
 pub(super) struct CatchUp {
     state: InboxState,

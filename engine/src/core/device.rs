@@ -26,7 +26,8 @@ use sealpost_protocol::name::DeviceName;
 use thiserror::Error;
 
 use super::absence::Absence;
-use super::catch_up::{CatchUp, Receiving};
+use super::catch_up::{Receiving, RelaySlot};
+use super::connections::Connections;
 use super::error::{EngineError, StorageFault};
 use super::event::{Event, JoinProgress, Member, PairingState};
 use super::group_name::GroupName;
@@ -49,15 +50,21 @@ use super::{inbox, timing};
 mod announcing;
 mod audience;
 mod catching_up;
+mod confirming;
+mod connections;
 mod conversation;
+mod deferring;
 mod ending;
 mod file_notices;
 mod joining;
 mod members;
 mod naming;
+mod pushing;
 mod receipts;
 mod receiving;
 mod relaying;
+mod relays;
+mod routing;
 mod sending;
 #[cfg(test)]
 mod tests;
@@ -79,10 +86,13 @@ pub struct Device {
     /// The join progress at the last drain, kept to emit an event only when it changes.
     reported_progress: Option<JoinProgress>,
     last_sequence: u64,
+    /// The combined state of `connections` in the last `ConnectionChanged` event.
     connection: Connection,
     has_handler: bool,
     receiving: Receiving,
-    catch_up: CatchUp,
+    connections: Connections,
+    /// The relay that an invitation names, if the device uses several.
+    invitation_relay: RelaySlot,
     outbox: Outbox,
     inbox: Inbox,
     held: HeldBlobs,
@@ -96,9 +106,13 @@ pub struct Device {
     /// The members whose receipt state has changed and must be saved in the next drain.
     changed_peers: BTreeSet<SigningPublic>,
     untracked_pushes: usize,
+    owed_answers: BTreeMap<SigningPublic, Vec<confirming::OwedAnswer>>,
+    /// Whether the program is about to exit.
+    is_closing: bool,
     registration_rejection: Option<Rejection>,
-    /// The author of each `Sync` that is left unacknowledged until this device is admitted.
-    deferred: Vec<SigningPublic>,
+    relays: relays::Relays,
+    /// The author of each `Sync` that a session leaves unacknowledged until an admission arrives.
+    deferred: BTreeMap<SessionId, Vec<SigningPublic>>,
     /// Whether a session was up with no blobs waiting when the membership timer last ran.
     was_drained: bool,
     /// Whether the user has asked to leave, but the manifest for that can't be issued yet.
@@ -204,7 +218,8 @@ impl Device {
             connection: Connection::Disconnected(None),
             has_handler: false,
             receiving: Receiving::default(),
-            catch_up: CatchUp::default(),
+            connections: Connections::default(),
+            invitation_relay: None,
             outbox: Outbox::restore(
                 &keys.signing,
                 snapshot.outbox_messages,
@@ -219,8 +234,11 @@ impl Device {
             may_announce: false,
             changed_peers: BTreeSet::new(),
             untracked_pushes: 0,
+            owed_answers: BTreeMap::new(),
+            is_closing: false,
             registration_rejection: None,
-            deferred: Vec::new(),
+            relays: relays::Relays::new(now_ms),
+            deferred: BTreeMap::new(),
             was_drained: false,
             wants_leave: snapshot.wants_leave,
             is_forgotten: false,
@@ -232,7 +250,9 @@ impl Device {
             bodies: BTreeMap::new(),
             step: Step::default(),
         };
+        device.restore_marks();
         device.reported_progress = device.pairing.join_record().map(|_| device.join_progress());
+        device.update_sources();
         device.request_join_words();
         device.run_membership_effects(None, now_ms);
         Ok(device)
@@ -248,6 +268,8 @@ impl Device {
         let wanted = self.pairing.take_over(&mut last.pairing, fits, &members);
         self.runs = std::mem::take(&mut last.runs);
         self.receiving = last.receiving;
+        self.take_over_relays(last);
+        self.invitation_relay = last.invitation_relay;
         self.step
             .effects
             .extend(wanted.into_iter().map(Effect::ComputeWords));
@@ -283,39 +305,6 @@ impl Device {
         self.inbox.handle_missing_handler(run);
     }
 
-    /// Clears every backoff, because the user has asked to reconnect now.
-    pub fn handle_reconnect(&mut self) {
-        self.catch_up.handle_reconnect();
-        self.outbox.clear_backoff();
-    }
-
-    /// Reports the connection state while no session is up. See [`Device::handle_session_started`].
-    pub fn handle_connection(&mut self, connection: Connection) {
-        self.catch_up.handle_no_session(connection);
-        self.set_connection(connection);
-    }
-
-    /// Reports a new Receive Session. The relay is evidently reachable, so all backoffs are
-    /// cleared.
-    pub fn handle_session_started(&mut self, session: SessionId) {
-        self.inbox.start_session(session);
-        self.catch_up.handle_session_started(session);
-        self.deferred.clear();
-        self.held.end_session();
-        self.outbox.clear_backoff();
-        self.absence.begin();
-        self.set_connection(Connection::Connected);
-    }
-
-    /// Reports the end of a Receive Session. `connection` is the resulting connection state.
-    pub fn handle_session_ended(&mut self, session: SessionId, connection: Connection) {
-        self.inbox.end_session(session);
-        if !self.inbox.is_up() {
-            self.held.end_session();
-            self.handle_connection(connection);
-        }
-    }
-
     /// Queues a blob that the relay delivered, to be processed when the machine is drained.
     pub fn handle_deliver(&mut self, session: SessionId, blob: u64, envelope: Vec<u8>) {
         let outcome = inbox::read(&envelope, &self.secrets.noise);
@@ -332,7 +321,10 @@ impl Device {
     ) {
         let at = inbox::BlobRef { session, blob };
         // After a change of keys, the old identity's session lives on until the next commit.
-        if !self.step.restarts_identity() {
+        if let Some(relay) = self.inbox.relay_of(session)
+            && !self.step.restarts_identity()
+        {
+            self.connections.entry(relay).silent_since_ms = None;
             self.inbox.add(at, envelope, outcome);
         }
     }
@@ -390,7 +382,7 @@ impl Device {
         {
             self.finish_message(handled, now_ms);
         }
-        if let Some(at) = self.runs.take_held(now_ms) {
+        while let Some(at) = self.runs.take_held(now_ms) {
             inbox::acknowledge(at, &mut self.step);
         }
         self.fire_membership_timer(now_ms, rng);
@@ -453,19 +445,24 @@ impl Device {
         self.process_blobs(now_ms, lookup);
         self.fire_membership_timer(now_ms, rng);
         self.announce(now_ms, rng);
+        self.share_relays(now_ms);
+        self.route_copies(now_ms);
         self.withdraw_obsolete_copies();
         self.finish_ending(rng);
         // Emitted this late so that a group that ends and is wiped in one step causes one event.
         self.emit_status(None);
         self.advance_catch_up(now_ms);
         self.push_ready(now_ms, rng, lookup);
+        self.push_copy_controls(now_ms, rng);
         self.push_receipts(now_ms, rng);
         self.push_marker(now_ms, rng);
         self.push_refusals(now_ms, rng);
+        self.choose_invitation_relay();
         self.emit_join_progress();
         for id in self.outbox.take_changed() {
             self.emit(Event::MessageChanged { id });
         }
+        self.outbox.save_marks(&mut self.step);
         self.outbox.end_step();
         self.inbox.forget_recorded();
         self.pairing.note_drained();
@@ -487,11 +484,12 @@ impl Device {
             .filter(|_| self.phase == Phase::Member)
             .and_then(Membership::next_timer);
         [
-            self.outbox.next_wakeup(|to| self.holds_sync(to)),
+            self.outbox.next_wakeup(|to| self.holds_copies(to)),
+            self.outbox.next_timer_ms(),
             self.inbox.next_wakeup().filter(|_| self.has_handler),
             membership,
             self.runs.next_wakeup(),
-            self.catch_up.next_wakeup(),
+            self.connections.next_wakeup(),
             self.next_receipt_ms(),
             self.needs_withdrawal.then_some(0),
             Some(self.next_sweep_ms),
@@ -514,7 +512,8 @@ impl Device {
         matches!(self.phase, Phase::NotJoined) && !self.was_member
     }
 
-    /// Returns the state of the connection to the relay.
+    /// Returns the state of the connection to the relay. Of several relays, one connected is
+    /// enough, but this device's own counts only if it is home or a member answers there.
     #[must_use]
     pub const fn connection(&self) -> Connection {
         self.connection
@@ -674,26 +673,6 @@ impl Device {
         }
     }
 
-    /// Updates the connection state when a push shows whether the relay supports our version.
-    fn update_version_support(&mut self, outcome: PushOutcome) {
-        let was_refused = matches!(self.connection, Connection::RelayVersionUnsupported { .. });
-        match outcome {
-            PushOutcome::VersionUnsupported { min, max } => {
-                self.set_connection(Connection::RelayVersionUnsupported { min, max });
-            }
-            PushOutcome::Stored | PushOutcome::Refused(_) if was_refused => {
-                let is_up = self.inbox.is_up();
-                let unknown = Connection::Disconnected(None);
-                self.set_connection(if is_up {
-                    Connection::Connected
-                } else {
-                    unknown
-                });
-            }
-            PushOutcome::Stored | PushOutcome::Refused(_) | PushOutcome::Unanswered => {}
-        }
-    }
-
     /// Records the time of contact with the relay, and raises `AwayTooLong` after a long absence.
     fn check_absence(&mut self, now_ms: u64) {
         if self.phase != Phase::Member || self.connection != Connection::Connected {
@@ -709,13 +688,6 @@ impl Device {
                 now_ms,
                 &mut self.step,
             );
-        }
-    }
-
-    fn set_connection(&mut self, connection: Connection) {
-        if self.connection != connection {
-            self.connection = connection;
-            self.emit(Event::ConnectionChanged(connection));
         }
     }
 

@@ -2,7 +2,7 @@
 //!
 //! Two things are tracked separately:
 //!
-//! - The blobs left unacknowledged in the current Receive Session. [`HELD_BLOBS_MAX`] caps these,
+//! - The blobs left unacknowledged in each Receive Session. [`HELD_BLOBS_MAX`] caps these,
 //!   and identical blobs each count, because each takes a place in the inbox on the relay. A new
 //!   session redelivers the whole inbox in arrival order, so the count starts again from zero
 //!   and needs no storage.
@@ -18,7 +18,7 @@ use sealpost_protocol::limit::{HELD_BLOBS_MAX, RELAY_LIFE_MS_MAX};
 
 use super::inbox::{self, BlobRef};
 use super::issue::{DeliveryIssue, Unreadable};
-use super::step::{Change, Effect, HeldBlob, Step};
+use super::step::{Change, Effect, HeldBlob, SessionId, Step};
 use super::timing;
 
 #[derive(Default)]
@@ -27,10 +27,10 @@ pub(super) struct HeldBlobs {
     /// The digests of all rows in `by_digest`, in the order in which they were first seen.
     by_order: BTreeMap<u64, [u8; 32]>,
     last_order: u64,
-    /// The blobs held in the current session with their digests, oldest first. An entry leaves
+    /// The blobs held in each session with their digests, oldest first. An entry leaves
     /// only with its acknowledgement or with the session, never by age: the local clock can't
     /// tell whether the relay still has the blob.
-    unacknowledged: VecDeque<(BlobRef, [u8; 32])>,
+    unacknowledged: BTreeMap<SessionId, VecDeque<(BlobRef, [u8; 32])>>,
     /// The blobs whose `HeldForUpgrade` issue has been raised or rate-limited since start-up.
     raised: BTreeSet<[u8; 32]>,
     /// When `HeldForUpgrade` was last raised for each protocol version.
@@ -55,12 +55,15 @@ impl HeldBlobs {
         now_ms: u64,
         step: &mut Step,
     ) {
+        let held = self.unacknowledged.entry(at.session).or_default();
         // A relay that repeats a delivery still stores only one blob.
-        if !self.unacknowledged.contains(&(at, digest)) {
-            self.unacknowledged.push_back((at, digest));
+        if !held.contains(&(at, digest)) {
+            held.push_back((at, digest));
         }
-        if self.unacknowledged.len() > HELD_BLOBS_MAX {
-            self.drop_oldest(now_ms, step);
+        if held.len() > HELD_BLOBS_MAX
+            && let Some((oldest, digest)) = held.pop_front()
+        {
+            self.drop_blob(oldest, digest, now_ms, step);
         }
         let is_new = !self.by_digest.contains_key(&digest);
         if is_new {
@@ -102,9 +105,9 @@ impl HeldBlobs {
         }
     }
 
-    /// Forgets the unacknowledged blobs, because blob ids are only valid within their session.
-    pub(super) fn end_session(&mut self) {
-        self.unacknowledged.clear();
+    /// Forgets the blobs of ended sessions, because blob ids are only valid within their session.
+    pub(super) fn retain_sessions(&mut self, is_up: impl Fn(SessionId) -> bool) {
+        self.unacknowledged.retain(|session, _| is_up(*session));
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -125,15 +128,11 @@ impl HeldBlobs {
     }
 
     fn has_unacknowledged(&self, digest: &[u8; 32]) -> bool {
-        self.unacknowledged.iter().any(|(_, held)| held == digest)
+        self.unacknowledged.values().flatten().any(|(_, held)| held == digest)
     }
 
-    /// Acknowledges the oldest blob and reports it as dropped. Its row stays if a duplicate is
-    /// held.
-    fn drop_oldest(&mut self, now_ms: u64, step: &mut Step) {
-        let Some((at, digest)) = self.unacknowledged.pop_front() else {
-            return;
-        };
+    /// Acknowledges a blob and reports it as dropped. Its row stays if a duplicate is held.
+    fn drop_blob(&mut self, at: BlobRef, digest: [u8; 32], now_ms: u64, step: &mut Step) {
         if !self.has_unacknowledged(&digest) {
             self.release(&digest, step);
         }
@@ -142,13 +141,18 @@ impl HeldBlobs {
     }
 
     /// Bounds the table by removing the oldest rows from earlier sessions. That drops no blob:
-    /// it is either gone from the relay, or is counted when this session delivers it.
+    /// it is either gone from the relay, or is counted when a session delivers it.
     fn trim_rows(&mut self, step: &mut Step) {
         let excess = self.by_digest.len().saturating_sub(HELD_BLOBS_MAX);
+        if excess == 0 {
+            return;
+        }
+        let held = self.unacknowledged.values().flatten();
+        let held: BTreeSet<&[u8; 32]> = held.map(|(_, digest)| digest).collect();
         let stale: Vec<[u8; 32]> = self
             .by_order
             .values()
-            .filter(|digest| !self.has_unacknowledged(digest))
+            .filter(|digest| !held.contains(digest))
             .take(excess)
             .copied()
             .collect();

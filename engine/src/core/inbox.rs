@@ -1,27 +1,30 @@
-//! The inbox: queues the blobs that the relay delivered, to be processed one at a time.
+//! The inbox: queues the blobs that the relays delivered, to be processed one at a time.
 //!
 //! It tracks the current *run* (one call of the message handler), and checks each envelope's
 //! version, signature and age. [`super::device`] then acts on the message according to its tag.
 //!
 //! Invariants:
-//! - The blobs of a session are processed in the order of delivery.
+//! - The blobs of a session are processed in the order of delivery. Each relay has at most one
+//!   session, and all sessions share one queue.
 //! - Every processed blob is acknowledged or held, and only after the result has been committed.
 //! - When a session ends, its blobs are dropped, because the relay delivers them again. A running
 //!   handler continues. If it succeeds, the redelivered blob is treated as a duplicate.
-//! - Such a run is abandoned only if its message is redelivered first, or if it blocks other blobs
-//!   for too long. The relay may then have dropped the blob, so the message is retried from memory.
+//! - Such a run is abandoned only if the same relay redelivers its message first, or if it blocks
+//!   other blobs for too long. The relay may then have dropped the blob, so the message is retried
+//!   from memory.
 //! - A message whose handler succeeded or gave up is recorded before its blob is acknowledged, and
 //!   is never passed to the handler again while a copy of it could pass the Replay Window.
 //!
 //! The rules are in `docs/wire/delivery.md`.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use sealpost_protocol::envelope::{OpenedEnvelope, Received};
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::limit::{HANDLER_ATTEMPTS_MAX, REPLAY_WINDOW_MS};
 use sealpost_protocol::message_id::MessageId;
 
+use super::catch_up::RelaySlot;
 use super::issue::{DeliveryIssue, HandlerError, Unreadable};
 use super::message::Message;
 use super::step::{Change, Effect, HandlerRun, Lookup, LookupError, SessionId, Step};
@@ -29,7 +32,8 @@ use super::timing;
 
 #[derive(Default)]
 pub(super) struct Inbox {
-    session: Option<SessionId>,
+    /// The sessions that are up.
+    sessions: BTreeMap<RelaySlot, SessionId>,
     waiting: VecDeque<Blob>,
     /// How many blobs at the front of `waiting` have been checked by `check_redelivery`.
     searched: usize,
@@ -57,12 +61,13 @@ struct Running {
     run: HandlerRun,
     /// The blob to acknowledge, or `None` once the session that delivered it has ended.
     at: Option<BlobRef>,
+    /// The relay that delivered the message.
+    relay: RelaySlot,
     message: Message,
     attempts: u32,
     /// When to retry after a failed attempt. `None` while an attempt is running.
     retry_at_ms: Option<u64>,
-    /// When this run, left over from an earlier session, began to block the current session's
-    /// blobs.
+    /// When this run, left over from an ended session, began to block other sessions' blobs.
     blocking_since_ms: Option<u64>,
 }
 
@@ -119,33 +124,41 @@ pub(super) fn keep_until_ms(handled_at_ms: u64, timestamp_ms: u64) -> u64 {
 }
 
 impl Inbox {
-    pub(super) fn start_session(&mut self, session: SessionId) {
-        self.end_any_session();
-        self.session = Some(session);
+    /// Starts a session with `relay`, which replaces any earlier one.
+    pub(super) fn start_session(&mut self, relay: RelaySlot, session: SessionId) {
+        if let Some(earlier) = self.session_on(relay) {
+            self.end_session(earlier);
+        }
+        self.sessions.insert(relay, session);
     }
 
-    /// Ends `session`, unless a newer session has already replaced it.
+    /// Ends `session` and drops its unprocessed blobs. A running handler continues.
     pub(super) fn end_session(&mut self, session: SessionId) {
-        if self.session == Some(session) {
-            self.end_any_session();
+        let Some(relay) = self.relay_of(session) else {
+            return;
+        };
+        self.sessions.remove(&relay);
+        self.waiting.retain(|blob| blob.at.session != session);
+        self.searched = 0;
+        if let Some(running) = &mut self.running {
+            running.at.take_if(|at| at.session == session);
+            if self.waiting.is_empty() {
+                running.blocking_since_ms = None;
+            }
         }
     }
 
-    /// Ends the current session and drops its unprocessed blobs. A running handler continues.
+    /// Ends every session that is up.
     pub(super) fn end_any_session(&mut self) {
-        self.session = None;
-        self.waiting.clear();
-        self.searched = 0;
-        if let Some(running) = &mut self.running {
-            running.at = None;
-            running.blocking_since_ms = None;
+        while let Some(&session) = self.sessions.values().next() {
+            self.end_session(session);
         }
     }
 
     /// Asks the shell for a new session, so that unacknowledged blobs are redelivered in order.
-    pub(super) fn restart_session(&mut self, step: &mut Step) {
-        if let Some(session) = self.session {
-            self.end_any_session();
+    pub(super) fn restart_session(&mut self, session: SessionId, step: &mut Step) {
+        if self.is_up(session) {
+            self.end_session(session);
             step.effects.push(Effect::RestartSession(session));
         }
     }
@@ -153,7 +166,7 @@ impl Inbox {
     /// Queues a delivered blob. A blob from an ended session is dropped, as the relay redelivers
     /// it.
     pub(super) fn add(&mut self, at: BlobRef, envelope: Vec<u8>, outcome: ReadOutcome) {
-        if self.session == Some(at.session) {
+        if self.is_up(at.session) {
             self.waiting.push_back(Blob {
                 at,
                 envelope,
@@ -166,14 +179,18 @@ impl Inbox {
     /// If that message is waiting for a retry, the new blob becomes the one to acknowledge. If the
     /// handler is still running, it is assumed to hang: the run is abandoned and the blob starts a
     /// new one. Call this after a batch of inputs, so that a handler result in the batch counts.
+    ///
+    /// Another relay's copy of the message is no sign of a hung handler, and waits for its turn.
     pub(super) fn check_redelivery(&mut self, step: &mut Step) {
         let from = std::mem::replace(&mut self.searched, self.waiting.len());
         let Some(running) = self.running.as_mut().filter(|running| running.at.is_none()) else {
             return;
         };
-        let id = running.message.id;
+        let (id, session) = (running.message.id, self.sessions.get(&running.relay));
         let is_match = |blob: &Blob| match &blob.outcome {
-            ReadOutcome::Opened(opened) => opened.message_id() == id,
+            ReadOutcome::Opened(opened) => {
+                session == Some(&blob.at.session) && opened.message_id() == id
+            }
             _ => false,
         };
         let Some(place) = self.waiting.iter().skip(from).position(is_match) else {
@@ -208,6 +225,7 @@ impl Inbox {
         self.running = Some(Running {
             run,
             at: Some(at),
+            relay: self.relay_of(at.session).flatten(),
             message,
             attempts: 1,
             retry_at_ms: None,
@@ -262,11 +280,11 @@ impl Inbox {
         given_up
     }
 
-    /// Whether a handler run from an earlier session is blocking the current session's blobs.
+    /// Whether a handler run from an ended session is blocking other sessions' blobs.
     fn is_blocking_session(&self) -> bool {
         let is_left_over =
             |running: &Running| running.at.is_none() && running.retry_at_ms.is_none();
-        self.is_up() && !self.waiting.is_empty() && self.running.as_ref().is_some_and(is_left_over)
+        !self.waiting.is_empty() && self.running.as_ref().is_some_and(is_left_over)
     }
 
     fn abandon_blocking_run(&mut self, now_ms: u64, step: &mut Step) -> Option<Handled> {
@@ -364,8 +382,26 @@ impl Inbox {
             .saturating_add(usize::from(self.running.is_some()))
     }
 
-    pub(super) const fn is_up(&self) -> bool {
-        self.session.is_some()
+    /// Like [`Self::waiting`], for the blobs of one relay.
+    pub(super) fn waiting_on(&self, relay: RelaySlot) -> usize {
+        let session = self.session_on(relay);
+        let queued = self.waiting.iter().filter(|blob| Some(blob.at.session) == session);
+        let running = self.running.iter().filter(|running| running.relay == relay);
+        queued.count().saturating_add(running.count())
+    }
+
+    pub(super) fn is_up(&self, session: SessionId) -> bool {
+        self.relay_of(session).is_some()
+    }
+
+    pub(super) fn session_on(&self, relay: RelaySlot) -> Option<SessionId> {
+        self.sessions.get(&relay).copied()
+    }
+
+    /// Returns the relay of `session`, or `None` if the session has ended.
+    pub(super) fn relay_of(&self, session: SessionId) -> Option<RelaySlot> {
+        let mut sessions = self.sessions.iter();
+        sessions.find_map(|(relay, up)| (*up == session).then_some(*relay))
     }
 
     /// Returns when the handler is next retried, or when a run that blocks the session times out.

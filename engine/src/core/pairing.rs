@@ -174,6 +174,10 @@ impl Pairing {
         token
     }
 
+    pub(super) const fn is_open(&self) -> bool {
+        self.window.is_some()
+    }
+
     /// Closes the window and invalidates its secret. Returns whether a window was open.
     pub(super) fn close(&mut self, spent: Spent) -> bool {
         let Some(window) = self.window.take() else {

@@ -4,10 +4,11 @@
 //! own inbox. Another connected instance with the same keys receives it too, and doesn't recognise
 //! it. The copy is only reported, because only the user can decide which instance to keep.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use rand_core::{CryptoRng, RngCore};
 
+use super::catch_up::RelaySlot;
 use super::inbox::BlobRef;
 use super::timing;
 
@@ -41,14 +42,17 @@ pub(super) struct OwnRuns {
     earlier: BTreeSet<RunMarker>,
     /// The markers of copies that have already been reported.
     reported: BTreeSet<RunMarker>,
+    /// Whether the marker is to be sent to all relays in use.
     is_due: bool,
+    /// The individual relays to which the marker is to be sent.
+    due_on: BTreeSet<RelaySlot>,
     /// The last used sequence number at start-up. Numbers are committed before they are used, so no
     /// earlier run on this store can have sent a higher one, regardless of its clock.
     startup_sequence: u64,
-    /// The sequence number with which this run's marker was last sent.
-    last_sent: Option<u64>,
-    /// The blob in which this run's marker came back, and the time at which to acknowledge it.
-    held: Option<(BlobRef, u64)>,
+    /// The sequence number with which this run's marker was last sent to each relay.
+    last_sent: BTreeMap<RelaySlot, u64>,
+    /// The blob in which each relay returned this run's marker, and when to acknowledge it.
+    held: BTreeMap<RelaySlot, (BlobRef, u64)>,
     /// How many times this run's latest marker message has come back from the relay.
     returns: u64,
 }
@@ -64,9 +68,10 @@ impl OwnRuns {
             earlier,
             reported: BTreeSet::new(),
             is_due: false,
+            due_on: BTreeSet::new(),
             startup_sequence,
-            last_sent: None,
-            held: None,
+            last_sent: BTreeMap::new(),
+            held: BTreeMap::new(),
             returns: 0,
         }
     }
@@ -79,14 +84,26 @@ impl OwnRuns {
         self.is_due = true;
     }
 
-    /// Returns this run's marker if a send has been scheduled, and clears that request.
-    pub(super) fn take_due(&mut self) -> Option<RunMarker> {
-        std::mem::take(&mut self.is_due).then_some(self.current)?
+    pub(super) fn schedule_send_on(&mut self, relay: RelaySlot) {
+        self.due_on.insert(relay);
     }
 
-    /// Records the sequence number with which the marker was sent.
-    pub(super) const fn sent(&mut self, sequence: u64) {
-        self.last_sent = Some(sequence);
+    /// Returns this run's marker and the relays to send it to, if a send has been scheduled, and
+    /// clears that request.
+    pub(super) fn take_due(
+        &mut self,
+        in_use: impl IntoIterator<Item = RelaySlot>,
+    ) -> Option<(RunMarker, BTreeSet<RelaySlot>)> {
+        let mut relays = std::mem::take(&mut self.due_on);
+        if std::mem::take(&mut self.is_due) {
+            relays.extend(in_use);
+        }
+        self.current.zip((!relays.is_empty()).then_some(relays))
+    }
+
+    /// Records the sequence number with which the marker was sent to `relay`.
+    pub(super) fn sent(&mut self, relay: RelaySlot, sequence: u64) {
+        self.last_sent.insert(relay, sequence);
     }
 
     /// Delays the acknowledgement of this run's latest marker, so that a copy has time to receive
@@ -99,25 +116,26 @@ impl OwnRuns {
         sequence: u64,
         now_ms: u64,
     ) -> Option<BlobRef> {
-        if self.current != Some(marker) || self.last_sent != Some(sequence) {
+        let sent = self.last_sent.iter().find(|(_, sent)| **sent == sequence);
+        let Some((&relay, _)) = sent.filter(|_| self.current == Some(marker)) else {
             return Some(at);
-        }
+        };
         self.returns = self.returns.saturating_add(1);
         let until_ms = now_ms.saturating_add(timing::MARKER_HOLD_MS);
         self.held
-            .replace((at, until_ms))
+            .insert(relay, (at, until_ms))
             .map(|(earlier, _)| earlier)
     }
 
-    /// Returns the held marker blob once it is time to acknowledge it.
+    /// Returns a held marker blob once it is time to acknowledge it.
     pub(super) fn take_held(&mut self, now_ms: u64) -> Option<BlobRef> {
-        let (at, _) = self.held.take_if(|(_, until_ms)| *until_ms <= now_ms)?;
-        Some(at)
+        let mut due = self.held.extract_if(.., |_, (_, until_ms)| *until_ms <= now_ms);
+        due.next().map(|(_, (at, _))| at)
     }
 
-    /// Returns when the held marker blob is due to be acknowledged.
+    /// Returns when the next held marker blob is due to be acknowledged.
     pub(super) fn next_wakeup(&self) -> Option<u64> {
-        self.held.map(|(_, until_ms)| until_ms)
+        self.held.values().map(|(_, until_ms)| *until_ms).min()
     }
 
     /// Returns `false` the first time that a marker reveals a copy, and schedules this run's marker
@@ -169,11 +187,11 @@ mod tests {
         let [own, earlier, unknown] = markers();
         let mut runs = OwnRuns::new(own, BTreeSet::from([earlier]), 4);
         assert!(runs.check_marker(own, 5) && runs.check_marker(earlier, 4));
-        assert!(runs.take_due().is_none());
+        assert!(runs.take_due([None]).is_none());
         assert!(!runs.check_marker(unknown, 4));
-        assert!(runs.take_due() == Some(own));
+        assert!(runs.take_due([None]) == Some((own, [None].into())));
         assert!(runs.check_marker(unknown, 4));
-        assert!(runs.take_due().is_none());
+        assert!(runs.take_due([None]).is_none());
     }
 
     #[test]
@@ -184,13 +202,13 @@ mod tests {
         for sent in [None, Some(10), Some(1_000_000)] {
             let mut runs = OwnRuns::new(own, BTreeSet::from([earlier]), 9);
             if let Some(sequence) = sent {
-                runs.sent(sequence);
+                runs.sent(None, sequence);
                 assert_eq!(runs.hold(own, AT, sequence, 0), None);
             }
             assert!(runs.check_marker(earlier, 8));
             assert!(runs.check_marker(earlier, 9), "it may be from before");
             assert!(!runs.check_marker(earlier, 10));
-            assert!(runs.take_due() == Some(own));
+            assert!(runs.take_due([None]) == Some((own, [None].into())));
             assert!(runs.check_marker(earlier, 11), "said once");
         }
     }
@@ -199,7 +217,7 @@ mod tests {
     fn other_marker_with_the_same_sequence_does_not_replace_the_held_one() {
         let [own, earlier, _] = markers();
         let mut runs = OwnRuns::new(own, BTreeSet::from([earlier]), 9);
-        runs.sent(10);
+        runs.sent(None, 10);
         assert_eq!(runs.hold(own, AT, 10, 0), None);
         let other = BlobRef { blob: 2, ..AT };
         assert_eq!(runs.hold(earlier, other, 10, 1), Some(other));

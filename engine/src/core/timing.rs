@@ -9,7 +9,7 @@ pub const BACKOFF_MAX_MS: u64 = 300_000;
 /// The jitter of the push backoff, in per cent in either direction.
 pub const JITTER_PERCENT: u64 = 20;
 
-/// How many pushes may be unanswered at once, over all recipients.
+/// How many pushes or batches may be unanswered on one relay, over all recipients.
 pub const PUSHES_IN_FLIGHT_MAX: usize = 32;
 
 /// How many copies one step may remove from the outbox. A body can have 60 KiB, so clearing a full
@@ -31,11 +31,34 @@ pub const MARKER_HOLD_MS: u64 = 5_000;
 /// How long after connecting outgoing messages may wait for the inbox to be read.
 pub const CATCH_UP_MS_MAX: u64 = 30_000;
 
+/// How long outgoing messages wait for a relay to connect once another relay's inbox is read.
+pub(crate) const CONNECTING_RELAY_WAIT_MS: u64 = 2_000;
+
+/// Replaces [`CONNECTING_RELAY_WAIT_MS`] for a relay that has connected but delivers nothing, and
+/// while only this device's own relay is read, which says nothing about the network's speed.
+pub(crate) const SILENT_RELAY_WAIT_MS: u64 = 4_000;
+
 /// How long a disappearing message's timer may be deferred because the app hasn't listed it yet.
 pub(crate) const UNLISTED_MS_MAX: u64 = sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
 
 /// The interval between sweeps for expired outbox entries, deduplication rows and held blobs.
 pub const SWEEP_INTERVAL_MS: u64 = 3_600_000;
+
+/// How long a retired or dropped relay stays a route. No relay keeps a blob for longer.
+pub(crate) const RETIRED_RELAY_MS: u64 = sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
+
+/// How long a member that has announced nothing is assumed to use several relays.
+pub(crate) const UNANNOUNCED_MEMBER_MS: u64 = sealpost_protocol::limit::OUTBOX_LIFE_MS;
+
+/// How often an unchanged statement about relays is sent again, so that a member that returns after
+/// months finds one that hasn't expired.
+pub(crate) const RELAY_STATEMENT_RENEWAL_MS: u64 = 25 * 24 * 3_600_000;
+
+/// How long after its admission a device lets its admitter pass on the other members' servers.
+pub(crate) const RELAY_PASS_ON_MS: u64 = 24 * 3_600_000;
+
+/// The least time between the history's entries that a member stopped and resumed standing in.
+pub(crate) const STAND_IN_NOTE_PAUSE_MS: u64 = 3_600_000;
 
 /// The delay after a message handler's first failure. It doubles with each further failure.
 pub const HANDLER_DELAY_FIRST_MS: u64 = 1_000;
@@ -75,6 +98,9 @@ pub(crate) const FINDING_LOCAL_TRIAL_MS: u64 = 1_500;
 
 /// How many public addresses of a relay are tried. Only a dishonest member sends a second one.
 pub(crate) const FINDING_PUBLIC_MAX: usize = 4;
+
+/// How long a short-lived program that reaches no relay searches for another member's.
+pub(crate) const FINDING_STAND_IN_MS: u64 = 3_000;
 
 /// How many join requests may be open at once.
 pub const JOIN_REQUESTS_MAX: usize = 32;
@@ -238,6 +264,30 @@ pub(crate) const RESENDS_AT_ONCE_MAX: usize = 128;
 
 /// How many of the latest messages are sent again if they are lost.
 pub(crate) const RESEND_HISTORY_MAX: u64 = 10_000;
+
+/// How long copies may go without a confirmation before they are pushed to all reachable relays.
+pub(crate) const SPREAD_AFTER_MS: u64 = 5_000;
+
+/// A member that is heard on two relays within this time is written to on the preferred one.
+pub(crate) const HEARD_TOGETHER_MS: u64 = 2_000;
+
+/// How long a member counts as answering on a relay after it was heard there.
+pub(crate) const HEARD_LATELY_MS: u64 = 3_600_000;
+
+/// After how many copies a query follows, whatever its backoff.
+pub(crate) const COPIES_PER_QUERY: u32 = 64;
+
+/// How many successive losses on a relay lengthen the backoff of its queries, to about 5 minutes.
+pub(crate) const QUERY_LOSSES_MAX: u32 = 4;
+
+/// How many answers for one member are held while this device catches up.
+pub(crate) const HELD_ANSWERS_MAX: usize = 512;
+
+/// How many copies must be queued for one recipient and relay before batches are worth asking for.
+pub(crate) const BACKLOG_COPIES_MIN: usize = 4;
+
+/// How often an ending group tries a connected relay with copies that another relay already has.
+pub(crate) const ENDING_ATTEMPTS_MAX: u32 = 3;
 
 /// Exponential backoff: `first_ms` doubled `times` times, but at most `most_ms`.
 pub(crate) fn doubled_ms(first_ms: u64, times: u32, most_ms: u64) -> u64 {

@@ -16,10 +16,13 @@
 mod call;
 mod group;
 pub(crate) mod open;
+mod relay_tasks;
+mod reports;
 mod runs;
 mod sessions;
 mod start;
 mod upkeep;
+mod vetting;
 mod view;
 
 #[cfg(test)]
@@ -40,7 +43,7 @@ use self::call::{Answer, Input, Query, Shared, StoredCall};
 use self::group::Group;
 use self::runs::Runs;
 use self::sessions::Sessions;
-pub(crate) use self::start::start;
+pub(crate) use self::start::{Mode, start};
 use self::view::View;
 pub(crate) use self::view::with_sending;
 use super::store::Applied;
@@ -55,7 +58,7 @@ use crate::core::status::Connection;
 use crate::core::step::{Change, Effect, HandlerRun, Step, WordsRequest};
 use crate::core::uplink::NetworkChange;
 use crate::net::monitor::{ClockJumps, MonitorGuard, Notice};
-use crate::net::session::Report;
+use crate::net::session::receive::ReceiveCommand;
 use crate::os::clock::Clock;
 
 /// How many inputs may share one commit.
@@ -75,9 +78,9 @@ const WORDS_RETRY_DELAY: Duration = Duration::from_secs(2);
 /// Computes pairing words. Returns `None` if Argon2id can't allocate its memory.
 type ComputeWords = fn(&WordsRequest) -> Option<[String; 4]>;
 
-/// A request to stop the actor. `closed` is dropped once the store is closed, to wake the caller.
+/// A request to stop the actor. `closed` is dropped once the store is closed, to wake the callers.
 struct End {
-    closed: Option<oneshot::Sender<()>>,
+    closed: Vec<oneshot::Sender<()>>,
 }
 
 struct Actor {
@@ -160,13 +163,10 @@ impl Actor {
         let mut taken = 0;
         while let Some(input) = next {
             match input {
-                Input::Abandon => return Some(End { closed: None }),
+                Input::Abandon => return Some(End { closed: Vec::new() }),
                 Input::Close(closed) => {
                     self.commit(answers);
-                    self.sessions.finish_registering();
-                    return Some(End {
-                        closed: Some(closed),
-                    });
+                    return Some(self.close(closed));
                 }
                 // The next three inputs use the store, so all earlier inputs are committed first.
                 Input::Query(query) => {
@@ -212,6 +212,7 @@ impl Actor {
         self.commit(answers);
         self.expire();
         self.queue_missed_actions();
+        self.sessions.probe_silent_relays(Instant::now());
         self.tidy();
         None
     }
@@ -260,8 +261,7 @@ impl Actor {
             return false;
         };
         self.start_run(run, message);
-        self.sessions
-            .release_permits(self.group.device.inbox_waiting());
+        self.sessions.release_permits(&self.group.device);
         self.is_ahead = true;
         true
     }
@@ -300,14 +300,18 @@ impl Actor {
                 request,
                 words,
             } => self.handle_words(generation, request, words),
-            Input::Session { generation, report } if generation == self.generation => {
-                self.feed_report(report, now_ms);
+            Input::Session { generation, relay, report } if generation == self.generation => {
+                self.feed_report(relay, report, now_ms);
             }
-            Input::Register(waiter) => self.sessions.register(Some(Box::new(waiter))),
-            Input::Drain(waiter) => self.sessions.drain(waiter),
+            Input::Vetted { generation, relay, outcome } if generation == self.generation => {
+                self.feed_vetting(relay, outcome);
+            }
+            Input::Register(waiter) => self.sessions.register(Some(waiter), device),
+            Input::Drain(reply) => drop(reply.send(self.sessions.drain(device))),
+            Input::Hurry(relay) => self.sessions.hurry_relay(relay),
             Input::Reconnect => {
                 self.sessions.hurry();
-                self.sessions.register(None);
+                self.sessions.register(None, device);
                 device.handle_reconnect();
             }
             // The input is outdated, or its only purpose was to wake the actor.
@@ -344,49 +348,6 @@ impl Actor {
     fn handle_query_fault(&mut self, fault: StorageFault) {
         if fault == StorageFault::Damaged && self.stale.is_none() {
             self.rebuild(fault);
-        }
-    }
-
-    fn feed_report(&mut self, report: Report, now_ms: u64) {
-        let device = &mut self.group.device;
-        match report {
-            Report::Connection(connection) => device.handle_connection(connection),
-            Report::Started(session) => {
-                device.handle_session_started(session);
-                // Detect copies of this device by sending a run marker to its own inbox. A program
-                // that only sends skips this, because it would exit before the marker comes back.
-                if !device.receives_for_sending() {
-                    device.handle_look_for_copy();
-                }
-                self.sessions.report_drained(&self.runtime, session);
-                self.sessions.register(None);
-            }
-            Report::Drained(session) => device.handle_inbox_drained(session),
-            Report::Ended(session, connection) => {
-                device.handle_session_ended(session, connection);
-            }
-            Report::Delivered {
-                session,
-                blob,
-                envelope,
-                outcome,
-                place,
-            } => {
-                self.sessions.hold_permit(place);
-                device.handle_decrypted(session, blob, envelope, outcome);
-            }
-            Report::BadFrame => device.handle_bad_frame(now_ms),
-            Report::Pushed(push, outcome) => {
-                device.handle_push_outcome(push, outcome, now_ms, &mut OsRng);
-            }
-            Report::Rejected(push, rejection) => {
-                device.handle_push_rejection(push, rejection, now_ms, &mut OsRng);
-            }
-            Report::Registration(rejection) => device.handle_registration(rejection),
-            Report::TrueSealRelay(key) => {
-                // This is only a cache. Without it, the next start probes both relay dialects.
-                let _ = self.group.store.set_trueseal_relay(key);
-            }
         }
     }
 
@@ -487,13 +448,13 @@ impl Actor {
     fn publish_view(&self) {
         let view = View::of(&self.group.device, self.relay.clone());
         self.shared.set_view(view);
-        self.shared.set_relay_state(self.group.device.relay_state());
+        self.shared.set_relay_state(&self.group.device);
     }
 
-    /// Updates which relay the sessions use, whether they receive and how much they may read.
+    /// Updates which relays the sessions use, whether they receive and how much they may read.
     fn update_goals(&mut self) {
         let device = &self.group.device;
-        self.sessions.release_permits(device.inbox_waiting());
+        self.sessions.release_permits(device);
         let relay = self.relay.as_ref().map(RelayPlaces::current);
         self.sessions.update_goals(relay, device);
     }
@@ -501,7 +462,7 @@ impl Actor {
     fn acknowledge(&self, step: &Step) {
         for effect in &step.effects {
             if let Effect::Acknowledge { session, blob } = effect {
-                self.sessions.acknowledge(*session, *blob);
+                self.sessions.command(*session, ReceiveCommand::Acknowledge(*session, *blob));
             }
         }
     }
@@ -521,8 +482,11 @@ impl Actor {
                         self.shared.notices.emit(Event::MessageStored { position });
                     }
                 }
-                Effect::RestartSession(session) => self.sessions.restart(session),
-                Effect::Push(push) => self.sessions.push(push),
+                Effect::RestartSession(session) => {
+                    self.sessions.command(session, ReceiveCommand::Restart(session));
+                }
+                Effect::Push(push) => self.sessions.push(self.group.device.home_slot(), vec![push]),
+                Effect::PushOn { relay, pushes } => self.sessions.push(Some(relay), pushes),
                 Effect::StartHandler { run, message } => self.start_run(run, message),
                 Effect::AbandonHandler(run) => self.runs.abandon(run),
                 Effect::ComputeWords(request) => {
@@ -604,9 +568,7 @@ impl Actor {
         }
         let found = relay.found.as_ref();
         self.group.store.set_relay(&relay.given, found)?;
-        if self.relay.as_ref().map(RelayPlaces::current) != Some(relay.current()) {
-            self.group.device.handle_session_stale();
-        }
+        self.group.device.handle_home_moved(relay.current());
         self.relay = Some(relay);
         self.publish_view();
         self.update_goals();
@@ -632,7 +594,7 @@ impl Actor {
     fn start_sessions(&mut self) -> Sessions {
         self.words.clear();
         self.generation = self.generation.saturating_add(1);
-        let fresh = Sessions::start(&self.runtime, &self.shared, self.generation);
+        let fresh = Sessions::new(&self.runtime, &self.shared, self.generation);
         std::mem::replace(&mut self.sessions, fresh)
     }
 
@@ -688,11 +650,12 @@ impl Actor {
             }
         };
         let wait = timeout_until(due, now_ms, Duration::from_millis(1));
-        let tidy = self.tidy_at.map(|due| {
+        let upkeep = self.tidy_at.into_iter().chain(self.sessions.next_probe()).min();
+        let upkeep = upkeep.map(|due| {
             due.saturating_duration_since(Instant::now())
                 .max(RUN_AHEAD_TIMEOUT)
         });
-        tidy.map_or(wait, |tidy| tidy.min(wait))
+        upkeep.map_or(wait, |upkeep| upkeep.min(wait))
     }
 }
 

@@ -20,11 +20,10 @@ use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::token::PairingToken;
 
 use super::actor::open::{OpenError, OpenOptions};
-use super::actor::{self, ActorHandle, with_sending};
+use super::actor::{self, ActorHandle, Mode, with_sending};
 use super::store::Store;
 use crate::actor::BoxFuture;
 use crate::actor::subscription::Subscription;
-use crate::core::catch_up::Receiving;
 use crate::core::device::Device;
 use crate::core::error::EngineError;
 use crate::core::event::{Event, JoinRequestId, Member, PairingState};
@@ -44,8 +43,10 @@ mod offers;
 mod own_delivery;
 mod relay_access;
 mod relay_places;
+mod relays;
 mod roster;
 mod search;
+mod several_relays;
 mod text;
 mod unread_from_phones;
 
@@ -114,12 +115,12 @@ impl Engine {
     ///
     /// Any [`OpenError`].
     pub async fn open(options: OpenOptions) -> Result<Self, OpenError> {
-        Self::start(options, Receiving::WithHandler).await
+        Self::start(options, Mode::Plain).await
     }
 
-    async fn start(options: OpenOptions, receiving: Receiving) -> Result<Self, OpenError> {
+    async fn start(options: OpenOptions, mode: Mode) -> Result<Self, OpenError> {
         let clock = Arc::new(AssertUnwindSafe(Arc::clone(&options.clock)));
-        let actor = actor::start(options, receiving).await?;
+        let actor = actor::start(options, mode).await?;
         Ok(Self {
             actor: Arc::new(actor),
             clock,
@@ -165,7 +166,8 @@ impl Engine {
         self.actor.view().manifest
     }
 
-    /// Returns the state of the connection on which this device receives from the relay.
+    /// Returns the state of the connection on which this device receives from the relay. With
+    /// [several relays](Self::open_with_several_relays), one connected relay is enough.
     #[must_use]
     pub fn connection(&self) -> Connection {
         self.actor.view().connection
@@ -282,6 +284,10 @@ impl Engine {
     /// [`EngineError::NotMember`] unless the status is [`Status::NotJoined`] or [`Status::Member`],
     /// or [`EngineError::Closed`].
     pub async fn start_pairing(&self) -> Result<PairingToken, EngineError> {
+        if self.actor.view().relays.len() > 1 {
+            // This exposes a relay that has gone silent, which the invitation must not name.
+            self.catch_up().await;
+        }
         self.actor
             .call(|device, now_ms, rng| device.handle_start_pairing(now_ms, rng))
             .await
@@ -721,7 +727,12 @@ impl Engine {
     ///
     /// [`EngineError::Storage`] or [`EngineError::Closed`].
     pub async fn outbox_copies(&self) -> Result<u64, EngineError> {
-        self.actor.query(|store, _| store.outbox_copies()).await
+        self.actor
+            .query(|store, device| match device.uses_several_relays() {
+                true => Ok(device.waiting_copies()),
+                false => store.outbox_copies(),
+            })
+            .await
     }
 }
 

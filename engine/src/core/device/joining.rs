@@ -3,6 +3,7 @@
 //! See `docs/wire/pairing.md`.
 
 use rand_core::CryptoRngCore;
+use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::{ControlMessage, JoinRefusal, RefusalReason};
 use sealpost_protocol::key::{DeviceKeys, SigningPublic};
 use sealpost_protocol::manifest::{self, GroupId, SignedManifest};
@@ -11,9 +12,11 @@ use sealpost_protocol::pair::PairBody;
 use sealpost_protocol::token::PairingToken;
 
 use super::Device;
+use crate::core::catch_up::InboxState;
 use crate::core::error::EngineError;
 use crate::core::event::{Event, JoinProgress, JoinRequestId, Spent};
 use crate::core::membership::{IssueError, Membership, has_room_before_anchor, is_anchor};
+use crate::core::relay_list::{RelayRole, RelayRoute};
 use crate::core::status::{Phase, StatusReason};
 use crate::core::step::{BufferedManifest, Change, Effect, JoinRecord, OutboxKind, WordsTarget};
 
@@ -35,6 +38,7 @@ impl Device {
                 return Err(self.not_member());
             }
         }
+        self.invitation_relay = None;
         let token = self.pairing.open(self.keys, now_ms, rng);
         self.emit(Event::PairingChanged);
         Ok(token)
@@ -112,6 +116,36 @@ impl Device {
         for (recipient, refusal) in self.pairing.take_refusals() {
             let body = ControlMessage::JoinRefusal(refusal).encode(rng);
             self.push_untracked(recipient.noise, &body, now_ms, rng);
+        }
+    }
+
+    /// Returns the address for an invitation, unless that is the configured relay's.
+    pub(crate) fn invitation_relay(&self) -> Option<RelayAddress> {
+        let route = self.relay_route(self.invitation_relay?)?;
+        route.address.clone().filter(|_| !route.is_home)
+    }
+
+    /// Chooses the first active relay that is connected. An open window keeps its relay until that
+    /// fails, because another relay means another invitation.
+    pub(super) fn choose_invitation_relay(&mut self) {
+        let is_active = |route: &&RelayRoute| route.role == RelayRole::Active;
+        let active = self.session_routes().iter().filter(is_active);
+        let mut active = active.map(|route| Some(route.key));
+        let is_open = self.pairing.is_open();
+        let current = active.clone().find(|relay| is_open && *relay == self.invitation_relay);
+        let has_not_failed = |relay: &_| {
+            let state = self.connections.get(*relay);
+            state.is_some_and(|state| state.catch_up.state() != InboxState::Offline)
+        };
+        let chosen = current
+            .filter(has_not_failed)
+            .or_else(|| active.clone().find(|relay| self.is_connected_to(*relay)))
+            .or(current)
+            .or_else(|| active.find(has_not_failed))
+            .flatten();
+        let before = std::mem::replace(&mut self.invitation_relay, chosen);
+        if is_open && before.is_some() && before != chosen {
+            self.emit(Event::PairingChanged);
         }
     }
 
@@ -352,8 +386,8 @@ impl Device {
             (options.lifetime_s, options.timer_version) = (None, 0);
             options.history_from = admitter;
         });
-        if !std::mem::take(&mut self.deferred).is_empty() {
-            self.inbox.restart_session(&mut self.step);
+        for session in std::mem::take(&mut self.deferred).into_keys() {
+            self.inbox.restart_session(session, &mut self.step);
         }
         self.demote_group_name();
         self.outbox.withdraw_pair(&mut self.step);

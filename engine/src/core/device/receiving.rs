@@ -40,9 +40,11 @@ impl Device {
     /// Without a registered handler, blobs are processed only while the group is ending.
     pub(super) fn process_blobs(&mut self, now_ms: u64, lookup: &impl Lookup) {
         self.inbox.check_redelivery(&mut self.step);
-        while self.wants_receive_session()
-            && let Some(blob) = self.inbox.take_next()
-        {
+        while self.wants_receive_session() {
+            self.redeliver_deferred();
+            let Some(blob) = self.inbox.take_next() else {
+                return;
+            };
             self.process_blob(blob, now_ms, lookup);
         }
     }
@@ -64,11 +66,14 @@ impl Device {
             ReadOutcome::Opened(opened) => opened,
         };
         self.release_held(&blob.envelope);
+        if let Some(relay) = self.relay_of(blob.at.session) {
+            self.note_heard(&opened.author, relay, now_ms);
+        }
         match opened.tag {
             MessageTag::Pair => self.receive_pair(blob.at, &opened, now_ms),
             MessageTag::Sync => self.receive_sync(blob.at, opened, now_ms, lookup),
             MessageTag::Revoke => self.receive_revoke(blob.at, &opened, now_ms),
-            MessageTag::GroupManifest => self.receive_manifest(blob.at, &opened, now_ms),
+            MessageTag::GroupManifest => self.receive_manifest(blob.at, &opened, now_ms, lookup),
         }
     }
 
@@ -130,7 +135,11 @@ impl Device {
             return;
         }
         let body = Body::decode(&opened.body);
-        if self.defers_sync(opened.author, &body.kind) {
+        // A member's visible message is compared with the stored one instead, to detect a reused id.
+        let is_compared = !body.kind.is_hidden() && self.member(&opened.author).is_some();
+        if (!is_compared && self.skips_repeat(at, &opened, lookup))
+            || self.defers_sync(at.session, opened.author, &body.kind)
+        {
             return;
         }
         match body.kind {
@@ -141,12 +150,23 @@ impl Device {
             }
             BodyKind::Control(ControlMessage::Announcement(stated)) if self.roster.is_some() => {
                 self.receive_announcement(&opened, stated, now_ms);
+                self.record_members_copy(&opened, now_ms);
+            }
+            BodyKind::Control(ControlMessage::Relays(statement)) if self.roster.is_some() => {
+                self.receive_relays(&opened, statement, now_ms);
+                self.record_members_copy(&opened, now_ms);
+            }
+            BodyKind::Control(ControlMessage::Copies(message)) if self.roster.is_some() => {
+                if let Some(relay) = self.relay_of(at.session) {
+                    self.receive_copy_control(&opened.author, relay, message, lookup);
+                }
             }
             BodyKind::Receipt(message) if self.roster.is_some() => {
                 self.receive_receipt(&opened.author, message, now_ms, lookup);
             }
             BodyKind::FileNotice(notice) if self.roster.is_some() => {
                 self.receive_file_notice(&opened, notice, now_ms);
+                self.record_members_copy(&opened, now_ms);
             }
             _ => return self.receive_content(at, opened, &body, now_ms, lookup),
         }
@@ -168,11 +188,12 @@ impl Device {
             return;
         };
         if self.phase != Phase::Member || self.receive_action(&from, &opened.body, body, now_ms) {
+            self.record_members_copy(&opened, now_ms);
             acknowledge(at, &mut self.step);
             return;
         }
         match self.check_duplicate(&id, &from.id, &opened, body, lookup) {
-            Err(_) => self.inbox.restart_session(&mut self.step),
+            Err(_) => self.inbox.restart_session(at.session, &mut self.step),
             Ok(DedupOutcome::Redelivered) => acknowledge(at, &mut self.step),
             Ok(DedupOutcome::Resent) => {
                 self.note_stored(&opened.author, body, false, now_ms);
@@ -195,6 +216,35 @@ impl Device {
                 };
                 self.inbox.run_handler(at, message, &mut self.step);
             }
+        }
+    }
+
+    /// Acknowledges a copy of a message that another relay has delivered already, and returns
+    /// whether the blob is dealt with. Membership doesn't matter, as it may have ended since.
+    fn skips_repeat(&mut self, at: BlobRef, opened: &OpenedEnvelope, lookup: &impl Lookup) -> bool {
+        if !self.uses_several_relays() {
+            return false;
+        }
+        match self.inbox.is_handled(&opened.message_id(), lookup) {
+            Ok(false) => return false,
+            Ok(true) => acknowledge(at, &mut self.step),
+            Err(_) => self.inbox.restart_session(at.session, &mut self.step),
+        }
+        true
+    }
+
+    /// Records a message that needs no handler, so that its author can learn that it has arrived.
+    fn record_copy(&mut self, opened: &OpenedEnvelope, now_ms: u64) {
+        if self.uses_several_relays() {
+            let id = opened.message_id();
+            self.inbox.record(id, opened.timestamp_ms, now_ms, &mut self.step);
+        }
+    }
+
+    /// Like [`Self::record_copy`], for a message that has no effect unless a member sent it.
+    fn record_members_copy(&mut self, opened: &OpenedEnvelope, now_ms: u64) {
+        if self.member(&opened.author).is_some() {
+            self.record_copy(opened, now_ms);
         }
     }
 
@@ -305,7 +355,18 @@ impl Device {
         }
     }
 
-    fn receive_manifest(&mut self, at: BlobRef, opened: &OpenedEnvelope, now_ms: u64) {
+    fn receive_manifest(&mut self, at: BlobRef, opened: &OpenedEnvelope, now_ms: u64, lookup: &impl Lookup) {
+        if self.skips_repeat(at, opened, lookup) {
+            return;
+        }
+        self.apply_manifest(at, opened, now_ms);
+        // This includes a member that has just left. Strangers can't fill the table.
+        if self.was_ever_member(&opened.author) {
+            self.record_copy(opened, now_ms);
+        }
+    }
+
+    fn apply_manifest(&mut self, at: BlobRef, opened: &OpenedEnvelope, now_ms: u64) {
         let Ok(manifest) = SignedManifest::decode(&opened.body) else {
             reject(at, MALFORMED, now_ms, &mut self.step);
             return;

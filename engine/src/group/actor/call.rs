@@ -5,12 +5,15 @@ use std::sync::mpsc::Sender;
 use std::sync::{Arc, Mutex};
 
 use rand_core::OsRng;
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::key::NoisePublic;
 use tokio::sync::{oneshot, watch};
 
 use super::view::View;
 use crate::actor::BoxFuture;
 use crate::actor::handle::{ActorRef, Control};
 use crate::actor::subscription::Subscription;
+use crate::core::catch_up::RelaySlot;
 use crate::core::device::Device;
 use crate::core::error::{EngineError, StorageFault};
 use crate::core::event::Event;
@@ -18,6 +21,7 @@ use crate::core::finding::RelayPlaces;
 use crate::core::issue::{DeliveryIssue, HandlerError};
 use crate::core::message::Message;
 use crate::core::relay_access::RelayState;
+use crate::core::relay_list::{self, GroupRelays};
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::step::{HandlerRun, WordsRequest};
 use crate::group::notices::Notices;
@@ -27,6 +31,7 @@ use crate::net::session::Report;
 use crate::net::session::backoff::Failures;
 use crate::net::session::dialect::DialectMemory;
 use crate::net::session::push::PushFailure;
+use crate::net::vetting::VetError;
 use crate::os::mutex::lock;
 
 pub(crate) type MessageHandler =
@@ -78,13 +83,22 @@ pub(super) enum Input {
     /// A report from a relay session.
     Session {
         generation: u64,
+        relay: RelaySlot,
         report: Report,
     },
-    /// Register with the relay again. The sender is dropped after the attempt.
+    /// The address that a member gave for a relay was checked.
+    Vetted {
+        generation: u64,
+        relay: NoisePublic,
+        outcome: Result<(), VetError>,
+    },
+    /// Register with the relays again. The sender is dropped after the attempts.
     Register(oneshot::Sender<()>),
-    /// Reply once the relay has delivered every blob in the inbox.
-    Drain(oneshot::Sender<()>),
-    /// Connect to the relay now, skipping the backoff.
+    /// Reply with a channel per relay, which answers once that relay has delivered every blob.
+    Drain(oneshot::Sender<Vec<oneshot::Receiver<()>>>),
+    /// Connect to this relay now, skipping the backoff.
+    Hurry(NoisePublic),
+    /// Connect to all relays now, and retry the queued copies.
     Reconnect,
     /// Read the clock and run the timers that are due.
     Wake,
@@ -103,12 +117,13 @@ pub(crate) struct Shared {
     /// The part of the view that relay discovery watches.
     route: watch::Sender<RelayRoute>,
     relay_state: watch::Sender<RelayState>,
+    group_relays: watch::Sender<GroupRelays>,
     handler: Mutex<Option<MessageHandler>>,
     is_closed: AtomicBool,
     pub(super) notices: Notices,
     pub(super) push_failure: PushFailure,
     pub(super) dialect: DialectMemory,
-    /// The Receive Session's failure count. It is kept here so that its backoff survives a rebuild.
+    /// Home's count of failed Receive Sessions, kept here so that its backoff survives a rebuild.
     pub(super) receive_failures: Failures,
 }
 
@@ -119,6 +134,7 @@ impl Shared {
             route: watch::channel(RelayRoute::of(&view)).0,
             view: Mutex::new(Arc::new(view)),
             relay_state: watch::Sender::default(),
+            group_relays: watch::Sender::default(),
             handler: Mutex::new(None),
             is_closed: AtomicBool::new(false),
             notices,
@@ -139,17 +155,13 @@ impl Shared {
 
     pub(super) fn set_view(&self, view: View) {
         let route = RelayRoute::of(&view);
-        self.route.send_if_modified(|now| {
-            let is_other = *now != route;
-            *now = route;
-            is_other
-        });
         *lock(&self.view) = Arc::new(view);
+        publish(&self.route, route);
     }
 
-    pub(super) fn set_relay_state(&self, state: RelayState) {
-        self.relay_state
-            .send_if_modified(|now| std::mem::replace(now, state) != *now);
+    pub(super) fn set_relay_state(&self, device: &Device) {
+        publish(&self.group_relays, device.group_relays());
+        publish(&self.relay_state, device.relay_state());
     }
 
     /// Marks the group as closed, drops the message handler and stops the listener thread.
@@ -164,18 +176,28 @@ impl Shared {
     }
 }
 
-/// The addresses of a group's relay and the state of the connection to it.
+/// Sets a watched value, and wakes the watchers only if it has changed.
+fn publish<T: PartialEq>(watched: &watch::Sender<T>, value: T) {
+    watched.send_if_modified(|now| std::mem::replace(now, value) != *now);
+}
+
+/// The addresses of a group's relays and the state of the connections to them.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) struct RelayRoute {
     pub(crate) places: Option<RelayPlaces>,
+    /// The connection to the configured relay, whose addresses are `places`.
     pub(crate) connection: Connection,
+    pub(crate) relays: Vec<(relay_list::RelayRoute, Connection)>,
+    pub(crate) usable: Vec<RelayAddress>,
 }
 
 impl RelayRoute {
     fn of(view: &View) -> Self {
         Self {
             places: view.relay.clone(),
-            connection: view.connection,
+            connection: view.home_connection,
+            relays: view.relays.clone(),
+            usable: view.usable_relays.clone(),
         }
     }
 }
@@ -213,6 +235,10 @@ impl ActorHandle {
         self.shared.relay_state.subscribe()
     }
 
+    pub(crate) fn group_relays(&self) -> watch::Receiver<GroupRelays> {
+        self.shared.group_relays.subscribe()
+    }
+
     pub(crate) fn events(&self) -> &Notices {
         &self.shared.notices
     }
@@ -225,8 +251,11 @@ impl ActorHandle {
 
     /// Why the last attempt to push, or to read the inbox before pushing, couldn't reach the relay.
     pub(crate) fn push_failure(&self) -> Option<ConnectFailure> {
-        let catching_up = self.view().catch_up_failure;
-        catching_up.or_else(|| self.shared.push_failure.last())
+        let view = self.view();
+        // The failure of one relay is no obstacle while another works.
+        let has_another = view.relays.len() > 1 && view.connection == Connection::Connected;
+        let pushing = self.shared.push_failure.last().filter(|_| !has_another);
+        view.catch_up_failure.or(pushing)
     }
 
     /// Runs `run` on the state machine and returns once its changes are durable. A commit error
@@ -361,11 +390,21 @@ impl ActorHandle {
         drop(attempted.await);
     }
 
-    /// Waits until the relay has delivered the whole inbox. Returns `false` if there is no session.
-    pub(crate) async fn drain_relay(&self) -> bool {
-        let (waiter, drained) = oneshot::channel();
-        self.shared.input(Input::Drain(waiter));
-        drained.await.is_ok()
+    /// Waits until each connected relay has delivered its whole inbox, or has failed. Returns
+    /// `false` if none has delivered it.
+    pub(crate) async fn drain_relays(&self) -> bool {
+        let (reply, relays) = oneshot::channel();
+        self.shared.input(Input::Drain(reply));
+        let mut is_any_drained = false;
+        for drained in relays.await.unwrap_or_default() {
+            is_any_drained |= drained.await.is_ok();
+        }
+        is_any_drained
+    }
+
+    /// Connects to one relay now, skipping its backoff.
+    pub(crate) fn hurry_relay(&self, relay: NoisePublic) {
+        self.shared.input(Input::Hurry(relay));
     }
 
     pub(crate) fn keep_receiving(&self) {

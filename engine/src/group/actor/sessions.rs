@@ -1,268 +1,269 @@
-//! Controls the tasks that talk to the relay: the receiver, the pusher and the registrar.
+//! Keeps one set of [`RelayTasks`] for each relay that the state machine uses.
 
-use std::collections::VecDeque;
-use std::sync::{Arc, mpsc};
-use std::time::Duration;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::key::NoisePublic;
 use tokio::runtime::Handle;
-use tokio::sync::mpsc::{UnboundedSender, unbounded_channel};
-use tokio::sync::{Notify, oneshot, watch};
-use tokio::task::AbortHandle;
+use tokio::sync::oneshot;
 
-use super::call::{Input, Shared};
+use super::call::Shared;
+use super::relay_tasks::{RelayTasks, Spawner, Target, timing_of};
+use super::vetting::Vetting;
+use crate::core::catch_up::{InboxState, RelaySlot};
 use crate::core::device::Device;
-use crate::core::relay_access::AccessPlan;
-use crate::core::status::ConnectFailure;
-use crate::core::step::{Push, SessionId};
-use crate::net::dial::Dialler;
-use crate::net::session::push::Pusher;
-use crate::net::session::receive::{ReceiveCommand, Receiver};
-use crate::net::session::registrar::{Job, Registrar, Waiter};
-use crate::net::session::{QueuePermit, ReceiveGoal, Report, Reporter, Route};
-use crate::net::timing::Timing;
+use crate::core::relay_list::RelayRoute;
+use crate::core::status::{ConnectFailure, Connection};
+use crate::core::step::{Push, PushOutcome, SessionId};
+use crate::net::session::Report;
+use crate::net::session::receive::ReceiveCommand;
 
-/// How long closing waits for a changed [`AccessPlan`] to reach the relay. Otherwise a command that
-/// removes a member would exit before it has revoked that member's tokens.
-const REGISTRATION_GRACE: Duration = Duration::from_secs(1);
+/// The least time between two redials of all relays, so that one that flaps causes little traffic.
+const REDIAL_INTERVAL_MIN: Duration = Duration::from_secs(30);
 
 /// The relay sessions of one state machine and identity. They are replaced when either changes, so
 /// two identities never share a connection and old reports never reach a new state machine.
 pub(super) struct Sessions {
-    goals: watch::Sender<ReceiveGoal>,
-    commands: UnboundedSender<ReceiveCommand>,
-    relays: watch::Sender<Option<RelayAddress>>,
-    pushes: UnboundedSender<Push>,
-    hurry: Arc<Notify>,
-    receiver: Option<AbortHandle>,
-    pusher: AbortHandle,
-    jobs: UnboundedSender<Job>,
-    registrar: AbortHandle,
-    /// The relay and access plan that were last passed to the registrar.
-    plan: Option<(RelayAddress, AccessPlan)>,
-    /// This channel disconnects once the registrar has tried to send the latest access plan.
-    registering: Option<mpsc::Receiver<()>>,
-    /// The receive queue's permits for the blobs that are still unprocessed, in order of delivery.
-    permits: VecDeque<QueuePermit>,
-    target: Option<Target>,
+    spawner: Spawner,
+    relays: BTreeMap<RelaySlot, RelayTasks>,
+    vettings: BTreeMap<NoisePublic, Vetting>,
     /// Whether, at the last [`Self::update_goals`], outgoing copies waited for the inbox to be
     /// read.
     had_held_copies: bool,
-    report: Reporter,
+    /// Whether the device was connected at the last [`Self::update_goals`].
+    was_connected: bool,
+    /// When all relays were last redialled because the connection was lost.
+    redialled_at: Option<Instant>,
 }
 
-/// The inputs of the last [`Sessions::update_goals`], kept to detect changes.
-#[derive(PartialEq, Eq)]
-struct Target {
-    wants_receive: bool,
-    relay: Option<RelayAddress>,
-}
-
+/// Following the state machine.
 impl Sessions {
-    /// Spawns the tasks. They stay idle until [`Self::update_goals`] gives them a relay.
-    pub(super) fn start(runtime: &Handle, shared: &Arc<Shared>, generation: u64) -> Self {
-        let reporter = Arc::clone(shared);
-        let report: Reporter =
-            Arc::new(move |report| reporter.input(Input::Session { generation, report }));
-        let (goals, goals_rx) = watch::channel(ReceiveGoal::Idle(None));
-        let (commands, commands_rx) = unbounded_channel();
-        let (relays, relays_rx) = watch::channel(None);
-        let (pushes, pushes_rx) = unbounded_channel();
-        let hurry = Arc::new(Notify::new());
-        let receiver = Receiver {
-            goals: goals_rx,
-            commands: commands_rx,
-            hurry: Arc::clone(&hurry),
-            failures: shared.receive_failures.clone(),
-            report: Arc::clone(&report),
-            dialler: Dialler::Network,
-            dialect: shared.dialect.clone(),
-            timing: Timing::default(),
-        };
-        let (jobs, jobs_rx) = unbounded_channel();
-        let registrar = Registrar::new(Arc::clone(&report), Dialler::Network, Timing::default());
-        let failure = shared.push_failure.clone();
-        let pusher = Pusher {
-            relays: relays_rx,
-            pushes: pushes_rx,
-            report: Arc::clone(&report),
-            failure,
-            registrar: jobs.clone(),
-            dialler: Dialler::Network,
-            dialect: shared.dialect.clone(),
-            timing: Timing::default(),
-        };
-        let receiver = Some(runtime.spawn(receiver.run()).abort_handle());
-        let pusher = runtime.spawn(pusher.run()).abort_handle();
-        let permits = VecDeque::new();
+    /// Returns an empty set. [`Self::update_goals`] spawns the tasks.
+    pub(super) fn new(runtime: &Handle, shared: &Arc<Shared>, generation: u64) -> Self {
         Self {
-            goals,
-            commands,
-            relays,
-            pushes,
-            hurry,
-            receiver,
-            pusher,
-            jobs,
-            registrar: runtime.spawn(registrar.run(jobs_rx)).abort_handle(),
-            plan: None,
-            registering: None,
-            permits,
-            target: None,
+            spawner: Spawner {
+                runtime: runtime.clone(),
+                shared: Arc::clone(shared),
+                generation,
+            },
+            relays: BTreeMap::new(),
+            vettings: BTreeMap::new(),
             had_held_copies: false,
-            report,
+            was_connected: false,
+            redialled_at: None,
         }
     }
 
-    /// Points the tasks at `relay`, and starts or stops receiving as `device` requires. Sessions
-    /// whose goal is unchanged keep running.
-    pub(super) fn update_goals(&mut self, relay: Option<&RelayAddress>, device: &Device) {
-        if let Some(relay) = relay {
-            self.update_plan(relay, device);
+    /// Starts, redirects and stops tasks as `device` requires. `home` is the configured relay.
+    pub(super) fn update_goals(&mut self, home: Option<&RelayAddress>, device: &Device) {
+        let routes = device.session_routes();
+        let is_unused = |relay: &RelaySlot| match relay {
+            Some(key) => routes.iter().all(|route| route.key != *key),
+            None => !routes.is_empty(),
+        };
+        for (_, tasks) in self.relays.extract_if(.., |relay, _| is_unused(relay)) {
+            tasks.retire_after_reports();
         }
-        // A new message needs the inbox read first, so skip the Receive Session's backoff.
-        let had_held_copies =
-            std::mem::replace(&mut self.had_held_copies, device.has_held_copies());
+        self.vettings.retain(|key, vetting| {
+            let route = device.relay_route(*key).filter(|route| !route.is_address_trusted);
+            route.is_some_and(|route| route.address.as_ref() == Some(vetting.received()))
+                && (vetting.vetted().is_some() || wants_to_dial(*key, device))
+        });
+        self.skip_backoffs(device);
+        if routes.is_empty() {
+            let target = Target {
+                address: home.cloned(),
+                listens: device.wants_receive_session(),
+                idle_reason: Some(home.map_or(ConnectFailure::NoRelay, |_| ConnectFailure::NoHandler)),
+            };
+            self.tasks_for(None).set_target(target, device);
+        }
+        for route in routes {
+            self.follow_route(route, device);
+        }
+    }
+
+    fn follow_route(&mut self, route: &RelayRoute, device: &Device) {
+        let target = Target {
+            address: self.address_to_dial(route, device),
+            listens: device.listens_on(route.key),
+            idle_reason: (!device.wants_receive_session()).then_some(ConnectFailure::NoHandler),
+        };
+        let tasks = self.tasks_for(Some(route));
+        tasks.set_target(target, device);
+        if device.is_connected_to(Some(route.key)) && device.has_backlog(route.key) {
+            tasks.ask_for_batches();
+        }
+    }
+
+    fn tasks_for(&mut self, route: Option<&RelayRoute>) -> &mut RelayTasks {
+        let entry = self.relays.entry(route.map(|route| route.key));
+        entry.or_insert_with(|| RelayTasks::start(&self.spawner, route))
+    }
+
+    /// Returns the route's address if it is trusted or vetted. Starts vetting it once it is needed.
+    fn address_to_dial(&mut self, route: &RelayRoute, device: &Device) -> Option<RelayAddress> {
+        let address = route.address.as_ref()?;
+        if route.is_address_trusted {
+            return Some(address.clone());
+        }
+        if wants_to_dial(route.key, device) {
+            let start = || Vetting::start(&self.spawner, address, timing_of(route));
+            self.vettings.entry(route.key).or_insert_with(start);
+        }
+        self.vettings.get(&route.key)?.vetted().cloned()
+    }
+
+    /// Redials at once when a new message needs the inbox read first, and when the last connected
+    /// relay is lost, because another may have returned during its backoff.
+    fn skip_backoffs(&mut self, device: &Device) {
+        let had_held_copies = std::mem::replace(&mut self.had_held_copies, device.has_held_copies());
         if !had_held_copies && device.catch_up_failure().is_some() {
             self.hurry();
         }
-        let target = Target {
-            wants_receive: device.wants_receive_session(),
-            relay: relay.cloned(),
-        };
-        if self.target.as_ref() == Some(&target) {
-            return;
-        }
-        let goal = match &target.relay {
-            None => ReceiveGoal::Idle(Some(ConnectFailure::NoRelay)),
-            Some(_) if !target.wants_receive => ReceiveGoal::Idle(Some(ConnectFailure::NoHandler)),
-            Some(relay) => ReceiveGoal::Connect(Arc::new(Route {
-                relay: relay.clone(),
-                device: device.secrets().noise.clone(),
-            })),
-        };
-        self.goals.send_replace(goal);
-        // Notify the pusher only if the relay changed, because that ends its current session.
-        let is_same = |last: &Target| last.relay == target.relay;
-        if !self.target.as_ref().is_some_and(is_same) {
-            self.relays.send_replace(target.relay.clone());
-        }
-        self.target = Some(target);
-    }
-
-    /// Passes the access plan to the registrar. A changed plan is sent at once. The first plan is
-    /// probably on the relay already, so it waits for a Receive Session or a refused push.
-    fn update_plan(&mut self, relay: &RelayAddress, device: &Device) {
-        let plan = device.access_plan(*relay.public_key());
-        if self
-            .plan
-            .as_ref()
-            .is_some_and(|last| (&last.0, &last.1) == (relay, &plan))
-        {
-            return;
-        }
-        let route = Route {
-            relay: relay.clone(),
-            device: device.secrets().noise.clone(),
-        };
-        drop(
-            self.jobs
-                .send(Job::SetTarget(Box::new((route, plan.clone())))),
-        );
-        if self.plan.replace((relay.clone(), plan)).is_some() {
-            let (waiter, registering) = mpsc::channel::<()>();
-            self.register(Some(Box::new(waiter)));
-            self.registering = Some(registering);
+        let is_connected = device.connection() == Connection::Connected;
+        let is_lost = std::mem::replace(&mut self.was_connected, is_connected) && !is_connected;
+        let may_redial = |at: Instant| at.elapsed() >= REDIAL_INTERVAL_MIN;
+        if is_lost && self.has_alternatives() && self.redialled_at.is_none_or(may_redial) {
+            self.redialled_at = Some(Instant::now());
+            self.hurry();
         }
     }
 
-    /// Sends the access plan again, because the relay may have lost it or have been upgraded.
-    pub(super) fn register(&self, waiter: Option<Waiter>) {
-        drop(self.jobs.send(Job::Register(waiter)));
-    }
-
-    /// Blocks for up to [`REGISTRATION_GRACE`] while a changed plan is being sent.
-    pub(super) fn finish_registering(&mut self) {
-        if let Some(registering) = self.registering.take() {
-            let _ = registering.recv_timeout(REGISTRATION_GRACE);
+    /// Lets each receiver read as many more blobs as `device` has processed.
+    pub(super) fn release_permits(&mut self, device: &Device) {
+        for (relay, tasks) in &mut self.relays {
+            tasks.release_permits(device.inbox_waiting_on(*relay));
         }
-    }
-
-    /// Reconnects the receiver and the pusher, whose connections may be dead after a system sleep
-    /// or a network change. Marking their goals as changed ends the sessions and skips any backoff.
-    pub(super) fn renew(&self) {
-        self.goals.send_modify(|_| {});
-        self.relays.send_modify(|_| {});
-    }
-
-    /// Makes the receiver connect now, skipping its backoff.
-    pub(super) fn hurry(&self) {
-        self.hurry.notify_one();
-    }
-
-    // A command for a session that has ended is dropped, as the state machine expects.
-
-    pub(super) fn acknowledge(&self, session: SessionId, blob: u64) {
-        let _ = self
-            .commands
-            .send(ReceiveCommand::Acknowledge(session, blob));
-    }
-
-    pub(super) fn restart(&self, session: SessionId) {
-        let _ = self.commands.send(ReceiveCommand::Restart(session));
-    }
-
-    pub(super) fn drain(&self, waiter: oneshot::Sender<()>) {
-        let _ = self.commands.send(ReceiveCommand::Drain(waiter));
-    }
-
-    /// Sends [`Report::Drained`] to the actor once the relay has delivered the whole inbox.
-    pub(super) fn report_drained(&self, runtime: &Handle, session: SessionId) {
-        let ((waiter, drained), report) = (oneshot::channel(), Arc::clone(&self.report));
-        self.drain(waiter);
-        runtime.spawn(async move {
-            if drained.await.is_ok() {
-                report(Report::Drained(session));
-            }
-        });
-    }
-
-    pub(super) fn push(&self, push: Push) {
-        drop(self.pushes.send(push));
-    }
-
-    /// Holds a delivered blob's queue permit, which limits how far the receiver reads ahead.
-    pub(super) fn hold_permit(&mut self, place: QueuePermit) {
-        self.permits.push_back(place);
-    }
-
-    /// Releases the queue permits of all blobs but the last `waiting`, which are still unprocessed.
-    pub(super) fn release_permits(&mut self, waiting: usize) {
-        let decided = self.permits.len().saturating_sub(waiting);
-        self.permits.drain(..decided);
-    }
-
-    /// Stops the tasks, but lets the receiver write its pending acknowledgements first. Its
-    /// remaining reports carry an old generation and are ignored.
-    pub(super) fn retire(mut self) {
-        self.goals.send_replace(ReceiveGoal::Idle(None));
-        // Detach the receiver so that `Drop` doesn't abort it. It exits when `goals` is dropped.
-        drop(self.receiver.take());
-    }
-
-    /// Aborts all three tasks at once.
-    pub(super) fn end(&mut self) {
-        self.permits.clear();
-        if let Some(receiver) = &self.receiver {
-            receiver.abort();
-        }
-        self.pusher.abort();
-        self.registrar.abort();
     }
 }
 
-impl Drop for Sessions {
-    fn drop(&mut self) {
-        self.end();
+/// Commands.
+impl Sessions {
+    pub(super) fn get(&mut self, relay: RelaySlot) -> Option<&mut RelayTasks> {
+        self.relays.get_mut(&relay)
     }
+
+    /// Sends the access plans again. `waiter` is dropped after all attempts.
+    pub(super) fn register(&self, waiter: Option<oneshot::Sender<()>>, device: &Device) {
+        let waiter = Arc::new(waiter);
+        for tasks in self.awaited(device) {
+            tasks.register(Some(Box::new(Arc::clone(&waiter))));
+        }
+    }
+
+    /// Blocks while changed access plans are being sent, but not beyond `deadline`.
+    pub(super) fn finish_registering(&self, deadline: Instant, device: &Device) {
+        self.awaited(device).for_each(|tasks| tasks.finish_registering(deadline));
+    }
+
+    /// Returns a [`RelayTasks::drain`] channel for each relay that is worth waiting for. With
+    /// several relays, there is none until it is known which of them can be reached.
+    pub(super) fn drain(&self, device: &Device) -> Vec<oneshot::Receiver<()>> {
+        if !self.has_alternatives() {
+            return self.relays.values().map(RelayTasks::drain).collect();
+        }
+        if matches!(device.inbox_state(), InboxState::Connecting | InboxState::Fetching) {
+            return Vec::new();
+        }
+        let connected = self.relays.iter().filter(|(relay, _)| device.is_connected_to(**relay));
+        let drain = |(_, tasks): (_, &RelayTasks)| {
+            tasks.command(ReceiveCommand::Probe);
+            tasks.drain()
+        };
+        connected.map(drain).collect()
+    }
+
+    /// Replaces all connections, which may be dead after a system sleep or a network change.
+    pub(super) fn renew(&self) {
+        self.relays.values().for_each(RelayTasks::renew);
+        self.vettings.values().for_each(Vetting::hurry);
+    }
+
+    /// Connects to every relay now, skipping the backoffs.
+    pub(super) fn hurry(&self) {
+        self.relays.values().for_each(RelayTasks::hurry);
+        self.vettings.values().for_each(Vetting::hurry);
+    }
+
+    pub(super) fn hurry_relay(&self, relay: NoisePublic) {
+        if let Some(tasks) = self.relays.get(&Some(relay)) {
+            tasks.hurry();
+        }
+        if let Some(vetting) = self.vettings.get(&relay) {
+            vetting.hurry();
+        }
+    }
+
+    /// Passes a command to the receiver of `session`. A command for a session that has ended is
+    /// dropped, as the state machine expects.
+    pub(super) fn command(&self, session: SessionId, command: ReceiveCommand) {
+        if let Some(tasks) = self.relays.values().find(|tasks| tasks.session() == Some(session)) {
+            tasks.command(command);
+        }
+    }
+
+    /// Pushes one recipient's copies in order. They fail if the relay is no longer in use.
+    pub(super) fn push(&mut self, relay: RelaySlot, pushes: Vec<Push>) {
+        if let Some(tasks) = self.get(relay) {
+            tasks.push(pushes);
+        } else if let Some((first, rest)) = pushes.split_first() {
+            let report = self.spawner.reporter(relay);
+            report(Report::Pushed(first.id, PushOutcome::Unanswered));
+            rest.iter().for_each(|push| report(Report::Skipped(push.id)));
+        }
+    }
+
+    /// Whether a push is in flight to a relay that is likely to answer. A relay that the device
+    /// doesn't read, such as a dropped one, has no connection to judge that by.
+    pub(super) fn expects_answers(&self, device: &Device) -> bool {
+        self.relays.iter().any(|(relay, tasks)| {
+            tasks.is_pushing() && (device.is_connected_to(*relay) || !device.reads_from(*relay))
+        })
+    }
+
+    /// Returns when [`Self::probe_silent_relays`] is next due.
+    pub(super) fn next_probe(&self) -> Option<Instant> {
+        let due = self.relays.values().filter_map(RelayTasks::probe_at).min();
+        due.filter(|_| self.has_alternatives())
+    }
+
+    /// Probes the relays that leave pushes unanswered, so that a dead one soon counts as down.
+    pub(super) fn probe_silent_relays(&mut self, now: Instant) {
+        if self.has_alternatives() {
+            self.relays.values_mut().for_each(|tasks| tasks.probe_if_due(now));
+        }
+    }
+
+    /// Stops the tasks, but lets the receivers write their pending acknowledgements first. Their
+    /// remaining reports carry an old generation and are ignored.
+    pub(super) fn retire(self) {
+        self.relays.into_values().for_each(RelayTasks::retire);
+    }
+
+    /// Aborts all tasks at once.
+    pub(super) fn end(&mut self) {
+        self.relays.clear();
+        self.vettings.clear();
+    }
+
+    /// Whether there is more than one relay. Giving up early on the only one would gain nothing.
+    fn has_alternatives(&self) -> bool {
+        self.relays.len() > 1
+    }
+
+    /// The relays that a caller waits for: the connected ones, or else all that the device reads.
+    fn awaited<'a>(&'a self, device: &'a Device) -> impl Iterator<Item = &'a RelayTasks> {
+        let is_offline = device.connection() != Connection::Connected;
+        self.relays.iter().filter_map(move |(relay, tasks)| {
+            let is_awaited = device.is_connected_to(*relay) || (is_offline && device.reads_from(*relay));
+            is_awaited.then_some(tasks)
+        })
+    }
+}
+
+fn wants_to_dial(relay: NoisePublic, device: &Device) -> bool {
+    device.listens_on(relay) || device.needs_relay(relay)
 }

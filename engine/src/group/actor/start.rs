@@ -18,20 +18,40 @@ use crate::actor::handle::Control as _;
 use crate::core::catch_up::Receiving;
 use crate::core::error::StorageFault;
 use crate::core::event::Event;
+use crate::core::finding::RelayPlaces;
 use crate::core::status::{Status, StatusReason};
 use crate::group::notices::Notices;
 use crate::net::monitor::ClockJumps;
 
+/// How a group uses its relays.
+#[derive(Clone, Copy)]
+pub(crate) enum Mode {
+    /// One relay, which is read while there is a message handler.
+    Plain,
+    /// One relay, which is read on demand and before sending.
+    OnDemand,
+    /// As [`Self::OnDemand`], with all relays of the group.
+    SeveralRelays,
+}
+
 /// Opens the group on a thread of its own and returns its handle.
 pub(crate) async fn start(
     options: OpenOptions,
-    receiving: Receiving,
+    mode: Mode,
 ) -> Result<ActorHandle, OpenError> {
     let (inputs, inputs_rx) = mpsc::channel();
     let runtime = Handle::current();
     ActorHandle::spawn("sealpost-group", move || {
         let mut actor = Actor::build(options, runtime, inputs, inputs_rx)?;
-        actor.group.device.handle_receiving(receiving);
+        let device = &mut actor.group.device;
+        device.handle_receiving(match mode {
+            Mode::Plain => Receiving::WithHandler,
+            Mode::OnDemand | Mode::SeveralRelays => Receiving::OnDemand,
+        });
+        if matches!(mode, Mode::SeveralRelays) {
+            device.enable_several_relays();
+            actor.publish_view();
+        }
         Ok((Arc::clone(&actor.shared), move || actor.run()))
     })
     .await
@@ -51,7 +71,7 @@ impl Actor {
 
     /// Builds the actor for a group that is already open.
     pub(super) fn of(
-        group: Group,
+        mut group: Group,
         options: OpenOptions,
         runtime: Handle,
         inputs: Sender<Input>,
@@ -59,6 +79,7 @@ impl Actor {
     ) -> Result<Self, OpenError> {
         let clock = options.clock;
         let relay = group.resolve_relay(options.relay)?;
+        group.device.handle_home(relay.as_ref().map(RelayPlaces::current));
         let notices = Notices::start().map_err(|_| StorageFault::Unavailable)?;
         let opened_ms = clock.now_ms();
         if group.is_reset {
@@ -70,8 +91,8 @@ impl Actor {
         let view = View::of(&group.device, relay.clone());
         let shared = Arc::new(Shared::new(inputs, notices, view));
         shared.dialect.set(group.store.trueseal_relay()?);
-        shared.set_relay_state(group.device.relay_state());
-        let sessions = Sessions::start(&runtime, &shared, 0);
+        shared.set_relay_state(&group.device);
+        let sessions = Sessions::new(&runtime, &shared, 0);
         let monitor = shared.monitor(&clock);
         Ok(Self {
             inputs: inputs_rx,

@@ -64,7 +64,7 @@ impl Home {
                 clock,
                 max_payload_bytes: None,
             },
-            Receiving::WithHandler,
+            Mode::Plain,
         )
         .await
     }
@@ -290,6 +290,7 @@ async fn unreported_issues_reach_the_first_listener_after_a_restart() {
     let actor = home.open().await.unwrap();
     let bad_frame = || Input::Session {
         generation: 0,
+        relay: None,
         report: Report::BadFrame,
     };
     actor.shared_input(bad_frame());
@@ -322,6 +323,7 @@ async fn session_reports_of_another_generation_are_ignored() {
     let actor = home.open().await.unwrap();
     actor.shared_input(Input::Session {
         generation: 9,
+        relay: None,
         report: Report::BadFrame,
     });
     assert!(
@@ -524,6 +526,7 @@ async fn session_reports_of_a_replaced_identity_are_ignored() {
     assert_ne!(actor.group.device.keys(), before);
     actor.turn(Some(Input::Session {
         generation: old,
+        relay: None,
         report: Report::BadFrame,
     }));
     assert_eq!(actor.group.store.issues(None, 9).unwrap(), Vec::new());

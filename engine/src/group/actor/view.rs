@@ -1,5 +1,6 @@
 //! A snapshot of a group's state that can be read without waiting for the actor.
 
+use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::manifest::ManifestHash;
 
@@ -10,6 +11,7 @@ use crate::core::event::{Member, PairingState};
 use crate::core::finding::RelayPlaces;
 use crate::core::history::{Delivery, StoredMessage};
 use crate::core::message::DeliveryState;
+use crate::core::relay_list::RelayRoute;
 use crate::core::status::{ConnectFailure, Connection, Status};
 use crate::group::store::Store;
 
@@ -27,6 +29,13 @@ pub(crate) struct View {
     pub(crate) join_refusal: Option<RefusalReason>,
     pub(crate) group_name: Option<String>,
     pub(crate) relay: Option<RelayPlaces>,
+    /// The connection to the configured relay alone, whereas `connection` covers all relays.
+    pub(crate) home_connection: Connection,
+    /// Every relay with its connection. Empty unless the engine uses several relays.
+    pub(crate) relays: Vec<(RelayRoute, Connection)>,
+    pub(crate) usable_relays: Vec<RelayAddress>,
+    /// The relay for an invitation, unless that is the configured one.
+    pub(crate) invitation_relay: Option<RelayAddress>,
     pub(crate) max_payload_bytes: usize,
     /// How many times the run marker that this device sends to its own inbox has come back.
     pub(crate) own_returns: u64,
@@ -35,6 +44,7 @@ pub(crate) struct View {
 
 impl View {
     pub(super) fn of(device: &Device, relay: Option<RelayPlaces>) -> Self {
+        let with_connection = |route: &RelayRoute| (route.clone(), device.relay_connection(route.key));
         Self {
             status: device.status(),
             is_group_of_one: device.is_group_of_one(),
@@ -47,6 +57,10 @@ impl View {
             join_refusal: device.join_refusal(),
             group_name: device.group_name().map(str::to_owned),
             relay,
+            home_connection: device.home().map_or(device.connection(), |home| device.relay_connection(home)),
+            relays: device.session_routes().iter().map(with_connection).collect(),
+            usable_relays: device.usable_relays(),
+            invitation_relay: device.invitation_relay(),
             max_payload_bytes: device.max_payload_bytes(),
             own_returns: device.own_returns(),
             options: device.options(),

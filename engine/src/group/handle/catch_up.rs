@@ -5,10 +5,11 @@ use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
 use super::Engine;
-use crate::core::catch_up::{InboxState, Receiving};
+use crate::core::catch_up::InboxState;
 use crate::core::error::EngineError;
-use crate::core::status::{Connection, Status};
+use crate::core::status::{ConnectFailure, Connection, Status};
 use crate::core::timing::CATCH_UP_MS_MAX;
+use crate::group::actor::Mode;
 use crate::group::{OpenError, OpenOptions};
 use crate::net::timing::probe_timeout;
 
@@ -26,7 +27,7 @@ impl Engine {
     ///
     /// Any [`OpenError`].
     pub async fn open_on_demand(options: OpenOptions) -> Result<Self, OpenError> {
-        Self::start(options, Receiving::OnDemand).await
+        Self::start(options, Mode::OnDemand).await
     }
 
     /// Makes a group from [`Self::open_on_demand`] receive until it is closed. For disappearing
@@ -101,24 +102,15 @@ impl Engine {
 
     async fn drain(&self) -> Result<bool, EngineError> {
         // A query runs after all earlier inputs are committed, so it sees a newly set handler.
-        let wants_session = self
-            .actor
-            .query(|_, device| Ok(device.wants_receive_session()));
-        if !wants_session.await? {
+        let wants_session = || self.actor.query(|_, device| Ok(device.wants_receive_session()));
+        if !wants_session().await? {
             return Ok(false);
         }
-        while !self.actor.drain_relay().await {
-            match self
-                .actor
-                .query(|_, _| Ok(()))
-                .await
-                .map(|()| self.actor.view().connection)?
-            {
-                Connection::Disconnected(Some(_)) | Connection::RelayVersionUnsupported { .. } => {
-                    return Ok(false);
-                }
-                _ => sleep(POLL_INTERVAL).await,
+        while !self.actor.drain_relays().await {
+            if !wants_session().await? || has_failed(self.connection()) {
+                return Ok(false);
             }
+            sleep(POLL_INTERVAL).await;
         }
         while self
             .actor
@@ -128,6 +120,18 @@ impl Engine {
         {
             sleep(POLL_INTERVAL).await;
         }
-        Ok(true)
+        // Reading only this device's own relay doesn't count, unless other members use it.
+        let view = self.actor.view();
+        Ok(view.relays.len() < 2 || view.connection == Connection::Connected)
+    }
+}
+
+/// Whether an attempt to connect has failed. `NoHandler` lingers until the first attempt begins.
+const fn has_failed(connection: Connection) -> bool {
+    match connection {
+        Connection::Disconnected(None | Some(ConnectFailure::NoHandler))
+        | Connection::Connecting
+        | Connection::Connected => false,
+        Connection::Disconnected(Some(_)) | Connection::RelayVersionUnsupported { .. } => true,
     }
 }

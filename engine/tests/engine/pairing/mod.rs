@@ -10,6 +10,7 @@ mod files;
 mod history;
 mod log_canary;
 mod phone;
+mod several_relays;
 
 use std::fs;
 
