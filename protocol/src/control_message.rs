@@ -12,11 +12,13 @@ use sha2::{Digest as _, Sha256};
 use crate::access::MemberToken;
 use crate::address::RelayAddress;
 use crate::body::{Body, BodyKind};
+use crate::copy_control::{CopyControl, WireCopyControl};
 use crate::interface::is_public;
 use crate::key::NoisePublic;
 use crate::label;
 use crate::limit::{APP_MESSAGE_ID_BYTES, DEVICE_INFO_PHONES_MAX, END_TO_END_VERSION, HASH_BYTES};
 use crate::name::DeviceName;
+use crate::relay_statement::{RelayStatement, WireStatement};
 use crate::token::PairingSecret;
 
 /// A message that the receiving device processes without showing it in the conversation.
@@ -29,6 +31,10 @@ pub enum ControlMessage {
     DeviceInfo(DeviceInfo),
     /// States the sender's name, key and capabilities. It is sent on admission and on every change.
     Announcement(MemberAnnouncement),
+    /// Asks which of the sender's copies have arrived, or answers that.
+    Copies(CopyControl),
+    /// States the sender's own relay and its decisions about the group's servers.
+    Relays(RelayStatement),
 }
 
 impl ControlMessage {
@@ -64,6 +70,8 @@ impl ControlMessage {
                 Some(Self::DeviceInfo(info))
             }
             WireKind::Announcement(wire) => wire.decoded().map(Self::Announcement),
+            WireKind::Copies(wire) => wire.decoded().map(Self::Copies),
+            WireKind::Relays(wire) => Some(Self::Relays(wire.decoded())),
         }
     }
 
@@ -72,6 +80,8 @@ impl ControlMessage {
     pub fn encode_with_id(&self, id: [u8; APP_MESSAGE_ID_BYTES]) -> Vec<u8> {
         let kind = match self {
             Self::Announcement(announcement) => WireKind::Announcement(announcement.into()),
+            Self::Copies(message) => WireKind::Copies(message.into()),
+            Self::Relays(statement) => WireKind::Relays(statement.into()),
             Self::JoinRefusal(refusal) => WireKind::JoinRefusal(WireJoinRefusal {
                 reason: refusal.reason.number(),
                 invitation: refusal.invitation.to_vec(),
@@ -266,6 +276,10 @@ impl Capabilities {
     /// The member understands [file notices](crate::conversation::FileNotice).
     pub const FILE_NOTICES: u64 = 1 << 4;
 
+    /// The member uses [all relays of its group](crate::relay_statement). A program has to switch
+    /// that on, so it isn't part of [`Self::HERE`].
+    pub const SEVERAL_RELAYS: u64 = 1 << 5;
+
     /// The capabilities of this build.
     pub const HERE: Self = Self {
         features: Self::DELIVERY_TOKENS
@@ -285,7 +299,7 @@ struct WireMessage {
     text: Option<Vec<u8>>,
     #[prost(string, optional, tag = "3")]
     group_name: Option<String>,
-    #[prost(oneof = "WireKind", tags = "10, 11, 12")]
+    #[prost(oneof = "WireKind", tags = "10, 11, 12, 24, 25")]
     kind: Option<WireKind>,
 }
 
@@ -297,6 +311,10 @@ enum WireKind {
     DeviceInfo(WireDeviceInfo),
     #[prost(message, tag = "12")]
     Announcement(WireAnnouncement),
+    #[prost(message, tag = "24")]
+    Copies(WireCopyControl),
+    #[prost(message, tag = "25")]
+    Relays(WireStatement),
 }
 
 #[derive(Clone, PartialEq, prost::Message)]

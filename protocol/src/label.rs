@@ -52,6 +52,9 @@ pub const DELIVERY_TOKEN: &[u8] = b"sealpost delivery token v1\0";
 /// Prefixes the input to the HMAC that proves possession of an inbox's private key.
 pub const INBOX_PROOF: &[u8] = b"sealpost inbox proof v1\0";
 
+/// Prefixes the input to the HMAC with which a member proves that it holds a relay's private key.
+pub const HOST_PROOF: &[u8] = b"sealpost host proof v1\0";
+
 /// The HMAC input that derives the owner's access token from an embedded relay's private key.
 pub const OWNER_TOKEN: &[u8] = b"sealpost owner token v1\0";
 
@@ -162,6 +165,7 @@ mod tests {
             MEMBER_TOKEN,
             DELIVERY_TOKEN,
             INBOX_PROOF,
+            HOST_PROOF,
             OWNER_TOKEN,
             COMPARE_CODE,
             MANIFEST_SIGNATURE,

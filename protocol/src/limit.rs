@@ -110,6 +110,15 @@ pub const APP_MESSAGE_ID_BYTES: usize = 16;
 /// The maximum number of paired phones that a member lists in its `DeviceInfo` message.
 pub const DEVICE_INFO_PHONES_MAX: usize = 32;
 
+/// The maximum number of members whose relays serve a group at a time.
+pub const GROUP_HOSTS_MAX: usize = 4;
+
+/// The maximum number of servers that a group uses at a time.
+pub const GROUP_SERVERS_MAX: usize = 8;
+
+/// The maximum number of choices in a statement about relays, and of member tokens.
+pub const RELAY_STATEMENT_ENTRIES_MAX: usize = 2 * GROUP_SERVERS_MAX;
+
 /// The maximum size of a message's text: the body limit minus the id and the protobuf headers.
 pub const TEXT_BYTES_MAX: usize = BODY_BYTES_MAX - (2 + APP_MESSAGE_ID_BYTES) - (1 + 3);
 
@@ -124,6 +133,9 @@ pub const LIFETIME_S_MAX: u32 = 365 * 24 * 60 * 60;
 
 /// The maximum number of message ranges that one receipt acknowledges.
 pub const RECEIPT_RANGES_MAX: usize = 128;
+
+/// The maximum number of sequence numbers in a query or an answer.
+pub const QUERY_SEQUENCES_MAX: usize = 256;
 
 /// The maximum number of messages that one `HistoryNotice` lists.
 pub const HISTORY_NOTICE_MESSAGES_MAX: usize = 1_000;

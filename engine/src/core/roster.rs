@@ -8,6 +8,7 @@
 use std::collections::BTreeMap;
 
 use sealpost_protocol::access::AccessToken;
+use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::MemberAnnouncement;
 use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 use sealpost_protocol::manifest::Member;
@@ -15,6 +16,8 @@ use sealpost_protocol::name::DeviceName;
 use sha2::{Digest as _, Sha256};
 
 use super::conversation::Conversation;
+use super::marks::Marks;
+use super::relay_list::RelayList;
 use super::step::{Change, Step};
 
 /// Above this many pins, those of former members are deleted.
@@ -33,6 +36,10 @@ pub struct Roster {
     pub access: Option<(NoisePublic, AccessToken)>,
     /// The conversation settings and the receipt state.
     pub conversation: Conversation,
+    /// Which relays hold each recipient's unconfirmed copies.
+    pub marks: BTreeMap<NoisePublic, Marks>,
+    /// What the members have said about the group's relays.
+    pub relays: RelayList,
 }
 
 /// The key and name that this device trusts for a member, even if a later manifest differs.
@@ -71,7 +78,7 @@ impl Pin {
 }
 
 /// A log entry for the user: a member's key or name changed, somebody tried to change it, or a
-/// member set the disappearing-message timer or passed on earlier messages.
+/// member set the disappearing-message timer, passed on earlier messages or changed the relays.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct MemberChange {
@@ -106,6 +113,16 @@ pub enum MemberChangeKind {
     HistoryReceived(u32),
     /// The history from or for the member couldn't be transferred.
     HistoryFailed,
+    /// The member added this server to the group's relays.
+    ServerAdded(RelayAddress),
+    /// The member made this server the preferred one.
+    ServerPreferred(RelayAddress),
+    /// The member retired this server.
+    ServerRetired(RelayAddress),
+    /// The member offered its own relay to the group.
+    StandInStarted,
+    /// The member withdrew its own relay.
+    StandInStopped,
 }
 
 impl MemberChangeKind {
@@ -121,6 +138,11 @@ impl MemberChangeKind {
             Self::HistorySent(_) => "historySent",
             Self::HistoryReceived(_) => "historyReceived",
             Self::HistoryFailed => "historyFailed",
+            Self::ServerAdded(_) => "serverAdded",
+            Self::ServerPreferred(_) => "serverPreferred",
+            Self::ServerRetired(_) => "serverRetired",
+            Self::StandInStarted => "standInStarted",
+            Self::StandInStopped => "standInStopped",
         }
     }
 
@@ -143,16 +165,31 @@ impl MemberChangeKind {
         }
     }
 
+    /// The server that was added, preferred or retired.
+    #[must_use]
+    pub const fn server(&self) -> Option<&RelayAddress> {
+        match self {
+            Self::ServerAdded(at) | Self::ServerPreferred(at) | Self::ServerRetired(at) => Some(at),
+            _ => None,
+        }
+    }
+
     pub(crate) fn from_columns(
         code: &str,
         other_name: Option<DeviceName>,
         number: Option<u32>,
+        server: Option<RelayAddress>,
     ) -> Option<Self> {
         match code {
             "timerSet" => Some(Self::TimerSet(number)),
             "historySent" => number.map(Self::HistorySent),
             "historyReceived" => number.map(Self::HistoryReceived),
             "historyFailed" => Some(Self::HistoryFailed),
+            "serverAdded" => server.map(Self::ServerAdded),
+            "serverPreferred" => server.map(Self::ServerPreferred),
+            "serverRetired" => server.map(Self::ServerRetired),
+            "standInStarted" => Some(Self::StandInStarted),
+            "standInStopped" => Some(Self::StandInStopped),
             "renamed" => other_name.map(Self::Renamed),
             "keyChanged" => Some(Self::KeyChanged),
             "nameIgnored" => other_name.map(Self::NameIgnored),

@@ -3,11 +3,9 @@
 use std::collections::BTreeMap;
 
 use rand_core::CryptoRngCore;
-use sealpost_protocol::body::BodyKind;
 use sealpost_protocol::control_message::{Capabilities, ControlMessage, MemberAnnouncement};
 use sealpost_protocol::envelope::OpenedEnvelope;
 use sealpost_protocol::key::{DeviceKeys, MemberId, SigningPublic};
-use sealpost_protocol::limit::HELD_BLOBS_MAX;
 use sealpost_protocol::manifest::Member;
 use sealpost_protocol::name::DeviceName;
 use sha2::{Digest as _, Sha256};
@@ -86,20 +84,7 @@ impl Device {
     pub(super) fn pin_joiner(&mut self, now_ms: u64) {
         let (keys, name) = (self.keys, self.name.clone());
         self.update_pins(now_ms, |update| update.pin_joiner(Member { keys, name }));
-    }
-
-    /// Returns whether to leave a `Sync` unacknowledged on the relay until this device is admitted.
-    ///
-    /// On a private relay, members' messages can overtake the admission if the admitter has to
-    /// retry it. A member's first message is an announcement, so deferring starts with that.
-    pub(super) fn defers_sync(&mut self, author: SigningPublic, kind: &BodyKind) -> bool {
-        let is_announcement = matches!(kind, BodyKind::Control(ControlMessage::Announcement(_)));
-        let is_deferred = self.phase == Phase::PendingJoin
-            && self.roster.is_some()
-            && self.deferred.len() < HELD_BLOBS_MAX
-            && (self.deferred.contains(&author) || is_announcement);
-        self.deferred.extend(is_deferred.then_some(author));
-        is_deferred
+        self.await_passed_on_servers(now_ms);
     }
 
     /// Pins the key and name that a member states about itself. Ignores any other device.
@@ -118,6 +103,9 @@ impl Device {
         let is_first = self
             .pin(&from)
             .is_some_and(|pin| pin.announcement.is_none());
+        if is_first || !self.follows_relays(&from, now_ms) {
+            self.repeat_statement(from, now_ms);
+        }
         if self.update_pins(now_ms, |update| update.receive(from, sequence, stated)) {
             self.emit(Event::MembersChanged(self.members()));
         }
@@ -134,6 +122,9 @@ impl Device {
         }
         let mut stated = MemberAnnouncement::new(self.keys.noise, self.me().name);
         stated.member_token = self.own_member_token();
+        if self.uses_several_relays() {
+            stated.capabilities.features |= Capabilities::SEVERAL_RELAYS;
+        }
         if self.options().receipts == Receipts::Off {
             stated.capabilities.features &= !Capabilities::RECEIPTS;
         }
@@ -174,6 +165,7 @@ impl Device {
         let pinned = |member: &_| Some(roster.pins.get(member)?.member.keys);
         self.outbox.redirect(pinned, &mut self.step);
         self.sync_peers();
+        self.schedule_statement();
         has_noted
     }
 }

@@ -11,6 +11,7 @@ use crate::core::error::EngineError;
 use crate::core::event::{AdmissionDropped, Event};
 use crate::core::issue::DeliveryIssue;
 use crate::core::membership::{AdmissionDropReason, Attribution, Membership, MembershipEffect};
+use crate::core::relay_list::AddedServers;
 use crate::core::status::{Ending, Phase};
 use crate::core::step::{Change, MembershipNote, OutboxKind};
 
@@ -21,12 +22,21 @@ struct OutgoingManifest {
 }
 
 impl Device {
-    /// Removes another member.
+    /// Removes another member, and drops the relays that it hosts or added.
     ///
     /// # Errors
     ///
     /// `notMember` outside a group; `memberNotFound` for an unknown id or this device's own.
     pub fn handle_remove(&mut self, member: &MemberId, now_ms: u64) -> Result<(), EngineError> {
+        self.handle_remove_with(member, AddedServers::Drop, now_ms)
+    }
+
+    /// Like [`Device::handle_remove`], but can keep the servers that the member added.
+    ///
+    /// # Errors
+    ///
+    /// As [`Device::handle_remove`].
+    pub fn handle_remove_with(&mut self, member: &MemberId, servers: AddedServers, now_ms: u64) -> Result<(), EngineError> {
         let Some(membership) = self
             .membership
             .as_mut()
@@ -38,6 +48,7 @@ impl Device {
         membership
             .issue_removal(&key, &self.secrets.signing, now_ms)
             .map_err(|error| Self::to_engine_error(&error))?;
+        self.remove_relays_of(key, servers, now_ms);
         self.run_membership_effects(None, now_ms);
         Ok(())
     }
@@ -107,7 +118,7 @@ impl Device {
 
     /// Runs the membership timer if it is due, or if the inbox has become or ceased to be drained.
     pub(super) fn fire_membership_timer(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
-        let is_drained = self.inbox.is_up() && self.inbox.waiting() == 0;
+        let is_drained = self.is_online() && self.inbox.waiting() == 0;
         let Some(membership) = self
             .membership
             .as_mut()
@@ -183,6 +194,7 @@ impl Device {
             );
         }
         self.send_group_name(&unnamed, now_ms);
+        self.schedule_passing_on(first);
         if is_removed && self.phase == Phase::Member {
             let ending = self.membership.as_ref().map_or(Ending::Removed, ending_of);
             self.begin_ending(ending);
@@ -210,6 +222,7 @@ impl Device {
             by,
             seen_ms,
         };
+        self.note_departure(&note);
         self.step.changes.push(Change::MembershipNoted(note));
     }
 
@@ -227,10 +240,12 @@ impl Device {
             self.needs_withdrawal = false;
             return;
         };
-        let is_ending = matches!(self.phase, Phase::Ending(_));
+        let keeps_marked = self.spreads_before_wipe();
+        let keeps_none = matches!(self.phase, Phase::Ending(_)) && !keeps_marked;
         let tombs = &membership.snapshot().tombs;
-        let keeps = |to: &DeviceKeys| !is_ending && !tombs.contains_key(&to.signing);
-        self.needs_withdrawal = !self.outbox.withdraw_sync(keeps, &mut self.step);
+        let keeps = |to: &DeviceKeys| !keeps_none && !tombs.contains_key(&to.signing);
+        self.needs_withdrawal = !self.outbox.withdraw_sync(keeps, &mut self.step)
+            || (keeps_marked && !self.outbox.withdraw_unmarked(&mut self.step));
     }
 }
 

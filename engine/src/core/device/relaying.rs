@@ -7,12 +7,17 @@ use sealpost_protocol::key::NoisePublic;
 
 use super::Device;
 use crate::core::relay_access::{AccessPlan, RelayState, WaitingCopies};
+use crate::core::relay_list::RelayRole;
 use crate::core::status::{Ending, Phase};
 use crate::core::step::{Change, PushId, PushOutcome};
 
 impl Device {
     /// Saves an access token. It is only ever presented to the relay whose key is `relay`.
     pub fn handle_access_token(&mut self, relay: NoisePublic, token: AccessToken) {
+        // The token for home is also kept outside the list, where it outlives the group.
+        if self.save_listed_token(relay, &token) && self.home() != Some(relay) {
+            return;
+        }
         let access = (relay, token);
         if let Some(roster) = &mut self.roster
             && roster.access.as_ref() != Some(&access)
@@ -34,6 +39,17 @@ impl Device {
         self.registration_rejection = rejection;
     }
 
+    /// Like [`Device::handle_registration`], for any of the group's relays.
+    pub fn handle_registration_on(&mut self, relay: NoisePublic, rejection: Option<Rejection>) {
+        if self.home().is_none_or(|home| home == relay) {
+            self.handle_registration(rejection);
+        } else if let Some(rejection) = rejection {
+            self.relays.rejections.insert(relay, rejection);
+        } else if self.relays.rejections.remove(&relay).is_some() {
+            self.outbox.clear_backoff();
+        }
+    }
+
     /// Reports that a refused push was retried in an extension session and rejected again. Call
     /// this instead of [`Device::handle_push_outcome`].
     pub fn handle_push_rejection(
@@ -43,10 +59,10 @@ impl Device {
         now_ms: u64,
         rng: &mut impl CryptoRngCore,
     ) {
-        let recipient = self.outbox.recipient_of(push);
+        let copy = self.outbox.copy_of(push);
         self.handle_push_outcome(push, PushOutcome::Refused(rejection.refusal()), now_ms, rng);
-        if let Some(recipient) = recipient {
-            self.outbox.refine_rejection(&recipient, rejection);
+        if let Some(copy) = copy {
+            self.outbox.refine_rejection(&copy, rejection);
         }
     }
 
@@ -57,23 +73,20 @@ impl Device {
         let admitter = join.filter(|_| self.phase == Phase::PendingJoin);
         let admitter = admitter.map(|join| join.admitter.noise);
         let members = self.members().into_iter().map(|member| member.keys.noise);
-        let peers: Vec<NoisePublic> = members.chain(admitter).collect();
+        // A dropped relay must not learn of later members.
+        let is_used = self.relay_route(relay).is_none_or(|route| route.role != RelayRole::Dropped);
+        let peers: Vec<NoisePublic> = members.chain(admitter).filter(|_| is_used).collect();
         let (members, announced) = match self.phase {
-            Phase::Member => (peers.clone(), self.announced_tokens(relay)),
+            Phase::Member if is_used => (peers.clone(), self.announced_tokens(relay)),
             _ => (Vec::new(), Vec::new()),
         };
-        let access = self
-            .roster
-            .as_ref()
-            .and_then(|roster| roster.access.as_ref());
-        let access = access.filter(|(of, _)| *of == relay && self.uses_access_token());
-        let own = access.zip(self.own_member_token());
+        let access = self.access_token(relay).filter(|_| is_used && self.uses_access_token());
         AccessPlan {
             relay,
             me: self.keys.noise,
             peers,
             members,
-            own: own.map(|((_, token), (_, member_token))| (token.clone(), member_token)),
+            own: access.cloned().zip(self.member_token_for(relay)),
             announced,
             is_joining: admitter.is_some(),
         }
@@ -116,8 +129,11 @@ impl Device {
         let pins = self.roster.iter().flat_map(|roster| &roster.pins);
         let announced = pins.filter_map(|(member, pin)| {
             let (of, token) = pin.announcement.as_ref()?.1.member_token.as_ref()?;
-            (*of == relay).then(|| (self.member(member).is_none(), token.clone()))
+            (*of == relay).then_some((*member, token))
         });
+        let announced = announced
+            .chain(self.relay_list().tokens(relay))
+            .map(|(member, token)| (self.member(&member).is_none(), token.clone()));
         let mut announced: Vec<(bool, MemberToken)> = announced.collect();
         announced.sort_by_key(|(is_former, _)| *is_former);
         announced.into_iter().map(|(_, token)| token).collect()
@@ -125,11 +141,25 @@ impl Device {
 
     /// The relay's key and the token for the other members, if this device has an access token.
     pub(super) fn own_member_token(&self) -> Option<(NoisePublic, MemberToken)> {
-        let (relay, token) = self.roster.as_ref()?.access.as_ref()?;
+        let home = self.home().filter(|home| self.access_token(*home).is_some());
+        let relay = home.or_else(|| Some(self.roster.as_ref()?.access.as_ref()?.0))?;
+        Some((relay, self.member_token_for(relay)?))
+    }
+
+    fn access_token(&self, relay: NoisePublic) -> Option<&AccessToken> {
+        let listed = self.relay_list().relays.get(&relay);
+        listed.and_then(|listing| listing.access.as_ref()).or_else(|| {
+            let (of, token) = self.roster.as_ref()?.access.as_ref()?;
+            (*of == relay).then_some(token)
+        })
+    }
+
+    pub(super) fn member_token_for(&self, relay: NoisePublic) -> Option<MemberToken> {
+        let token = self.access_token(relay)?;
         let removed = self
             .membership
             .iter()
             .flat_map(|known| known.snapshot().tombs.keys());
-        Some((*relay, token.member_token(&self.keys.noise, removed)))
+        Some(token.member_token(&self.keys.noise, removed))
     }
 }

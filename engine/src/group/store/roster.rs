@@ -2,6 +2,7 @@
 
 use rusqlite::{Row, Transaction, params};
 use sealpost_protocol::access::AccessToken;
+use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
@@ -46,8 +47,8 @@ pub(super) fn note(
     change: &MemberChange,
 ) -> Result<(), StorageFault> {
     transaction.run(
-        "INSERT INTO member_change (seen_ms, member, name, kind, other_name, number)
-         VALUES (?1, ?2, ?3, ?4, ?5, ?6)",
+        "INSERT INTO member_change (seen_ms, member, name, kind, other_name, number, server)
+         VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)",
         params![
             integer(change.seen_ms),
             change.member.as_bytes(),
@@ -55,6 +56,7 @@ pub(super) fn note(
             change.kind.code(),
             change.kind.other_name().map(DeviceName::as_str),
             change.kind.number(),
+            change.kind.server().map(RelayAddress::to_text),
         ],
     )?;
     let oldest = transaction.last_insert_rowid().saturating_sub(NOTES_MAX);
@@ -84,12 +86,14 @@ impl Store {
                 .map(NoisePublic::from_bytes)
                 .zip(token.map(AccessToken::from_bytes)),
             conversation: self.conversation()?,
+            marks: super::marks::read(&self.connection)?,
+            relays: self.relay_list()?,
         })
     }
 
     /// Returns up to `limit` entries of the member history, at most one page, newest first.
     pub(crate) fn member_changes(&self, limit: usize) -> Result<Vec<MemberChange>, StorageFault> {
-        let sql = "SELECT seen_ms, member, name, kind, other_name, number FROM member_change
+        let sql = "SELECT seen_ms, member, name, kind, other_name, number, server FROM member_change
                    ORDER BY id DESC LIMIT ?1";
         let limit = integer(limit.min(PAGE_ROWS_MAX) as u64);
         self.connection.all(sql, [limit], |row| {
@@ -103,7 +107,8 @@ impl Store {
             ) = row.try_into().map_err(fault)?;
             let member = SigningPublic::from_bytes(member);
             let other_name = other_name.map(|name| DeviceName::clean(&name, &member));
-            let kind = MemberChangeKind::from_columns(&code, other_name, count);
+            let server = super::relay_list::address(row, "server").map_err(fault)?;
+            let kind = MemberChangeKind::from_columns(&code, other_name, count, server);
             Ok(MemberChange {
                 seen_ms: number(seen_ms)?,
                 member,

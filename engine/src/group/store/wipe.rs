@@ -27,6 +27,7 @@ pub(super) fn wipe(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
          DELETE FROM device_info;
          DELETE FROM pin;
          DELETE FROM peer;
+         DELETE FROM outbox_marks;
          DELETE FROM counted;
          DELETE FROM passed_to;
          DELETE FROM missed_action;
@@ -43,6 +44,7 @@ pub(super) fn wipe(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
          UPDATE device SET wants_leave = 0, seen_ms = NULL, last_sequence = 0, label_version = 0, label_is_mine = 0,
              withdrawn_to = (SELECT coalesce(max(position), 0) FROM message);",
     ).map_err(fault)?;
+    super::relay_list::clear(transaction)?;
     membership::wipe(transaction)
 }
 

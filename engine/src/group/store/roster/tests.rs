@@ -29,7 +29,13 @@ fn a_wipe_deletes_the_pins_and_keeps_their_history_and_the_access_token() {
         announcement: Some((7, stated)),
         sent: Some([8; 32]),
     };
+    let server = RelayAddress::new(relay, "relay.example", 1, 2).unwrap();
     let kinds = [
+        MemberChangeKind::ServerAdded(server.clone()),
+        MemberChangeKind::ServerPreferred(server.clone()),
+        MemberChangeKind::ServerRetired(server),
+        MemberChangeKind::StandInStarted,
+        MemberChangeKind::StandInStopped,
         MemberChangeKind::Renamed(name("Old")),
         MemberChangeKind::KeyChanged,
         MemberChangeKind::NameIgnored(name("Other")),

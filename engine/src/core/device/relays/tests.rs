@@ -1,0 +1,232 @@
+use sealpost_protocol::access::AccessToken;
+use sealpost_protocol::control_message::{ControlMessage, DeviceInfo};
+use sealpost_protocol::extension::Request;
+use sealpost_protocol::key::NoiseSecret;
+use sealpost_protocol::relay_statement::{HostedRelay, RelayStatement, ServerChoice, ServerState};
+
+use super::*;
+use crate::core::relay_list::RelayRole::{Active, Dropped, Fallback};
+use crate::core::relay_list::{AddedServers, RelayListError};
+use crate::core::rig::{Post, START_MS};
+
+const HOME: u8 = 1;
+const OTHER: u8 = 2;
+
+fn secret(relay: u8) -> NoiseSecret {
+    NoiseSecret::from_bytes([relay; 32])
+}
+
+fn key(relay: u8) -> NoisePublic {
+    secret(relay).public()
+}
+
+fn address_at(relay: u8, host: &str) -> RelayAddress {
+    RelayAddress::new(key(relay), host, 1, 2).unwrap()
+}
+
+fn address(relay: u8) -> RelayAddress {
+    address_at(relay, "203.0.113.9")
+}
+
+/// Three devices, of which the first `members` form a group. Those in `old` use a single relay.
+fn group(members: usize, old: &[usize]) -> Post {
+    let mut post = Post::new(3);
+    for (index, rig) in post.rigs.iter_mut().enumerate() {
+        rig.upgrade();
+        if !old.contains(&index) {
+            rig.restart();
+            rig.device.enable_several_relays();
+            rig.device.handle_home(Some(&address(HOME)));
+            rig.connect();
+        }
+    }
+    (1..members).for_each(|joiner| admit(&mut post, joiner));
+    post
+}
+
+fn admit(post: &mut Post, joiner: usize) {
+    post.pair(0, joiner);
+    act(post, joiner, Device::handle_confirm_words);
+}
+
+fn act<T>(post: &mut Post, index: usize, input: impl FnOnce(&mut Device) -> T) -> T {
+    let result = input(&mut post.rigs[index].device);
+    post.run_until_idle(index);
+    result
+}
+
+fn host(post: &mut Post, index: usize, relay: Option<u8>) {
+    let hosting = relay.map(|relay| Hosting::new(secret(relay), address(relay), None));
+    act(post, index, |device| device.handle_hosting(hosting, START_MS));
+}
+
+fn add(post: &mut Post, index: usize, server: RelayAddress) -> Result<(), RelayListError> {
+    let token = Some(AccessToken::from_bytes([3; 32]));
+    act(post, index, |device| device.handle_add_server(server, token, START_MS))
+}
+
+fn retire(post: &mut Post, index: usize, relay: u8) -> Result<(), RelayListError> {
+    act(post, index, |device| device.handle_retire_server(key(relay), START_MS))
+}
+
+fn send(post: &mut Post, index: usize, message: &ControlMessage) {
+    let body = message.encode_with_id([1; _]);
+    act(post, index, |device| device.handle_send(body, START_MS)).unwrap();
+}
+
+fn remove(post: &mut Post, by: usize, member: usize, servers: AddedServers) {
+    let member = post.rigs[member].device.me().id;
+    act(post, by, |device| device.handle_remove_with(&member, servers, START_MS)).unwrap();
+}
+
+#[track_caller]
+fn assert_routes(post: &Post, index: usize, expected: &[(u8, RelayRole)]) {
+    let routes = post.rigs[index].device.relay_routes().iter();
+    let number = |relay| if relay == key(HOME) { HOME } else { OTHER };
+    let found: Vec<_> = routes.map(|route| (number(route.key), route.role)).collect();
+    assert_eq!(found, expected);
+}
+
+fn history(post: &Post, index: usize) -> Vec<(&str, &str)> {
+    let changes = post.rigs[index].store.member_changes.iter();
+    changes.map(|change| (change.name.as_str(), change.kind.code())).collect()
+}
+
+#[test]
+fn choices_reach_every_member_with_their_author_and_a_member_token() {
+    let mut post = group(3, &[]);
+    add(&mut post, 0, address(OTHER)).unwrap();
+    assert_routes(&post, 2, &[(OTHER, Active), (HOME, Active)]);
+    let plan = post.rigs[2].device.access_plan(key(OTHER));
+    assert!(matches!(plan.registrations().next(), Some((Request::AddKeys { .. }, _))));
+    assert_eq!(post.rigs[2].device.access_plan(key(HOME)).registrations().count(), 0);
+
+    act(&mut post, 1, |device| device.handle_prefer_server(key(HOME), START_MS)).unwrap();
+    retire(&mut post, 2, OTHER).unwrap();
+    for index in 0..3 {
+        assert_routes(&post, index, &[(HOME, Active), (OTHER, Fallback)]);
+        let expected = [("device 0", "serverAdded"), ("device 1", "serverPreferred"), ("device 2", "serverRetired")];
+        assert_eq!(history(&post, index), expected);
+    }
+    post.rigs[0].now_ms += RETIRED_RELAY_MS;
+    post.rigs[0].drain();
+    assert_routes(&post, 0, &[(HOME, Active)]);
+}
+
+#[test]
+fn impossible_choices_are_refused() {
+    let mut post = group(2, &[2]);
+    assert_eq!(add(&mut post, 2, address(OTHER)), Err(RelayListError::Disabled));
+    assert_eq!(retire(&mut post, 0, HOME), Err(RelayListError::LastRelay));
+    assert_eq!(retire(&mut post, 0, OTHER), Err(RelayListError::Unknown));
+    host(&mut post, 1, Some(OTHER));
+    assert_eq!(retire(&mut post, 0, OTHER), Err(RelayListError::Hosted));
+    for relay in 3..10 {
+        add(&mut post, 0, address(relay)).unwrap();
+    }
+    assert_eq!(add(&mut post, 0, address(10)), Err(RelayListError::Full { max: 8 }));
+}
+
+#[test]
+fn a_private_or_changed_address_is_used_only_after_approval() {
+    let mut post = group(2, &[]);
+    let mut in_use = None;
+    for stated in [address_at(OTHER, "192.168.1.2"), address(OTHER)] {
+        add(&mut post, 0, stated.clone()).unwrap();
+        let device = &mut post.rigs[1].device;
+        assert_eq!(device.relay_routes()[0].address, in_use);
+        let shown = device.group_relays().relays.remove(0);
+        assert!(shown.needs_approval);
+        device.handle_approve_relay(shown.address.unwrap()).unwrap();
+        in_use = Some(stated);
+        assert_eq!(device.relay_routes()[0].address, in_use);
+        assert!(!device.group_relays().relays[0].needs_approval);
+    }
+}
+
+#[test]
+fn a_newcomer_learns_the_server_of_a_member_that_has_left() {
+    let mut post = group(2, &[]);
+    add(&mut post, 1, address(OTHER)).unwrap();
+    act(&mut post, 1, |device| device.handle_leave(START_MS)).unwrap();
+    admit(&mut post, 2);
+    assert_routes(&post, 2, &[(OTHER, Active), (HOME, Active)]);
+    assert_eq!(history(&post, 2), []);
+}
+
+#[test]
+fn a_removal_drops_added_servers_unless_they_are_kept() {
+    for (servers, expected) in [
+        (AddedServers::Drop, [(HOME, Active), (OTHER, Dropped)]),
+        (AddedServers::Keep, [(OTHER, Active), (HOME, Active)]),
+    ] {
+        let mut post = group(3, &[]);
+        add(&mut post, 0, address(OTHER)).unwrap();
+        remove(&mut post, 1, 0, servers);
+        assert_routes(&post, 1, &expected);
+        assert_routes(&post, 2, &expected);
+    }
+}
+
+#[test]
+fn a_stand_in_that_replaces_the_removed_founder_is_announced_with_the_removal() {
+    let mut post = group(3, &[]);
+    host(&mut post, 0, Some(HOME));
+    let hosting = Hosting::new(secret(OTHER), address(OTHER), None);
+    post.rigs[1].device.handle_hosting(Some(hosting), START_MS);
+    remove(&mut post, 1, 0, AddedServers::Keep);
+    assert_routes(&post, 2, &[(OTHER, Active), (HOME, Dropped)]);
+    assert!(post.rigs[2].device.access_plan(key(HOME)).is_empty());
+}
+
+#[test]
+fn the_impact_of_removing_the_founder_names_stranded_members() {
+    let mut post = group(3, &[2]);
+    host(&mut post, 0, Some(HOME));
+    let founder = post.rigs[0].device.me().id;
+    let impact = |post: &Post| post.rigs[1].device.removal_impact(&founder, AddedServers::Drop);
+    assert_eq!(impact(&post).stranded, [post.rigs[2].device.me()]);
+    assert!(impact(&post).leaves_no_relay && impact(&post).hosted[0].is_home);
+    host(&mut post, 1, Some(OTHER));
+    assert!(!impact(&post).leaves_no_relay);
+}
+
+#[test]
+fn an_old_founders_claimed_relay_is_dropped_only_if_another_serves() {
+    for (stand_in, role) in [(Some(OTHER), Dropped), (None, Fallback)] {
+        let mut post = group(3, &[0]);
+        send(&mut post, 0, &ControlMessage::DeviceInfo(DeviceInfo::new(Some(key(HOME)), [])));
+        host(&mut post, 1, stand_in);
+        remove(&mut post, 1, 0, AddedServers::Drop);
+        assert_eq!(post.rigs[2].device.relay_routes()[0].role, Active);
+        host(&mut post, 1, Some(OTHER));
+        assert_routes(&post, 1, &[(OTHER, Active), (HOME, role)]);
+        assert_routes(&post, 2, &[(OTHER, Active), (HOME, role)]);
+    }
+}
+
+#[test]
+fn a_member_can_neither_take_over_the_server_nor_speak_for_another() {
+    let mut post = group(3, &[]);
+    let mut added = ServerChoice::new(address(HOME), ServerState::Active, 1);
+    added.is_adder = true;
+    let forged = ServerChoice::new(address(OTHER), ServerState::Preferred, 2);
+    let mut statement = RelayStatement::default();
+    statement.hosted = Some(HostedRelay::new(key(HOME), None, 0));
+    statement.choices = vec![(None, added), (Some(post.rigs[0].device.keys().signing), forged)];
+    send(&mut post, 2, &ControlMessage::Relays(statement));
+    assert!(post.rigs[1].device.relay_list().decision(key(HOME)).is_some());
+    remove(&mut post, 0, 2, AddedServers::Drop);
+    assert_routes(&post, 1, &[(HOME, Active)]);
+}
+
+#[test]
+fn the_history_omits_the_founders_relay_and_flapping() {
+    let mut post = group(2, &[]);
+    host(&mut post, 0, Some(HOME));
+    for relay in [Some(OTHER), None].repeat(3) {
+        host(&mut post, 1, relay);
+    }
+    assert_eq!(history(&post, 0), [("device 1", "standInStarted"), ("device 1", "standInStopped")]);
+    assert_eq!(history(&post, 1), history(&post, 0));
+}

@@ -1,0 +1,235 @@
+//! What one member says about a group's relays. `docs/wire/relay-list.md` has the bytes and rules.
+
+use subtle::ConstantTimeEq as _;
+
+use crate::access::{MemberToken, derive};
+use crate::address::RelayAddress;
+use crate::key::{NoisePublic, NoiseSecret, SigningPublic};
+use crate::label;
+use crate::limit::{EXTENSION_KEYS_MAX, HASH_BYTES, KEY_BYTES, RELAY_STATEMENT_ENTRIES_MAX};
+
+/// A member's part of the relay list. Entries beyond [`RELAY_STATEMENT_ENTRIES_MAX`] in each list
+/// are neither written nor read.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RelayStatement {
+    /// The sender's own relay, while it serves the group.
+    pub hosted: Option<HostedRelay>,
+    /// Decisions about servers, each with its author if it is passed on to a newcomer.
+    pub choices: Vec<(Option<SigningPublic>, ServerChoice)>,
+    /// The member tokens of the relays for which the sender holds an access token.
+    pub tokens: Vec<(NoisePublic, MemberToken)>,
+}
+
+/// A relay that runs in a member's app.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct HostedRelay {
+    /// The relay's key.
+    pub key: NoisePublic,
+    /// Where the relay can be reached from outside its network.
+    pub address: Option<RelayAddress>,
+    /// When it began to serve the group, in Unix ms, or 0 if it is its host's home relay.
+    pub since_ms: u64,
+    /// One proof of ownership for each recipient.
+    proofs: Vec<HostProof>,
+}
+
+#[derive(Clone, PartialEq, Eq)]
+struct HostProof([u8; HASH_BYTES]);
+
+redacted_debug!(HostProof);
+
+impl HostedRelay {
+    /// Describes a relay, without proofs. An address with another key is left out.
+    #[must_use]
+    pub fn new(key: NoisePublic, address: Option<RelayAddress>, since_ms: u64) -> Self {
+        Self {
+            key,
+            address: address.filter(|address| *address.public_key() == key),
+            since_ms,
+            proofs: Vec::new(),
+        }
+    }
+
+    /// Adds the proof for `recipient` that the member `host` holds the private key `relay`.
+    pub fn prove(&mut self, relay: &NoiseSecret, host: &SigningPublic, recipient: &NoisePublic) {
+        if let Some(shared) = relay.agree(recipient) {
+            self.proofs.push(self.proof(&shared, host, recipient));
+        }
+    }
+
+    /// Returns whether a proof shows `recipient` that `host` holds the relay's private key.
+    #[must_use]
+    pub fn is_proven(&self, host: &SigningPublic, recipient: &NoiseSecret) -> bool {
+        recipient.agree(&self.key).is_some_and(|shared| {
+            let expected = self.proof(&shared, host, &recipient.public());
+            self.proofs.iter().any(|proof| proof.0.ct_eq(&expected.0).into())
+        })
+    }
+
+    fn proof(&self, shared: &[u8; KEY_BYTES], host: &SigningPublic, to: &NoisePublic) -> HostProof {
+        let input = [label::HOST_PROOF, self.key.as_bytes(), host.as_bytes(), to.as_bytes()];
+        HostProof(derive(shared, &input))
+    }
+}
+
+/// A member's latest decision about a server.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ServerChoice {
+    /// The server.
+    pub address: RelayAddress,
+    /// How the group is to use it.
+    pub state: ServerState,
+    /// Of two choices for one server, that with the higher version wins.
+    pub version: u64,
+    /// Whether the author added the server. It is dropped when all that did have been removed.
+    pub is_adder: bool,
+}
+
+impl ServerChoice {
+    /// Creates the choice of a member that didn't add the server.
+    #[must_use]
+    pub const fn new(address: RelayAddress, state: ServerState, version: u64) -> Self {
+        Self { address, state, version, is_adder: false }
+    }
+}
+
+/// How a group uses a server. Between choices of one version, the greater state wins.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum ServerState {
+    /// The server is only a fallback.
+    Retired,
+    /// The server is in use.
+    Active,
+    /// The server is tried first.
+    Preferred,
+}
+
+impl ServerState {
+    /// Returns the code that represents this state on the wire and in the database.
+    #[must_use]
+    pub const fn number(self) -> u32 {
+        match self {
+            Self::Retired => 1,
+            Self::Active => 2,
+            Self::Preferred => 3,
+        }
+    }
+
+    /// Converts a code to a state, unless it is unknown.
+    #[must_use]
+    pub fn from_number(number: u32) -> Option<Self> {
+        let all = [Self::Retired, Self::Active, Self::Preferred];
+        all.into_iter().find(|state| state.number() == number)
+    }
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+pub(crate) struct WireStatement {
+    #[prost(message, optional, tag = "1")]
+    hosted: Option<WireHosted>,
+    #[prost(message, repeated, tag = "2")]
+    choices: Vec<WireChoice>,
+    #[prost(bytes = "vec", repeated, tag = "3")]
+    tokens: Vec<Vec<u8>>,
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireHosted {
+    #[prost(bytes = "vec", tag = "1")]
+    key: Vec<u8>,
+    #[prost(string, optional, tag = "2")]
+    address: Option<String>,
+    #[prost(uint64, tag = "3")]
+    since_ms: u64,
+    #[prost(bytes = "vec", tag = "4")]
+    proofs: Vec<u8>,
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireChoice {
+    #[prost(string, tag = "1")]
+    address: String,
+    #[prost(uint32, tag = "2")]
+    state: u32,
+    #[prost(uint64, tag = "3")]
+    version: u64,
+    #[prost(bool, tag = "4")]
+    is_adder: bool,
+    #[prost(bytes = "vec", optional, tag = "5")]
+    author: Option<Vec<u8>>,
+}
+
+impl From<&RelayStatement> for WireStatement {
+    fn from(statement: &RelayStatement) -> Self {
+        let choices = statement.choices.iter().map(|(author, choice)| WireChoice {
+            address: choice.address.to_text(),
+            state: choice.state.number(),
+            version: choice.version,
+            is_adder: choice.is_adder,
+            author: author.map(|author| author.as_bytes().to_vec()),
+        });
+        let tokens = statement.tokens.iter();
+        let tokens = tokens.map(|(relay, token)| [*relay.as_bytes(), *token.as_bytes()].concat());
+        Self {
+            hosted: statement.hosted.as_ref().map(|hosted| WireHosted {
+                key: hosted.key.as_bytes().to_vec(),
+                address: hosted.address.as_ref().map(RelayAddress::to_text),
+                since_ms: hosted.since_ms,
+                proofs: hosted.proofs.iter().flat_map(|proof| proof.0).collect(),
+            }),
+            choices: choices.take(RELAY_STATEMENT_ENTRIES_MAX).collect(),
+            tokens: tokens.take(RELAY_STATEMENT_ENTRIES_MAX).collect(),
+        }
+    }
+}
+
+impl WireStatement {
+    /// Skips the entries that are malformed or from a later release.
+    pub(crate) fn decoded(self) -> RelayStatement {
+        let token = |bytes: &Vec<u8>| {
+            let (relay, token) = bytes.split_first_chunk()?;
+            let token = MemberToken::from_bytes(token.try_into().ok()?);
+            Some((NoisePublic::from_bytes(*relay), token))
+        };
+        let choices = self.choices.into_iter().take(RELAY_STATEMENT_ENTRIES_MAX);
+        let tokens = self.tokens.iter().take(RELAY_STATEMENT_ENTRIES_MAX);
+        RelayStatement {
+            hosted: self.hosted.and_then(WireHosted::decoded),
+            choices: choices.filter_map(WireChoice::decoded).collect(),
+            tokens: tokens.filter_map(token).collect(),
+        }
+    }
+}
+
+impl WireHosted {
+    fn decoded(self) -> Option<HostedRelay> {
+        let key = NoisePublic::from_bytes(self.key.try_into().ok()?);
+        let address = self.address.and_then(|text| RelayAddress::parse(&text).ok());
+        let proofs = self.proofs.as_chunks().0.iter().take(EXTENSION_KEYS_MAX);
+        Some(HostedRelay {
+            proofs: proofs.copied().map(HostProof).collect(),
+            // Databases store signed integers, and a restart must not change the hosts' order.
+            ..HostedRelay::new(key, address, self.since_ms.min(i64::MAX.unsigned_abs()))
+        })
+    }
+}
+
+impl WireChoice {
+    fn decoded(self) -> Option<(Option<SigningPublic>, ServerChoice)> {
+        let author = self.author.map(TryInto::try_into).transpose().ok()?;
+        let choice = ServerChoice {
+            address: RelayAddress::parse(&self.address).ok()?,
+            state: ServerState::from_number(self.state)?,
+            version: self.version,
+            is_adder: self.is_adder,
+        };
+        Some((author.map(SigningPublic::from_bytes), choice))
+    }
+}
+
+#[cfg(test)]
+mod tests;
