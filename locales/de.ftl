@@ -353,6 +353,10 @@ connection-wrong-key = Keine Verbindung über { $relay }: Dort antwortet ein and
     .action = Frage die Person, die das Relay betreibt, nach seiner aktuellen Adresse.
 connection-no-relay = Diese Gruppe hat noch kein Relay
     .action = Wähle eines mit „Relay wechseln“: das auf diesem Computer oder eines, dessen Adresse du hast.
+connection-none-reached = Die anderen sind nicht erreichbar
+    .action = Öffne Sealpost auf einem anderen Computer der Gruppe, oder prüfe die Verbindung dieses Computers. Was du schreibst, wartet bis dahin hier.
+connection-none-left = Diese Gruppe hat kein Relay mehr
+    .action = Füge unter „Relay“ einen Server hinzu, oder benutze diesen Computer als Relay.
 connection-lost = Die Verbindung über { $relay } ist abgebrochen; es wird weiter versucht
     .action = Zu tun ist nichts. Was du schreibst, wartet hier und geht von selbst hinaus.
 connection-unavailable = Keine Verbindung über { $relay }: Das Relay kann gerade niemanden bedienen; es wird weiter versucht
@@ -748,7 +752,7 @@ member-last-message = Letzte Nachricht
 member-no-message = Noch keine Nachricht
 member-phone = Handy, über { $computer }
 member-phone-manage = Verwalten
-member-no-presence = Sealpost zeigt nicht, ob ein Gerät online ist. Seine Bestätigungen können es verraten, und wer das Relay betreibt, sieht es.
+member-no-presence = Sealpost zeigt hier nicht, ob ein Gerät online ist. Mitglieder können es trotzdem erkennen, und wer ein Relay der Gruppe betreibt, sieht es.
 member-remove = Aus der Gruppe entfernen
 member-removed = { $name } wurde entfernt.
 pending-title = Die letzte Änderung der Mitglieder wartet noch
@@ -844,6 +848,18 @@ history-destroyed = { $actor ->
 remove-title = { $name } aus { $group } entfernen?
 remove-does-shut = { $name } bekommt nichts mehr, was in dieser Gruppe geschrieben wird, und was es schreibt, nimmt niemand mehr an.
 remove-does-told = Es erfährt, dass es entfernt wurde, und die anderen erfahren es auch.
+remove-does-relay = Die Gruppe benutzt das Relay auf { $name } nicht mehr.
+remove-keep-servers = { $names } weiter benutzen
+    .about = { $count ->
+        [one] { $name } hat diesen Server hinzugefügt. Behalte ihn nur, wenn du dem Betreiber vertraust.
+       *[other] { $name } hat diese Server hinzugefügt. Behalte sie nur, wenn du den Betreibern vertraust.
+    }
+remove-stand-in = Die Gruppe hätte sonst kein Relay. Dieses nimmt Verbindungen aus deinem Netz an.
+remove-no-relay = Die Gruppe hat danach kein Relay mehr und kann keine Nachrichten austauschen.
+remove-strands = { $count ->
+    [one] { $names } hat eine ältere Version von Sealpost und verliert die Verbindung. Aktualisiere das Gerät zuerst.
+   *[other] { $names } haben eine ältere Version von Sealpost und verlieren die Verbindung. Aktualisiere die Geräte zuerst.
+}
 remove-not-erase = Die Nachrichten, die { $name } hat, behält es. Dort wird nichts gelöscht.
 remove-not-read = Nachrichten, die auf dem Relay schon auf das Gerät warten, kann es noch abholen.
 remove-not-final = { $name } kann zurückkommen, mit einem neuen Kopplungscode.
@@ -899,7 +915,7 @@ relay-line-off = Relay hier: aus
 relay-line-starting = Relay hier: startet …
 relay-line-on = Relay hier: an
 relay-line-failed = Relay hier: läuft nicht
-relay-off-about = Ein Relay bewahrt Nachrichten auf, bis die anderen Geräte sie holen. Lesen kann es sie nicht. Solange es aus ist, warten die Gruppen, die es benutzen.
+relay-off-about = Ein Relay bewahrt Nachrichten auf, bis die anderen Geräte sie holen. Lesen kann es sie nicht. Solange es aus ist, warten die Gruppen, die kein anderes haben.
 inbox-overdue-banner = Wartende Nachrichten werden noch abgeholt. Ein inzwischen entferntes Mitglied kann noch erhalten, was du jetzt sendest.
 relay-off-banner = Das Relay auf diesem Computer ist aus. Nachrichten warten, bis es wieder an ist.
 relay-on-about = Geräte erreichen es, solange dieser Computer an und im selben Netz ist. Eine Firewall muss die Ports { $receive } und { $push } hereinlassen, für kurze Codes meist auch 7703.
@@ -933,7 +949,7 @@ relay-first-expiry = Erste verfällt am
 relay-change = Relay wechseln
 relay-change-do = Dieses Relay benutzen
 relay-changed = Die Gruppe benutzt jetzt ein anderes Relay.
-relay-change-others = Die anderen Geräte dieser Gruppe müssen selbst zu diesem Relay wechseln: Gib ihnen seine Adresse. Bis dahin kommt zwischen euch nichts an.
+relay-change-others = Das wechselt das Relay nur auf diesem Gerät; die anderen müssen selbst wechseln. Mit „Server hinzufügen“ zieht die ganze Gruppe auf einmal um.
 relay-change-kept = Was hier wartet, geht über das neue Relay hinaus. Was schon auf dem alten liegt, bleibt dort, bis es abgeholt wird oder seine Zeit um ist.
 relay-share = Adresse teilen
 relay-share-title = Adresse des Relays
@@ -942,6 +958,79 @@ relay-copy = Adresse kopieren
 relay-ports-edit = Ports ändern
 relay-ports-about = Das Relay startet mit den neuen Ports neu und behält sie. Geräte, die die alten kennen, brauchen die neue Adresse.
 relay-ports-invalid = Es müssen zwei verschiedene Zahlen von 1 bis 65535 sein.
+
+stand-in = { $whom ->
+    [none] Gruppe am Laufen halten, wenn der andere Computer aus ist
+   *[other] Gruppe am Laufen halten, wenn { $name } aus ist
+}
+    .question = { $whom ->
+        [none] Gruppe am Laufen halten, wenn der andere Computer aus ist?
+       *[other] Gruppe am Laufen halten, wenn { $name } aus ist?
+    }
+    .about = Dafür läuft hier ein privates Relay, erreichbar in deinem Netz.
+    .yes = Einschalten
+    .no = Nein, danke
+    .here = Diesen Computer als Relay der Gruppe benutzen
+    .open = Dafür muss das Relay auf diesem Computer privat sein.
+    .proxied = Nicht möglich, solange ein Proxy eingestellt ist.
+relays-title = Relays dieser Gruppe
+relays-this-computer = Dieser Computer
+relays-connected = Verbunden
+relays-preferred = Bevorzugt
+relays-spare = Wird gerade nicht gebraucht
+relays-retired = Stillgelegt, nur noch Reserve
+relays-dropped = Wird nicht mehr benutzt
+relays-needs-approval = Braucht deine Freigabe
+relays-added-by = Von { $name } hinzugefügt
+relays-old-members = { $count ->
+    [one] { $names } hat eine ältere Version von Sealpost und benutzt bis zur Aktualisierung nur das ursprüngliche Relay.
+   *[other] { $names } haben eine ältere Version von Sealpost und benutzen bis zur Aktualisierung nur das ursprüngliche Relay.
+}
+relays-unannounced = { $count ->
+    [one] { $names } hat keine Version gemeldet und ist vielleicht zu alt für mehrere Relays.
+   *[other] { $names } haben keine Version gemeldet und sind vielleicht zu alt für mehrere Relays.
+}
+relays-add = Server hinzufügen
+    .about = Die ganze Gruppe bevorzugt dann diesen Server und behält ihre anderen Relays. Wer ihn betreibt, sieht die IP-Adressen der Geräte und wann sie online sind, kann aber keine Nachrichten lesen.
+    .confirm = Für alle hinzufügen
+    .done = Der Server wurde hinzugefügt.
+relays-prefer = Bevorzugen
+    .done = Die Gruppe bevorzugt jetzt { $name }.
+relays-retire = Stilllegen
+    .title = { $name } stilllegen?
+    .does = Die ganze Gruppe wechselt zu ihren anderen Relays.
+    .mind = Der Server bleibt 30 Tage in Reserve, damit ausgeschaltete Geräte nachziehen können. Lass ihn laufen, bis sie das getan haben.
+    .done = { $name } wurde stillgelegt.
+relays-approve = Freigeben
+    .title = Mit { $name } verbinden?
+    .does = Dieses Gerät benutzt dann das Relay unter { $address }. Die Adresse stammt von einem anderen Mitglied.
+    .mind = Sealpost konnte nicht bestätigen, dass die Adresse öffentlich ist. Sie kann in ein privates Netz führen. Gib sie nur frei, wenn du sie kennst.
+    .done = { $name } wurde freigegeben.
+relays-history-unknown = Ein Mitglied
+relays-history-added = { $actor ->
+    [me] Dieses Gerät hat den Server { $server } hinzugefügt
+   *[other] { $by } hat den Server { $server } hinzugefügt
+}
+    .member = { $actor ->
+        [me] Dieses Gerät betreibt jetzt ein Relay für diese Gruppe
+       *[other] { $by } betreibt jetzt ein Relay für diese Gruppe
+    }
+relays-history-preferred = { $actor ->
+    [me] Dieses Gerät hat { $server } zum bevorzugten Relay gemacht
+   *[other] { $by } hat { $server } zum bevorzugten Relay gemacht
+}
+    .member = { $actor ->
+        [me] Dieses Gerät hat das bevorzugte Relay geändert
+       *[other] { $by } hat das bevorzugte Relay geändert
+    }
+relays-history-retired = { $actor ->
+    [me] Dieses Gerät hat den Server { $server } stillgelegt
+   *[other] { $by } hat den Server { $server } stillgelegt
+}
+    .member = { $actor ->
+        [me] Dieses Gerät betreibt kein Relay mehr für diese Gruppe
+       *[other] { $by } betreibt kein Relay mehr für diese Gruppe
+    }
 
 relay-line-full = Relay hier: voll
 relay-full = Das Relay ist voll und nimmt keine neuen Nachrichten an. Gib Speicherplatz frei, oder widerrufe den Zugang einer Gruppe, die viel belegt.
@@ -1433,6 +1522,7 @@ issues-show = Nachricht zeigen
 
 settings-title = Einstellungen
 receipts-label = Bestätigungen senden
+receipts-online = Unabhängig davon können Mitglieder erkennen, wann dieses Gerät online ist.
 receipts-off = Aus
     .about = Andere erfahren nicht, ob ihre Nachrichten hier ankommen, und können daher keine erneut senden, die das Relay verliert.
 receipts-delivery = Bei Zustellung
@@ -1833,6 +1923,21 @@ error-token-name-unknown = Auf dem Relay ist keine Gruppe mit diesem Namen zugel
 error-relay-needed = Dieser Code nennt kein Relay
     .why = Es ist der bloße Code ohne die Adresse eines Relays.
     .action = Tippe die Adresse des Relays darunter ein, oder lass dir den ganzen Link geben.
+error-relay-needed-not-listed = Die Gruppe hat kein solches Relay
+    .why = Keines ihrer Relays hat diesen Namen, diese Adresse oder diesen Schlüssel.
+    .action = Wähle eines aus der Liste ihrer Relays.
+error-relay-needed-ambiguous = Mehr als ein Relay passt
+    .why = Mehrere Relays der Gruppe haben diesen Namen.
+    .action = Gib stattdessen die Adresse oder den Schlüssel an.
+error-relay-needed-no-address = Die Adresse dieses Relays ist nicht bekannt
+    .why = Es wurde in diesem Netzwerk nicht gefunden.
+    .action = Gib die ganze Adresse an. Der Computer, auf dem es läuft, zeigt sie.
+error-relay-needed-last = Das letzte Relay der Gruppe lässt sich nicht stilllegen
+    .why = Ohne Relay erreichen sich die Mitglieder nicht.
+    .action = Füge zuerst ein anderes Relay hinzu.
+error-relay-needed-dropped = Diese Gruppe hat kein Relay mehr
+    .why = Ihr Relay gehörte zu einem Gerät, das entfernt wurde.
+    .action = Füge einen Server hinzu, oder starte das Relay auf diesem Computer.
 error-code-invalid = Das ist kein Code zum Vorlesen
     .why = Er hat eine Zahl und drei Wörter, wie in 7-velvet-cottage-abbey.
     .action = Lass dir den Code noch einmal sagen. Er wurde nicht versucht und gilt noch.
@@ -2280,6 +2385,18 @@ error-no-memory = Im Moment ist zu wenig Speicher frei
 error-not-available = Das kann diese Version noch nicht
     .why = Es kommt mit einer späteren Version.
     .action = Aktualisiere Sealpost, wenn es eine gibt.
+error-not-available-relays-full = Es lässt sich kein weiterer Server hinzufügen
+    .why = Eine Gruppe kann höchstens { $max } haben.
+    .action = Lege zuerst einen davon still.
+error-not-available-relay-hosted = Dieses Relay läuft auf dem Computer eines Mitglieds
+    .why = Es ist kein Server. Nur dieses Mitglied entscheidet, ob es der Gruppe dient.
+    .action = Schalte es auf jenem Computer ein oder aus.
+error-not-available-stand-in-proxied = Mit einem Proxy kann dieser Computer nicht einspringen
+    .why = Die anderen Mitglieder würden sich direkt mit ihm verbinden, ohne den Proxy.
+    .action = Entferne den Proxy, oder füge der Gruppe einen Server hinzu.
+error-not-available-stand-in-open = Nur ein privates Relay kann einspringen
+    .why = Das Relay auf diesem Computer ist offen. Jeder, der es erreicht, könnte es füllen.
+    .action = Mache das Relay zuerst privat.
 error-relay-ports-invalid = Diese Ports gehen nicht
     .why = Es müssen zwei verschiedene Zahlen von 1 bis 65535 sein.
     .action = Wähle andere Zahlen.

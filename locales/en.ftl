@@ -352,6 +352,10 @@ connection-wrong-key = A different relay is running at { $relay }, so nothing wa
     .action = Ask the person who runs your relay for its current address.
 connection-no-relay = This group has no relay yet
     .action = Choose “Change the relay” to use this computer or enter an address.
+connection-none-reached = Can’t reach the others. Retrying…
+    .action = Open Sealpost on another computer in this group, or check this computer’s connection. Your messages will go out when a relay is back.
+connection-none-left = This group has no relay left
+    .action = Add a server in the Relay panel, or use this computer as a relay.
 connection-lost = Lost the connection to { $relay }. Retrying…
     .action = Your messages will go out when it’s back.
 connection-unavailable = The relay at { $relay } is unavailable. Retrying…
@@ -744,7 +748,7 @@ member-last-message = Last message
 member-no-message = No messages yet
 member-phone = Phone, through { $computer }
 member-phone-manage = Manage
-member-no-presence = Sealpost doesn’t show whether a device is online. Its receipts can give that away, and the person who runs the relay can see it.
+member-no-presence = Sealpost doesn’t show here whether a device is online. Members can still tell, and so can anyone who runs one of the group’s relays.
 member-remove = Remove from the group
 member-removed = { $name } was removed.
 pending-title = The latest change of members is still waiting
@@ -840,6 +844,18 @@ history-destroyed = { $actor ->
 remove-title = Remove { $name } from { $group }?
 remove-does-shut = { $name } can no longer send or receive messages in this group.
 remove-does-told = All devices in the group are told, including that one.
+remove-does-relay = The group stops using the relay on { $name }.
+remove-keep-servers = Keep using { $names }
+    .about = { $count ->
+        [one] { $name } added this server. Keep it only if you trust whoever runs it.
+       *[other] { $name } added these servers. Keep them only if you trust whoever runs them.
+    }
+remove-stand-in = The group would have no other relay. This one accepts connections from your network.
+remove-no-relay = The group will have no relay left, so no messages can be exchanged.
+remove-strands = { $count ->
+    [one] { $names } runs an older version of Sealpost and will be cut off. Update it first.
+   *[other] { $names } run an older version of Sealpost and will be cut off. Update them first.
+}
 remove-not-erase = { $name } keeps the messages it already has. Nothing is deleted there.
 remove-not-read = It may still download messages that are already waiting for it on the relay.
 remove-not-final = { $name } can join again with a new code.
@@ -895,7 +911,7 @@ relay-line-off = Relay is off
 relay-line-starting = Relay is starting…
 relay-line-on = Relay is on
 relay-line-failed = Relay couldn’t start
-relay-off-about = A relay holds messages until devices download them, and can’t read them. While it’s off, groups that use it have to wait.
+relay-off-about = A relay holds messages until devices download them, and can’t read them. While it’s off, groups that have no other relay have to wait.
 inbox-overdue-banner = Waiting messages are still being fetched. If a member was removed meanwhile, it may still get what you send now.
 relay-off-banner = The relay on this computer is off. Messages will wait until it’s back on.
 relay-on-about = Devices on the same network can reach it while this computer is on. A firewall must allow ports { $receive } and { $push }, and usually 7703 for short codes.
@@ -928,7 +944,7 @@ relay-first-expiry = Next expiry
 relay-change = Change the relay
 relay-change-do = Use this relay
 relay-changed = The group now uses a different relay.
-relay-change-others = Each device in the group has to switch to the same relay, so share its address with them. Until they switch, you can’t exchange messages.
+relay-change-others = This affects only this device, and each of the others has to switch to the same relay by itself. To move the whole group at once, choose “Add a server” instead.
 relay-change-kept = Messages waiting here will go through the new relay. Those already on the old one stay there until they’re downloaded or expire.
 relay-share = Share relay address
 relay-share-title = Relay address
@@ -937,6 +953,79 @@ relay-copy = Copy address
 relay-ports-edit = Change ports
 relay-ports-about = The relay restarts with the new ports and keeps them. Devices that know the old ones need the new address.
 relay-ports-invalid = The two ports must be different numbers from 1 to 65535.
+
+stand-in = { $whom ->
+    [none] Keep this group working when the other computer is off
+   *[other] Keep this group working when { $name } is off
+}
+    .question = { $whom ->
+        [none] Keep this group working when the other computer is off?
+       *[other] Keep this group working when { $name } is off?
+    }
+    .about = Runs a private relay here, reachable on your network.
+    .yes = Turn on
+    .no = No, thanks
+    .here = Use this computer as a relay for this group
+    .open = The relay on this computer has to be made private first.
+    .proxied = Not available while a proxy is set.
+relays-title = This group’s relays
+relays-this-computer = This computer
+relays-connected = Connected
+relays-preferred = Preferred
+relays-spare = Not needed at the moment
+relays-retired = Retired, only a fallback
+relays-dropped = No longer used
+relays-needs-approval = Needs your approval
+relays-added-by = Added by { $name }
+relays-old-members = { $count ->
+    [one] { $names } runs an older version of Sealpost and uses only its original relay until it’s updated.
+   *[other] { $names } run an older version of Sealpost and use only their original relay until they’re updated.
+}
+relays-unannounced = { $count ->
+    [one] { $names } hasn’t reported its version, and may be too old to use several relays.
+   *[other] { $names } haven’t reported their versions, and may be too old to use several relays.
+}
+relays-add = Add a server
+    .about = The whole group will prefer this server, and keep its other relays. Whoever runs it can see the devices’ IP addresses and when they’re online, but can’t read messages.
+    .confirm = Add for everyone
+    .done = The server was added.
+relays-prefer = Prefer
+    .done = The group now prefers { $name }.
+relays-retire = Retire
+    .title = Retire { $name }?
+    .does = The whole group switches to its other relays.
+    .mind = The server remains a fallback for 30 days, so that devices that are off can catch up. Keep it running until they have.
+    .done = { $name } was retired.
+relays-approve = Approve
+    .title = Connect to { $name }?
+    .does = This device starts using the relay at { $address }, an address that came from another member.
+    .mind = Sealpost couldn’t confirm that the address is public, so it may lead into a private network. Approve it only if you know it.
+    .done = { $name } was approved.
+relays-history-unknown = A member
+relays-history-added = { $actor ->
+    [me] This device added the server { $server }
+   *[other] { $by } added the server { $server }
+}
+    .member = { $actor ->
+        [me] This device now runs a relay for this group
+       *[other] { $by } now runs a relay for this group
+    }
+relays-history-preferred = { $actor ->
+    [me] This device made { $server } the preferred relay
+   *[other] { $by } made { $server } the preferred relay
+}
+    .member = { $actor ->
+        [me] This device changed the preferred relay
+       *[other] { $by } changed the preferred relay
+    }
+relays-history-retired = { $actor ->
+    [me] This device retired the server { $server }
+   *[other] { $by } retired the server { $server }
+}
+    .member = { $actor ->
+        [me] This device no longer runs a relay for this group
+       *[other] { $by } no longer runs a relay for this group
+    }
 
 relay-line-full = Relay is full
 relay-full = The relay is full and takes no new messages. Free some disk space, or revoke a group that uses a lot.
@@ -1425,6 +1514,7 @@ issues-show = Show message
 
 settings-title = Settings
 receipts-label = Send receipts
+receipts-online = Whichever you choose, members can still tell when this device is online.
 receipts-off = Off
     .about = Others don’t learn whether their messages arrive here, so they can’t resend one that the relay loses.
 receipts-delivery = When delivered
@@ -1825,6 +1915,21 @@ error-token-name-unknown = No group with this name is allowed on the relay
 error-relay-needed = This code has no relay address
     .why = It is the bare code without the address of a relay.
     .action = Type the relay’s address below it, or ask for the whole link.
+error-relay-needed-not-listed = The group has no such relay
+    .why = None of its relays has that name, address or key.
+    .action = Choose one from the group’s list of relays.
+error-relay-needed-ambiguous = More than one relay matches
+    .why = Several of the group’s relays have that name.
+    .action = Give the relay’s address or key instead.
+error-relay-needed-no-address = This relay’s address isn’t known
+    .why = It hasn’t been found on this network.
+    .action = Give its whole address, which the computer that runs it shows.
+error-relay-needed-last = The group’s last relay can’t be retired
+    .why = Without a relay, the members can’t reach each other.
+    .action = Add another relay first.
+error-relay-needed-dropped = This group has no relay left
+    .why = Its relay belonged to a device that was removed.
+    .action = Add a server, or start the relay on this computer.
 error-code-invalid = This isn’t a short code
     .why = A short code is a number and three words, like 7-velvet-cottage-abbey.
     .action = Check the code. It hasn’t been tried, so it’s still valid.
@@ -2272,6 +2377,18 @@ error-no-memory = There isn’t enough memory right now
 error-not-available = This version can’t do that yet
     .why = It is coming in a later version.
     .action = Update Sealpost when that is available.
+error-not-available-relays-full = No more servers can be added
+    .why = A group can list at most { $max }.
+    .action = Retire one of them first.
+error-not-available-relay-hosted = This relay runs on a member’s computer
+    .why = It isn’t a server, so only that member decides whether it serves the group.
+    .action = Switch it on or off on that computer.
+error-not-available-stand-in-proxied = This computer can’t stand in while a proxy is set
+    .why = The other members would connect to it directly, without the proxy.
+    .action = Remove the proxy, or add a server to the group.
+error-not-available-stand-in-open = Only a private relay can stand in
+    .why = The relay on this computer is open, so anyone who reaches it could fill it.
+    .action = Make the relay private first.
 error-relay-ports-invalid = These ports can’t be used
     .why = The two ports must be different numbers from 1 to 65535.
     .action = Choose other numbers.

@@ -121,6 +121,21 @@ fn export_code_types(directory: &Path) {
     );
 }
 
+/// The same for a group's relays.
+fn export_relay_types(directory: &Path) {
+    let config = config(directory);
+    export!(config;
+        view::AddRelay,
+        view::GroupRelaysView,
+        view::RelayChangeView,
+        view::RelayIn,
+        view::RemovalPreview,
+        view::RemoveMember,
+        view::SetStandIn,
+        view::StandInOffer,
+    );
+}
+
 /// The same for files.
 fn export_file_types(directory: &Path) {
     let config = config(directory);
@@ -215,6 +230,7 @@ fn bindings_are_those_of_the_view() {
     let fresh = tempfile::tempdir().expect("a temporary directory");
     export_types(fresh.path());
     export_code_types(fresh.path());
+    export_relay_types(fresh.path());
     export_file_types(fresh.path());
     export_names(fresh.path());
     export_index(fresh.path());

@@ -1,7 +1,7 @@
 // The border to the app: one typed function for each command and each event.
 // Owns no rule; what the app answers is passed on as it is.
 
-import type { Accepted, AcceptRequest } from "./bindings";
+import type { Accepted, AcceptRequest, RemovalPreview, RemoveMember } from "./bindings";
 import type { AppError } from "./bindings/AppError";
 import type { AppView } from "./bindings/AppView";
 import type { BackedUp } from "./bindings/BackedUp";
@@ -45,6 +45,7 @@ import { type CodesApi, makeCodesApi } from "./codes_api";
 import { type ConversationApi, makeConversationApi } from "./conversation/api";
 import { makeListen } from "./event_feed";
 import { type FilesApi, makeFilesApi } from "./files/api";
+import { makeRelaysApi, type RelaysApi } from "./relays/api";
 
 /** Carries commands to the app and events back: Tauri, or sample data. */
 export interface Channel {
@@ -56,6 +57,7 @@ export interface Api extends CodesApi {
   clipboard: ClipboardApi;
   conversation: ConversationApi;
   reach: ReachApi;
+  relays: RelaysApi;
   files: FilesApi;
   view(): Promise<AppView>;
   onView(handler: (view: AppView) => void): Promise<void>;
@@ -92,7 +94,8 @@ export interface Api extends CodesApi {
   arrived(id: number): Promise<void>;
   showing(group: string | null, issues: boolean): Promise<void>;
   used(): Promise<void>;
-  removeMember(group: string, member: string): Promise<void>;
+  removalPreview(group: string, member: string): Promise<RemovalPreview>;
+  removeMember(args: RemoveMember): Promise<void>;
   compareCode(group: string, member: string): Promise<CompareCode>;
   membershipHistory(args: ReadHistory): Promise<HistoryPage>;
   leavingWarning(group: string): Promise<LeavingWarning>;
@@ -167,6 +170,7 @@ export function makeApi(channel: Channel): Api {
     clipboard: makeClipboardApi(call),
     conversation: makeConversationApi(call),
     reach: makeReachApi(call),
+    relays: makeRelaysApi(call),
     files: makeFilesApi(call, listen),
     view: () => call("view"),
     onView: (handler) => listen("view", handler),
@@ -204,7 +208,8 @@ export function makeApi(channel: Channel): Api {
     arrived: (id) => call("arrived", { id }),
     showing: (group, issues) => call("showing", { group, issues }),
     used: () => call("used"),
-    removeMember: (group, member) => call("remove_member", { group, member }),
+    removalPreview: (group, member) => call("removal_preview", { group, member }),
+    removeMember: (args) => call("remove_member_with", args),
     compareCode: (group, member) => call("compare_code", { group, member }),
     membershipHistory: (args) => call("membership_history", args),
     leavingWarning: (group) => call("leaving_warning", { group }),

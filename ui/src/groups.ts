@@ -6,6 +6,7 @@ import type { GroupView } from "./bindings/GroupView";
 import type { StatusReason } from "./bindings/StatusReason";
 import { isJoining } from "./joining";
 import { cleanName } from "./names";
+import { dependsOnHome, isServing, listedRelays, relayInUse } from "./relays/list";
 import { type ErrorText, errorText, formatSpan, t } from "./text";
 
 const GROUP_NAME_SIGNS_MAX = 128;
@@ -77,9 +78,10 @@ export function canRejoin(group: GroupView): boolean {
 }
 
 /** The other member whose app runs the relay, if the relay seems to be off. */
-export function absentRelayOwner({ relayOwner, connection }: GroupView): string | null {
+export function absentRelayOwner(group: GroupView): string | null {
+  const { relayOwner, connection } = group;
   const isOff = connection.reason !== null && ["refused", "noAnswer", "lost"].includes(connection.reason);
-  return isOff && relayOwner !== null ? cleanName(relayOwner) : null;
+  return isOff && relayOwner !== null && dependsOnHome(group) ? cleanName(relayOwner) : null;
 }
 
 /** Whether something can be written: also where it is only kept, because nobody else is there yet. */
@@ -102,11 +104,22 @@ export function connectionSentence(group: GroupView): string {
   if (group.status === "notJoined") return t(endedKey(group.statusReason));
   if (group.status === "leaving") return t("status-leaving");
   if (group.status === "destroying") return t("status-destroying");
-  const relay = group.relayIsHere ? t("relay-here") : cleanName(group.relayOwner ?? "") || group.relayHost;
+  const relay = homeName(group);
   const { state } = group.connection;
-  if (state === "connected") return t("connection-connected", { relay });
-  if (state === "connecting") return t("connection-connecting", { relay });
+  if (state === "connected") return t("connection-connected", { relay: connectedName(group) });
+  if (state === "connecting") return dependsOnHome(group) ? t("connection-connecting", { relay }) : t("connection-short-connecting");
   return pathBlocked(group)?.what ?? t(troubleKey(group), { relay });
+}
+
+function homeName(group: GroupView): string {
+  return group.relayIsHere ? t("relay-here") : cleanName(group.relayOwner ?? "") || group.relayHost;
+}
+
+/** One relay's name, however many are connected. The Relay panel lists them all. */
+function connectedName(group: GroupView): string {
+  const relay = relayInUse(group);
+  if (relay === undefined) return homeName(group);
+  return relay.kind === "thisComputer" ? t("relay-here") : cleanName(relay.name);
 }
 
 /** What can be done about a relay that isn't reached; null where nothing is wrong. */
@@ -123,6 +136,7 @@ export function pathBlocked({ connectionError: error, status }: GroupView): Erro
 
 function troubleKey(group: GroupView): string {
   const { connection: { state, reason }, relayIsHere } = group;
+  if (!dependsOnHome(group)) return listedRelays(group).some(isServing) ? "connection-none-reached" : "connection-none-left";
   if (absentRelayOwner(group) !== null) return "connection-owner-absent";
   if (state === "unsupported") return "connection-unsupported";
   if (relayIsHere && (reason === "refused" || reason === "lost")) return "connection-refused-here";

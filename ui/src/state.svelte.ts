@@ -5,7 +5,7 @@
 import { tick, untrack } from "svelte";
 import { SvelteMap } from "svelte/reactivity";
 import { type Api, asAppError } from "./api";
-import type { AppError, AppView, FileDrag, GroupView, MessagesChanged, RelayTestView } from "./bindings";
+import type { AppError, AppView, FileDrag, GroupView, MessagesChanged, RelayTestView, StandInOffer } from "./bindings";
 import { Composing } from "./conversation/composing.svelte";
 import { arrive } from "./destination";
 import { Drafts } from "./drafts";
@@ -67,6 +67,8 @@ export class Desk {
   readonly composing: Composing;
   /** By group: a device that was admitted but gets no earlier messages, and why. */
   readonly refusedHistories = new SvelteMap<string, { name: string; error: AppError }>();
+  /** By group that is being joined: the offer to stand in, and the position of its switch. */
+  readonly standInOffers = new SvelteMap<string, StandInOffer & { on: boolean }>();
   readonly reception: Reception;
   readonly ownPhones: OwnPhones;
   readonly presence: Presence;

@@ -9,6 +9,7 @@ import { conversationScenes } from "./scenes_conversation";
 import { fileScenes } from "./scenes_files";
 import { groupScenes } from "./scenes_group";
 import { phoneScenes } from "./scenes_phones";
+import { relayScenes } from "./scenes_relays";
 import { startScenes } from "./scenes_start";
 
-export const allScenes: Record<string, Scene> = { ...startScenes, ...groupScenes, ...conversationScenes, ...fileScenes, ...appScenes, ...accessScenes, ...backupScenes, ...phoneScenes, ...codeScenes };
+export const allScenes: Record<string, Scene> = { ...startScenes, ...groupScenes, ...conversationScenes, ...fileScenes, ...appScenes, ...accessScenes, ...relayScenes, ...backupScenes, ...phoneScenes, ...codeScenes };

@@ -5,6 +5,7 @@ import type { ClipboardSender } from "./ClipboardSender";
 import type { CohesionView } from "./CohesionView";
 import type { ConnectionView } from "./ConnectionView";
 import type { DroppedAdmissionView } from "./DroppedAdmissionView";
+import type { GroupRelaysView } from "./GroupRelaysView";
 import type { GroupStatus } from "./GroupStatus";
 import type { HistoryTransfer } from "./HistoryTransfer";
 import type { JoinView } from "./JoinView";
@@ -14,6 +15,7 @@ import type { PairingClosed } from "./PairingClosed";
 import type { PairingView } from "./PairingView";
 import type { RelayRejection } from "./RelayRejection";
 import type { StaleRequestView } from "./StaleRequestView";
+import type { StandInOffer } from "./StandInOffer";
 import type { StatusReason } from "./StatusReason";
 import type { WaitingView } from "./WaitingView";
 
@@ -53,6 +55,14 @@ keepsLocation?: boolean,
  * The devices whose new messages land on the clipboard.
  */
 clipboardSenders?: Array<ClipboardSender>, 
+/**
+ * Its relays.
+ */
+relays?: GroupRelaysView, 
+/**
+ * Set while the user should be asked whether this computer stands in for the group's host.
+ */
+standInOffer?: StandInOffer, 
 /**
  * The group's id in this app: its namespace.
  */

@@ -1,13 +1,15 @@
 // What the list shows: the messages, and between them what happened to the group. Pure.
 
-import type { HistoryEntry, HistoryKind, MessageView } from "../bindings";
+import type { HistoryEntry, HistoryKind, MessageView, RelayChangeView } from "../bindings";
 import { plainText } from "../content";
 import { isFileMessage, thumbnailSize } from "../files/offer";
 import { ALBUM_PX, type AlbumLine } from "./albums";
 import type { Row } from "./rows";
 
+export type ChatEvent = HistoryEntry | RelayChangeView;
+
 export interface EventRow {
-  entry: HistoryEntry;
+  entry: ChatEvent;
   /** A moment of the day that begins here, or null. */
   dayMs: number | null;
 }
@@ -38,13 +40,23 @@ export function chatEvents(newestFirst: readonly HistoryEntry[], clearedAtMs: nu
     .reverse();
 }
 
+/** Adds the changes of relays. Each follows the events of the same moment, which may have caused it. */
+export function withRelayChanges(
+  events: readonly HistoryEntry[],
+  newestFirst: readonly RelayChangeView[],
+  clearedAtMs: number,
+): ChatEvent[] {
+  const changes = newestFirst.filter(({ atMs }) => atMs > clearedAtMs).reverse();
+  return [...events, ...changes].sort((one, other) => one.atMs - other.atMs);
+}
+
 /**
  * Puts each event before the first message that was stored after it. Events beyond an end at which
  * messages aren't loaded are left out, because their place isn't known yet.
  */
 export function interleave(
   rows: readonly Row[],
-  events: readonly HistoryEntry[],
+  events: readonly ChatEvent[],
   { more, newer }: { more: boolean; newer: boolean },
   dayOf: (ms: number) => number,
 ): Item[] {

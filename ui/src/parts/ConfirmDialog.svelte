@@ -1,6 +1,7 @@
 <!-- Asks before something that can't be taken back: what it does, what it doesn't, and a
      button that says it again. -->
 <script lang="ts">
+  import type { Snippet } from "svelte";
   import type { AppError } from "../bindings/AppError";
   import { attempt } from "../state.svelte";
   import { t } from "../text";
@@ -21,8 +22,11 @@
     understood?: string;
     run: () => Promise<unknown>;
     onclose: () => void;
+    isWide?: boolean;
+    /** Choices that belong to the action. */
+    children?: Snippet;
   }
-  const { title, does, doesNot, warning = null, confirm, understood, run, onclose }: Props = $props();
+  const { title, does, doesNot, warning = null, confirm, understood, run, onclose, isWide = false, children }: Props = $props();
 
   let busy = $state(false);
   let isUnderstood = $state(false);
@@ -37,7 +41,7 @@
   }
 </script>
 
-<Dialog {title} {onclose} testid="confirm">
+<Dialog {title} {onclose} {isWide} testid="confirm">
   {#if warning}<div class="caution"><Icon name="failed" /><p>{warning}</p></div>{/if}
   <section>
     <h3>{t("confirm-does")}</h3>
@@ -51,6 +55,7 @@
       {#each doesNot as line (line)}<li><Icon name="forward" size="small" />{line}</li>{/each}
     </ul>
   </section>
+  {@render children?.()}
   {#if understood}
     <label class="check"><input type="checkbox" bind:checked={isUnderstood} data-testid="understood" /><span>{understood}</span></label>
   {/if}

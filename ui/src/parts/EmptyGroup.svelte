@@ -1,9 +1,9 @@
 <!-- A group without messages: what to do next, where anything can be done. -->
 <script lang="ts">
   import type { GroupView } from "../bindings/GroupView";
-  import type { HistoryEntry } from "../bindings/HistoryEntry";
   import { useDesk } from "../desk";
   import { canPair, deviceCount } from "../groups";
+  import type { ChatEvent } from "../list/items";
   import { t } from "../text";
   import EventLine from "./conversation/EventLine.svelte";
   import Empty from "./Empty.svelte";
@@ -12,7 +12,7 @@
   interface Props {
     group: GroupView;
     /** What happened to the group, oldest first. */
-    events: HistoryEntry[];
+    events: ChatEvent[];
   }
   const { group, events }: Props = $props();
 

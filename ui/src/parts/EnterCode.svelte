@@ -183,9 +183,17 @@
     const args = { invitation, relayAddress: address };
     const from = desk.place;
     const joined = await (group === null ? desk.api.joinGroup({ ...args, deviceName: name.trim() }) : desk.api.rejoinGroup({ ...args, group }));
+    void attempt(() => offerStandIn(joined.group, invitation));
     // Whoever went elsewhere meanwhile isn't fetched back. That this is shown no more says
     // nothing: the first group alone takes it off the screen.
     if (desk.place === from) desk.openGroup(joined.group);
+  }
+
+  /** The join doesn't wait for the offer. If none is shown in time, the conversation asks later. */
+  async function offerStandIn(joined: string, invitation: string): Promise<void> {
+    desk.standInOffers.delete(joined);
+    const offer = await desk.api.relays.standInOffer(invitation);
+    if (offer !== null) desk.standInOffers.set(joined, { ...offer, on: true });
   }
 
   /** Exchanges the code. An invitation to the relay that was named is followed at once; one to

@@ -5,6 +5,7 @@
   import { useDesk } from "../desk";
   import { absentRelayOwner, canPair, clockSentence, connectionAction, pathBlocked } from "../groups";
   import { cleanName } from "../names";
+  import { relayInUse } from "../relays/list";
   import { attempt } from "../state.svelte";
   import { t } from "../text";
   import Icon from "./Icon.svelte";
@@ -29,7 +30,7 @@
   /** Whether leaving may be the way on; that is asked for beside the members. */
   const isAdrift = $derived(group.cohesion === "admissionVoid" || group.cohesion === "cutOff");
   const clockOff = $derived(clockSentence(group));
-  const isRelayOff = $derived(group.relayIsHere && desk.view?.relay.state === "off");
+  const isRelayOff = $derived(group.relayIsHere && desk.view?.relay.state === "off" && relayInUse(group) === undefined);
 
   async function startRelay(): Promise<void> {
     desk.trouble = await attempt(() => desk.api.setRelayRunning(true));

@@ -5,17 +5,17 @@
   import type { AppError } from "../bindings/AppError";
   import type { GroupView } from "../bindings/GroupView";
   import type { MemberView } from "../bindings/MemberView";
+  import type { RemovalPreview } from "../bindings/RemovalPreview";
   import { useDesk } from "../desk";
-  import { groupName } from "../groups";
   import { cleanName } from "../names";
   import { attempt } from "../state.svelte";
   import { formatAgo, formatMoment, t } from "../text";
   import Avatar from "./Avatar.svelte";
-  import ConfirmDialog from "./ConfirmDialog.svelte";
   import CopyButton from "./CopyButton.svelte";
   import DeviceName from "./DeviceName.svelte";
   import ErrorText from "./ErrorText.svelte";
   import Icon from "./Icon.svelte";
+  import RemoveMember from "./RemoveMember.svelte";
 
   interface Props {
     group: GroupView;
@@ -30,7 +30,7 @@
   const isOpen = $derived(group.status === "member");
   let code = $state<string | null>(null);
   let failure = $state.raw<AppError | null>(null);
-  let removing = $state(false);
+  let removal = $state.raw<RemovalPreview | null>(null);
 
   async function compare(): Promise<void> {
     failure = await attempt(async () => {
@@ -38,13 +38,10 @@
     });
   }
 
-  async function remove(): Promise<void> {
-    // Once it is removed there is nothing left of it to be read here.
-    const spoken = t("member-removed", { name });
-    const told = onremoved;
-    await desk.api.removeMember(group.id, member.id);
-    desk.say(spoken);
-    told();
+  async function askToRemove(): Promise<void> {
+    failure = await attempt(async () => {
+      removal = await desk.api.removalPreview(group.id, member.id);
+    });
   }
 </script>
 
@@ -78,24 +75,15 @@
         <p class="hint">{t("compare-how", { name, me: cleanName(group.me.name) })}</p>
         <div><CopyButton text={code} label={t("copy")} small /></div>
       {/if}
-      {#if failure}<ErrorText error={failure} />{/if}
     </section>
+    {#if failure}<ErrorText error={failure} />{/if}
     <div>
-      <button type="button" class="button danger wide" onclick={() => (removing = true)} data-testid="remove-member"><Icon name="close" />{t("member-remove")}</button>
+      <button type="button" class="button danger wide" onclick={askToRemove} data-testid="remove-member"><Icon name="close" />{t("member-remove")}</button>
     </div>
   {/if}
   <p class="hint">{t("member-no-presence")}</p>
 </div>
-{#if removing}
-  <ConfirmDialog
-    title={t("remove-title", { name, group: groupName(group) })}
-    does={[t("remove-does-shut", { name }), t("remove-does-told")]}
-    doesNot={[t("remove-not-erase", { name }), t("remove-not-read"), t("remove-not-final", { name })]}
-    confirm={t("member-remove")}
-    run={remove}
-    onclose={() => (removing = false)}
-  />
-{/if}
+{#if removal !== null}<RemoveMember {group} {member} preview={removal} {onremoved} onclose={() => (removal = null)} />{/if}
 
 <style>
   .who {

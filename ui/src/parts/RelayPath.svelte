@@ -3,6 +3,7 @@
 <script lang="ts">
   import type { GroupView } from "../bindings/GroupView";
   import { connectionMood, memberCount } from "../groups";
+  import { relayInUse } from "../relays/list";
   import { t } from "../text";
 
   interface Props {
@@ -11,10 +12,12 @@
   const { group }: Props = $props();
 
   const mood = $derived(connectionMood(group));
+  const relay = $derived(mood === "good" ? relayInUse(group) : undefined);
+  const isHere = $derived(relay === undefined ? group.relayIsHere : relay.kind === "thisComputer");
   const others = $derived(memberCount(group) - 1);
 </script>
 
-<div class="path {mood}" class:here={group.relayIsHere} data-testid="relay-path" data-mood={mood} aria-hidden="true">
+<div class="path {mood}" class:here={isHere} data-testid="relay-path" data-mood={mood} aria-hidden="true">
   <span class="node">
     <svg viewBox="0 0 48 46"><rect x="6" y="8" width="36" height="25" rx="3" /><path d="M2 37h44l-3.5 4h-37Z" /></svg>
     {t("this-device")}

@@ -10,6 +10,7 @@ import type { HistoryEntry } from "../bindings/HistoryEntry";
 import type { IssueView } from "../bindings/IssueView";
 import type { MessageView } from "../bindings/MessageView";
 import type { EventName } from "../bindings/names";
+import type { RelayChangeView } from "../bindings/RelayChangeView";
 import type { RelayRejection } from "../bindings/RelayRejection";
 import type { RelayTestStepName } from "../bindings/RelayTestStepName";
 import type { RelayTestView } from "../bindings/RelayTestView";
@@ -27,6 +28,8 @@ export class SampleState {
   readonly messages = new Map<string, MessageView[]>();
   /** By group: what happened since the window was opened, newest first. */
   readonly events = new Map<string, HistoryEntry[]>();
+  /** The same for its relays. */
+  readonly relayChanges = new Map<string, RelayChangeView[]>();
   /** The choice of history with which each request was accepted. */
   readonly histories: string[] = [];
   /** Why an admitted device gets no history. */
@@ -97,7 +100,7 @@ export class SampleState {
     this.set({ groups: this.view.groups.map((one) => (one.id === id ? { ...one, ...change } : one)) });
   }
 
-  group(id: unknown): GroupView {
+  group(id: unknown): GroupJson {
     const found = this.view.groups.find((one) => one.id === id);
     if (found === undefined) throw refusal("group-unknown");
     return found;

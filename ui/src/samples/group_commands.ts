@@ -12,7 +12,6 @@ const RECENT_MS = 10 * 60_000;
 export function groupCommands(app: SampleState) {
   const end = (id: unknown, statusReason: GroupView["statusReason"]): void => app.change(String(id), { status: "notJoined", statusReason });
   return {
-    remove_member: ({ group: id, member }: Args) => app.change(String(id), { members: app.group(id).members.filter((one) => one.id !== member) }),
     compare_code: () => ({ code: "27841 03392 71950 46618 90233 15507" }),
     membership_history: ({ group: id, before, limit }: Args): HistoryPage => {
       const { items, next } = pageOf([...(app.events.get(String(id)) ?? []), ...sampleHistory(app.group(id), Date.now())], before, limit);

@@ -15,6 +15,7 @@ import type { SettingsView } from "../bindings/SettingsView";
 import { noCodes, sampleCodes } from "./codes";
 import { noPhones, samplePhones } from "./phone_commands";
 import { sampleReach } from "./reach";
+import { sampleRelays } from "./relays";
 
 export const words = ["harbor", "velvet", "cactus", "march"];
 export const otherWords = ["lemon", "orbit", "patient", "quilt"];
@@ -220,6 +221,7 @@ export function sceneView(scene: string, language: string): AppView {
   }
   if (name === "phones") view.phones = samplePhones(detail);
   if (name === "reach") sampleReach(view, detail);
+  if (name === "relays") view.groups = view.groups.slice(0, 1).map((one) => ({ ...one, ...sampleRelays(detail) }));
   if (name === "codes") sampleCodes(view, detail ?? "");
   if (name === "phones" && detail === "joining") view.groups.forEach((one) => (one.status = one.id === "alone" ? "pendingJoin" : one.status));
   if (name === "phones" && detail === "relay-off") setRelay(view, relayOff);

@@ -4,13 +4,14 @@
   import { clock } from "../clock.svelte";
   import type { GroupView } from "../bindings/GroupView";
   import type { HistoryEntry } from "../bindings/HistoryEntry";
+  import type { RelayChangeView } from "../bindings/RelayChangeView";
   import { MessageActions } from "../conversation/actions.svelte";
   import { canEdit } from "../conversation/changes";
   import { useDesk } from "../desk";
   import { isFileMessage } from "../files/offer";
   import { canWrite, groupName, readUpTo, unreadCount } from "../groups";
   import { layOutAlbums } from "../list/albums";
-  import { chatEvents, interleave } from "../list/items";
+  import { chatEvents, interleave, withRelayChanges } from "../list/items";
   import { buildRows, firstNewAfter } from "../list/rows";
   import { startOfDay, t } from "../text";
   import { isStrayTyping } from "../text_input";
@@ -26,6 +27,7 @@
   import GroupTrouble from "../parts/GroupTrouble.svelte";
   import MessageList from "../parts/MessageList.svelte";
   import Notice from "../parts/Notice.svelte";
+  import StandInQuestion from "../parts/relays/StandInQuestion.svelte";
   import Waiting from "../parts/Waiting.svelte";
   import { MessageSpeech } from "../speech";
   import { attempt } from "../state.svelte";
@@ -50,6 +52,7 @@
   let composer: Composer | undefined = $state();
   const actions = new MessageActions(desk, { group: () => group, messages: () => store.rows, focusComposer: () => composer?.focus(), showMessage: (position) => void showMessage(position) });
   let history = $state.raw<HistoryEntry[]>([]);
+  let relayChanges = $state.raw<RelayChangeView[]>([]);
   /** The positions of the album in the middle of which the loaded messages begin. */
   let cutAlbum = $state.raw<number[]>([]);
   let historyLoad = Promise.resolve();
@@ -67,7 +70,7 @@
   const groupId = $derived(group.id);
   const historyRevision = $derived(group.historyRevision);
   const clearedAtMs = $derived(group.clearedAtMs);
-  const events = $derived(chatEvents(history, clearedAtMs));
+  const events = $derived(withRelayChanges(chatEvents(history, clearedAtMs), relayChanges, clearedAtMs));
   const rows = $derived.by(() => {
     void clock.zone;
     return layOutAlbums(interleave(buildRows(store.rows, store.firstNew, startOfDay), events, store, startOfDay), cutAlbum);
@@ -80,9 +83,16 @@
   // Loads run one after the other, so that the newest stays. Without them the messages still show.
   $effect(() => {
     void historyRevision;
-    const args = { group: groupId, before: null, limit: EVENTS_MAX };
-    historyLoad = historyLoad.then(async () => void (await attempt(async () => (history = (await desk.api.membershipHistory(args)).entries))));
+    const id = groupId;
+    historyLoad = historyLoad.then(() => loadEvents(id));
   });
+
+  async function loadEvents(id: string): Promise<void> {
+    await Promise.all([
+      attempt(async () => (history = (await desk.api.membershipHistory({ group: id, before: null, limit: EVENTS_MAX })).entries)),
+      attempt(async () => (relayChanges = await desk.api.relays.history(id))),
+    ]);
+  }
 
   $effect(() => {
     if (cutAt === undefined || untrack(() => cutAlbum.includes(cutAt))) return;
@@ -251,6 +261,7 @@
       {#if desk.notice !== null}<Notice text={desk.notice} onclose={() => (desk.notice = null)} testid="notice" />{/if}
       {#if desk.codeClosed}<Notice text={t("code-closed-left")} onclose={() => (desk.codeClosed = false)} testid="code-closed-left" />{/if}
       <HistoryProgress {group} />
+      <StandInQuestion {group} onanswered={() => composer?.focus()} />
       <AutoSaveNotice {group} messages={store.rows} />
     </div>
     <GroupTrouble {group} />

@@ -5,6 +5,7 @@
   import { useDesk } from "../desk";
   import { connectionMood, connectionSentence } from "../groups";
   import { rejectionAction, rejectionText } from "../rejections";
+  import { standInArgs } from "../relays/words";
   import { attempt } from "../state.svelte";
   import { t } from "../text";
   import ErrorText from "../parts/ErrorText.svelte";
@@ -12,6 +13,7 @@
   import PageHead from "../parts/PageHead.svelte";
   import Picture from "../parts/Picture.svelte";
   import RelayTest from "../parts/RelayTest.svelte";
+  import Switch from "../parts/Switch.svelte";
   import Waiting from "../parts/Waiting.svelte";
   import Words from "../parts/Words.svelte";
   import MatchButtons from "../parts/add_device/MatchButtons.svelte";
@@ -38,10 +40,19 @@
   const isConfirmed = $derived(group.join?.confirmed ?? false);
   const progress = $derived(group.join?.progress);
   const isRefused = $derived(progress === "refused");
+  const isComparing = $derived(words.length > 0 && !isConfirmed && !isRefused);
   const refusedKey = $derived(group.join?.refusal ? refusalKeys[group.join.refusal] : "join-refused-relay");
   const isReached = $derived(connectionMood(group) === "good");
   /** The request to join, while the relay rejects it. */
   const rejected = $derived(group.waiting.find(({ rejection }) => rejection !== null));
+  const offer = $derived(desk.standInOffers.get(group.id));
+
+  /** No port opens before the words match, and a relay that can't start doesn't stop the join. */
+  async function confirm(): Promise<void> {
+    const [id, on] = [group.id, offer?.on];
+    if (on !== undefined) desk.trouble = await attempt(() => desk.api.relays.setStandIn(id, on));
+    await desk.api.wordsSame(id);
+  }
 
   async function run(work: () => Promise<void>): Promise<void> {
     busy = true;
@@ -59,8 +70,8 @@
     <div class="lead"><Picture name="compare" size={isConfirmed ? "small" : "big"} /><p>{isConfirmed ? t("join-wait-about") : t("join-about")}</p></div>
     <Words {words} size={isConfirmed ? "small" : "big"} />
   {/if}
-  {#if words.length > 0 && !isConfirmed && !isRefused}
-    <MatchButtons disabled={busy} onanswer={(isMatch) => run(() => (isMatch ? desk.api.wordsSame(group.id) : desk.api.wordsDifferent(group.id)))} testids={["words-same", "words-different"]} />
+  {#if isComparing}
+    <MatchButtons disabled={busy} onanswer={(isMatch) => run(() => (isMatch ? confirm() : desk.api.wordsDifferent(group.id)))} testids={["words-same", "words-different"]} />
     <p class="hint">{t("words-different-about")}</p>
   {/if}
   {#if isRefused}
@@ -74,6 +85,10 @@
     <Waiting text={t(waitKeys[progress])} />
   {/if}
   {#if progress === "onRelay"}<p class="hint">{t("join-no-words")}</p>{/if}
+  {#if isComparing && offer !== undefined}
+    <Switch on={offer.on} label={t("stand-in", standInArgs(offer.host))} hint={t("stand-in.about")} disabled={busy}
+      onchange={(on) => desk.standInOffers.set(group.id, { ...offer, on })} testid="join-stand-in" />
+  {/if}
   {#if !isReached}<p class="hint" role="status">{connectionSentence(group)}</p>{/if}
   {#if connectionMood(group) === "trouble"}<RelayTest of={{ kind: "group", group: group.id }} />{/if}
   <div class="end">
@@ -87,6 +102,11 @@
 </main>
 
 <style>
+  /* With the switch, the page still fits the default window. */
+  main {
+    gap: 0.625rem;
+  }
+
   .lead {
     display: flex;
     flex-wrap: wrap;

@@ -15,6 +15,7 @@
   import { patienceSentence, stepSentence } from "../../codes";
   import { useDesk } from "../../desk";
   import { cleanName } from "../../names";
+  import { invitationRelay } from "../../relays/list";
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
   import ErrorText from "../ErrorText.svelte";
@@ -30,8 +31,11 @@
   const desk = useDesk();
   let failure = $state.raw<AppError | null>(null);
   let busy = $state(false);
+  const listed = $derived(invitationRelay(group));
+  const isHere = $derived(listed === undefined ? group.relayIsHere : listed.kind === "thisComputer");
+  const owner = $derived(listed === undefined ? group.relayOwner : listed.kind === "member" ? listed.name : null);
   /** Of this group at the relay that it uses now. */
-  const place = $derived(`${group.id} ${group.relayHost}`);
+  const place = $derived(`${group.id} ${listed?.key ?? group.relayHost}`);
   let address = $state(untrack(() => provenBefore.get(place) ?? ""));
   const given = $derived(desk.view?.codes.given ?? null);
   const code = $derived(given?.group === group.id ? given : null);
@@ -42,10 +46,10 @@
   const isUnreached = $derived([code?.failure, failure].some((one) => one?.code.startsWith("code-relay")));
   /** Whether the relay may be called otherwise: only one that isn't here. An address that does
       here may not do for whoever is told the code, so it can be changed still. */
-  const mayName = $derived(!group.relayIsHere && (isUnreached || tried !== null || provenBefore.has(place)));
+  const mayName = $derived(!isHere && (isUnreached || tried !== null || provenBefore.has(place)));
 
   /** What the other computer lists the relay as. */
-  const computer = $derived(cleanName((group.relayIsHere ? desk.view?.deviceName : group.relayOwner) ?? ""));
+  const computer = $derived(cleanName((isHere ? desk.view?.deviceName : owner) ?? ""));
 
   if (untrack(() => code === null || code.step === "over")) void start();
 
@@ -71,7 +75,7 @@
 
   function start(): Promise<void> {
     tried = null;
-    return ask(group.relayIsHere ? null : (provenBefore.get(place) ?? null));
+    return ask(isHere ? null : (provenBefore.get(place) ?? null));
   }
 
   function startAt(event: SubmitEvent): void {

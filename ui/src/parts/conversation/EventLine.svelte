@@ -1,12 +1,14 @@
 <!-- Something that happened to the group, as a line between the messages. -->
 <script lang="ts">
-  import type { HistoryEntry, HistoryKind } from "../../bindings";
+  import type { HistoryKind } from "../../bindings";
   import { historySentence } from "../../history";
+  import type { ChatEvent } from "../../list/items";
+  import { relayChangeSentence } from "../../relays/words";
   import { formatMoment } from "../../text";
   import Icon, { type IconName } from "../Icon.svelte";
 
   interface Props {
-    entry: HistoryEntry;
+    entry: ChatEvent;
   }
   const { entry }: Props = $props();
 
@@ -21,9 +23,15 @@
   };
 </script>
 
-<p title={formatMoment(entry.atMs)} data-testid="event" data-kind={entry.kind}>
-  <Icon name={icons[entry.kind] ?? "people"} size="small" />{historySentence(entry)}
-</p>
+{#if "server" in entry}
+  <p title={formatMoment(entry.atMs)} data-testid="relay-event" data-kind={entry.kind}>
+    <Icon name="relay" size="small" />{relayChangeSentence(entry)}
+  </p>
+{:else}
+  <p title={formatMoment(entry.atMs)} data-testid="event" data-kind={entry.kind}>
+    <Icon name={icons[entry.kind] ?? "people"} size="small" />{historySentence(entry)}
+  </p>
+{/if}
 
 <style>
   p {

@@ -20,6 +20,7 @@
   };
   const options = (["off", "delivery", "read"] as const).map((value) => ({ value, label: t(receiptKeys[value]) }));
   const desk = useDesk();
+  const hint = $derived([t(`${receiptKeys[settings.receipts]}.about`), t("receipts-online")].join(" "));
   let failure = $state.raw<AppError | null>(null);
 
   async function set(receipts: ReceiptChoice): Promise<void> {
@@ -29,12 +30,5 @@
 
 <Section title={t("this-device")} {failure} testid="settings-device">
   <DeviceName />
-  <Choice
-    label={t("receipts-label")}
-    value={settings.receipts}
-    {options}
-    onchange={set}
-    hint={t(`${receiptKeys[settings.receipts]}.about`)}
-    testid="receipts"
-  />
+  <Choice label={t("receipts-label")} value={settings.receipts} {options} onchange={set} {hint} testid="receipts" />
 </Section>

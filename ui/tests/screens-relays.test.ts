@@ -1,0 +1,4 @@
+import { holdInEveryLook } from "./looks";
+import { relayScenes } from "./scenes_relays";
+
+holdInEveryLook(relayScenes);
