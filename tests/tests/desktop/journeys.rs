@@ -28,6 +28,7 @@ mod private_relay;
 mod random_walk;
 mod relay;
 mod sending_from_outside;
+mod several_relays;
 mod tray;
 mod typing;
 mod wayland;

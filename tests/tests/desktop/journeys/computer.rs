@@ -233,11 +233,19 @@ impl Computer {
         self.window.invoke("accept_request", args).await.map(drop)
     }
 
+    /// Sets the scene: asks to join as Desktop, without standing in. Returns the opened group.
+    pub(super) async fn ask_to_join(&self, link: &str) -> anyhow::Result<Value> {
+        let args = json!({ "deviceName": "Desktop", "invitation": link });
+        let joined = self.window.invoke("join_group", args).await?;
+        let args = json!({ "group": joined["group"], "on": false });
+        self.window.invoke("set_stand_in", args).await?;
+        Ok(joined)
+    }
+
     /// Sets the scene: starts a group that `guest` joins. Returns its id on both computers.
     pub(super) async fn host_for(&self, guest: &Self) -> anyhow::Result<(String, String)> {
         let (group, link) = self.host("Laptop").await?;
-        let args = json!({ "deviceName": "Desktop", "invitation": link });
-        let joined = guest.window.invoke("join_group", args).await?;
+        let joined = guest.ask_to_join(&link).await?;
         let there = joined["group"].as_str().context("no group")?.to_owned();
         self.accept(&group).await?;
         guest.until_group(&there, "/join/words/3").await?;

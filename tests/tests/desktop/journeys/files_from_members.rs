@@ -5,7 +5,6 @@ use std::fs;
 use sealpost_tests::fixtures::file_tree::{digest, write_random};
 use sealpost_tests::fixtures::local_network::LocalNetwork;
 use sealpost_tests::fixtures::phone::Browser;
-use serde_json::json;
 
 use super::computer::Computer;
 use super::files::until_saved;
@@ -16,8 +15,8 @@ const VIDEO_BYTES: u64 = 40 << 20;
 
 /// Admits `guest` with the whole history, and opens the group there.
 async fn admit(host: &mut Computer, guest: &mut Computer, group: &str) -> anyhow::Result<()> {
-    let args = json!({ "deviceName": "Desktop", "invitation": super::history::invite(host, group).await? });
-    guest.window.invoke("join_group", args).await?;
+    let link = super::history::invite(host, group).await?;
+    guest.ask_to_join(&link).await?;
     host.click("history-all").await?;
     host.click("accept").await?;
     guest.click("group").await?;

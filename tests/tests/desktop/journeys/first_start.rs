@@ -48,7 +48,7 @@ async fn phone_then_computer_take_three_clicks_each() -> anyhow::Result<()> {
     desktop
         .see_text("connection", "Connected through Laptop")
         .await?;
-    assert_eq!(desktop.count("relay-line").await?, 0);
+    desktop.see_text("relay-line", "Relay is on").await?;
     desktop.type_text("Hello, both\n").await?;
     laptop.see_text("message-text", "Hello, both").await?;
     for (computer, name) in [
@@ -118,6 +118,9 @@ async fn add_computer(laptop: &mut Computer, desktop: &mut Computer) -> anyhow::
         desktop.see("words-same").await?
     );
     laptop.check_fit("request").await?;
+    desktop
+        .see_text("join-stand-in", "when Laptop is off")
+        .await?;
     desktop.check_fit("words").await?;
     desktop.click("words-same").await?;
     desktop.check_fit("waiting").await?;

@@ -2,7 +2,6 @@
 
 use sealpost_tests::fixtures::device_process::Device;
 use sealpost_tests::fixtures::relay_process::RelayProcess;
-use serde_json::json;
 
 use super::computer::Computer;
 
@@ -21,8 +20,7 @@ async fn new_device_gets_the_history_and_renames_itself() -> anyhow::Result<()> 
     let (mut laptop, mut desktop) = (Computer::start().await?, Computer::start().await?);
     let (group, _ben) = laptop.chat(3).await?;
     let link = invite(&mut laptop, &group).await?;
-    let args = json!({ "deviceName": "Desktop", "invitation": link });
-    desktop.window.invoke("join_group", args).await?;
+    desktop.ask_to_join(&link).await?;
     laptop.click("history-all").await?;
     laptop.screenshots("choice").await?;
     laptop.click("accept").await?;

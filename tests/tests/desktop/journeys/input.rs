@@ -17,6 +17,9 @@ pub(super) const RIGHT_BUTTON: &str = "3";
 pub(super) const WHEEL_UP: &str = "4";
 pub(super) const WHEEL_DOWN: &str = "5";
 
+/// A point at which the wheel scrolls the open panel.
+pub(super) const IN_PANEL: Point = [940, 340];
+
 const CLICK_ATTEMPTS: usize = 3;
 const WHEEL_TURNS_MAX: usize = 100;
 

@@ -5,7 +5,7 @@ use sealpost_tests::fixtures::device_process::Device;
 use serde_json::json;
 
 use super::computer::Computer;
-use super::input::WHEEL_DOWN;
+use super::input::IN_PANEL;
 
 #[tokio::test]
 #[ignore = "slow"]
@@ -58,9 +58,7 @@ async fn open_relay_users(owner: &mut Computer) -> anyhow::Result<()> {
     owner.click("group").await?;
     owner.click("show-relay").await?;
     owner.see_text("show-relay-users", "Private").await?;
-    for _ in 0..2 {
-        owner.press("share-relay", WHEEL_DOWN).await?;
-    }
+    owner.scroll_to("show-relay-users", IN_PANEL).await?;
     owner.click("show-relay-users").await
 }
 

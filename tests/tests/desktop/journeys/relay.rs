@@ -3,6 +3,14 @@
 use sealpost_tests::fixtures::local_network::{LocalNetwork, ip};
 
 use super::computer::Computer;
+use super::input::IN_PANEL;
+
+async fn switch_relay_off(computer: &mut Computer) -> anyhow::Result<()> {
+    computer.click("group").await?;
+    computer.click("show-relay").await?;
+    computer.scroll_to("relay-switch", IN_PANEL).await?;
+    computer.click("relay-switch").await
+}
 
 #[tokio::test]
 #[ignore = "slow"]
@@ -20,15 +28,14 @@ async fn relay_that_returns_at_its_address_has_not_moved() -> anyhow::Result<()>
     );
     let (group, _) = laptop.host_for(&desktop).await?;
     desktop.click("group").await?;
-    for step in ["group", "show-relay", "relay-switch"] {
-        laptop.click(step).await?;
-    }
+    switch_relay_off(&mut laptop).await?;
     desktop
         .see("[data-testid=connection]:not([data-state=connected])")
         .await?;
     desktop.type_text("While it was off\n").await?;
     // By now the search has begun, and reconnects are seconds apart.
     tokio::time::sleep(std::time::Duration::from_secs(20)).await;
+    laptop.scroll_to("relay-switch", IN_PANEL).await?;
     laptop.click("relay-switch").await?;
     laptop.click("close-panel").await?;
     laptop.see_text("message-text", "While it was off").await?;
@@ -60,9 +67,8 @@ async fn advice_names_the_computer_whose_relay_is_off() -> anyhow::Result<()> {
     desktop
         .see_text("connection", "Connected through Laptop")
         .await?;
-    for step in ["group", "show-relay", "relay-switch", "close-panel"] {
-        laptop.click(step).await?;
-    }
+    switch_relay_off(&mut laptop).await?;
+    laptop.click("close-panel").await?;
     desktop
         .see_text("relay-advice", "Open Sealpost on Laptop")
         .await?;
@@ -95,10 +101,10 @@ async fn relay_says_why_it_is_not_reachable_from_outside() -> anyhow::Result<()>
     laptop.host("Laptop").await?;
     laptop.click("group").await?;
     laptop.click("show-relay").await?;
-    laptop.scroll_to("outside-switch", [940, 340]).await?;
+    laptop.scroll_to("outside-switch", IN_PANEL).await?;
     laptop.click("outside-switch").await?;
     laptop.see_text("outside-card", "with a router").await?;
-    laptop.scroll_to("outside-retry", [940, 340]).await?;
+    laptop.scroll_to("outside-retry", IN_PANEL).await?;
     laptop.screenshot("no-router")?;
     laptop.finish().await
 }
