@@ -9,6 +9,7 @@
 //! - `http`, `websocket` and `text_socket` are the clients for a relay's web port.
 //! - `session` runs the Noise sessions over which a group pushes and receives envelopes.
 //! - `probe`, `relay_info` and `check` make one-off queries to a relay.
+//! - `vetting` keeps the addresses that members send from leading into this computer's networks.
 //! - `failure` and `path` describe why a connection failed, and which transport works.
 //! - `monitor` detects network changes and clock jumps; `timing` holds timeouts and limits.
 
@@ -27,6 +28,7 @@ pub(crate) mod text_socket;
 pub(crate) mod timing;
 pub(crate) mod tls;
 mod tunnel;
+pub(crate) mod vetting;
 pub(crate) mod web;
 pub(crate) mod websocket;
 
@@ -46,6 +48,7 @@ pub use self::proxy::{
 };
 use self::revocable::Revocable;
 use self::timing::{PROXY_ALLOWANCE, Timing};
+use self::vetting::Scope;
 use crate::core::status::ConnectFailure;
 
 /// The `User-Agent` of every HTTP request, because web filters refuse requests without one. It has
@@ -76,11 +79,13 @@ pub(crate) async fn connect(
     timing: &Timing,
     host: &str,
     port: u16,
+    scope: Scope,
 ) -> Result<Connected, ConnectFailure> {
     let (proxy, revoked) = proxy::for_host(host);
     let connecting = async {
         match proxy {
-            None => direct(timing, host, port).await,
+            None => direct(timing, host, port, scope).await,
+            Some(_) if !scope.allows_unresolved(host) => Err(ConnectFailure::NameNotFound),
             Some(proxy) => {
                 // The future is boxed because it holds the state of a rarely needed TLS handshake.
                 let opening = Box::pin(tunnel::open(timing, proxy, (host, port)));
@@ -97,8 +102,8 @@ pub(crate) async fn connect(
     Ok(Connected { stream, ip_route })
 }
 
-async fn direct(timing: &Timing, host: &str, port: u16) -> Result<Connected, ConnectFailure> {
-    dial(timing, host, port).await.map(Connected::from)
+async fn direct(timing: &Timing, host: &str, port: u16, scope: Scope) -> Result<Connected, ConnectFailure> {
+    dial(timing, host, port, scope).await.map(Connected::from)
 }
 
 /// Adds [`PROXY_ALLOWANCE`] to the timeout `limit` if a proxy is set.

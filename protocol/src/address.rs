@@ -38,6 +38,7 @@ pub struct RelayAddress {
     host: String,
     receive_port: u16,
     push_port: u16,
+    is_public_only: bool,
 }
 
 impl RelayAddress {
@@ -74,6 +75,7 @@ impl RelayAddress {
             host,
             receive_port,
             push_port,
+            is_public_only: false,
         })
     }
 
@@ -155,6 +157,20 @@ impl RelayAddress {
     #[must_use]
     pub fn push_port(&self) -> u16 {
         self.push_port
+    }
+
+    /// Marks an address that another device has chosen, so that it is dialled only where it leads
+    /// to a public host. The mark counts in comparisons, but isn't part of [`Self::to_text`].
+    #[must_use]
+    pub const fn public_only(mut self) -> Self {
+        self.is_public_only = true;
+        self
+    }
+
+    /// Whether the address has the mark of [`Self::public_only`].
+    #[must_use]
+    pub const fn is_public_only(&self) -> bool {
+        self.is_public_only
     }
 }
 

@@ -17,6 +17,7 @@ pub struct RelayUrl {
     port: u16,
     /// Either empty, or a path with a leading slash and no trailing one.
     path: String,
+    is_public_only: bool,
 }
 
 /// Why a text isn't a valid [`RelayUrl`].
@@ -80,6 +81,7 @@ impl RelayUrl {
             host: check_host(host)?,
             port,
             path: check_path(path)?,
+            is_public_only: false,
         })
     }
 
@@ -115,11 +117,16 @@ impl RelayUrl {
     /// The host of the relay can't be part of a URL.
     pub fn of_relay(relay: &RelayAddress) -> Result<Self, RelayUrlError> {
         let host = relay.host();
-        if host.contains(':') {
-            Self::parse(&format!("http://[{host}]:{WEB_PORT}"))
-        } else {
-            Self::parse(&format!("http://{host}:{WEB_PORT}"))
-        }
+        let text = match host.contains(':') {
+            true => format!("http://[{host}]:{WEB_PORT}"),
+            false => format!("http://{host}:{WEB_PORT}"),
+        };
+        Ok(Self { is_public_only: relay.is_public_only(), ..Self::parse(&text)? })
+    }
+
+    /// Whether the URL was derived from a [`RelayAddress::public_only`] address.
+    pub(crate) const fn is_public_only(&self) -> bool {
+        self.is_public_only
     }
 
     /// Where a relay behind a reverse proxy has its web port: `https://HOST`.

@@ -14,6 +14,7 @@ use crate::core::diagnosis::{InterfaceLook, Neighbour, NetworkFacts, Place, Syst
 use crate::core::status::ConnectFailure;
 use crate::core::timing::{RELAY_TEST_PORT_MS, RELAY_TEST_STEP_MS};
 use crate::net::Transport;
+use crate::net::vetting::Scope;
 use crate::net::dial::{RawConnection, look_up, reach};
 use crate::net::session::fallback::{self, Port};
 use crate::net::timing::Timing;
@@ -71,7 +72,7 @@ pub(super) struct PortsProbe {
 /// Looks the host up and connects to both ports at once.
 pub(super) async fn probe(relay: RelayAddress) -> PortsProbe {
     let begun = Instant::now();
-    let found = look_up(relay.host(), relay.receive_port());
+    let found = look_up(relay.host(), relay.receive_port(), Scope::of(&relay));
     let found = timeout(Duration::from_millis(RELAY_TEST_STEP_MS), found).await;
     let addresses = found.ok().and_then(Result::ok).unwrap_or_default();
     let look_up_took = begun.elapsed();

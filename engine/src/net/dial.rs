@@ -15,6 +15,7 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use super::monitor;
 use super::timing::{DIAL_ADDRESSES_MAX, ROUTE_CHECK_FIRST, ROUTE_CHECK_INTERVAL, Timing};
+use super::vetting::Scope;
 use crate::core::dialling::Attempts;
 use crate::core::status::ConnectFailure;
 use crate::net::Connected;
@@ -110,22 +111,21 @@ pub(crate) async fn dial(
     timing: &Timing,
     host: &str,
     port: u16,
+    scope: Scope,
 ) -> Result<TcpStream, ConnectFailure> {
-    timeout(timing.dial, connect(timing, host, port))
+    let connecting = async { reach(timing, look_up(host, port, scope).await?).await };
+    timeout(timing.dial, connecting)
         .await
         .unwrap_or(Err(ConnectFailure::NoAnswer))
 }
 
-async fn connect(timing: &Timing, host: &str, port: u16) -> Result<TcpStream, ConnectFailure> {
-    reach(timing, look_up(host, port).await?).await
-}
-
-/// Resolves `host`. The returned list is never empty.
-pub(crate) async fn look_up(host: &str, port: u16) -> Result<Vec<SocketAddr>, ConnectFailure> {
+/// Resolves `host` to its addresses within `scope`. The returned list is never empty.
+pub(crate) async fn look_up(host: &str, port: u16, scope: Scope) -> Result<Vec<SocketAddr>, ConnectFailure> {
     let found = lookup_host((host, port)).await;
     let addresses: Vec<SocketAddr> = found
         .map_err(|_| ConnectFailure::NameNotFound)?
         .take(DIAL_ADDRESSES_MAX)
+        .filter(|address| scope.allows(address.ip()))
         .collect();
     if addresses.is_empty() {
         return Err(ConnectFailure::NameNotFound);
@@ -212,11 +212,11 @@ mod tests {
     async fn a_listener_is_reached_and_a_closed_port_refuses() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let port = listener.local_addr().unwrap().port();
-        dial(&Timing::default(), "127.0.0.1", port).await.unwrap();
-        dial(&Timing::default(), "localhost", port).await.unwrap();
+        dial(&Timing::default(), "127.0.0.1", port, Scope::Any).await.unwrap();
+        dial(&Timing::default(), "localhost", port, Scope::Any).await.unwrap();
         drop(listener);
         assert_eq!(
-            dial(&Timing::default(), "127.0.0.1", port)
+            dial(&Timing::default(), "127.0.0.1", port, Scope::Any)
                 .await
                 .unwrap_err(),
             ConnectFailure::Refused
@@ -225,7 +225,7 @@ mod tests {
 
     #[tokio::test]
     async fn unknown_host_fails_with_name_not_found() {
-        let failure = dial(&Timing::default(), "sealpost-test.invalid", 7700)
+        let failure = dial(&Timing::default(), "sealpost-test.invalid", 7700, Scope::Any)
             .await
             .unwrap_err();
         assert_eq!(failure, ConnectFailure::NameNotFound);

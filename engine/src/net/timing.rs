@@ -24,6 +24,23 @@ pub(crate) fn probe_timeout() -> Duration {
     crate::net::with_allowance(Duration::from_secs(5))
 }
 
+/// How long a relay may stay silent after a liveness probe, before its session is ended.
+pub(crate) fn liveness_timeout() -> Duration {
+    crate::net::with_allowance(Duration::from_secs(3))
+}
+
+/// How long a transfer tries one relay before it also tries the next.
+pub(crate) fn relay_stagger() -> Duration {
+    crate::net::with_allowance(Duration::from_secs(2))
+}
+
+/// A transfer that has received nothing for this long checks whether another relay would serve it.
+/// During an upload, a relay sends something every two seconds.
+pub(crate) const TRANSFER_QUIET: Duration = Duration::from_millis(2_500);
+
+/// How long a transfer waits to look for a better relay again, after it has found none.
+pub(crate) const TRANSFER_RECHECK: Duration = Duration::from_secs(5);
+
 /// How long a probe's session stays open for an upload. It is far below the relay's deadline.
 pub(crate) const SPARE_SESSION_LIFE: Duration = Duration::from_secs(3);
 
@@ -98,6 +115,15 @@ pub(crate) struct Timing {
     /// How long an idle Push Session stays open. The next message to a recipient is pushed only
     /// after the relay has stored the previous one, so it often follows right after an answer.
     pub(crate) push_linger: Duration,
+}
+
+impl Timing {
+    /// The timing for a relay on another member's computer, which is often off for hours. The
+    /// search on the local network ends the longer backoff when that computer returns.
+    pub(crate) fn for_member_relay() -> Self {
+        let usual = Self::default();
+        Self { reconnect_max: usual.reconnect_persistent_max, ..usual }
+    }
 }
 
 impl Default for Timing {

@@ -13,6 +13,7 @@ use tokio_socks::tcp::Socks5Stream;
 
 use super::proxy::{InvalidProxy, Protocol, Proxy, authority};
 use super::timing::Timing;
+use super::vetting::Scope;
 use super::{Connected, PRODUCT, PathFault, Stream, direct, tls};
 use crate::core::status::ConnectFailure;
 
@@ -44,7 +45,7 @@ pub(super) async fn open(
     target: (&str, u16),
 ) -> Result<Connected, TunnelError> {
     let proxy = proxy.map_err(|_| PathFault::ProxyInvalid)?;
-    let connected = direct(timing, &proxy.host, proxy.port).await;
+    let connected = direct(timing, &proxy.host, proxy.port, Scope::Any).await;
     let Connected { stream, ip_route } = connected.map_err(|_| PathFault::ProxyUnreachable)?;
     let stream = match proxy.protocol {
         Protocol::Socks5 => socks5(&proxy, stream, target).await?,

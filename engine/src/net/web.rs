@@ -4,6 +4,7 @@ use tokio::time::timeout;
 
 use super::LinkFailure;
 use super::timing::{HTTP_CONNECT_TIMEOUT, Timing};
+use super::vetting::Scope;
 use crate::core::relay_url::RelayUrl;
 use crate::net::{self, Connected, tls};
 
@@ -19,7 +20,7 @@ async fn connect(url: &RelayUrl) -> Result<Connected, LinkFailure> {
         dial: HTTP_CONNECT_TIMEOUT,
         ..Timing::default()
     };
-    let mut connected = net::connect(&timing, url.host(), url.port()).await?;
+    let mut connected = net::connect(&timing, url.host(), url.port(), Scope::of_url(url)).await?;
     if url.is_tls() {
         connected.stream = tls::connect(url.host(), connected.stream).await?;
     }

@@ -49,7 +49,7 @@ pub(crate) fn is_near(relay: &RelayAddress, own: &[OwnNetwork]) -> bool {
 /// Whether a public address that a member has sent is tried: only outside this computer's networks,
 /// whose hosts can have global addresses behind a firewall. An IPv6 site has up to a /48
 /// (RFC 6177), of which an interface shows only its own subnet.
-pub(crate) fn is_outside(relay: &RelayAddress, own: &[OwnNetwork]) -> bool {
+pub(crate) fn is_outside(ip: IpAddr, own: &[OwnNetwork]) -> bool {
     let site = |&OwnNetwork { address, prefix }| {
         let prefix = match address {
             IpAddr::V4(_) => prefix.max(PREFIX_V4_MIN),
@@ -57,8 +57,7 @@ pub(crate) fn is_outside(relay: &RelayAddress, own: &[OwnNetwork]) -> bool {
         };
         OwnNetwork { address, prefix }
     };
-    let is_own = |address| own.iter().map(site).any(|site| site.has(address));
-    relay.ip().is_some_and(|ip| is_public(ip) && !is_own(ip))
+    is_public(ip) && !own.iter().map(site).any(|site| site.has(ip))
 }
 
 #[cfg(test)]
@@ -136,8 +135,7 @@ mod tests {
             ("2001:db8:2::1", true),
             ("198.51.100.7", true),
         ] {
-            let relay = RelayAddress::new(NoisePublic::from_bytes([7; 32]), host, 1, 2).unwrap();
-            assert_eq!(is_outside(&relay, &own), expected, "{host}");
+            assert_eq!(is_outside(host.parse().unwrap(), &own), expected, "{host}");
         }
     }
 

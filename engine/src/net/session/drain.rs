@@ -27,6 +27,11 @@ impl Drain {
         self.heartbeats += 1;
     }
 
+    /// How many heartbeats were sent.
+    pub(super) const fn heartbeats(&self) -> u64 {
+        self.heartbeats
+    }
+
     /// Adds a waiter to notify once the inbox is empty. The caller must send a heartbeat next.
     pub(super) fn add(&mut self, waiter: oneshot::Sender<()>) {
         self.waiters.push(waiter);

@@ -17,6 +17,7 @@ use crate::core::relay_url::RelayUrl;
 use crate::core::status::ConnectFailure;
 use crate::net::dial::{Dialler, IpRoute, RawConnection, Reader, Writer};
 use crate::net::timing::{FALLBACK_DELAY, FALLBACK_TIMEOUT, Timing};
+use crate::net::vetting::Scope;
 use crate::net::{self, Transport, websocket};
 
 /// One of the two TCP ports on which a relay accepts Noise sessions.
@@ -88,7 +89,7 @@ pub(crate) async fn connect(
     transport: Transport,
 ) -> Result<RawConnection, ConnectFailure> {
     let connected = match transport {
-        Transport::Tcp => net::connect(timing, relay.host(), port.of(relay)).await?,
+        Transport::Tcp => net::connect(timing, relay.host(), port.of(relay), Scope::of(relay)).await?,
         Transport::WebSocket => {
             // Port 443 may belong to anything, so its failures say nothing about the relay.
             let failure = ConnectFailure::NoAnswer;

@@ -1,6 +1,7 @@
 //! The Receive Session, over which the relay delivers blobs, and the loop that reconnects it.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use rand_core::OsRng;
@@ -23,10 +24,13 @@ use crate::core::inbox;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::step::SessionId;
 use crate::net::dial::{Dialler, IpRoute, Reader, Writer, moved};
-use crate::net::timing::{QUEUE_BYTES_MAX, QUEUE_FRAMES_MAX, Timing};
+use crate::net::timing::{QUEUE_BYTES_MAX, QUEUE_FRAMES_MAX, Timing, liveness_timeout};
 
 /// How many acknowledgements are written at once.
 const ACKS_AT_ONCE_MAX: usize = 64;
+
+/// The id of the next session. All relays share it, so that an id also identifies its relay.
+static NEXT_SESSION: AtomicU64 = AtomicU64::new(1);
 
 /// What the actor asks of the running session.
 #[derive(Debug)]
@@ -37,6 +41,8 @@ pub(crate) enum ReceiveCommand {
     Restart(SessionId),
     /// Signals once the relay has delivered the whole inbox. Dropped if there is no session.
     Drain(oneshot::Sender<()>),
+    /// Sends a heartbeat, and ends the session if the relay goes silent before echoing it.
+    Probe,
 }
 
 /// The task that keeps a Receive Session open while its goal is [`ReceiveGoal::Connect`].
@@ -55,7 +61,6 @@ pub(crate) struct Receiver {
 impl Receiver {
     /// Runs until the actor drops its end of the channels.
     pub(crate) async fn run(mut self) {
-        let mut sessions = 0;
         let mut backoff = Backoff::new(self.timing, self.failures.clone());
         let mut last = None;
         loop {
@@ -78,8 +83,8 @@ impl Receiver {
             if !last.is_some_and(is_persistent) {
                 self.emit(Connection::Connecting);
             }
-            sessions += 1;
-            let Some(end) = self.run_session(&route, SessionId(sessions)).await else {
+            let session = SessionId(NEXT_SESSION.fetch_add(1, Ordering::Relaxed));
+            let Some(end) = self.run_session(&route, session).await else {
                 // The goal or the network changed, so start over without a delay.
                 backoff.reset();
                 last = None;
@@ -155,12 +160,14 @@ impl Receiver {
             opener,
             ..
         } = open;
+        let (probed, probes) = watch::channel(0);
         let read_half = ReadHalf {
             records,
             opener,
             device,
+            probes,
         };
-        let write_half = WriteHalf { writer, sealer };
+        let write_half = WriteHalf { writer, sealer, probed };
         let (echoed, echoes) = watch::channel(Echo::default());
         let failure = tokio::select! {
             failure = read_frames(timing, read_half, session, report, echoed) => failure,
@@ -220,11 +227,32 @@ struct ReadHalf<'a, R> {
     records: RecordReader<R>,
     opener: Opener,
     device: &'a NoiseSecret,
+    /// The number of the latest heartbeat that is a liveness probe, counting from 1.
+    probes: watch::Receiver<u64>,
+}
+
+impl<R: AsyncRead + Unpin> ReadHalf<'_, R> {
+    /// Reads the next record, after `echoes` heartbeats have been echoed.
+    async fn next(&mut self, timing: &Timing, echoes: u64) -> Result<Vec<u8>, ConnectFailure> {
+        let activity = self.records.activity();
+        let probe_fails = async {
+            drop(self.probes.wait_for(|probe| *probe > echoes).await);
+            activity.until_quiet(liveness_timeout()).await;
+        };
+        tokio::select! {
+            biased;
+            record = timeout(timing.idle_timeout, self.records.next()) => {
+                Ok(record.map_err(|_| ConnectFailure::Lost)??)
+            }
+            () = probe_fails => Err(ConnectFailure::NoAnswer),
+        }
+    }
 }
 
 struct WriteHalf<W> {
     writer: W,
     sealer: Sealer,
+    probed: watch::Sender<u64>,
 }
 
 async fn read_frames<R: AsyncRead + Unpin>(
@@ -242,10 +270,9 @@ async fn read_frames<R: AsyncRead + Unpin>(
         let Ok(frame_place) = Arc::clone(&frames).acquire_owned().await else {
             return ConnectFailure::Lost;
         };
-        let record = match timeout(timing.idle_timeout, half.records.next()).await {
-            Ok(Ok(record)) => record,
-            Ok(Err(fault)) => return fault.into(),
-            Err(_) => return ConnectFailure::Lost,
+        let record = match half.next(timing, read.echoes).await {
+            Ok(record) => record,
+            Err(failure) => return failure,
         };
         let Ok(plain) = half.opener.open(&record) else {
             return ConnectFailure::Lost;
@@ -316,6 +343,10 @@ async fn write_frames<W: AsyncWrite + Unpin>(
                         }
                         ReceiveCommand::Restart(of) if of == session => return ConnectFailure::Lost,
                         ReceiveCommand::Acknowledge(..) | ReceiveCommand::Restart(_) => {}
+                        ReceiveCommand::Probe => {
+                            half.probed.send_replace(drain.heartbeats() + 1);
+                            sends_heartbeat = true;
+                        }
                         ReceiveCommand::Drain(waiter) => {
                             drain.add(waiter);
                             sends_heartbeat = true;

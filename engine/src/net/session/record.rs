@@ -3,6 +3,7 @@
 use sealpost_protocol::channel::{RecordBuffer, RecordError};
 use tokio::io::{AsyncRead, AsyncReadExt};
 
+use super::activity::Activity;
 use crate::core::status::ConnectFailure;
 
 const CHUNK_BYTES: usize = 64 * 1024;
@@ -12,6 +13,7 @@ pub(crate) struct RecordReader<R> {
     reader: R,
     buffer: RecordBuffer,
     chunk: Vec<u8>,
+    activity: Activity,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,7 +46,12 @@ impl<R: AsyncRead + Unpin> RecordReader<R> {
             reader,
             buffer,
             chunk: vec![0; CHUNK_BYTES],
+            activity: Activity::default(),
         }
+    }
+
+    pub(crate) fn activity(&self) -> Activity {
+        self.activity.clone()
     }
 
     /// Reads part of the unframed payload that follows a message. Returns the number of bytes read.
@@ -56,6 +63,7 @@ impl<R: AsyncRead + Unpin> RecordReader<R> {
                 .await
                 .ok()
                 .filter(|count| *count > 0)
+                .inspect(|_| self.activity.note_read())
                 .ok_or(ReadFault::Lost),
             count => Ok(count),
         }
@@ -72,6 +80,7 @@ impl<R: AsyncRead + Unpin> RecordReader<R> {
                 .read(&mut self.chunk)
                 .await
                 .map_err(|_| ReadFault::Lost)?;
+            self.activity.note_read();
             match self.chunk.get(..count) {
                 Some(read) if count > 0 => self.buffer.push(read),
                 _ => return Err(ReadFault::Lost),

@@ -13,6 +13,7 @@ use super::*;
 use crate::net::dial::{Dialler, IpRoute, RawConnection};
 use crate::net::session::backoff::Failures;
 use crate::net::session::receive::{ReceiveCommand, Receiver};
+use crate::net::timing::liveness_timeout;
 
 const HOUR: Duration = Duration::from_secs(3_600);
 /// The time within which a session must reconnect after a network change or a suspend.
@@ -81,7 +82,7 @@ impl MockRelay {
 /// A running [`Receiver`] that connects to a mock relay.
 struct Rig {
     goals: watch::Sender<ReceiveGoal>,
-    _commands: UnboundedSender<ReceiveCommand>,
+    commands: UnboundedSender<ReceiveCommand>,
     reports: UnboundedReceiver<Report>,
 }
 
@@ -108,7 +109,7 @@ impl Rig {
         tokio::spawn(receiver.run());
         Self {
             goals,
-            _commands: commands,
+            commands,
             reports,
         }
     }
@@ -228,4 +229,15 @@ async fn goal_update_reconnects_at_once_during_a_session_or_backoff() {
     tokio::time::sleep(Duration::from_secs(1)).await;
     assert_eq!(rig.states().last(), Some(&Connection::Connected));
     assert_eq!(mock.open.load(Ordering::SeqCst), 1, "no second session");
+}
+
+#[tokio::test(start_paused = true)]
+async fn unanswered_probe_ends_the_session_long_before_the_idle_timeout() {
+    let mock = MockRelay::new();
+    let mut rig = Rig::new(mock.address(), &mock);
+    tokio::time::sleep(Duration::from_secs(30)).await;
+    assert_eq!(rig.states(), [Connection::Connecting, Connection::Connected]);
+    rig.commands.send(ReceiveCommand::Probe).unwrap();
+    tokio::time::sleep(liveness_timeout() + Duration::from_millis(100)).await;
+    assert_eq!(rig.states(), [Connection::Disconnected(Some(ConnectFailure::NoAnswer))]);
 }

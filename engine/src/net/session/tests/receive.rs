@@ -315,3 +315,30 @@ async fn unsupported_version_is_reported_until_a_handshake_succeeds() {
     relay.accept_receive().await;
     assert!(matches!(rig.next().await, Report::Started(_)));
 }
+
+#[tokio::test]
+async fn answered_probe_keeps_the_session() {
+    let relay = FakeRelay::new().await;
+    let mut rig = Rig::new(relay.address(), Timing::default());
+    let mut side = relay.accept_receive().await;
+    rig.until_started().await;
+    rig.commands.send(ReceiveCommand::Probe).unwrap();
+    assert_eq!(Frame::decode(&side.read().await.unwrap()), Ok(Frame::Heartbeat));
+    side.send(&Frame::Heartbeat).await;
+    side.send(&deliver(7, b"")).await;
+    assert!(matches!(rig.next().await, Report::Delivered { .. }));
+    tokio::time::pause();
+    tokio::time::sleep(2 * timing::liveness_timeout()).await;
+    assert!(rig.reports.is_empty());
+}
+
+#[tokio::test]
+async fn sessions_with_different_relays_have_different_ids() {
+    let first_session = async || {
+        let relay = FakeRelay::new().await;
+        let mut rig = Rig::new(relay.address(), short());
+        let _side = relay.accept_receive().await;
+        rig.until_started().await
+    };
+    assert_ne!(first_session().await, first_session().await);
+}
