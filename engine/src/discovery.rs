@@ -10,7 +10,9 @@
 //! list of relays.
 
 mod browser;
+mod candidates;
 mod finder;
+mod stand_ins;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};

@@ -24,6 +24,7 @@
 //!   the relay proves its key at an address without one.
 
 mod near;
+mod stand_in;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -31,6 +32,7 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::interface::is_local;
 
 pub(crate) use self::near::{OwnNetwork, is_near, is_outside};
+pub(crate) use self::stand_in::StandInFinding;
 use super::neighbourhood::AnnouncedService;
 use super::status::{ConnectFailure, Connection};
 use super::timing::{

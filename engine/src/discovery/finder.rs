@@ -6,21 +6,21 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures_util::future::OptionFuture;
+use futures_util::future::{OptionFuture, join};
 use sealpost_protocol::address::RelayAddress;
 use tokio::sync::watch;
 use tokio::task::AbortHandle;
 use tokio::time::{sleep, timeout};
 
-use super::{Discovery, Wish};
-use crate::core::finding::{Finding, Look, OwnNetwork, RelayPlaces, is_near, is_outside};
-use crate::core::neighbourhood::AnnouncedService;
+use super::candidates::{announced, outside, public_addresses};
+use super::{Discovery, Wish, stand_ins};
+use crate::core::finding::{Finding, Look, RelayPlaces};
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::timing::FINDING_RECHECK_MS;
 use crate::group::Engine;
 use crate::group::actor::RelayRoute;
 use crate::net;
-use crate::net::monitor::{self, MonitorGuard, fact};
+use crate::net::monitor::{self, MonitorGuard};
 use crate::net::probe::probe_endpoints;
 use crate::os::clock::Clock;
 
@@ -33,11 +33,12 @@ pub struct FoundAgain {
 
 redacted_debug!(FoundAgain);
 
-/// The search for one group's relay; ends when it is dropped or the group is closed.
+/// The search for one group's relays; ends when it is dropped or the group is closed.
 ///
 /// It holds a handle of the group, which so stays open as long as this lives.
 pub struct Finder {
     task: AbortHandle,
+    routes: watch::Receiver<RelayRoute>,
 }
 
 impl Drop for Finder {
@@ -63,8 +64,14 @@ impl Finder {
                 noticed.send_replace(());
             }
         });
+        let routes = engine.actor().routes();
+        let others = stand_ins::Search {
+            engine: engine.clone(),
+            discovery: discovery.clone(),
+            network_changes: changes.clone(),
+        };
         let search = Search {
-            routes: engine.actor().routes(),
+            routes: routes.clone(),
             reported_route: None,
             is_public_stale: true,
             changes,
@@ -75,16 +82,22 @@ impl Finder {
             clock,
             on_move: Box::new(on_move),
         };
-        Self {
-            task: tokio::spawn(search.run()).abort_handle(),
-        }
+        let task = tokio::spawn(join(search.run(), others.run())).abort_handle();
+        Self { task, routes }
+    }
+
+    /// Gives the search a few seconds to connect the group to another member's relay, and returns
+    /// whether it has. A short-lived program calls this before it reports that it is offline.
+    /// Returns `false` at once if the group has no such relay.
+    pub fn wait_for_stand_in(&self) -> impl Future<Output = bool> + Send + use<> {
+        stand_ins::wait_for_connection(self.routes.clone())
     }
 }
 
 struct Search {
     engine: Engine,
     routes: watch::Receiver<RelayRoute>,
-    reported_route: Option<RelayRoute>,
+    reported_route: Option<(Option<RelayPlaces>, Connection)>,
     /// Public addresses arrive during a session, so they are read when that has changed.
     is_public_stale: bool,
     /// The network changed.
@@ -109,11 +122,12 @@ impl Search {
             let now_ms = self.clock.now_ms();
             self.take_route(&mut finding, now_ms);
             if std::mem::take(&mut self.is_public_stale) {
-                public = self.public_addresses().await;
+                public = public_addresses(&self.engine).await;
             }
             finding.handle_public(outside(&public));
-            self.wish.look_for(*finding.places().given.public_key());
-            finding.handle_announced(self.announced(finding.places()));
+            let key = *finding.places().given.public_key();
+            self.wish.look_for(key);
+            finding.handle_announced(announced(&self.discovery, &key));
             // A query would tell the local network what the proxy is meant to hide.
             let is_proxied = net::is_proxied(finding.places().current().host());
             self.wish.set(if is_proxied {
@@ -148,9 +162,10 @@ impl Search {
             finding.handle_places(places.clone());
         }
         // Only what is new: a session that seems to be up is no answer of the relay.
-        if self.reported_route.as_ref() != Some(&route) {
+        let home = Some((route.places, route.connection));
+        if self.reported_route != home {
             finding.handle_connection(route.connection, now_ms);
-            self.reported_route = Some(route);
+            self.reported_route = home;
             self.is_public_stale = true;
         }
     }
@@ -177,14 +192,6 @@ impl Search {
         }
     }
 
-    /// The public addresses that the other members have sent.
-    async fn public_addresses(&self) -> Vec<RelayAddress> {
-        let mut infos = self.engine.device_infos().await.unwrap_or_default();
-        let members = self.engine.members().into_iter();
-        let of_members = members.filter_map(|member| infos.remove(&member.id)?.public_address);
-        of_members.collect()
-    }
-
     /// Waits until the group has a relay.
     async fn first_places(&mut self) -> Option<RelayPlaces> {
         let known = self
@@ -193,19 +200,6 @@ impl Search {
             .await
             .ok()?;
         known.places.clone()
-    }
-
-    /// Where relays with the key of this one announce themselves in the networks of this
-    /// computer, the best address of each service first.
-    fn announced(&self, places: &RelayPlaces) -> Vec<AnnouncedService> {
-        let mut services = self.discovery.announced_with(places.given.public_key());
-        if !services.is_empty() {
-            let own = own_networks(|one| fact(one).is_of_network());
-            for service in &mut services {
-                service.addresses.retain(|address| is_near(address, &own));
-            }
-        }
-        services
     }
 
     /// Has the group remember where its relay is, unless it was given another one during the
@@ -242,30 +236,4 @@ async fn probe(
         }
     }
     answer
-}
-
-/// Those of `addresses` that are in none of this computer's present networks, tunnels included.
-fn outside(addresses: &[RelayAddress]) -> Vec<RelayAddress> {
-    let mut addresses = addresses.to_vec();
-    if !addresses.is_empty() {
-        let own = own_networks(|_| true);
-        addresses.retain(|address| is_outside(address, &own));
-    }
-    addresses
-}
-
-/// The networks of this computer's chosen interfaces.
-fn own_networks(is_chosen: fn(&if_addrs::Interface) -> bool) -> Vec<OwnNetwork> {
-    let interfaces = if_addrs::get_if_addrs().unwrap_or_default();
-    let own = interfaces
-        .into_iter()
-        .filter(is_chosen)
-        .map(|one| OwnNetwork {
-            address: one.ip(),
-            prefix: match &one.addr {
-                if_addrs::IfAddr::V4(address) => address.prefixlen,
-                if_addrs::IfAddr::V6(address) => address.prefixlen,
-            },
-        });
-    own.collect()
 }

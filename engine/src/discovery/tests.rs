@@ -2,10 +2,11 @@
 
 use std::sync::Mutex;
 
+use futures_util::FutureExt as _;
 use rand_core::OsRng;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
-use sealpost_testkit::wait::{until, within};
+use sealpost_testkit::wait::{until, until_async, within};
 use sealpost_testkit::{TestClock, TestRelay};
 use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
@@ -13,8 +14,9 @@ use tokio::net::{TcpListener, TcpStream};
 use super::*;
 use crate::core::namespace::Namespace;
 use crate::core::profile_id::ProfileId;
+use crate::core::relay_list::Hosting;
 use crate::core::status::Connection;
-use crate::group::{Engine, OpenOptions};
+use crate::group::{Engine, OpenError, OpenOptions};
 use crate::keys::MemoryStore;
 use crate::os::clock::{Clock, SystemClock};
 
@@ -105,8 +107,12 @@ struct Stage {
 
 impl Stage {
     async fn set(given: RelayAddress) -> Self {
+        Self::opened_by(Engine::open, given).await
+    }
+
+    async fn opened_by(open: impl AsyncFnOnce(OpenOptions) -> Result<Engine, OpenError>, given: RelayAddress) -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let engine = Engine::open(OpenOptions {
+        let engine = open(OpenOptions {
             directory: folder.path().to_owned(),
             namespace: Namespace::parse("g1").unwrap(),
             profile_id: ProfileId::generate(&mut OsRng),
@@ -456,4 +462,29 @@ async fn new_query_wakes_the_browser_even_while_others_are_querying() {
     assert!(!is_woken());
     third.set(Look::Ask);
     assert!(is_woken());
+}
+
+#[tokio::test]
+async fn stand_in_is_used_where_it_is_announced_and_proves_its_key() {
+    let ((_home, given), (_stand_in, hosted), (_other, other)) = (relay(7).await, relay(9).await, relay(11).await);
+    let start = || Stage::opened_by(Engine::open_with_several_relays, given.clone());
+    let (stage, host) = (start().await, start().await);
+    stage.engine.keep_receiving();
+    host.engine.keep_receiving();
+    host.engine.join(stage.engine.start_pairing().await.unwrap()).await.unwrap();
+    let request = || stage.engine.pairing().window?.requests.first().cloned();
+    until("a request arrives", || request().is_some()).await;
+    stage.engine.accept(request().unwrap().id).await.unwrap();
+    until("the host has joined", || host.engine.members().len() == 1).await;
+    host.engine.confirm_words().await.unwrap();
+    assert_eq!(stage.finder.wait_for_stand_in().now_or_never(), Some(false));
+
+    let hosting = Hosting::new(NoiseSecret::from_bytes([9; 32]), hosted.clone(), None);
+    host.engine.set_hosting(Some(hosting)).await.unwrap();
+    let wrong = RelayAddress::new(*hosted.public_key(), other.host(), other.receive_port(), other.push_port()).unwrap();
+    stage.announce("Desktop", &[&wrong, &hosted]);
+    until_async("the stand-in is connected", async || stage.finder.wait_for_stand_in().await).await;
+    assert!(stage.engine.usable_relays().contains(&hosted));
+    stage.close().await;
+    host.close().await;
 }

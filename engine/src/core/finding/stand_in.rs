@@ -1,0 +1,150 @@
+//! Searches for a listed relay other than home, usually one on another member's computer.
+//!
+//! Unlike home, such a relay may have no known address, and it is normal for it to be off for
+//! hours. So the search queries the network only briefly, and then waits for an announcement.
+
+use std::collections::BTreeMap;
+
+use sealpost_protocol::address::RelayAddress;
+
+use super::{Failed, Look, is_silence};
+use crate::core::status::Connection;
+use crate::core::timing::{
+    FINDING_AFTER_CHANGE_MS, FINDING_ANY_PAUSE_FIRST_MS, FINDING_ANY_PAUSE_MAX_MS,
+    FINDING_PAUSE_FIRST_MS, FINDING_PAUSE_MAX_MS, QUIET_AFTER_MS,
+};
+
+/// The search for one relay. Its times come from a monotonic clock.
+#[derive(Default)]
+pub(crate) struct StandInFinding {
+    /// When the search starts or has started; `None` while the relay isn't missing.
+    start_ms: Option<u64>,
+    /// The addresses to try, best first.
+    candidates: Vec<RelayAddress>,
+    backoffs: BTreeMap<RelayAddress, Failed>,
+    /// The backoff of all trials together, which a flood of announcements can't reset.
+    shared_backoff: Failed,
+}
+
+impl StandInFinding {
+    /// Takes the state of the connection, which is `None` while the relay has no address.
+    pub(crate) fn handle_connection(&mut self, connection: Option<Connection>, now_ms: u64) {
+        let delay_ms = match connection {
+            None => 0,
+            Some(Connection::Disconnected(Some(failure))) if is_silence(failure) => 0,
+            // Dialling an address that the host has left takes ten seconds to fail.
+            Some(Connection::Connecting) => FINDING_AFTER_CHANGE_MS,
+            Some(_) => {
+                self.start_ms = None;
+                self.backoffs.clear();
+                self.shared_backoff.times = 0;
+                return;
+            }
+        };
+        self.start_ms.get_or_insert(now_ms.saturating_add(delay_ms));
+    }
+
+    /// Starts a running search afresh, because what has failed may work in the new network.
+    pub(crate) fn handle_network_change(&mut self, now_ms: u64) {
+        self.start_ms = self.start_ms.map(|_| now_ms);
+        self.backoffs.clear();
+    }
+
+    /// Replaces the addresses to try. One that was withdrawn and returns has no backoff of its own.
+    pub(crate) fn handle_candidates(&mut self, candidates: Vec<RelayAddress>) {
+        self.backoffs.retain(|address, _| candidates.contains(address));
+        self.candidates = candidates;
+    }
+
+    pub(crate) const fn is_missing(&self) -> bool {
+        self.start_ms.is_some()
+    }
+
+    /// Returns the address to try now. The trial counts as failed until a session is up.
+    pub(crate) fn next_trial(&mut self, now_ms: u64) -> Option<RelayAddress> {
+        let (_, address) = self.next().filter(|(due_ms, _)| *due_ms <= now_ms)?;
+        let address = address.clone();
+        let backoff = self.backoffs.entry(address.clone()).or_default();
+        backoff.handle_failed(FINDING_PAUSE_FIRST_MS, FINDING_PAUSE_MAX_MS, now_ms);
+        self.shared_backoff.handle_failed(FINDING_ANY_PAUSE_FIRST_MS, FINDING_ANY_PAUSE_MAX_MS, now_ms);
+        Some(address)
+    }
+
+    /// What the search needs of the mDNS browser.
+    pub(crate) fn look(&self, now_ms: u64) -> Look {
+        match self.start_ms.and_then(|start_ms| now_ms.checked_sub(start_ms)) {
+            None => Look::Away,
+            Some(..QUIET_AFTER_MS) => Look::Ask,
+            Some(_) => Look::Listen,
+        }
+    }
+
+    /// When a trial becomes due or [`Self::look`] changes, if no other input arrives first.
+    pub(crate) fn next_wakeup(&self, now_ms: u64) -> Option<u64> {
+        let start_ms = self.start_ms?;
+        let looks = [start_ms, start_ms.saturating_add(QUIET_AFTER_MS)];
+        let trial = self.next().map(|(due_ms, _)| due_ms);
+        looks.into_iter().filter(|at_ms| *at_ms > now_ms).chain(trial).min()
+    }
+
+    /// The next trial and its time. The address that has been due for longest goes first.
+    fn next(&self) -> Option<(u64, &RelayAddress)> {
+        let earliest_ms = self.start_ms?.max(self.shared_backoff.again_ms);
+        let due_ms = |address| self.backoffs.get(address).map_or(0, |one| one.again_ms);
+        let address = self.candidates.iter().min_by_key(|address| due_ms(*address))?;
+        Some((earliest_ms.max(due_ms(address)), address))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sealpost_protocol::key::NoisePublic;
+
+    use super::*;
+
+    fn address(port: u16) -> RelayAddress {
+        RelayAddress::new(NoisePublic::from_bytes([7; 32]), "192.168.1.7", port, 1).unwrap()
+    }
+
+    #[test]
+    fn unknown_address_is_queried_at_once_and_then_only_listened_for() {
+        let mut finding = StandInFinding::default();
+        finding.handle_connection(None, 0);
+        assert_eq!((finding.look(0), finding.next_wakeup(0)), (Look::Ask, Some(QUIET_AFTER_MS)));
+        let later = QUIET_AFTER_MS;
+        assert_eq!((finding.look(later), finding.next_wakeup(later)), (Look::Listen, None));
+        finding.handle_network_change(later);
+        assert_eq!(finding.look(later), Look::Ask);
+    }
+
+    #[test]
+    fn relay_that_connects_promptly_is_not_searched_for() {
+        let mut finding = StandInFinding::default();
+        finding.handle_candidates(vec![address(1)]);
+        for (connection, now_ms) in [(Connection::Connecting, 0), (Connection::Connected, 9_000)] {
+            finding.handle_connection(Some(connection), now_ms);
+            assert_eq!((finding.look(now_ms), finding.next_trial(now_ms)), (Look::Away, None));
+        }
+    }
+
+    #[test]
+    fn addresses_take_turns() {
+        let mut finding = StandInFinding::default();
+        finding.handle_connection(None, 0);
+        finding.handle_candidates((1..=5).map(address).collect());
+        let trials = (0..60).filter_map(|second| finding.next_trial(second * 1_000));
+        let ports: Vec<_> = trials.map(|one| one.receive_port()).take(6).collect();
+        assert_eq!(ports, [1, 2, 3, 4, 5, 1]);
+    }
+
+    #[test]
+    fn flood_of_announcements_causes_one_trial_in_five_seconds() {
+        let mut finding = StandInFinding::default();
+        finding.handle_connection(None, 0);
+        let trials = (1..=20).filter(|second| {
+            finding.handle_candidates(vec![address(*second)]);
+            finding.next_trial(u64::from(*second) * 1_000).is_some()
+        });
+        assert_eq!(trials.collect::<Vec<_>>(), [1, 2, 4, 8, 13, 18]);
+    }
+}
