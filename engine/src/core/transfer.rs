@@ -8,14 +8,18 @@
 
 mod asking;
 mod flow;
+mod placement;
 mod plan;
 mod retries;
+mod search;
 mod speed;
 
 pub(crate) use asking::{Asking, AskingStep, RequestState, SentRequest};
 pub use flow::{Download, Upload};
+pub(crate) use placement::{FileRelay, Placement};
 pub use plan::{Holdings, Plan, Task, UploadState};
 pub use retries::{Fault, Next, Retries};
+pub(crate) use search::Search;
 use serde::{Deserialize, Serialize};
 pub(crate) use speed::Speed;
 

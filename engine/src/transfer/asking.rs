@@ -131,6 +131,10 @@ impl Transfer {
                     self.wait_for_member(None);
                     return Err(Fault::Stalled);
                 }
+                // The author's upload may be on a relay that is off.
+                AskingStep::GiveUp if absence == Absence::Unknown && self.live().search.is_incomplete() => {
+                    return Err(Fault::Connection);
+                }
                 AskingStep::GiveUp => {
                     // Forget the refusals before failing, so that a retry asks everybody again.
                     self.withdraw_requests(None).await?;
@@ -158,7 +162,7 @@ impl Transfer {
         Ok(read.await?)
     }
 
-    fn first_missing_chunk(&self, task: Task) -> u32 {
+    pub(super) fn first_missing_chunk(&self, task: Task) -> u32 {
         match (task, self.live()) {
             (Task::Save, live) => live.held.kept.max(live.saved),
             (_, live) => live.held.kept,
@@ -186,8 +190,16 @@ impl Transfer {
 
     /// Records what a fault says about a member's upload. Returns the fault if it has another cause.
     async fn note_fault(&self, request: &SentRequest, fault: Fault) -> Result<(), Fault> {
+        let is_incomplete = self.live().search.is_incomplete();
         let state = match fault {
             Fault::Stalled => RequestState::Stalled,
+            Fault::Rejected(Rejection::TransferUnknown) if is_incomplete => {
+                if self.live().search.handle_out_of_reach() {
+                    // A new request shows the member which relay this device uses now.
+                    return Ok(self.withdraw_requests(Some(request.upload)).await?);
+                }
+                RequestState::Unavailable
+            }
             // A member deletes its upload when the request expires. A refusal has its own answer.
             Fault::Rejected(Rejection::TransferUnknown | Rejection::TransferCancelled) => {
                 RequestState::Postponed

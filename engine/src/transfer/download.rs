@@ -6,20 +6,20 @@ use std::time::Duration;
 
 use futures_util::FutureExt as _;
 use futures_util::future::OptionFuture;
-use sealpost_protocol::extension::{Rejection, Request, Response};
+use sealpost_protocol::extension::{Request, Response};
 use sealpost_protocol::limit::TAG_BYTES;
 use sealpost_protocol::transfer::PayloadKey;
 use tokio::time::Instant;
 
 use super::folder::FolderWriter;
 use super::handle::Transfer;
+use super::locating::Located;
 use super::relay::unexpected;
 use super::slots::Slot;
 use super::storage::Count;
 use super::{Destination, TransferError, joined};
 use crate::core::timing::MEMBER_WAIT_MS;
 use crate::core::transfer::{Download, Failure, Fault, SentRequest, Task};
-use crate::net::session::extension::ExtensionSession;
 use crate::net::timing::SLOW_CHUNK_DELAY;
 
 type Syncing = crate::actor::BoxFuture<Result<(), TransferError>>;
@@ -32,7 +32,7 @@ struct Sink {
 }
 
 struct Fetcher<'a> {
-    session: ExtensionSession,
+    source: Located,
     slot: Slot<'a>,
     /// Whether the download has had to wait for the sender's upload. It then holds one of the
     /// `following_slots`, which frees its regular slot for another transfer.
@@ -68,9 +68,7 @@ impl Transfer {
             folder: None,
             chunk: Vec::new(),
         };
-        self.transfer(start..end, Some(self.fetcher(request).await?), sink)
-            .await
-            .map(drop)
+        self.transfer_from_relay(Task::Fetch(end), start..end, request, sink).await
     }
 
     /// Writes the files into the partial folder, from local chunks first and then from the relay,
@@ -115,7 +113,7 @@ impl Transfer {
         };
         let sink = self.transfer(start..here, None, sink).await?;
         if here < held.chunks {
-            self.transfer(here..held.chunks, Some(self.fetcher(request).await?), sink)
+            self.transfer_from_relay(Task::Save, here..held.chunks, request, sink)
                 .await?;
         }
         Ok(())
@@ -144,20 +142,42 @@ impl Transfer {
         Ok(true)
     }
 
-    async fn fetcher<'a>(&'a self, request: Option<&'a SentRequest>) -> Result<Fetcher<'a>, Fault> {
+    /// Downloads `chunks` into `sink`. Ends early if the next attempt should use another relay.
+    async fn transfer_from_relay(self: &Arc<Self>, task: Task, chunks: Range<u32>, request: Option<&SentRequest>, sink: Sink) -> Result<(), Fault> {
+        let fetcher = self.fetcher(request, chunks.start).await?;
+        let (relay, activity) = (fetcher.source.relay, fetcher.source.session.activity());
+        let moves = self.until_download_moves(task, request, relay, activity);
+        let outcome = tokio::select! {
+            biased;
+            copied = self.transfer(chunks, Some(fetcher), sink) => copied.map(drop),
+            () = moves => Err(Fault::Connection),
+        };
+        if outcome == Err(Failure::Damaged.into()) && self.group.relays().len() > 1 {
+            // Any relay can claim to have the upload, so the others get their turn first.
+            let (upload, _) = self.upload_for(request);
+            self.live().search.handle_damaged(upload, relay);
+            return Err(Fault::Connection);
+        }
+        outcome
+    }
+
+    async fn fetcher<'a>(&'a self, request: Option<&'a SentRequest>, start: u32) -> Result<Fetcher<'a>, Fault> {
         let slot = self.slot(self.origin()).await?;
         self.check_current().await?;
         if request.is_none() && self.is_cut_off(&self.live()) {
             return Err(Failure::Removed.into());
         }
-        let (session, _) = self.group.connect().await?;
-        Ok(Fetcher {
-            session,
+        let mut fetcher = Fetcher {
+            source: self.locate(request, start).await?,
             slot,
             is_following: false,
             request,
             pending_since: None,
-        })
+        };
+        if fetcher.source.is_requested && fetcher.source.header.is_none() {
+            self.follow_upload(&mut fetcher)?;
+        }
+        Ok(fetcher)
     }
 
     /// Copies `chunks` into `sink`, from the relay or, if `relay` is `None`, from local data.
@@ -167,18 +187,17 @@ impl Transfer {
         mut relay: Option<Fetcher<'a>>,
         mut sink: Sink,
     ) -> Result<Sink, Fault> {
-        let (id, first) = match relay.as_ref().and_then(|relay| relay.request) {
-            Some(request) => (request.upload, request.first_chunk),
-            None => (*self.offer.access.id(), 0),
-        };
+        let (id, first) = self.upload_for(relay.as_ref().and_then(|relay| relay.request));
         let mut download = Download::new(chunks);
         let mut syncing = None;
         while !download.is_done() {
             while let Some(index) = download.next_request() {
-                if let Some(relay) = &mut relay {
+                if let Some(relay) = &mut relay
+                    && !std::mem::take(&mut relay.source.is_requested)
+                {
                     // A save that has had to start over needs a new request.
                     let index = index.checked_sub(first).ok_or(Fault::Connection)?;
-                    relay.session.send(&Request::GetChunk { id, index }).await?;
+                    relay.source.session.send(&Request::GetChunk { id, index }).await?;
                 }
             }
             if syncing.is_none() {
@@ -203,7 +222,7 @@ impl Transfer {
             };
             if let (Some(relay), Some((_, bytes))) = (&mut relay, header) {
                 sink.chunk.resize(bytes + TAG_BYTES, 0);
-                let reading = relay.session.read_payload(&mut sink.chunk);
+                let reading = relay.source.session.read_payload(&mut sink.chunk);
                 self.sync_during(reading, &mut download, &mut sink.folder, &mut syncing)
                     .await??;
             }
@@ -225,31 +244,25 @@ impl Transfer {
         &'a self,
         relay: &mut Fetcher<'a>,
     ) -> Result<(PayloadKey, usize), Fault> {
+        if let Some(header) = relay.source.header.take() {
+            return Ok(header);
+        }
         loop {
-            match relay.session.response().await? {
+            match relay.source.session.response().await? {
                 Response::Chunk { key, bytes } => {
                     relay.pending_since = None;
                     return Ok((key, bytes as usize));
                 }
                 Response::Pending => self.follow_upload(relay)?,
                 other if relay.request.is_some() => return Err(unexpected(other)),
-                // This device is the sender, so there is no upload to wait for.
-                Response::Rejected(Rejection::TransferUnknown) if self.plan().1.is_own => {
-                    return Err(Failure::Released.into());
-                }
-                Response::Rejected(Rejection::TransferUnknown)
-                    if self.live().departure.is_some() =>
-                {
-                    return Err(Failure::Removed.into());
-                }
-                other => return Err(unexpected(other)),
+                other => return Err(self.explain(unexpected(other))),
             }
         }
     }
 
     /// Decides whether to stay connected while the next chunk is still being uploaded.
     fn follow_upload<'a>(&'a self, relay: &mut Fetcher<'a>) -> Result<(), Fault> {
-        if relay.session.is_sender_uploading() {
+        if relay.source.session.is_sender_uploading() {
             relay.pending_since = None;
             self.set_wait(None);
         } else {

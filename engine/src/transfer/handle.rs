@@ -17,7 +17,7 @@ use super::reading::Sealing;
 use super::rebuilding::SavedCopy;
 use super::storage::{Count, Record, Storage};
 use super::{Group, Status, TransferError, folder, joined, label_of};
-use crate::core::transfer::{Failure, Holdings, Plan, Speed, State, UploadState, Wait};
+use crate::core::transfer::{Failure, Holdings, Plan, Search, Speed, State, UploadState, Wait};
 use crate::group::store::offers::{Departure, OfferRow};
 use crate::os::mutex::lock;
 
@@ -65,6 +65,7 @@ pub(super) struct Live {
     pub(super) departure: Option<Departure>,
     /// Whether the author has told this device that it cancelled the transfer.
     pub(super) is_cancelled: bool,
+    pub(super) search: Search,
     wait: Option<Wait>,
     /// The member that was last waited for. It counts only while `wait` is [`Wait::Sender`].
     awaited_member: Option<MemberId>,
@@ -127,6 +128,7 @@ impl Transfer {
             is_passed_on: row.is_passed_on,
             departure: row.departure,
             is_cancelled: row.is_cancelled,
+            search: Search::default(),
             wait: None,
             awaited_member: None,
             speed: Speed::default(),

@@ -1,4 +1,4 @@
-//! Connecting to the relay for a transfer, and the requests that move no chunks.
+//! A transfer's requests to a relay that move no chunks.
 
 use sealpost_protocol::access::InboxProof;
 use sealpost_protocol::extension::{Rejection, RelayInfo, Request, Response};
@@ -7,22 +7,14 @@ use sealpost_protocol::transfer::ReleaseToken;
 use tokio::time::timeout;
 
 use super::handle::Transfer;
+use super::placing::UploadSpec;
 use super::{Group, TransferError};
 use crate::core::transfer::{Failure, Fault};
 use crate::group::store::transfer_requests::TransferRequest;
-use crate::net::dial::Dialler;
 use crate::net::session::extension::ExtensionSession;
-use crate::net::timing::{Timing, probe_timeout};
+use crate::net::timing::probe_timeout;
 
 impl Group {
-    /// Opens a session, and returns it with the relay's key.
-    pub(super) async fn connect(&self) -> Result<(ExtensionSession, NoisePublic), Fault> {
-        let places = self.engine.relay_places().ok_or(Fault::Connection)?;
-        let relay = places.current();
-        let session = ExtensionSession::open(&Dialler::Network, &Timing::default(), relay).await?;
-        Ok((session.ok_or(Failure::RelayTooOld)?, *relay.public_key()))
-    }
-
     /// Returns this device's key and proof of possession, which only a private relay requires.
     pub(super) async fn sender_proof(
         &self,
@@ -65,15 +57,14 @@ pub(super) const fn unexpected(response: Response) -> Fault {
 }
 
 impl Transfer {
-    /// Creates or resumes the upload. Returns the session and how many chunks the relay has.
-    pub(super) async fn open_upload(&self) -> Result<(ExtensionSession, u32), Fault> {
+    /// Describes the upload for the offer's recipients that are still members.
+    pub(super) async fn upload_spec(&self) -> Result<UploadSpec, Fault> {
         // Read the inbox first, because it may hold the removal of a recipient.
         self.group.engine.wait_for_inbox().await;
         let recipients = self.recipients().await?;
         if recipients.is_empty() {
             return Err(Failure::Removed.into());
         }
-        let (mut session, relay) = self.group.connect_or_reuse().await?;
         let (device, access) = (self.group.device_secret().await?, &self.offer.access);
         let (id, mut hashes, mut releases) = (*access.id(), Vec::new(), Vec::new());
         for keys in recipients {
@@ -85,16 +76,12 @@ impl Transfer {
         // Store a release request per recipient, to be sent on its behalf if it is removed from the
         // group. The requests outlive the message.
         self.group.store_requests(releases).await?;
-        let request = Request::Upload {
+        Ok(UploadSpec {
             secret: self.seed()?.upload_secret(),
             sealed_bytes: access.layout().sealed_bytes(),
             recipients: hashes,
-            sender: self.group.sender_proof(&mut session, &relay).await?,
-        };
-        match session.request(&request).await? {
-            Response::Stored { chunks } => Ok((session, chunks)),
-            other => Err(unexpected(other)),
-        }
+            member: self.author.signing_key().filter(|_| self.is_history),
+        })
     }
 
     /// Returns the keys of the offer's recipients that are still members.
@@ -134,14 +121,9 @@ impl Transfer {
         if self.is_expired() {
             return Err(Failure::Expired);
         }
-        let (id, index) = (*self.offer.access.id(), 0);
-        let ask = async {
-            let (mut session, _) = self.group.connect().await?;
-            Ok::<_, Fault>(session.request(&Request::GetChunk { id, index }).await?)
-        };
-        match timeout(probe_timeout(), ask).await {
-            Ok(Ok(Response::Rejected(Rejection::TransferReleased))) => Err(Failure::Released),
-            Ok(Ok(Response::Rejected(Rejection::TransferCancelled))) => Err(Failure::Cancelled),
+        match timeout(probe_timeout(), self.search(None, 0)).await {
+            Ok(Err(Fault::Rejected(Rejection::TransferReleased))) => Err(Failure::Released),
+            Ok(Err(Fault::Rejected(Rejection::TransferCancelled))) => Err(Failure::Cancelled),
             _ => Ok(()),
         }
     }

@@ -1,26 +1,46 @@
-//! Sends the stored `Release` and `Delete` requests, and retries until the relay answers them.
+//! Sends the stored `Release` and `Delete` requests, and retries until every relay has answered.
+//!
+//! All relays get each request, because an upload that has moved leaves chunks behind, and a
+//! recipient may look for a cancelled one anywhere. Each relay has its own task and backoff.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use futures_util::future::join_all;
 use rand_core::{OsRng, RngCore as _};
 use sealpost_protocol::extension::{Rejection, Request};
 use sealpost_protocol::key::{NoisePublic, SigningPublic};
 use tokio::sync::Mutex;
 use tokio::time::timeout;
 
+use super::connecting::connect;
 use super::{Group, TransferError};
 use crate::core::error::EngineError;
-use crate::core::status::Connection;
-use crate::core::transfer::{Fault, Next, Retries, Task};
+use crate::core::transfer::{Fault, FileRelay, Next, Retries, Task};
 use crate::group::store::transfer_requests::TransferRequest;
 use crate::net::session::extension::ExtensionSession;
 use crate::net::timing::{LAST_REQUEST_GRACE, probe_timeout};
+use crate::os::mutex::lock;
 
-/// Limits the tasks that send requests to one that is running and one that is queued.
+/// The state of the tasks that send a group's requests.
 #[derive(Default)]
 pub(super) struct RequestTasks {
+    relays: std::sync::Mutex<BTreeMap<NoisePublic, Arc<RelayTasks>>>,
+    /// Whether this run has had a request that no relay had answered before.
+    has_new: AtomicBool,
+}
+
+impl RequestTasks {
+    fn of(&self, relay: NoisePublic) -> Arc<RelayTasks> {
+        Arc::clone(lock(&self.relays).entry(relay).or_default())
+    }
+}
+
+/// Limits the tasks for one relay to one that is running and one that is queued.
+#[derive(Default)]
+struct RelayTasks {
     is_waiting: AtomicBool,
     retrying: Mutex<()>,
     sending: Mutex<()>,
@@ -49,54 +69,74 @@ impl Group {
         Ok(stored.await?)
     }
 
-    /// Spawns a task that sends the due requests, unless such a task is already queued.
+    /// Spawns a task for each relay that sends the due requests, unless one is already queued.
     pub(super) fn start_requests(self: &Arc<Self>) {
-        if !self.requests.is_waiting.swap(true, Ordering::SeqCst) {
-            let group = Arc::clone(self);
-            tokio::spawn(async move {
-                group
-                    .closing
-                    .run_until_cancelled(group.retry_requests())
-                    .await
-            });
+        for FileRelay { key, .. } in self.relays() {
+            if !self.requests.of(key).is_waiting.swap(true, Ordering::SeqCst) {
+                let group = Arc::clone(self);
+                tokio::spawn(async move {
+                    group.closing.run_until_cancelled(group.retry_requests(key)).await
+                });
+            }
         }
     }
 
     /// Tries once more to send the requests before closing, with a longer timeout if connected.
+    /// Requests that remain for an absent relay don't delay the commands of later runs.
     pub(super) async fn finish_requests(&self) {
-        let grace = match self.engine.actor().view().connection {
-            Connection::Connected => probe_timeout(),
-            _ => LAST_REQUEST_GRACE,
-        };
-        let _ = timeout(grace, self.send_requests()).await;
+        let (has_new, mut attempts) = (self.note_new_requests().await, Vec::new());
+        for relay in self.relays() {
+            let grace = match relay.is_connected() {
+                true => probe_timeout(),
+                false if has_new => LAST_REQUEST_GRACE,
+                false => continue,
+            };
+            attempts.push(timeout(grace, async move { self.send_requests(&relay).await }));
+        }
+        join_all(attempts).await;
     }
 
-    async fn retry_requests(&self) {
-        let _guard = self.requests.retrying.lock().await;
-        self.requests.is_waiting.store(false, Ordering::SeqCst);
+    /// Updates and returns [`RequestTasks::has_new`].
+    async fn note_new_requests(&self) -> bool {
+        let (actor, now_ms) = (self.engine.actor(), self.engine.now_ms());
+        let found = actor.query(move |store, _| store.has_unanswered_transfer_requests(now_ms));
+        let has_new = found.await == Ok(true);
+        self.requests.has_new.fetch_or(has_new, Ordering::Relaxed) || has_new
+    }
+
+    async fn retry_requests(self: &Arc<Self>, key: NoisePublic) {
+        let tasks = self.requests.of(key);
+        let _guard = tasks.retrying.lock().await;
+        tasks.is_waiting.store(false, Ordering::SeqCst);
         let (mut routes, mut retries) = (self.engine.actor().routes(), Retries::default());
-        while let Err(fault) = self.send_requests().await
-            && let Next::Retry(_, delay_ms) =
-                retries.after(Task::Withdraw, fault, false, OsRng.next_u64())
-        {
+        while let Some(relay) = self.relay(key) {
+            let sent = self.send_requests(&relay).await;
+            let next = sent.map_err(|fault| retries.after(Task::Withdraw, fault, false, OsRng.next_u64()));
+            let Err(Next::Retry(_, delay_ms)) = next else {
+                return;
+            };
             let _ = timeout(Duration::from_millis(delay_ms), routes.changed()).await;
         }
+        // The group may have another relay in this one's place.
+        self.start_requests();
     }
 
-    async fn send_requests(&self) -> Result<(), Fault> {
-        let (_guard, actor) = (self.requests.sending.lock().await, self.engine.actor());
+    async fn send_requests(&self, relay: &FileRelay) -> Result<(), Fault> {
+        let (key, tasks) = (relay.key, self.requests.of(relay.key));
+        let (_guard, actor) = (tasks.sending.lock().await, self.engine.actor());
         loop {
             let now_ms = self.engine.now_ms();
-            let due = actor.query(move |store, _| store.due_transfer_requests(now_ms));
+            let due = actor.query(move |store, _| store.due_transfer_requests(key, now_ms));
             let due = match due.await {
                 Ok(due) if !due.is_empty() => due,
                 Ok(_) | Err(EngineError::Closed) => return Ok(()),
                 Err(_) => return Err(Fault::Connection),
             };
-            let (mut session, relay) = self.connect().await?;
+            self.note_new_requests().await;
+            let mut session = connect(relay).await?;
             let (mut answered, mut outcome) = (Vec::new(), Ok(()));
             for request in due {
-                match self.send_request(&mut session, &relay, &request).await {
+                match self.send_request(&mut session, &key, &request).await {
                     Ok(Some(Rejection::Unavailable)) => outcome = Err(Fault::Connection),
                     // Any other rejection is permanent, so it counts as an answer.
                     Ok(_) => answered.push(request),
@@ -106,9 +146,9 @@ impl Group {
                     }
                 }
             }
-            let removed =
-                actor.change_store(move |store| store.remove_transfer_requests(&answered));
-            removed.await.map_err(TransferError::from)?;
+            let all: Vec<_> = self.relays().iter().map(|relay| relay.key).collect();
+            let noted = actor.change_store(move |store| store.note_transfer_answers(&answered, key, &all));
+            noted.await.map_err(TransferError::from)?;
             outcome?;
         }
     }

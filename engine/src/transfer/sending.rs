@@ -301,10 +301,8 @@ impl Group {
 
     async fn ask_relay(&self) -> Result<Option<RelayInfo>, TransferError> {
         match timeout(probe_timeout(), self.probe()).await {
-            Ok(Ok(info)) if info.features & RelayInfo::FILES != 0 => Ok(Some(info)),
-            // A relay that reports a transfer lifetime supports files, but has them disabled.
-            Ok(Ok(info)) if info.transfer_lifetime_s > 0 => Err(Failure::FilesDisabled.into()),
-            Ok(Ok(_) | Err(Fault::Failed(_))) => Err(Failure::RelayTooOld.into()),
+            Ok(Ok(info)) => Ok(Some(info)),
+            Ok(Err(Fault::Failed(failure))) => Err(failure.into()),
             Ok(Err(_)) => Ok(None),
             Err(_) => {
                 *lock(&self.skip_probe_until) = Some(Instant::now() + probe_timeout());

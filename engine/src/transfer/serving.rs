@@ -8,19 +8,18 @@ use std::time::Duration;
 
 use rand_core::{OsRng, RngCore as _};
 use sealpost_protocol::conversation::{FileAnswer, FileNotice, FileNoticeKind};
-use sealpost_protocol::extension::{Rejection, Request, Response};
+use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::transfer::{Layout, OfferProof};
 use tokio::time::timeout;
 
 use super::handle::Transfer;
-use super::relay::unexpected;
+use super::placing::UploadSpec;
 use super::slots::Origin;
 use super::upload::Purpose;
 use super::{Group, TransferError, Transfers, blocking};
 use crate::core::catch_up::InboxState;
 use crate::core::transfer::{Failure, Fault, Next, Retries, Task, UploadState};
 use crate::group::store::file_requests::ReceivedRequest;
-use crate::net::session::extension::ExtensionSession;
 
 impl Transfers {
     /// Spawns a task for each new request. The caller holds the lock `refreshing`.
@@ -131,12 +130,17 @@ impl Transfer {
         let (transfer, first) = (Arc::clone(self), request.first_chunk);
         blocking(move || transfer.read_verified(first, &mut Vec::new())).await?;
         self.group.note_serving(request.id, false).await?;
-        let (session, stored) = self.open_requested_upload(request).await?;
+        let spec = self.requested_upload(request);
+        let open = match self.group.open_upload(&spec, None).await {
+            // The member has created the upload with another size, in order to delete it.
+            Err(Fault::Rejected(Rejection::Malformed)) => return Err(Failure::Cancelled.into()),
+            opened => opened?,
+        };
         if !*has_answered {
             self.group.answer(request, FileAnswer::Uploading).await?;
             *has_answered = true;
         }
-        self.send_chunks(session, stored, Purpose::Requested(request))
+        self.run_upload(&spec, open, Purpose::Requested(request))
             .await?;
         Ok(self.group.note_serving(request.id, true).await?)
     }
@@ -155,24 +159,14 @@ impl Transfer {
         may_serve.then_some(()).ok_or(Failure::Cancelled.into())
     }
 
-    /// Creates or resumes the upload. It lists no recipient, because the member deletes it.
-    async fn open_requested_upload(
-        &self,
-        request: &ReceivedRequest,
-    ) -> Result<(ExtensionSession, u32), Fault> {
-        let (mut session, relay) = self.group.connect().await?;
+    /// Describes the upload for `request`. It lists no recipient, because the member deletes it.
+    fn requested_upload(&self, request: &ReceivedRequest) -> UploadSpec {
         let all_bytes = self.offer.access.layout().sealed_bytes();
-        let upload = Request::Upload {
+        UploadSpec {
             secret: request.secret.clone(),
             sealed_bytes: all_bytes.saturating_sub(Layout::offset(request.first_chunk)),
             recipients: Vec::new(),
-            sender: self.group.sender_proof(&mut session, &relay).await?,
-        };
-        match session.request(&upload).await? {
-            Response::Stored { chunks } => Ok((session, chunks)),
-            // The member has created the upload with another size, in order to delete it.
-            Response::Rejected(Rejection::Malformed) => Err(Failure::Cancelled.into()),
-            other => Err(unexpected(other)),
+            member: Some(request.member),
         }
     }
 }

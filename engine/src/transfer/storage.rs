@@ -54,6 +54,8 @@ pub(super) struct Record {
     pub(super) seed: Option<[u8; KEY_BYTES]>,
     /// How many chunks the relay had when the upload was paused, failed or ended.
     pub(super) uploaded: u32,
+    /// The key of the relay that has the upload. It is recorded only if the group has several.
+    pub(super) relay: Option<[u8; KEY_BYTES]>,
     /// Whether the user has acted on the transfer since its author was removed. Only then is it
     /// fetched from other members; a removal ends the downloads that were running.
     pub(super) outlives_author: bool,

@@ -5,9 +5,11 @@ use std::sync::Arc;
 use futures_util::future::OptionFuture;
 use rand_core::OsRng;
 use sealpost_protocol::extension::{Request, Response};
+use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::transfer::PayloadKey;
 
 use super::handle::Transfer;
+use super::placing::{OpenUpload, UploadSpec};
 use super::relay::unexpected;
 use super::{TransferError, joined};
 use crate::core::transfer::{Fault, Upload};
@@ -16,6 +18,7 @@ use crate::net::session::extension::ExtensionSession;
 use crate::os::mutex::lock;
 
 /// Why chunks are uploaded.
+#[derive(Clone, Copy)]
 pub(super) enum Purpose<'a> {
     /// The author's upload for all recipients. Chunks that were sealed a moment ago aren't verified.
     First { is_just_sealed: bool },
@@ -29,14 +32,49 @@ impl Transfer {
             .take_if(|id| *id == *self.offer.access.id())
             .is_some();
         let _slot = self.slot(self.origin()).await?;
-        let (session, stored) = self.open_upload().await?;
+        let spec = self.upload_spec().await?;
+        let open = self.group.open_upload(&spec, self.started_on()).await?;
         self.erase_deleted().await?;
-        self.send_chunks(session, stored, Purpose::First { is_just_sealed })
-            .await
+        self.run_upload(&spec, open, Purpose::First { is_just_sealed }).await
+    }
+
+    /// The relay that has the beginning of the upload. Without a record of it, that is home.
+    fn started_on(&self) -> Option<NoisePublic> {
+        let home = self.group.engine.relay().map(|home| *home.public_key());
+        let recorded = self.record().relay.map(NoisePublic::from_bytes);
+        recorded.or(home.filter(|_| self.live().uploaded > 0))
+    }
+
+    async fn record_relay(self: &Arc<Self>, relay: NoisePublic) {
+        let relay = Some(*relay.as_bytes());
+        if self.group.relays().len() > 1 && self.record().relay != relay {
+            let recorded = self.on_disk(move |transfer| {
+                let _updating = lock(&transfer.updating);
+                transfer.update(|record| record.relay = relay)
+            });
+            // Without the record, a later attempt may only start again on another relay.
+            drop(recorded.await);
+        }
+    }
+
+    /// Sends the missing chunks, to another relay if the upload has to move.
+    pub(super) async fn run_upload(self: &Arc<Self>, spec: &UploadSpec, mut open: OpenUpload, purpose: Purpose<'_>) -> Result<(), Fault> {
+        loop {
+            if matches!(purpose, Purpose::First { .. }) {
+                self.record_relay(open.relay).await;
+            }
+            let OpenUpload { session, relay, stored } = open;
+            let moved = self.group.move_upload(spec, relay, session.activity());
+            open = tokio::select! {
+                biased;
+                sent = self.send_chunks(session, stored, purpose) => return sent,
+                moved = moved => moved?,
+            };
+        }
     }
 
     /// Sends the chunks that follow the relay's `stored` ones.
-    pub(super) async fn send_chunks(
+    async fn send_chunks(
         self: &Arc<Self>,
         mut session: ExtensionSession,
         stored: u32,

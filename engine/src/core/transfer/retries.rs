@@ -24,6 +24,20 @@ pub enum Fault {
     Stalled,
 }
 
+impl Fault {
+    /// Whether an automatic retry can't fix the fault.
+    pub(crate) const fn is_permanent(self) -> bool {
+        cause(self).is_err()
+    }
+
+    /// Selects the fault to report after several relays have failed. A transfer waits if any of
+    /// them may recover, and a relay's own reason says more than a failed connection.
+    pub(crate) fn most_hopeful(faults: impl IntoIterator<Item = Self>) -> Self {
+        let rank = |fault: &Self| (fault.is_permanent(), *fault == Self::Connection);
+        faults.into_iter().min_by_key(rank).unwrap_or(Self::Connection)
+    }
+}
+
 impl From<Failure> for Fault {
     fn from(failure: Failure) -> Self {
         Self::Failed(failure)

@@ -3,7 +3,7 @@
 //! A request outlives its message, but holds no key that could decrypt the files.
 
 use rusqlite::params;
-use sealpost_protocol::key::SigningPublic;
+use sealpost_protocol::key::{NoisePublic, SigningPublic};
 use sealpost_protocol::limit::{KEY_BYTES, TRANSFER_LIFE_MS_MAX};
 use sealpost_protocol::transfer::{ReleaseToken, TransferId, UploadSecret};
 
@@ -63,16 +63,17 @@ impl Store {
         transaction.commit().map_err(fault)
     }
 
-    /// The next requests that are due, deletions first.
+    /// The next requests that are due and that `relay` hasn't answered, deletions first.
     pub(crate) fn due_transfer_requests(
         &self,
+        relay: NoisePublic,
         now_ms: u64,
     ) -> Result<Vec<TransferRequest>, StorageFault> {
         let sql = "SELECT secret, transfer, sealed_bytes FROM transfer_request
-                   WHERE member IS NULL AND until_ms > ?1
+                   WHERE member IS NULL AND until_ms > ?1 AND NOT instr(answered_by, hex(?3))
                    ORDER BY sealed_bytes IS NULL, until_ms DESC LIMIT ?2";
         self.connection
-            .all(sql, [integer(now_ms), REQUESTS_AT_ONCE], |row| {
+            .all(sql, params![integer(now_ms), REQUESTS_AT_ONCE, relay.as_bytes()], |row| {
                 let (secret, id, sealed_bytes) = row.try_into().map_err(fault)?;
                 Ok(match sealed_bytes {
                     Some(bytes) => TransferRequest::Delete {
@@ -87,16 +88,54 @@ impl Store {
             })
     }
 
-    /// Forgets requests that the relay has answered.
-    pub(crate) fn remove_transfer_requests(
+    /// Whether a request is due that no relay has answered.
+    pub(crate) fn has_unanswered_transfer_requests(&self, now_ms: u64) -> Result<bool, StorageFault> {
+        let sql = "SELECT EXISTS (SELECT 1 FROM transfer_request
+                   WHERE member IS NULL AND until_ms > ?1 AND answered_by = '')";
+        self.connection.value(sql, [integer(now_ms)])
+    }
+
+    /// Records that `relay` has answered `requests`, and forgets those that `all` have answered.
+    pub(crate) fn note_transfer_answers(
         &self,
         requests: &[TransferRequest],
+        relay: NoisePublic,
+        all: &[NoisePublic],
     ) -> Result<(), StorageFault> {
         let transaction = self.connection.unchecked_transaction().map_err(fault)?;
+        let all: Vec<_> = all.iter().map(|key| hex::encode_upper(key.as_bytes())).collect();
         for request in requests {
-            let sql = "DELETE FROM transfer_request WHERE secret = ?1";
-            transaction.write(sql, [request.columns().0])?;
+            let (secret, ..) = request.columns();
+            let answered_by: Option<String> = transaction.optional(
+                "UPDATE transfer_request SET answered_by = answered_by || hex(?2) || ' '
+                 WHERE secret = ?1 RETURNING answered_by",
+                [secret, relay.as_bytes()],
+            )?;
+            if answered_by.is_some_and(|keys| all.iter().all(|key| keys.contains(key))) {
+                transaction.write("DELETE FROM transfer_request WHERE secret = ?1", [secret])?;
+            }
         }
         transaction.commit().map_err(fault)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::group::store::tests::{Home, keys};
+
+    #[test]
+    fn request_is_due_for_each_relay_until_all_have_answered() {
+        let (home, relays) = (Home::new(), [1, 2, 3].map(|seed| keys(seed).noise));
+        let store = home.open();
+        let request = || TransferRequest::Delete { secret: UploadSecret::from_bytes([7; 32]), sealed_bytes: 4_192 };
+        let due = || relays.map(|relay| store.due_transfer_requests(relay, 1).unwrap().len());
+        store.add_transfer_requests(&[(request(), None)], 0).unwrap();
+        assert!(store.has_unanswered_transfer_requests(1).unwrap());
+        store.note_transfer_answers(&[request()], relays[0], &relays[..2]).unwrap();
+        assert_eq!(due(), [0, 1, 1]);
+        assert!(!store.has_unanswered_transfer_requests(1).unwrap());
+        store.note_transfer_answers(&[request()], relays[1], &relays[..2]).unwrap();
+        assert_eq!(due(), [0, 0, 0]);
     }
 }

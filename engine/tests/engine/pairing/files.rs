@@ -5,6 +5,7 @@ mod fairness;
 mod from_members;
 mod passed_on;
 mod removal;
+mod several_relays;
 mod timers;
 
 use std::fs;

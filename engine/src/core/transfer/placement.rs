@@ -1,0 +1,141 @@
+//! Decides which of a group's relays gets an upload.
+
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::key::NoisePublic;
+
+use crate::core::relay_list::{RelayRole, RelayRoute};
+use crate::core::status::{ConnectFailure, Connection};
+
+/// A relay that may hold a group's transfers.
+#[derive(Clone)]
+pub(crate) struct FileRelay {
+    pub(crate) key: NoisePublic,
+    /// The address to dial; `None` until the relay has been found.
+    pub(crate) address: Option<RelayAddress>,
+    /// The state of its Receive Session.
+    pub(crate) connection: Connection,
+    pub(crate) is_home: bool,
+    pub(crate) is_retired: bool,
+    /// Whether it runs on this device and isn't home.
+    pub(crate) is_own_stand_in: bool,
+}
+
+impl FileRelay {
+    /// The relay of a group that has no list of relays.
+    pub(crate) fn home(address: RelayAddress, connection: Connection) -> Self {
+        Self {
+            key: *address.public_key(),
+            address: Some(address),
+            connection,
+            is_home: true,
+            is_retired: false,
+            is_own_stand_in: false,
+        }
+    }
+
+    /// A relay of the list. Returns `None` for a dropped one, which gets no request about files.
+    pub(crate) fn listed(route: &RelayRoute, connection: Connection) -> Option<Self> {
+        (route.role != RelayRole::Dropped).then(|| Self {
+            key: route.key,
+            address: match route.is_address_trusted {
+                true => route.address.clone(),
+                false => route.address.clone().map(RelayAddress::public_only),
+            },
+            connection,
+            is_home: route.is_home,
+            is_retired: route.role == RelayRole::Fallback,
+            is_own_stand_in: route.is_own && !route.is_home,
+        })
+    }
+
+    pub(crate) fn is_connected(&self) -> bool {
+        self.connection == Connection::Connected
+    }
+
+    /// Whether the last attempt at a Receive Session has failed.
+    pub(crate) fn is_down(&self) -> bool {
+        matches!(self.connection, Connection::Disconnected(Some(why)) if why != ConnectFailure::NoHandler)
+    }
+}
+
+/// What is known about an upload and its recipients.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Placement {
+    /// The only relay that some recipient is known to use.
+    pub(crate) shared: Option<NoisePublic>,
+    /// The relay that has the beginning of the upload.
+    pub(crate) started: Option<NoisePublic>,
+    /// Whether a member was heard on this device's own relay lately.
+    pub(crate) is_own_relay_used: bool,
+}
+
+impl Placement {
+    /// Returns the relays to try, best first. `relays` must be in the group's order of preference.
+    pub(crate) fn order(self, mut relays: Vec<FileRelay>) -> Vec<FileRelay> {
+        // The own relay is reachable even offline, where an upload would seem done and help nobody.
+        relays.retain(|relay| {
+            let is_chosen = [self.shared, self.started].contains(&Some(relay.key));
+            relay.address.is_some() && (!relay.is_own_stand_in || self.is_own_relay_used || is_chosen)
+        });
+        relays.sort_by_key(|relay| {
+            (
+                self.shared != Some(relay.key),
+                relay.is_down(),
+                relay.is_retired,
+                self.started != Some(relay.key),
+                !relay.is_connected(),
+                relay.is_own_stand_in,
+            )
+        });
+        relays
+    }
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use super::*;
+
+    /// Three connected relays, of which the first is home. Each has its number as its port.
+    pub(in crate::core::transfer) fn relays() -> [FileRelay; 3] {
+        [1, 2, 3].map(|number| {
+            let key = NoisePublic::from_bytes([number; 32]);
+            let address = RelayAddress::new(key, "relay.example", number.into(), 1).unwrap();
+            FileRelay { is_home: number == 1, ..FileRelay::home(address, Connection::Connected) }
+        })
+    }
+
+    fn order(placement: Placement, relays: &[FileRelay]) -> Vec<u16> {
+        let ordered = placement.order(relays.to_vec()).into_iter();
+        ordered.map(|relay| relay.address.unwrap().receive_port()).collect()
+    }
+
+    #[test]
+    fn upload_stays_on_its_relay_until_that_is_retired_or_down() {
+        let mut relays = relays();
+        let placement = Placement { started: Some(relays[1].key), ..Placement::default() };
+        relays[1].connection = Connection::Connecting;
+        assert_eq!(order(placement, &relays), [2, 1, 3]);
+        relays[1].is_retired = true;
+        assert_eq!(order(placement, &relays), [1, 3, 2]);
+        relays[1].is_retired = false;
+        relays[1].connection = Connection::Disconnected(Some(ConnectFailure::NoAnswer));
+        assert_eq!(order(placement, &relays), [1, 3, 2]);
+    }
+
+    #[test]
+    fn relay_of_an_old_member_comes_first_although_it_is_retired() {
+        let mut relays = relays();
+        relays[2].is_retired = true;
+        let placement = Placement { shared: Some(relays[2].key), ..Placement::default() };
+        assert_eq!(order(placement, &relays), [3, 1, 2]);
+    }
+
+    #[test]
+    fn own_relay_is_used_only_while_a_member_is_heard_there() {
+        let mut relays = relays();
+        relays[1].is_own_stand_in = true;
+        assert_eq!(order(Placement::default(), &relays), [1, 3]);
+        let placement = Placement { is_own_relay_used: true, ..Placement::default() };
+        assert_eq!(order(placement, &relays), [1, 3, 2]);
+    }
+}
