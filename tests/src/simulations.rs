@@ -9,6 +9,7 @@
 //! | [`link`] | two linked devices and their mailbox |
 //! | [`membership`] | concurrent admissions and removals |
 //! | [`receipt`] | receipts and resending, on a relay that loses blobs |
+//! | [`relays`] | a group with several relays, and its list of them |
 //! | [`transfer`] | a file transfer, with its relay and disks |
 //! | [`wormhole`] | a lasting wormhole and its mailbox |
 
@@ -16,5 +17,6 @@ pub mod delivery;
 pub mod link;
 pub mod membership;
 pub mod receipt;
+pub mod relays;
 pub mod transfer;
 pub mod wormhole;

@@ -1,7 +1,8 @@
 //! `make sim`: simulated histories until the time is up.
 //!
-//! File transfers and receipts each get a tenth of the time, and message delivery gets the rest.
-//! `--only` selects one of `transfers`, `receipts` and `delivery`.
+//! File transfers and receipts each get a tenth of the time, groups with several relays three
+//! tenths, and message delivery gets the rest. `--only` selects one of `delivery`, `relays`,
+//! `transfers` and `receipts`.
 //!
 //! `--seconds N` sets the duration and `--first N` the first seed. `--seed N` replays one history
 //! and prints its log. Progress is printed every ten seconds, and each simulation ends with its
@@ -14,7 +15,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, bail};
 use sealpost_tests::fixtures::terminal::say;
-use sealpost_tests::simulations::{delivery, receipt, transfer};
+use sealpost_tests::simulations::{delivery, receipt, relays, transfer};
 
 const PROGRESS: Duration = Duration::from_secs(10);
 
@@ -44,15 +45,32 @@ struct Outcome {
     log: Vec<String>,
 }
 
-const SIMULATIONS: [Simulation; 3] = [
+const SIMULATIONS: [Simulation; 4] = [
     Simulation {
         name: "delivery",
-        weight: 8,
+        weight: 5,
         run: |seed, is_logged| {
             let run = if is_logged {
                 delivery::run_logged
             } else {
                 delivery::run
+            };
+            let history = run(seed);
+            Outcome {
+                steps: history.steps,
+                violation: history.violation,
+                log: history.log,
+            }
+        },
+    },
+    Simulation {
+        name: "relays",
+        weight: 3,
+        run: |seed, is_logged| {
+            let run = if is_logged {
+                relays::run_logged
+            } else {
+                relays::run
             };
             let history = run(seed);
             Outcome {
@@ -131,7 +149,7 @@ fn simulate() -> anyhow::Result<u64> {
     let chosen: Vec<_> = SIMULATIONS.iter().filter(is_chosen).collect();
     let first = chosen
         .first()
-        .context("--only takes delivery, transfers or receipts")?;
+        .context("--only takes delivery, relays, transfers or receipts")?;
     if let Some(seed) = options.single {
         let history = (first.run)(seed, true);
         for line in &history.log {

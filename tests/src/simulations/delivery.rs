@@ -29,7 +29,7 @@ mod mutation;
 mod node;
 mod plan;
 mod quiet;
-mod relay;
+pub(super) mod relay;
 mod rewriting;
 #[cfg(test)]
 mod scripted;

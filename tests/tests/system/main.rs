@@ -33,6 +33,7 @@ mod platforms;
 mod private_relay;
 mod receipt_simulation;
 mod relay_program;
+mod relays_simulation;
 mod reverse_proxy;
 mod setup;
 mod several_relays;

@@ -22,16 +22,16 @@ pub(super) const RELAY_KEY: NoisePublic = NoisePublic::from_bytes([9; 32]);
 
 /// Bounds small enough to be met in a short history.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct RelayPlan {
-    pub(super) inbox_blobs_max: u64,
+pub(crate) struct RelayPlan {
+    pub(crate) inbox_blobs_max: u64,
     pub(super) total_bytes_max: u64,
     pub(super) push_burst: u32,
-    pub(super) body_bytes_max: usize,
+    pub(crate) body_bytes_max: usize,
     pub(super) life_ms: u64,
 }
 
 /// What the relay holds, and what is still on its way to it.
-pub(super) struct Relay {
+pub(crate) struct Relay {
     store: Arc<MemoryStore>,
     admission: Admission,
     envelope_bytes_max: usize,
@@ -44,7 +44,7 @@ pub(super) struct Relay {
 }
 
 impl Relay {
-    pub(super) fn new(plan: RelayPlan) -> Self {
+    pub(crate) fn new(plan: RelayPlan) -> Self {
         let limits = StoreLimits {
             inbox_blobs_max: plan.inbox_blobs_max,
             total_bytes_max: plan.total_bytes_max,
@@ -74,7 +74,7 @@ impl Relay {
     }
 
     /// Takes a push; it is durable on return.
-    pub(super) fn push(
+    pub(crate) fn push(
         &mut self,
         recipient: NoisePublic,
         envelope: &[u8],
@@ -132,7 +132,7 @@ impl Relay {
     }
 
     /// The first blob behind `cursor`.
-    pub(super) fn next(
+    pub(crate) fn next(
         &self,
         device: NoisePublic,
         cursor: BlobId,
@@ -160,7 +160,7 @@ impl Relay {
     }
 
     /// Takes an acknowledgement.
-    pub(super) fn delete(&self, device: NoisePublic, blob: u64) {
+    pub(crate) fn delete(&self, device: NoisePublic, blob: u64) {
         self.admission
             .acknowledge(device, &[BlobId::from_u64(blob)]);
     }
@@ -171,7 +171,7 @@ impl Relay {
     }
 
     /// Lets go what has expired.
-    pub(super) fn expire(&self, now_ms: u64) {
+    pub(crate) fn expire(&self, now_ms: u64) {
         while self.store.expire(now_ms) {}
     }
 }

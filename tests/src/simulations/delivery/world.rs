@@ -369,6 +369,7 @@ impl World {
                 node.runs.retain(|known| known.run != run);
                 Ok(())
             }
+            Effect::PushOn { .. } => unreachable!("these devices have one relay"),
             Effect::RestartIdentity => {
                 let node = &mut self.nodes[index];
                 node.is_up = false;

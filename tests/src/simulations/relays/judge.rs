@@ -1,0 +1,275 @@
+//! The rules that every history must keep.
+//!
+//! At every step:
+//! - A device shows each text once, and each author's texts in the order of writing.
+//! - A dropped relay gets only manifests and the list that accompanies a removal.
+//! - A batch has one recipient, and goes only to a relay that supports batches.
+//!
+//! Once the faults have stopped:
+//! - Two members that share a reliable relay have all of each other's texts.
+//! - Any two members share one, unless a relay was dropped or both are old.
+//! - The members agree on who they are and on their relays.
+//! - Kept copies are deleted, and then nothing is pushed any more.
+//!
+//! A text whose author was told that it is too large may be missing or late.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use sealpost_engine::core::issue::{DeliveryIssue, SendFailure};
+use sealpost_engine::core::message::{DeliveryState, NewMessage};
+use sealpost_engine::core::relay_list::{ListedState, RelayRole};
+use sealpost_engine::core::step::{Change, Push};
+use sealpost_protocol::body::{Body, BodyKind};
+use sealpost_protocol::control_message::ControlMessage;
+use sealpost_protocol::envelope::MessageTag;
+use sealpost_protocol::limit::BATCH_COPIES_MAX;
+use sealpost_protocol::message_id::MessageId;
+
+use super::network::Path;
+use super::relay::LONG_TEXT_BYTES;
+use super::world::World;
+
+/// The error describes the rule that was broken.
+pub(super) type Verdict<T = ()> = Result<T, String>;
+
+/// A sender and a recipient.
+type Pair = (usize, usize);
+
+/// What the devices have committed and pushed.
+#[derive(Default)]
+pub(super) struct Account {
+    /// By number, which is the order of writing.
+    texts: BTreeMap<u128, Text>,
+    /// The numbers of the texts that the recipient has shown.
+    shown: BTreeMap<Pair, BTreeSet<u128>>,
+    last_push_ms: BTreeMap<Pair, u64>,
+    admitted: BTreeSet<usize>,
+    removed: BTreeSet<usize>,
+}
+
+struct Text {
+    id: MessageId,
+    author: usize,
+    recipients: Vec<usize>,
+    is_long: bool,
+}
+
+pub(super) fn number_of(row: &NewMessage) -> u128 {
+    u128::from_be_bytes(row.app_id.expect("every text has an id"))
+}
+
+/// The rules for every step.
+impl World {
+    pub(super) fn judge_change(&mut self, node: usize, change: &Change) -> Verdict {
+        match change {
+            Change::MessageStored(row) if row.own => {
+                let recipients = row.recipients.iter();
+                let text = Text {
+                    id: row.id,
+                    author: node,
+                    recipients: recipients.map(|to| self.node_of(to.keys.noise)).collect(),
+                    is_long: row.body.len() > LONG_TEXT_BYTES,
+                };
+                self.account.texts.insert(number_of(row), text);
+            }
+            Change::MessageStored(row) => return self.judge_shown(node, number_of(row)),
+            Change::MembershipNoted(note) if note.by_me => {
+                let member = self.node_of(note.member.keys.noise);
+                if note.is_added {
+                    self.account.admitted.insert(member);
+                } else {
+                    self.account.removed.insert(member);
+                }
+            }
+            Change::IssueAdded {
+                issue: issue @ (DeliveryIssue::DeviceCopied | DeliveryIssue::IdReused { .. }),
+                ..
+            } => return Err(format!("d{node} raises {} wrongly", issue.code())),
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn judge_shown(&mut self, node: usize, number: u128) -> Verdict {
+        let text = &self.account.texts[&number];
+        let (from, may_be_late) = (text.author, self.was_too_large(text, node));
+        let shown = self.account.shown.entry((from, node)).or_default();
+        if !shown.insert(number) {
+            return Err(format!("d{from}>d{node}: text {number} is shown twice"));
+        }
+        if shown.last() != Some(&number) && !may_be_late {
+            return Err(format!("d{from}>d{node}: text {number} is out of order"));
+        }
+        Ok(())
+    }
+
+    pub(super) fn judge_pushes(&mut self, path: Path, pushes: &[Push]) -> Verdict {
+        let recipient = pushes[0].recipient;
+        let to = self.node_of(recipient);
+        self.account.last_push_ms.insert((path.node, to), self.now_ms);
+        if self.is_dropped(path)
+            && let Some(push) = pushes.iter().find(|push| !self.is_of_removal(push))
+        {
+            let what = self.describe(to, &push.envelope);
+            return Err(format!("{path}: a dropped relay gets {what}"));
+        }
+        let has_batches = self.relays[path.relay].has_batches;
+        let most = if has_batches { BATCH_COPIES_MAX } else { 1 };
+        if pushes.len() > most || pushes.iter().any(|push| push.recipient != recipient) {
+            return Err(format!("{path}: the relay can't take this batch"));
+        }
+        Ok(())
+    }
+
+    fn is_of_removal(&self, push: &Push) -> bool {
+        let opened = self.open(push);
+        let kind = Body::decode(&opened.body).kind;
+        opened.tag == MessageTag::GroupManifest
+            || matches!(kind, BodyKind::Control(ControlMessage::Relays(_)))
+    }
+}
+
+/// The rules for the time after the faults.
+impl World {
+    pub(super) fn judge_delivery(&mut self, reachable: &[usize]) -> Verdict {
+        for pair @ (from, to) in self.pairs() {
+            if !reachable.iter().any(|relay| self.share(pair, *relay)) {
+                continue;
+            }
+            let shown = self.account.shown.get(&pair);
+            for (number, text) in &self.account.texts {
+                let is_owed = text.author == from && text.recipients.contains(&to);
+                if is_owed && !self.was_too_large(text, to) {
+                    self.history.deliveries += 1;
+                    if shown.is_none_or(|shown| !shown.contains(number)) {
+                        return Err(format!("d{from}>d{to}: text {number} doesn't arrive"));
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn judge_agreement(&self) -> Verdict {
+        let (members, pairs) = (self.members(), self.pairs());
+        let has_dropped = |node: &usize| {
+            (0..self.relays.len()).any(|relay| self.is_dropped(Path { node: *node, relay }))
+        };
+        let is_current = |node: usize| self.nodes[node].is_current();
+        let stranded: Vec<&Pair> = pairs.iter().filter(|pair| self.is_stranded(**pair)).collect();
+        if !members.iter().any(has_dropped)
+            && let Some((a, b)) = stranded.iter().find(|(a, b)| is_current(*a) || is_current(*b))
+        {
+            return Err(format!("d{a}>d{b}: they share no relay, though none was dropped"));
+        }
+        if !stranded.is_empty() {
+            return Ok(());
+        }
+        if let Some(node) = members.iter().find(|node| self.view_of(**node) != members) {
+            return Err(format!("d{node} disagrees about the members {members:?}"));
+        }
+        let differ = |(a, b): &Pair| {
+            is_current(*a) && is_current(*b) && self.list_of(*a) != self.list_of(*b)
+        };
+        match pairs.into_iter().find(differ) {
+            Some((a, b)) => Err(format!("d{a}>d{b}: their lists of relays differ")),
+            None => Ok(()),
+        }
+    }
+
+    /// Checks that no copy is kept for a member that can confirm it.
+    pub(super) fn judge_confirmations(&self) -> Verdict {
+        for pair @ (from, to) in self.pairs() {
+            if self.nodes[to].is_current() && !self.is_stranded(pair) && self.keeps_copy(pair) {
+                return Err(format!("d{from}>d{to}: a copy is never confirmed"));
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks that members have nothing left to send, not even to old or removed devices.
+    pub(super) fn judge_idleness(&self, since_ms: u64) -> Verdict {
+        let members = self.members();
+        for (&pair @ (from, to), &pushed_ms) in &self.account.last_push_ms {
+            if !members.contains(&from) || (members.contains(&to) && self.is_stranded(pair)) {
+                continue;
+            }
+            if pushed_ms >= since_ms {
+                return Err(format!("d{from}>d{to}: the traffic never stops"));
+            }
+            if self.keeps_copy(pair) {
+                return Err(format!("d{from}>d{to}: a copy is kept for ever"));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The facts that the rules refer to.
+impl World {
+    /// The founder and the devices that somebody has admitted, unless somebody has removed them.
+    pub(super) fn members(&self) -> Vec<usize> {
+        (0..self.nodes.len())
+            .filter(|node| *node == 0 || self.account.admitted.contains(node))
+            .filter(|node| !self.account.removed.contains(node))
+            .collect()
+    }
+
+    /// The members according to one device, including itself.
+    pub(super) fn view_of(&self, node: usize) -> Vec<usize> {
+        let others = self.nodes[node].device.members();
+        let others = others.iter().map(|other| self.node_of(other.keys.noise));
+        let view: BTreeSet<usize> = others.chain([node]).collect();
+        view.into_iter().collect()
+    }
+
+    /// The relays in use according to one device.
+    fn list_of(&self, node: usize) -> BTreeMap<usize, ListedState> {
+        let relays = self.nodes[node].device.group_relays().relays.into_iter();
+        relays
+            .filter(|relay| !matches!(relay.state, ListedState::Retired | ListedState::Dropped))
+            .map(|relay| (self.relay_of(relay.key), relay.state))
+            .collect()
+    }
+
+    fn pairs(&self) -> Vec<Pair> {
+        let members = self.members();
+        let pairs = (members.iter()).flat_map(|from| members.iter().map(|to| (*from, *to)));
+        pairs.filter(|(from, to)| from != to).collect()
+    }
+
+    /// Whether the device must regard the relay as dropped: it says so itself, or it knows both who
+    /// hosts the relay and that the host was removed.
+    pub(super) fn is_dropped(&self, path: Path) -> bool {
+        let (node, relay) = (&self.nodes[path.node], &self.relays[path.relay]);
+        let other_host = relay.host.filter(|host| *host != path.node);
+        let is_host_removed = other_host.is_some_and(|host| node.knows_removal_of(&self.nodes[host]));
+        node.device.relay_route(relay.key()).is_some_and(|route| {
+            route.role == RelayRole::Dropped || (route.host.is_some() && is_host_removed)
+        })
+    }
+
+    /// Whether the relay is reliable, and both devices know it and haven't dropped it.
+    fn share(&self, (a, b): Pair, relay: usize) -> bool {
+        let can_use = |node: usize| {
+            let route = self.nodes[node].device.relay_route(self.relays[relay].key());
+            route.is_some_and(|route| route.role != RelayRole::Dropped)
+        };
+        self.relays[relay].is_reliable() && can_use(a) && can_use(b)
+    }
+
+    fn is_stranded(&self, pair: Pair) -> bool {
+        !(0..self.relays.len()).any(|relay| self.share(pair, relay))
+    }
+
+    fn keeps_copy(&self, (from, to): Pair) -> bool {
+        let mut copies = self.nodes[from].rows.entries.values();
+        copies.any(|recipient| *recipient == self.nodes[to].keys)
+    }
+
+    fn was_too_large(&self, text: &Text, to: usize) -> bool {
+        let member = || self.nodes[to].keys.signing.member_id();
+        let failed = Some(DeliveryState::Failed(SendFailure::TooLarge));
+        text.is_long && self.nodes[text.author].rows.delivery(&text.id, &member()) == failed
+    }
+}

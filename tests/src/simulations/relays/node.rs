@@ -1,0 +1,126 @@
+//! A simulated device: the real state machine, its store, and the state of its shell.
+
+use std::collections::BTreeSet;
+
+use rand_chacha::ChaCha8Rng;
+use sealpost_engine::core::catch_up::Receiving;
+use sealpost_engine::core::device::{Device, Settings};
+use sealpost_engine::core::rows::Rows;
+use sealpost_engine::core::run_marker::RunMarker;
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::envelope::{OpenedEnvelope, Received};
+use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, NoiseSecret};
+use sealpost_protocol::name::DeviceName;
+
+use super::network::Route;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Release {
+    /// Uses one relay, and announces nothing.
+    V0_1,
+    /// Uses one relay, and announces that.
+    V0_2,
+    Current,
+}
+
+pub(super) struct Node {
+    pub(super) rows: Rows,
+    pub(super) device: Device,
+    /// The keys with which it joins. The device replaces them when it is removed.
+    pub(super) keys: DeviceKeys,
+    pub(super) release: Release,
+    pub(super) home: usize,
+    /// Its route to each relay.
+    pub(super) routes: Vec<Route>,
+    pub(super) is_running: bool,
+    /// Whether its user has switched on its relay, if it has one.
+    pub(super) stands_in: bool,
+    /// Counts the times that its shell has closed all connections.
+    pub(super) run: u64,
+    pub(super) wakeup_ms: Option<u64>,
+    markers: BTreeSet<RunMarker>,
+    secret: NoiseSecret,
+}
+
+impl Node {
+    pub(super) fn new(
+        number: usize,
+        release: Release,
+        home: usize,
+        routes: Vec<Route>,
+        rng: &mut ChaCha8Rng,
+    ) -> Self {
+        let secrets = DeviceSecrets::generate(rng);
+        let (keys, secret) = (secrets.keys(), secrets.noise.clone());
+        let name = DeviceName::clean(&format!("device {number}"), &keys.signing);
+        let rows = Rows::new(secrets, name);
+        Self {
+            device: restore(&rows, release, 0),
+            rows,
+            keys,
+            release,
+            home,
+            routes,
+            is_running: false,
+            stands_in: false,
+            run: 0,
+            wakeup_ms: None,
+            markers: BTreeSet::new(),
+            secret,
+        }
+    }
+
+    pub(super) fn is_current(&self) -> bool {
+        self.release == Release::Current
+    }
+
+    /// Rebuilds the machine from the store, and returns the previous one.
+    pub(super) fn rebuild(
+        &mut self,
+        home: &RelayAddress,
+        now_ms: u64,
+        rng: &mut ChaCha8Rng,
+    ) -> Device {
+        let mut device = restore(&self.rows, self.release, now_ms);
+        if self.is_current() {
+            device.enable_several_relays();
+        }
+        device.handle_home(Some(home));
+        device.handle_handler_set(true);
+        device.handle_receiving(Receiving::Always);
+        let marker = RunMarker::generate(rng);
+        device.handle_runs(marker, self.markers.clone());
+        self.markers.insert(marker);
+        self.close_connections();
+        std::mem::replace(&mut self.device, device)
+    }
+
+    /// Closes every connection without reporting to the machine.
+    pub(super) fn close_connections(&mut self) {
+        self.run += 1;
+        self.routes.iter_mut().for_each(Route::close);
+    }
+
+    /// Whether its store holds the removal of `other`.
+    pub(super) fn knows_removal_of(&self, other: &Self) -> bool {
+        let membership = self.rows.membership.as_ref();
+        membership.is_some_and(|known| known.tombs.contains_key(&other.keys.signing))
+    }
+
+    /// Opens an envelope that is addressed to this device.
+    pub(super) fn open(&self, envelope: &[u8]) -> OpenedEnvelope {
+        let Ok(Received::Current(sealed)) = Received::decode(envelope) else {
+            panic!("devices push only valid envelopes");
+        };
+        sealed.open(&self.secret).expect("it is for this device")
+    }
+}
+
+fn restore(rows: &Rows, release: Release, now_ms: u64) -> Device {
+    let (snapshot, settings) = (rows.snapshot(), Settings::default());
+    let device = match release {
+        Release::V0_1 => Device::restore(snapshot, settings, now_ms),
+        _ => Device::restore_with(snapshot, rows.roster.clone(), settings, now_ms),
+    };
+    device.expect("the rows are consistent after every commit")
+}

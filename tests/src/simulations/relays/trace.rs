@@ -1,0 +1,97 @@
+//! The readable trace of a history.
+//!
+//! `d1` is a device and `r2` a relay. `d1>d0 #500` is the copy for `d0` of the message that `d1`
+//! queued about 500 ms after the start. A `*` marks an action of a user, or a fault.
+
+use sealpost_engine::core::step::Change;
+use sealpost_protocol::body::{Body, BodyKind};
+use sealpost_protocol::control_message::ControlMessage;
+use sealpost_protocol::copy_control::CopyControl;
+use sealpost_protocol::envelope::MessageTag;
+use sealpost_protocol::manifest::SignedManifest;
+
+use super::judge::number_of;
+use super::world::{START_MS, World};
+
+impl World {
+    pub(super) fn note(&mut self, line: impl FnOnce(&Self) -> String) {
+        if self.is_logged {
+            let line = format!("{:>10} ms  {}", self.now_ms - START_MS, line(self));
+            self.history.log.push(line);
+        }
+    }
+
+    pub(super) fn note_change(&mut self, node: usize, change: &Change) {
+        match change {
+            Change::MessageStored(row) => {
+                let verb = if row.own { "writes" } else { "shows" };
+                self.note(|_| format!("d{node} {verb} text {}", number_of(row)));
+            }
+            Change::MembershipNoted(note) => {
+                let member = self.node_of(note.member.keys.noise);
+                let what = if note.is_added { "admission" } else { "removal" };
+                self.note(|_| format!("d{node} learns of the {what} of d{member}"));
+            }
+            Change::PhaseSaved(phase) => self.note(|_| format!("d{node} is now {phase:?}")),
+            Change::IssueAdded { issue, .. } => {
+                self.note(|_| format!("d{node} raises {}", issue.code()));
+            }
+            _ => {}
+        }
+    }
+
+    /// Notes each device's members, relays and outbox.
+    pub(super) fn note_final_state(&mut self) {
+        for node in 0..self.nodes.len() {
+            self.note(|world| format!("= d{node} has the members {:?}", world.view_of(node)));
+            for listed in self.nodes[node].device.group_relays().relays {
+                let (relay, state) = (self.relay_of(listed.key), listed.state);
+                self.note(|_| format!("= d{node} lists r{relay}: {state:?}, {:?}", listed.connection));
+            }
+            let mut kept = vec![Vec::new(); self.nodes.len()];
+            for (sequence, to) in self.nodes[node].rows.entries.keys() {
+                kept[self.node_of(*to)].push(*sequence);
+            }
+            for (to, kept) in kept.iter().enumerate().filter(|(_, kept)| !kept.is_empty()) {
+                self.note(|_| format!("= d{node}>d{to} is kept: {:?}", shorten(kept)));
+            }
+        }
+    }
+
+    /// Describes an envelope for the device `to`.
+    pub(super) fn describe(&self, to: usize, envelope: &[u8]) -> String {
+        let opened = self.nodes[to].open(envelope);
+        let from = (self.nodes.iter()).position(|node| node.keys.signing == opened.author);
+        let from = from.expect("the author is a device");
+        let what = match opened.tag {
+            MessageTag::Sync if from == to => "run marker".to_owned(),
+            MessageTag::Sync => describe_body(&Body::decode(&opened.body)),
+            MessageTag::GroupManifest => {
+                let manifest = SignedManifest::decode(&opened.body).expect("it is valid");
+                format!("manifest {}", manifest.version())
+            }
+            tag => format!("{tag:?}"),
+        };
+        format!("d{from}>d{to} #{} {what}", opened.sequence - START_MS)
+    }
+}
+
+fn describe_body(body: &Body) -> String {
+    match &body.kind {
+        BodyKind::Text(_) => format!("text {}", body.id.map_or(0, u128::from_be_bytes)),
+        BodyKind::Control(ControlMessage::Copies(CopyControl::Query(sequences))) => {
+            format!("query {:?}", shorten(sequences))
+        }
+        BodyKind::Control(ControlMessage::Copies(CopyControl::Answer { handled, missing })) => {
+            format!("answer {:?}, missing {:?}", shorten(handled), shorten(missing))
+        }
+        BodyKind::Control(ControlMessage::Announcement(_)) => "announcement".to_owned(),
+        BodyKind::Control(ControlMessage::Relays(_)) => "list".to_owned(),
+        BodyKind::Receipt(_) => "receipt or request".to_owned(),
+        _ => "control message".to_owned(),
+    }
+}
+
+fn shorten(sequences: &[u64]) -> Vec<u64> {
+    sequences.iter().map(|sequence| sequence - START_MS).collect()
+}

@@ -1,0 +1,202 @@
+//! What the users do: found the group, write, and change its members and its relays.
+//!
+//! Admissions and removals that contradict each other are left to the membership simulation. Here a
+//! removed device admits and removes nobody, and a remover knows every member.
+
+use sealpost_engine::core::conversation::Receipts;
+use sealpost_engine::core::event::JoinRequestId;
+use sealpost_engine::core::relay_list::{AddedServers, RelayRole};
+use sealpost_engine::core::status::{Connection, Phase};
+use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
+
+use super::judge::Verdict;
+use super::network::Route;
+use super::node::{Node, Release};
+use super::relay::{LONG_TEXT_BYTES, Quirk, Relay};
+use super::world::World;
+
+const DEVICES_MAX: usize = 5;
+const LATENCY_MS_MAX: u64 = 80;
+
+/// Enough time for a pairing or a change of the list while there are no faults.
+const SETUP_MS: u64 = 10_000;
+
+impl World {
+    /// Pairs the first devices on relay 0, and lists most of the other relays.
+    pub(super) fn found_group(&mut self) -> Verdict {
+        let founders = 2 + self.below(3);
+        for _ in 0..[1, 2, 2, 3, 3, 4, 4, 4][self.below(8)] {
+            self.add_relay(founders);
+        }
+        for _ in 0..founders {
+            self.add_node(0);
+        }
+        self.nodes[0].stands_in = true;
+        self.start(0);
+        self.drive(0)?;
+        for joiner in 1..founders {
+            self.pair(0, joiner)?;
+            self.run_for(SETUP_MS)?;
+        }
+        if self.members().len() < founders {
+            return Err("pairing fails without any fault".to_owned());
+        }
+        for relay in 1..self.relays.len() {
+            let node = self.relays[relay].host.unwrap_or_else(|| self.below(founders));
+            if self.nodes[node].is_current() && self.hits(75) {
+                self.change_list(node, relay);
+                self.drive(node)?;
+            }
+        }
+        self.run_for(SETUP_MS)
+    }
+
+    fn add_relay(&mut self, founders: usize) {
+        let number = self.relays.len();
+        let host = (number < founders && self.hits(50)).then_some(number);
+        let quirk = match self.below(10) {
+            0 => Some(Quirk::SmallInboxes),
+            1 if number > 0 => Some(Quirk::SmallBodies),
+            2 | 3 if number > 0 => Some(Quirk::Discards),
+            _ => None,
+        };
+        let relay = Relay::new(number, host, quirk, &mut self.rng);
+        let batches = relay.has_batches;
+        self.note(|_| format!("* r{number}: host {host:?}, quirk {quirk:?}, batches {batches}"));
+        self.relays.push(relay);
+    }
+
+    fn add_node(&mut self, home: usize) -> usize {
+        let number = self.nodes.len();
+        let is_host = self.relays.iter().any(|relay| relay.host == Some(number));
+        let release = match self.below(10) {
+            0 if !is_host => Release::V0_1,
+            1 if !is_host => Release::V0_2,
+            _ => Release::Current,
+        };
+        self.note(|_| format!("* d{number}: release {release:?}, home r{home}"));
+        let routes = (0..self.relays.len()).map(|_| Route::new(self.delay_ms(LATENCY_MS_MAX)));
+        let routes = routes.collect();
+        let mut node = Node::new(number, release, home, routes, &mut self.rng);
+        if self.hits(50) {
+            node.rows.roster.conversation.options.receipts = Receipts::Off;
+        }
+        self.nodes.push(node);
+        number
+    }
+
+    /// Lets one user act. A removed device takes part until it learns of its removal.
+    pub(super) fn act_as_user(&mut self) -> Verdict {
+        let can_act = |node: &Node| node.is_running && node.rows.phase == Phase::Member;
+        let able = (0..self.nodes.len()).filter(|node| can_act(&self.nodes[*node]));
+        let Some(node) = self.pick(able.collect()) else {
+            return Ok(());
+        };
+        let relay = self.below(self.relays.len());
+        match (self.below(40), self.nodes[node].is_current()) {
+            (0 | 1, _) => self.invite(node)?,
+            (2, _) => self.remove(node),
+            (3..11, true) => self.change_list(node, relay),
+            (3..6, false) => {
+                self.note(|_| format!("* d{node} is upgraded"));
+                self.nodes[node].release = Release::Current;
+                self.start(node);
+            }
+            (11, _) => (0..12).for_each(|_| self.write(node)),
+            _ => (0..=self.below(2)).for_each(|_| self.write(node)),
+        }
+        self.drive(node)
+    }
+
+    /// Writes a text whose id is a number that grows with each text.
+    fn write(&mut self, node: usize) {
+        let length = if self.hits(4) { LONG_TEXT_BYTES } else { 1 };
+        let message = AppMessage {
+            id: u128::from(self.next_id()).to_be_bytes(),
+            kind: AppMessageKind::Text("a".repeat(length)),
+            via: None,
+        };
+        let device = &mut self.nodes[node].device;
+        let written = device.handle_compose(message.encode(), None, self.now_ms);
+        written.expect("a member can write");
+    }
+
+    /// Flips the switch of the device's own relay, or adds, prefers or retires a server.
+    fn change_list(&mut self, node: usize, relay: usize) {
+        if let Some(host) = self.relays[relay].host {
+            if host == node {
+                let stands_in = !self.nodes[node].stands_in;
+                self.note(|_| format!("* d{node} stands in with r{relay}: {stands_in}"));
+                self.nodes[node].stands_in = stands_in;
+                self.report_hosting(node);
+            }
+            return;
+        }
+        let (prefers, now_ms) = (self.hits(50), self.now_ms);
+        let (device, server) = (&mut self.nodes[node].device, &self.relays[relay]);
+        let (key, address) = (server.key(), server.address.clone());
+        let (action, result) = match device.relay_route(key).map(|route| route.role) {
+            Some(RelayRole::Active) if prefers => {
+                ("prefers", device.handle_prefer_server(key, now_ms))
+            }
+            Some(RelayRole::Active) => ("retires", device.handle_retire_server(key, now_ms)),
+            _ => ("adds", device.handle_add_server(address, None, now_ms)),
+        };
+        self.note(|_| format!("* d{node} {action} r{relay}: {result:?}"));
+    }
+
+    /// Invites a new device through any active relay to which the admitter is connected.
+    fn invite(&mut self, admitter: usize) -> Verdict {
+        let device = &self.nodes[admitter].device;
+        let usable = (device.relay_routes().iter())
+            .filter(|route| route.role == RelayRole::Active)
+            .filter(|route| device.relay_connection(route.key) == Connection::Connected)
+            .map(|route| self.relay_of(route.key))
+            .filter(|relay| self.relays[*relay].is_reliable());
+        match self.pick(usable.collect()) {
+            Some(home) if self.nodes.len() < DEVICES_MAX => {
+                let joiner = self.add_node(home);
+                self.pair(admitter, joiner)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn pair(&mut self, admitter: usize, joiner: usize) -> Verdict {
+        self.note(|_| format!("* d{admitter} invites d{joiner}"));
+        let device = &mut self.nodes[admitter].device;
+        let token = device.handle_start_pairing(self.now_ms, &mut self.rng);
+        let token = token.expect("a member can invite");
+        self.start(joiner);
+        self.drive(joiner)?;
+        let joined = self.nodes[joiner].device.handle_join(&token, self.now_ms);
+        joined.expect("the token is another device's");
+        self.drive(joiner)
+    }
+
+    pub(super) fn accept(&mut self, node: usize, request: JoinRequestId) {
+        if self.members().contains(&node) {
+            let device = &mut self.nodes[node].device;
+            let result = device.handle_accept(request, self.now_ms, &mut self.rng);
+            self.note(|_| format!("* d{node} accepts the request: {result:?}"));
+        }
+    }
+
+    /// Removes another member, unless the dialog warns that no relay would be left.
+    fn remove(&mut self, node: usize) {
+        let mut members = self.members();
+        let has_joined = |member: &usize| self.nodes[*member].rows.phase == Phase::Member;
+        if members.len() < 3 || self.view_of(node) != members || !members.iter().all(has_joined) {
+            return;
+        }
+        members.retain(|member| *member != node);
+        let target = members[self.below(members.len())];
+        let id = self.nodes[target].keys.signing.member_id();
+        let servers = [AddedServers::Drop, AddedServers::Keep][self.below(2)];
+        let device = &mut self.nodes[node].device;
+        if !device.removal_impact(&id, servers).leaves_no_relay {
+            let result = device.handle_remove_with(&id, servers, self.now_ms);
+            self.note(|_| format!("* d{node} removes d{target}, servers {servers:?}: {result:?}"));
+        }
+    }
+}

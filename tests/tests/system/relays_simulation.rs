@@ -1,0 +1,44 @@
+//! Groups with several relays under faults. `make sim ONLY=relays` runs further seeds.
+
+use sealpost_testkit::tier::by_tier;
+use sealpost_tests::simulations::relays::{Mutation, run, run_logged, run_mutated};
+
+#[test]
+fn texts_arrive_once_and_in_order_whichever_relays_fail() {
+    let histories = by_tier(6, 150);
+    let (mut deliveries, mut batches) = (0, 0);
+    for seed in 0..histories {
+        let history = run(seed);
+        assert_eq!(history.violation, None, "make sim ONLY=relays SEED={seed}");
+        deliveries += history.deliveries;
+        batches += history.batches;
+    }
+    assert!(deliveries > 50 * histories, "{deliveries} deliveries");
+    assert!(batches > histories, "{batches} batches");
+}
+
+/// Asserts that the mutation causes the violation in one of the first histories.
+fn assert_found(mutation: Mutation, violation: &str) {
+    let mut found = (0..100).filter_map(|seed| run_mutated(seed, mutation).violation);
+    assert!(found.any(|found| found.contains(violation)), "{mutation:?}");
+}
+
+#[test]
+fn the_judge_fails_when_unconfirmed_copies_may_be_skipped() {
+    assert_found(Mutation::SkipsUnconfirmedCopies, "is out of order");
+    assert_found(Mutation::SkipsUnconfirmedCopies, "doesn't arrive");
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_judge_fails_when_copies_stay_unconfirmed_or_a_dropped_relay_is_used() {
+    assert_found(Mutation::NeverAnswers, "is never confirmed");
+    assert_found(Mutation::UsesDroppedRelay, "a dropped relay gets");
+}
+
+#[test]
+fn a_seed_gives_the_same_history_with_and_without_its_trace() {
+    let mut traced = run_logged(1);
+    assert!(!std::mem::take(&mut traced.log).is_empty());
+    assert_eq!(traced, run(1));
+}
