@@ -93,7 +93,12 @@ const WRITING_METHODS: &[&str] = &[
     "set_timer",
     "rename_group",
     "accept_request",
+    "add_relay",
+    "prefer_relay",
+    "retire_relay",
+    "removal_preview",
     "remove_member",
+    "remove_member_with",
     "leave_group",
 ];
 
@@ -176,6 +181,25 @@ api! {
         check_relay(args: InGroup) -> RelayCheck = this.client.groups.check_relay(&args.group).await;
         /// Dismisses the notice that a group's relay was found at a new address.
         note_found_again(args: InGroup) -> () = this.client.groups.note_found_again(&args.group);
+
+        /// Lists a group's relays, and the members that are too old to use more than one.
+        group_relays(args: InGroup) -> GroupRelaysView = this.client.group_relays(&args.group);
+        /// Does the same as `group_relays`, but first probes the relays that aren't connected.
+        check_relays(args: InGroup) -> GroupRelaysView = this.client.check_relays(&args.group).await;
+        /// Tests a server and its access token, then adds it for every member.
+        add_relay(args: AddRelay) -> GroupRelayView = this.client.groups.add_relay(&args).await;
+        /// Makes every member try a server first. `relay` is its name, address or key.
+        prefer_relay(args: RelayIn) -> GroupRelayView = this.client.groups.prefer_relay(&args).await;
+        /// Retires a server, or the embedded relay, for every member.
+        retire_relay(args: RelayIn) -> GroupRelayView = this.client.retire_relay(args).await;
+        /// Lets this device connect to a listed relay whose address it can't check, or at the address in `relay`.
+        approve_relay(args: RelayIn) -> GroupRelayView = this.client.groups.approve_relay(&args).await;
+        /// Returns the latest changes to a group's relays, newest first.
+        relay_history(args: InGroup) -> Vec<RelayChangeView> = this.client.groups.relay_history(&args.group).await;
+        /// Returns whether to suggest `set_stand_in` for an invitation's group, without connecting.
+        stand_in_offer(args: ReadInvitation) -> Option<StandInOffer> = this.client.stand_in_offer(&args.text).await;
+        /// Starts the embedded relay, which then serves all groups. With `on` false, it excludes `group` and stops nothing.
+        set_stand_in(args: SetStandIn) -> () = this.client.set_stand_in(args).await;
 
         /// Queues a text, and returns once it is on disk. `replyTo` is a position. Only a call with an `id` is safe to repeat.
         send_message(args: SendMessage) -> SentMessage = this.client.groups.send_message(args).await;
@@ -271,6 +295,8 @@ api! {
         membership_history(args: ReadHistory) -> HistoryPage = this.client.groups.membership_history(args).await;
         /// Returns the verification code that this device and a member should both show.
         compare_code(args: MemberIn) -> CompareCode = this.client.groups.compare_code(&args);
+        /// Reports which relays a member's removal would drop, and whom that would cut off.
+        removal_preview(args: MemberIn) -> RemovalPreview = this.client.removal_preview(&args).await;
         /// Reports a recent admission that could be lost if this device left the group now.
         leaving_warning(args: InGroup) -> LeavingWarning = this.client.groups.leaving_warning(args).await;
         /// Opens an invitation, unless one is open. The group's state then has it, and the requests to join.
@@ -365,8 +391,10 @@ api! {
         accept_request(args: AcceptRequest) -> Accepted = this.client.groups.accept_request(args).await;
         /// Declines a request to join.
         dismiss_request(args: JoinRequestIn) -> () = this.client.groups.dismiss_request(args).await;
-        /// Removes a member.
-        remove_member(args: MemberIn) -> () = this.client.groups.remove_member(args).await;
+        /// Removes a member, and drops its relay and the servers that it added.
+        remove_member(args: MemberIn) -> () = this.client.remove_member_with(RemoveMember::new(args.group, args.member)).await;
+        /// Does the same as `remove_member`, but can keep those servers, or start the embedded relay first.
+        remove_member_with(args: RemoveMember) -> () = this.client.remove_member_with(args).await;
         /// Leaves a group.
         leave_group(args: InGroup) -> () = this.client.groups.leave_group(args).await;
         /// Ends a group for all its members.

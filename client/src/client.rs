@@ -11,6 +11,8 @@
 mod hosting;
 mod joining;
 mod relay_key;
+mod relays;
+mod standing_in;
 mod unlocking;
 mod upkeep;
 
@@ -54,7 +56,7 @@ pub(crate) struct Client {
     pub(crate) server: Server,
     /// For each link or wormhole, a weak handle to the one session that is reading its messages.
     pub(crate) readers: Mutex<BTreeMap<String, Weak<()>>>,
-    /// Serialises calls to [`Self::refresh`].
+    /// Serialises calls to [`Self::refresh`] and [`Self::update_hosting`].
     refreshing: tokio::sync::Mutex<()>,
 }
 

@@ -15,7 +15,6 @@ mod text;
 mod view;
 
 use std::collections::BTreeMap;
-use std::net::{IpAddr, Ipv4Addr};
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
 
@@ -171,10 +170,7 @@ impl Codes {
     fn code_place_here(&self) -> Result<Place, Error> {
         let relay = self.relay.running().ok_or(ErrorCode::CodeDoorClosed)?;
         let port = self.relay.open_code_port(&relay)?;
-        let own = match self.relay.listen_address(port).ip() {
-            ip if ip.is_loopback() => ip,
-            _ => IpAddr::V4(Ipv4Addr::LOCALHOST),
-        };
+        let own = self.relay.loopback();
         let address = self.relay.address().ok_or(ErrorCode::RelayAddressInvalid)?;
         Ok(Place {
             url: web_url(&own.to_string(), port)?,

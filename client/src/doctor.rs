@@ -16,6 +16,7 @@ use sealpost_protocol::interface;
 
 use crate::client::Client;
 use crate::error::{Error, ErrorCode, connection_error, session_fault};
+use crate::groups::relays::main_relay;
 use crate::groups::{check_relay, read_address};
 use crate::invitation::parse_invitation;
 use crate::view::{
@@ -71,7 +72,7 @@ impl RelayTest {
     ) -> Result<Self, Error> {
         let web = web.map(RelayUrl::read_typed).transpose()?;
         let engine = client.groups.engine(group)?;
-        let relay = engine.relay_places().ok_or(ErrorCode::RelayNeeded)?;
+        let relay = main_relay(&engine)?;
         let is_member = engine.status() == Status::Member;
         if is_member {
             client.groups.receive(Some(group)).await?;
@@ -85,10 +86,10 @@ impl RelayTest {
         {
             witnesses.handle(&message.author, message.sent_at_ms, message.stored_at_ms);
         }
-        let is_here = client.relay.public_key() == Some(*relay.given.public_key());
+        let is_here = client.relay.public_key() == Some(*relay.public_key());
         Ok(Self {
             exam: RelayExam {
-                relay: relay.current().clone(),
+                relay,
                 web,
                 messages_off_ms: witnesses.off_ms(client.context.now_ms()),
                 clock: Arc::clone(&client.context.setup.clock),

@@ -13,6 +13,7 @@ mod events;
 mod files;
 mod forwarding;
 mod from_phones;
+mod hosting;
 mod issues;
 mod joining;
 mod membership;
@@ -23,6 +24,7 @@ mod preferences;
 mod receiving;
 mod rejoin;
 mod relay_state;
+pub(crate) mod relays;
 mod search;
 #[cfg(test)]
 pub(crate) mod tests;
@@ -40,7 +42,7 @@ use sealpost_engine::transfer::Transfers;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::DeviceInfo;
 use sealpost_protocol::invitation::extract_link;
-use sealpost_protocol::key::MemberId;
+use sealpost_protocol::key::{MemberId, NoiseSecret};
 
 use self::device_info::Published;
 use self::issues::IssueState;
@@ -54,6 +56,7 @@ use crate::view::{
 
 pub(crate) use self::access::Grant;
 pub(crate) use self::files::count_file_messages;
+pub(crate) use self::hosting::OwnRelay;
 pub(crate) use self::messages::message_at;
 pub(crate) use self::pairing::DrawnCode;
 pub(crate) use self::relay_state::check_relay;
@@ -83,8 +86,8 @@ struct State {
     unsaved_ends: BTreeMap<String, Option<StatusReason>>,
     /// Recently joined groups, whose duplicates from a restored backup still have to be deleted.
     newly_joined: Vec<String>,
-    /// The embedded relay's public key and its owner's access token, cached from the key store.
-    owner: Option<Grant>,
+    /// The embedded relay's keys and its owner's access token, cached from the key store.
+    owner: Option<(Grant, Arc<NoiseSecret>)>,
     /// The times at which recent messages were written on paired phones, by the phones' clocks.
     written_on_phones: VecDeque<(AppMessageId, u64)>,
 }
@@ -115,6 +118,7 @@ struct GroupState {
     pairing_closed: Option<PairingClosed>,
     /// The reason for the latest change of this device's membership status.
     status_reason: Option<StatusReason>,
+    hosted: hosting::Hosted,
     /// The current invitation's QR code, cached so that it is rendered only once.
     drawn_code: Option<DrawnCode>,
     /// The latest join request that was made with an already used or closed invitation.

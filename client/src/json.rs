@@ -27,8 +27,8 @@ use crate::session::Session;
 use crate::settings::{AUTO_SAVE_DECLINED_GROUPS, KEEP_LOCATION_GROUPS};
 use crate::timeline::Content;
 use crate::view::{
-    AppView, AutoSaveView, ClipboardSender, FileDownload, GroupView, MessagePage, MessageView,
-    Provenance, Quote, ReadDownloads, ReadProvenance, SearchHit, SearchPage,
+    AppView, AutoSaveView, ClipboardSender, FileDownload, GroupRelaysView, GroupView, MessagePage, MessageView,
+    Provenance, Quote, ReadDownloads, ReadProvenance, SearchHit, SearchPage, StandInOffer,
 };
 
 /// Where the added fields of one call are read from.
@@ -83,6 +83,14 @@ pub(crate) struct GroupJson {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[ts(optional)]
     clipboard_senders: Option<Vec<ClipboardSender>>,
+    /// Its relays.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    relays: Option<GroupRelaysView>,
+    /// Set while the user should be asked whether this computer stands in for the group's host.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    stand_in_offer: Option<StandInOffer>,
 }
 
 impl GroupJson {
@@ -102,6 +110,8 @@ impl GroupJson {
             clipboard_senders: Some(groups.clipboard_senders(&group)).filter(|all| !all.is_empty()),
             last_passed_on_by: groups.last_passed_on_by(&group.id),
             inbox_overdue: groups.is_inbox_overdue(&group.id).then_some(true),
+            relays: session.client.group_relays(&group.id).ok(),
+            stand_in_offer: session.client.group_stand_in_offer(&group.id),
             group,
         }
     }

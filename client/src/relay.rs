@@ -143,7 +143,18 @@ impl EmbeddedRelay {
         self.with_running(|relay| relay.public_key())
     }
 
-    /// The groups that use this relay, whether or not it runs.
+    /// Whether the relay runs, or starts with the app. A restart on other ports doesn't change this.
+    pub(crate) fn is_switched_on(&self) -> bool {
+        let settings = self.context.profile().and_then(|profile| RELAY.get(&profile));
+        settings.is_some_and(|settings| settings.on)
+            && (self.context.preferences().start_relay_with_app || self.public_key().is_some())
+    }
+
+    pub(crate) fn is_private(&self) -> bool {
+        self.context.profile().as_deref().is_none_or(access::is_private)
+    }
+
+    /// The groups whose home is this relay, whether or not it runs.
     pub(crate) fn users(&self, groups: &Groups) -> BTreeSet<String> {
         let listed = self
             .context
@@ -163,7 +174,7 @@ impl EmbeddedRelay {
     pub(crate) fn view(&self) -> RelayView {
         let profile = self.context.profile();
         let settings = profile.as_deref().and_then(|profile| RELAY.get(profile));
-        let is_private = profile.as_deref().is_none_or(access::is_private);
+        let is_private = self.is_private();
         let is_outside_on = profile.is_some_and(|profile| RELAY_OUTSIDE.get(&profile).on);
         let (addresses, interfaces) = (self.addresses(), self.interfaces());
         let interface = self.chosen_interface();

@@ -61,6 +61,12 @@ pub(crate) const RETIRED_GROUPS: Key<BTreeSet<String>> = Key::new("retiredGroups
 /// Groups that were started on the embedded relay.
 pub(crate) const GROUPS_ON_RELAY_HERE: Key<BTreeSet<String>> = Key::new("groupsOnRelayHere");
 
+/// Whether the embedded relay serves a group, for the groups in which the user has chosen that.
+pub(crate) const STAND_IN_GROUPS: Key<BTreeMap<String, bool>> = Key::new("standInGroups");
+
+/// Whether the user has answered the question whether this computer should stand in for others.
+pub(crate) const STAND_IN_ASKED: Key<bool> = Key::new("standInAsked");
+
 /// Groups whose files are fetched whatever their size.
 pub(crate) const FETCH_ALL_GROUPS: Key<BTreeSet<String>> = Key::new("fetchAllGroups");
 

@@ -24,6 +24,7 @@ mod passphrase;
 mod phone_port;
 mod phones;
 mod relay;
+mod relays;
 mod rpc;
 mod settings;
 mod suspension;

@@ -14,6 +14,7 @@ use crate::backup::{BackupError, Place, Progress, Unfinished};
 
 use crate::core::history::{Details, PAGE_ROWS_MAX, StoredMessage};
 use crate::core::namespace::Namespace;
+use crate::core::roster::{MemberChange, MemberChangeKind};
 use crate::group::OpenError;
 use crate::group::store::{Store, salvage};
 use crate::keys::{GroupKeys, IdentityId, KeyItemName, KeyStore};
@@ -204,7 +205,7 @@ fn write_group(
         };
         let Some(last) = page.last() else {
             writeln!(to).map_err(BackupError::of_writing)?;
-            return Ok(true);
+            return write_relay_changes(read, to);
         };
         position = last.position;
         let Ok(mut details) = read.details(page.iter().map(|row| row.position).collect()) else {
@@ -218,6 +219,31 @@ fn write_group(
         done.messages = done.messages.saturating_add(rows);
         progress.add(rows);
     }
+}
+
+/// Lists who changed the group's relays, oldest first. Returns whether that could be read.
+fn write_relay_changes(read: &Export, to: &mut impl Write) -> Result<bool, BackupError> {
+    let Ok(changes) = read.store.member_changes(PAGE_ROWS_MAX) else {
+        return Ok(false);
+    };
+    let lines: String = changes.iter().rev().filter_map(relay_line).collect();
+    if !lines.is_empty() {
+        writeln!(to, "## Relays\n\n{lines}").map_err(BackupError::of_writing)?;
+    }
+    Ok(true)
+}
+
+fn relay_line(change: &MemberChange) -> Option<String> {
+    let action = match &change.kind {
+        MemberChangeKind::ServerAdded(server) => format!("added {}", server.host()),
+        MemberChangeKind::ServerPreferred(server) => format!("preferred {}", server.host()),
+        MemberChangeKind::ServerRetired(server) => format!("retired {}", server.host()),
+        MemberChangeKind::StandInStarted => "started standing in".to_owned(),
+        MemberChangeKind::StandInStopped => "stopped standing in".to_owned(),
+        _ => return None,
+    };
+    let at = utc::to_text(change.seen_ms);
+    Some(format!("{at}  {} {action}\n", change.name.as_str()))
 }
 
 fn line(message: &StoredMessage, details: &Details) -> String {

@@ -100,6 +100,10 @@ impl Client {
         // Only the app and the daemon send device info. A CLI command doesn't load the phones or
         // the relay, so it would wrongly report that there are none.
         if self.context.is_resident() {
+            for group in self.groups.ids() {
+                // After a failure, the next refresh tries again.
+                let _ = self.update_hosting(&group).await;
+            }
             let hosted = self.relay.users(&self.groups);
             let info = |group: &str, engine: &Engine| {
                 let relay = engine.relay().filter(|_| hosted.contains(group));

@@ -8,6 +8,7 @@ use sealpost_engine::net;
 
 use super::{Codes, HandedOver, Which};
 use crate::error::Error;
+use crate::groups::relays::is_home_dropped;
 use crate::view::{CodeRelayKind, CodeRelayView, CodeStep, CodeView, CodesView};
 
 impl Codes {
@@ -39,7 +40,7 @@ impl Codes {
             .engines()
             .into_iter()
             .filter_map(|(id, engine)| {
-                let relay = engine.relay()?;
+                let relay = engine.relay().filter(|_| !is_home_dropped(&engine))?;
                 let (kind, name) = match self.groups.relay_owner(&id) {
                     Some(owner) => (CodeRelayKind::Member, owner),
                     None => (

@@ -2,6 +2,7 @@
 
 use sealpost_engine::core::conversation::ConversationError;
 use sealpost_engine::core::error::{EngineError, StorageFault};
+use sealpost_engine::core::relay_list::RelayListError;
 use sealpost_engine::core::status::ConnectFailure;
 use sealpost_engine::group::OpenError;
 use sealpost_engine::keys::KeyStoreError;
@@ -83,6 +84,21 @@ impl From<ConversationError> for Error {
             ConversationError::LifetimeOutOfRange => Self::new(ErrorCode::TimerInvalid)
                 .with_number("min", limit::LIFETIME_S_MIN)
                 .with_number("max", limit::LIFETIME_S_MAX),
+            _ => Self::new(ErrorCode::Internal).caused_by(error),
+        }
+    }
+}
+
+impl From<RelayListError> for Error {
+    fn from(error: RelayListError) -> Self {
+        let needed = |reason| Self::new(ErrorCode::RelayNeeded).with_reason(reason);
+        let refused = |reason| Self::new(ErrorCode::NotAvailable).with_reason(reason);
+        match error {
+            RelayListError::Engine(error) => error.into(),
+            RelayListError::Unknown => needed("notListed"),
+            RelayListError::LastRelay => needed("last"),
+            RelayListError::Hosted => refused("relayHosted"),
+            RelayListError::Full { max } => refused("relaysFull").with_number("max", max),
             _ => Self::new(ErrorCode::Internal).caused_by(error),
         }
     }

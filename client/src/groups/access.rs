@@ -8,7 +8,7 @@ use sealpost_engine::{RelayInfoError, relay_info};
 use sealpost_protocol::access::{AccessToken, AccessTokenError};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::extension::Rejection;
-use sealpost_protocol::key::NoisePublic;
+use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 
 use super::Groups;
 use crate::context::{Unlocked, blocking};
@@ -87,7 +87,7 @@ impl Groups {
 
     /// Returns the embedded relay's key and its owner's token, or `None` if the relay never ran.
     pub(crate) async fn owner_grant(&self, (profile, keys): &Unlocked) -> Option<Grant> {
-        let cached = self.state().owner.clone();
+        let cached = self.state().owner.clone().map(|(grant, _)| grant);
         if cached.is_some() || RELAY.get(profile).is_none() {
             return cached;
         }
@@ -99,9 +99,9 @@ impl Groups {
                 .ok()
         };
         let secret = blocking(load).await.ok()??;
-        let grant = Some((secret.public(), AccessToken::of_owner(&secret)));
-        self.state().owner.clone_from(&grant);
-        grant
+        let grant = (secret.public(), AccessToken::of_owner(&secret));
+        self.state().owner = Some((grant.clone(), Arc::new(secret)));
+        Some(grant)
     }
 
     /// Makes [`Self::owner_grant`] read the key store again.
@@ -111,7 +111,12 @@ impl Groups {
 
     /// Returns the embedded relay's public key from the cache, which opening any group fills.
     pub(crate) fn own_relay_key(&self) -> Option<NoisePublic> {
-        self.state().owner.as_ref().map(|(key, _)| *key)
+        self.state().owner.as_ref().map(|((key, _), _)| *key)
+    }
+
+    /// Returns the embedded relay's secret key from the same cache.
+    pub(crate) fn own_relay_secret(&self) -> Option<Arc<NoiseSecret>> {
+        self.state().owner.clone().map(|(_, secret)| secret)
     }
 }
 

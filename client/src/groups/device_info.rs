@@ -2,11 +2,13 @@
 //! app hosts the group's relay, and which features each member supports.
 
 use sealpost_engine::core::message::Message;
+use sealpost_engine::core::relay_list::RelayKind;
 use sealpost_engine::core::status::Status;
 use sealpost_engine::group::Engine;
 use sealpost_protocol::control_message::{Capabilities, DeviceInfo};
 use sealpost_protocol::key::MemberId;
 
+use super::relays::listed;
 use super::{Group, GroupState, Groups};
 
 /// The device info that was last sent, and the group's members at that time. The list includes this
@@ -85,10 +87,17 @@ impl Groups {
 
 impl Group {
     pub(crate) fn relay_owner(&self) -> Option<String> {
-        let key = *self.engine.relay()?.public_key();
+        let home = self.engine.relay()?;
+        let key = *home.public_key();
+        // A member that stands in names its relay only in the list, and an old one only in its info.
+        let hosted = listed(&self.engine, &home).filter(|relay| relay.kind == RelayKind::Hosted);
+        let host = hosted.and_then(|relay| relay.member);
         let hosts = |info: &DeviceInfo| info.hosted_relay == Some(key);
         let mut members = self.engine.members().into_iter();
-        let owner = members.find(|one| self.state.device_infos.get(&one.id).is_some_and(hosts))?;
+        let owner = members.find(|one| match &host {
+            Some(host) => one.id == host.id,
+            None => self.state.device_infos.get(&one.id).is_some_and(hosts),
+        })?;
         Some(owner.name.as_str().to_owned())
     }
 }

@@ -29,6 +29,7 @@ impl Groups {
         engine.on_conversation_event(self.callback(group, Self::handle_conversation_event));
         engine.on_delivery_issue(self.callback(group, Self::handle_issue));
         self.follow_relay_state(group, engine);
+        self.follow_relays(engine);
         self.start_transfer_cleanup(group);
         if self.context.is_resident() {
             self.start_receiving(group, engine);

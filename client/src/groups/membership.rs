@@ -5,12 +5,13 @@
 use std::collections::BTreeMap;
 
 use sealpost_engine::core::history::{PAGE_ROWS_MAX, StoredNote};
+use sealpost_engine::core::relay_list::AddedServers;
 use sealpost_engine::core::roster::{MemberChange, MemberChangeKind};
 use sealpost_engine::group::Engine;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::pairing_words::compare_code;
 
-use super::{Groups, KnownMember};
+use super::{Groups, KnownMember, relays};
 use crate::error::{Error, ErrorCode};
 use crate::view::{
     CompareCode, HistoryDetails, HistoryEntry, HistoryKind, HistoryPage, InGroup, LeavingWarning,
@@ -20,9 +21,9 @@ use crate::view::{
 impl Groups {
     /// Removes a member from a group. Fails with `group-unknown`, `member-unknown`, `not-member`,
     /// `not-listed`, `manifest-awaited` or `storage`.
-    pub(crate) async fn remove_member(&self, args: MemberIn) -> Result<(), Error> {
+    pub(crate) async fn remove_member(&self, args: MemberIn, servers: AddedServers) -> Result<(), Error> {
         let engine = self.engine(&args.group)?;
-        engine.remove(member_id(&args.member)?).await?;
+        engine.remove_with(member_id(&args.member)?, servers).await?;
         self.context.changed();
         Ok(())
     }
@@ -89,6 +90,8 @@ impl Groups {
         let mut changes = engine.member_changes(PAGE_ROWS_MAX).await?;
         changes.retain(|change| (from_ms..until_ms).contains(&change.seen_ms));
         let me = engine.me().id;
+        // `HistoryKind` can't grow, so changes to the relays have their own command.
+        changes.retain(|change| relays::change_view(change, &me).is_none());
         let changes = changes.iter().map(|change| change_entry(change, &me));
         let mut changes = changes.peekable();
         let mut entries = Vec::new();
@@ -140,7 +143,7 @@ pub(super) async fn known_members(engine: &Engine) -> BTreeMap<MemberId, KnownMe
     members
 }
 
-fn member_id(text: &str) -> Result<MemberId, Error> {
+pub(super) fn member_id(text: &str) -> Result<MemberId, Error> {
     MemberId::parse(text).ok_or_else(|| ErrorCode::MemberUnknown.into())
 }
 

@@ -8,7 +8,9 @@ use sealpost_engine::group::Engine;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::invitation::Invitation;
 
-use super::Groups;
+use super::hosting::Hosted;
+use super::relays::{is_home_dropped, main_relay};
+use super::{Group, Groups};
 use crate::error::{Error, ErrorCode};
 use crate::qr_code;
 use crate::view::{AcceptRequest, Accepted, InGroup, JoinRequestIn, PairingClosed};
@@ -32,6 +34,23 @@ impl DrawnCode {
     pub(crate) fn new(link: String) -> Option<Self> {
         let svg = qr_code::draw(&link)?;
         Some(Self { link, svg })
+    }
+}
+
+impl Group {
+    /// The current address of the relay that the invitation names.
+    pub(super) fn invitation_relay(&self) -> Option<RelayAddress> {
+        let mut chosen = self.engine.invitation_relay()?;
+        if is_home_dropped(&self.engine) && self.engine.dial_address(*chosen.public_key()).is_none() {
+            chosen = main_relay(&self.engine).ok()?;
+        }
+        let is_chosen = |relay: &RelayAddress| relay.public_key() == chosen.public_key();
+        match (self.engine.relay().filter(is_chosen), &self.state.hosted) {
+            (Some(home), _) => Some(home),
+            // The engine knows the embedded relay only by its loopback address.
+            (None, Hosted::At(own)) if is_chosen(&own.local) => own.shared.clone(),
+            (None, _) => Some(chosen),
+        }
     }
 }
 
@@ -74,12 +93,24 @@ impl Groups {
     pub(crate) fn invitation(&self, group: &str) -> Result<String, Error> {
         let engine = self.engine(group)?;
         let window = engine.pairing().window.ok_or(ErrorCode::PairingClosed)?;
-        DrawnCode::link(&window, engine.relay()).ok_or_else(|| ErrorCode::RelayNeeded.into())
+        let link = DrawnCode::link(&window, self.invitation_relay(group));
+        link.ok_or_else(|| ErrorCode::RelayNeeded.into())
+    }
+
+    pub(crate) fn invitation_relay(&self, group: &str) -> Option<RelayAddress> {
+        self.state().open.get(group)?.invitation_relay()
     }
 
     /// Starts accepting join requests. A valid invitation is kept, because it may have been shared.
     pub(crate) async fn start_pairing(&self, group: &str) -> Result<(), Error> {
         let engine = self.engine(group)?;
+        if engine.relays().relays.len() > 1 {
+            // Find out which relays answer now, so that the invitation names one of those.
+            self.prepare_to_write(group).await?;
+        }
+        if is_home_dropped(&engine) {
+            main_relay(&engine)?;
+        }
         let now_ms = self.context.now_ms();
         let window = engine.pairing().window;
         if window.is_none_or(|window| window.is_over(now_ms)) {

@@ -10,7 +10,7 @@ use crate::context::blocking;
 use crate::error::Error;
 use crate::settings::{
     AUTO_SAVE, AUTO_SAVE_DECLINED_GROUPS, CLIPBOARD_GROUP, CLIPBOARD_SENDERS, FETCH_ALL_GROUPS,
-    KEEP_LOCATION_GROUPS, Key, MUTED_GROUPS,
+    KEEP_LOCATION_GROUPS, Key, MUTED_GROUPS, STAND_IN_GROUPS,
 };
 use crate::view::{ClipboardSender, GroupView, MuteGroup, SetFetchAll};
 
@@ -146,6 +146,7 @@ pub(super) fn forget(profile: &Profile, group: &str) -> Result<(), ProfileError>
     }
     AUTO_SAVE.update(profile, |all| all.remove(group))?;
     CLIPBOARD_SENDERS.update(profile, |all| all.remove(group))?;
+    STAND_IN_GROUPS.update(profile, |all| all.remove(group))?;
     CLIPBOARD_GROUP.update(profile, |chosen| chosen.take_if(|chosen| chosen == group))?;
     Ok(())
 }

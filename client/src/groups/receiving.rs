@@ -30,12 +30,18 @@ impl Groups {
     /// Starts receiving and waits for the backlog. Returns whether the whole inbox was stored.
     pub(crate) async fn catch_up(&self, group: &str) -> Result<bool, Error> {
         self.receive(Some(group)).await?;
-        Ok(self.engine(group)?.catch_up().await)
+        let engine = self.engine(group)?;
+        Ok(engine.catch_up().await || (self.finds_stand_in(group, &engine).await && engine.catch_up().await))
     }
 
     /// Checks the inbox before a send, even if the group is already connected or is backing off.
     pub(crate) async fn prepare_to_write(&self, group: &str) -> Result<Freshness, Error> {
-        Ok(match self.engine(group)?.recheck_inbox().await {
+        let engine = self.engine(group)?;
+        let mut inbox = engine.recheck_inbox().await;
+        if self.finds_stand_in(group, &engine).await {
+            inbox = engine.recheck_inbox().await;
+        }
+        Ok(match inbox {
             InboxState::Current => Freshness::Current,
             InboxState::Overdue => Freshness::Overdue,
             _ => Freshness::Offline,
@@ -57,6 +63,19 @@ impl Groups {
             engine.wait_for_inbox().await;
         }
         Ok(())
+    }
+
+    /// Gives a command that reaches no relay a moment to find one through mDNS, and returns whether
+    /// it did. The app and the daemon search all the time, so they don't wait.
+    async fn finds_stand_in(&self, group: &str, engine: &Engine) -> bool {
+        if self.context.is_resident() || engine.relay_state().inbox != InboxState::Offline {
+            return false;
+        }
+        let search = self.with(group, |group| Some(group.finder.as_ref()?.0.wait_for_stand_in()));
+        match search.flatten() {
+            Some(search) => search.await,
+            None => false,
+        }
     }
 
     pub(super) fn start_receiving(&self, group: &str, engine: &Engine) {

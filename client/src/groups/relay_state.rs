@@ -12,7 +12,8 @@ use sealpost_protocol::extension::Rejection;
 use tokio::time::{sleep, timeout};
 
 use super::Groups;
-use crate::error::{Error, ErrorCode};
+use super::relays::main_relay;
+use crate::error::Error;
 use crate::event::Event;
 use crate::timeline::message_view;
 use crate::view::{DeliveryState, MessageView, Obstacle, RelayCheck, RelayRejection, WaitingView};
@@ -63,8 +64,7 @@ impl Groups {
 
     pub(crate) async fn check_relay(&self, group: &str) -> Result<RelayCheck, Error> {
         let engine = self.engine(group)?;
-        let relay = engine.relay_places().ok_or(ErrorCode::RelayNeeded)?;
-        Ok(check_relay(relay.current(), Some(&engine)).await)
+        Ok(check_relay(&main_relay(&engine)?, Some(&engine)).await)
     }
 }
 

@@ -236,7 +236,7 @@ pub(crate) fn cohesion_view(cohesion: Option<Cohesion>) -> CohesionView {
 
 /// Builds a group's view. The fields for the embedded relay and own phones are filled in later.
 fn group_view(id: String, group: &mut Group, now_ms: u64) -> GroupView {
-    let relay_owner = group.relay_owner();
+    let (relay_owner, invited_to) = (group.relay_owner(), group.invitation_relay());
     let Group {
         engine,
         state: group,
@@ -301,7 +301,7 @@ fn group_view(id: String, group: &mut Group, now_ms: u64) -> GroupView {
             progress: join_progress(join.progress),
             refusal: engine.join_refusal().map(refusal_view),
         }),
-        pairing: window.and_then(|window| pairing_view(&mut group.drawn_code, &window, relay)),
+        pairing: window.and_then(|window| pairing_view(&mut group.drawn_code, &window, invited_to)),
     }
 }
 

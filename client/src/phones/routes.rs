@@ -17,6 +17,7 @@ use tokio::time::timeout;
 
 use super::Phones;
 use crate::error::{Error, ErrorCode};
+use crate::groups::relays::is_home_dropped;
 use crate::relay::web_url;
 use crate::view::PhoneRoute;
 
@@ -69,7 +70,9 @@ impl Phones {
         let mut hosts = BTreeMap::<String, BTreeSet<String>>::new();
         for (id, engine) in self.groups.engines() {
             let is_in_app = hosted.contains(&id) || self.groups.relay_owner(&id).is_some();
-            let relay = engine.relay_places().map(|places| places.given);
+            // Only the user chooses home. Any member could list a server, and deliver the page.
+            let home = engine.relay_places().filter(|_| !is_home_dropped(&engine));
+            let relay = home.map(|places| places.given);
             if let Some(relay) = relay.filter(|relay| !is_in_app && may_have_certificate(relay)) {
                 hosts.entry(relay.host().to_owned()).or_default().insert(id);
             }

@@ -1,15 +1,17 @@
 //! Selects which of this computer's addresses goes into invitations and phone pairing codes.
 
-use std::net::Ipv4Addr;
+use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
 
 use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::key::NoisePublic;
 use sealpost_relay::OwnAddress;
 
 use super::EmbeddedRelay;
 use crate::context::blocking;
 use crate::error::{Error, ErrorCode};
-use crate::settings::RELAY_INTERFACE;
+use crate::groups::OwnRelay;
+use crate::settings::{RELAY, RELAY_INTERFACE};
 use crate::view::InterfaceView;
 
 impl EmbeddedRelay {
@@ -108,6 +110,23 @@ impl EmbeddedRelay {
             .host()
             .unwrap_or_else(|| Ipv4Addr::LOCALHOST.to_string());
         self.with_running(|relay| relay.address(&host).ok())?
+    }
+
+    /// The loopback address at which this computer reaches its own relay.
+    pub(crate) fn loopback(&self) -> IpAddr {
+        let listening = Some(self.listen_address(0).ip());
+        listening.filter(IpAddr::is_loopback).unwrap_or(IpAddr::V4(Ipv4Addr::LOCALHOST))
+    }
+
+    /// The addresses of the relay, whose key is `key`, or `None` if it has never run.
+    pub(crate) fn own_relay(&self, key: NoisePublic) -> Option<OwnRelay> {
+        let ports = RELAY.get(&*self.context.profile()?)?;
+        let host = self.loopback().to_string();
+        Some(OwnRelay {
+            local: RelayAddress::new(key, &host, ports.receive_port, ports.push_port).ok()?,
+            shared: self.address(),
+            public: self.public_address(key),
+        })
     }
 
     /// The relay's present address, if a group knows it under one that is gone. After the user's

@@ -37,13 +37,33 @@ const TYPES_INTRODUCTION: &str = "\
 
 These are the JSON shapes that [the methods](methods.md) take and return. `?` marks a field that may
 be absent. Ignore fields and values that you don't know. Each heading links to the Rust type, whose
-comments explain the fields.
+comments explain the fields. The types of relays and networks have [their own page](relay-types.md).
 ";
+
+const RELAY_TYPES_INTRODUCTION: &str = "\
+# Local API: types of relays and networks
+
+This page continues [the types](types.md) of [the methods](methods.md), in the same notation.
+";
+
+const METHODS_PAGE: &str = "methods.md";
+const TYPES_PAGE: &str = "types.md";
+const RELAY_TYPES_PAGE: &str = "relay-types.md";
+
+/// The files whose types are on [`RELAY_TYPES_PAGE`].
+const RELAY_FILES: &[&str] = &[
+    "view/access.rs",
+    "view/network.rs",
+    "view/reach.rs",
+    "view/relay_test.rs",
+    "view/relays.rs",
+];
 
 /// Each section's title, and the methods in `api.rs` at which a run of its methods begins.
 const SECTIONS: &[(&str, &[&str])] = &[
     ("Profile", &["state"]),
     ("Groups", &["list_groups", "create_group", "leave_group"]),
+    ("A group's relays", &["group_relays"]),
     (
         "Messages",
         &["send_message", "delete_for_everyone", "retry_message"],
@@ -62,21 +82,23 @@ const SECTIONS: &[(&str, &[&str])] = &[
 ];
 
 /// Returns the file name and the text of each page.
-pub(super) fn render(methods: &[Method], types: &Types) -> [(&'static str, String); 2] {
+pub(super) fn render(methods: &[Method], types: &Types) -> [(&'static str, String); 3] {
     let mut renderer = Renderer {
         types,
         linked: BTreeSet::new(),
-        is_methods_page: true,
+        page: METHODS_PAGE,
     };
     let methods = renderer.methods(methods);
-    renderer.is_methods_page = false;
-    let types = renderer.linked_types();
+    let sections = renderer.linked_types();
+    let types_page = |page, introduction| {
+        let own = sections.iter().filter(|(name, _)| renderer.page_of(name) == page);
+        let text: String = own.map(|(_, section)| section.as_str()).collect();
+        (page, format!("{NOTICE}{introduction}{text}"))
+    };
     [
-        (
-            "methods.md",
-            [NOTICE, METHODS_INTRODUCTION, &methods].concat(),
-        ),
-        ("types.md", [NOTICE, TYPES_INTRODUCTION, &types].concat()),
+        (METHODS_PAGE, [NOTICE, METHODS_INTRODUCTION, &methods].concat()),
+        types_page(TYPES_PAGE, TYPES_INTRODUCTION),
+        types_page(RELAY_TYPES_PAGE, RELAY_TYPES_INTRODUCTION),
     ]
 }
 
@@ -97,7 +119,8 @@ struct Renderer<'a> {
     types: &'a Types,
     /// The types that have been linked to, and so need a section.
     linked: BTreeSet<String>,
-    is_methods_page: bool,
+    /// The page that is being written.
+    page: &'static str,
 }
 
 impl Renderer<'_> {
@@ -128,17 +151,26 @@ impl Renderer<'_> {
         sections.concat()
     }
 
-    fn linked_types(&mut self) -> String {
+    fn page_of(&self, name: &str) -> &'static str {
+        match self.types.get(name) {
+            Some(item) if RELAY_FILES.contains(&item.file.as_str()) => RELAY_TYPES_PAGE,
+            _ => TYPES_PAGE,
+        }
+    }
+
+    /// Returns the section of each linked type, by the type's name.
+    fn linked_types(&mut self) -> BTreeMap<String, String> {
         let mut sections = BTreeMap::new();
         while let Some(name) = self.linked.pop_first() {
             sections
                 .entry(name)
                 .or_insert_with_key(|name| self.type_section(name));
         }
-        sections.into_values().collect()
+        sections
     }
 
     fn type_section(&mut self, name: &str) -> String {
+        self.page = self.page_of(name);
         let item = self
             .types
             .get(name)
@@ -160,7 +192,7 @@ impl Renderer<'_> {
         let mut fields = Vec::new();
         for field in &item.children {
             let (name, rust_type) = (&field.name, field.rust_type.as_ref().unwrap());
-            let may_be_absent = match self.is_methods_page {
+            let may_be_absent = match self.page == METHODS_PAGE {
                 true => is_optional(field),
                 false => field.option("skip_serializing_if").is_some(),
             };
@@ -220,7 +252,8 @@ impl Renderer<'_> {
             "OsString" => "{`Unix`: array of bytes}, {`Windows`: array of UTF-16 units}".into(),
             name => {
                 self.linked.insert(name.to_owned());
-                let page = if self.is_methods_page { "types.md" } else { "" };
+                let page = self.page_of(name);
+                let page = if page == self.page { "" } else { page };
                 format!("[{name}]({page}#{})", name.to_lowercase())
             }
         }

@@ -1,0 +1,63 @@
+//! The commands on a group's relays that also involve the embedded relay.
+
+use sealpost_engine::core::relay_list::{AddedServers, RelayListError};
+
+use super::Client;
+use crate::error::Error;
+use crate::groups::relays::{current_view, is_active, probe_unconnected, relays_view};
+use crate::view::{
+    GroupRelayView, GroupRelaysView, MemberIn, RelayIn, RemovalPreview, RemoveMember, SetStandIn,
+    StandInState,
+};
+
+impl Client {
+    pub(crate) fn group_relays(&self, group: &str) -> Result<GroupRelaysView, Error> {
+        let list = self.groups.engine(group)?.relays();
+        Ok(relays_view(&list, self.stand_in_state(group)))
+    }
+
+    /// Like [`Self::group_relays`], but also accurate for a group that isn't receiving.
+    pub(crate) async fn check_relays(&self, group: &str) -> Result<GroupRelaysView, Error> {
+        let engine = self.groups.engine(group)?;
+        let mut list = engine.relays();
+        probe_unconnected(&engine, &mut list.relays).await;
+        Ok(relays_view(&list, self.stand_in_state(group)))
+    }
+
+    /// Retires a server or this computer's relay, unless the group has no other.
+    pub(crate) async fn retire_relay(&self, args: RelayIn) -> Result<GroupRelayView, Error> {
+        let (engine, relay) = self.groups.find_relay(&args)?;
+        if !relay.is_own {
+            engine.retire_server(relay.key).await?;
+        } else if engine.relays().relays.iter().any(|one| !one.is_own && is_active(one)) {
+            self.set_stand_in(SetStandIn::new(Some(args.group), false)).await?;
+        } else {
+            return Err(RelayListError::LastRelay.into());
+        }
+        Ok(current_view(&engine, relay))
+    }
+
+    pub(crate) async fn removal_preview(&self, args: &MemberIn) -> Result<RemovalPreview, Error> {
+        let can_stand_in = self.stand_in_state(&args.group) == StandInState::Off;
+        self.groups.removal_preview(args, can_stand_in).await
+    }
+
+    /// Removes a member. This computer's relay is listed first, so that the others learn of it
+    /// before they drop the member's.
+    pub(crate) async fn remove_member_with(&self, args: RemoveMember) -> Result<(), Error> {
+        let member = MemberIn {
+            group: args.group,
+            member: args.member,
+        };
+        if args.stand_in {
+            // This fails for an unknown member, before any port opens.
+            self.removal_preview(&member).await?;
+            self.set_stand_in(SetStandIn::new(Some(member.group.clone()), true)).await?;
+        }
+        let servers = match args.keep_servers {
+            true => AddedServers::Keep,
+            false => AddedServers::Drop,
+        };
+        self.groups.remove_member(member, servers).await
+    }
+}

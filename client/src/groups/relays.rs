@@ -1,0 +1,197 @@
+//! Commands that list and change a group's relays. The engine keeps the list and shares it.
+
+mod view;
+
+use std::time::Duration;
+
+use sealpost_engine::core::history::PAGE_ROWS_MAX;
+use sealpost_engine::core::relay_list::{AddedServers, GroupRelay, ListedState, RelayListError};
+use sealpost_engine::core::status::{ConnectFailure, Connection};
+use sealpost_engine::group::Engine;
+use sealpost_engine::{net, probe_relay};
+use sealpost_protocol::address::RelayAddress;
+use tokio::task::JoinSet;
+use tokio::time::timeout;
+
+use self::view::{relay_name, relay_view, removal_outcome};
+use super::membership::member_id;
+use super::{Groups, read_address};
+use crate::error::{Error, ErrorCode, connection_error};
+use crate::view::{AddRelay, GroupRelayView, MemberIn, RelayChangeView, RelayIn, RemovalPreview};
+
+pub(super) use self::view::change_view;
+pub(crate) use self::view::relays_view;
+
+/// The fewest hexadecimal digits of a key that select a relay.
+const KEY_PREFIX_DIGITS_MIN: usize = 8;
+
+/// How long a listing waits for a relay that doesn't answer.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
+const PROBE_TIMEOUT_BY_PROXY: Duration = Duration::from_secs(20);
+
+impl Groups {
+    /// Refreshes the views whenever a group's relays change. This publishes no event of its own,
+    /// so a relay that flaps causes no notices while another one works.
+    pub(super) fn follow_relays(&self, engine: &Engine) {
+        let this = self.this.clone();
+        let mut relays = engine.watch_relays();
+        tokio::spawn(async move {
+            while relays.changed().await.is_ok() {
+                let Some(this) = this.upgrade() else { return };
+                this.context.changed();
+            }
+        });
+    }
+
+    /// Tests a server and its access token, and then adds it for all members.
+    pub(crate) async fn add_relay(&self, args: &AddRelay) -> Result<GroupRelayView, Error> {
+        let (engine, address) = (self.engine(&args.group)?, read_address(&args.address)?);
+        let key = *address.public_key();
+        if self.own_relay_key() == Some(key) {
+            return Err(RelayListError::Hosted.into());
+        }
+        if let Some(error) = connection_error(probe_relay(&address).await, Some(&address)) {
+            return Err(error);
+        }
+        // The group is already registered on a private server that it uses.
+        let is_new = !listed(&engine, &address).is_some_and(|relay| is_active(&relay));
+        let grant = self.check_token(&address, args.access_token.as_deref(), is_new);
+        let token = grant.await?.map(|(_, token)| token);
+        engine.add_server(address.clone(), token).await?;
+        if args.prefer {
+            engine.prefer_server(key).await?;
+        }
+        let added = listed(&engine, &address).ok_or(RelayListError::Unknown)?;
+        Ok(relay_view(&added))
+    }
+
+    pub(crate) async fn prefer_relay(&self, args: &RelayIn) -> Result<GroupRelayView, Error> {
+        let (engine, relay) = self.find_relay(args)?;
+        engine.prefer_server(relay.key).await?;
+        Ok(current_view(&engine, relay))
+    }
+
+    /// Lets this device dial a relay at the address that the user gave, or else at the listed one.
+    pub(crate) async fn approve_relay(&self, args: &RelayIn) -> Result<GroupRelayView, Error> {
+        let (engine, relay) = self.find_relay(args)?;
+        let address = read_address(&args.relay).ok().or_else(|| relay.address.clone());
+        let unknown = || Error::new(ErrorCode::RelayNeeded).with_reason("noAddress");
+        engine.approve_relay(address.ok_or_else(unknown)?).await?;
+        Ok(current_view(&engine, relay))
+    }
+
+    /// Resolves a relay's address, key or name. Members choose the names, so a key takes precedence.
+    pub(crate) fn find_relay(&self, args: &RelayIn) -> Result<(Engine, GroupRelay), Error> {
+        let engine = self.engine(&args.group)?;
+        let wanted = match read_address(&args.relay) {
+            Ok(address) => hex::encode(address.public_key().as_bytes()),
+            Err(_) => args.relay.trim().to_lowercase(),
+        };
+        let has_key = |relay: &GroupRelay| {
+            wanted.len() >= KEY_PREFIX_DIGITS_MIN
+                && hex::encode(relay.key.as_bytes()).starts_with(&wanted)
+        };
+        let mut found = engine.relays().relays;
+        if found.iter().any(has_key) {
+            found.retain(has_key);
+        } else {
+            found.retain(|relay| relay_name(relay).to_lowercase() == wanted);
+        }
+        if found.len() > 1 {
+            return Err(Error::new(ErrorCode::RelayNeeded).with_reason("ambiguous"));
+        }
+        Ok((engine, found.pop().ok_or(RelayListError::Unknown)?))
+    }
+
+    /// Returns the latest changes to a group's relays, newest first.
+    pub(crate) async fn relay_history(&self, group: &str) -> Result<Vec<RelayChangeView>, Error> {
+        let engine = self.engine(group)?;
+        let (changes, me) = (engine.member_changes(PAGE_ROWS_MAX).await?, engine.me().id);
+        Ok(changes.iter().filter_map(|change| change_view(change, &me)).collect())
+    }
+
+    pub(crate) async fn removal_preview(
+        &self,
+        args: &MemberIn,
+        can_stand_in: bool,
+    ) -> Result<RemovalPreview, Error> {
+        let (engine, member) = (self.engine(&args.group)?, member_id(&args.member)?);
+        if engine.members().iter().all(|one| one.id != member) {
+            return Err(ErrorCode::MemberUnknown.into());
+        }
+        let (dropping, keeping) = tokio::try_join!(
+            engine.removal_impact(member.clone(), AddedServers::Drop),
+            engine.removal_impact(member, AddedServers::Keep),
+        )?;
+        Ok(RemovalPreview {
+            hosts_relay: !dropping.hosted.is_empty(),
+            servers: dropping.servers.iter().map(relay_name).collect(),
+            dropping: removal_outcome(&dropping),
+            keeping: removal_outcome(&keeping),
+            can_stand_in,
+        })
+    }
+}
+
+/// Whether the group uses a relay, and not only as a fallback.
+pub(crate) const fn is_active(relay: &GroupRelay) -> bool {
+    matches!(relay.state, ListedState::Preferred | ListedState::Active)
+}
+
+/// Whether the configured relay belongs to a removed member, and so must not be offered any more.
+pub(crate) fn is_home_dropped(engine: &Engine) -> bool {
+    let home = engine.relays().relays.into_iter().find(|relay| relay.is_home);
+    // The engine goes on using the group's last relay if that member never proved to own it.
+    home.is_some_and(|home| home.state == ListedState::Dropped && engine.dial_address(home.key).is_none())
+}
+
+/// The view of a relay after a command has changed it.
+pub(crate) fn current_view(engine: &Engine, before: GroupRelay) -> GroupRelayView {
+    let current = engine.relays().relays.into_iter().find(|one| one.key == before.key);
+    relay_view(&current.unwrap_or(before))
+}
+
+/// The configured relay while it is active, or else the best one that is. Fails if none is left.
+pub(crate) fn main_relay(engine: &Engine) -> Result<RelayAddress, Error> {
+    let mut active = engine.relays().relays;
+    active.retain(is_active);
+    active.sort_by_key(|relay| !relay.is_home);
+    let mut successors = active.iter().take_while(|relay| !relay.is_home);
+    let successor = successors.find_map(|relay| engine.dial_address(relay.key));
+    match (successor, engine.relay_places()) {
+        (Some(successor), _) => Ok(successor),
+        (None, _) if is_home_dropped(engine) => Err(Error::new(ErrorCode::RelayNeeded).with_reason("dropped")),
+        (None, home) => Ok(home.ok_or(ErrorCode::RelayNeeded)?.current().clone()),
+    }
+}
+
+/// Probes the relays to which the engine isn't connected, and records whether each one answers.
+pub(crate) async fn probe_unconnected(engine: &Engine, relays: &mut [GroupRelay]) {
+    let mut probes = JoinSet::new();
+    for (index, relay) in relays.iter().enumerate() {
+        if relay.connection != Connection::Connected
+            && !relay.needs_approval
+            && let Some(address) = engine.dial_address(relay.key)
+        {
+            probes.spawn(async move { (index, probe(&address).await) });
+        }
+    }
+    for (index, connection) in probes.join_all().await {
+        relays[index].connection = connection;
+    }
+}
+
+async fn probe(address: &RelayAddress) -> Connection {
+    let limit = match net::is_proxied(address.host()) {
+        true => PROBE_TIMEOUT_BY_PROXY,
+        false => PROBE_TIMEOUT,
+    };
+    let silent = Connection::Disconnected(Some(ConnectFailure::NoAnswer));
+    timeout(limit, probe_relay(address)).await.unwrap_or(silent)
+}
+
+/// The group's entry for the relay at `address`.
+pub(super) fn listed(engine: &Engine, address: &RelayAddress) -> Option<GroupRelay> {
+    let mut relays = engine.relays().relays.into_iter();
+    relays.find(|relay| relay.key == *address.public_key())
+}

@@ -1,0 +1,89 @@
+//! Converts the engine's list of relays, and its changes, to the API's types.
+
+use sealpost_engine::core::event::Member;
+use sealpost_engine::core::relay_list::{
+    GroupRelay, GroupRelays, ListedState, RelayKind, RemovalImpact,
+};
+use sealpost_engine::core::roster::{MemberChange, MemberChangeKind};
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::key::MemberId;
+
+use crate::error::connection_error;
+use crate::groups::fingerprint;
+use crate::view::{
+    GroupRelayKind, GroupRelayState, GroupRelayView, GroupRelaysView, RelayChangeKind,
+    RelayChangeView, RemovalOutcome, StandInState,
+};
+
+pub(crate) fn relays_view(list: &GroupRelays, stand_in: StandInState) -> GroupRelaysView {
+    GroupRelaysView {
+        relays: list.relays.iter().map(relay_view).collect(),
+        old_members: list.old_members.iter().map(member_name).collect(),
+        unannounced_members: list.unannounced_members.iter().map(member_name).collect(),
+        stand_in,
+    }
+}
+
+pub(super) fn relay_view(relay: &GroupRelay) -> GroupRelayView {
+    let kind = match relay.kind {
+        _ if relay.is_own => GroupRelayKind::ThisComputer,
+        RelayKind::Hosted => GroupRelayKind::Member,
+        _ => GroupRelayKind::Server,
+    };
+    let adder = relay.member.as_ref().filter(|_| kind == GroupRelayKind::Server);
+    GroupRelayView {
+        key: hex::encode(relay.key.as_bytes()),
+        name: relay_name(relay),
+        kind,
+        state: match relay.state {
+            ListedState::Preferred => GroupRelayState::Preferred,
+            ListedState::Standby => GroupRelayState::Spare,
+            ListedState::Retired => GroupRelayState::Retired,
+            ListedState::Dropped => GroupRelayState::Dropped,
+            _ => GroupRelayState::Active,
+        },
+        address: relay.address.as_ref().map(RelayAddress::to_text),
+        added_by: adder.map(member_name),
+        is_home: relay.is_home,
+        needs_approval: relay.needs_approval,
+        connection: relay.connection.into(),
+        error: connection_error(relay.connection, relay.address.as_ref()),
+        rejection: relay.rejection.map(Into::into),
+    }
+}
+
+pub(super) fn relay_name(relay: &GroupRelay) -> String {
+    match (relay.kind, &relay.member, &relay.address) {
+        (RelayKind::Hosted, Some(host), _) => member_name(host),
+        (_, _, Some(address)) => address.host().to_owned(),
+        _ => fingerprint(relay.key.as_bytes()),
+    }
+}
+
+pub(super) fn removal_outcome(impact: &RemovalImpact) -> RemovalOutcome {
+    RemovalOutcome {
+        stranded: impact.stranded.iter().map(member_name).collect(),
+        leaves_no_relay: impact.leaves_no_relay,
+    }
+}
+
+/// Returns `None` for a change that isn't about a relay.
+pub(crate) fn change_view(change: &MemberChange, me: &MemberId) -> Option<RelayChangeView> {
+    let kind = match change.kind {
+        MemberChangeKind::ServerAdded(_) | MemberChangeKind::StandInStarted => RelayChangeKind::Added,
+        MemberChangeKind::ServerPreferred(_) => RelayChangeKind::Preferred,
+        MemberChangeKind::ServerRetired(_) | MemberChangeKind::StandInStopped => RelayChangeKind::Retired,
+        _ => return None,
+    };
+    Some(RelayChangeView {
+        at_ms: change.seen_ms,
+        kind,
+        by: change.name.as_str().to_owned(),
+        by_is_me: change.member.member_id() == *me,
+        server: change.kind.server().map(|server| server.host().to_owned()),
+    })
+}
+
+fn member_name(member: &Member) -> String {
+    member.name.as_str().to_owned()
+}
