@@ -253,6 +253,9 @@ report-group-status-relays = { report-group-relays-relays }
 report-group-relays = Relays of the group:{ $relays }{ $has_old_names ->
         [yes] {"\u000A    "}Too old to use more than one relay: { $old_names }
        *[no] {""}
+    }{ $has_unannounced_names ->
+        [yes] {"\u000A    "}Of unknown version, and perhaps too old to use more than one relay: { $unannounced_names }
+       *[no] {""}
     }
 report-group-relays-relays = {"\u000A    "}{ $name }  ({ $kind ->
         [thisComputer] this computer

@@ -79,7 +79,7 @@ pub(super) async fn run(cli: &Invocation, args: &Pair) -> Result<(), Failure> {
     if group
         .view()
         .await
-        .is_ok_and(|view| open_link(&view).as_ref() == Some(&invitation.link))
+        .is_ok_and(|view| open_link(&view).is_some_and(|link| invitation.has_link(&link)))
     {
         // It expires by itself if this fails.
         let _ = group.api.cancel_pairing(group.args()).await;
@@ -88,6 +88,11 @@ pub(super) async fn run(cli: &Invocation, args: &Pair) -> Result<(), Failure> {
 }
 
 impl Invitation<'_> {
+    /// Compares only the tokens, because a link changes when its relay moves or fails.
+    fn has_link(&self, link: &str) -> bool {
+        link.rsplit('#').next() == self.link.rsplit('#').next()
+    }
+
     async fn show(&mut self) -> Result<(), Failure> {
         let (args, output, end) = (self.args, self.group.output, interrupted());
         let mut code = match args.code {
@@ -169,10 +174,9 @@ impl Invitation<'_> {
         if view.pairing.is_none() {
             check_not_ended(&view)?;
         }
-        // The host in the link changes when the relay moves; the token stays.
         let pairing = view
             .pairing
-            .filter(|pairing| pairing.link.rsplit('#').next() == self.link.rsplit('#').next());
+            .filter(|pairing| self.has_link(&pairing.link));
         let mut requests = pairing
             .ok_or_else(|| pairing_cancelled("elsewhere"))?
             .requests

@@ -243,6 +243,8 @@ pub(crate) const CODES: &[(E, &str, &str, Exit)] = &[
     (E::RelayNeeded, "neverRan", "relay-never-ran", Exit::Relay),
     (E::RelayNeeded, "notListed", "relay-not-listed", Exit::Input),
     (E::RelayNeeded, "ambiguous", "relay-ambiguous", Exit::Input),
+    (E::RelayNeeded, "noAddress", "relay-address-unknown", Exit::Input),
+    (E::RelayNeeded, "dropped", "relay-dropped", Exit::Relay),
     (E::RelayNeeded, "last", "relay-last", Exit::Group),
     (E::RelayNeeded, "", "relay-none", Exit::Relay),
     (E::RelayPortForbidden, "", "port-forbidden", Exit::Relay),

@@ -12,6 +12,8 @@ pub(crate) struct RelayList {
     relays: Vec<RelayReport>,
     /// The members whose release uses only one relay.
     old_members: Vec<String>,
+    /// The members that run release 0.1, or haven't been heard from.
+    unannounced_members: Vec<String>,
 }
 
 #[derive(Clone, PartialEq, Serialize)]
@@ -29,7 +31,10 @@ struct RelayReport {
 
 impl RelayList {
     pub(super) fn text_fields(&self) -> Value {
-        json!({ "old_names": super::names(&self.old_members) })
+        json!({
+            "old_names": super::names(&self.old_members),
+            "unannounced_names": super::names(&self.unannounced_members),
+        })
     }
 }
 
@@ -38,6 +43,7 @@ impl From<GroupRelaysView> for RelayList {
         Self {
             relays: view.relays.into_iter().map(RelayReport::from).collect(),
             old_members: view.old_members,
+            unannounced_members: view.unannounced_members,
         }
     }
 }

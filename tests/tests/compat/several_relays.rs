@@ -42,9 +42,10 @@ fn old_members_get_everything_when_their_relay_returns() -> Result<()> {
     attic.wait_for_relays(3)?;
     exchange(&members, "all online");
     let status = desktop.device.run_well(&["status"])?;
-    let named = status[0]["old_members"].as_array().cloned().unwrap_or_default();
+    let lists = |field, name| status[0][field].as_array().is_some_and(|all| all.contains(&json!(name)));
     // Release 0.1 announces nothing, so at first it can't be told from a member that is offline.
-    assert!(old_is_0_1() || named.contains(&json!("old")), "{status:?}");
+    assert!(lists("unannounced_members", "oldest"), "{status:?}");
+    assert_eq!(lists("old_members", "old"), !old_is_0_1(), "{status:?}");
 
     let laptop = laptop.stop()?;
     let mut tail = attic.device.start(&["tail"])?;
