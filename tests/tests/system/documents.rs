@@ -66,13 +66,15 @@ fn pages_stay_within_their_size_limits() {
 #[test]
 fn tests_named_in_the_threat_model_exist() {
     let sources: String = files(&root(), &["rs"]).iter().map(read).collect();
-    let named = Page::read("docs/threat-model.md").code_in_column("test");
-    assert!(!named.is_empty(), "the page names no test");
+    for page in ["docs/threat-model.md", "docs/threat-model-networks.md"] {
+    let named = Page::read(page).code_in_column("test");
+    assert!(!named.is_empty(), "{page} names no test");
     let missing: Vec<String> = named
         .into_iter()
         .filter(|name| !sources.contains(&format!("fn {name}(")))
         .collect();
     assert_none(&missing);
+    }
 }
 
 /// Comments and pages may cite only what a reader of the repository can open.
