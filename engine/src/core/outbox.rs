@@ -1,50 +1,66 @@
 //! The outbox: decides which message is pushed next, to whom, and when it is retried.
 //!
-//! A message has one *copy* per recipient, and each recipient has a queue with its own backoff. The
-//! outbox holds only metadata: the bodies are in the store, and the device seals them.
+//! A message has one *copy* per recipient. Each recipient has a queue, and each queue has a *lane*
+//! per relay, with its own backoff. The outbox holds only metadata: the bodies are in the store,
+//! and the device seals them.
 //!
 //! Invariants:
-//! - Copies for one recipient are pushed in sequence order, so a copy that awaits a retry blocks
-//!   those behind it. Only control messages may overtake, and only while all `Sync` copies for the
-//!   recipient are *held*, for example until the user confirms the pairing words.
-//! - At most one push per recipient, and [`timing::PUSHES_IN_FLIGHT_MAX`] in total, are in flight.
-//! - A copy is removed only when the relay acknowledges it, or it fails permanently, expires or is
-//!   withdrawn. Being in flight isn't stored, so such a copy is pushed again after a restart.
+//! - A lane pushes its queue's copies in sequence order and skips none, so a copy that awaits a
+//!   retry blocks those behind it. Only control messages may overtake, and only while all `Sync`
+//!   copies for the recipient are *held*, for example until the user confirms the pairing words.
+//! - At most one batch per lane, and [`timing::PUSHES_IN_FLIGHT_MAX`] per relay, are in flight.
+//! - A copy is removed only when its recipient confirms it, or it fails permanently, expires or is
+//!   withdrawn. If no confirmation can be expected, the acknowledgements of its relays are enough.
+//!   Being in flight isn't stored, so such a copy is pushed again after a restart.
 //! - `sendFailed` is raised once per message and reason.
 //! - One step expires, abandons or withdraws at most [`timing::COPIES_REMOVED_AT_ONCE_MAX`] copies.
 //!   The copies of a deleted message don't count towards that limit.
 //!
-//! The sending rules are in `docs/wire/delivery.md`.
+//! The sending rules are in `docs/wire/delivery.md` and `docs/wire/several-relays.md`.
 
+mod keeping;
+mod pushing;
+mod querying;
+mod queue;
 mod recipients;
+mod relays;
+mod routing;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rand_core::CryptoRngCore;
-use sealpost_protocol::extension::Rejection;
-use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 use sealpost_protocol::limit::OUTBOX_LIFE_MS;
 use sealpost_protocol::message_id::MessageId;
 
+use self::pushing::InFlight;
+pub(super) use self::pushing::Ready;
+use self::queue::{LaneKey, Queue};
+pub(super) use self::routing::{Recipient, Relay, Stage, Support, Topology};
 use super::issue::{DeliveryIssue, SendFailure};
+use super::marks::Cursor;
 use super::message::DeliveryState;
-use super::step::{
-    Change, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage, PushId, PushOutcome, Step,
-};
+use super::step::{Change, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage, PushId, Step};
 use super::{inbox, timing};
 
 #[derive(Default)]
 pub(super) struct Outbox {
     messages: BTreeMap<u64, Queued>,
-    lanes: BTreeMap<NoisePublic, Lane>,
+    /// The keys of `messages` by Message ID.
+    sequences: BTreeMap<MessageId, u64>,
+    queues: BTreeMap<NoisePublic, Queue>,
+    /// The relays and members of the last step, if the device uses several relays.
+    topology: Option<Topology>,
+    /// The relays that take ordered batches.
+    batching: BTreeSet<NoisePublic>,
+    /// Whether the per-step limit has left marks or confirmations for the next step.
+    has_unapplied_marks: bool,
     /// The new members whose admission manifest is still queued, by its sequence number. Manifests
     /// for other recipients with the same or a higher number wait for that copy.
     admissions: BTreeMap<u64, NoisePublic>,
     in_flight: BTreeMap<PushId, InFlight>,
     last_push: u64,
-    /// All pushes are paused until this time, because the relay refused the Transport Version.
-    refused_version_until_ms: Option<u64>,
+    /// The relays that refused the Transport Version, and until when pushes to them are paused.
+    refused_version_until_ms: BTreeMap<LaneKey, u64>,
     /// The sent messages whose delivery states have changed since the last drain.
     changed: BTreeSet<MessageId>,
     /// How many copies have counted towards the per-step removal limit since the last drain.
@@ -59,37 +75,10 @@ struct Queued {
     reported: BTreeSet<SendFailure>,
     /// Whether the relay has stored a copy of the message. This is forgotten on restart.
     reached_relay: bool,
-    /// Invariant: the number of lane entries with this sequence number; never 0.
+    /// Whether the user has deleted the message, so that no copy is kept. This is forgotten too.
+    is_deleted: bool,
+    /// Invariant: the number of queue entries with this sequence number; never 0.
     copies: usize,
-}
-
-/// One recipient's queue of copies, as sequence numbers, and its retry state.
-struct Lane {
-    recipient: DeviceKeys,
-    control: BTreeSet<u64>,
-    sync: BTreeSet<u64>,
-    pushing: Option<PushId>,
-    failures: u32,
-    /// Whether the last push failed for lack of an answer, as opposed to a refusal by the relay.
-    is_unanswered: bool,
-    /// Why the relay refused the last push, if it may accept it later.
-    rejection: Option<Rejection>,
-    retry_at_ms: u64,
-}
-
-struct InFlight {
-    recipient: NoisePublic,
-    sequence: u64,
-    /// The Message ID of a `Sync`. It is kept here because the copy may be withdrawn in flight.
-    message: Option<MessageId>,
-}
-
-/// A copy that may be sealed and pushed now.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Ready {
-    pub(super) sequence: u64,
-    pub(super) recipient: DeviceKeys,
-    pub(super) kind: OutboxKind,
 }
 
 impl Outbox {
@@ -107,6 +96,7 @@ impl Outbox {
                 first: message.first,
                 reported: message.reported.into_iter().collect(),
                 reached_relay: false,
+                is_deleted: false,
                 copies: 0,
             };
             outbox.messages.insert(message.sequence, queued);
@@ -115,6 +105,8 @@ impl Outbox {
             outbox.add_copy(entry.sequence, entry.recipient);
         }
         outbox.messages.retain(|_, queued| queued.copies > 0);
+        let messages = outbox.messages.iter();
+        outbox.sequences = messages.map(|(sequence, queued)| (queued.id, *sequence)).collect();
         outbox
     }
 
@@ -141,9 +133,11 @@ impl Outbox {
             first: message.first,
             reported: BTreeSet::new(),
             reached_relay: false,
+            is_deleted: false,
             copies: 0,
         };
         self.messages.insert(sequence, queued);
+        self.sequences.insert(id, sequence);
         step.changes
             .push(Change::OutboxMessageAdded(message, OutboxBody(body)));
         for recipient in recipients {
@@ -155,150 +149,8 @@ impl Outbox {
         }
     }
 
-    /// Returns the copies that may be pushed now, up to the limit on pushes in flight. They are
-    /// sorted by sequence number, with a new member's copy of its admission ahead of the other
-    /// copies.
-    pub(super) fn ready(
-        &self,
-        now_ms: u64,
-        holds_sync: impl Fn(&DeviceKeys) -> bool,
-    ) -> Vec<Ready> {
-        if self.is_version_refused(now_ms) {
-            return Vec::new();
-        }
-        // All recipients share one connection to the relay. When one lane is due to retry after a
-        // connection failure, the others that failed that way retry with it.
-        let is_dial_due = self
-            .lanes
-            .values()
-            .any(|lane| lane.is_unanswered && lane.has_head(&holds_sync) && lane.is_due(now_ms));
-        let mut ready: Vec<(u64, bool, Ready)> = self
-            .lanes
-            .iter()
-            .filter(|(_, lane)| {
-                lane.pushing.is_none()
-                    && (lane.is_due(now_ms) || (lane.is_unanswered && is_dial_due))
-            })
-            .filter_map(|(noise, lane)| {
-                let sequence = lane.head(&holds_sync)?;
-                let queued = self.messages.get(&sequence)?;
-                if !self.is_turn_of(noise, sequence, queued) {
-                    return None;
-                }
-                let goes_first = queued.first.as_ref() == Some(noise);
-                let ready = Ready {
-                    sequence,
-                    recipient: lane.recipient,
-                    kind: queued.kind,
-                };
-                Some((sequence, !goes_first, ready))
-            })
-            .collect();
-        ready.sort_by_key(|(sequence, is_later, _)| (*sequence, *is_later));
-        let room = timing::PUSHES_IN_FLIGHT_MAX.saturating_sub(self.in_flight.len());
-        ready
-            .into_iter()
-            .take(room)
-            .map(|(_, _, ready)| ready)
-            .collect()
-    }
-
-    /// Marks a copy as in flight and returns the id of its push.
-    pub(super) fn start(&mut self, ready: &Ready) -> PushId {
-        self.last_push = self.last_push.saturating_add(1);
-        let id = PushId(self.last_push);
-        let recipient = ready.recipient.noise;
-        if let Some(lane) = self.lanes.get_mut(&recipient) {
-            debug_assert!(lane.pushing.is_none(), "one unanswered push per recipient");
-            lane.pushing = Some(id);
-        }
-        let message = self.sync_id(ready.sequence);
-        self.in_flight.insert(
-            id,
-            InFlight {
-                recipient,
-                sequence: ready.sequence,
-                message,
-            },
-        );
-        self.changed.extend(message);
-        id
-    }
-
-    /// Removes or reschedules a copy according to its push's outcome. Unknown pushes are ignored.
-    pub(super) fn handle_outcome(
-        &mut self,
-        push: PushId,
-        outcome: PushOutcome,
-        now_ms: u64,
-        rng: &mut impl CryptoRngCore,
-        step: &mut Step,
-    ) {
-        let Some(flight) = self.in_flight.remove(&push) else {
-            return;
-        };
-        if let Some(lane) = self.lanes.get_mut(&flight.recipient) {
-            lane.pushing = None;
-            lane.rejection = match outcome {
-                PushOutcome::Refused(refusal) if !refusal.is_permanent() => Some(refusal.into()),
-                _ => None,
-            };
-        }
-        let (recipient, sequence) = (flight.recipient, flight.sequence);
-        let is_waiting = self
-            .lanes
-            .get(&recipient)
-            .is_some_and(|lane| lane.contains(sequence));
-        self.changed.extend(flight.message);
-        match outcome {
-            PushOutcome::Stored => {
-                self.reset_backoff(&recipient);
-                if let Some(queued) = self.messages.get_mut(&sequence) {
-                    queued.reached_relay = true;
-                }
-                let state = DeliveryState::OnRelay { at_ms: now_ms };
-                if is_waiting {
-                    self.remove_copy(&recipient, sequence, state, step);
-                } else if let Some(message) = flight.message {
-                    // The copy was withdrawn in flight but reached the relay, so correct its state.
-                    self.note_delivery(&recipient, message, state, step);
-                }
-            }
-            PushOutcome::Refused(refusal) if refusal.is_permanent() => {
-                self.reset_backoff(&recipient);
-                // Don't report a failure for a copy that was withdrawn while in flight.
-                if is_waiting {
-                    let failure = failure_of(refusal);
-                    self.fail(&recipient, sequence, failure, now_ms, step);
-                }
-            }
-            PushOutcome::Refused(_) => self.postpone(&recipient, false, now_ms, rng),
-            PushOutcome::Unanswered => self.postpone(&recipient, true, now_ms, rng),
-            PushOutcome::VersionUnsupported { .. } => {
-                self.refused_version_until_ms =
-                    Some(now_ms.saturating_add(timing::VERSION_RETRY_MS));
-            }
-        }
-        self.drop_idle_lane(&recipient);
-    }
-
-    /// Counts a failed attempt for `recipient` and schedules the retry with exponential backoff.
-    pub(super) fn postpone(
-        &mut self,
-        recipient: &NoisePublic,
-        is_unanswered: bool,
-        now_ms: u64,
-        rng: &mut impl CryptoRngCore,
-    ) {
-        let Some(lane) = self.lanes.get_mut(recipient) else {
-            return;
-        };
-        lane.retry_at_ms = now_ms.saturating_add(backoff_ms(lane.failures, rng));
-        lane.failures = lane.failures.saturating_add(1);
-        lane.is_unanswered = is_unanswered;
-    }
-
-    /// Removes a copy as failed, and raises `SendFailed` once per message and reason.
+    /// Removes a copy as failed, and raises `SendFailed` once per message and reason. A kept copy
+    /// that expires hasn't failed, because it was on a relay.
     pub(super) fn fail(
         &mut self,
         recipient: &NoisePublic,
@@ -307,6 +159,10 @@ impl Outbox {
         now_ms: u64,
         step: &mut Step,
     ) {
+        let is_kept = |queue: &Queue| queue.copies.covers(queue.kept, sequence);
+        if failure == SendFailure::Expired && self.queues.get(recipient).is_some_and(is_kept) {
+            return self.remove_copy(recipient, sequence, DeliveryState::Withdrawn, step);
+        }
         let Some(queued) = self.messages.get_mut(&sequence) else {
             return;
         };
@@ -327,14 +183,6 @@ impl Outbox {
         }
     }
 
-    /// Makes every lane due immediately, for example after a reconnect.
-    pub(super) fn clear_backoff(&mut self) {
-        self.refused_version_until_ms = None;
-        for lane in self.lanes.values_mut() {
-            lane.clear_backoff();
-        }
-    }
-
     /// Fails expired `Sync` copies, except those in flight. Returns `false` if the per-step removal
     /// limit left some for the next step.
     pub(super) fn expire(&mut self, now_ms: u64, step: &mut Step) -> bool {
@@ -342,11 +190,10 @@ impl Outbox {
             let queued = self.messages.get(sequence);
             queued.is_some_and(|queued| is_expired(queued.kind, now_ms))
         };
-        let copies = self.lanes.iter().flat_map(|(noise, lane)| {
-            let in_flight_copy = self.in_flight_sequence(lane);
-            let expired = lane.sync.iter().filter(|sequence| has_expired(sequence));
+        let copies = self.queues.iter().flat_map(|(noise, queue)| {
+            let expired = queue.copies.sync.iter().filter(|sequence| has_expired(sequence));
             expired
-                .filter(move |sequence| Some(**sequence) != in_flight_copy)
+                .filter(move |sequence| !queue.is_pushing(**sequence))
                 .map(|sequence| (*noise, *sequence))
         });
         let (copies, is_complete) = take_up_to(copies, self.removal_budget());
@@ -391,11 +238,19 @@ impl Outbox {
         keeps: impl Fn(&DeviceKeys) -> bool,
         step: &mut Step,
     ) -> bool {
-        let lanes = self.lanes.iter();
-        let taken = lanes.filter(|(_, lane)| !keeps(&lane.recipient));
-        let copies = taken.flat_map(|(noise, lane)| {
-            let copies = lane.sync.iter();
-            copies.map(|sequence| (*noise, *sequence))
+        let spared = |queue: &Queue| if keeps(&queue.recipient) { u64::MAX } else { 0 };
+        self.withdraw_sync_behind(spared, step)
+    }
+
+    /// Like [`Self::withdraw_sync`], for the copies that no relay has acknowledged.
+    pub(super) fn withdraw_unmarked(&mut self, step: &mut Step) -> bool {
+        self.withdraw_sync_behind(|queue| queue.marked().sync, step)
+    }
+
+    fn withdraw_sync_behind(&mut self, spared: impl Fn(&Queue) -> u64, step: &mut Step) -> bool {
+        let copies = self.queues.iter().flat_map(|(noise, queue)| {
+            let spared = Cursor { sync: spared(queue), ..Cursor::END };
+            queue.copies.between(spared, Cursor::END).map(|sequence| (*noise, sequence))
         });
         let (copies, is_complete) = take_up_to(copies, self.removal_budget());
         self.removed = self.removed.saturating_add(copies.len());
@@ -405,59 +260,60 @@ impl Outbox {
 
     /// Withdraws the queued join request (`Pair`), if there is one.
     pub(super) fn withdraw_pair(&mut self, step: &mut Step) {
-        let is_pair = |sequence: &&u64| {
-            let queued = self.messages.get(sequence);
-            queued.is_some_and(|queued| queued.kind == OutboxKind::Pair)
-        };
-        let lanes = self.lanes.iter();
-        let copies = lanes.flat_map(|(noise, lane)| {
-            let pairs = lane.control.iter().filter(is_pair);
-            pairs.map(|sequence| (*noise, *sequence))
-        });
+        let copies = self.pairs().map(|(queue, sequence)| (queue.recipient.noise, sequence));
         let copies = copies.collect();
         self.withdraw(copies, step);
     }
 
     /// Returns whether the queued join request is in flight, or `None` if none is queued.
     pub(super) fn pair_in_flight(&self) -> Option<bool> {
-        let is_pair = |queued: &Queued| queued.kind == OutboxKind::Pair;
-        let waiting = self.messages.iter().find(|(_, queued)| is_pair(queued));
-        let (sequence, _) = waiting?;
-        Some(
-            self.in_flight
-                .values()
-                .any(|push| push.sequence == *sequence),
-        )
+        self.pairs().next().map(|(queue, sequence)| queue.is_pushing(sequence))
     }
 
-    /// Withdraws a message, given all its ids, unless a copy is in flight or has reached the relay.
+    fn pairs(&self) -> impl Iterator<Item = (&Queue, u64)> {
+        self.queues
+            .values()
+            .flat_map(|queue| queue.copies.control.iter().map(move |sequence| (queue, *sequence)))
+            .filter(|(_, sequence)| self.messages.get(sequence).is_some_and(|queued| queued.kind == OutboxKind::Pair))
+    }
+
+    /// Withdraws a message, given all its ids, unless a copy is in flight or has reached a relay.
     pub(super) fn cancel(&mut self, ids: &[MessageId], step: &mut Step) {
-        let is_match = |message: &MessageId| ids.contains(message);
-        let reached_relay = |queued: &Queued| queued.reached_relay && is_match(&queued.id);
-        let is_pushing = |flight: &InFlight| flight.message.as_ref().is_some_and(is_match);
-        if !self.messages.values().any(reached_relay) && !self.in_flight.values().any(is_pushing) {
+        let mut messages = ids.iter().filter_map(|id| self.messages.get(self.sequences.get(id)?));
+        let is_pushing = |flight: &InFlight| flight.message.is_some_and(|id| ids.contains(&id));
+        let is_marked = |queue: &Queue, sequence| queue.copies.covers(queue.marked(), sequence);
+        if !messages.any(|queued| queued.reached_relay)
+            && !self.in_flight.values().any(is_pushing)
+            && self.copies_of(ids, is_marked).is_empty()
+        {
             self.withdraw_messages(ids, step);
         }
     }
 
-    /// Withdraws all queued copies of the messages with these ids.
-    pub(super) fn withdraw_messages(&mut self, ids: &[MessageId], step: &mut Step) {
-        let queued = self
-            .messages
-            .iter()
-            .filter(|(_, queued)| ids.contains(&queued.id));
-        let sequences: Vec<u64> = queued.map(|(sequence, _)| *sequence).collect();
-        for sequence in sequences {
-            let lanes = self.lanes.iter();
-            let holding = lanes.filter(|(_, lane)| lane.sync.contains(&sequence));
-            let recipients: Vec<NoisePublic> = holding.map(|(noise, _)| *noise).collect();
-            for recipient in recipients {
-                self.remove_copy(&recipient, sequence, DeliveryState::Withdrawn, step);
-            }
+    /// Erases the kept copies of a deleted message. Its waiting copies are still sent.
+    pub(super) fn erase_kept(&mut self, ids: &[MessageId], step: &mut Step) {
+        for sequence in ids.iter().filter_map(|id| self.sequences.get(id)) {
+            self.messages.entry(*sequence).and_modify(|queued| queued.is_deleted = true);
         }
+        let kept = self.copies_of(ids, |queue, sequence| !queue.is_waiting(sequence));
+        self.withdraw(kept, step);
+    }
+
+    /// Withdraws all copies of the messages with these ids.
+    pub(super) fn withdraw_messages(&mut self, ids: &[MessageId], step: &mut Step) {
+        self.withdraw(self.copies_of(ids, |_, _| true), step);
         for id in ids {
             self.changed.remove(id);
         }
+    }
+
+    fn copies_of(&self, ids: &[MessageId], is_match: impl Fn(&Queue, u64) -> bool) -> Vec<(NoisePublic, u64)> {
+        ids.iter()
+            .filter_map(|id| self.sequences.get(id))
+            .flat_map(|sequence| self.queues.values().map(move |queue| (queue, *sequence)))
+            .filter(|(queue, sequence)| queue.copies.sync.contains(sequence) && is_match(queue, *sequence))
+            .map(|(queue, sequence)| (queue.recipient.noise, sequence))
+            .collect()
     }
 
     /// Empties the outbox in memory only. `Change::GroupWiped` deletes the stored rows.
@@ -473,55 +329,46 @@ impl Outbox {
         std::mem::take(&mut self.changed)
     }
 
+    #[cfg(test)]
     pub(super) fn is_empty(&self) -> bool {
         self.messages.is_empty()
     }
 
-    pub(super) fn is_in_flight(&self, message: &MessageId, recipient: &NoisePublic) -> bool {
-        self.lanes
-            .get(recipient)
-            .and_then(|lane| self.in_flight.get(&lane.pushing?))
-            .is_some_and(|flight| flight.message == Some(*message))
+    /// Whether any copy has yet to reach a relay that counts.
+    pub(super) fn has_waiting(&self) -> bool {
+        self.queues.values().any(Queue::has_waiting)
     }
 
-    /// Returns the earliest time at which a copy can be pushed, if any is waiting only for a timer.
-    pub(super) fn next_wakeup(&self, holds_sync: impl Fn(&DeviceKeys) -> bool) -> Option<u64> {
-        if self.in_flight.len() >= timing::PUSHES_IN_FLIGHT_MAX {
-            // No timer is needed: the next push outcome frees a slot and triggers a drain.
-            return None;
-        }
-        let due = self
-            .lanes
-            .iter()
-            .filter(|(noise, lane)| {
-                lane.pushing.is_none()
-                    && lane.head(&holds_sync).is_some_and(|sequence| {
-                        self.messages
-                            .get(&sequence)
-                            .is_some_and(|queued| self.is_turn_of(noise, sequence, queued))
-                    })
-            })
-            .map(|(_, lane)| lane.retry_at_ms)
-            .min()?;
-        Some(due.max(self.refused_version_until_ms.unwrap_or(0)))
+    pub(super) fn waiting_copies(&self) -> usize {
+        let waiting = |queue: &Queue| queue.copies.between(queue.kept, Cursor::END).count();
+        self.queues.values().map(waiting).sum()
+    }
+
+    pub(super) fn is_in_flight(&self, message: &MessageId, recipient: &NoisePublic) -> bool {
+        let is_match = |flight: &InFlight| flight.message == Some(*message) && flight.copy.recipient.noise == *recipient;
+        self.in_flight.values().any(is_match)
+    }
+
+    fn queue_for(&mut self, recipient: DeviceKeys) -> &mut Queue {
+        self.queues.entry(recipient.noise).or_insert_with(|| Queue::new(recipient))
     }
 
     fn add_copy(&mut self, sequence: u64, recipient: DeviceKeys) {
         let Some(queued) = self.messages.get_mut(&sequence) else {
             return;
         };
-        let lane = self
-            .lanes
+        let queue = self
+            .queues
             .entry(recipient.noise)
-            .or_insert_with(|| Lane::new(recipient));
+            .or_insert_with(|| Queue::new(recipient));
         let copies = match queued.kind {
             OutboxKind::Sync { .. } => {
-                // The lane may have been created for a removed member that claimed the same Noise
+                // The queue may have been created for a removed member that claimed the same Noise
                 // key. Update its owner, or this copy would be withdrawn as that member's.
-                lane.recipient = recipient;
-                &mut lane.sync
+                queue.recipient = recipient;
+                &mut queue.copies.sync
             }
-            OutboxKind::Pair | OutboxKind::Revoke | OutboxKind::GroupManifest => &mut lane.control,
+            OutboxKind::Pair | OutboxKind::Revoke | OutboxKind::GroupManifest => &mut queue.copies.control,
         };
         if copies.insert(sequence) {
             queued.copies = queued.copies.saturating_add(1);
@@ -531,7 +378,8 @@ impl Outbox {
         }
     }
 
-    /// Removes a copy and records its delivery `state`. The message is removed with its last copy.
+    /// Removes a copy and records its delivery `state`, but a kept copy stays *On relay* unless it
+    /// fails. The message is removed with its last copy.
     fn remove_copy(
         &mut self,
         recipient: &NoisePublic,
@@ -539,12 +387,14 @@ impl Outbox {
         state: DeliveryState,
         step: &mut Step,
     ) {
-        let Some(lane) = self.lanes.get_mut(recipient) else {
+        let Some(queue) = self.queues.get_mut(recipient) else {
             return;
         };
-        if !lane.remove(sequence) {
+        let changes_state = queue.is_waiting(sequence) || matches!(state, DeliveryState::Failed(_));
+        if !queue.copies.remove(sequence) {
             return;
         }
+        queue.confirmed.remove(&sequence);
         if self.admissions.get(&sequence) == Some(recipient) {
             self.admissions.remove(&sequence);
         }
@@ -552,15 +402,16 @@ impl Outbox {
             sequence,
             recipient: *recipient,
         });
-        if let Some(message) = self.sync_id(sequence) {
+        if let Some(message) = self.sync_id(sequence).filter(|_| changes_state) {
             self.note_delivery(recipient, message, state, step);
         }
-        self.drop_idle_lane(recipient);
+        self.drop_idle_queue(recipient);
         let Some(queued) = self.messages.get_mut(&sequence) else {
             return;
         };
         queued.copies = queued.copies.saturating_sub(1);
         if queued.copies == 0 {
+            self.sequences.remove(&queued.id);
             self.messages.remove(&sequence);
             step.changes.push(Change::OutboxMessageRemoved { sequence });
         }
@@ -573,8 +424,8 @@ impl Outbox {
         state: DeliveryState,
         step: &mut Step,
     ) {
-        if let Some(lane) = self.lanes.get(recipient) {
-            let member = lane.recipient.signing.member_id();
+        if let Some(queue) = self.queues.get(recipient) {
+            let member = queue.recipient.signing.member_id();
             step.changes.push(Change::DeliveryChanged {
                 message,
                 member,
@@ -584,9 +435,10 @@ impl Outbox {
         }
     }
 
-    fn drop_idle_lane(&mut self, recipient: &NoisePublic) {
-        if self.lanes.get(recipient).is_some_and(Lane::is_idle) {
-            self.lanes.remove(recipient);
+    /// With several relays, a queue outlives its copies, and [`Self::save_marks`] drops it.
+    fn drop_idle_queue(&mut self, recipient: &NoisePublic) {
+        if self.topology.is_none() && self.queues.get(recipient).is_some_and(Queue::is_idle) {
+            self.queues.remove(recipient);
         }
     }
 
@@ -602,102 +454,10 @@ impl Outbox {
             self.remove_copy(&recipient, sequence, DeliveryState::Withdrawn, step);
         }
     }
-
-    fn reset_backoff(&mut self, recipient: &NoisePublic) {
-        if let Some(lane) = self.lanes.get_mut(recipient) {
-            lane.clear_backoff();
-        }
-    }
-
-    /// Returns `false` for a manifest that must wait until a new member's admission is on the
-    /// relay. Earlier admissions count too, because later manifests also list that member.
-    fn is_turn_of(&self, recipient: &NoisePublic, sequence: u64, queued: &Queued) -> bool {
-        queued.kind != OutboxKind::GroupManifest
-            || self
-                .admissions
-                .range(..=sequence)
-                .all(|(_, first)| first == recipient || self.is_refused(first))
-    }
-
-    /// Whether the relay has refused a new member's copy so often that others stop waiting for it.
-    fn is_refused(&self, recipient: &NoisePublic) -> bool {
-        self.lanes.get(recipient).is_none_or(|lane| {
-            !lane.is_unanswered && lane.failures >= timing::FIRST_COPY_REFUSALS_MAX
-        })
-    }
-
-    fn in_flight_sequence(&self, lane: &Lane) -> Option<u64> {
-        let push = lane.pushing?;
-        self.in_flight.get(&push).map(|flight| flight.sequence)
-    }
-
-    fn is_version_refused(&self, now_ms: u64) -> bool {
-        // A deadline more than one retry interval away means that the clock was set back.
-        self.refused_version_until_ms.is_some_and(|until| {
-            now_ms < until && until.saturating_sub(now_ms) <= timing::VERSION_RETRY_MS
-        })
-    }
-}
-
-impl Lane {
-    const fn new(recipient: DeviceKeys) -> Self {
-        Self {
-            recipient,
-            control: BTreeSet::new(),
-            sync: BTreeSet::new(),
-            pushing: None,
-            failures: 0,
-            is_unanswered: false,
-            rejection: None,
-            retry_at_ms: 0,
-        }
-    }
-
-    /// Returns the lowest queued sequence number, skipping `Sync` copies while they are held.
-    fn head(&self, holds_sync: impl Fn(&DeviceKeys) -> bool) -> Option<u64> {
-        let control = self.control.first().copied();
-        let sync = self
-            .sync
-            .first()
-            .copied()
-            .filter(|_| !holds_sync(&self.recipient));
-        control.into_iter().chain(sync).min()
-    }
-
-    fn has_head(&self, holds_sync: impl Fn(&DeviceKeys) -> bool) -> bool {
-        self.pushing.is_none() && self.head(holds_sync).is_some()
-    }
-
-    const fn is_due(&self, now_ms: u64) -> bool {
-        // A retry further away than the maximum backoff means that the clock was set back.
-        now_ms >= self.retry_at_ms
-            || self.retry_at_ms.saturating_sub(now_ms) > timing::BACKOFF_MAX_MS
-    }
-
-    fn contains(&self, sequence: u64) -> bool {
-        self.control.contains(&sequence) || self.sync.contains(&sequence)
-    }
-
-    fn remove(&mut self, sequence: u64) -> bool {
-        self.control.remove(&sequence) || self.sync.remove(&sequence)
-    }
-
-    fn is_idle(&self) -> bool {
-        self.control.is_empty() && self.sync.is_empty() && self.pushing.is_none()
-    }
-
-    const fn clear_backoff(&mut self) {
-        self.failures = 0;
-        self.is_unanswered = false;
-        self.retry_at_ms = 0;
-    }
 }
 
 /// Collects up to `limit` copies, and returns whether that exhausted the iterator.
-fn take_up_to(
-    mut copies: impl Iterator<Item = (NoisePublic, u64)>,
-    limit: usize,
-) -> (Vec<(NoisePublic, u64)>, bool) {
+fn take_up_to<T>(mut copies: impl Iterator<Item = T>, limit: usize) -> (Vec<T>, bool) {
     let first = copies.by_ref().take(limit).collect();
     (first, copies.next().is_none())
 }
@@ -710,19 +470,7 @@ pub(super) const fn is_expired(kind: OutboxKind, now_ms: u64) -> bool {
     }
 }
 
-fn failure_of(refusal: Refusal) -> SendFailure {
-    match refusal {
-        Refusal::TooLarge => SendFailure::TooLarge,
-        _ => SendFailure::Malformed,
-    }
-}
-
-/// Returns the retry delay after `failures` earlier failures: exponential backoff with jitter.
-fn backoff_ms(failures: u32, rng: &mut impl CryptoRngCore) -> u64 {
-    let delay_ms = timing::backoff_ms(failures);
-    timing::jittered_ms(delay_ms, timing::JITTER_PERCENT, rng.next_u32().into())
-        .clamp(timing::BACKOFF_FIRST_MS, timing::BACKOFF_MAX_MS)
-}
-
+#[cfg(test)]
+mod routing_tests;
 #[cfg(test)]
 mod tests;

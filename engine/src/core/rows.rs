@@ -20,6 +20,7 @@ use super::group_name::GroupName;
 use super::issue::DeliveryIssue;
 use super::membership::MembershipSnapshot;
 use super::message::{AppMessageId, DeliveryState, NewMessage};
+use super::relay_list::RelayList;
 use super::roster::{MemberChange, Roster};
 use super::status::Phase;
 use super::step::{
@@ -115,6 +116,8 @@ impl Rows {
                 pins: BTreeMap::new(),
                 access: None,
                 conversation: Conversation::NEW,
+                marks: BTreeMap::new(),
+                relays: RelayList::NEW,
             },
             member_changes: Vec::new(),
             counted: BTreeMap::new(),
@@ -207,6 +210,12 @@ impl Rows {
             Change::OutboxMessageRemoved { sequence } => {
                 self.bodies.remove(&sequence);
             }
+            Change::MarksSaved(recipient, marks) => {
+                match marks {
+                    Some(marks) => self.roster.marks.insert(recipient, *marks),
+                    None => self.roster.marks.remove(&recipient),
+                };
+            }
             Change::OutboxFailureReported { sequence, failure } => {
                 if let Some((message, _)) = self.bodies.get_mut(&sequence) {
                     message.reported.push(failure);
@@ -263,6 +272,7 @@ impl Rows {
             }
             Change::MemberChangeNoted(change) => self.member_changes.push(change),
             Change::AccessTokenSaved(access) => self.roster.access = Some(access),
+            Change::RelayListSaved(list) => self.roster.relays = list,
             Change::ConversationSaved(options) => self.roster.conversation.options = options,
             Change::ActionStored(action) => self.act(&action),
             Change::HistoryOffered(offer) if offer.is_own => self.count(None, &offer.body),
@@ -370,10 +380,12 @@ impl Rows {
         self.buffered.clear();
         self.bodies.clear();
         self.entries.clear();
+        self.roster.marks.clear();
         self.handled.clear();
         self.held.clear();
         self.membership = None;
         self.roster.pins.clear();
+        self.roster.relays = RelayList::NEW;
         self.roster.conversation.wipe();
         self.counted.clear();
         for state in self.deliveries.values_mut() {

@@ -26,9 +26,11 @@ use super::conversation::{Confirmation, HiddenMessage, Options, Resendable, Stor
 use super::event::{Event, JoinRequestId};
 use super::group_name::GroupName;
 use super::issue::{DeliveryIssue, SendFailure};
+use super::marks::Marks;
 use super::membership::{Attribution, MembershipChange, MembershipSnapshot};
 use super::message::{AppMessageId, DeliveryState, Message, NewMessage};
 use super::receipts::Peer;
+use super::relay_list::RelayList;
 use super::roster::{MemberChange, Pin};
 use super::status::Phase;
 
@@ -121,7 +123,7 @@ pub enum Change {
     OutboxMessageAdded(OutboxMessage, OutboxBody),
     /// Queues a copy of an outbox message for one recipient.
     OutboxEntryAdded(OutboxEntry),
-    /// Removes a copy from the outbox because the relay stored it, it failed or it was withdrawn.
+    /// Removes a copy from the outbox because it is done, has failed or was withdrawn.
     OutboxEntryRemoved {
         /// The message's sequence number.
         sequence: u64,
@@ -245,6 +247,10 @@ pub enum Change {
     FileNoticeSent(Box<StoredFileNotice>),
     /// Records a member's notice about offered files.
     FileNoticeReceived(Box<StoredFileNotice>),
+    /// Saves the group's relay list, replacing the earlier one.
+    RelayListSaved(RelayList),
+    /// Saves which relays hold a recipient's unconfirmed copies, or deletes that record if `None`.
+    MarksSaved(NoisePublic, Option<Box<Marks>>),
 }
 
 redacted_debug!(
@@ -255,7 +261,8 @@ redacted_debug!(
     HeldBlobAdded, HeldBlobRemoved, Membership, MembershipNoted, GroupWiped, IdentityReplaced,
     PinSaved, PinRemoved, MemberChangeNoted, AccessTokenSaved, ConversationSaved, ActionStored,
     HistoryOffered, Confirmed, PeerSaved, HistoryNoticeStored, HistoryNoticeSent,
-    MissedActionQueued, TimerDeferred, FileNoticeSent, FileNoticeReceived
+    MissedActionQueued, TimerDeferred, FileNoticeSent, FileNoticeReceived, RelayListSaved,
+    MarksSaved
 );
 
 /// An action that the shell performs after the step's changes have been committed.
@@ -297,6 +304,15 @@ pub enum Effect {
     ComputeWords(WordsRequest),
     /// Close the push and receive sessions, so that the next ones use the device's new keys.
     RestartIdentity,
+    /// Push envelopes for one recipient to one of several relays, in order. Report each as for
+    /// [`Effect::Push`], but those behind the first that wasn't stored with
+    /// [`super::device::Device::handle_push_skipped`].
+    PushOn {
+        /// The relay's key.
+        relay: NoisePublic,
+        /// One push, or an ordered batch if the relay is known to take those.
+        pushes: Vec<Push>,
+    },
 }
 
 /// Identifies a Receive Session. The shell assigns increasing numbers and never reuses one.

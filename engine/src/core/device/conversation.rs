@@ -121,7 +121,7 @@ impl Device {
         Ok(self.act_for(&recipients, &Action::Edit { id, text }, attributes, now_ms)?)
     }
 
-    /// Deletes one of this device's messages for everyone, and withdraws its unsent copies.
+    /// Deletes one of this device's messages for everyone, and withdraws its unconfirmed copies.
     ///
     /// # Errors
     ///
@@ -259,7 +259,7 @@ impl Device {
     pub(super) fn correct_timer(&mut self, from: DeviceKeys, attributes: &Attributes, now_ms: u64) {
         let differs =
             attributes.serial.is_some() && attributes.lifetime_s != self.options().lifetime_s;
-        if differs && !self.outbox.has_copies_for(&from.noise) {
+        if differs && !self.outbox.has_waiting_for(&from.noise) {
             self.send_timer(&[from], now_ms);
         }
     }

@@ -71,13 +71,28 @@ impl Device {
         self.end_pairing();
     }
 
-    /// Wipes an ending group once its outbox is empty or the user has chosen not to wait.
+    /// Wipes an ending group once the relays have its copies or the user has chosen not to wait.
     pub(super) fn finish_ending(&mut self, rng: &mut impl CryptoRngCore) {
         if let Phase::Ending(ending) = self.phase
-            && (self.is_forgotten || self.outbox.is_empty())
+            && (self.is_forgotten || self.has_announced_end())
         {
             self.wipe(ending, rng);
         }
+    }
+
+    /// Whether this device ends the group, and first spreads the copies that a relay has
+    /// acknowledged. Otherwise its end could overtake them on another relay.
+    pub(super) fn spreads_before_wipe(&self) -> bool {
+        self.is_routing() && matches!(self.phase, Phase::Ending(Ending::Left | Ending::Destroyed))
+    }
+
+    /// Whether the outbox must hold back its `Sync` copies for `to`.
+    pub(super) fn holds_copies(&self, to: &DeviceKeys) -> bool {
+        !self.spreads_before_wipe() && self.holds_sync(to)
+    }
+
+    fn has_announced_end(&self) -> bool {
+        !self.outbox.has_waiting() && !self.outbox.is_spreading(|to| self.holds_copies(to))
     }
 
     fn wipe(&mut self, ending: Ending, rng: &mut impl CryptoRngCore) {
@@ -90,6 +105,7 @@ impl Device {
     /// Clears the group's state in memory and in the store. The message history is kept.
     pub(super) fn forget_group(&mut self) {
         self.outbox.clear();
+        self.owed_answers.clear();
         self.inbox.end_any_session();
         self.held = HeldBlobs::default();
         self.membership = None;
@@ -97,6 +113,7 @@ impl Device {
             roster.pins.clear();
             roster.conversation.wipe();
         }
+        self.forget_relays();
         self.changed_peers.clear();
         self.registration_rejection = None;
         self.buffered.clear();

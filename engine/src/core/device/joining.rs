@@ -184,6 +184,9 @@ impl Device {
             .issue_admission(keys, name, &self.secrets.signing, now_ms)
             .map_err(|error| Self::to_engine_error(&error))?;
         self.run_membership_effects(Some(keys.noise), now_ms);
+        if let Some(relay) = self.invitation_relay {
+            self.note_heard(&keys.signing, relay, now_ms);
+        }
         Ok(())
     }
 

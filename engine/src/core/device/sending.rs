@@ -1,22 +1,19 @@
-//! Sending: queues this device's messages in the outbox and seals them into envelopes. A message
-//! without recipients is only stored.
+//! Sending: queues this device's messages in the outbox. A message without recipients is only
+//! stored.
 //!
 //! The rules are in `docs/wire/delivery.md`.
 
-use rand_core::CryptoRngCore;
 use sealpost_protocol::body::{Body, BodyKind};
-use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
+use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::key::{DeviceKeys, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
 
 use super::Device;
 use crate::core::error::EngineError;
 use crate::core::event::{Event, Member};
-use crate::core::issue::SendFailure;
 use crate::core::message::{MessageHandle, NewMessage};
-use crate::core::outbox::{Ready, is_expired};
 use crate::core::status::Phase;
-use crate::core::step::{Change, Effect, Lookup, OutboxKind, OutboxMessage, Push, PushId};
+use crate::core::step::{Change, Effect, OutboxKind, OutboxMessage};
 
 impl Device {
     /// Stores a message in the history and queues a copy for every other member.
@@ -144,13 +141,15 @@ impl Device {
     }
 
     /// Deletes a message from the local history. Its queued copies are withdrawn only if none has
-    /// been pushed yet, so that the message reaches either all of its recipients or none.
+    /// been pushed yet, so that the message reaches either all of its recipients or none. Kept
+    /// copies are erased.
     pub fn handle_delete_message(&mut self, message: MessageHandle) {
         let position = message.position;
         self.step.changes.push(Change::MessageDeleted { position });
         if !message.has_left {
             self.outbox.cancel(&message.ids, &mut self.step);
         }
+        self.outbox.erase_kept(&message.ids, &mut self.step);
         for id in message.ids {
             self.emit(Event::MessageChanged { id });
         }
@@ -162,6 +161,9 @@ impl Device {
         match kind {
             BodyKind::GroupName { name, version } if !row.own => {
                 self.receive_group_name(name, *version, row.stored_at_ms);
+            }
+            BodyKind::Control(ControlMessage::DeviceInfo(info)) => {
+                self.receive_relay_claim(&row.author, info, row.stored_at_ms);
             }
             kind if kind.is_shown() => {
                 self.step.effects.push(Effect::TellMessageStored(row.id));
@@ -209,127 +211,5 @@ impl Device {
         self.bodies.insert(sequence, body.clone());
         self.outbox
             .add(message, id, body, &recipients, &mut self.step);
-    }
-
-    /// Seals and pushes every copy that is ready. Expired copies are failed instead; if they exceed
-    /// the per-step removal limit, the remaining work is left for the next step.
-    pub(super) fn push_ready(
-        &mut self,
-        now_ms: u64,
-        rng: &mut impl CryptoRngCore,
-        lookup: &impl Lookup,
-    ) {
-        let mut has_room = true;
-        while has_room {
-            let ready = self.outbox.ready(now_ms, |to| self.holds_sync(to));
-            if ready.is_empty() {
-                return;
-            }
-            for copy in ready {
-                has_room &= self.push(&copy, now_ms, rng, lookup);
-            }
-        }
-    }
-
-    /// Pushes a marker that identifies this process to the device's own inbox, when one is due. A
-    /// process that receives another's marker can tell that the profile has been copied.
-    pub(super) fn push_marker(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
-        if self.phase != Phase::Member {
-            return;
-        }
-        let Some(marker) = self.runs.take_due() else {
-            return;
-        };
-        let body = marker.to_body();
-        if let Some(sequence) = self.push_untracked(self.keys.noise, &body, now_ms, rng) {
-            self.runs.sent(sequence);
-        }
-    }
-
-    /// Pushes a `Sync` once, without the outbox. Returns its sequence number if it was sealed.
-    pub(super) fn push_untracked(
-        &mut self,
-        recipient: NoisePublic,
-        body: &[u8],
-        now_ms: u64,
-        rng: &mut impl CryptoRngCore,
-    ) -> Option<u64> {
-        let sequence = self.next_sequence(now_ms).ok()?;
-        self.take_sequence(sequence);
-        let sealing = Sealing {
-            author: &self.secrets.signing,
-            recipient: &recipient,
-            sequence,
-            timestamp_ms: now_ms,
-            tag: MessageTag::Sync,
-            body,
-        };
-        let envelope = seal(&sealing, rng).ok()?;
-        self.untracked_pushes = self.untracked_pushes.saturating_add(1);
-        self.step.effects.push(Effect::Push(Push {
-            id: PushId::UNTRACKED,
-            recipient,
-            envelope,
-        }));
-        Some(sequence)
-    }
-
-    /// Seals and pushes one copy, postpones it if its body can't be read, or fails it. Returns
-    /// `false` if the copy should fail but the per-step removal limit has been reached.
-    fn push(
-        &mut self,
-        copy: &Ready,
-        now_ms: u64,
-        rng: &mut impl CryptoRngCore,
-        lookup: &impl Lookup,
-    ) -> bool {
-        let recipient = copy.recipient.noise;
-        if is_expired(copy.kind, now_ms) {
-            let failure = SendFailure::Expired;
-            return self.outbox.give_up(copy, failure, now_ms, &mut self.step);
-        }
-        if !self.bodies.contains_key(&copy.sequence)
-            && let Ok(Some(body)) = lookup.outbox_body(copy.sequence)
-        {
-            self.bodies.insert(copy.sequence, body);
-        }
-        let Some(body) = self.bodies.get(&copy.sequence) else {
-            // A failure to read the store may be temporary, so retry instead of failing the copy.
-            self.outbox.postpone(&recipient, false, now_ms, rng);
-            return true;
-        };
-        let (tag, timestamp_ms) = stamp(copy.kind, now_ms);
-        let sealing = Sealing {
-            author: &self.secrets.signing,
-            recipient: &recipient,
-            sequence: copy.sequence,
-            timestamp_ms,
-            tag,
-            body,
-        };
-        match seal(&sealing, rng) {
-            Ok(envelope) => {
-                let id = self.outbox.start(copy);
-                self.step.effects.push(Effect::Push(Push {
-                    id,
-                    recipient,
-                    envelope,
-                }));
-                true
-            }
-            Err(_) => self
-                .outbox
-                .give_up(copy, SendFailure::Malformed, now_ms, &mut self.step),
-        }
-    }
-}
-
-/// Returns an envelope's tag and timestamp. A `Sync` keeps its original time; others use `now_ms`.
-const fn stamp(kind: OutboxKind, now_ms: u64) -> (MessageTag, u64) {
-    match kind {
-        OutboxKind::Pair => (MessageTag::Pair, now_ms),
-        OutboxKind::Sync { sent_at_ms } => (MessageTag::Sync, sent_at_ms),
-        OutboxKind::Revoke => (MessageTag::Revoke, now_ms),
-        OutboxKind::GroupManifest => (MessageTag::GroupManifest, now_ms),
     }
 }

@@ -5,10 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use proptest::prelude::*;
 use rand_chacha::ChaCha8Rng;
 use rand_core::SeedableRng;
+use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets};
 
 use super::*;
-use crate::core::step::Effect;
+use crate::core::step::{Effect, PushOutcome};
 
 const AUTHOR: SigningPublic = SigningPublic::from_bytes([1; 32]);
 

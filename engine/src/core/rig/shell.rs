@@ -76,10 +76,15 @@ impl Rig {
 
     /// Restarts the device with a roster, and leaves its first step to be drained.
     pub(crate) fn upgrade(&mut self) {
-        self.is_upgraded = true;
-        self.rebuild();
+        self.rebuild_with_roster();
         self.device.handle_handler_set(true);
         self.device.handle_session_started(self.session);
+    }
+
+    /// Like [`Self::upgrade`], without a handler or a session.
+    pub(crate) fn rebuild_with_roster(&mut self) {
+        self.is_upgraded = true;
+        self.rebuild();
     }
 
     fn rebuild(&mut self) {

@@ -141,6 +141,7 @@ fn write(
             "DELETE FROM outbox_message WHERE sequence = ?1",
             &[&integer(*sequence)],
         ),
+        Change::MarksSaved(recipient, marks) => super::marks::save(transaction, recipient, marks.as_deref()),
         Change::OutboxFailureReported { sequence, failure } => run(
             "UPDATE outbox_message SET reported = trim(reported || ' ' || ?2) WHERE sequence = ?1",
             &[&integer(*sequence), &failure.code()],
@@ -192,6 +193,7 @@ fn write(
             "UPDATE device SET access_relay = ?1, access_token = ?2",
             &[relay.as_bytes(), token.as_bytes()],
         ),
+        Change::RelayListSaved(list) => super::relay_list::save(transaction, list),
         Change::ConversationSaved(options) => receipts::save_options(transaction, options),
         Change::ActionStored(action) => actions::store(transaction, action, applied),
         Change::HistoryOffered(offer) => passed_on::store_offer(transaction, offer, applied),

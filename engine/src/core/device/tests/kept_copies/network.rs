@@ -1,0 +1,189 @@
+//! Two members and three relays, each of which can misbehave.
+
+use std::collections::VecDeque;
+
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::frame::Refusal;
+use sealpost_protocol::key::NoisePublic;
+use sealpost_protocol::message_id::MessageId;
+
+use crate::core::rig::{Post, Rig, SECOND_MS};
+use crate::core::step::{Effect, Push, PushId, PushOutcome, SessionId};
+
+const TICK_MS: u64 = 100;
+
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Behaviour {
+    #[default]
+    Works,
+    /// It answers and delivers nothing, but its connections stay open.
+    Silent,
+    /// It stores blobs, but doesn't deliver them.
+    Withholds,
+    Discards,
+    Refuses(Refusal),
+}
+
+#[derive(Default)]
+pub(super) struct Relay {
+    pub(super) behaviour: Behaviour,
+    pub(super) inboxes: [VecDeque<Vec<u8>>; 2],
+    /// The size of each batch of outbox copies that the first device has pushed.
+    pub(super) batches: Vec<usize>,
+}
+
+/// The first relay is preferred, and the last is home.
+pub(super) struct Network {
+    pub(super) rigs: Vec<Rig>,
+    pub(super) relays: [Relay; 3],
+    /// How many blobs the second device takes from each relay in a tick.
+    pub(super) blobs_per_tick: usize,
+    /// How many of the devices use several relays.
+    up_to_date: usize,
+    pub(super) sent: Vec<Vec<u8>>,
+}
+
+pub(super) fn key(relay: usize) -> NoisePublic {
+    NoisePublic::from_bytes([relay as u8 + 7; 32])
+}
+
+fn address(relay: usize) -> RelayAddress {
+    RelayAddress::new(key(relay), &format!("203.0.113.{}", relay + 1), 7700, 7701).unwrap()
+}
+
+fn session(relay: usize) -> SessionId {
+    SessionId(100 + relay as u64)
+}
+
+impl Network {
+    /// Builds an idle group whose servers the second device has added, unless it is old.
+    pub(super) fn new(up_to_date: usize) -> Self {
+        let mut network = Self {
+            rigs: Post::group(2).rigs,
+            relays: Default::default(),
+            blobs_per_tick: usize::MAX,
+            up_to_date,
+            sent: Vec::new(),
+        };
+        network.restart(0);
+        network.restart(1);
+        network.run(5);
+        let rig = &mut network.rigs[up_to_date - 1];
+        for relay in [0, 1] {
+            rig.device.handle_add_server(address(relay), None, rig.now_ms).unwrap();
+        }
+        rig.device.handle_prefer_server(key(0), rig.now_ms).unwrap();
+        network.run(20);
+        // A restart forgets where the other device was heard.
+        network.restart(0);
+        network.restart(1);
+        network.run(5);
+        assert_eq!(network.unconfirmed(), 0);
+        network.relays = Default::default();
+        network
+    }
+
+    pub(super) fn restart(&mut self, index: usize) {
+        let rig = &mut self.rigs[index];
+        rig.rebuild_with_roster();
+        if index < self.up_to_date {
+            rig.device.enable_several_relays();
+        }
+        rig.device.handle_home(Some(&address(2)));
+        rig.device.handle_handler_set(true);
+        self.run_steps(index);
+    }
+
+    /// Sends a message from the first device.
+    pub(super) fn send(&mut self) -> MessageId {
+        let (rig, body) = (&mut self.rigs[0], format!("message {}", self.sent.len()).into_bytes());
+        self.sent.push(body.clone());
+        rig.device.handle_send(body, rig.now_ms).unwrap()
+    }
+
+    pub(super) fn has_all_arrived(&self) -> bool {
+        self.rigs[1].bodies() == self.sent
+    }
+
+    pub(super) fn unconfirmed(&self) -> usize {
+        self.rigs[0].store.entries.len()
+    }
+
+    pub(super) fn copies(&self) -> [usize; 3] {
+        self.relays.each_ref().map(|relay| relay.batches.iter().sum())
+    }
+
+    pub(super) fn run(&mut self, seconds: u64) {
+        (0..seconds * SECOND_MS / TICK_MS).for_each(|_| self.tick(TICK_MS));
+    }
+
+    pub(super) fn tick(&mut self, ms: u64) {
+        for (index, limit) in [usize::MAX, self.blobs_per_tick].into_iter().enumerate() {
+            let rig = &mut self.rigs[index];
+            rig.now_ms += ms;
+            rig.device.handle_wakeup(rig.now_ms, &mut rig.rng);
+            for (number, relay) in self.relays.iter_mut().enumerate() {
+                let inbox = &mut relay.inboxes[index];
+                if relay.behaviour == Behaviour::Works && rig.device.inbox.is_up(session(number)) {
+                    for envelope in inbox.drain(..limit.min(inbox.len())) {
+                        rig.device.handle_deliver(session(number), 0, envelope);
+                    }
+                }
+            }
+            self.run_steps(index);
+            self.rigs[index].check_wakeup();
+        }
+    }
+
+    /// Connects a device to its relays, and runs its steps until it has nothing left to do.
+    pub(super) fn run_steps(&mut self, index: usize) {
+        loop {
+            let rig = &mut self.rigs[index];
+            for relay in 0..self.relays.len() {
+                if rig.device.listens_on(key(relay)) && !rig.device.inbox.is_up(session(relay)) {
+                    rig.device.handle_session_started_on(key(relay), session(relay));
+                }
+            }
+            let step = rig.take_step();
+            if step.is_empty() {
+                return;
+            }
+            rig.store.commit(step.changes);
+            for effect in step.effects {
+                match effect {
+                    Effect::Push(push) => self.push(index, key(2), vec![push]),
+                    Effect::PushOn { relay, pushes } => self.push(index, relay, pushes),
+                    Effect::StartHandler { run, .. } => {
+                        let rig = &mut self.rigs[index];
+                        rig.device.handle_handler_outcome(run, Ok(()), rig.now_ms);
+                    }
+                    _ => {}
+                }
+            }
+        }
+    }
+
+    fn push(&mut self, from: usize, to: NoisePublic, pushes: Vec<Push>) {
+        let relay = &mut self.relays[(0..3).find(|relay| key(*relay) == to).unwrap()];
+        if from == 0 && pushes[0].id != PushId::UNTRACKED {
+            relay.batches.push(pushes.len());
+        }
+        let rig = &mut self.rigs[from];
+        for (place, push) in pushes.into_iter().enumerate() {
+            let outcome = match relay.behaviour {
+                Behaviour::Silent => return,
+                Behaviour::Refuses(_) if place > 0 => {
+                    rig.device.handle_push_skipped(push.id);
+                    continue;
+                }
+                Behaviour::Refuses(refusal) => PushOutcome::Refused(refusal),
+                Behaviour::Discards => PushOutcome::Stored,
+                Behaviour::Works | Behaviour::Withholds => {
+                    relay.inboxes[1 - from].push_back(push.envelope);
+                    PushOutcome::Stored
+                }
+            };
+            rig.device.handle_push_outcome(push.id, outcome, rig.now_ms, &mut rig.rng);
+        }
+    }
+}

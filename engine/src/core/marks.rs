@@ -1,0 +1,95 @@
+//! The stored record of which relays hold one recipient's unconfirmed copies.
+//!
+//! A relay gets those copies oldest first and none is skipped, so its marks always form a prefix of
+//! the queue. One cursor per relay describes them, however many copies there are.
+
+use sealpost_protocol::key::NoisePublic;
+
+/// The marks of one recipient's copies. They are stored as one protobuf value.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+#[prost(skip_debug)]
+pub struct Marks {
+    /// The recipient's signing key.
+    #[prost(bytes = "vec", tag = "1")]
+    pub(super) member: Vec<u8>,
+    /// The copies that no longer count as waiting.
+    #[prost(message, required, tag = "2")]
+    pub(super) kept: Cursor,
+    #[prost(message, repeated, tag = "3")]
+    pub(super) relays: Vec<RelayMarks>,
+    #[prost(message, optional, tag = "4")]
+    pub(super) sole: Option<SoleRelay>,
+}
+
+redacted_debug!(Marks(..));
+
+/// The marks of one relay.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub(super) struct RelayMarks {
+    #[prost(bytes = "vec", tag = "1")]
+    pub(super) relay: Vec<u8>,
+    #[prost(message, required, tag = "2")]
+    pub(super) stored: Cursor,
+    #[prost(uint64, tag = "3")]
+    pub(super) removal: u64,
+    #[prost(message, required, tag = "4")]
+    pub(super) queries: Queries,
+}
+
+/// The last sequence numbers of a prefix of a queue. There are two, because control messages
+/// overtake `Sync` messages that are held.
+#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+pub(super) struct Cursor {
+    #[prost(uint64, tag = "1")]
+    pub(super) control: u64,
+    #[prost(uint64, tag = "2")]
+    pub(super) sync: u64,
+}
+
+impl Cursor {
+    pub(super) const START: Self = Self::at(0);
+    pub(super) const END: Self = Self::at(u64::MAX);
+
+    pub(super) const fn at(sequence: u64) -> Self {
+        Self { control: sequence, sync: sequence }
+    }
+
+    pub(super) fn max(self, other: Self) -> Self {
+        Self { control: self.control.max(other.control), sync: self.sync.max(other.sync) }
+    }
+}
+
+/// The backoff of the queries on one relay. It is stored, so that a series of short-lived programs
+/// doesn't fill the inbox of a member that is off.
+#[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
+pub(super) struct Queries {
+    /// How many of the latest copies on the relay no query has listed.
+    #[prost(uint32, tag = "1")]
+    pub(super) unlisted: u32,
+    /// How many timed queries in a row have gone unanswered.
+    #[prost(uint32, tag = "2")]
+    pub(super) unanswered: u32,
+    /// How many answers in a row have shown that the relay lost copies.
+    #[prost(uint32, tag = "3")]
+    pub(super) losses: u32,
+    /// When the last timed query was pushed.
+    #[prost(uint64, tag = "4")]
+    pub(super) last_ms: u64,
+}
+
+/// Confines a queue to one relay, which may hold earlier copies that weren't kept. On another
+/// relay, later copies could overtake those.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub(super) struct SoleRelay {
+    /// The relay's key, or nothing for home.
+    #[prost(bytes = "vec", tag = "1")]
+    pub(super) relay: Vec<u8>,
+    /// Since when copies have been kept, or `None` while the recipient is too old for that.
+    #[prost(uint64, optional, tag = "2")]
+    pub(super) kept_since_ms: Option<u64>,
+}
+
+/// Reads a stored relay key.
+pub(super) fn relay_key(bytes: &[u8]) -> Option<NoisePublic> {
+    bytes.try_into().ok().map(NoisePublic::from_bytes)
+}

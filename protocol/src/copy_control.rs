@@ -1,0 +1,89 @@
+//! Queries and answers, by which an author learns which of its copies a recipient has handled.
+//!
+//! `docs/wire/several-relays.md` has the bytes and the rules.
+
+use crate::limit::QUERY_SEQUENCES_MAX;
+
+const KIND_QUERY: u32 = 1;
+const KIND_ANSWER: u32 = 2;
+
+/// A query or its answer. Each lists at most [`QUERY_SEQUENCES_MAX`] sequence numbers in total.
+#[derive(Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum CopyControl {
+    /// Asks about copies that the relay which carries this message has stored ahead of it.
+    Query(Vec<u64>),
+    /// Divides the numbers of one query. It travels through the same relay.
+    Answer {
+        /// The copies that the recipient has committed.
+        handled: Vec<u64>,
+        /// The other copies, which the relay has therefore lost.
+        missing: Vec<u64>,
+    },
+}
+
+redacted_debug!(CopyControl);
+
+#[derive(Clone, PartialEq, prost::Message)]
+pub(crate) struct WireCopyControl {
+    #[prost(uint32, tag = "1")]
+    kind: u32,
+    #[prost(uint64, repeated, tag = "2")]
+    sequences: Vec<u64>,
+    #[prost(uint64, repeated, tag = "3")]
+    missing: Vec<u64>,
+}
+
+impl From<&CopyControl> for WireCopyControl {
+    fn from(message: &CopyControl) -> Self {
+        let (kind, sequences, missing) = match message.clone() {
+            CopyControl::Query(sequences) => (KIND_QUERY, sequences, Vec::new()),
+            CopyControl::Answer { handled, missing } => (KIND_ANSWER, handled, missing),
+        };
+        Self { kind, sequences, missing }
+    }
+}
+
+impl WireCopyControl {
+    /// Returns `None` for an unknown kind or too many numbers.
+    pub(crate) fn decoded(self) -> Option<CopyControl> {
+        match self.kind {
+            _ if self.sequences.len() + self.missing.len() > QUERY_SEQUENCES_MAX => None,
+            KIND_QUERY => Some(CopyControl::Query(self.sequences)),
+            KIND_ANSWER => Some(CopyControl::Answer { handled: self.sequences, missing: self.missing }),
+            _ => None,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::control_message::ControlMessage;
+
+    #[test]
+    fn encoding_matches_the_documented_bytes() {
+        let header = [&[0x0a, 0x10][..], &[0xab; 16], &[0x1a, 0x00]].concat();
+        let answer = CopyControl::Answer { handled: vec![5], missing: vec![6] };
+        for (message, field) in [
+            (CopyControl::Query(vec![5, 6]), &b"\xc2\x01\x06\x08\x01\x12\x02\x05\x06"[..]),
+            (answer, b"\xc2\x01\x08\x08\x02\x12\x01\x05\x1a\x01\x06"),
+        ] {
+            let (message, bytes) = (ControlMessage::Copies(message), [&header, field].concat());
+            assert_eq!(message.encode_with_id([0xab; 16]), bytes);
+            assert_eq!(ControlMessage::decode(&bytes), Some(message));
+        }
+    }
+
+    #[test]
+    fn unknown_kinds_and_overlong_lists_are_rejected() {
+        for (kind, missing, is_valid) in [(2, 0, true), (2, 1, false), (3, 0, false)] {
+            let wire = WireCopyControl {
+                kind,
+                sequences: vec![1; QUERY_SEQUENCES_MAX],
+                missing: vec![2; missing],
+            };
+            assert_eq!(wire.decoded().is_some(), is_valid);
+        }
+    }
+}
