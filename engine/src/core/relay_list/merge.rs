@@ -10,6 +10,9 @@ use sealpost_protocol::relay_statement::{HostedRelay, ServerChoice, ServerState}
 use super::{AddedServers, Departure, Entry, ListedState, RELAYS_PER_MEMBER_MAX, RelayList, RelayListError};
 use crate::core::timing::GROUP_NAME_VERSION_MAX;
 
+/// The author under which an original server is passed on, so that no removal affects it.
+const NOBODY: SigningPublic = SigningPublic::from_bytes([0; _]);
+
 impl RelayList {
     /// Records that a member's device info names `relay` as its own, unless the member is gone.
     pub(crate) fn claim(&mut self, member: SigningPublic, relay: NoisePublic) {
@@ -122,10 +125,10 @@ impl RelayList {
     /// invitation may have named another relay, so `home` is included even if nobody listed it.
     pub(crate) fn choices_for_newcomer(
         &self,
-        me: SigningPublic,
         home: Option<&RelayAddress>,
     ) -> Vec<(SigningPublic, ServerChoice)> {
-        let relays = self.select(home.map(|home| *home.public_key()));
+        let home_key = home.map(|home| *home.public_key());
+        let relays = self.select(home_key);
         let mut choices = Vec::new();
         for relay in relays.iter().filter(|of| !of.is_owned && of.state != ListedState::Dropped) {
             let Some(address) = self.address(relay.key, home) else {
@@ -138,8 +141,8 @@ impl RelayList {
                 choice.address = address.clone();
                 choices.push((author, choice));
             }
-            if decision.is_none() && relays.len() > 1 {
-                choices.push((me, ServerChoice::new(address, ServerState::Active, 0)));
+            if self.is_original(relay.key, home_key) && relays.len() > 1 {
+                choices.push((NOBODY, ServerChoice::new(address, ServerState::Active, 0)));
             }
         }
         choices

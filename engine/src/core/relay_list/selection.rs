@@ -125,12 +125,10 @@ impl RelayList {
         let claimants = self.entries(key).filter(|(_, entry)| entry.is_claimed);
         let is_removed = |member| self.departure(member) == Some(Departure::Removed);
         let host = claimants.map(|(member, _)| member).max_by_key(|member| is_removed(*member));
-        // A home relay that was passed on to this device doesn't depend on the admitter.
-        let is_a_home = is_home || self.choices(key).any(|(_, choice)| choice.version == 0);
         let decision = self.decision(key).map(|(_, choice)| choice);
         let state = match decision.map(|choice| choice.state) {
             _ if any_adder.is_some() && adder.is_none() => ListedState::Dropped,
-            None if !is_a_home => ListedState::Dropped,
+            None if !is_home => ListedState::Dropped,
             Some(ServerState::Retired) if host.is_some_and(is_removed) => ListedState::Dropped,
             Some(ServerState::Retired) => ListedState::Retired,
             _ => ListedState::Active,

@@ -62,7 +62,7 @@ proptest! {
     #[test]
     fn a_newcomer_derives_its_admitters_states(choices in any_choices()) {
         let (admitter, mut newcomer) = (merged(&choices), RelayList::NEW);
-        for (author, choice) in admitter.choices_for_newcomer(member(1), None) {
+        for (author, choice) in admitter.choices_for_newcomer(None) {
             newcomer.merge(author, choice, 0);
         }
         prop_assert_eq!(states(&newcomer), states(&admitter));
@@ -114,4 +114,16 @@ fn the_highest_accepted_version_can_be_outranked_a_moment_later() {
     assert_eq!(sent.version, GROUP_NAME_VERSION_MAX + 1);
     recipient.merge(member(2), sent, 1);
     assert_eq!(states(&recipient)[&key(1)], Active);
+}
+
+#[test]
+fn a_newcomer_keeps_the_original_server_when_the_member_that_preferred_it_is_removed() {
+    let home = choice(1, ServerState::Preferred, 2);
+    let admitter = merged(&[(1, choice(2, ServerState::Active, 1)), (1, home.clone())]);
+    let mut newcomer = RelayList::NEW;
+    for (author, choice) in admitter.choices_for_newcomer(Some(&home.address)) {
+        newcomer.merge(author, choice, 0);
+    }
+    newcomer.remove(member(2), member(1), AddedServers::Drop, None);
+    assert!(states(&newcomer).into_values().eq([Active, Dropped]));
 }

@@ -103,7 +103,7 @@ impl Device {
         let admitted = std::mem::take(&mut self.relays.newcomers);
         let members = self.view().map(|member| member.keys);
         let newcomers: Vec<DeviceKeys> = members.filter(|to| admitted.contains(&to.noise)).collect();
-        let choices = self.relay_list().choices_for_newcomer(self.keys.signing, self.relays.home.as_ref());
+        let choices = self.relay_list().choices_for_newcomer(self.relays.home.as_ref());
         if !choices.is_empty() {
             let mut statement = self.own_statement();
             statement.choices = choices.into_iter().map(|(by, choice)| (Some(by), choice)).collect();
