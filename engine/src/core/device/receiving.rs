@@ -135,7 +135,7 @@ impl Device {
             return;
         }
         let body = Body::decode(&opened.body);
-        // A member's visible message is compared with the stored one instead, to detect a reused id.
+        // A member's visible message is compared with the stored one, to detect a reused id.
         let is_compared = !body.kind.is_hidden() && self.member(&opened.author).is_some();
         if (!is_compared && self.skips_repeat(at, &opened, lookup))
             || self.defers_sync(at.session, opened.author, &body.kind)

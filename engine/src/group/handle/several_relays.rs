@@ -7,7 +7,7 @@ use crate::group::actor::Mode;
 use crate::group::{OpenError, OpenOptions};
 
 impl Engine {
-    /// Like [`Self::open_on_demand`], but the device uses every relay in [`Self::relays`], and keeps
+    /// Like [`Self::open_on_demand`], but uses every relay in [`Self::relays`], and keeps
     /// each copy until its recipient confirms it. [`Self::relay`] remains the configured relay.
     ///
     /// [`Self::close`] then takes up to a second to put unconfirmed copies on all connected relays.
