@@ -15,13 +15,13 @@ use anyhow::{Context as _, ensure};
 use sealpost_bench::cpu;
 use sealpost_protocol::limit::HEARTBEAT_INTERVAL_MS;
 use sealpost_tests::fixtures::device_process::admit;
-use sealpost_tests::fixtures::home_network::HomeNetwork;
+use sealpost_tests::fixtures::internet::Internet;
 use sealpost_tests::fixtures::terminal::say;
 use serde_json::json;
 
 use self::member::{Member, TEXT_BYTES};
 
-const MEMBERS: u32 = 4;
+const MEMBERS: u8 = 4;
 const TEXTS: u32 = 40;
 const TEXT_INTERVAL: Duration = Duration::from_millis(250);
 const COPIES_GOAL: f64 = 1.25;
@@ -30,23 +30,24 @@ const COPIES_GOAL: f64 = 1.25;
 const SETTLING: Duration = Duration::from_secs(10);
 
 fn main() -> anyhow::Result<()> {
-    let Some(_network) = HomeNetwork::enter("bench-hosts")? else {
+    let Some(network) = Internet::enter("bench-hosts")? else {
         return Ok(());
     };
     let idle = match std::env::var("SECONDS") {
         Ok(text) => Duration::from_secs(text.parse().context("SECONDS")?),
         Err(_) => Duration::from_millis(HEARTBEAT_INTERVAL_MS),
     };
-    let members: Vec<_> = (1..=MEMBERS).map(Member::start).collect::<Result<_, _>>()?;
+    let start = |number| Member::start(&network, number);
+    let members: Vec<_> = (1..=MEMBERS).map(start).collect::<Result<_, _>>()?;
     let (founder, others) = members.split_first().context("there is no founder")?;
     let group = json!({ "deviceName": founder.name, "relay": { "kind": "thisComputer" } });
-    founder.call("start_group", &group)?;
+    founder.daemon.call("start_group", &group)?;
     for member in others {
-        admit(&founder.device, &member.device)?;
+        admit(&founder.daemon.device, &member.daemon.device)?;
     }
     measure_idle(&members, 1, idle)?;
     for member in others {
-        member.call("set_stand_in", &json!({ "group": null, "on": true }))?;
+        member.daemon.call("set_stand_in", &json!({ "group": null, "on": true }))?;
     }
     measure_idle(&members, members.len(), idle)?;
     measure_copies(&members)
@@ -54,7 +55,7 @@ fn main() -> anyhow::Result<()> {
 
 fn measure_idle(members: &[Member], hosts: usize, time: Duration) -> anyhow::Result<()> {
     for member in members {
-        member.wait_for_relays(hosts)?;
+        member.daemon.wait_for_relays(hosts)?;
     }
     sleep(SETTLING);
     let usage = || members.iter().map(Member::usage).collect::<Result<Vec<_>, _>>();
@@ -74,18 +75,18 @@ fn measure_copies(members: &[Member]) -> anyhow::Result<()> {
     members.iter().try_for_each(Member::start_counting_blobs)?;
     for (number, member) in (0..TEXTS).zip(members.iter().cycle()) {
         let text = format!("{number:x<TEXT_BYTES$}");
-        member.call("send_message", &json!({ "group": member.group()?, "text": text }))?;
+        member.daemon.call("send_message", &json!({ "group": "000001", "text": text }))?;
         sleep(TEXT_INTERVAL);
     }
     for member in members {
-        let mut tail = member.device.start(&["tail"])?;
+        let mut tail = member.daemon.device.start(&["tail"])?;
         for _ in 0..TEXTS {
             tail.wait_for("message")?;
         }
     }
     sleep(SETTLING);
     let blobs: Vec<_> = members.iter().map(Member::blobs).collect::<Result<_, _>>()?;
-    let per_delivery = |total: u32| f64::from(total) / f64::from(TEXTS * (MEMBERS - 1));
+    let per_delivery = |total: u32| f64::from(total) / f64::from(TEXTS * u32::from(MEMBERS - 1));
     let copies = per_delivery(blobs.iter().map(|blobs| blobs.copies).sum());
     let control = per_delivery(blobs.iter().map(|blobs| blobs.control).sum());
     let bytes = per_delivery(blobs.iter().map(|blobs| blobs.control_bytes).sum());

@@ -1,26 +1,22 @@
 //! A daemon on its own computer in the home network, and the counters that observe it.
 
 use std::collections::BTreeMap;
-use std::io::{BufRead as _, BufReader, Write as _};
-use std::os::unix::net::UnixStream;
-use std::path::PathBuf;
 
-use anyhow::{Context as _, ensure};
+use anyhow::Context as _;
 use rusqlite::{Connection, OpenFlags};
 use sealpost_bench::cpu;
-use sealpost_tests::fixtures::device_process::{Device, RunningCommand};
+use sealpost_tests::fixtures::daemon::Daemon;
+use sealpost_tests::fixtures::device_process::Device;
+use sealpost_tests::fixtures::internet::Internet;
 use sealpost_tests::fixtures::local_network::shell;
-use sealpost_tests::fixtures::process::wait_until;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 /// The size that tells a text from a control message. Its blob is still too small for the spool.
 pub(crate) const TEXT_BYTES: usize = 1_500;
 
 pub(crate) struct Member {
     pub(crate) name: String,
-    daemon: RunningCommand,
-    pub(crate) device: Device,
-    socket: PathBuf,
+    pub(crate) daemon: Daemon,
 }
 
 /// What a daemon has used since it started.
@@ -46,52 +42,14 @@ pub(crate) struct Blobs {
 }
 
 impl Member {
-    pub(crate) fn start(number: u32) -> anyhow::Result<Self> {
+    pub(crate) fn start(network: &Internet, number: u8) -> anyhow::Result<Self> {
         let name = format!("member{number}");
-        shell(&format!(
-            "ip netns add {name}
-            ip link add port-{name} type veth peer name lan0 netns {name}
-            ip link set port-{name} master hub up
-            ip -n {name} link set lo up
-            ip -n {name} link set lan0 up
-            ip -n {name} address add 192.168.77.4{number}/24 dev lan0"
-        ))?;
+        network.add_host(&name, 40 + number)?;
         let mut device = Device::new("cli", &name)?;
         device.use_default_log();
         device.move_to(&name);
-        let mut daemon = device.start(&["daemon"])?;
-        let running = daemon.wait_for("daemon_running")?;
-        let socket = running["socket"].as_str().context("no socket")?.into();
-        Ok(Self {
-            name,
-            daemon,
-            device,
-            socket,
-        })
-    }
-
-    pub(crate) fn call(&self, method: &str, params: &Value) -> anyhow::Result<Value> {
-        let mut stream = UnixStream::connect(self.socket.canonicalize()?)?;
-        let request = json!({ "jsonrpc": "2.0", "id": 1, "method": method, "params": params });
-        writeln!(stream, "{request}")?;
-        let line = BufReader::new(stream).lines().next();
-        let mut response: Value = serde_json::from_str(&line.context("no response")??)?;
-        ensure!(response["error"].is_null(), "{method}: {response}");
-        Ok(response["result"].take())
-    }
-
-    pub(crate) fn group(&self) -> anyhow::Result<Value> {
-        Ok(self.call("state", &json!({}))?["groups"][0]["id"].take())
-    }
-
-    pub(crate) fn wait_for_relays(&self, count: usize) -> anyhow::Result<()> {
-        let group = json!({ "group": self.group()? });
-        wait_until(&format!("{} reaches {count} relays", self.name), || {
-            let list = self.call("group_relays", &group).ok()?;
-            let relays = list["relays"].as_array()?.iter();
-            let connected = relays.filter(|relay| relay["connection"]["state"] == "connected");
-            (connected.count() == count).then_some(())
-        })
+        let daemon = Daemon::start(device, &[])?;
+        Ok(Self { name, daemon })
     }
 
     pub(crate) fn usage(&self) -> anyhow::Result<Usage> {
@@ -100,7 +58,7 @@ impl Member {
         let bytes = ["rx", "tx"].map(|direction| links[0]["stats64"][direction]["bytes"].as_u64());
         let bytes: Option<u64> = bytes.into_iter().sum();
         Ok(Usage {
-            threads: cpu::threads(self.daemon.id()),
+            threads: cpu::threads(self.daemon.process.id()),
             bytes: bytes.context("the interface has no counters")?,
         })
     }
@@ -128,7 +86,7 @@ impl Member {
     }
 
     fn store(&self) -> rusqlite::Result<Connection> {
-        let path = self.socket.with_file_name("relay").join("inbox.db");
+        let path = self.daemon.device.data().join("cli/relay/inbox.db");
         Connection::open_with_flags(path, OpenFlags::SQLITE_OPEN_READ_WRITE)
     }
 }
