@@ -11,8 +11,9 @@ use sealpost_client::ErrorArgument;
 use sealpost_client::view::{
     AllowedGroup, CohesionView, ConnectReason, DroppedReason, GroupStatus, HistoryEntry, IssueView,
     JUNK_CODE, LinkArrived, LinkBody, LinkSent, LinkSummary, MessageView, OutsideState, OwnGroups,
-    ReceiptChoice, RelayChangeView, RelayCheck, RelayRejection, RelayTestCommand, RelayTestState, RelayTestStep,
-    RelayTestStepName, SpentCode, StatusReason, WaitingView, WormholeMessage, WormholeSummary,
+    ReceiptChoice, RelayChangeView, RelayCheck, RelayRejection, RelayTestCommand, RelayTestState,
+    RelayTestStep, RelayTestStepName, SpentCode, StatusReason, WaitingView, WormholeMessage,
+    WormholeSummary,
 };
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -633,7 +634,10 @@ impl Report {
             Self::KeptWormhole { summary, problem } => {
                 json!({ "problem": problem, "pending": summary.waiting + summary.on_relay })
             }
-            Self::GroupRelays { list, .. } | Self::GroupStatus(StatusReport { list: Some(list), .. }) => list.text_fields(),
+            Self::GroupRelays { list, .. }
+            | Self::GroupStatus(StatusReport {
+                list: Some(list), ..
+            }) => list.text_fields(),
             Self::Transfer(report) => report.text_fields(),
             Self::Delivered(report) => json!({ "silent": names(&report.no_receipts) }),
             Self::Edited { kept_by, .. } | Self::Deleted { kept_by, .. } => {

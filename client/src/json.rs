@@ -27,8 +27,9 @@ use crate::session::Session;
 use crate::settings::{AUTO_SAVE_DECLINED_GROUPS, KEEP_LOCATION_GROUPS};
 use crate::timeline::Content;
 use crate::view::{
-    AppView, AutoSaveView, ClipboardSender, FileDownload, GroupRelaysView, GroupView, MessagePage, MessageView,
-    Provenance, Quote, ReadDownloads, ReadProvenance, SearchHit, SearchPage, StandInOffer,
+    AppView, AutoSaveView, ClipboardSender, FileDownload, GroupRelaysView, GroupView, MessagePage,
+    MessageView, Provenance, Quote, ReadDownloads, ReadProvenance, SearchHit, SearchPage,
+    StandInOffer,
 };
 
 /// Where the added fields of one call are read from.

@@ -145,13 +145,19 @@ impl EmbeddedRelay {
 
     /// Whether the relay runs, or starts with the app. A restart on other ports doesn't change this.
     pub(crate) fn is_switched_on(&self) -> bool {
-        let settings = self.context.profile().and_then(|profile| RELAY.get(&profile));
+        let settings = self
+            .context
+            .profile()
+            .and_then(|profile| RELAY.get(&profile));
         settings.is_some_and(|settings| settings.on)
             && (self.context.preferences().start_relay_with_app || self.public_key().is_some())
     }
 
     pub(crate) fn is_private(&self) -> bool {
-        self.context.profile().as_deref().is_none_or(access::is_private)
+        self.context
+            .profile()
+            .as_deref()
+            .is_none_or(access::is_private)
     }
 
     /// The groups whose home is this relay, whether or not it runs.

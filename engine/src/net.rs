@@ -102,7 +102,12 @@ pub(crate) async fn connect(
     Ok(Connected { stream, ip_route })
 }
 
-async fn direct(timing: &Timing, host: &str, port: u16, scope: Scope) -> Result<Connected, ConnectFailure> {
+async fn direct(
+    timing: &Timing,
+    host: &str,
+    port: u16,
+    scope: Scope,
+) -> Result<Connected, ConnectFailure> {
     dial(timing, host, port, scope).await.map(Connected::from)
 }
 

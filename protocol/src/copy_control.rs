@@ -40,7 +40,11 @@ impl From<&CopyControl> for WireCopyControl {
             CopyControl::Query(sequences) => (KIND_QUERY, sequences, Vec::new()),
             CopyControl::Answer { handled, missing } => (KIND_ANSWER, handled, missing),
         };
-        Self { kind, sequences, missing }
+        Self {
+            kind,
+            sequences,
+            missing,
+        }
     }
 }
 
@@ -50,7 +54,10 @@ impl WireCopyControl {
         match self.kind {
             _ if self.sequences.len() + self.missing.len() > QUERY_SEQUENCES_MAX => None,
             KIND_QUERY => Some(CopyControl::Query(self.sequences)),
-            KIND_ANSWER => Some(CopyControl::Answer { handled: self.sequences, missing: self.missing }),
+            KIND_ANSWER => Some(CopyControl::Answer {
+                handled: self.sequences,
+                missing: self.missing,
+            }),
             _ => None,
         }
     }
@@ -64,9 +71,15 @@ mod tests {
     #[test]
     fn encoding_matches_the_documented_bytes() {
         let header = [&[0x0a, 0x10][..], &[0xab; 16], &[0x1a, 0x00]].concat();
-        let answer = CopyControl::Answer { handled: vec![5], missing: vec![6] };
+        let answer = CopyControl::Answer {
+            handled: vec![5],
+            missing: vec![6],
+        };
         for (message, field) in [
-            (CopyControl::Query(vec![5, 6]), &b"\xc2\x01\x06\x08\x01\x12\x02\x05\x06"[..]),
+            (
+                CopyControl::Query(vec![5, 6]),
+                &b"\xc2\x01\x06\x08\x01\x12\x02\x05\x06"[..],
+            ),
             (answer, b"\xc2\x01\x08\x08\x02\x12\x01\x05\x1a\x01\x06"),
         ] {
             let (message, bytes) = (ControlMessage::Copies(message), [&header, field].concat());

@@ -64,12 +64,19 @@ impl HostedRelay {
     pub fn is_proven(&self, host: &SigningPublic, recipient: &NoiseSecret) -> bool {
         recipient.agree(&self.key).is_some_and(|shared| {
             let expected = self.proof(&shared, host, &recipient.public());
-            self.proofs.iter().any(|proof| proof.0.ct_eq(&expected.0).into())
+            self.proofs
+                .iter()
+                .any(|proof| proof.0.ct_eq(&expected.0).into())
         })
     }
 
     fn proof(&self, shared: &[u8; KEY_BYTES], host: &SigningPublic, to: &NoisePublic) -> HostProof {
-        let input = [label::HOST_PROOF, self.key.as_bytes(), host.as_bytes(), to.as_bytes()];
+        let input = [
+            label::HOST_PROOF,
+            self.key.as_bytes(),
+            host.as_bytes(),
+            to.as_bytes(),
+        ];
         HostProof(derive(shared, &input))
     }
 }
@@ -92,7 +99,12 @@ impl ServerChoice {
     /// Creates the choice of a member that didn't add the server.
     #[must_use]
     pub const fn new(address: RelayAddress, state: ServerState, version: u64) -> Self {
-        Self { address, state, version, is_adder: false }
+        Self {
+            address,
+            state,
+            version,
+            is_adder: false,
+        }
     }
 }
 
@@ -208,7 +220,9 @@ impl WireStatement {
 impl WireHosted {
     fn decoded(self) -> Option<HostedRelay> {
         let key = NoisePublic::from_bytes(self.key.try_into().ok()?);
-        let address = self.address.and_then(|text| RelayAddress::parse(&text).ok());
+        let address = self
+            .address
+            .and_then(|text| RelayAddress::parse(&text).ok());
         let proofs = self.proofs.as_chunks().0.iter().take(EXTENSION_KEYS_MAX);
         Some(HostedRelay {
             proofs: proofs.copied().map(HostProof).collect(),

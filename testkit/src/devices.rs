@@ -97,7 +97,9 @@ impl Home {
 
     /// Like [`Self::start`], but the device uses all relays of its group, as the client does.
     pub async fn start_with_several_relays(&self, home: Option<RelayAddress>) -> Device {
-        let engine = Engine::open_with_several_relays(self.options(home)).await.unwrap();
+        let engine = Engine::open_with_several_relays(self.options(home))
+            .await
+            .unwrap();
         engine.keep_receiving();
         Self::run(engine)
     }

@@ -35,7 +35,9 @@ fn main() -> anyhow::Result<()> {
     for round in 1..=ROUNDS {
         let took = burst(&address)?;
         let count = took.div_duration_f64(round_trip);
-        say(&format!("round {round}: {took:.2?}, {count:.1} round trips"));
+        say(&format!(
+            "round {round}: {took:.2?}, {count:.1} round trips"
+        ));
         counts.push(count);
     }
     counts.sort_by(f64::total_cmp);

@@ -32,7 +32,11 @@ pub(super) async fn run(cli: &Invocation, doctor: &Doctor) -> Result<(), Failure
     } else {
         let group = cli.group(doctor.group.as_ref()).await?;
         if let Some(list) = super::group_relays::check_several(&group).await? {
-            cli.output.print(Report::GroupRelays { group: group.id.clone(), list, told: None })?;
+            cli.output.print(Report::GroupRelays {
+                group: group.id.clone(),
+                list,
+                told: None,
+            })?;
         }
         let args = || view::TestRelay::Group {
             group: group.id.clone(),

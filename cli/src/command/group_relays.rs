@@ -19,21 +19,32 @@ pub(super) async fn run(cli: &Invocation, args: &GroupRelays) -> Result<(), Fail
         told = Some(group.flush().await);
     }
     if told == Some(false) {
-        cli.output.note("relays-not-told", "relays-not-told", &Value::Null);
+        cli.output
+            .note("relays-not-told", "relays-not-told", &Value::Null);
     }
     if args.history {
         let changes = group.api.relay_history(group.args()).await?;
-        return cli.output.print_all(changes.into_iter().map(Report::RelayChange));
+        return cli
+            .output
+            .print_all(changes.into_iter().map(Report::RelayChange));
     }
     let list = group.api.check_relays(group.args()).await?.into();
-    cli.output.print(Report::GroupRelays { group: group.id, list, told })
+    cli.output.print(Report::GroupRelays {
+        group: group.id,
+        list,
+        told,
+    })
 }
 
 async fn apply(group: &OpenGroup<'_>, change: &RelayChange) -> Result<GroupRelayView, Failure> {
     group.prepare_to_write().await?;
     let args = |listed: &ListedRelay| RelayIn::new(group.id.clone(), listed.relay.clone());
     Ok(match change {
-        RelayChange::Add { address, prefer, token } => {
+        RelayChange::Add {
+            address,
+            prefer,
+            token,
+        } => {
             let address = read_address(address)?;
             let add = async |token| {
                 let args = AddRelay::new(group.id.clone(), address.to_text(), token, *prefer);

@@ -62,7 +62,10 @@ pub(super) async fn remove(cli: &Invocation, args: &Remove) -> Result<(), Failur
         group.api.remove_member_with(removal).await?;
     } else {
         // An older app or daemon has only this method.
-        group.api.remove_member(member_args(&group, &member.id)).await?;
+        group
+            .api
+            .remove_member(member_args(&group, &member.id))
+            .await?;
     }
     let told = group.flush().await;
     let mut waiting = group.view().await?.waiting;
@@ -76,10 +79,18 @@ pub(super) async fn remove(cli: &Invocation, args: &Remove) -> Result<(), Failur
 }
 
 /// Prints which relays the group would lose with `member`, and who would be left without one.
-async fn warn_of_dropped_relays(group: &OpenGroup<'_>, member: &MemberView, args: &Remove) -> Result<(), Error> {
+async fn warn_of_dropped_relays(
+    group: &OpenGroup<'_>,
+    member: &MemberView,
+    args: &Remove,
+) -> Result<(), Error> {
     let preview = group.api.removal_preview(member_args(group, &member.id));
     let preview = or_default_if_unknown(preview.await)?;
-    let outcome = if args.keep_servers { preview.keeping } else { preview.dropping };
+    let outcome = if args.keep_servers {
+        preview.keeping
+    } else {
+        preview.dropping
+    };
     let fields = json!({
         "name": member.name,
         "servers": preview.servers.join(", "),
@@ -87,9 +98,15 @@ async fn warn_of_dropped_relays(group: &OpenGroup<'_>, member: &MemberView, args
     });
     for (applies, note) in [
         (preview.hosts_relay, "removal-drops-relay"),
-        (!preview.servers.is_empty() && !args.keep_servers, "removal-drops-servers"),
+        (
+            !preview.servers.is_empty() && !args.keep_servers,
+            "removal-drops-servers",
+        ),
         (!outcome.stranded.is_empty(), "removal-strands"),
-        (outcome.leaves_no_relay && !args.stand_in, "removal-leaves-no-relay"),
+        (
+            outcome.leaves_no_relay && !args.stand_in,
+            "removal-leaves-no-relay",
+        ),
         (args.stand_in, "standing-in"),
     ] {
         if applies {

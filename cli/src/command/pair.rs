@@ -174,9 +174,7 @@ impl Invitation<'_> {
         if view.pairing.is_none() {
             check_not_ended(&view)?;
         }
-        let pairing = view
-            .pairing
-            .filter(|pairing| self.has_link(&pairing.link));
+        let pairing = view.pairing.filter(|pairing| self.has_link(&pairing.link));
         let mut requests = pairing
             .ok_or_else(|| pairing_cancelled("elsewhere"))?
             .requests

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use sealpost_client::view::{
-    CohesionView, DroppedReason, GroupRelaysView, GroupStatus, IssueView, MessageView, RelayTestState,
-    RelayTestStep, RelayTestStepName, SpentCode,
+    CohesionView, DroppedReason, GroupRelaysView, GroupStatus, IssueView, MessageView,
+    RelayTestState, RelayTestStep, RelayTestStepName, SpentCode,
 };
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};

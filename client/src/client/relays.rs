@@ -29,8 +29,14 @@ impl Client {
         let (engine, relay) = self.groups.find_relay(&args)?;
         if !relay.is_own {
             engine.retire_server(relay.key).await?;
-        } else if engine.relays().relays.iter().any(|one| !one.is_own && is_active(one)) {
-            self.set_stand_in(SetStandIn::new(Some(args.group), false)).await?;
+        } else if engine
+            .relays()
+            .relays
+            .iter()
+            .any(|one| !one.is_own && is_active(one))
+        {
+            self.set_stand_in(SetStandIn::new(Some(args.group), false))
+                .await?;
         } else {
             return Err(RelayListError::LastRelay.into());
         }
@@ -52,7 +58,8 @@ impl Client {
         if args.stand_in {
             // This fails for an unknown member, before any port opens.
             self.removal_preview(&member).await?;
-            self.set_stand_in(SetStandIn::new(Some(member.group.clone()), true)).await?;
+            self.set_stand_in(SetStandIn::new(Some(member.group.clone()), true))
+                .await?;
         }
         let servers = match args.keep_servers {
             true => AddedServers::Keep,

@@ -60,8 +60,14 @@ impl Client {
         if self.relay.public_key().is_some() {
             self.groups.owner_grant(&unlocked).await;
         }
-        let secret = self.groups.own_relay_secret().ok_or(ErrorCode::KeychainUnusable)?;
-        let relay = self.groups.own_relay_key().and_then(|key| self.relay.own_relay(key));
+        let secret = self
+            .groups
+            .own_relay_secret()
+            .ok_or(ErrorCode::KeychainUnusable)?;
+        let relay = self
+            .groups
+            .own_relay_key()
+            .and_then(|key| self.relay.own_relay(key));
         let relay = relay.ok_or(ErrorCode::RelayNeeded)?;
         self.groups.set_hosting(group, Some((&secret, relay))).await
     }
@@ -93,9 +99,14 @@ impl Client {
             return Ok(None);
         };
         let mut discovery = self.context.setup.discovery.clone();
-        let wish = self.context.preferences().find_relays.then(|| discovery.wish(Look::Ask));
+        let wish = self
+            .context
+            .preferences()
+            .find_relays
+            .then(|| discovery.wish(Look::Ask));
         let named = async {
-            while wish.is_some() && !discovery.is_blocked() && self.announced_name(&relay).is_none() {
+            while wish.is_some() && !discovery.is_blocked() && self.announced_name(&relay).is_none()
+            {
                 discovery.changed().await;
             }
         };
@@ -108,7 +119,8 @@ impl Client {
 
     /// An invitation doesn't say whether its relay runs in an app, so any on a local network counts.
     fn may_stand_in_for(&self, relay: &RelayAddress) -> bool {
-        let is_nearby = relay.ip().is_some_and(is_local) || relay.host().rsplit('.').next() == Some("local");
+        let is_nearby =
+            relay.ip().is_some_and(is_local) || relay.host().rsplit('.').next() == Some("local");
         is_nearby
             && self.groups.own_relay_key() != Some(*relay.public_key())
             && self.stand_in_obstacle(None).is_none()
@@ -116,7 +128,11 @@ impl Client {
 
     fn announced_name(&self, relay: &RelayAddress) -> Option<String> {
         let mut found = self.context.setup.discovery.found().into_iter();
-        Some(found.find(|one| one.relay.public_key() == relay.public_key())?.name)
+        Some(
+            found
+                .find(|one| one.relay.public_key() == relay.public_key())?
+                .name,
+        )
     }
 
     /// Why the relay can't stand in. Nothing keeps it from serving a group whose home it is.
@@ -135,7 +151,11 @@ impl Client {
     }
 
     fn hosts_home(&self, group: &str) -> bool {
-        let home = self.groups.engine(group).ok().and_then(|engine| engine.relay());
+        let home = self
+            .groups
+            .engine(group)
+            .ok()
+            .and_then(|engine| engine.relay());
         home.is_some_and(|home| Some(*home.public_key()) == self.groups.own_relay_key())
     }
 }

@@ -32,7 +32,10 @@ impl Codes {
         let _lifecycle = self.context.lifecycle.lock().await;
         let engine = self.groups.engine(&args.group)?;
         let window = engine.pairing().window.ok_or(ErrorCode::PairingClosed)?;
-        let relay = self.groups.invitation_relay(&args.group).ok_or(ErrorCode::RelayNeeded)?;
+        let relay = self
+            .groups
+            .invitation_relay(&args.group)
+            .ok_or(ErrorCode::RelayNeeded)?;
         let link = Zeroizing::new(self.groups.invitation(&args.group)?);
         let is_here = self.relay.public_key() == Some(*relay.public_key());
         let place = match &args.relay {

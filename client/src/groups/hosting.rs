@@ -42,7 +42,11 @@ impl Groups {
             return Ok(());
         }
         let hosting = relay.map(|(secret, relay)| {
-            Hosting::new(NoiseSecret::from_bytes(*secret.as_bytes()), relay.local, relay.public)
+            Hosting::new(
+                NoiseSecret::from_bytes(*secret.as_bytes()),
+                relay.local,
+                relay.public,
+            )
         });
         self.engine(group)?.set_hosting(hosting).await?;
         self.with(group, |group| group.hosted = wanted);

@@ -21,9 +21,15 @@ use crate::view::{
 impl Groups {
     /// Removes a member from a group. Fails with `group-unknown`, `member-unknown`, `not-member`,
     /// `not-listed`, `manifest-awaited` or `storage`.
-    pub(crate) async fn remove_member(&self, args: MemberIn, servers: AddedServers) -> Result<(), Error> {
+    pub(crate) async fn remove_member(
+        &self,
+        args: MemberIn,
+        servers: AddedServers,
+    ) -> Result<(), Error> {
         let engine = self.engine(&args.group)?;
-        engine.remove_with(member_id(&args.member)?, servers).await?;
+        engine
+            .remove_with(member_id(&args.member)?, servers)
+            .await?;
         self.context.changed();
         Ok(())
     }

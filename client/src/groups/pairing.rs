@@ -41,7 +41,8 @@ impl Group {
     /// The current address of the relay that the invitation names.
     pub(super) fn invitation_relay(&self) -> Option<RelayAddress> {
         let mut chosen = self.engine.invitation_relay()?;
-        if is_home_dropped(&self.engine) && self.engine.dial_address(*chosen.public_key()).is_none() {
+        if is_home_dropped(&self.engine) && self.engine.dial_address(*chosen.public_key()).is_none()
+        {
             chosen = main_relay(&self.engine).ok()?;
         }
         let is_chosen = |relay: &RelayAddress| relay.public_key() == chosen.public_key();

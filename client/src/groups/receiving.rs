@@ -31,7 +31,8 @@ impl Groups {
     pub(crate) async fn catch_up(&self, group: &str) -> Result<bool, Error> {
         self.receive(Some(group)).await?;
         let engine = self.engine(group)?;
-        Ok(engine.catch_up().await || (self.finds_stand_in(group, &engine).await && engine.catch_up().await))
+        Ok(engine.catch_up().await
+            || (self.finds_stand_in(group, &engine).await && engine.catch_up().await))
     }
 
     /// Checks the inbox before a send, even if the group is already connected or is backing off.
@@ -71,7 +72,9 @@ impl Groups {
         if self.context.is_resident() || engine.relay_state().inbox != InboxState::Offline {
             return false;
         }
-        let search = self.with(group, |group| Some(group.finder.as_ref()?.0.wait_for_stand_in()));
+        let search = self.with(group, |group| {
+            Some(group.finder.as_ref()?.0.wait_for_stand_in())
+        });
         match search.flatten() {
             Some(search) => search.await,
             None => false,

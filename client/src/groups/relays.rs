@@ -74,7 +74,9 @@ impl Groups {
     /// Lets this device dial a relay at the address that the user gave, or else at the listed one.
     pub(crate) async fn approve_relay(&self, args: &RelayIn) -> Result<GroupRelayView, Error> {
         let (engine, relay) = self.find_relay(args)?;
-        let address = read_address(&args.relay).ok().or_else(|| relay.address.clone());
+        let address = read_address(&args.relay)
+            .ok()
+            .or_else(|| relay.address.clone());
         let unknown = || Error::new(ErrorCode::RelayNeeded).with_reason("noAddress");
         engine.approve_relay(address.ok_or_else(unknown)?).await?;
         Ok(current_view(&engine, relay))
@@ -107,7 +109,10 @@ impl Groups {
     pub(crate) async fn relay_history(&self, group: &str) -> Result<Vec<RelayChangeView>, Error> {
         let engine = self.engine(group)?;
         let (changes, me) = (engine.member_changes(PAGE_ROWS_MAX).await?, engine.me().id);
-        Ok(changes.iter().filter_map(|change| change_view(change, &me)).collect())
+        Ok(changes
+            .iter()
+            .filter_map(|change| change_view(change, &me))
+            .collect())
     }
 
     pub(crate) async fn removal_preview(
@@ -140,14 +145,24 @@ pub(crate) const fn is_active(relay: &GroupRelay) -> bool {
 
 /// Whether the configured relay belongs to a removed member, and so must not be offered any more.
 pub(crate) fn is_home_dropped(engine: &Engine) -> bool {
-    let home = engine.relays().relays.into_iter().find(|relay| relay.is_home);
+    let home = engine
+        .relays()
+        .relays
+        .into_iter()
+        .find(|relay| relay.is_home);
     // The engine goes on using the group's last relay if that member never proved to own it.
-    home.is_some_and(|home| home.state == ListedState::Dropped && engine.dial_address(home.key).is_none())
+    home.is_some_and(|home| {
+        home.state == ListedState::Dropped && engine.dial_address(home.key).is_none()
+    })
 }
 
 /// The view of a relay after a command has changed it.
 pub(crate) fn current_view(engine: &Engine, before: GroupRelay) -> GroupRelayView {
-    let current = engine.relays().relays.into_iter().find(|one| one.key == before.key);
+    let current = engine
+        .relays()
+        .relays
+        .into_iter()
+        .find(|one| one.key == before.key);
     relay_view(&current.unwrap_or(before))
 }
 
@@ -160,7 +175,9 @@ pub(crate) fn main_relay(engine: &Engine) -> Result<RelayAddress, Error> {
     let successor = successors.find_map(|relay| engine.dial_address(relay.key));
     match (successor, engine.relay_places()) {
         (Some(successor), _) => Ok(successor),
-        (None, _) if is_home_dropped(engine) => Err(Error::new(ErrorCode::RelayNeeded).with_reason("dropped")),
+        (None, _) if is_home_dropped(engine) => {
+            Err(Error::new(ErrorCode::RelayNeeded).with_reason("dropped"))
+        }
         (None, home) => Ok(home.ok_or(ErrorCode::RelayNeeded)?.current().clone()),
     }
 }

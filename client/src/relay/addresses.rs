@@ -115,7 +115,9 @@ impl EmbeddedRelay {
     /// The loopback address at which this computer reaches its own relay.
     pub(crate) fn loopback(&self) -> IpAddr {
         let listening = Some(self.listen_address(0).ip());
-        listening.filter(IpAddr::is_loopback).unwrap_or(IpAddr::V4(Ipv4Addr::LOCALHOST))
+        listening
+            .filter(IpAddr::is_loopback)
+            .unwrap_or(IpAddr::V4(Ipv4Addr::LOCALHOST))
     }
 
     /// The addresses of the relay, whose key is `key`, or `None` if it has never run.

@@ -12,28 +12,47 @@ impl App {
         self.controller.group_relays(in_group(group)).await.unwrap()
     }
 
-    async fn until_relay(&self, group: &str, is_so: impl Fn(&GroupRelayView) -> bool) -> GroupRelayView {
+    async fn until_relay(
+        &self,
+        group: &str,
+        is_so: impl Fn(&GroupRelayView) -> bool,
+    ) -> GroupRelayView {
         let find = async || self.relays(group).await.relays.into_iter().find(&is_so);
         until_some("the relay", find).await
     }
 
     async fn stand_in(&self, group: &str, on: bool) -> Result<(), Error> {
-        self.controller.set_stand_in(SetStandIn::new(Some(group.to_owned()), on)).await
+        self.controller
+            .set_stand_in(SetStandIn::new(Some(group.to_owned()), on))
+            .await
     }
 
-    async fn add_server(&self, group: &str, server: &TestRelay, token: Option<String>) -> Result<GroupRelayView, Error> {
+    async fn add_server(
+        &self,
+        group: &str,
+        server: &TestRelay,
+        token: Option<String>,
+    ) -> Result<GroupRelayView, Error> {
         let args = AddRelay::new(group.to_owned(), server.address().to_text(), token, true);
         self.controller.add_relay(args).await
     }
 
     /// Waits until the relay at `address` is listed, and approves it.
     async fn approve(&self, group: &str, address: &str) {
-        let approve = async || self.controller.approve_relay(relay_in(group, address)).await.ok();
+        let approve = async || {
+            self.controller
+                .approve_relay(relay_in(group, address))
+                .await
+                .ok()
+        };
         until_some("the listed relay", approve).await;
     }
 
     async fn switch_relay_off(&self) {
-        self.controller.set_relay_running(SetRelayRunning { on: false }).await.unwrap();
+        self.controller
+            .set_relay_running(SetRelayRunning { on: false })
+            .await
+            .unwrap();
     }
 }
 
@@ -44,13 +63,21 @@ fn relay_in(group: &str, relay: &str) -> RelayIn {
 /// A pair whose second device knows that the first one hosts the group.
 async fn hosted_pair() -> Pair {
     let pair = Pair::new().await;
-    pair.phone.until_relay(&pair.phone_group, |relay| relay.name == "Laptop").await;
+    pair.phone
+        .until_relay(&pair.phone_group, |relay| relay.name == "Laptop")
+        .await;
     pair
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn joining_opens_no_port_and_the_profile_is_asked_once() {
-    let Pair { laptop, phone, laptop_group, phone_group: group, _data: data } = hosted_pair().await;
+    let Pair {
+        laptop,
+        phone,
+        laptop_group,
+        phone_group: group,
+        _data: data,
+    } = hosted_pair().await;
     let is_asked = async || phone.group_json(&group).await["standInOffer"]["host"] == "Laptop";
     until_async("the question", is_asked).await;
     assert!(laptop.group_json(&laptop_group).await["standInOffer"].is_null());
@@ -70,21 +97,38 @@ async fn stand_in_carries_messages_while_the_founders_relay_is_off() {
     pair.laptop.approve(&pair.laptop_group, &address).await;
     pair.laptop.switch_relay_off().await;
     pair.laptop.send(&pair.laptop_group, "still here").await;
-    pair.phone.until_messages(&pair.phone_group, "the text", |rows| rows.len() == 1).await;
+    pair.phone
+        .until_messages(&pair.phone_group, "the text", |rows| rows.len() == 1)
+        .await;
     let group = pair.laptop.group(&pair.laptop_group).await;
-    assert_eq!((group.connection.state, group.issue_count), (ConnectionState::Connected, 0));
+    assert_eq!(
+        (group.connection.state, group.issue_count),
+        (ConnectionState::Connected, 0)
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn device_joins_by_short_code_while_the_founder_is_off() {
-    let Pair { laptop, phone, phone_group: group, _data: data, .. } = hosted_pair().await;
+    let Pair {
+        laptop,
+        phone,
+        phone_group: group,
+        _data: data,
+        ..
+    } = hosted_pair().await;
     phone.stand_in(&group, true).await.unwrap();
     drop(laptop);
-    phone.controller.start_pairing(in_group(&group)).await.unwrap();
+    phone
+        .controller
+        .start_pairing(in_group(&group))
+        .await
+        .unwrap();
     let address = phone.controller.view().await.relay.addresses.remove(0);
     let names_stand_in = async || phone.link(&group).await.starts_with(&address);
     until_async("the stand-in's invitation", names_stand_in).await;
-    phone.json("start_code", serde_json::json!({ "group": group })).await;
+    phone
+        .json("start_code", serde_json::json!({ "group": group }))
+        .await;
     let code = until_some("the code", async || {
         let given = phone.controller.view().await.codes.given?;
         Some(serde_json::json!({ "code": given.code?, "relay": given.relay }))
@@ -95,8 +139,15 @@ async fn device_joins_by_short_code_while_the_founder_is_off() {
     let invitation = tablet.json("take_code", code).await["invitation"].take();
     let join = serde_json::json!({ "deviceName": "Tablet", "invitation": invitation });
     tablet.json("join_group", join).await;
-    let request = until_some("the request", async || phone.group(&group).await.pairing?.requests.pop()).await;
-    let accepted = AcceptRequest { history: HistoryChoice::None, group, request: request.id };
+    let request = until_some("the request", async || {
+        phone.group(&group).await.pairing?.requests.pop()
+    })
+    .await;
+    let accepted = AcceptRequest {
+        history: HistoryChoice::None,
+        group,
+        request: request.id,
+    };
     phone.controller.accept_request(accepted).await.unwrap();
     let is_member = |view: &AppView| view.groups.iter().any(|one| one.members.len() == 2);
     tablet.window.until("both members", is_member).await;
@@ -109,9 +160,17 @@ async fn stand_in_avoids_busy_ports_and_needs_a_private_relay() {
     let text = host.link(&host.start_group().await).await;
     let busy = host.controller.view().await.relay;
     let same_ports = |setup: &mut Setup| setup.usual_ports = (busy.receive_port, busy.push_port);
-    let app = App::start_with(data.path(), "guest", &Arc::new(MemoryStore::new()), same_ports).await;
+    let app = App::start_with(
+        data.path(),
+        "guest",
+        &Arc::new(MemoryStore::new()),
+        same_ports,
+    )
+    .await;
     let is_offered = async |text: &str| {
-        let args = ReadInvitation { text: text.to_owned() };
+        let args = ReadInvitation {
+            text: text.to_owned(),
+        };
         app.controller.stand_in_offer(args).await.unwrap().is_some()
     };
     assert!(is_offered(&text).await);
@@ -122,10 +181,16 @@ async fn stand_in_avoids_busy_ports_and_needs_a_private_relay() {
     assert_eq!(app.controller.view().await.relay.state, RelayState::On);
     assert_eq!(app.relays(&group).await.stand_in, StandInState::On);
 
-    let open = SetRelayPrivate { is_private: false, keep_devices: false };
+    let open = SetRelayPrivate {
+        is_private: false,
+        keep_devices: false,
+    };
     app.controller.set_relay_private(open).await.unwrap();
     assert_eq!(app.relays(&group).await.stand_in, StandInState::NotPrivate);
-    assert_eq!(app.stand_in(&group, true).await.unwrap_err().reason, "standInOpen");
+    assert_eq!(
+        app.stand_in(&group, true).await.unwrap_err().reason,
+        "standInOpen"
+    );
     assert!(!is_offered(&text).await);
 }
 
@@ -136,12 +201,24 @@ async fn server_is_tested_before_it_is_added() {
     let group = app.start_group().await;
     let mut server = TestRelay::start().await;
     let token = server.make_private("Home").to_text();
-    let refusal = async |server: &TestRelay, token| app.add_server(&group, server, token).await.err().unwrap().code;
+    let refusal = async |server: &TestRelay, token| {
+        app.add_server(&group, server, token)
+            .await
+            .err()
+            .unwrap()
+            .code
+    };
     assert_eq!(refusal(&server, None).await, ErrorCode::AccessTokenNeeded);
     let wrong = format!("spa1_{}", "A".repeat(43));
-    assert_eq!(refusal(&server, Some(wrong)).await, ErrorCode::AccessTokenUnknown);
+    assert_eq!(
+        refusal(&server, Some(wrong)).await,
+        ErrorCode::AccessTokenUnknown
+    );
     server.stop().await;
-    assert_eq!(refusal(&server, Some(token)).await, ErrorCode::RelayUnreachable);
+    assert_eq!(
+        refusal(&server, Some(token)).await,
+        ErrorCode::RelayUnreachable
+    );
     assert_eq!(app.relays(&group).await.relays.len(), 1);
 }
 
@@ -150,30 +227,68 @@ async fn group_moves_to_a_private_server_and_the_history_shows_who_did_it() {
     let (pair, server) = (hosted_pair().await, TestRelay::start().await);
     let (phone, group) = (&pair.phone, &pair.phone_group);
     let token = server.make_private("Home").to_text();
-    let added = pair.laptop.add_server(&pair.laptop_group, &server, Some(token)).await;
+    let added = pair
+        .laptop
+        .add_server(&pair.laptop_group, &server, Some(token))
+        .await;
     assert_eq!(added.unwrap().state, GroupRelayState::Preferred);
     let listed = phone.until_relay(group, |relay| relay.needs_approval).await;
     assert_eq!(listed.added_by.as_deref(), Some("Laptop"));
     phone.approve(group, listed.key.get(..8).unwrap()).await;
     pair.laptop.switch_relay_off().await;
     pair.laptop.send(&pair.laptop_group, "moved").await;
-    phone.until_messages(group, "the text", |rows| rows.len() == 1).await;
+    phone
+        .until_messages(group, "the text", |rows| rows.len() == 1)
+        .await;
 
-    let changes = phone.controller.relay_history(in_group(group)).await.unwrap();
-    let newest = (changes[0].kind, changes[0].by.as_str(), changes[0].server.as_deref());
-    assert_eq!(newest, (RelayChangeKind::Preferred, "Laptop", Some("127.0.0.1")));
-    let args = ReadHistory { group: group.clone(), before: None, limit: 50 };
+    let changes = phone
+        .controller
+        .relay_history(in_group(group))
+        .await
+        .unwrap();
+    let newest = (
+        changes[0].kind,
+        changes[0].by.as_str(),
+        changes[0].server.as_deref(),
+    );
+    assert_eq!(
+        newest,
+        (RelayChangeKind::Preferred, "Laptop", Some("127.0.0.1"))
+    );
+    let args = ReadHistory {
+        group: group.clone(),
+        before: None,
+        limit: 50,
+    };
     let released = phone.controller.membership_history(args).await.unwrap();
-    assert!(released.entries.iter().all(|entry| !entry.details.event.starts_with("server")));
+    assert!(
+        released
+            .entries
+            .iter()
+            .all(|entry| !entry.details.event.starts_with("server"))
+    );
     let export = pair._data.path().join("export.txt");
-    phone.controller.client.backups.export_text(export.clone()).await.unwrap();
-    assert!(std::fs::read_to_string(export).unwrap().contains("Laptop preferred 127.0.0.1"));
+    phone
+        .controller
+        .client
+        .backups
+        .export_text(export.clone())
+        .await
+        .unwrap();
+    assert!(
+        std::fs::read_to_string(export)
+            .unwrap()
+            .contains("Laptop preferred 127.0.0.1")
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn only_its_host_retires_a_relay_and_never_the_last_one() {
     let pair = hosted_pair().await;
-    let (laptop, phone) = ((&pair.laptop, &pair.laptop_group), (&pair.phone, &pair.phone_group));
+    let (laptop, phone) = (
+        (&pair.laptop, &pair.laptop_group),
+        (&pair.phone, &pair.phone_group),
+    );
     for ((app, group), relay, reason) in [
         (laptop, "laptop", "last"),
         (phone, "Laptop", "relayHosted"),
@@ -184,7 +299,11 @@ async fn only_its_host_retires_a_relay_and_never_the_last_one() {
     }
     let (app, group) = phone;
     app.stand_in(group, true).await.unwrap();
-    let retired = app.controller.retire_relay(relay_in(group, "Phone")).await.unwrap();
+    let retired = app
+        .controller
+        .retire_relay(relay_in(group, "Phone"))
+        .await
+        .unwrap();
     assert_eq!(retired.state, GroupRelayState::Retired);
     assert_eq!(app.relays(group).await.stand_in, StandInState::Off);
 }
@@ -194,11 +313,17 @@ async fn removal_drops_the_hosts_relay_and_keeps_its_server_only_on_request() {
     for keep_servers in [false, true] {
         let (pair, server) = (hosted_pair().await, TestRelay::start().await);
         let (app, group) = (&pair.phone, &pair.phone_group);
-        pair.laptop.add_server(&pair.laptop_group, &server, None).await.unwrap();
+        pair.laptop
+            .add_server(&pair.laptop_group, &server, None)
+            .await
+            .unwrap();
         app.approve(group, &server.address().to_text()).await;
         let member = app.group(group).await.members.remove(0).id;
         let mut removal = RemoveMember::new(group.clone(), member.clone());
-        let args = MemberIn { group: group.clone(), member };
+        let args = MemberIn {
+            group: group.clone(),
+            member,
+        };
         let preview = app.controller.removal_preview(args).await.unwrap();
         assert!(preview.hosts_relay && preview.can_stand_in);
         assert_eq!(preview.servers, ["127.0.0.1"]);
@@ -209,8 +334,14 @@ async fn removal_drops_the_hosts_relay_and_keeps_its_server_only_on_request() {
         let mut left = app.relays(group).await.relays;
         left.retain(|relay| relay.state != GroupRelayState::Dropped);
         let expected = if keep_servers { "127.0.0.1" } else { "Phone" };
-        assert_eq!(Vec::from_iter(left.into_iter().map(|relay| relay.name)), [expected]);
+        assert_eq!(
+            Vec::from_iter(left.into_iter().map(|relay| relay.name)),
+            [expected]
+        );
         let is_removed = |group: &GroupView| group.status_reason == Some(StatusReason::Removed);
-        pair.laptop.window.until("the removal", |view| view.groups.iter().any(is_removed)).await;
+        pair.laptop
+            .window
+            .until("the removal", |view| view.groups.iter().any(is_removed))
+            .await;
     }
 }

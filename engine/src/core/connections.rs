@@ -46,7 +46,10 @@ impl Default for RelayConnection {
 impl RelayConnection {
     /// Whether the relay has neither been read nor failed yet.
     pub(super) const fn is_pending(&self) -> bool {
-        matches!(self.catch_up.state(), InboxState::Connecting | InboxState::Fetching)
+        matches!(
+            self.catch_up.state(),
+            InboxState::Connecting | InboxState::Fetching
+        )
     }
 }
 
@@ -68,10 +71,14 @@ impl Connections {
     /// Other relays are forgotten once their sessions have ended.
     pub(super) fn set_sources(&mut self, sources: Vec<Source>, initial: Connection, inbox: &Inbox) {
         self.relays.retain(|relay, _| {
-            sources.iter().any(|source| source.relay == *relay) || inbox.session_on(*relay).is_some()
+            sources.iter().any(|source| source.relay == *relay)
+                || inbox.session_on(*relay).is_some()
         });
         for source in &sources {
-            self.relays.entry(source.relay).or_insert(RelayConnection { connection: initial, ..RelayConnection::default() });
+            self.relays.entry(source.relay).or_insert(RelayConnection {
+                connection: initial,
+                ..RelayConnection::default()
+            });
         }
         self.sources = sources;
     }
@@ -129,7 +136,10 @@ impl Connections {
 
     /// Returns the combined connection state.
     pub(super) fn connection(&self) -> Connection {
-        if self.counted().any(|state| state.connection == Connection::Connected) {
+        if self
+            .counted()
+            .any(|state| state.connection == Connection::Connected)
+        {
             return Connection::Connected;
         }
         let Some(first) = self.counted().next() else {
@@ -149,7 +159,9 @@ impl Connections {
         let is_any = |wanted| self.all().any(|state| state.catch_up.state() == wanted);
         if !self.is_any_read() {
             let mut pending = [InboxState::Fetching, InboxState::Connecting].into_iter();
-            pending.find(|state| is_any(*state)).unwrap_or(InboxState::Offline)
+            pending
+                .find(|state| is_any(*state))
+                .unwrap_or(InboxState::Offline)
         } else if !self.allows_sending() {
             InboxState::Fetching
         } else if self.is_any_awaited() || is_any(InboxState::Overdue) {
@@ -163,7 +175,9 @@ impl Connections {
 
     /// Whether some inbox has been read, and no other is worth waiting for.
     pub(super) fn allows_sending(&self) -> bool {
-        let is_overdue = self.overdue_at_ms().is_some_and(|at_ms| at_ms <= self.now_ms);
+        let is_overdue = self
+            .overdue_at_ms()
+            .is_some_and(|at_ms| at_ms <= self.now_ms);
         self.is_any_read() && (is_overdue || !self.is_any_awaited())
     }
 
@@ -180,13 +194,17 @@ impl Connections {
     /// Returns when the next wait ends.
     pub(super) fn next_wakeup(&self) -> Option<u64> {
         let waits = self.all().filter_map(|state| self.awaited_until_ms(state));
-        let waits = waits.chain(self.overdue_at_ms()).filter(|at_ms| *at_ms > self.now_ms);
+        let waits = waits
+            .chain(self.overdue_at_ms())
+            .filter(|at_ms| *at_ms > self.now_ms);
         let fetches = self.all().filter_map(|state| state.catch_up.next_wakeup());
         waits.chain(fetches).min()
     }
 
     fn all(&self) -> impl Iterator<Item = &RelayConnection> {
-        self.sources.iter().filter_map(|source| self.get(source.relay))
+        self.sources
+            .iter()
+            .filter_map(|source| self.get(source.relay))
     }
 
     fn counted(&self) -> impl Iterator<Item = &RelayConnection> {
@@ -207,7 +225,10 @@ impl Connections {
     }
 
     fn is_awaited(&self, state: &RelayConnection) -> bool {
-        state.is_pending() && self.awaited_until_ms(state).is_none_or(|at_ms| at_ms > self.now_ms)
+        state.is_pending()
+            && self
+                .awaited_until_ms(state)
+                .is_none_or(|at_ms| at_ms > self.now_ms)
     }
 
     fn awaited_until_ms(&self, state: &RelayConnection) -> Option<u64> {

@@ -128,7 +128,10 @@ impl HeldBlobs {
     }
 
     fn has_unacknowledged(&self, digest: &[u8; 32]) -> bool {
-        self.unacknowledged.values().flatten().any(|(_, held)| held == digest)
+        self.unacknowledged
+            .values()
+            .flatten()
+            .any(|(_, held)| held == digest)
     }
 
     /// Acknowledges a blob and reports it as dropped. Its row stays if a duplicate is held.

@@ -385,7 +385,10 @@ impl Inbox {
     /// Like [`Self::waiting`], for the blobs of one relay.
     pub(super) fn waiting_on(&self, relay: RelaySlot) -> usize {
         let session = self.session_on(relay);
-        let queued = self.waiting.iter().filter(|blob| Some(blob.at.session) == session);
+        let queued = self
+            .waiting
+            .iter()
+            .filter(|blob| Some(blob.at.session) == session);
         let running = self.running.iter().filter(|running| running.relay == relay);
         queued.count().saturating_add(running.count())
     }

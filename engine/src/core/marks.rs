@@ -51,11 +51,17 @@ impl Cursor {
     pub(super) const END: Self = Self::at(u64::MAX);
 
     pub(super) const fn at(sequence: u64) -> Self {
-        Self { control: sequence, sync: sequence }
+        Self {
+            control: sequence,
+            sync: sequence,
+        }
     }
 
     pub(super) fn max(self, other: Self) -> Self {
-        Self { control: self.control.max(other.control), sync: self.sync.max(other.sync) }
+        Self {
+            control: self.control.max(other.control),
+            sync: self.sync.max(other.sync),
+        }
     }
 }
 

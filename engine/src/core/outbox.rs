@@ -106,7 +106,9 @@ impl Outbox {
         }
         outbox.messages.retain(|_, queued| queued.copies > 0);
         let messages = outbox.messages.iter();
-        outbox.sequences = messages.map(|(sequence, queued)| (queued.id, *sequence)).collect();
+        outbox.sequences = messages
+            .map(|(sequence, queued)| (queued.id, *sequence))
+            .collect();
         outbox
     }
 
@@ -191,7 +193,11 @@ impl Outbox {
             queued.is_some_and(|queued| is_expired(queued.kind, now_ms))
         };
         let copies = self.queues.iter().flat_map(|(noise, queue)| {
-            let expired = queue.copies.sync.iter().filter(|sequence| has_expired(sequence));
+            let expired = queue
+                .copies
+                .sync
+                .iter()
+                .filter(|sequence| has_expired(sequence));
             expired
                 .filter(move |sequence| !queue.is_pushing(**sequence))
                 .map(|sequence| (*noise, *sequence))
@@ -249,8 +255,14 @@ impl Outbox {
 
     fn withdraw_sync_behind(&mut self, spared: impl Fn(&Queue) -> u64, step: &mut Step) -> bool {
         let copies = self.queues.iter().flat_map(|(noise, queue)| {
-            let spared = Cursor { sync: spared(queue), ..Cursor::END };
-            queue.copies.between(spared, Cursor::END).map(|sequence| (*noise, sequence))
+            let spared = Cursor {
+                sync: spared(queue),
+                ..Cursor::END
+            };
+            queue
+                .copies
+                .between(spared, Cursor::END)
+                .map(|sequence| (*noise, sequence))
         });
         let (copies, is_complete) = take_up_to(copies, self.removal_budget());
         self.removed = self.removed.saturating_add(copies.len());
@@ -260,26 +272,42 @@ impl Outbox {
 
     /// Withdraws the queued join request (`Pair`), if there is one.
     pub(super) fn withdraw_pair(&mut self, step: &mut Step) {
-        let copies = self.pairs().map(|(queue, sequence)| (queue.recipient.noise, sequence));
+        let copies = self
+            .pairs()
+            .map(|(queue, sequence)| (queue.recipient.noise, sequence));
         let copies = copies.collect();
         self.withdraw(copies, step);
     }
 
     /// Returns whether the queued join request is in flight, or `None` if none is queued.
     pub(super) fn pair_in_flight(&self) -> Option<bool> {
-        self.pairs().next().map(|(queue, sequence)| queue.is_pushing(sequence))
+        self.pairs()
+            .next()
+            .map(|(queue, sequence)| queue.is_pushing(sequence))
     }
 
     fn pairs(&self) -> impl Iterator<Item = (&Queue, u64)> {
         self.queues
             .values()
-            .flat_map(|queue| queue.copies.control.iter().map(move |sequence| (queue, *sequence)))
-            .filter(|(_, sequence)| self.messages.get(sequence).is_some_and(|queued| queued.kind == OutboxKind::Pair))
+            .flat_map(|queue| {
+                queue
+                    .copies
+                    .control
+                    .iter()
+                    .map(move |sequence| (queue, *sequence))
+            })
+            .filter(|(_, sequence)| {
+                self.messages
+                    .get(sequence)
+                    .is_some_and(|queued| queued.kind == OutboxKind::Pair)
+            })
     }
 
     /// Withdraws a message, given all its ids, unless a copy is in flight or has reached a relay.
     pub(super) fn cancel(&mut self, ids: &[MessageId], step: &mut Step) {
-        let mut messages = ids.iter().filter_map(|id| self.messages.get(self.sequences.get(id)?));
+        let mut messages = ids
+            .iter()
+            .filter_map(|id| self.messages.get(self.sequences.get(id)?));
         let is_pushing = |flight: &InFlight| flight.message.is_some_and(|id| ids.contains(&id));
         let is_marked = |queue: &Queue, sequence| queue.copies.covers(queue.marked(), sequence);
         if !messages.any(|queued| queued.reached_relay)
@@ -293,7 +321,9 @@ impl Outbox {
     /// Erases the kept copies of a deleted message. Its waiting copies are still sent.
     pub(super) fn erase_kept(&mut self, ids: &[MessageId], step: &mut Step) {
         for sequence in ids.iter().filter_map(|id| self.sequences.get(id)) {
-            self.messages.entry(*sequence).and_modify(|queued| queued.is_deleted = true);
+            self.messages
+                .entry(*sequence)
+                .and_modify(|queued| queued.is_deleted = true);
         }
         let kept = self.copies_of(ids, |queue, sequence| !queue.is_waiting(sequence));
         self.withdraw(kept, step);
@@ -307,11 +337,17 @@ impl Outbox {
         }
     }
 
-    fn copies_of(&self, ids: &[MessageId], is_match: impl Fn(&Queue, u64) -> bool) -> Vec<(NoisePublic, u64)> {
+    fn copies_of(
+        &self,
+        ids: &[MessageId],
+        is_match: impl Fn(&Queue, u64) -> bool,
+    ) -> Vec<(NoisePublic, u64)> {
         ids.iter()
             .filter_map(|id| self.sequences.get(id))
             .flat_map(|sequence| self.queues.values().map(move |queue| (queue, *sequence)))
-            .filter(|(queue, sequence)| queue.copies.sync.contains(sequence) && is_match(queue, *sequence))
+            .filter(|(queue, sequence)| {
+                queue.copies.sync.contains(sequence) && is_match(queue, *sequence)
+            })
             .map(|(queue, sequence)| (queue.recipient.noise, sequence))
             .collect()
     }
@@ -345,12 +381,16 @@ impl Outbox {
     }
 
     pub(super) fn is_in_flight(&self, message: &MessageId, recipient: &NoisePublic) -> bool {
-        let is_match = |flight: &InFlight| flight.message == Some(*message) && flight.copy.recipient.noise == *recipient;
+        let is_match = |flight: &InFlight| {
+            flight.message == Some(*message) && flight.copy.recipient.noise == *recipient
+        };
         self.in_flight.values().any(is_match)
     }
 
     fn queue_for(&mut self, recipient: DeviceKeys) -> &mut Queue {
-        self.queues.entry(recipient.noise).or_insert_with(|| Queue::new(recipient))
+        self.queues
+            .entry(recipient.noise)
+            .or_insert_with(|| Queue::new(recipient))
     }
 
     fn add_copy(&mut self, sequence: u64, recipient: DeviceKeys) {
@@ -368,7 +408,9 @@ impl Outbox {
                 queue.recipient = recipient;
                 &mut queue.copies.sync
             }
-            OutboxKind::Pair | OutboxKind::Revoke | OutboxKind::GroupManifest => &mut queue.copies.control,
+            OutboxKind::Pair | OutboxKind::Revoke | OutboxKind::GroupManifest => {
+                &mut queue.copies.control
+            }
         };
         if copies.insert(sequence) {
             queued.copies = queued.copies.saturating_add(1);

@@ -111,7 +111,10 @@ impl Departure {
 }
 
 impl RelayList {
-    pub(super) const NEW: Self = Self { relays: BTreeMap::new(), members: BTreeMap::new() };
+    pub(super) const NEW: Self = Self {
+        relays: BTreeMap::new(),
+        members: BTreeMap::new(),
+    };
 
     /// Returns a member's record, which is created if necessary.
     pub(super) fn record(&mut self, member: SigningPublic, now_ms: u64) -> &mut MemberRecord {
@@ -130,37 +133,52 @@ impl RelayList {
     }
 
     pub(super) fn entries_of(&self, member: SigningPublic) -> impl Iterator<Item = &Entry> {
-        self.relays.values().filter_map(move |listing| listing.entries.get(&member))
+        self.relays
+            .values()
+            .filter_map(move |listing| listing.entries.get(&member))
     }
 
     /// The relay that `member` has switched on.
     pub(super) fn hosted_by(&self, member: SigningPublic) -> Option<&HostedRelay> {
-        self.entries_of(member).find_map(|entry| entry.hosted.as_ref())
+        self.entries_of(member)
+            .find_map(|entry| entry.hosted.as_ref())
     }
 
     /// The choice that decides a server's state, and its author.
     pub(super) fn decision(&self, relay: NoisePublic) -> Option<(SigningPublic, &ServerChoice)> {
-        self.valid_choices(relay).max_by_key(|(author, choice)| (choice.version, choice.state, *author))
+        self.valid_choices(relay)
+            .max_by_key(|(author, choice)| (choice.version, choice.state, *author))
     }
 
     /// The member tokens for `relay`, each with the member that stated it.
-    pub(super) fn tokens(&self, relay: NoisePublic) -> impl Iterator<Item = (SigningPublic, &MemberToken)> {
-        self.entries(relay).filter_map(|(member, entry)| Some((member, entry.token.as_ref()?)))
+    pub(super) fn tokens(
+        &self,
+        relay: NoisePublic,
+    ) -> impl Iterator<Item = (SigningPublic, &MemberToken)> {
+        self.entries(relay)
+            .filter_map(|(member, entry)| Some((member, entry.token.as_ref()?)))
     }
 
     fn entries(&self, relay: NoisePublic) -> impl Iterator<Item = (SigningPublic, &Entry)> {
-        let entries = self.relays.get(&relay).into_iter().flat_map(|listing| &listing.entries);
+        let entries = self
+            .relays
+            .get(&relay)
+            .into_iter()
+            .flat_map(|listing| &listing.entries);
         entries.map(|(member, entry)| (*member, entry))
     }
 
     fn choices(&self, relay: NoisePublic) -> impl Iterator<Item = (SigningPublic, &ServerChoice)> {
-        self.entries(relay).filter_map(|(author, entry)| Some((author, entry.choice.as_ref()?)))
+        self.entries(relay)
+            .filter_map(|(author, entry)| Some((author, entry.choice.as_ref()?)))
     }
 
-    fn valid_choices(&self, relay: NoisePublic) -> impl Iterator<Item = (SigningPublic, &ServerChoice)> {
-        self.choices(relay).filter(|(author, _)| {
-            matches!(self.departure(*author), None | Some(Departure::Left))
-        })
+    fn valid_choices(
+        &self,
+        relay: NoisePublic,
+    ) -> impl Iterator<Item = (SigningPublic, &ServerChoice)> {
+        self.choices(relay)
+            .filter(|(author, _)| matches!(self.departure(*author), None | Some(Departure::Left)))
     }
 
     fn departure(&self, member: SigningPublic) -> Option<Departure> {
@@ -174,7 +192,10 @@ impl RelayList {
             return None;
         }
         let place = u32::try_from(self.relays.len()).ok()?;
-        let listing = self.relays.entry(relay).or_insert_with(|| Listing { place, ..Listing::default() });
+        let listing = self.relays.entry(relay).or_insert_with(|| Listing {
+            place,
+            ..Listing::default()
+        });
         Some(listing.entries.entry(member).or_default())
     }
 }

@@ -121,7 +121,10 @@ impl RelayUrl {
             true => format!("http://[{host}]:{WEB_PORT}"),
             false => format!("http://{host}:{WEB_PORT}"),
         };
-        Ok(Self { is_public_only: relay.is_public_only(), ..Self::parse(&text)? })
+        Ok(Self {
+            is_public_only: relay.is_public_only(),
+            ..Self::parse(&text)?
+        })
     }
 
     /// Whether the URL was derived from a [`RelayAddress::public_only`] address.

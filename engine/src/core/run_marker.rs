@@ -129,7 +129,9 @@ impl OwnRuns {
 
     /// Returns a held marker blob once it is time to acknowledge it.
     pub(super) fn take_held(&mut self, now_ms: u64) -> Option<BlobRef> {
-        let mut due = self.held.extract_if(.., |_, (_, until_ms)| *until_ms <= now_ms);
+        let mut due = self
+            .held
+            .extract_if(.., |_, (_, until_ms)| *until_ms <= now_ms);
         due.next().map(|(_, (at, _))| at)
     }
 

@@ -55,12 +55,17 @@ impl Search {
 
     /// Searches for one relay whenever it is missing, until it leaves the list.
     async fn follow(mut self, key: NoisePublic) {
-        let (mut routes, wish) = (self.engine.actor().routes(), self.discovery.wish(Look::Away));
+        let (mut routes, wish) = (
+            self.engine.actor().routes(),
+            self.discovery.wish(Look::Away),
+        );
         wish.look_for(key);
         let (mut finding, started) = (StandInFinding::default(), Instant::now());
         let elapsed_ms = || u64::try_from(started.elapsed().as_millis()).unwrap_or(u64::MAX);
         loop {
-            let listed = searched(&routes.borrow_and_update()).find(|(one, _)| one.key == key).cloned();
+            let listed = searched(&routes.borrow_and_update())
+                .find(|(one, _)| one.key == key)
+                .cloned();
             let Some((route, connection)) = listed else {
                 return;
             };
@@ -75,7 +80,9 @@ impl Search {
                 self.try_at(address).await;
                 continue;
             }
-            let due = finding.next_wakeup(now_ms).map(|due_ms| started + Duration::from_millis(due_ms));
+            let due = finding
+                .next_wakeup(now_ms)
+                .map(|due_ms| started + Duration::from_millis(due_ms));
             tokio::select! {
                 changed = routes.changed() => if changed.is_err() { return },
                 Ok(()) = self.network_changes.changed() => finding.handle_network_change(elapsed_ms()),
@@ -91,7 +98,13 @@ impl Search {
         let services = announced(&self.discovery, &route.key).into_iter();
         let mut candidates: Vec<_> = services.flat_map(|service| service.addresses).collect();
         candidates.sort_by_key(is_new);
-        candidates.extend(route.shared_address.clone().filter(is_new).map(RelayAddress::public_only));
+        candidates.extend(
+            route
+                .shared_address
+                .clone()
+                .filter(is_new)
+                .map(RelayAddress::public_only),
+        );
         candidates
     }
 
@@ -123,7 +136,8 @@ pub(super) async fn wait_for_connection(mut routes: watch::Receiver<actor::Relay
     if searched(&routes.borrow()).next().is_none() {
         return false;
     }
-    let connected = routes.wait_for(|routes| searched(routes).any(|(_, state)| *state == Connection::Connected));
+    let connected = routes
+        .wait_for(|routes| searched(routes).any(|(_, state)| *state == Connection::Connected));
     let limit = Duration::from_millis(FINDING_STAND_IN_MS);
     matches!(timeout(limit, connected).await, Ok(Ok(_)))
 }
@@ -132,7 +146,10 @@ pub(super) async fn wait_for_connection(mut routes: watch::Receiver<actor::Relay
 /// with a name or a public address keeps that, because it works from everywhere.
 fn searched(routes: &actor::RelayRoute) -> impl Iterator<Item = &(RelayRoute, Connection)> {
     routes.relays.iter().filter(|(route, _)| {
-        let is_local = route.address.as_ref().is_none_or(|one| one.ip().is_some_and(is_local));
+        let is_local = route
+            .address
+            .as_ref()
+            .is_none_or(|one| one.ip().is_some_and(is_local));
         let is_other = route.role == RelayRole::Active && !route.is_home && !route.is_own;
         is_other && (route.host.is_some() || is_local)
     })

@@ -110,7 +110,10 @@ impl Stage {
         Self::opened_by(Engine::open, given).await
     }
 
-    async fn opened_by(open: impl AsyncFnOnce(OpenOptions) -> Result<Engine, OpenError>, given: RelayAddress) -> Self {
+    async fn opened_by(
+        open: impl AsyncFnOnce(OpenOptions) -> Result<Engine, OpenError>,
+        given: RelayAddress,
+    ) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let engine = open(OpenOptions {
             directory: folder.path().to_owned(),
@@ -466,12 +469,16 @@ async fn new_query_wakes_the_browser_even_while_others_are_querying() {
 
 #[tokio::test]
 async fn stand_in_is_used_where_it_is_announced_and_proves_its_key() {
-    let ((_home, given), (_stand_in, hosted), (_other, other)) = (relay(7).await, relay(9).await, relay(11).await);
+    let ((_home, given), (_stand_in, hosted), (_other, other)) =
+        (relay(7).await, relay(9).await, relay(11).await);
     let start = || Stage::opened_by(Engine::open_with_several_relays, given.clone());
     let (stage, host) = (start().await, start().await);
     stage.engine.keep_receiving();
     host.engine.keep_receiving();
-    host.engine.join(stage.engine.start_pairing().await.unwrap()).await.unwrap();
+    host.engine
+        .join(stage.engine.start_pairing().await.unwrap())
+        .await
+        .unwrap();
     let request = || stage.engine.pairing().window?.requests.first().cloned();
     until("a request arrives", || request().is_some()).await;
     stage.engine.accept(request().unwrap().id).await.unwrap();
@@ -481,9 +488,18 @@ async fn stand_in_is_used_where_it_is_announced_and_proves_its_key() {
 
     let hosting = Hosting::new(NoiseSecret::from_bytes([9; 32]), hosted.clone(), None);
     host.engine.set_hosting(Some(hosting)).await.unwrap();
-    let wrong = RelayAddress::new(*hosted.public_key(), other.host(), other.receive_port(), other.push_port()).unwrap();
+    let wrong = RelayAddress::new(
+        *hosted.public_key(),
+        other.host(),
+        other.receive_port(),
+        other.push_port(),
+    )
+    .unwrap();
     stage.announce("Desktop", &[&wrong, &hosted]);
-    until_async("the stand-in is connected", async || stage.finder.wait_for_stand_in().await).await;
+    until_async("the stand-in is connected", async || {
+        stage.finder.wait_for_stand_in().await
+    })
+    .await;
     assert!(stage.engine.usable_relays().contains(&hosted));
     stage.close().await;
     host.close().await;

@@ -14,10 +14,10 @@ use crate::core::diagnosis::{InterfaceLook, Neighbour, NetworkFacts, Place, Syst
 use crate::core::status::ConnectFailure;
 use crate::core::timing::{RELAY_TEST_PORT_MS, RELAY_TEST_STEP_MS};
 use crate::net::Transport;
-use crate::net::vetting::Scope;
 use crate::net::dial::{RawConnection, look_up, reach};
 use crate::net::session::fallback::{self, Port};
 use crate::net::timing::Timing;
+use crate::net::vetting::Scope;
 
 /// How the test reaches the relay's ports.
 pub(super) enum Target {

@@ -300,10 +300,18 @@ impl Actor {
                 request,
                 words,
             } => self.handle_words(generation, request, words),
-            Input::Session { generation, relay, report } if generation == self.generation => {
+            Input::Session {
+                generation,
+                relay,
+                report,
+            } if generation == self.generation => {
                 self.feed_report(relay, report, now_ms);
             }
-            Input::Vetted { generation, relay, outcome } if generation == self.generation => {
+            Input::Vetted {
+                generation,
+                relay,
+                outcome,
+            } if generation == self.generation => {
                 self.feed_vetting(relay, outcome);
             }
             Input::Register(waiter) => self.sessions.register(Some(waiter), device),
@@ -462,7 +470,8 @@ impl Actor {
     fn acknowledge(&self, step: &Step) {
         for effect in &step.effects {
             if let Effect::Acknowledge { session, blob } = effect {
-                self.sessions.command(*session, ReceiveCommand::Acknowledge(*session, *blob));
+                self.sessions
+                    .command(*session, ReceiveCommand::Acknowledge(*session, *blob));
             }
         }
     }
@@ -483,9 +492,12 @@ impl Actor {
                     }
                 }
                 Effect::RestartSession(session) => {
-                    self.sessions.command(session, ReceiveCommand::Restart(session));
+                    self.sessions
+                        .command(session, ReceiveCommand::Restart(session));
                 }
-                Effect::Push(push) => self.sessions.push(self.group.device.home_slot(), vec![push]),
+                Effect::Push(push) => self
+                    .sessions
+                    .push(self.group.device.home_slot(), vec![push]),
                 Effect::PushOn { relay, pushes } => self.sessions.push(Some(relay), pushes),
                 Effect::StartHandler { run, message } => self.start_run(run, message),
                 Effect::AbandonHandler(run) => self.runs.abandon(run),
@@ -650,7 +662,11 @@ impl Actor {
             }
         };
         let wait = timeout_until(due, now_ms, Duration::from_millis(1));
-        let upkeep = self.tidy_at.into_iter().chain(self.sessions.next_probe()).min();
+        let upkeep = self
+            .tidy_at
+            .into_iter()
+            .chain(self.sessions.next_probe())
+            .min();
         let upkeep = upkeep.map(|due| {
             due.saturating_duration_since(Instant::now())
                 .max(RUN_AHEAD_TIMEOUT)

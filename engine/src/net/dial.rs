@@ -120,7 +120,11 @@ pub(crate) async fn dial(
 }
 
 /// Resolves `host` to its addresses within `scope`. The returned list is never empty.
-pub(crate) async fn look_up(host: &str, port: u16, scope: Scope) -> Result<Vec<SocketAddr>, ConnectFailure> {
+pub(crate) async fn look_up(
+    host: &str,
+    port: u16,
+    scope: Scope,
+) -> Result<Vec<SocketAddr>, ConnectFailure> {
     let found = lookup_host((host, port)).await;
     let addresses: Vec<SocketAddr> = found
         .map_err(|_| ConnectFailure::NameNotFound)?
@@ -212,8 +216,12 @@ mod tests {
     async fn a_listener_is_reached_and_a_closed_port_refuses() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let port = listener.local_addr().unwrap().port();
-        dial(&Timing::default(), "127.0.0.1", port, Scope::Any).await.unwrap();
-        dial(&Timing::default(), "localhost", port, Scope::Any).await.unwrap();
+        dial(&Timing::default(), "127.0.0.1", port, Scope::Any)
+            .await
+            .unwrap();
+        dial(&Timing::default(), "localhost", port, Scope::Any)
+            .await
+            .unwrap();
         drop(listener);
         assert_eq!(
             dial(&Timing::default(), "127.0.0.1", port, Scope::Any)
@@ -225,9 +233,14 @@ mod tests {
 
     #[tokio::test]
     async fn unknown_host_fails_with_name_not_found() {
-        let failure = dial(&Timing::default(), "sealpost-test.invalid", 7700, Scope::Any)
-            .await
-            .unwrap_err();
+        let failure = dial(
+            &Timing::default(),
+            "sealpost-test.invalid",
+            7700,
+            Scope::Any,
+        )
+        .await
+        .unwrap_err();
         assert_eq!(failure, ConnectFailure::NameNotFound);
     }
 

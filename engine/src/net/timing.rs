@@ -122,7 +122,10 @@ impl Timing {
     /// search on the local network ends the longer backoff when that computer returns.
     pub(crate) fn for_member_relay() -> Self {
         let usual = Self::default();
-        Self { reconnect_max: usual.reconnect_persistent_max, ..usual }
+        Self {
+            reconnect_max: usual.reconnect_persistent_max,
+            ..usual
+        }
     }
 }
 

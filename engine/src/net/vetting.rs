@@ -27,11 +27,19 @@ pub(crate) enum Scope {
 
 impl Scope {
     pub(crate) const fn of(relay: &RelayAddress) -> Self {
-        if relay.is_public_only() { Self::Public } else { Self::Any }
+        if relay.is_public_only() {
+            Self::Public
+        } else {
+            Self::Any
+        }
     }
 
     pub(super) const fn of_url(url: &RelayUrl) -> Self {
-        if url.is_public_only() { Self::Public } else { Self::Any }
+        if url.is_public_only() {
+            Self::Public
+        } else {
+            Self::Any
+        }
     }
 
     pub(super) fn allows(self, ip: IpAddr) -> bool {
@@ -75,7 +83,9 @@ async fn is_known_to_be_public(relay: &RelayAddress) -> Result<bool, ConnectFail
     let resolving = look_up(relay.host(), relay.receive_port(), Scope::Any);
     let found = timeout(probe_timeout(), resolving).await;
     let found = found.map_err(|_| ConnectFailure::NoAnswer)??;
-    Ok(found.iter().any(|address| Scope::Public.allows(address.ip())))
+    Ok(found
+        .iter()
+        .any(|address| Scope::Public.allows(address.ip())))
 }
 
 /// The networks of this computer's chosen interfaces.
@@ -108,13 +118,20 @@ mod tests {
     async fn received_address_of_this_computer_needs_approval_and_is_never_dialled() {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         listener.set_nonblocking(true).unwrap();
-        let (key, port) = (NoisePublic::from_bytes([7; 32]), listener.local_addr().unwrap().port());
+        let (key, port) = (
+            NoisePublic::from_bytes([7; 32]),
+            listener.local_addr().unwrap().port(),
+        );
         for host in ["127.0.0.1", "::ffff:127.0.0.1", "localhost"] {
             let address = RelayAddress::new(key, host, port, port).unwrap();
             assert_eq!(vet(&address).await, Err(VetError::NeedsApproval), "{host}");
             // The same holds for a name that was public when it was vetted.
             let refused = Connection::Disconnected(Some(ConnectFailure::NameNotFound));
-            assert_eq!(probe_endpoints(&address.public_only()).await, refused, "{host}");
+            assert_eq!(
+                probe_endpoints(&address.public_only()).await,
+                refused,
+                "{host}"
+            );
         }
         assert_eq!(listener.accept().unwrap_err().kind(), ErrorKind::WouldBlock);
     }
@@ -130,7 +147,13 @@ mod tests {
 
     #[test]
     fn proxy_is_given_only_public_ip_addresses() {
-        for host in ["relay.example", "0x7f000001", "10.0.0.7", "100.64.0.1", "fe80::7%eth0"] {
+        for host in [
+            "relay.example",
+            "0x7f000001",
+            "10.0.0.7",
+            "100.64.0.1",
+            "fe80::7%eth0",
+        ] {
             assert!(!Scope::Public.allows_unresolved(host), "{host}");
             assert!(Scope::Any.allows_unresolved(host), "{host}");
         }

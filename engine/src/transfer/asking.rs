@@ -132,7 +132,9 @@ impl Transfer {
                     return Err(Fault::Stalled);
                 }
                 // The author's upload may be on a relay that is off.
-                AskingStep::GiveUp if absence == Absence::Unknown && self.live().search.is_incomplete() => {
+                AskingStep::GiveUp
+                    if absence == Absence::Unknown && self.live().search.is_incomplete() =>
+                {
                     return Err(Fault::Connection);
                 }
                 AskingStep::GiveUp => {

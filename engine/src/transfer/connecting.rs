@@ -37,8 +37,14 @@ impl Group {
 
 fn file_relays(routes: &RelayRoute) -> Vec<FileRelay> {
     match &routes.places {
-        Some(home) if routes.relays.is_empty() => vec![FileRelay::home(home.current().clone(), routes.connection)],
-        _ => routes.relays.iter().filter_map(|(route, connection)| FileRelay::listed(route, *connection)).collect(),
+        Some(home) if routes.relays.is_empty() => {
+            vec![FileRelay::home(home.current().clone(), routes.connection)]
+        }
+        _ => routes
+            .relays
+            .iter()
+            .filter_map(|(route, connection)| FileRelay::listed(route, *connection))
+            .collect(),
     }
 }
 
@@ -58,7 +64,8 @@ pub(super) async fn first_of<'a, T, F>(
 where
     F: Future<Output = Result<T, Fault>>,
 {
-    let (mut waiting, mut running, mut faults) = (relays.iter(), FuturesUnordered::new(), Vec::new());
+    let (mut waiting, mut running, mut faults) =
+        (relays.iter(), FuturesUnordered::new(), Vec::new());
     loop {
         if let Some(relay) = waiting.next() {
             let (attempt, key) = (attempt(relay), relay.key);

@@ -68,7 +68,8 @@ impl Transfer {
             folder: None,
             chunk: Vec::new(),
         };
-        self.transfer_from_relay(Task::Fetch(end), start..end, request, sink).await
+        self.transfer_from_relay(Task::Fetch(end), start..end, request, sink)
+            .await
     }
 
     /// Writes the files into the partial folder, from local chunks first and then from the relay,
@@ -143,7 +144,13 @@ impl Transfer {
     }
 
     /// Downloads `chunks` into `sink`. Ends early if the next attempt should use another relay.
-    async fn transfer_from_relay(self: &Arc<Self>, task: Task, chunks: Range<u32>, request: Option<&SentRequest>, sink: Sink) -> Result<(), Fault> {
+    async fn transfer_from_relay(
+        self: &Arc<Self>,
+        task: Task,
+        chunks: Range<u32>,
+        request: Option<&SentRequest>,
+        sink: Sink,
+    ) -> Result<(), Fault> {
         let fetcher = self.fetcher(request, chunks.start).await?;
         let (relay, activity) = (fetcher.source.relay, fetcher.source.session.activity());
         let moves = self.until_download_moves(task, request, relay, activity);
@@ -161,7 +168,11 @@ impl Transfer {
         outcome
     }
 
-    async fn fetcher<'a>(&'a self, request: Option<&'a SentRequest>, start: u32) -> Result<Fetcher<'a>, Fault> {
+    async fn fetcher<'a>(
+        &'a self,
+        request: Option<&'a SentRequest>,
+        start: u32,
+    ) -> Result<Fetcher<'a>, Fault> {
         let slot = self.slot(self.origin()).await?;
         self.check_current().await?;
         if request.is_none() && self.is_cut_off(&self.live()) {
@@ -197,7 +208,11 @@ impl Transfer {
                 {
                     // A save that has had to start over needs a new request.
                     let index = index.checked_sub(first).ok_or(Fault::Connection)?;
-                    relay.source.session.send(&Request::GetChunk { id, index }).await?;
+                    relay
+                        .source
+                        .session
+                        .send(&Request::GetChunk { id, index })
+                        .await?;
                 }
             }
             if syncing.is_none() {

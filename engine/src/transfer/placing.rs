@@ -52,44 +52,76 @@ impl Group {
     ) -> Result<Candidates, TransferError> {
         let relays = self.relays();
         if relays.len() < 2 {
-            return Ok(Candidates { relays, shared: None });
+            return Ok(Candidates {
+                relays,
+                shared: None,
+            });
         }
         let (members, now_ms) = (self.engine.members(), self.engine.now_ms());
         let ranked = self.engine.actor().query(move |_, device| {
             let is_old = |member: &SigningPublic| !device.follows_relays(member, now_ms);
             let member = member.or_else(|| members.iter().map(|one| one.keys.signing).find(is_old));
             let shared = member.and_then(|member| {
-                device.last_heard_on(&member).or(device.home().filter(|_| is_old(&member)))
+                device
+                    .last_heard_on(&member)
+                    .or(device.home().filter(|_| is_old(&member)))
             });
             let own = relays.iter().find(|relay| relay.is_own_stand_in);
             let is_own_relay_used = own.is_some_and(|own| device.is_answering_on(own.key));
-            let relays = Placement { shared, started, is_own_relay_used }.order(relays);
+            let relays = Placement {
+                shared,
+                started,
+                is_own_relay_used,
+            }
+            .order(relays);
             Ok(Candidates { relays, shared })
         });
         Ok(ranked.await?)
     }
 
     /// Creates an upload, or resumes it on the relay where it was `started`.
-    pub(super) async fn open_upload(&self, spec: &UploadSpec, started: Option<NoisePublic>) -> Result<OpenUpload, Fault> {
-        self.open_on(self.candidates(spec.member, started).await?, spec).await
+    pub(super) async fn open_upload(
+        &self,
+        spec: &UploadSpec,
+        started: Option<NoisePublic>,
+    ) -> Result<OpenUpload, Fault> {
+        self.open_on(self.candidates(spec.member, started).await?, spec)
+            .await
     }
 
-    async fn open_on(&self, candidates: Candidates, spec: &UploadSpec) -> Result<OpenUpload, Fault> {
+    async fn open_on(
+        &self,
+        candidates: Candidates,
+        spec: &UploadSpec,
+    ) -> Result<OpenUpload, Fault> {
         use Rejection::{Malformed, TransferCancelled, TransferReleased};
 
         let (Candidates { mut relays, shared }, mut faults) = (candidates, Vec::new());
         while !relays.is_empty() {
             // Only the handshakes race, so that a single relay creates the transfer.
             let connected = first_of(&relays, |relay| self.connect_or_reuse(relay)).await;
-            let Ok((mut session, relay)) = connected.inspect_err(|fault| faults.push(*fault)) else {
+            let Ok((mut session, relay)) = connected.inspect_err(|fault| faults.push(*fault))
+            else {
                 break;
             };
             match self.request_upload(&mut session, &relay, spec).await {
-                Ok(stored) => return Ok(OpenUpload { session, relay, stored }),
+                Ok(stored) => {
+                    return Ok(OpenUpload {
+                        session,
+                        relay,
+                        stored,
+                    });
+                }
                 // These are about the transfer, so another relay wouldn't help.
-                Err(fault @ Fault::Rejected(TransferCancelled | TransferReleased | Malformed)) => return Err(fault),
+                Err(fault @ Fault::Rejected(TransferCancelled | TransferReleased | Malformed)) => {
+                    return Err(fault);
+                }
                 // Waiting for room is better than leaving a recipient out.
-                Err(fault @ Fault::Rejected(_)) if shared == Some(relay) && !fault.is_permanent() => return Err(fault),
+                Err(fault @ Fault::Rejected(_))
+                    if shared == Some(relay) && !fault.is_permanent() =>
+                {
+                    return Err(fault);
+                }
                 Err(fault) => faults.push(fault),
             }
             relays.retain(|other| other.key != relay);
@@ -97,7 +129,12 @@ impl Group {
         Err(Fault::most_hopeful(faults))
     }
 
-    async fn request_upload(&self, session: &mut ExtensionSession, relay: &NoisePublic, spec: &UploadSpec) -> Result<u32, Fault> {
+    async fn request_upload(
+        &self,
+        session: &mut ExtensionSession,
+        relay: &NoisePublic,
+        spec: &UploadSpec,
+    ) -> Result<u32, Fault> {
         let request = Request::Upload {
             secret: spec.secret.clone(),
             sealed_bytes: spec.sealed_bytes,
@@ -112,7 +149,12 @@ impl Group {
 
     /// Waits until `relay` is retired or silent and another relay has accepted the running upload,
     /// so an upload that can go nowhere else is never interrupted. Fails if `relay` is dropped.
-    pub(super) async fn move_upload(&self, spec: &UploadSpec, relay: NoisePublic, activity: Activity) -> Result<OpenUpload, Fault> {
+    pub(super) async fn move_upload(
+        &self,
+        spec: &UploadSpec,
+        relay: NoisePublic,
+        activity: Activity,
+    ) -> Result<OpenUpload, Fault> {
         while let Some(current) = self.until_choice(relay).await {
             let is_silent = is_silent(&current, &activity).await;
             if !is_silent && !self.relay(relay).is_some_and(|now| now.is_retired) {
@@ -135,7 +177,11 @@ impl Group {
 /// Watches a session for a few seconds. Its relay is silent if it sends nothing, and doesn't
 /// complete a new handshake either.
 async fn is_silent(relay: &FileRelay, activity: &Activity) -> bool {
-    if activity.if_quiet_during(sleep(TRANSFER_QUIET)).await.is_none() {
+    if activity
+        .if_quiet_during(sleep(TRANSFER_QUIET))
+        .await
+        .is_none()
+    {
         return false;
     }
     let handshake = activity.if_quiet_during(timeout(liveness_timeout(), connect(relay)));

@@ -34,7 +34,10 @@ impl Group {
     }
 
     /// Like [`connect`], but takes the last probe's session if it is with the same relay.
-    pub(super) async fn connect_or_reuse(&self, relay: &FileRelay) -> Result<ExtensionSession, Fault> {
+    pub(super) async fn connect_or_reuse(
+        &self,
+        relay: &FileRelay,
+    ) -> Result<ExtensionSession, Fault> {
         let spare = lock(&self.spare_session).take_if(|(_, key)| *key == relay.key);
         match spare {
             Some((session, _)) => Ok(session),

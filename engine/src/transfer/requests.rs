@@ -72,10 +72,18 @@ impl Group {
     /// Spawns a task for each relay that sends the due requests, unless one is already queued.
     pub(super) fn start_requests(self: &Arc<Self>) {
         for FileRelay { key, .. } in self.relays() {
-            if !self.requests.of(key).is_waiting.swap(true, Ordering::SeqCst) {
+            if !self
+                .requests
+                .of(key)
+                .is_waiting
+                .swap(true, Ordering::SeqCst)
+            {
                 let group = Arc::clone(self);
                 tokio::spawn(async move {
-                    group.closing.run_until_cancelled(group.retry_requests(key)).await
+                    group
+                        .closing
+                        .run_until_cancelled(group.retry_requests(key))
+                        .await
                 });
             }
         }
@@ -91,7 +99,10 @@ impl Group {
                 false if has_new => LAST_REQUEST_GRACE,
                 false => continue,
             };
-            attempts.push(timeout(grace, async move { self.send_requests(&relay).await }));
+            attempts.push(timeout(
+                grace,
+                async move { self.send_requests(&relay).await },
+            ));
         }
         join_all(attempts).await;
     }
@@ -111,7 +122,8 @@ impl Group {
         let (mut routes, mut retries) = (self.engine.actor().routes(), Retries::default());
         while let Some(relay) = self.relay(key) {
             let sent = self.send_requests(&relay).await;
-            let next = sent.map_err(|fault| retries.after(Task::Withdraw, fault, false, OsRng.next_u64()));
+            let next =
+                sent.map_err(|fault| retries.after(Task::Withdraw, fault, false, OsRng.next_u64()));
             let Err(Next::Retry(_, delay_ms)) = next else {
                 return;
             };
@@ -147,7 +159,8 @@ impl Group {
                 }
             }
             let all: Vec<_> = self.relays().iter().map(|relay| relay.key).collect();
-            let noted = actor.change_store(move |store| store.note_transfer_answers(&answered, key, &all));
+            let noted =
+                actor.change_store(move |store| store.note_transfer_answers(&answered, key, &all));
             noted.await.map_err(TransferError::from)?;
             outcome?;
         }

@@ -35,7 +35,8 @@ impl Transfer {
         let spec = self.upload_spec().await?;
         let open = self.group.open_upload(&spec, self.started_on()).await?;
         self.erase_deleted().await?;
-        self.run_upload(&spec, open, Purpose::First { is_just_sealed }).await
+        self.run_upload(&spec, open, Purpose::First { is_just_sealed })
+            .await
     }
 
     /// The relay that has the beginning of the upload. Without a record of it, that is home.
@@ -58,12 +59,21 @@ impl Transfer {
     }
 
     /// Sends the missing chunks, to another relay if the upload has to move.
-    pub(super) async fn run_upload(self: &Arc<Self>, spec: &UploadSpec, mut open: OpenUpload, purpose: Purpose<'_>) -> Result<(), Fault> {
+    pub(super) async fn run_upload(
+        self: &Arc<Self>,
+        spec: &UploadSpec,
+        mut open: OpenUpload,
+        purpose: Purpose<'_>,
+    ) -> Result<(), Fault> {
         loop {
             if matches!(purpose, Purpose::First { .. }) {
                 self.record_relay(open.relay).await;
             }
-            let OpenUpload { session, relay, stored } = open;
+            let OpenUpload {
+                session,
+                relay,
+                stored,
+            } = open;
             let moved = self.group.move_upload(spec, relay, session.activity());
             open = tokio::select! {
                 biased;

@@ -64,5 +64,8 @@ fn malformed_and_surplus_entries_are_skipped() {
         token.resize(length, 0);
     }
     wire.hosted.as_mut().unwrap().address = Some(format!("trueseal://{}@a", "08".repeat(32)));
-    assert_eq!(wire.decoded(), statement("a", RELAY_STATEMENT_ENTRIES_MAX - 3));
+    assert_eq!(
+        wire.decoded(),
+        statement("a", RELAY_STATEMENT_ENTRIES_MAX - 3)
+    );
 }

@@ -30,8 +30,8 @@ use super::wormhole_table::WormholeTable;
 use super::wormholes::SharedWormholes;
 use super::writer::{Command, Write, Writer};
 use super::{
-    Blob, BlobId, Chunk, InboxStore, PutRefusal, PutRoom, PutTicket, Seconds,
-    StoreError, StoreFuture, StoreSettings,
+    Blob, BlobId, Chunk, InboxStore, PutRefusal, PutRoom, PutTicket, Seconds, StoreError,
+    StoreFuture, StoreSettings,
 };
 use crate::limits::InboxUsage;
 use crate::metrics::StoreMetrics;

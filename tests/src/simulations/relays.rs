@@ -6,7 +6,7 @@
 //! relays refuse pushes, devices quit or crash, and commits fail.
 //!
 //! Then the faults stop. At first only one relay is reachable, later all are, and finally the group
-//! is idle for a month. `judge.rs` lists what is checked. The same seed gives the same history.
+//! is idle for six weeks. `judge.rs` lists what is checked. The same seed gives the same history.
 
 mod faults;
 mod judge;
@@ -108,8 +108,9 @@ fn play(world: &mut World) -> judge::Verdict {
     world.run_for(DAY_MS)?;
     world.judge_confirmations()?;
 
-    // Copies for a device that can't confirm them are kept until they expire.
-    world.run_for(RELAY_LIFE_MS_MAX + DAY_MS)?;
+    // Copies for a device that can't confirm them are kept until they expire, and then it is asked
+    // for a receipt for a week. The idle days lie between two renewals of the list.
+    world.run_for(RELAY_LIFE_MS_MAX + 10 * DAY_MS)?;
     let idle_since_ms = world.now_ms;
     world.run_for(2 * DAY_MS)?;
     world.judge_idleness(idle_since_ms)

@@ -30,7 +30,10 @@ fn old_members_get_everything_when_their_relay_returns() -> Result<()> {
     let (desktop, attic) = (stand_in("desktop")?, stand_in("attic")?);
     let mut oldest = Old.bare_device();
     oldest.use_program(&oldest_client());
-    let (old, oldest) = (on_host(Old.bare_device(), "old")?, on_host(oldest, "oldest")?);
+    let (old, oldest) = (
+        on_host(Old.bare_device(), "old")?,
+        on_host(oldest, "oldest")?,
+    );
     let members = [&desktop.device, &attic.device, &old, &oldest];
     for member in members {
         admit(&laptop.device, member)?;
@@ -42,7 +45,11 @@ fn old_members_get_everything_when_their_relay_returns() -> Result<()> {
     attic.wait_for_relays(3)?;
     exchange(&members, "all online");
     let status = desktop.device.run_well(&["status"])?;
-    let lists = |field, name| status[0][field].as_array().is_some_and(|all| all.contains(&json!(name)));
+    let lists = |field, name| {
+        status[0][field]
+            .as_array()
+            .is_some_and(|all| all.contains(&json!(name)))
+    };
     // Release 0.1 announces nothing, so at first it can't be told from a member that is offline.
     assert!(lists("unannounced_members", "oldest"), "{status:?}");
     assert_eq!(lists("old_members", "old"), !old_is_0_1(), "{status:?}");
@@ -62,7 +69,9 @@ fn old_members_get_everything_when_their_relay_returns() -> Result<()> {
         assert_only_texts(member, 2 * members.len() + missed.len());
         let rows = member.run_well(&["messages"])?;
         let from_desktop = rows.iter().filter(|row| row["author_name"] == "desktop");
-        let texts: Vec<_> = from_desktop.filter_map(|row| row["text"].as_str()).collect();
+        let texts: Vec<_> = from_desktop
+            .filter_map(|row| row["text"].as_str())
+            .collect();
         assert_eq!(texts[1..4], missed);
     }
     Ok(())

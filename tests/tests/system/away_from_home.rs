@@ -27,20 +27,20 @@ fn start_desktop() -> Result<Daemon> {
     Daemon::found_group(device(HOSTS[0])?, "Desktop")
 }
 
-    fn map(desktop: &Daemon, network: &Internet) -> Result<()> {
-        let report = desktop.device.run_well(&["relay", "outside", "on"])?;
-        let address = report[0]["address"].as_str().unwrap_or_default();
-        ensure!(address.contains(&format!("@{HOME}")), "{report:?}");
-        assert_eq!(network.mappings()?, MAPPINGS);
-        Ok(())
-    }
+fn map(desktop: &Daemon, network: &Internet) -> Result<()> {
+    let report = desktop.device.run_well(&["relay", "outside", "on"])?;
+    let address = report[0]["address"].as_str().unwrap_or_default();
+    ensure!(address.contains(&format!("@{HOME}")), "{report:?}");
+    assert_eq!(network.mappings()?, MAPPINGS);
+    Ok(())
+}
 
-    /// Sends a text, and waits for it on the laptop.
-    fn send(desktop: &Daemon, laptop: &mut RunningCommand, text: &str) -> Result<()> {
-        desktop.device.run_well(&["send", text])?;
-        while laptop.wait_for("message")?["text"] != text {}
-        Ok(())
-    }
+/// Sends a text, and waits for it on the laptop.
+fn send(desktop: &Daemon, laptop: &mut RunningCommand, text: &str) -> Result<()> {
+    desktop.device.run_well(&["send", text])?;
+    while laptop.wait_for("message")?["text"] != text {}
+    Ok(())
+}
 
 /// Sealpost waits only briefly for a slow router. The leases last far longer than this wait.
 fn until_unmapped(network: &Internet) -> Result<()> {

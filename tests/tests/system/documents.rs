@@ -67,13 +67,13 @@ fn pages_stay_within_their_size_limits() {
 fn tests_named_in_the_threat_model_exist() {
     let sources: String = files(&root(), &["rs"]).iter().map(read).collect();
     for page in ["docs/threat-model.md", "docs/threat-model-networks.md"] {
-    let named = Page::read(page).code_in_column("test");
-    assert!(!named.is_empty(), "{page} names no test");
-    let missing: Vec<String> = named
-        .into_iter()
-        .filter(|name| !sources.contains(&format!("fn {name}(")))
-        .collect();
-    assert_none(&missing);
+        let named = Page::read(page).code_in_column("test");
+        assert!(!named.is_empty(), "{page} names no test");
+        let missing: Vec<String> = named
+            .into_iter()
+            .filter(|name| !sources.contains(&format!("fn {name}(")))
+            .collect();
+        assert_none(&missing);
     }
 }
 

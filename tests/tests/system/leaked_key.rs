@@ -3,12 +3,12 @@
 use anyhow::{Context as _, Result, ensure};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_tests::fixtures::cluster::wait_for_readiness;
+use sealpost_tests::fixtures::daemon::Daemon;
 use sealpost_tests::fixtures::device_process::{Device, admit};
 use sealpost_tests::fixtures::kept_data::texts;
 use sealpost_tests::fixtures::postgres::Postgres;
 use sealpost_tests::fixtures::relay_process::RelayProcess;
 use serde_json::json;
-use sealpost_tests::fixtures::daemon::Daemon;
 
 #[test]
 fn apps_relay_gets_a_new_key_whether_it_runs_or_not() -> Result<()> {

@@ -52,7 +52,11 @@ fn three_hosts(network: &Internet) -> Result<[Daemon; 3]> {
 
 fn wait_for_members(device: &Device, count: usize) -> Result<()> {
     let mut tail = device.start(&["tail", "--members"])?;
-    while tail.wait_for("membership")?["members"].as_array().map(Vec::len) != Some(count) {}
+    while tail.wait_for("membership")?["members"]
+        .as_array()
+        .map(Vec::len)
+        != Some(count)
+    {}
     Ok(())
 }
 
@@ -71,10 +75,16 @@ fn deliver(from: &Device, to: &mut RunningCommand, text: &str) -> Result<Duratio
 
 /// Checks that `device` gets exactly these texts from `author`, in this order.
 fn assert_receives(device: &Device, author: &str, texts: &[&str]) -> Result<()> {
-    wait_for_text(&mut device.start(&["tail"])?, texts.last().context("no text")?)?;
+    wait_for_text(
+        &mut device.start(&["tail"])?,
+        texts.last().context("no text")?,
+    )?;
     let mut messages = device.run_well(&["messages"])?;
     messages.retain(|message| message["author_name"] == author && message["files"].is_null());
-    let received: Vec<_> = messages.iter().filter_map(|message| message["text"].as_str()).collect();
+    let received: Vec<_> = messages
+        .iter()
+        .filter_map(|message| message["text"].as_str())
+        .collect();
     assert_eq!(received, texts);
     assert_eq!(device.run_well(&["issues"])?, [] as [Value; 0]);
     Ok(())
@@ -94,7 +104,13 @@ fn finish(mut command: RunningCommand) -> Result<()> {
 
 fn assert_saves(device: &Device, source: &Path) -> Result<()> {
     let folder = tempfile::tempdir()?;
-    device.run_well(&["save", "--to", &folder.path().to_string_lossy(), "--wait", "50"])?;
+    device.run_well(&[
+        "save",
+        "--to",
+        &folder.path().to_string_lossy(),
+        "--wait",
+        "50",
+    ])?;
     assert_eq!(digest(&folder.path().join(FILE_NAME))?, digest(source)?);
     Ok(())
 }
@@ -104,14 +120,17 @@ fn relays_in_state(device: &Device, state: &str) -> Result<Vec<String>> {
     let report = device.run_well(&["group", "relays"])?;
     let relays = report[0]["relays"].as_array().context("no relays")?;
     let matching = relays.iter().filter(|relay| relay["state"] == state);
-    let mut names: Vec<_> = matching.filter_map(|relay| relay["name"].as_str().map(str::to_owned)).collect();
+    let mut names: Vec<_> = matching
+        .filter_map(|relay| relay["name"].as_str().map(str::to_owned))
+        .collect();
     names.sort();
     Ok(names)
 }
 
 #[test]
 fn texts_a_file_and_a_removal_arrive_while_the_founder_is_cut_off() -> Result<()> {
-    let Some(network) = enter("texts_a_file_and_a_removal_arrive_while_the_founder_is_cut_off")? else {
+    let Some(network) = enter("texts_a_file_and_a_removal_arrive_while_the_founder_is_cut_off")?
+    else {
         return Ok(());
     };
     let [_laptop, desktop, attic] = three_hosts(&network)?;
@@ -131,8 +150,15 @@ fn texts_a_file_and_a_removal_arrive_while_the_founder_is_cut_off() -> Result<()
 
     desktop.device.run_well(&["remove", "laptop", "--yes"])?;
     wait_for_members(&attic.device, 2)?;
-    assert_eq!(relays_in_state(&attic.device, "active")?, ["attic", "desktop"]);
-    assert_receives(&attic.device, "desktop", &["before", "first", "second", "third"])
+    assert_eq!(
+        relays_in_state(&attic.device, "active")?,
+        ["attic", "desktop"]
+    );
+    assert_receives(
+        &attic.device,
+        "desktop",
+        &["before", "first", "second", "third"],
+    )
 }
 
 #[test]
@@ -172,13 +198,18 @@ fn founder_that_returns_has_everything_once_and_in_order() -> Result<()> {
 #[test]
 #[ignore = "slow"]
 fn removed_founder_learns_of_its_removal_and_gets_nothing_later() -> Result<()> {
-    let Some(network) = enter("removed_founder_learns_of_its_removal_and_gets_nothing_later")? else {
+    let Some(network) = enter("removed_founder_learns_of_its_removal_and_gets_nothing_later")?
+    else {
         return Ok(());
     };
     let [laptop, desktop, attic] = three_hosts(&network)?;
     let laptop = laptop.stop()?;
     desktop.device.run_well(&["remove", "laptop", "--yes"])?;
-    deliver(&desktop.device, &mut attic.device.start(&["tail"])?, "secret")?;
+    deliver(
+        &desktop.device,
+        &mut attic.device.start(&["tail"])?,
+        "secret",
+    )?;
 
     let laptop = Daemon::start(laptop, &[])?;
     let mut tail = laptop.device.start(&["tail"])?;
@@ -191,14 +222,19 @@ fn removed_founder_learns_of_its_removal_and_gets_nothing_later() -> Result<()> 
 #[test]
 #[ignore = "slow"]
 fn command_without_a_daemon_sends_while_the_founder_is_cut_off() -> Result<()> {
-    let Some(network) = enter("command_without_a_daemon_sends_while_the_founder_is_cut_off")? else {
+    let Some(network) = enter("command_without_a_daemon_sends_while_the_founder_is_cut_off")?
+    else {
         return Ok(());
     };
     let [_laptop, desktop, attic] = three_hosts(&network)?;
     let desktop = desktop.stop()?;
     network.cut_off("laptop")?;
     let took = deliver(&desktop, &mut attic.device.start(&["tail"])?, "nightly")?;
-    time_goal::report("a command's text without the founder", took, FIRST_TEXT_GOAL)?;
+    time_goal::report(
+        "a command's text without the founder",
+        took,
+        FIRST_TEXT_GOAL,
+    )?;
     let (source, sending) = start_sending_file(&desktop, 100_000)?;
     finish(sending)?;
     assert_saves(&attic.device, &source)
@@ -218,7 +254,9 @@ fn private_server() -> Result<(RelayProcess, Vec<u8>)> {
 
 #[test]
 fn group_moves_to_a_server_with_a_member_off_and_a_file_half_uploaded() -> Result<()> {
-    let Some(network) = enter("group_moves_to_a_server_with_a_member_off_and_a_file_half_uploaded")? else {
+    let Some(network) =
+        enter("group_moves_to_a_server_with_a_member_off_and_a_file_half_uploaded")?
+    else {
         return Ok(());
     };
     let (server, token) = private_server()?;
@@ -239,7 +277,15 @@ fn group_moves_to_a_server_with_a_member_off_and_a_file_half_uploaded() -> Resul
     let token_file = laptop.device.folder().join("token");
     std::fs::write(&token_file, token)?;
     let (address, token_file) = (server.address()?, token_file.to_string_lossy());
-    let add = ["group", "relays", "add", &address, "--prefer", "--token-file", &token_file];
+    let add = [
+        "group",
+        "relays",
+        "add",
+        &address,
+        "--prefer",
+        "--token-file",
+        &token_file,
+    ];
     laptop.device.run_well(&add)?;
     finish(sending)?;
     desktop.device.run_well(&["send", "during"])?;

@@ -47,7 +47,9 @@ fn main() -> anyhow::Result<()> {
     }
     measure_idle(&members, 1, idle)?;
     for member in others {
-        member.daemon.call("set_stand_in", &json!({ "group": null, "on": true }))?;
+        member
+            .daemon
+            .call("set_stand_in", &json!({ "group": null, "on": true }))?;
     }
     measure_idle(&members, members.len(), idle)?;
     measure_copies(&members)
@@ -58,7 +60,12 @@ fn measure_idle(members: &[Member], hosts: usize, time: Duration) -> anyhow::Res
         member.daemon.wait_for_relays(hosts)?;
     }
     sleep(SETTLING);
-    let usage = || members.iter().map(Member::usage).collect::<Result<Vec<_>, _>>();
+    let usage = || {
+        members
+            .iter()
+            .map(Member::usage)
+            .collect::<Result<Vec<_>, _>>()
+    };
     let before = usage()?;
     sleep(time);
     say(&format!("idle, {hosts} of {MEMBERS} members hosting"));
@@ -66,7 +73,9 @@ fn measure_idle(members: &[Member], hosts: usize, time: Duration) -> anyhow::Res
         let percent = cpu::percent(after.cpu_ns_since(&before), time);
         let rate = (after.bytes - before.bytes) as f64 / time.as_secs_f64();
         let name = &member.name;
-        say(&format!("    {name}  {percent:.3} % of a core  {rate:5.0} B/s"));
+        say(&format!(
+            "    {name}  {percent:.3} % of a core  {rate:5.0} B/s"
+        ));
     }
     Ok(())
 }
@@ -75,7 +84,9 @@ fn measure_copies(members: &[Member]) -> anyhow::Result<()> {
     members.iter().try_for_each(Member::start_counting_blobs)?;
     for (number, member) in (0..TEXTS).zip(members.iter().cycle()) {
         let text = format!("{number:x<TEXT_BYTES$}");
-        member.daemon.call("send_message", &json!({ "group": "000001", "text": text }))?;
+        member
+            .daemon
+            .call("send_message", &json!({ "group": "000001", "text": text }))?;
         sleep(TEXT_INTERVAL);
     }
     for member in members {
@@ -85,14 +96,19 @@ fn measure_copies(members: &[Member]) -> anyhow::Result<()> {
         }
     }
     sleep(SETTLING);
-    let blobs: Vec<_> = members.iter().map(Member::blobs).collect::<Result<_, _>>()?;
+    let blobs: Vec<_> = members
+        .iter()
+        .map(Member::blobs)
+        .collect::<Result<_, _>>()?;
     let per_delivery = |total: u32| f64::from(total) / f64::from(TEXTS * u32::from(MEMBERS - 1));
     let copies = per_delivery(blobs.iter().map(|blobs| blobs.copies).sum());
     let control = per_delivery(blobs.iter().map(|blobs| blobs.control).sum());
     let bytes = per_delivery(blobs.iter().map(|blobs| blobs.control_bytes).sum());
     say("stored per message and recipient");
     say(&format!("    {copies:.2} copies (goal {COPIES_GOAL})"));
-    say(&format!("    {control:.2} control blobs, {bytes:.0} B in all"));
+    say(&format!(
+        "    {control:.2} control blobs, {bytes:.0} B in all"
+    ));
     ensure!(copies >= 1.0, "some copies weren't counted");
     ensure!(copies <= COPIES_GOAL, "the goal is missed");
     Ok(())

@@ -30,7 +30,9 @@ impl Usage {
     pub(crate) fn cpu_ns_since(&self, before: &Self) -> u64 {
         let earlier = |id: &str| before.threads.get(id).map_or(0, |(_, ns)| *ns);
         let threads = self.threads.iter();
-        threads.map(|(id, (_, ns))| ns.saturating_sub(earlier(id))).sum()
+        threads
+            .map(|(id, (_, ns))| ns.saturating_sub(earlier(id)))
+            .sum()
     }
 }
 
@@ -73,15 +75,18 @@ impl Member {
     }
 
     pub(crate) fn blobs(&self) -> anyhow::Result<Blobs> {
-        let query = "SELECT count(*) FILTER (WHERE bytes > ?1), count(*) FILTER (WHERE bytes <= ?1),
+        let query =
+            "SELECT count(*) FILTER (WHERE bytes > ?1), count(*) FILTER (WHERE bytes <= ?1),
             coalesce(sum(bytes) FILTER (WHERE bytes <= ?1), 0) FROM counted";
-        let blobs = self.store()?.query_row(query, [u32::try_from(TEXT_BYTES)?], |row| {
-            Ok(Blobs {
-                copies: row.get(0)?,
-                control: row.get(1)?,
-                control_bytes: row.get(2)?,
-            })
-        });
+        let blobs = self
+            .store()?
+            .query_row(query, [u32::try_from(TEXT_BYTES)?], |row| {
+                Ok(Blobs {
+                    copies: row.get(0)?,
+                    control: row.get(1)?,
+                    control_bytes: row.get(2)?,
+                })
+            });
         Ok(blobs?)
     }
 

@@ -5,7 +5,9 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use sealpost_client::view::{self, GroupStatus, GroupView, HistoryEntry, RelayChangeView, StatusReason};
+use sealpost_client::view::{
+    self, GroupStatus, GroupView, HistoryEntry, RelayChangeView, StatusReason,
+};
 
 use crate::failure::Failure;
 use crate::open_group::{OpenGroup, end_reason, or_default_if_unknown};
@@ -35,7 +37,8 @@ impl<'a> GroupChanges<'a> {
         let mut known = history(group).await?;
         let mut relay_changes = relay_history(group).await?;
         let since_start = started..=SystemTime::now();
-        let is_earlier = |at_ms| !since_start.contains(&(UNIX_EPOCH + Duration::from_millis(at_ms)));
+        let is_earlier =
+            |at_ms| !since_start.contains(&(UNIX_EPOCH + Duration::from_millis(at_ms)));
         known.retain(|entry| is_earlier(entry.at_ms));
         relay_changes.retain(|change| is_earlier(change.at_ms));
         Ok(Self {
@@ -96,7 +99,9 @@ async fn history(group: &OpenGroup<'_>) -> Result<Vec<HistoryEntry>, Failure> {
 }
 
 async fn relay_history(group: &OpenGroup<'_>) -> Result<Vec<RelayChangeView>, Failure> {
-    Ok(or_default_if_unknown(group.api.relay_history(group.args()).await)?)
+    Ok(or_default_if_unknown(
+        group.api.relay_history(group.args()).await,
+    )?)
 }
 
 fn key(entry: &HistoryEntry) -> EntryKey {

@@ -30,7 +30,10 @@ pub(super) fn relay_view(relay: &GroupRelay) -> GroupRelayView {
         RelayKind::Hosted => GroupRelayKind::Member,
         _ => GroupRelayKind::Server,
     };
-    let adder = relay.member.as_ref().filter(|_| kind == GroupRelayKind::Server);
+    let adder = relay
+        .member
+        .as_ref()
+        .filter(|_| kind == GroupRelayKind::Server);
     GroupRelayView {
         key: hex::encode(relay.key.as_bytes()),
         name: relay_name(relay),
@@ -70,9 +73,13 @@ pub(super) fn removal_outcome(impact: &RemovalImpact) -> RemovalOutcome {
 /// Returns `None` for a change that isn't about a relay.
 pub(crate) fn change_view(change: &MemberChange, me: &MemberId) -> Option<RelayChangeView> {
     let kind = match change.kind {
-        MemberChangeKind::ServerAdded(_) | MemberChangeKind::StandInStarted => RelayChangeKind::Added,
+        MemberChangeKind::ServerAdded(_) | MemberChangeKind::StandInStarted => {
+            RelayChangeKind::Added
+        }
         MemberChangeKind::ServerPreferred(_) => RelayChangeKind::Preferred,
-        MemberChangeKind::ServerRetired(_) | MemberChangeKind::StandInStopped => RelayChangeKind::Retired,
+        MemberChangeKind::ServerRetired(_) | MemberChangeKind::StandInStopped => {
+            RelayChangeKind::Retired
+        }
         _ => return None,
     };
     Some(RelayChangeView {

@@ -91,12 +91,17 @@ pub(super) fn render(methods: &[Method], types: &Types) -> [(&'static str, Strin
     let methods = renderer.methods(methods);
     let sections = renderer.linked_types();
     let types_page = |page, introduction| {
-        let own = sections.iter().filter(|(name, _)| renderer.page_of(name) == page);
+        let own = sections
+            .iter()
+            .filter(|(name, _)| renderer.page_of(name) == page);
         let text: String = own.map(|(_, section)| section.as_str()).collect();
         (page, format!("{NOTICE}{introduction}{text}"))
     };
     [
-        (METHODS_PAGE, [NOTICE, METHODS_INTRODUCTION, &methods].concat()),
+        (
+            METHODS_PAGE,
+            [NOTICE, METHODS_INTRODUCTION, &methods].concat(),
+        ),
         types_page(TYPES_PAGE, TYPES_INTRODUCTION),
         types_page(RELAY_TYPES_PAGE, RELAY_TYPES_INTRODUCTION),
     ]

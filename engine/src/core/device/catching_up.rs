@@ -25,13 +25,17 @@ impl Device {
     /// Reports that the relay has delivered every blob that it held when `session` started.
     pub fn handle_inbox_drained(&mut self, session: SessionId) {
         if let Some(relay) = self.inbox.relay_of(session) {
-            self.connections.entry(relay).catch_up.handle_drained(session);
+            self.connections
+                .entry(relay)
+                .catch_up
+                .handle_drained(session);
         }
     }
 
     /// Restarts catching up, because the sessions may have missed blobs, as during a sleep.
     pub(crate) fn handle_session_stale(&mut self) {
-        self.connections.change_all(|catch_up| *catch_up = CatchUp::default());
+        self.connections
+            .change_all(|catch_up| *catch_up = CatchUp::default());
     }
 
     /// Marks the relays as offline after a caller timed out, so that later callers don't wait too.
@@ -56,7 +60,9 @@ impl Device {
 
     /// Returns the connection failure that prevents catching up, if the outbox is waiting for that.
     pub(crate) fn catch_up_failure(&self) -> Option<ConnectFailure> {
-        self.connections.failure().filter(|_| self.has_held_copies())
+        self.connections
+            .failure()
+            .filter(|_| self.has_held_copies())
     }
 
     pub(crate) fn inbox_state(&self) -> InboxState {

@@ -22,7 +22,13 @@ pub(super) struct OwedAnswer {
 impl Device {
     /// Handles a query or an answer that has arrived through `relay`. If its sender isn't a member,
     /// it is dropped without a delivery issue, because no message is lost.
-    pub(super) fn receive_copy_control(&mut self, from: &SigningPublic, relay: NoisePublic, message: CopyControl, lookup: &impl Lookup) {
+    pub(super) fn receive_copy_control(
+        &mut self,
+        from: &SigningPublic,
+        relay: NoisePublic,
+        message: CopyControl,
+        lookup: &impl Lookup,
+    ) {
         let Some(member) = self.member(from).filter(|_| self.uses_several_relays()) else {
             return;
         };
@@ -32,11 +38,15 @@ impl Device {
                 if self.owed_answers.get(from).map_or(0, Vec::len) < HELD_ANSWERS_MAX
                     && let Ok(message) = self.answer(from, sequences, lookup)
                 {
-                    self.owed_answers.entry(*from).or_default().push(OwedAnswer { relay, message });
+                    self.owed_answers
+                        .entry(*from)
+                        .or_default()
+                        .push(OwedAnswer { relay, message });
                 }
             }
             CopyControl::Answer { handled, missing } => {
-                self.outbox.handle_answer(&member.keys.noise, relay, &handled, &missing);
+                self.outbox
+                    .handle_answer(&member.keys.noise, relay, &handled, &missing);
             }
             _ => {}
         }
@@ -56,24 +66,38 @@ impl Device {
                 continue;
             }
             for OwedAnswer { relay, message } in answers {
-                if self.relay_route(relay).is_some_and(|route| route.role != RelayRole::Dropped) {
+                if self
+                    .relay_route(relay)
+                    .is_some_and(|route| route.role != RelayRole::Dropped)
+                {
                     let body = ControlMessage::Copies(message).encode(rng);
                     self.push_untracked_on(Some(relay), to.noise, &body, now_ms, rng);
                 }
             }
         }
         let members = self.view().map(|member| member.keys);
-        let reachable = members.filter(|to| !self.holds_sync(to)).map(|to| to.noise).collect();
+        let reachable = members
+            .filter(|to| !self.holds_sync(to))
+            .map(|to| to.noise)
+            .collect();
         for query in self.outbox.take_queries(&reachable, now_ms) {
             let body = ControlMessage::Copies(CopyControl::Query(query.sequences)).encode(rng);
             self.push_untracked_on(query.relay, query.recipient, &body, now_ms, rng);
         }
     }
 
-    fn answer(&self, author: &SigningPublic, sequences: Vec<u64>, lookup: &impl Lookup) -> Result<CopyControl, LookupError> {
+    fn answer(
+        &self,
+        author: &SigningPublic,
+        sequences: Vec<u64>,
+        lookup: &impl Lookup,
+    ) -> Result<CopyControl, LookupError> {
         let (mut handled, mut missing) = (Vec::new(), Vec::new());
         for sequence in sequences {
-            match self.inbox.is_handled(&MessageId::derive(author, sequence), lookup)? {
+            match self
+                .inbox
+                .is_handled(&MessageId::derive(author, sequence), lookup)?
+            {
                 true => handled.push(sequence),
                 false => missing.push(sequence),
             }

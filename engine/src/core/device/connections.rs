@@ -63,7 +63,10 @@ impl Device {
         if relay.is_some() && self.inbox.session_on(relay).is_some() {
             return;
         }
-        self.connections.entry(relay).catch_up.handle_no_session(connection);
+        self.connections
+            .entry(relay)
+            .catch_up
+            .handle_no_session(connection);
         self.set_connection(relay, connection);
     }
 
@@ -119,12 +122,19 @@ impl Device {
     /// Returns whether the shell should keep a Receive Session open with `relay`.
     #[must_use]
     pub fn listens_on(&self, relay: NoisePublic) -> bool {
-        self.wants_receive_session() && self.relay_route(relay).is_some_and(|route| self.is_source(route))
+        self.wants_receive_session()
+            && self
+                .relay_route(relay)
+                .is_some_and(|route| self.is_source(route))
     }
 
     /// The relays that get sessions under their own keys. A plain device has none.
     pub(crate) fn session_routes(&self) -> &[RelayRoute] {
-        if self.uses_several_relays() { self.relay_routes() } else { &[] }
+        if self.uses_several_relays() {
+            self.relay_routes()
+        } else {
+            &[]
+        }
     }
 
     pub(crate) fn home_slot(&self) -> RelaySlot {
@@ -137,7 +147,10 @@ impl Device {
 
     /// Whether the device reads this relay's inbox whenever it receives.
     pub(crate) fn reads_from(&self, relay: RelaySlot) -> bool {
-        self.connections.sources().iter().any(|source| source.relay == relay)
+        self.connections
+            .sources()
+            .iter()
+            .any(|source| source.relay == relay)
     }
 
     /// Like [`Device::inbox_waiting`], for one relay.
@@ -178,7 +191,10 @@ impl Device {
     fn is_fetching_from(&self, relay: NoisePublic) -> bool {
         self.receiving != Receiving::Untracked
             && self.reads_from(Some(relay))
-            && self.connections.get(Some(relay)).is_some_and(RelayConnection::is_pending)
+            && self
+                .connections
+                .get(Some(relay))
+                .is_some_and(RelayConnection::is_pending)
     }
 
     fn is_source(&self, route: &RelayRoute) -> bool {
@@ -187,7 +203,11 @@ impl Device {
                 RelayRole::Active => true,
                 // Catching up on one more relay would hold back the last pushes.
                 RelayRole::Fallback if self.is_closing => self.reads_from(Some(route.key)),
-                RelayRole::Fallback => self.wants_fallback() || self.needs_relay(route.key) || self.is_fetching_from(route.key),
+                RelayRole::Fallback => {
+                    self.wants_fallback()
+                        || self.needs_relay(route.key)
+                        || self.is_fetching_from(route.key)
+                }
                 RelayRole::Dropped => false,
             }
     }
@@ -205,7 +225,10 @@ impl Device {
         // Front ends explain a failure with the configured address, so report that relay's.
         sources.sort_by_key(|source| source.relay != self.home());
         if routes.is_empty() {
-            sources.push(Source { relay: None, counts: true });
+            sources.push(Source {
+                relay: None,
+                counts: true,
+            });
         }
         let initial = if !routes.is_empty() && self.wants_receive_session() {
             Connection::Connecting
@@ -233,7 +256,9 @@ impl Device {
         let relay = self.home_slot();
         let was_refused = matches!(self.connection, Connection::RelayVersionUnsupported { .. });
         let connection = match outcome {
-            PushOutcome::VersionUnsupported { min, max } => Connection::RelayVersionUnsupported { min, max },
+            PushOutcome::VersionUnsupported { min, max } => {
+                Connection::RelayVersionUnsupported { min, max }
+            }
             PushOutcome::Unanswered => return,
             _ if !was_refused => return,
             _ if self.is_connected_to(relay) => Connection::Connected,
@@ -250,7 +275,8 @@ impl Device {
         }
         let sources = self.connections.sources();
         let in_use = sources.iter().map(|source| source.relay);
-        let in_use = in_use.filter(|relay| sources.len() == 1 || self.inbox.session_on(*relay).is_some());
+        let in_use =
+            in_use.filter(|relay| sources.len() == 1 || self.inbox.session_on(*relay).is_some());
         let Some((marker, relays)) = self.runs.take_due(in_use) else {
             return;
         };
@@ -270,7 +296,9 @@ impl Device {
 
     /// Forgets the blobs that ended sessions left unacknowledged. New sessions deliver them again.
     fn forget_ended_sessions(&mut self) {
-        self.held.retain_sessions(|session| self.inbox.is_up(session));
-        self.deferred.retain(|session, _| self.inbox.is_up(*session));
+        self.held
+            .retain_sessions(|session| self.inbox.is_up(session));
+        self.deferred
+            .retain(|session, _| self.inbox.is_up(*session));
     }
 }

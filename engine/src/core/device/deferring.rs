@@ -17,7 +17,12 @@ use crate::core::step::SessionId;
 impl Device {
     /// Returns whether to leave a `Sync` unacknowledged. A member's first message is an
     /// announcement, so deferring starts with that, and covers the author's later messages.
-    pub(super) fn defers_sync(&mut self, session: SessionId, author: SigningPublic, kind: &BodyKind) -> bool {
+    pub(super) fn defers_sync(
+        &mut self,
+        session: SessionId,
+        author: SigningPublic,
+        kind: &BodyKind,
+    ) -> bool {
         if self.roster.is_none() || !self.may_become_member(&author) {
             return false;
         }
@@ -47,7 +52,9 @@ impl Device {
     }
 
     pub(super) fn was_ever_member(&self, device: &SigningPublic) -> bool {
-        self.membership.as_ref().is_some_and(|known| known.has_ever_held(device))
+        self.membership
+            .as_ref()
+            .is_some_and(|known| known.has_ever_held(device))
     }
 
     /// Whether `device` is no member, but a manifest that is still under way could make it one.

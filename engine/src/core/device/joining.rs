@@ -132,7 +132,9 @@ impl Device {
         let active = self.session_routes().iter().filter(is_active);
         let mut active = active.map(|route| Some(route.key));
         let is_open = self.pairing.is_open();
-        let current = active.clone().find(|relay| is_open && *relay == self.invitation_relay);
+        let current = active
+            .clone()
+            .find(|relay| is_open && *relay == self.invitation_relay);
         let has_not_failed = |relay: &_| {
             let state = self.connections.get(*relay);
             state.is_some_and(|state| state.catch_up.state() != InboxState::Offline)

@@ -36,7 +36,12 @@ impl Device {
     /// # Errors
     ///
     /// As [`Device::handle_remove`].
-    pub fn handle_remove_with(&mut self, member: &MemberId, servers: AddedServers, now_ms: u64) -> Result<(), EngineError> {
+    pub fn handle_remove_with(
+        &mut self,
+        member: &MemberId,
+        servers: AddedServers,
+        now_ms: u64,
+    ) -> Result<(), EngineError> {
         let Some(membership) = self
             .membership
             .as_mut()

@@ -20,7 +20,12 @@ enum SealError {
 impl Device {
     /// Seals and pushes every copy that is ready. Expired copies are failed instead; if they exceed
     /// the per-step removal limit, the remaining work is left for the next step.
-    pub(super) fn push_ready(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore, lookup: &impl Lookup) {
+    pub(super) fn push_ready(
+        &mut self,
+        now_ms: u64,
+        rng: &mut impl CryptoRngCore,
+        lookup: &impl Lookup,
+    ) {
         // The marked copies of an ending group aren't held, so the others must be gone first.
         let mut has_room = !(self.spreads_before_wipe() && self.needs_withdrawal);
         while has_room {
@@ -37,7 +42,13 @@ impl Device {
     }
 
     /// Pushes a `Sync` once, without the outbox, to where `recipient` can be expected.
-    pub(super) fn push_untracked(&mut self, recipient: NoisePublic, body: &[u8], now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub(super) fn push_untracked(
+        &mut self,
+        recipient: NoisePublic,
+        body: &[u8],
+        now_ms: u64,
+        rng: &mut impl CryptoRngCore,
+    ) {
         for relay in self.relays_for(recipient) {
             self.push_untracked_on(relay, recipient, body, now_ms, rng);
         }
@@ -65,13 +76,26 @@ impl Device {
         };
         let envelope = seal(&sealing, rng).ok()?;
         self.untracked_pushes = self.untracked_pushes.saturating_add(1);
-        self.emit_pushes(relay, vec![Push { id: PushId::UNTRACKED, recipient, envelope }]);
+        self.emit_pushes(
+            relay,
+            vec![Push {
+                id: PushId::UNTRACKED,
+                recipient,
+                envelope,
+            }],
+        );
         Some(sequence)
     }
 
     /// Pushes a copy and those that fit behind it, postpones it if its body can't be read, or fails
     /// it. Returns `false` if it should fail but the per-step removal limit has been reached.
-    fn push_batch(&mut self, mut copy: Ready, now_ms: u64, rng: &mut impl CryptoRngCore, lookup: &impl Lookup) -> bool {
+    fn push_batch(
+        &mut self,
+        mut copy: Ready,
+        now_ms: u64,
+        rng: &mut impl CryptoRngCore,
+        lookup: &impl Lookup,
+    ) -> bool {
         let envelope = match self.seal_copy(&copy, now_ms, rng, lookup) {
             Ok(envelope) => envelope,
             Err(SealError::Unreadable) => {
@@ -99,7 +123,13 @@ impl Device {
         true
     }
 
-    fn seal_copy(&mut self, copy: &Ready, now_ms: u64, rng: &mut impl CryptoRngCore, lookup: &impl Lookup) -> Result<Vec<u8>, SealError> {
+    fn seal_copy(
+        &mut self,
+        copy: &Ready,
+        now_ms: u64,
+        rng: &mut impl CryptoRngCore,
+        lookup: &impl Lookup,
+    ) -> Result<Vec<u8>, SealError> {
         if is_expired(copy.kind, now_ms) {
             return Err(SealError::Failed(SendFailure::Expired));
         }
@@ -115,13 +145,20 @@ impl Device {
             sequence: copy.sequence,
             timestamp_ms,
             tag,
-            body: self.bodies.get(&copy.sequence).ok_or(SealError::Unreadable)?,
+            body: self
+                .bodies
+                .get(&copy.sequence)
+                .ok_or(SealError::Unreadable)?,
         };
         seal(&sealing, rng).map_err(|_| SealError::Failed(SendFailure::Malformed))
     }
 
     fn start_push(&mut self, copy: &Ready, envelope: Vec<u8>) -> Push {
-        Push { id: self.outbox.start(copy), recipient: copy.recipient.noise, envelope }
+        Push {
+            id: self.outbox.start(copy),
+            recipient: copy.recipient.noise,
+            envelope,
+        }
     }
 
     fn emit_pushes(&mut self, relay: Option<NoisePublic>, pushes: Vec<Push>) {

@@ -237,7 +237,8 @@ impl Device {
     fn record_copy(&mut self, opened: &OpenedEnvelope, now_ms: u64) {
         if self.uses_several_relays() {
             let id = opened.message_id();
-            self.inbox.record(id, opened.timestamp_ms, now_ms, &mut self.step);
+            self.inbox
+                .record(id, opened.timestamp_ms, now_ms, &mut self.step);
         }
     }
 
@@ -355,7 +356,13 @@ impl Device {
         }
     }
 
-    fn receive_manifest(&mut self, at: BlobRef, opened: &OpenedEnvelope, now_ms: u64, lookup: &impl Lookup) {
+    fn receive_manifest(
+        &mut self,
+        at: BlobRef,
+        opened: &OpenedEnvelope,
+        now_ms: u64,
+        lookup: &impl Lookup,
+    ) {
         if self.skips_repeat(at, opened, lookup) {
             return;
         }

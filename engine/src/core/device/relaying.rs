@@ -74,13 +74,17 @@ impl Device {
         let admitter = admitter.map(|join| join.admitter.noise);
         let members = self.members().into_iter().map(|member| member.keys.noise);
         // A dropped relay must not learn of later members.
-        let is_used = self.relay_route(relay).is_none_or(|route| route.role != RelayRole::Dropped);
+        let is_used = self
+            .relay_route(relay)
+            .is_none_or(|route| route.role != RelayRole::Dropped);
         let peers: Vec<NoisePublic> = members.chain(admitter).filter(|_| is_used).collect();
         let (members, announced) = match self.phase {
             Phase::Member if is_used => (peers.clone(), self.announced_tokens(relay)),
             _ => (Vec::new(), Vec::new()),
         };
-        let access = self.access_token(relay).filter(|_| is_used && self.uses_access_token());
+        let access = self
+            .access_token(relay)
+            .filter(|_| is_used && self.uses_access_token());
         AccessPlan {
             relay,
             me: self.keys.noise,
@@ -141,17 +145,21 @@ impl Device {
 
     /// The relay's key and the token for the other members, if this device has an access token.
     pub(super) fn own_member_token(&self) -> Option<(NoisePublic, MemberToken)> {
-        let home = self.home().filter(|home| self.access_token(*home).is_some());
+        let home = self
+            .home()
+            .filter(|home| self.access_token(*home).is_some());
         let relay = home.or_else(|| Some(self.roster.as_ref()?.access.as_ref()?.0))?;
         Some((relay, self.member_token_for(relay)?))
     }
 
     fn access_token(&self, relay: NoisePublic) -> Option<&AccessToken> {
         let listed = self.relay_list().relays.get(&relay);
-        listed.and_then(|listing| listing.access.as_ref()).or_else(|| {
-            let (of, token) = self.roster.as_ref()?.access.as_ref()?;
-            (*of == relay).then_some(token)
-        })
+        listed
+            .and_then(|listing| listing.access.as_ref())
+            .or_else(|| {
+                let (of, token) = self.roster.as_ref()?.access.as_ref()?;
+                (*of == relay).then_some(token)
+            })
     }
 
     pub(super) fn member_token_for(&self, relay: NoisePublic) -> Option<MemberToken> {

@@ -12,7 +12,8 @@ use sealpost_protocol::limit::{GROUP_HOSTS_MAX, GROUP_SERVERS_MAX};
 use super::Device;
 use crate::core::event::Member;
 use crate::core::relay_list::{
-    GroupRelay, GroupRelays, Hosting, ListedState, RelayKind, RelayList, RelayRole, RelayRoute, Selected,
+    GroupRelay, GroupRelays, Hosting, ListedState, RelayKind, RelayList, RelayRole, RelayRoute,
+    Selected,
 };
 use crate::core::status::Connection;
 use crate::core::step::Change;
@@ -50,7 +51,10 @@ pub(super) struct Relays {
 
 impl Relays {
     pub(super) fn new(now_ms: u64) -> Self {
-        Self { now_ms, ..Self::default() }
+        Self {
+            now_ms,
+            ..Self::default()
+        }
     }
 }
 
@@ -141,7 +145,12 @@ impl Device {
             .home_bound_members()
             .partition(|member| self.follows_relays(&member.keys.signing, self.relays.now_ms));
         GroupRelays {
-            relays: self.relays.selected.iter().map(|relay| self.describe_relay(relay)).collect(),
+            relays: self
+                .relays
+                .selected
+                .iter()
+                .map(|relay| self.describe_relay(relay))
+                .collect(),
             old_members,
             unannounced_members,
         }
@@ -160,7 +169,9 @@ impl Device {
             *member != self.keys.signing && features & Capabilities::SEVERAL_RELAYS == 0
         };
         let members = self.view().filter(|_| self.relays.is_enabled);
-        members.filter(move |member| is_bound(&member.keys.signing)).map(Member::of)
+        members
+            .filter(move |member| is_bound(&member.keys.signing))
+            .map(Member::of)
     }
 
     fn describe_relay(&self, relay: &Selected) -> GroupRelay {
@@ -170,14 +181,21 @@ impl Device {
         let is_new = relay.stated != route.address && relay.stated != route.shared_address;
         let is_wanted = relay.state <= ListedState::Active && connection != Connection::Connected;
         let is_local = route.is_home || route.is_own;
-        let needs_approval = is_wanted && !is_local && relay.stated.is_some() && (is_refused || is_new);
-        let member = route.host.or(relay.adder).and_then(|member| match self.pin(&member) {
-            Some(pin) => Some(Member::of(&pin.member)),
-            None => (member == self.keys.signing).then(|| self.me()),
-        });
+        let needs_approval =
+            is_wanted && !is_local && relay.stated.is_some() && (is_refused || is_new);
+        let member = route
+            .host
+            .or(relay.adder)
+            .and_then(|member| match self.pin(&member) {
+                Some(pin) => Some(Member::of(&pin.member)),
+                None => (member == self.keys.signing).then(|| self.me()),
+            });
         GroupRelay {
             key: relay.key,
-            address: route.address.filter(|_| !needs_approval).or_else(|| relay.stated.clone()),
+            address: route
+                .address
+                .filter(|_| !needs_approval)
+                .or_else(|| relay.stated.clone()),
             kind: route.host.map_or(RelayKind::Server, |_| RelayKind::Hosted),
             member,
             state: relay.state,
@@ -214,7 +232,11 @@ impl Device {
     }
 
     /// Runs `change` on the list, saves the result if it differs, and updates the routes.
-    pub(super) fn change_relays<T>(&mut self, now_ms: u64, change: impl FnOnce(&mut RelayList) -> T) -> T {
+    pub(super) fn change_relays<T>(
+        &mut self,
+        now_ms: u64,
+        change: impl FnOnce(&mut RelayList) -> T,
+    ) -> T {
         let home = self.home();
         let Some(roster) = &mut self.roster else {
             return change(&mut RelayList::default());
@@ -237,7 +259,9 @@ impl Device {
     fn update_routes(&mut self) {
         let home = self.home();
         let mut selected = self.relay_list().select(home);
-        let has_active = selected.iter().any(|relay| relay.state <= ListedState::Active);
+        let has_active = selected
+            .iter()
+            .any(|relay| relay.state <= ListedState::Active);
         let mut ended = BTreeMap::<ListedState, usize>::new();
         selected.retain(|relay| {
             if !relay.state.has_ended() || home == Some(relay.key) {
@@ -271,20 +295,35 @@ impl Device {
 
     /// Whether the relay has been out of use for so long that no copy can be left on it.
     fn has_lapsed(&self, relay: &Selected) -> bool {
-        let ended_ms = self.relay_list().relays.get(&relay.key).and_then(|of| of.ended_ms);
+        let ended_ms = self
+            .relay_list()
+            .relays
+            .get(&relay.key)
+            .and_then(|of| of.ended_ms);
         ended_ms.is_some_and(|at_ms| self.relays.now_ms.saturating_sub(at_ms) >= RETIRED_RELAY_MS)
     }
 
     fn route_to(&self, relay: &Selected, role: RelayRole) -> RelayRoute {
         let has_key = |address: &&RelayAddress| *address.public_key() == relay.key;
         let home = self.relays.home.as_ref().filter(has_key);
-        let local = self.relays.hosting.as_ref().map(|own| &own.local).filter(has_key);
+        let local = self
+            .relays
+            .hosting
+            .as_ref()
+            .map(|own| &own.local)
+            .filter(has_key);
         let is_own = local.is_some() || relay.host == Some(self.keys.signing);
         let listing = self.relay_list().relays.get(&relay.key).filter(|_| !is_own);
         let trusted = home.or(local).or_else(|| listing?.trusted.as_ref());
         let shared = listing.and_then(|listing| {
-            let shared = if relay.is_owned { &relay.stated } else { &listing.pinned };
-            shared.as_ref().filter(|address| address.ip().is_none_or(is_public))
+            let shared = if relay.is_owned {
+                &relay.stated
+            } else {
+                &listing.pinned
+            };
+            shared
+                .as_ref()
+                .filter(|address| address.ip().is_none_or(is_public))
         });
         RelayRoute {
             key: relay.key,

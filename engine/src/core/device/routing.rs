@@ -56,8 +56,12 @@ impl Device {
     #[must_use]
     pub fn wants_fallback(&self) -> bool {
         let routes = self.relay_routes().iter();
-        let active = routes.filter(|route| route.role == RelayRole::Active && self.is_connected_to(Some(route.key)));
-        !self.outbox.is_everybody_heard_on(&Vec::from_iter(active.map(|route| route.key)))
+        let active = routes.filter(|route| {
+            route.role == RelayRole::Active && self.is_connected_to(Some(route.key))
+        });
+        !self
+            .outbox
+            .is_everybody_heard_on(&Vec::from_iter(active.map(|route| route.key)))
     }
 
     /// Whether `relay` is owed a copy, may bring an answer, or is where a member is reached.
@@ -97,7 +101,8 @@ impl Device {
 
     /// Clears the backoffs for a relay that is evidently reachable.
     pub(super) fn note_relay_up(&mut self, relay: NoisePublic) {
-        self.outbox.clear_backoff_on(|key| key.is_none_or(|key| key == relay));
+        self.outbox
+            .clear_backoff_on(|key| key.is_none_or(|key| key == relay));
     }
 
     /// Directs the queues to their relays, and applies the marks and answers since the last call.
@@ -109,7 +114,9 @@ impl Device {
         let others = members.filter(|keys| keys.signing != self.keys.signing);
         let topology = Topology {
             relays: self.relays_for_outbox(),
-            members: others.map(|keys| (keys.noise, self.recipient(keys, now_ms))).collect(),
+            members: others
+                .map(|keys| (keys.noise, self.recipient(keys, now_ms)))
+                .collect(),
             stage: match self.phase {
                 Phase::NotJoined | Phase::PendingJoin => Stage::Joining,
                 Phase::Member if self.is_closing => Stage::Closing,
@@ -138,7 +145,10 @@ impl Device {
         }
         let routes = self.relay_routes().iter();
         routes
-            .filter(|route| route.role != RelayRole::Dropped && (route.is_home || self.is_connected_to(Some(route.key))))
+            .filter(|route| {
+                route.role != RelayRole::Dropped
+                    && (route.is_home || self.is_connected_to(Some(route.key)))
+            })
             .map(|route| Some(route.key))
             .collect()
     }
@@ -161,7 +171,9 @@ impl Device {
     }
 
     fn recipient(&self, keys: DeviceKeys, now_ms: u64) -> Recipient {
-        let has_announced = self.pin(&keys.signing).is_some_and(|pin| pin.announcement.is_some());
+        let has_announced = self
+            .pin(&keys.signing)
+            .is_some_and(|pin| pin.announcement.is_some());
         let support = match self.follows_relays(&keys.signing, now_ms) {
             true if has_announced => Support::Announced,
             true => Support::Assumed,

@@ -52,7 +52,8 @@ impl StandInFinding {
 
     /// Replaces the addresses to try. One that was withdrawn and returns has no backoff of its own.
     pub(crate) fn handle_candidates(&mut self, candidates: Vec<RelayAddress>) {
-        self.backoffs.retain(|address, _| candidates.contains(address));
+        self.backoffs
+            .retain(|address, _| candidates.contains(address));
         self.candidates = candidates;
     }
 
@@ -66,13 +67,20 @@ impl StandInFinding {
         let address = address.clone();
         let backoff = self.backoffs.entry(address.clone()).or_default();
         backoff.handle_failed(FINDING_PAUSE_FIRST_MS, FINDING_PAUSE_MAX_MS, now_ms);
-        self.shared_backoff.handle_failed(FINDING_ANY_PAUSE_FIRST_MS, FINDING_ANY_PAUSE_MAX_MS, now_ms);
+        self.shared_backoff.handle_failed(
+            FINDING_ANY_PAUSE_FIRST_MS,
+            FINDING_ANY_PAUSE_MAX_MS,
+            now_ms,
+        );
         Some(address)
     }
 
     /// What the search needs of the mDNS browser.
     pub(crate) fn look(&self, now_ms: u64) -> Look {
-        match self.start_ms.and_then(|start_ms| now_ms.checked_sub(start_ms)) {
+        match self
+            .start_ms
+            .and_then(|start_ms| now_ms.checked_sub(start_ms))
+        {
             None => Look::Away,
             Some(..QUIET_AFTER_MS) => Look::Ask,
             Some(_) => Look::Listen,
@@ -84,14 +92,21 @@ impl StandInFinding {
         let start_ms = self.start_ms?;
         let looks = [start_ms, start_ms.saturating_add(QUIET_AFTER_MS)];
         let trial = self.next().map(|(due_ms, _)| due_ms);
-        looks.into_iter().filter(|at_ms| *at_ms > now_ms).chain(trial).min()
+        looks
+            .into_iter()
+            .filter(|at_ms| *at_ms > now_ms)
+            .chain(trial)
+            .min()
     }
 
     /// The next trial and its time. The address that has been due for longest goes first.
     fn next(&self) -> Option<(u64, &RelayAddress)> {
         let earliest_ms = self.start_ms?.max(self.shared_backoff.again_ms);
         let due_ms = |address| self.backoffs.get(address).map_or(0, |one| one.again_ms);
-        let address = self.candidates.iter().min_by_key(|address| due_ms(*address))?;
+        let address = self
+            .candidates
+            .iter()
+            .min_by_key(|address| due_ms(*address))?;
         Some((earliest_ms.max(due_ms(address)), address))
     }
 }
@@ -110,9 +125,15 @@ mod tests {
     fn unknown_address_is_queried_at_once_and_then_only_listened_for() {
         let mut finding = StandInFinding::default();
         finding.handle_connection(None, 0);
-        assert_eq!((finding.look(0), finding.next_wakeup(0)), (Look::Ask, Some(QUIET_AFTER_MS)));
+        assert_eq!(
+            (finding.look(0), finding.next_wakeup(0)),
+            (Look::Ask, Some(QUIET_AFTER_MS))
+        );
         let later = QUIET_AFTER_MS;
-        assert_eq!((finding.look(later), finding.next_wakeup(later)), (Look::Listen, None));
+        assert_eq!(
+            (finding.look(later), finding.next_wakeup(later)),
+            (Look::Listen, None)
+        );
         finding.handle_network_change(later);
         assert_eq!(finding.look(later), Look::Ask);
     }
@@ -123,7 +144,10 @@ mod tests {
         finding.handle_candidates(vec![address(1)]);
         for (connection, now_ms) in [(Connection::Connecting, 0), (Connection::Connected, 9_000)] {
             finding.handle_connection(Some(connection), now_ms);
-            assert_eq!((finding.look(now_ms), finding.next_trial(now_ms)), (Look::Away, None));
+            assert_eq!(
+                (finding.look(now_ms), finding.next_trial(now_ms)),
+                (Look::Away, None)
+            );
         }
     }
 

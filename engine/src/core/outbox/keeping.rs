@@ -17,12 +17,22 @@ impl Outbox {
     /// Adds the stored marks to a restored outbox.
     pub(in crate::core) fn restore_marks(&mut self, stored: BTreeMap<NoisePublic, Marks>) {
         for (noise, marks) in stored {
-            let Ok(signing) = marks.member.as_slice().try_into().map(SigningPublic::from_bytes) else {
+            let Ok(signing) = marks
+                .member
+                .as_slice()
+                .try_into()
+                .map(SigningPublic::from_bytes)
+            else {
                 continue;
             };
             let queue = self.queue_for(DeviceKeys { noise, signing });
             queue.lanes.extend(marks.relays.iter().filter_map(|marks| {
-                let lane = Lane { stored: marks.stored, removal: marks.removal, queries: marks.queries, ..Lane::default() };
+                let lane = Lane {
+                    stored: marks.stored,
+                    removal: marks.removal,
+                    queries: marks.queries,
+                    ..Lane::default()
+                };
                 Some((Some(relay_key(&marks.relay)?), lane))
             }));
             queue.kept = marks.kept;
@@ -40,7 +50,8 @@ impl Outbox {
             let is_needed = topology.members.contains_key(noise) || !queue.is_idle();
             let marks = is_needed.then(|| queue.marks());
             if marks != queue.saved {
-                step.changes.push(Change::MarksSaved(*noise, marks.clone().map(Box::new)));
+                step.changes
+                    .push(Change::MarksSaved(*noise, marks.clone().map(Box::new)));
                 queue.saved = marks;
             }
             is_needed
@@ -53,11 +64,14 @@ impl Outbox {
         let mut is_complete = true;
         for recipient in Vec::from_iter(self.queues.keys().copied()) {
             is_complete &= self.keep_acknowledged(&recipient, state, step);
-            let Some((queue, topology)) = self.queues.get(&recipient).zip(self.topology.as_ref()) else {
+            let Some((queue, topology)) = self.queues.get(&recipient).zip(self.topology.as_ref())
+            else {
                 continue;
             };
             let refused = queue.refused_everywhere();
-            let released = queue.copies.between(Cursor::START, queue.released(topology));
+            let released = queue
+                .copies
+                .between(Cursor::START, queue.released(topology));
             let done = queue.confirmed.iter().copied().chain(released);
             let (done, is_all) = take_up_to(done, self.removal_budget());
             is_complete &= is_all;
@@ -74,13 +88,20 @@ impl Outbox {
 
     /// Ends the waiting of the copies that a counting relay holds. Returns `false` if the per-step
     /// limit left some for the next step.
-    fn keep_acknowledged(&mut self, recipient: &NoisePublic, state: DeliveryState, step: &mut Step) -> bool {
+    fn keep_acknowledged(
+        &mut self,
+        recipient: &NoisePublic,
+        state: DeliveryState,
+        step: &mut Step,
+    ) -> bool {
         let budget = self.removal_budget();
         let Some(queue) = self.queues.get_mut(recipient) else {
             return true;
         };
         let counting = queue.lanes.values().filter(|lane| lane.counts);
-        let stored = counting.map(|lane| lane.stored).fold(queue.kept, Cursor::max);
+        let stored = counting
+            .map(|lane| lane.stored)
+            .fold(queue.kept, Cursor::max);
         let (copies, is_complete) = take_up_to(queue.copies.between(queue.kept, stored), budget);
         for sequence in &copies {
             queue.copies.advance(&mut queue.kept, *sequence);
@@ -98,7 +119,10 @@ impl Outbox {
 impl Queue {
     fn marks(&self) -> Marks {
         let relays = self.lanes.iter().filter_map(|(relay, lane)| {
-            let concerned = lane.stored.max(Cursor { control: lane.removal, sync: 0 });
+            let concerned = lane.stored.max(Cursor {
+                control: lane.removal,
+                sync: 0,
+            });
             self.copies.first(Cursor::START, concerned)?;
             Some(RelayMarks {
                 relay: relay.as_ref()?.as_bytes().to_vec(),
@@ -129,7 +153,10 @@ impl Queue {
             let is_owed = relay.role != RelayRole::Dropped || lane.stored.control < lane.removal;
             is_owed.then_some(lane.stored.control)
         });
-        Cursor { control: unfinished.fold(self.kept.control, u64::min), sync: 0 }
+        Cursor {
+            control: unfinished.fold(self.kept.control, u64::min),
+            sync: 0,
+        }
     }
 
     /// Returns a copy that no relay holds, and that all connected relays have refused permanently.
@@ -137,11 +164,14 @@ impl Queue {
         let has_chance = |lane: &Lane, sequence| {
             let has_refused = lane.refused.is_some_and(|(refused, _)| refused == sequence);
             let is_candidate = lane.is_up && (self.sole.is_none() || lane.reach == Cursor::END);
-            (is_candidate && !has_refused) || lane.pushing.contains(&sequence) || self.copies.covers(lane.stored, sequence)
+            (is_candidate && !has_refused)
+                || lane.pushing.contains(&sequence)
+                || self.copies.covers(lane.stored, sequence)
         };
         let mut refused = self.lanes.values().filter_map(|lane| lane.refused);
         refused.find(|(sequence, _)| {
-            !self.confirmed.contains(sequence) && !self.lanes.values().any(|lane| has_chance(lane, *sequence))
+            !self.confirmed.contains(sequence)
+                && !self.lanes.values().any(|lane| has_chance(lane, *sequence))
         })
     }
 }

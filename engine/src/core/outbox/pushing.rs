@@ -33,7 +33,11 @@ impl Outbox {
     /// Returns the first copy of each lane that may push now, up to the limit on pushes in flight.
     /// They are sorted by sequence number, with a new member's copy of its admission ahead of the
     /// other copies.
-    pub(in crate::core) fn ready(&self, now_ms: u64, holds_sync: impl Fn(&DeviceKeys) -> bool) -> Vec<Ready> {
+    pub(in crate::core) fn ready(
+        &self,
+        now_ms: u64,
+        holds_sync: impl Fn(&DeviceKeys) -> bool,
+    ) -> Vec<Ready> {
         let heads = self.heads(holds_sync);
         // All recipients share one connection to a relay. When one lane is due to retry after a
         // connection failure, the others that failed that way retry with it.
@@ -44,7 +48,9 @@ impl Outbox {
             .collect();
         let mut ready: Vec<Ready> = heads
             .into_iter()
-            .filter(|(copy, lane)| lane.is_due(now_ms) || (lane.is_unanswered && redialled.contains(&copy.relay)))
+            .filter(|(copy, lane)| {
+                lane.is_due(now_ms) || (lane.is_unanswered && redialled.contains(&copy.relay))
+            })
             .map(|(copy, _)| copy)
             .filter(|copy| self.is_turn_of(copy) && !self.is_version_refused(copy.relay, now_ms))
             .collect();
@@ -66,9 +72,13 @@ impl Outbox {
         let relay = last.relay.filter(|relay| self.batching.contains(relay))?;
         let queue = self.queues.get(&last.recipient.noise)?;
         // After a failure, one copy is enough to find out whether the relay takes any.
-        let lane = queue.lanes.get(&Some(relay)).filter(|lane| lane.failures == 0)?;
+        let lane = queue
+            .lanes
+            .get(&Some(relay))
+            .filter(|lane| lane.failures == 0)?;
         let sequence = lane.next(&queue.copies, last.sequence, holds_sync)?;
-        self.copy(queue, sequence, last.relay).filter(|copy| self.is_turn_of(copy))
+        self.copy(queue, sequence, last.relay)
+            .filter(|copy| self.is_turn_of(copy))
     }
 
     pub(in crate::core) fn set_batching(&mut self, relay: NoisePublic, is_supported: bool) {
@@ -89,13 +99,22 @@ impl Outbox {
         self.last_push = self.last_push.saturating_add(1);
         let id = PushId(self.last_push);
         if let Some(lane) = self.lane_of(copy) {
-            debug_assert!(lane.pushing.last() < Some(&copy.sequence), "a batch is in order");
+            debug_assert!(
+                lane.pushing.last() < Some(&copy.sequence),
+                "a batch is in order"
+            );
             lane.pushing.insert(copy.sequence);
         }
         let queue = self.queues.get(&copy.recipient.noise);
         let is_waiting = queue.is_some_and(|queue| queue.is_waiting(copy.sequence));
         let message = self.sync_id(copy.sequence).filter(|_| is_waiting);
-        self.in_flight.insert(id, InFlight { copy: copy.clone(), message });
+        self.in_flight.insert(
+            id,
+            InFlight {
+                copy: copy.clone(),
+                message,
+            },
+        );
         self.changed.extend(message);
         id
     }
@@ -141,7 +160,13 @@ impl Outbox {
     }
 
     /// Counts a failed attempt on a copy's lane and schedules the retry with exponential backoff.
-    pub(in crate::core) fn postpone(&mut self, copy: &Ready, is_unanswered: bool, now_ms: u64, rng: &mut impl CryptoRngCore) {
+    pub(in crate::core) fn postpone(
+        &mut self,
+        copy: &Ready,
+        is_unanswered: bool,
+        now_ms: u64,
+        rng: &mut impl CryptoRngCore,
+    ) {
         if let Some(lane) = self.lane_of(copy) {
             lane.retry_at_ms = now_ms.saturating_add(backoff_ms(lane.failures, rng));
             lane.failures = lane.failures.saturating_add(1);
@@ -157,7 +182,8 @@ impl Outbox {
     /// Makes the lanes of some relays due immediately. A relay may have been reconfigured, so
     /// copies that it refused permanently are tried again too.
     pub(in crate::core) fn clear_backoff_on(&mut self, is_match: impl Fn(LaneKey) -> bool) {
-        self.refused_version_until_ms.retain(|relay, _| !is_match(*relay));
+        self.refused_version_until_ms
+            .retain(|relay, _| !is_match(*relay));
         let lanes = self.queues.values_mut().flat_map(|queue| &mut queue.lanes);
         for (_, lane) in lanes.filter(|(relay, _)| is_match(**relay)) {
             lane.clear_backoff();
@@ -166,10 +192,16 @@ impl Outbox {
     }
 
     /// Returns the earliest time at which a copy can be pushed, if any is waiting only for a timer.
-    pub(in crate::core) fn next_wakeup(&self, holds_sync: impl Fn(&DeviceKeys) -> bool) -> Option<u64> {
+    pub(in crate::core) fn next_wakeup(
+        &self,
+        holds_sync: impl Fn(&DeviceKeys) -> bool,
+    ) -> Option<u64> {
         // A relay without room needs no timer: the next outcome frees a slot and triggers a drain.
         let busy = self.busy_lanes();
-        let has_room = |relay| busy.get(&relay).is_none_or(|count| *count < timing::PUSHES_IN_FLIGHT_MAX);
+        let has_room = |relay| {
+            busy.get(&relay)
+                .is_none_or(|count| *count < timing::PUSHES_IN_FLIGHT_MAX)
+        };
         let paused_ms = |relay| self.refused_version_until_ms.get(&relay).copied();
         self.heads(holds_sync)
             .into_iter()
@@ -179,20 +211,35 @@ impl Outbox {
     }
 
     pub(super) fn lane_of(&mut self, copy: &Ready) -> Option<&mut Lane> {
-        self.queues.get_mut(&copy.recipient.noise)?.lanes.get_mut(&copy.relay)
+        self.queues
+            .get_mut(&copy.recipient.noise)?
+            .lanes
+            .get_mut(&copy.relay)
     }
 
     /// Returns every lane with its queue and relay.
     pub(super) fn lanes(&self) -> impl Iterator<Item = (&Queue, LaneKey, &Lane)> {
-        self.queues.values().flat_map(|queue| queue.lanes.iter().map(move |(relay, lane)| (queue, *relay, lane)))
+        self.queues.values().flat_map(|queue| {
+            queue
+                .lanes
+                .iter()
+                .map(move |(relay, lane)| (queue, *relay, lane))
+        })
     }
 
     /// Returns the next copy of each lane that has nothing in flight.
     fn heads(&self, holds_sync: impl Fn(&DeviceKeys) -> bool) -> Vec<(Ready, &Lane)> {
         let mut heads = Vec::new();
-        for queue in self.queues.values().filter(|queue| !queue.copies.is_empty()) {
+        for queue in self
+            .queues
+            .values()
+            .filter(|queue| !queue.copies.is_empty())
+        {
             let is_held = holds_sync(&queue.recipient);
-            let idle = queue.lanes.iter().filter(|(_, lane)| lane.pushing.is_empty());
+            let idle = queue
+                .lanes
+                .iter()
+                .filter(|(_, lane)| lane.pushing.is_empty());
             heads.extend(idle.filter_map(|(relay, lane)| {
                 let sequence = lane.next(&queue.copies, 0, is_held)?;
                 Some((self.copy(queue, sequence, *relay)?, lane))
@@ -202,7 +249,12 @@ impl Outbox {
     }
 
     fn copy(&self, queue: &Queue, sequence: u64, relay: LaneKey) -> Option<Ready> {
-        Some(Ready { sequence, recipient: queue.recipient, kind: self.messages.get(&sequence)?.kind, relay })
+        Some(Ready {
+            sequence,
+            recipient: queue.recipient,
+            kind: self.messages.get(&sequence)?.kind,
+            relay,
+        })
     }
 
     /// Counts the unanswered batches of each relay.
@@ -268,25 +320,36 @@ impl Outbox {
     /// Earlier admissions count too, because later manifests also list that member.
     fn is_turn_of(&self, copy: &Ready) -> bool {
         let is_awaited = |(sequence, first): (&u64, &NoisePublic)| {
-            *first != copy.recipient.noise && self.queues.get(first).is_some_and(|queue| is_on_its_way(queue, *sequence))
+            *first != copy.recipient.noise
+                && self
+                    .queues
+                    .get(first)
+                    .is_some_and(|queue| is_on_its_way(queue, *sequence))
         };
-        copy.kind != OutboxKind::GroupManifest || !self.admissions.range(..=copy.sequence).any(is_awaited)
+        copy.kind != OutboxKind::GroupManifest
+            || !self.admissions.range(..=copy.sequence).any(is_awaited)
     }
 
     fn is_version_refused(&self, relay: LaneKey, now_ms: u64) -> bool {
         // A deadline more than one retry interval away means that the clock was set back.
-        self.refused_version_until_ms.get(&relay).is_some_and(|until| {
-            now_ms < *until && until.saturating_sub(now_ms) <= timing::VERSION_RETRY_MS
-        })
+        self.refused_version_until_ms
+            .get(&relay)
+            .is_some_and(|until| {
+                now_ms < *until && until.saturating_sub(now_ms) <= timing::VERSION_RETRY_MS
+            })
     }
 }
 
 /// Whether a newcomer's copy has yet to reach its invitation's relay, or any relay if that one is
 /// unknown or unreachable. After several refusals, the others stop waiting for it.
 fn is_on_its_way(queue: &Queue, sequence: u64) -> bool {
-    let is_refused = |lane: &Lane| !lane.is_unanswered && lane.failures >= timing::FIRST_COPY_REFUSALS_MAX;
+    let is_refused =
+        |lane: &Lane| !lane.is_unanswered && lane.failures >= timing::FIRST_COPY_REFUSALS_MAX;
     let invited = queue.lanes.get(&queue.heard_on).filter(|lane| {
-        lane.is_up && !lane.is_unanswered && lane.stall != Timeout::Expired && lane.refused.is_none()
+        lane.is_up
+            && !lane.is_unanswered
+            && lane.stall != Timeout::Expired
+            && lane.refused.is_none()
     });
     let stored = invited.map_or_else(|| queue.marked(), |lane| lane.stored);
     !queue.copies.covers(stored, sequence) && !queue.lanes.values().any(is_refused)

@@ -25,7 +25,11 @@ pub(in crate::core) struct Query {
 impl Outbox {
     /// Advances the timers, and returns the queries that are due. Only the `reachable` members may
     /// be sent a `Sync` now.
-    pub(in crate::core) fn take_queries(&mut self, reachable: &BTreeSet<NoisePublic>, now_ms: u64) -> Vec<Query> {
+    pub(in crate::core) fn take_queries(
+        &mut self,
+        reachable: &BTreeSet<NoisePublic>,
+        now_ms: u64,
+    ) -> Vec<Query> {
         let mut queries = Vec::new();
         let Some(topology) = &self.topology else {
             return queries;
@@ -41,14 +45,24 @@ impl Outbox {
                 lane.advance_timers(&queue.copies, may_ask, now_ms);
                 let is_last_chance = topology.stage == Stage::Closing && lane.pushing.is_empty();
                 let due = lane.take_query(&queue.copies, is_last_chance, now_ms);
-                queries.extend(due.map(|sequences| Query { recipient: *recipient, relay: *relay, sequences }));
+                queries.extend(due.map(|sequences| Query {
+                    recipient: *recipient,
+                    relay: *relay,
+                    sequences,
+                }));
             }
         }
         queries
     }
 
     /// Applies a member's answer that has arrived through `relay`.
-    pub(in crate::core) fn handle_answer(&mut self, member: &NoisePublic, relay: NoisePublic, handled: &[u64], missing: &[u64]) {
+    pub(in crate::core) fn handle_answer(
+        &mut self,
+        member: &NoisePublic,
+        relay: NoisePublic,
+        handled: &[u64],
+        missing: &[u64],
+    ) {
         let Some(queue) = self.queues.get_mut(member) else {
             return;
         };
@@ -72,15 +86,25 @@ impl Outbox {
         if missing.is_empty() {
             lane.queries.losses = 0;
         } else if lane.stored != before {
-            lane.queries.losses = lane.queries.losses.saturating_add(1).min(timing::QUERY_LOSSES_MAX);
+            lane.queries.losses = lane
+                .queries
+                .losses
+                .saturating_add(1)
+                .min(timing::QUERY_LOSSES_MAX);
         }
     }
 
     /// Returns when the next query is due or a timeout expires.
     pub(in crate::core) fn next_timer_ms(&self) -> Option<u64> {
-        let lanes = self.lanes().flat_map(|(_, _, lane)| [lane.query_due_ms(), lane.stall.due_ms()]);
+        let lanes = self
+            .lanes()
+            .flat_map(|(_, _, lane)| [lane.query_due_ms(), lane.stall.due_ms()]);
         let queues = self.queues.values().map(|queue| queue.silence.due_ms());
-        lanes.chain(queues).chain([self.has_unapplied_marks.then_some(0)]).flatten().min()
+        lanes
+            .chain(queues)
+            .chain([self.has_unapplied_marks.then_some(0)])
+            .flatten()
+            .min()
     }
 }
 
@@ -102,7 +126,12 @@ impl Lane {
         self.askable_ms = (may_ask && self.is_up && has_marks).then_some(since_ms);
     }
 
-    fn take_query(&mut self, copies: &Copies, is_last_chance: bool, now_ms: u64) -> Option<Vec<u64>> {
+    fn take_query(
+        &mut self,
+        copies: &Copies,
+        is_last_chance: bool,
+        now_ms: u64,
+    ) -> Option<Vec<u64>> {
         let mut due_ms = self.query_due_ms()?;
         if is_last_chance {
             due_ms = backoff_end_ms(self.queries).unwrap_or(0);
@@ -127,14 +156,24 @@ impl Lane {
 
     fn query_due_ms(&self) -> Option<u64> {
         let batched_ms = self.askable_ms?.saturating_add(timing::RECEIPT_DELAY_MS);
-        let spaced_ms = self.queries.last_ms.saturating_add(timing::RECEIPT_INTERVAL_MS);
+        let spaced_ms = self
+            .queries
+            .last_ms
+            .saturating_add(timing::RECEIPT_INTERVAL_MS);
         Some(batched_ms.max(backoff_end_ms(self.queries).unwrap_or(spaced_ms)))
     }
 }
 
 /// Returns the end of the backoff after unanswered queries or lost copies, if there were any.
 fn backoff_end_ms(queries: Queries) -> Option<u64> {
-    let repeats = queries.unanswered.saturating_add(queries.losses).checked_sub(1)?;
-    let delay_ms = timing::doubled_ms(timing::RECEIPT_REQUEST_FIRST_MS, repeats.saturating_mul(2), timing::RECEIPT_REQUEST_MAX_MS);
+    let repeats = queries
+        .unanswered
+        .saturating_add(queries.losses)
+        .checked_sub(1)?;
+    let delay_ms = timing::doubled_ms(
+        timing::RECEIPT_REQUEST_FIRST_MS,
+        repeats.saturating_mul(2),
+        timing::RECEIPT_REQUEST_MAX_MS,
+    );
     Some(queries.last_ms.saturating_add(delay_ms))
 }

@@ -36,7 +36,12 @@ pub(super) struct Queue {
 
 impl Queue {
     pub(super) fn new(recipient: DeviceKeys) -> Self {
-        let only = Lane { reach: Cursor::END, counts: true, is_final: true, ..Lane::default() };
+        let only = Lane {
+            reach: Cursor::END,
+            counts: true,
+            is_final: true,
+            ..Lane::default()
+        };
         Self {
             recipient,
             copies: Copies::default(),
@@ -62,7 +67,10 @@ impl Queue {
 
     /// Returns the copies that any relay has acknowledged, whether or not it counts.
     pub(super) fn marked(&self) -> Cursor {
-        self.lanes.values().map(|lane| lane.stored).fold(self.kept, Cursor::max)
+        self.lanes
+            .values()
+            .map(|lane| lane.stored)
+            .fold(self.kept, Cursor::max)
     }
 
     pub(super) fn is_idle(&self) -> bool {
@@ -70,7 +78,9 @@ impl Queue {
     }
 
     pub(super) fn is_pushing(&self, sequence: u64) -> bool {
-        self.lanes.values().any(|lane| lane.pushing.contains(&sequence))
+        self.lanes
+            .values()
+            .any(|lane| lane.pushing.contains(&sequence))
     }
 }
 
@@ -96,7 +106,11 @@ impl Copies {
     }
 
     /// Returns the copies behind `after` and up to `through`, control messages first.
-    pub(super) fn between(&self, after: Cursor, through: Cursor) -> impl DoubleEndedIterator<Item = u64> {
+    pub(super) fn between(
+        &self,
+        after: Cursor,
+        through: Cursor,
+    ) -> impl DoubleEndedIterator<Item = u64> {
         let control = range(&self.control, after.control, through.control);
         control.chain(range(&self.sync, after.sync, through.sync))
     }
@@ -104,12 +118,15 @@ impl Copies {
     /// Returns the oldest copy behind `after` and up to `through`.
     pub(super) fn first(&self, after: Cursor, through: Cursor) -> Option<u64> {
         let control = range(&self.control, after.control, through.control).take(1);
-        control.chain(range(&self.sync, after.sync, through.sync).take(1)).min()
+        control
+            .chain(range(&self.sync, after.sync, through.sync).take(1))
+            .min()
     }
 
     /// Whether the copy exists and belongs to the prefix `cursor`.
     pub(super) fn covers(&self, mut cursor: Cursor, sequence: u64) -> bool {
-        self.class_of(sequence, &mut cursor).is_some_and(|(_, last)| sequence <= *last)
+        self.class_of(sequence, &mut cursor)
+            .is_some_and(|(_, last)| sequence <= *last)
     }
 
     /// Extends the prefix `cursor` by a copy, unless that would skip another. That happens when the
@@ -130,15 +147,23 @@ impl Copies {
     }
 
     /// Returns the set that holds a copy, and the part of `cursor` that applies to that set.
-    fn class_of<'a>(&self, sequence: u64, cursor: &'a mut Cursor) -> Option<(&BTreeSet<u64>, &'a mut u64)> {
-        [(&self.control, &mut cursor.control), (&self.sync, &mut cursor.sync)]
-            .into_iter()
-            .find(|(class, _)| class.contains(&sequence))
+    fn class_of<'a>(
+        &self,
+        sequence: u64,
+        cursor: &'a mut Cursor,
+    ) -> Option<(&BTreeSet<u64>, &'a mut u64)> {
+        [
+            (&self.control, &mut cursor.control),
+            (&self.sync, &mut cursor.sync),
+        ]
+        .into_iter()
+        .find(|(class, _)| class.contains(&sequence))
     }
 }
 
 fn range(set: &BTreeSet<u64>, after: u64, through: u64) -> impl DoubleEndedIterator<Item = u64> {
-    set.range((Excluded(after), Included(through.max(after)))).copied()
+    set.range((Excluded(after), Included(through.max(after))))
+        .copied()
 }
 
 /// The progress of one queue on one relay.
@@ -179,13 +204,17 @@ impl Lane {
     /// Returns the oldest copy behind `after` that the relay lacks and should get.
     pub(super) fn next(&self, copies: &Copies, after: u64, holds_sync: bool) -> Option<u64> {
         let sync = if holds_sync { 0 } else { self.reach.sync };
-        let next = copies.first(self.stored.max(Cursor::at(after)), Cursor { sync, ..self.reach });
+        let next = copies.first(
+            self.stored.max(Cursor::at(after)),
+            Cursor { sync, ..self.reach },
+        );
         next.filter(|next| self.refused.is_none_or(|(refused, _)| refused != *next))
     }
 
     pub(super) const fn is_due(&self, now_ms: u64) -> bool {
         // A retry further away than the maximum backoff means that the clock was set back.
-        now_ms >= self.retry_at_ms || self.retry_at_ms.saturating_sub(now_ms) > timing::BACKOFF_MAX_MS
+        now_ms >= self.retry_at_ms
+            || self.retry_at_ms.saturating_sub(now_ms) > timing::BACKOFF_MAX_MS
     }
 
     pub(super) const fn clear_backoff(&mut self) {
@@ -200,7 +229,9 @@ impl Lane {
 pub(super) enum Timeout {
     #[default]
     Stopped,
-    Running { until_ms: u64 },
+    Running {
+        until_ms: u64,
+    },
     Expired,
 }
 
@@ -209,8 +240,12 @@ impl Timeout {
     pub(super) fn run(&mut self, now_ms: u64) {
         let latest_ms = now_ms.saturating_add(timing::SPREAD_AFTER_MS);
         *self = match *self {
-            Self::Stopped => Self::Running { until_ms: latest_ms },
-            Self::Running { until_ms } if now_ms < until_ms => Self::Running { until_ms: until_ms.min(latest_ms) },
+            Self::Stopped => Self::Running {
+                until_ms: latest_ms,
+            },
+            Self::Running { until_ms } if now_ms < until_ms => Self::Running {
+                until_ms: until_ms.min(latest_ms),
+            },
             Self::Running { .. } | Self::Expired => Self::Expired,
         };
     }

@@ -16,7 +16,9 @@ impl Outbox {
 
     /// Whether a copy for the recipient is waiting, kept or in flight.
     pub(in crate::core) fn has_copies_for(&self, recipient: &NoisePublic) -> bool {
-        self.queues.get(recipient).is_some_and(|queue| !queue.is_idle())
+        self.queues
+            .get(recipient)
+            .is_some_and(|queue| !queue.is_idle())
     }
 
     pub(in crate::core) fn has_waiting_for(&self, recipient: &NoisePublic) -> bool {
@@ -34,10 +36,14 @@ impl Outbox {
 
     /// Returns the last `Sync` copy ahead of each control message, with its recipient.
     pub(in crate::core) fn copies_before_control(&self) -> Vec<(NoisePublic, u64)> {
-        let copies = self.queues.iter().flat_map(|(recipient, Queue { copies, .. })| {
-            let before = |next: &u64| Some((*recipient, *copies.sync.range(..next).next_back()?));
-            copies.control.iter().filter_map(before)
-        });
+        let copies = self
+            .queues
+            .iter()
+            .flat_map(|(recipient, Queue { copies, .. })| {
+                let before =
+                    |next: &u64| Some((*recipient, *copies.sync.range(..next).next_back()?));
+                copies.control.iter().filter_map(before)
+            });
         copies.collect()
     }
 
@@ -59,32 +65,53 @@ impl Outbox {
 
     /// The recipients with a waiting manifest or a refused copy: their keys, whether a manifest
     /// waits, and the reason for the refusal.
-    pub(in crate::core) fn obstructed(&self) -> impl Iterator<Item = (DeviceKeys, bool, Option<Rejection>)> {
+    pub(in crate::core) fn obstructed(
+        &self,
+    ) -> impl Iterator<Item = (DeviceKeys, bool, Option<Rejection>)> {
         let is_manifest = |sequence: u64| {
             let queued = self.messages.get(&sequence);
             queued.is_some_and(|queued| queued.kind == OutboxKind::GroupManifest)
         };
         let waiting = self.queues.values().filter(|queue| queue.has_waiting());
         waiting.filter_map(move |queue| {
-            let control = Cursor { sync: 0, ..Cursor::END };
+            let control = Cursor {
+                sync: 0,
+                ..Cursor::END
+            };
             let has_manifest = queue.copies.between(queue.kept, control).any(is_manifest);
             // One relay's refusal is no obstacle while another relay takes the copies.
-            let used = queue.lanes.values().filter(|lane| lane.counts && lane.reach != Cursor::START);
-            let is_moving = used.clone().any(|lane| lane.is_up && lane.rejection.is_none());
+            let used = queue
+                .lanes
+                .values()
+                .filter(|lane| lane.counts && lane.reach != Cursor::START);
+            let is_moving = used
+                .clone()
+                .any(|lane| lane.is_up && lane.rejection.is_none());
             let rejection = used.filter(|_| !is_moving).find_map(|lane| lane.rejection);
-            (has_manifest || rejection.is_some()).then_some((queue.recipient, has_manifest, rejection))
+            (has_manifest || rejection.is_some()).then_some((
+                queue.recipient,
+                has_manifest,
+                rejection,
+            ))
         })
     }
 
     /// Readdresses the copies of each recipient whose `pinned` key differs from the queued one.
     /// Marks and pushes in flight concern the old key, so all those copies are pushed again.
-    pub(in crate::core) fn redirect(&mut self, pinned: impl Fn(&SigningPublic) -> Option<DeviceKeys>, step: &mut Step) {
+    pub(in crate::core) fn redirect(
+        &mut self,
+        pinned: impl Fn(&SigningPublic) -> Option<DeviceKeys>,
+        step: &mut Step,
+    ) {
         let new_keys = |queue: &Queue| pinned(&queue.recipient.signing).unwrap_or(queue.recipient);
-        let moved = self.queues.extract_if(.., |_, queue| new_keys(queue) != queue.recipient);
+        let moved = self
+            .queues
+            .extract_if(.., |_, queue| new_keys(queue) != queue.recipient);
         let mut entries = Vec::new();
         // Remove all copies before adding any, because two recipients may swap keys.
         for (old, queue) in moved {
-            self.in_flight.retain(|_, flight| flight.copy.recipient.noise != old);
+            self.in_flight
+                .retain(|_, flight| flight.copy.recipient.noise != old);
             self.admissions.retain(|_, first| *first != old);
             if queue.saved.is_some() {
                 step.changes.push(Change::MarksSaved(old, None));
@@ -93,8 +120,14 @@ impl Outbox {
                 if let Some(queued) = self.messages.get_mut(&sequence) {
                     queued.copies = queued.copies.saturating_sub(1);
                 }
-                step.changes.push(Change::OutboxEntryRemoved { sequence, recipient: old });
-                entries.push(OutboxEntry { sequence, recipient: new_keys(&queue) });
+                step.changes.push(Change::OutboxEntryRemoved {
+                    sequence,
+                    recipient: old,
+                });
+                entries.push(OutboxEntry {
+                    sequence,
+                    recipient: new_keys(&queue),
+                });
             }
         }
         for entry in entries {

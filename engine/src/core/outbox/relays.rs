@@ -11,25 +11,38 @@ impl Outbox {
     /// Whether a lane has so many copies for the relay that a batch would pay off.
     pub(in crate::core) fn has_backlog(&self, relay: NoisePublic) -> bool {
         self.lanes_on(relay).any(|(queue, lane)| {
-            queue.copies.between(lane.stored, lane.reach).nth(timing::BACKLOG_COPIES_MIN - 1).is_some()
+            queue
+                .copies
+                .between(lane.stored, lane.reach)
+                .nth(timing::BACKLOG_COPIES_MIN - 1)
+                .is_some()
         })
     }
 
     pub(in crate::core) fn is_heard_on(&self, relay: NoisePublic) -> bool {
-        self.lanes_on(relay).any(|(_, lane)| lane.heard_ms.is_some())
+        self.lanes_on(relay)
+            .any(|(_, lane)| lane.heard_ms.is_some())
     }
 
     /// Whether there are such relays, and each member that answers queries is heard on one of them.
     pub(in crate::core) fn is_everybody_heard_on(&self, relays: &[NoisePublic]) -> bool {
         let is_heard = |queue: &Queue| {
-            let mut lanes = relays.iter().filter_map(|relay| queue.lanes.get(&Some(*relay)));
+            let mut lanes = relays
+                .iter()
+                .filter_map(|relay| queue.lanes.get(&Some(*relay)));
             lanes.any(|lane| lane.heard_ms.is_some())
         };
-        !relays.is_empty() && self.queues.values().filter(|queue| queue.expects_answers).all(is_heard)
+        !relays.is_empty()
+            && self
+                .queues
+                .values()
+                .filter(|queue| queue.expects_answers)
+                .all(is_heard)
     }
 
     pub(in crate::core) fn is_stalled_on(&self, relay: NoisePublic) -> bool {
-        self.lanes_on(relay).any(|(_, lane)| lane.stall == Timeout::Expired)
+        self.lanes_on(relay)
+            .any(|(_, lane)| lane.stall == Timeout::Expired)
     }
 
     /// Whether the relay is owed a copy, may bring an answer, or is where a member is reached.
@@ -45,15 +58,23 @@ impl Outbox {
     /// [`timing::ENDING_ATTEMPTS_MAX`] tries, and any other has one.
     pub(in crate::core) fn is_spreading(&self, holds_sync: impl Fn(&DeviceKeys) -> bool) -> bool {
         self.lanes().any(|(queue, relay, lane)| {
-            let attempts = if lane.is_up { timing::ENDING_ATTEMPTS_MAX } else { 1 };
+            let attempts = if lane.is_up {
+                timing::ENDING_ATTEMPTS_MAX
+            } else {
+                1
+            };
             lane.failures < attempts
                 && lane.stall != Timeout::Expired
                 && !self.refused_version_until_ms.contains_key(&relay)
-                && lane.next(&queue.copies, 0, holds_sync(&queue.recipient)).is_some()
+                && lane
+                    .next(&queue.copies, 0, holds_sync(&queue.recipient))
+                    .is_some()
         })
     }
 
     fn lanes_on(&self, relay: NoisePublic) -> impl Iterator<Item = (&Queue, &Lane)> {
-        self.queues.values().filter_map(move |queue| Some((queue, queue.lanes.get(&Some(relay))?)))
+        self.queues
+            .values()
+            .filter_map(move |queue| Some((queue, queue.lanes.get(&Some(relay))?)))
     }
 }

@@ -63,7 +63,10 @@ impl Topology {
     }
 
     fn home(&self) -> Option<NoisePublic> {
-        self.relays.iter().find(|relay| relay.is_home).map(|relay| relay.key)
+        self.relays
+            .iter()
+            .find(|relay| relay.is_home)
+            .map(|relay| relay.key)
     }
 
     fn preferred(&self) -> Option<NoisePublic> {
@@ -75,7 +78,9 @@ impl Relay {
     /// Returns the first of the `relays` that are up and count, else of those that are up, else of
     /// all that may be dialled.
     pub(in crate::core) fn best(relays: &[Self]) -> Option<&Self> {
-        let usable = relays.iter().filter(|relay| relay.role != RelayRole::Dropped && relay.has_address);
+        let usable = relays
+            .iter()
+            .filter(|relay| relay.role != RelayRole::Dropped && relay.has_address);
         usable.min_by_key(|relay| (!relay.is_up, !relay.counts))
     }
 }
@@ -100,14 +105,23 @@ impl Outbox {
     }
 
     /// Records that a member's envelope has arrived through `relay`.
-    pub(in crate::core) fn note_heard(&mut self, member: DeviceKeys, relay: NoisePublic, now_ms: u64) {
-        let queue = self.queues.entry(member.noise).or_insert_with(|| Queue::new(member));
+    pub(in crate::core) fn note_heard(
+        &mut self,
+        member: DeviceKeys,
+        relay: NoisePublic,
+        now_ms: u64,
+    ) {
+        let queue = self
+            .queues
+            .entry(member.noise)
+            .or_insert_with(|| Queue::new(member));
         let topology = self.topology.as_ref();
         // Copies that were spread arrive through several relays at once. The preferred one wins.
         let rank = |key| topology?.relays.iter().position(|relay| relay.key == key);
         let stays = queue.heard_on.is_some_and(|last| {
             let heard_ms = queue.lanes.get(&Some(last)).and_then(|lane| lane.heard_ms);
-            rank(last) < rank(relay) && heard_ms.is_some_and(|at_ms| at_ms.abs_diff(now_ms) <= timing::HEARD_TOGETHER_MS)
+            rank(last) < rank(relay)
+                && heard_ms.is_some_and(|at_ms| at_ms.abs_diff(now_ms) <= timing::HEARD_TOGETHER_MS)
         });
         if !stays {
             queue.heard_on = Some(relay);
@@ -131,11 +145,13 @@ impl Queue {
         for relay in &topology.relays {
             let lane = self.lanes.entry(Some(relay.key)).or_default();
             lane.is_up = relay.is_up && relay.role != RelayRole::Dropped;
-            lane.heard_ms.take_if(|at_ms| at_ms.abs_diff(now_ms) > timing::HEARD_LATELY_MS);
+            lane.heard_ms
+                .take_if(|at_ms| at_ms.abs_diff(now_ms) > timing::HEARD_LATELY_MS);
             if !lane.pushing.is_empty() {
                 lane.stall.run(now_ms);
             }
-            lane.refused.take_if(|(sequence, _)| !self.copies.contains(*sequence));
+            lane.refused
+                .take_if(|(sequence, _)| !self.copies.contains(*sequence));
             if self.copies.first(lane.stored, Cursor::END).is_none() {
                 lane.clear_backoff();
                 lane.rejection = None;
@@ -173,7 +189,9 @@ impl Queue {
         let heard = heard.filter(|relay| relay.is_up && relay.role != RelayRole::Dropped);
         let best = Relay::best(&topology.relays);
         let primary = sole.or(heard).or(best);
-        self.primary = primary.filter(|relay| relay.role != RelayRole::Dropped).map(|relay| relay.key);
+        self.primary = primary
+            .filter(|relay| relay.role != RelayRole::Dropped)
+            .map(|relay| relay.key);
         // Using the active relays beside a retired one lets the recipient be heard there.
         let spreads = support != Some(Support::Announced)
             || topology.stage != Stage::Running
@@ -183,14 +201,18 @@ impl Queue {
         let dials_all = topology.stage == Stage::Ending || (is_offline && self.has_waiting());
         for relay in &topology.relays {
             let is_primary = primary.is_some_and(|primary| primary.key == relay.key);
-            let is_reachable = relay.is_up || (relay.has_address && (dials_all || relay.role == RelayRole::Fallback));
+            let is_reachable = relay.is_up
+                || (relay.has_address && (dials_all || relay.role == RelayRole::Fallback));
             let is_used = match sole {
                 Some(_) => is_primary,
                 None => is_reachable && (is_primary || spreads),
             };
             let lane = self.lanes.entry(Some(relay.key)).or_default();
             lane.reach = match relay.role {
-                RelayRole::Dropped if sole.is_none() || is_primary => Cursor { control: lane.removal, sync: 0 },
+                RelayRole::Dropped if sole.is_none() || is_primary => Cursor {
+                    control: lane.removal,
+                    sync: 0,
+                },
                 _ if is_used => Cursor::END,
                 _ => Cursor::START,
             };
@@ -216,13 +238,19 @@ impl Queue {
         self.silence.run(now_ms);
         if self.silence == Timeout::Expired {
             for lane in self.lanes.values_mut() {
-                lane.heard_ms.take_if(|at_ms| at_ms.abs_diff(now_ms) >= timing::SPREAD_AFTER_MS);
+                lane.heard_ms
+                    .take_if(|at_ms| at_ms.abs_diff(now_ms) >= timing::SPREAD_AFTER_MS);
             }
         }
     }
 
     /// Updates and returns the one relay that the queue is confined to, if it is.
-    fn update_sole<'a>(&mut self, topology: &'a Topology, support: Option<Support>, now_ms: u64) -> Option<&'a Relay> {
+    fn update_sole<'a>(
+        &mut self,
+        topology: &'a Topology,
+        support: Option<Support>,
+        now_ms: u64,
+    ) -> Option<&'a Relay> {
         let relay_of = |sole: &SoleRelay| {
             let named = relay_key(&sole.relay).and_then(|key| topology.relay(key));
             named.or_else(|| topology.relay(topology.home()?))
@@ -236,7 +264,11 @@ impl Queue {
             sole.kept_since_ms = None;
             if let Some(heard) = self.heard_on {
                 let is_elsewhere = Some(heard) != topology.home();
-                sole.relay = if is_elsewhere { heard.as_bytes().to_vec() } else { Vec::new() };
+                sole.relay = if is_elsewhere {
+                    heard.as_bytes().to_vec()
+                } else {
+                    Vec::new()
+                };
             }
         } else {
             self.sole.take_if(|sole| {

@@ -17,8 +17,22 @@ const SYNC: OutboxKind = OutboxKind::Sync { sent_at_ms: 0 };
 /// Runs a step for a member that has only this device's own relay, which isn't home.
 fn route(outbox: &mut Outbox, role: RelayRole) -> Step {
     let topology = Topology {
-        relays: vec![Relay { key: RELAY, role, has_address: true, is_up: true, is_home: false, counts: false }],
-        members: [(MEMBER.noise, Recipient { keys: MEMBER, support: Support::Announced })].into(),
+        relays: vec![Relay {
+            key: RELAY,
+            role,
+            has_address: true,
+            is_up: true,
+            is_home: false,
+            counts: false,
+        }],
+        members: [(
+            MEMBER.noise,
+            Recipient {
+                keys: MEMBER,
+                support: Support::Announced,
+            },
+        )]
+        .into(),
         stage: Stage::Running,
         last_sequence: outbox.messages.keys().last().copied().unwrap_or(0),
     };
@@ -30,7 +44,12 @@ fn route(outbox: &mut Outbox, role: RelayRole) -> Step {
 }
 
 fn add(outbox: &mut Outbox, sequence: u64, kind: OutboxKind) {
-    let message = OutboxMessage { sequence, kind, first: None, reported: Vec::new() };
+    let message = OutboxMessage {
+        sequence,
+        kind,
+        first: None,
+        reported: Vec::new(),
+    };
     let id = MessageId::derive(&MEMBER.signing, sequence);
     outbox.add(message, id, Vec::new(), &[MEMBER], &mut Step::default());
 }
@@ -63,7 +82,10 @@ fn own_relay_counts_once_the_recipient_is_heard_there_and_steps_stay_bounded() {
     assert!(route(&mut outbox, Active).is_empty());
     assert_eq!(outbox.waiting_copies(), 300);
     outbox.note_heard(MEMBER, RELAY, 0);
-    assert_eq!(route(&mut outbox, Active).changes.len(), timing::COPIES_REMOVED_AT_ONCE_MAX);
+    assert_eq!(
+        route(&mut outbox, Active).changes.len(),
+        timing::COPIES_REMOVED_AT_ONCE_MAX
+    );
     assert_eq!(outbox.next_timer_ms(), Some(0));
     route(&mut outbox, Active);
     assert_eq!((outbox.waiting_copies(), outbox.next_timer_ms()), (0, None));

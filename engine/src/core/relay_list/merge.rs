@@ -7,7 +7,9 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::{NoisePublic, SigningPublic};
 use sealpost_protocol::relay_statement::{HostedRelay, ServerChoice, ServerState};
 
-use super::{AddedServers, Departure, Entry, ListedState, RELAYS_PER_MEMBER_MAX, RelayList, RelayListError};
+use super::{
+    AddedServers, Departure, Entry, ListedState, RELAYS_PER_MEMBER_MAX, RelayList, RelayListError,
+};
 use crate::core::timing::GROUP_NAME_VERSION_MAX;
 
 /// The author under which an original server is passed on, so that no removal affects it.
@@ -16,7 +18,9 @@ const NOBODY: SigningPublic = SigningPublic::from_bytes([0; _]);
 impl RelayList {
     /// Records that a member's device info names `relay` as its own, unless the member is gone.
     pub(crate) fn claim(&mut self, member: SigningPublic, relay: NoisePublic) {
-        if self.departure(member).is_none() && let Some(entry) = self.entry(relay, member) {
+        if self.departure(member).is_none()
+            && let Some(entry) = self.entry(relay, member)
+        {
             entry.is_claimed = true;
         }
     }
@@ -37,8 +41,13 @@ impl RelayList {
     }
 
     /// Replaces the member tokens that `member` has stated.
-    pub(crate) fn set_tokens(&mut self, member: SigningPublic, tokens: Vec<(NoisePublic, MemberToken)>) {
-        self.entries_of_mut(member).for_each(|(_, entry)| entry.token = None);
+    pub(crate) fn set_tokens(
+        &mut self,
+        member: SigningPublic,
+        tokens: Vec<(NoisePublic, MemberToken)>,
+    ) {
+        self.entries_of_mut(member)
+            .for_each(|(_, entry)| entry.token = None);
         for (relay, token) in tokens {
             if let Some(entry) = self.entry(relay, member) {
                 entry.token = Some(token);
@@ -55,11 +64,17 @@ impl RelayList {
     }
 
     /// Records a choice of this device, with a version that outranks all others.
-    pub(crate) fn choose(&mut self, me: SigningPublic, mut choice: ServerChoice) -> Result<(), RelayListError> {
+    pub(crate) fn choose(
+        &mut self,
+        me: SigningPublic,
+        mut choice: ServerChoice,
+    ) -> Result<(), RelayListError> {
         let decisions = self.relays.keys().filter_map(|relay| self.decision(*relay));
         let highest = decisions.map(|(_, known)| known.version).max();
         choice.version = highest.unwrap_or(0).saturating_add(1);
-        self.insert(me, choice).ok_or(RelayListError::Full { max: RELAYS_PER_MEMBER_MAX })
+        self.insert(me, choice).ok_or(RelayListError::Full {
+            max: RELAYS_PER_MEMBER_MAX,
+        })
     }
 
     /// Whether the group used `relay` without anybody adding it. No member can become the adder of
@@ -80,7 +95,11 @@ impl RelayList {
     ) {
         let mut choices = Vec::new();
         // The preferred server is restated last, so that it keeps the highest version.
-        for relay in self.select(home.map(|home| *home.public_key())).iter().rev() {
+        for relay in self
+            .select(home.map(|home| *home.public_key()))
+            .iter()
+            .rev()
+        {
             let entry = self.entries(relay.key).find(|(of, _)| *of == member);
             let (Some((_, entry)), Some(address)) = (entry, self.address(relay.key, home)) else {
                 continue;
@@ -104,9 +123,18 @@ impl RelayList {
     }
 
     /// The address under which this device states a choice about `relay`.
-    pub(crate) fn address(&self, relay: NoisePublic, home: Option<&RelayAddress>) -> Option<RelayAddress> {
-        let pinned = self.relays.get(&relay).and_then(|listing| listing.pinned.as_ref());
-        pinned.or(home.filter(|home| *home.public_key() == relay)).cloned()
+    pub(crate) fn address(
+        &self,
+        relay: NoisePublic,
+        home: Option<&RelayAddress>,
+    ) -> Option<RelayAddress> {
+        let pinned = self
+            .relays
+            .get(&relay)
+            .and_then(|listing| listing.pinned.as_ref());
+        pinned
+            .or(home.filter(|home| *home.public_key() == relay))
+            .cloned()
     }
 
     /// This device's choices. A statement has limited room, so those for servers in use come first,
@@ -116,7 +144,10 @@ impl RelayList {
         let mut choices: Vec<ServerChoice> = choices.collect();
         choices.sort_by_key(|choice| {
             let listing = self.relays.get(choice.address.public_key());
-            (listing.is_some_and(|of| of.ended_ms.is_some()), Reverse(choice.version))
+            (
+                listing.is_some_and(|of| of.ended_ms.is_some()),
+                Reverse(choice.version),
+            )
         });
         choices
     }
@@ -130,13 +161,21 @@ impl RelayList {
         let home_key = home.map(|home| *home.public_key());
         let relays = self.select(home_key);
         let mut choices = Vec::new();
-        for relay in relays.iter().filter(|of| !of.is_owned && of.state != ListedState::Dropped) {
+        for relay in relays
+            .iter()
+            .filter(|of| !of.is_owned && of.state != ListedState::Dropped)
+        {
             let Some(address) = self.address(relay.key, home) else {
                 continue;
             };
             let decision = self.decision(relay.key);
-            let adder = self.valid_choices(relay.key).find(|(_, choice)| choice.is_adder);
-            for (author, choice) in decision.into_iter().chain(adder.filter(|_| adder != decision)) {
+            let adder = self
+                .valid_choices(relay.key)
+                .find(|(_, choice)| choice.is_adder);
+            for (author, choice) in decision
+                .into_iter()
+                .chain(adder.filter(|_| adder != decision))
+            {
                 let mut choice = choice.clone();
                 choice.address = address.clone();
                 choices.push((author, choice));
@@ -151,7 +190,10 @@ impl RelayList {
     /// Returns `None` if the author has reached its limit.
     fn insert(&mut self, author: SigningPublic, choice: ServerChoice) -> Option<()> {
         let (relay, address) = (*choice.address.public_key(), choice.address.clone());
-        let known = self.entry(relay, author)?.choice.get_or_insert_with(|| choice.clone());
+        let known = self
+            .entry(relay, author)?
+            .choice
+            .get_or_insert_with(|| choice.clone());
         let is_adder = known.is_adder || choice.is_adder;
         if (choice.version, choice.state) > (known.version, known.state) {
             *known = choice;
@@ -161,7 +203,10 @@ impl RelayList {
         Some(())
     }
 
-    fn entries_of_mut(&mut self, member: SigningPublic) -> impl Iterator<Item = (NoisePublic, &mut Entry)> {
+    fn entries_of_mut(
+        &mut self,
+        member: SigningPublic,
+    ) -> impl Iterator<Item = (NoisePublic, &mut Entry)> {
         let listings = self.relays.iter_mut();
         listings.filter_map(move |(key, listing)| Some((*key, listing.entries.get_mut(&member)?)))
     }

@@ -38,7 +38,10 @@ impl RelayList {
     pub(crate) fn select(&self, home: Option<NoisePublic>) -> Vec<Selected> {
         let unlisted = home.filter(|home| !self.relays.contains_key(home));
         let keys = self.relays.keys().copied().chain(unlisted);
-        let judge = |key| self.as_owned(key).or_else(|| self.as_server(key, home == Some(key)));
+        let judge = |key| {
+            self.as_owned(key)
+                .or_else(|| self.as_server(key, home == Some(key)))
+        };
         let mut relays: Vec<Selected> = keys.filter_map(judge).collect();
         relays.sort_by_key(|relay| (relay.seniority, relay.key));
         for (is_owned, max) in [(true, GROUP_HOSTS_MAX), (false, GROUP_SERVERS_MAX)] {
@@ -48,7 +51,12 @@ impl RelayList {
         }
         self.mark_preferred(&mut relays);
         relays.sort_by_key(|relay| {
-            (relay.state, relay.adder.is_none(), home != Some(relay.key), relay.is_owned)
+            (
+                relay.state,
+                relay.adder.is_none(),
+                home != Some(relay.key),
+                relay.is_owned,
+            )
         });
         relays
     }
@@ -60,9 +68,15 @@ impl RelayList {
         if relays.iter().any(|relay| !relay.state.has_ended()) {
             return;
         }
-        for relay in relays.iter().filter(|relay| relay.state == ListedState::Dropped) {
+        for relay in relays
+            .iter()
+            .filter(|relay| relay.state == ListedState::Dropped)
+        {
             if let Some(listing) = self.relays.get_mut(&relay.key) {
-                listing.entries.values_mut().for_each(|entry| entry.is_claimed = false);
+                listing
+                    .entries
+                    .values_mut()
+                    .for_each(|entry| entry.is_claimed = false);
             }
         }
     }
@@ -124,7 +138,9 @@ impl RelayList {
         let adder = self.valid_choices(key).find(|(_, choice)| choice.is_adder);
         let claimants = self.entries(key).filter(|(_, entry)| entry.is_claimed);
         let is_removed = |member| self.departure(member) == Some(Departure::Removed);
-        let host = claimants.map(|(member, _)| member).max_by_key(|member| is_removed(*member));
+        let host = claimants
+            .map(|(member, _)| member)
+            .max_by_key(|member| is_removed(*member));
         let decision = self.decision(key).map(|(_, choice)| choice);
         let state = match decision.map(|choice| choice.state) {
             _ if any_adder.is_some() && adder.is_none() => ListedState::Dropped,

@@ -20,7 +20,10 @@ fn choice(server: u8, state: ServerState, version: u64) -> ServerChoice {
 }
 
 fn states(list: &RelayList) -> BTreeMap<NoisePublic, ListedState> {
-    list.select(None).iter().map(|relay| (relay.key, relay.state)).collect()
+    list.select(None)
+        .iter()
+        .map(|relay| (relay.key, relay.state))
+        .collect()
 }
 
 fn merged(choices: &[(u8, ServerChoice)]) -> RelayList {
@@ -85,12 +88,20 @@ fn the_four_earliest_hosts_serve_and_the_fifth_takes_a_free_place() {
         list.add_owner(member(number), key(number));
         list.set_hosted(member(number), Some(&hosted));
     }
-    assert!(states(&list).into_values().eq([Standby, Active, Active, Active, Active]));
+    assert!(
+        states(&list)
+            .into_values()
+            .eq([Standby, Active, Active, Active, Active])
+    );
     list.record(member(4), 0).departure = Some(Departure::Left);
     // Switching a relay off doesn't save it from its host's removal.
     list.set_hosted(member(5), None);
     list.remove(member(1), member(5), AddedServers::Keep, None);
-    assert!(states(&list).into_values().eq([Active, Active, Active, Retired, Dropped]));
+    assert!(
+        states(&list)
+            .into_values()
+            .eq([Active, Active, Active, Retired, Dropped])
+    );
 }
 
 #[test]
@@ -100,16 +111,22 @@ fn a_flood_of_servers_is_bounded_and_displaces_none() {
         list.merge(member(2), choice(server, ServerState::Active, 2), 0);
     }
     let states = states(&list);
-    assert_eq!((states.len(), states[&key(200)]), (RELAYS_PER_MEMBER_MAX + 1, Active));
+    assert_eq!(
+        (states.len(), states[&key(200)]),
+        (RELAYS_PER_MEMBER_MAX + 1, Active)
+    );
     assert_eq!(states.values().filter(|state| **state == Active).count(), 8);
 }
 
 #[test]
 fn the_highest_accepted_version_can_be_outranked_a_moment_later() {
-    let retirements = [GROUP_NAME_VERSION_MAX, u64::MAX].map(|version| (1, choice(1, ServerState::Retired, version)));
+    let retirements = [GROUP_NAME_VERSION_MAX, u64::MAX]
+        .map(|version| (1, choice(1, ServerState::Retired, version)));
     let (mut sender, mut recipient) = (merged(&retirements), merged(&retirements));
     assert_eq!(states(&recipient)[&key(1)], Retired);
-    sender.choose(member(2), choice(1, ServerState::Active, 0)).unwrap();
+    sender
+        .choose(member(2), choice(1, ServerState::Active, 0))
+        .unwrap();
     let sent = sender.own_choices(member(2)).remove(0);
     assert_eq!(sent.version, GROUP_NAME_VERSION_MAX + 1);
     recipient.merge(member(2), sent, 1);

@@ -54,8 +54,16 @@ impl Hosting {
     /// Describes the relay whose private key is `secret`. This device dials it at `local`. The
     /// members are sent `public`, and find it on their own network by mDNS.
     #[must_use]
-    pub const fn new(secret: NoiseSecret, local: RelayAddress, public: Option<RelayAddress>) -> Self {
-        Self { secret, local, public }
+    pub const fn new(
+        secret: NoiseSecret,
+        local: RelayAddress,
+        public: Option<RelayAddress>,
+    ) -> Self {
+        Self {
+            secret,
+            local,
+            public,
+        }
     }
 }
 

@@ -75,7 +75,8 @@ impl Placement {
         // The own relay is reachable even offline, where an upload would seem done and help nobody.
         relays.retain(|relay| {
             let is_chosen = [self.shared, self.started].contains(&Some(relay.key));
-            relay.address.is_some() && (!relay.is_own_stand_in || self.is_own_relay_used || is_chosen)
+            relay.address.is_some()
+                && (!relay.is_own_stand_in || self.is_own_relay_used || is_chosen)
         });
         relays.sort_by_key(|relay| {
             (
@@ -100,19 +101,27 @@ pub(super) mod tests {
         [1, 2, 3].map(|number| {
             let key = NoisePublic::from_bytes([number; 32]);
             let address = RelayAddress::new(key, "relay.example", number.into(), 1).unwrap();
-            FileRelay { is_home: number == 1, ..FileRelay::home(address, Connection::Connected) }
+            FileRelay {
+                is_home: number == 1,
+                ..FileRelay::home(address, Connection::Connected)
+            }
         })
     }
 
     fn order(placement: Placement, relays: &[FileRelay]) -> Vec<u16> {
         let ordered = placement.order(relays.to_vec()).into_iter();
-        ordered.map(|relay| relay.address.unwrap().receive_port()).collect()
+        ordered
+            .map(|relay| relay.address.unwrap().receive_port())
+            .collect()
     }
 
     #[test]
     fn upload_stays_on_its_relay_until_that_is_retired_or_down() {
         let mut relays = relays();
-        let placement = Placement { started: Some(relays[1].key), ..Placement::default() };
+        let placement = Placement {
+            started: Some(relays[1].key),
+            ..Placement::default()
+        };
         relays[1].connection = Connection::Connecting;
         assert_eq!(order(placement, &relays), [2, 1, 3]);
         relays[1].is_retired = true;
@@ -126,7 +135,10 @@ pub(super) mod tests {
     fn relay_of_an_old_member_comes_first_although_it_is_retired() {
         let mut relays = relays();
         relays[2].is_retired = true;
-        let placement = Placement { shared: Some(relays[2].key), ..Placement::default() };
+        let placement = Placement {
+            shared: Some(relays[2].key),
+            ..Placement::default()
+        };
         assert_eq!(order(placement, &relays), [3, 1, 2]);
     }
 
@@ -135,7 +147,10 @@ pub(super) mod tests {
         let mut relays = relays();
         relays[1].is_own_stand_in = true;
         assert_eq!(order(Placement::default(), &relays), [1, 3]);
-        let placement = Placement { is_own_relay_used: true, ..Placement::default() };
+        let placement = Placement {
+            is_own_relay_used: true,
+            ..Placement::default()
+        };
         assert_eq!(order(placement, &relays), [1, 3, 2]);
     }
 }

@@ -34,7 +34,10 @@ impl Fault {
     /// them may recover, and a relay's own reason says more than a failed connection.
     pub(crate) fn most_hopeful(faults: impl IntoIterator<Item = Self>) -> Self {
         let rank = |fault: &Self| (fault.is_permanent(), *fault == Self::Connection);
-        faults.into_iter().min_by_key(rank).unwrap_or(Self::Connection)
+        faults
+            .into_iter()
+            .min_by_key(rank)
+            .unwrap_or(Self::Connection)
     }
 }
 

@@ -50,7 +50,9 @@ impl Search {
         if is_cancelled {
             return CANCELLED;
         }
-        let known = [RELEASED, Fault::Stalled, DAMAGED, UNKNOWN].into_iter().find(|fault| has(*fault));
+        let known = [RELEASED, Fault::Stalled, DAMAGED, UNKNOWN]
+            .into_iter()
+            .find(|fault| has(*fault));
         if known == Some(DAMAGED) {
             // The download fails now, and the user's retry gives those relays another chance.
             self.damaged.clear();
@@ -94,7 +96,11 @@ mod tests {
         ] {
             let mut search = Search::default();
             let fault = search.handle_missed(&Vec::from_iter(relays().into_iter().zip(faults)));
-            assert_eq!((fault, search.is_incomplete()), (expected, is_incomplete), "{faults:?}");
+            assert_eq!(
+                (fault, search.is_incomplete()),
+                (expected, is_incomplete),
+                "{faults:?}"
+            );
         }
     }
 }

@@ -39,7 +39,13 @@ pub(super) struct Spawner {
 impl Spawner {
     pub(super) fn reporter(&self, relay: RelaySlot) -> Reporter {
         let (shared, generation) = (Arc::clone(&self.shared), self.generation);
-        Arc::new(move |report| shared.input(Input::Session { generation, relay, report }))
+        Arc::new(move |report| {
+            shared.input(Input::Session {
+                generation,
+                relay,
+                report,
+            })
+        })
     }
 }
 
@@ -86,7 +92,9 @@ impl RelayTasks {
     /// Spawns the tasks for `route`, or for the only relay of a plain engine. They stay idle until
     /// [`Self::set_target`] gives them an address.
     pub(super) fn start(spawner: &Spawner, route: Option<&RelayRoute>) -> Self {
-        let Spawner { runtime, shared, .. } = spawner;
+        let Spawner {
+            runtime, shared, ..
+        } = spawner;
         let report = spawner.reporter(route.map(|route| route.key));
         let (goals, goals_rx) = watch::channel(ReceiveGoal::Idle(None));
         let (commands, commands_rx) = unbounded_channel();
@@ -151,7 +159,9 @@ impl RelayTasks {
             return;
         }
         self.goals.send_replace(match &target.address {
-            Some(address) if target.listens => ReceiveGoal::Connect(Arc::new(route_to(address, device))),
+            Some(address) if target.listens => {
+                ReceiveGoal::Connect(Arc::new(route_to(address, device)))
+            }
             _ => ReceiveGoal::Idle(target.idle_reason),
         });
         // Notify the pusher only if the address changed, because that ends its current session.
@@ -165,7 +175,11 @@ impl RelayTasks {
     /// probably on the relay already, so it waits for a Receive Session or a refused push.
     fn update_plan(&mut self, address: &RelayAddress, device: &Device) {
         let plan = device.access_plan(*address.public_key());
-        if self.plan.as_ref().is_some_and(|last| (&last.0, &last.1) == (address, &plan)) {
+        if self
+            .plan
+            .as_ref()
+            .is_some_and(|last| (&last.0, &last.1) == (address, &plan))
+        {
             return;
         }
         let target = Box::new((route_to(address, device), plan.clone()));
@@ -233,7 +247,8 @@ impl RelayTasks {
     /// Pushes one recipient's copies in order.
     pub(super) fn push(&mut self, pushes: Vec<Push>) {
         self.unanswered += pushes.len();
-        self.probe_at.get_or_insert_with(|| Instant::now() + PROBE_AFTER);
+        self.probe_at
+            .get_or_insert_with(|| Instant::now() + PROBE_AFTER);
         drop(self.pushes.send(pushes));
     }
 
@@ -295,7 +310,10 @@ impl RelayTasks {
 
 impl Drop for RelayTasks {
     fn drop(&mut self) {
-        self.receiver.iter().chain(&self.senders).for_each(AbortHandle::abort);
+        self.receiver
+            .iter()
+            .chain(&self.senders)
+            .for_each(AbortHandle::abort);
     }
 }
 

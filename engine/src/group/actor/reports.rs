@@ -40,7 +40,13 @@ impl Actor {
             }
             Report::Drained(session) => device.handle_inbox_drained(session),
             Report::Ended(session, connection) => device.handle_session_ended(session, connection),
-            Report::Delivered { session, blob, envelope, outcome, place } => {
+            Report::Delivered {
+                session,
+                blob,
+                envelope,
+                outcome,
+                place,
+            } => {
                 let Some(tasks) = tasks else { return };
                 tasks.hold_permit(place);
                 device.handle_decrypted(session, blob, envelope, outcome);
@@ -84,7 +90,9 @@ impl Actor {
     /// Spreads the unconfirmed copies over all relays and finishes registering, for up to
     /// [`CLOSING_GRACE`]. Nothing more is received, and calls fail as if the group were closed.
     pub(super) fn close(&mut self, closed: oneshot::Sender<()>) -> End {
-        let mut end = End { closed: vec![closed] };
+        let mut end = End {
+            closed: vec![closed],
+        };
         let deadline = Instant::now() + CLOSING_GRACE;
         if self.group.device.uses_several_relays() {
             self.group.device.handle_closing(self.clock.now_ms());
@@ -99,7 +107,11 @@ impl Actor {
                         Input::Abandon => return end,
                         Input::Close(closed) => end.closed.push(closed),
                         // A drained inbox must not count as read, as its blobs are ignored.
-                        Input::Session { report: Report::Started(_) | Report::Delivered { .. } | Report::Drained(_), .. } => {}
+                        Input::Session {
+                            report:
+                                Report::Started(_) | Report::Delivered { .. } | Report::Drained(_),
+                            ..
+                        } => {}
                         Input::Session { .. } => drop(self.feed(input)),
                         _ => {}
                     }
@@ -107,7 +119,8 @@ impl Actor {
                 self.commit(Vec::new());
             }
         }
-        self.sessions.finish_registering(deadline, &self.group.device);
+        self.sessions
+            .finish_registering(deadline, &self.group.device);
         end
     }
 }

@@ -67,7 +67,9 @@ impl Sessions {
             tasks.retire_after_reports();
         }
         self.vettings.retain(|key, vetting| {
-            let route = device.relay_route(*key).filter(|route| !route.is_address_trusted);
+            let route = device
+                .relay_route(*key)
+                .filter(|route| !route.is_address_trusted);
             route.is_some_and(|route| route.address.as_ref() == Some(vetting.received()))
                 && (vetting.vetted().is_some() || wants_to_dial(*key, device))
         });
@@ -76,7 +78,9 @@ impl Sessions {
             let target = Target {
                 address: home.cloned(),
                 listens: device.wants_receive_session(),
-                idle_reason: Some(home.map_or(ConnectFailure::NoRelay, |_| ConnectFailure::NoHandler)),
+                idle_reason: Some(
+                    home.map_or(ConnectFailure::NoRelay, |_| ConnectFailure::NoHandler),
+                ),
             };
             self.tasks_for(None).set_target(target, device);
         }
@@ -119,7 +123,8 @@ impl Sessions {
     /// Redials at once when a new message needs the inbox read first, and when the last connected
     /// relay is lost, because another may have returned during its backoff.
     fn skip_backoffs(&mut self, device: &Device) {
-        let had_held_copies = std::mem::replace(&mut self.had_held_copies, device.has_held_copies());
+        let had_held_copies =
+            std::mem::replace(&mut self.had_held_copies, device.has_held_copies());
         if !had_held_copies && device.catch_up_failure().is_some() {
             self.hurry();
         }
@@ -156,7 +161,8 @@ impl Sessions {
 
     /// Blocks while changed access plans are being sent, but not beyond `deadline`.
     pub(super) fn finish_registering(&self, deadline: Instant, device: &Device) {
-        self.awaited(device).for_each(|tasks| tasks.finish_registering(deadline));
+        self.awaited(device)
+            .for_each(|tasks| tasks.finish_registering(deadline));
     }
 
     /// Returns a [`RelayTasks::drain`] channel for each relay that is worth waiting for. With
@@ -165,10 +171,16 @@ impl Sessions {
         if !self.has_alternatives() {
             return self.relays.values().map(RelayTasks::drain).collect();
         }
-        if matches!(device.inbox_state(), InboxState::Connecting | InboxState::Fetching) {
+        if matches!(
+            device.inbox_state(),
+            InboxState::Connecting | InboxState::Fetching
+        ) {
             return Vec::new();
         }
-        let connected = self.relays.iter().filter(|(relay, _)| device.is_connected_to(**relay));
+        let connected = self
+            .relays
+            .iter()
+            .filter(|(relay, _)| device.is_connected_to(**relay));
         let drain = |(_, tasks): (_, &RelayTasks)| {
             tasks.command(ReceiveCommand::Probe);
             tasks.drain()
@@ -200,7 +212,11 @@ impl Sessions {
     /// Passes a command to the receiver of `session`. A command for a session that has ended is
     /// dropped, as the state machine expects.
     pub(super) fn command(&self, session: SessionId, command: ReceiveCommand) {
-        if let Some(tasks) = self.relays.values().find(|tasks| tasks.session() == Some(session)) {
+        if let Some(tasks) = self
+            .relays
+            .values()
+            .find(|tasks| tasks.session() == Some(session))
+        {
             tasks.command(command);
         }
     }
@@ -212,7 +228,8 @@ impl Sessions {
         } else if let Some((first, rest)) = pushes.split_first() {
             let report = self.spawner.reporter(relay);
             report(Report::Pushed(first.id, PushOutcome::Unanswered));
-            rest.iter().for_each(|push| report(Report::Skipped(push.id)));
+            rest.iter()
+                .for_each(|push| report(Report::Skipped(push.id)));
         }
     }
 
@@ -233,7 +250,9 @@ impl Sessions {
     /// Probes the relays that leave pushes unanswered, so that a dead one soon counts as down.
     pub(super) fn probe_silent_relays(&mut self, now: Instant) {
         if self.has_alternatives() {
-            self.relays.values_mut().for_each(|tasks| tasks.probe_if_due(now));
+            self.relays
+                .values_mut()
+                .for_each(|tasks| tasks.probe_if_due(now));
         }
     }
 
@@ -258,7 +277,8 @@ impl Sessions {
     fn awaited<'a>(&'a self, device: &'a Device) -> impl Iterator<Item = &'a RelayTasks> {
         let is_offline = device.connection() != Connection::Connected;
         self.relays.iter().filter_map(move |(relay, tasks)| {
-            let is_awaited = device.is_connected_to(*relay) || (is_offline && device.reads_from(*relay));
+            let is_awaited =
+                device.is_connected_to(*relay) || (is_offline && device.reads_from(*relay));
             is_awaited.then_some(tasks)
         })
     }

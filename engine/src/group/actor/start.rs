@@ -35,10 +35,7 @@ pub(crate) enum Mode {
 }
 
 /// Opens the group on a thread of its own and returns its handle.
-pub(crate) async fn start(
-    options: OpenOptions,
-    mode: Mode,
-) -> Result<ActorHandle, OpenError> {
+pub(crate) async fn start(options: OpenOptions, mode: Mode) -> Result<ActorHandle, OpenError> {
     let (inputs, inputs_rx) = mpsc::channel();
     let runtime = Handle::current();
     ActorHandle::spawn("sealpost-group", move || {
@@ -79,7 +76,9 @@ impl Actor {
     ) -> Result<Self, OpenError> {
         let clock = options.clock;
         let relay = group.resolve_relay(options.relay)?;
-        group.device.handle_home(relay.as_ref().map(RelayPlaces::current));
+        group
+            .device
+            .handle_home(relay.as_ref().map(RelayPlaces::current));
         let notices = Notices::start().map_err(|_| StorageFault::Unavailable)?;
         let opened_ms = clock.now_ms();
         if group.is_reset {

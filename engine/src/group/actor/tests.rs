@@ -19,6 +19,7 @@ use crate::core::status::{Connection, Status};
 use crate::group::store::Store;
 use crate::group::{OpenError, OpenOptions};
 use crate::keys::{GroupKeys, KeyItem, KeyItemName, KeyStore, KeyStoreError, MemoryStore};
+use crate::net::session::Report;
 use crate::os::clock::SteppedClock;
 use crate::profile::database_path;
 

@@ -27,7 +27,13 @@ pub(super) struct Vetting {
 impl Vetting {
     pub(super) fn start(spawner: &Spawner, received: &RelayAddress, timing: Timing) -> Self {
         let (vetted, hurry) = (Arc::default(), Arc::default());
-        let task = run(spawner.clone(), received.clone(), timing, Arc::clone(&vetted), Arc::clone(&hurry));
+        let task = run(
+            spawner.clone(),
+            received.clone(),
+            timing,
+            Arc::clone(&vetted),
+            Arc::clone(&hurry),
+        );
         Self {
             received: received.clone(),
             vetted,
@@ -67,8 +73,14 @@ async fn run(
     let (generation, relay) = (spawner.generation, *received.public_key());
     let mut backoff = Backoff::new(timing, Failures::default());
     loop {
-        let outcome = vet(&received).await.map(|address| drop(vetted.set(address)));
-        spawner.shared.input(Input::Vetted { generation, relay, outcome });
+        let outcome = vet(&received)
+            .await
+            .map(|address| drop(vetted.set(address)));
+        spawner.shared.input(Input::Vetted {
+            generation,
+            relay,
+            outcome,
+        });
         let failure = match outcome {
             Ok(()) => return,
             Err(VetError::Unreachable(Connection::Disconnected(Some(failure)))) => failure,

@@ -44,7 +44,8 @@ pub(crate) struct View {
 
 impl View {
     pub(super) fn of(device: &Device, relay: Option<RelayPlaces>) -> Self {
-        let with_connection = |route: &RelayRoute| (route.clone(), device.relay_connection(route.key));
+        let with_connection =
+            |route: &RelayRoute| (route.clone(), device.relay_connection(route.key));
         Self {
             status: device.status(),
             is_group_of_one: device.is_group_of_one(),
@@ -57,8 +58,14 @@ impl View {
             join_refusal: device.join_refusal(),
             group_name: device.group_name().map(str::to_owned),
             relay,
-            home_connection: device.home().map_or(device.connection(), |home| device.relay_connection(home)),
-            relays: device.session_routes().iter().map(with_connection).collect(),
+            home_connection: device
+                .home()
+                .map_or(device.connection(), |home| device.relay_connection(home)),
+            relays: device
+                .session_routes()
+                .iter()
+                .map(with_connection)
+                .collect(),
             usable_relays: device.usable_relays(),
             invitation_relay: device.invitation_relay(),
             max_payload_bytes: device.max_payload_bytes(),

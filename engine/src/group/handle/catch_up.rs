@@ -102,7 +102,10 @@ impl Engine {
 
     async fn drain(&self) -> Result<bool, EngineError> {
         // A query runs after all earlier inputs are committed, so it sees a newly set handler.
-        let wants_session = || self.actor.query(|_, device| Ok(device.wants_receive_session()));
+        let wants_session = || {
+            self.actor
+                .query(|_, device| Ok(device.wants_receive_session()))
+        };
         if !wants_session().await? {
             return Ok(false);
         }

@@ -9,7 +9,9 @@ use tokio::sync::watch;
 
 use super::Engine;
 use crate::core::error::EngineError;
-use crate::core::relay_list::{AddedServers, GroupRelays, Hosting, RelayListError, RelayRole, RemovalImpact};
+use crate::core::relay_list::{
+    AddedServers, GroupRelays, Hosting, RelayListError, RelayRole, RemovalImpact,
+};
 
 impl Engine {
     /// Returns the group's relays, and the members that are too old to follow them.
@@ -31,7 +33,11 @@ impl Engine {
         let routes = self.actor.routes().borrow().relays.clone();
         let (route, _) = routes.into_iter().find(|(route, _)| route.key == relay)?;
         let address = route.address.filter(|_| route.role != RelayRole::Dropped)?;
-        Some(if route.is_address_trusted { address } else { address.public_only() })
+        Some(if route.is_address_trusted {
+            address
+        } else {
+            address.public_only()
+        })
     }
 
     /// Offers this program's relay to the group. Call it whenever the relay has started or moved.
@@ -41,7 +47,9 @@ impl Engine {
     ///
     /// [`EngineError::Storage`] or [`EngineError::Closed`].
     pub async fn set_hosting(&self, hosting: Option<Hosting>) -> Result<(), EngineError> {
-        self.actor.change(move |device, now_ms, _| device.handle_hosting(hosting, now_ms)).await
+        self.actor
+            .change(move |device, now_ms, _| device.handle_hosting(hosting, now_ms))
+            .await
     }
 
     /// Adds a server for all members. A private one needs `token`, which stays on this device.
@@ -50,8 +58,14 @@ impl Engine {
     ///
     /// [`RelayListError::Hosted`], [`RelayListError::Full`], [`RelayListError::Disabled`] or
     /// [`RelayListError::Engine`].
-    pub async fn add_server(&self, address: RelayAddress, token: Option<AccessToken>) -> Result<(), RelayListError> {
-        self.actor.call(move |device, now_ms, _| Ok(device.handle_add_server(address, token, now_ms))).await?
+    pub async fn add_server(
+        &self,
+        address: RelayAddress,
+        token: Option<AccessToken>,
+    ) -> Result<(), RelayListError> {
+        self.actor
+            .call(move |device, now_ms, _| Ok(device.handle_add_server(address, token, now_ms)))
+            .await?
     }
 
     /// Makes a server the one that all members try first.
@@ -60,7 +74,9 @@ impl Engine {
     ///
     /// [`RelayListError::Unknown`], or as [`Self::add_server`].
     pub async fn prefer_server(&self, relay: NoisePublic) -> Result<(), RelayListError> {
-        self.actor.call(move |device, now_ms, _| Ok(device.handle_prefer_server(relay, now_ms))).await?
+        self.actor
+            .call(move |device, now_ms, _| Ok(device.handle_prefer_server(relay, now_ms)))
+            .await?
     }
 
     /// Retires a server for all members. It remains a fallback for 30 days.
@@ -69,7 +85,9 @@ impl Engine {
     ///
     /// [`RelayListError::LastRelay`], or as [`Self::prefer_server`].
     pub async fn retire_server(&self, relay: NoisePublic) -> Result<(), RelayListError> {
-        self.actor.call(move |device, now_ms, _| Ok(device.handle_retire_server(relay, now_ms))).await?
+        self.actor
+            .call(move |device, now_ms, _| Ok(device.handle_retire_server(relay, now_ms)))
+            .await?
     }
 
     /// Lets this device dial a listed relay at `address`, even if that is private or can't be
@@ -79,7 +97,9 @@ impl Engine {
     ///
     /// [`RelayListError::Unknown`] or [`RelayListError::Engine`].
     pub async fn approve_relay(&self, address: RelayAddress) -> Result<(), RelayListError> {
-        self.actor.call(move |device, _, _| Ok(device.handle_approve_relay(address))).await?
+        self.actor
+            .call(move |device, _, _| Ok(device.handle_approve_relay(address)))
+            .await?
     }
 
     /// Returns which relays [`Self::remove_with`] would drop, and which members that would strand.
@@ -87,8 +107,14 @@ impl Engine {
     /// # Errors
     ///
     /// [`EngineError::Closed`].
-    pub async fn removal_impact(&self, member: MemberId, servers: AddedServers) -> Result<RemovalImpact, EngineError> {
-        self.actor.query(move |_, device| Ok(device.removal_impact(&member, servers))).await
+    pub async fn removal_impact(
+        &self,
+        member: MemberId,
+        servers: AddedServers,
+    ) -> Result<RemovalImpact, EngineError> {
+        self.actor
+            .query(move |_, device| Ok(device.removal_impact(&member, servers)))
+            .await
     }
 
     /// Like [`Self::remove`], but can keep the servers that the member added. To replace the
@@ -97,7 +123,13 @@ impl Engine {
     /// # Errors
     ///
     /// As [`Self::remove`].
-    pub async fn remove_with(&self, member: MemberId, servers: AddedServers) -> Result<(), EngineError> {
-        self.actor.call(move |device, now_ms, _| device.handle_remove_with(&member, servers, now_ms)).await
+    pub async fn remove_with(
+        &self,
+        member: MemberId,
+        servers: AddedServers,
+    ) -> Result<(), EngineError> {
+        self.actor
+            .call(move |device, now_ms, _| device.handle_remove_with(&member, servers, now_ms))
+            .await
     }
 }

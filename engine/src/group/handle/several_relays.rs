@@ -32,6 +32,10 @@ impl Engine {
     /// The address of this device's own relay is the local one, which others may be unable to dial.
     #[must_use]
     pub fn invitation_relay(&self) -> Option<RelayAddress> {
-        self.actor.view().invitation_relay.clone().or_else(|| self.relay())
+        self.actor
+            .view()
+            .invitation_relay
+            .clone()
+            .or_else(|| self.relay())
     }
 }

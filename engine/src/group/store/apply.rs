@@ -141,7 +141,9 @@ fn write(
             "DELETE FROM outbox_message WHERE sequence = ?1",
             &[&integer(*sequence)],
         ),
-        Change::MarksSaved(recipient, marks) => super::marks::save(transaction, recipient, marks.as_deref()),
+        Change::MarksSaved(recipient, marks) => {
+            super::marks::save(transaction, recipient, marks.as_deref())
+        }
         Change::OutboxFailureReported { sequence, failure } => run(
             "UPDATE outbox_message SET reported = trim(reported || ' ' || ?2) WHERE sequence = ?1",
             &[&integer(*sequence), &failure.code()],

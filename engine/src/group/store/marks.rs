@@ -10,14 +10,21 @@ use crate::core::error::StorageFault;
 use crate::core::marks::Marks;
 use crate::db::Queries as _;
 
-pub(super) fn save(connection: &Connection, recipient: &NoisePublic, marks: Option<&Marks>) -> Result<(), StorageFault> {
+pub(super) fn save(
+    connection: &Connection,
+    recipient: &NoisePublic,
+    marks: Option<&Marks>,
+) -> Result<(), StorageFault> {
     match marks {
         Some(marks) => connection.write(
             "INSERT INTO outbox_marks (recipient, marks) VALUES (?1, ?2)
              ON CONFLICT DO UPDATE SET marks = ?2",
             params![recipient.as_bytes(), marks.encode_to_vec()],
         ),
-        None => connection.write("DELETE FROM outbox_marks WHERE recipient = ?1", [recipient.as_bytes()]),
+        None => connection.write(
+            "DELETE FROM outbox_marks WHERE recipient = ?1",
+            [recipient.as_bytes()],
+        ),
     }
 }
 
@@ -25,7 +32,10 @@ pub(super) fn save(connection: &Connection, recipient: &NoisePublic, marks: Opti
 pub(super) fn read(connection: &Connection) -> Result<BTreeMap<NoisePublic, Marks>, StorageFault> {
     let rows = connection.tuples("SELECT recipient, marks FROM outbox_marks")?;
     let decode = |(recipient, marks): (_, Vec<u8>)| {
-        Some((NoisePublic::from_bytes(recipient), Marks::decode(&*marks).ok()?))
+        Some((
+            NoisePublic::from_bytes(recipient),
+            Marks::decode(&*marks).ok()?,
+        ))
     };
     Ok(rows.into_iter().filter_map(decode).collect())
 }

@@ -35,10 +35,17 @@ pub(super) fn save(connection: &Connection, list: &RelayList) -> Result<(), Stor
             save_entry(connection, relay, member, entry)?;
         }
     }
-    list.members.iter().try_for_each(|(member, record)| save_member(connection, member, record))
+    list.members
+        .iter()
+        .try_for_each(|(member, record)| save_member(connection, member, record))
 }
 
-fn save_entry(connection: &Connection, relay: &NoisePublic, member: &SigningPublic, entry: &Entry) -> Result<(), StorageFault> {
+fn save_entry(
+    connection: &Connection,
+    relay: &NoisePublic,
+    member: &SigningPublic,
+    entry: &Entry,
+) -> Result<(), StorageFault> {
     let (hosted, choice) = (entry.hosted.as_ref(), entry.choice.as_ref());
     connection.write(
         "INSERT INTO relay_entry (relay, member, is_owner, is_claimed, hosted_ms, hosted_at,
@@ -60,7 +67,11 @@ fn save_entry(connection: &Connection, relay: &NoisePublic, member: &SigningPubl
     )
 }
 
-fn save_member(connection: &Connection, member: &SigningPublic, record: &MemberRecord) -> Result<(), StorageFault> {
+fn save_member(
+    connection: &Connection,
+    member: &SigningPublic,
+    record: &MemberRecord,
+) -> Result<(), StorageFault> {
     let ((sent, sent_ms), (is_noted, noted_ms)) = (record.sent.unzip(), record.noted);
     connection.write(
         "INSERT INTO relay_member (member, since_ms, departure, received, sent, sent_ms, has_proof,
@@ -85,10 +96,24 @@ fn save_member(connection: &Connection, member: &SigningPublic, record: &MemberR
 impl Store {
     pub(super) fn relay_list(&self) -> Result<RelayList, StorageFault> {
         let mut list = RelayList::default();
-        list.relays.extend(rows(&self.connection, "SELECT * FROM relay_listing", read_listing)?);
-        list.members.extend(rows(&self.connection, "SELECT * FROM relay_member", read_member)?);
-        for (relay, member, entry) in rows(&self.connection, "SELECT * FROM relay_entry", read_entry)? {
-            list.relays.entry(relay).or_default().entries.insert(member, entry);
+        list.relays.extend(rows(
+            &self.connection,
+            "SELECT * FROM relay_listing",
+            read_listing,
+        )?);
+        list.members.extend(rows(
+            &self.connection,
+            "SELECT * FROM relay_member",
+            read_member,
+        )?);
+        for (relay, member, entry) in
+            rows(&self.connection, "SELECT * FROM relay_entry", read_entry)?
+        {
+            list.relays
+                .entry(relay)
+                .or_default()
+                .entries
+                .insert(member, entry);
         }
         // Claims that an earlier release received are only in the device info.
         for (member, stored) in self.device_infos()? {
@@ -100,7 +125,11 @@ impl Store {
     }
 }
 
-fn rows<T>(connection: &Connection, sql: &str, read: fn(&Row<'_>) -> rusqlite::Result<T>) -> Result<Vec<T>, StorageFault> {
+fn rows<T>(
+    connection: &Connection,
+    sql: &str,
+    read: fn(&Row<'_>) -> rusqlite::Result<T>,
+) -> Result<Vec<T>, StorageFault> {
     connection.all(sql, [], |row| read(row).map_err(fault))
 }
 
@@ -109,7 +138,9 @@ fn read_listing(row: &Row<'_>) -> rusqlite::Result<(NoisePublic, Listing)> {
         place: row.get("place")?,
         pinned: address(row, "pinned")?,
         trusted: address(row, "trusted")?,
-        access: row.get::<_, Option<_>>("access_token")?.map(AccessToken::from_bytes),
+        access: row
+            .get::<_, Option<_>>("access_token")?
+            .map(AccessToken::from_bytes),
         ended_ms: unsigned(row, "ended_ms")?,
         ..Listing::default()
     };
@@ -122,16 +153,23 @@ fn read_entry(row: &Row<'_>) -> rusqlite::Result<(NoisePublic, SigningPublic, En
     let entry = Entry {
         is_owner: row.get("is_owner")?,
         is_claimed: row.get("is_claimed")?,
-        hosted: unsigned(row, "hosted_ms")?.map(|since_ms| HostedRelay::new(relay, hosted_at, since_ms)),
+        hosted: unsigned(row, "hosted_ms")?
+            .map(|since_ms| HostedRelay::new(relay, hosted_at, since_ms)),
         choice: read_choice(row)?,
-        token: row.get::<_, Option<_>>("member_token")?.map(MemberToken::from_bytes),
+        token: row
+            .get::<_, Option<_>>("member_token")?
+            .map(MemberToken::from_bytes),
     };
     Ok((relay, SigningPublic::from_bytes(row.get("member")?), entry))
 }
 
 fn read_choice(row: &Row<'_>) -> rusqlite::Result<Option<ServerChoice>> {
-    let state = row.get::<_, Option<_>>("state")?.and_then(ServerState::from_number);
-    let (Some(address), Some(state), Some(version)) = (address(row, "address")?, state, unsigned(row, "version")?) else {
+    let state = row
+        .get::<_, Option<_>>("state")?
+        .and_then(ServerState::from_number);
+    let (Some(address), Some(state), Some(version)) =
+        (address(row, "address")?, state, unsigned(row, "version")?)
+    else {
         return Ok(None);
     };
     let mut choice = ServerChoice::new(address, state, version);
@@ -146,7 +184,9 @@ fn read_member(row: &Row<'_>) -> rusqlite::Result<(SigningPublic, MemberRecord)>
         since_ms: number("since_ms")?,
         departure: departure.as_deref().and_then(Departure::from_code),
         received: number("received")?,
-        sent: row.get::<_, Option<_>>("sent")?.zip(unsigned(row, "sent_ms")?),
+        sent: row
+            .get::<_, Option<_>>("sent")?
+            .zip(unsigned(row, "sent_ms")?),
         has_proof: row.get("has_proof")?,
         is_admitter: row.get("is_admitter")?,
         removal_sequence: unsigned(row, "removal_sequence")?,
@@ -210,7 +250,9 @@ mod tests {
             members: [(member, record), (other, MemberRecord::default())].into(),
         };
         let home = Home::new();
-        home.open().apply(&[Change::RelayListSaved(list.clone())], None).unwrap();
+        home.open()
+            .apply(&[Change::RelayListSaved(list.clone())], None)
+            .unwrap();
         let mut store = home.open();
         assert_eq!(store.roster().unwrap().relays, list);
         store.apply(&[Change::GroupWiped], None).unwrap();
@@ -220,9 +262,12 @@ mod tests {
     #[test]
     fn device_info_from_before_the_upgrade_counts_as_a_claim() {
         let (home, relay, founder) = (Home::new(), keys(1).noise, keys(2).signing);
-        let body = ControlMessage::DeviceInfo(DeviceInfo::new(Some(relay), [])).encode_with_id([0; _]);
+        let body =
+            ControlMessage::DeviceInfo(DeviceInfo::new(Some(relay), [])).encode_with_id([0; _]);
         let store = home.open();
-        store.set_device_info(&founder.member_id(), &body, &BTreeSet::new()).unwrap();
+        store
+            .set_device_info(&founder.member_id(), &body, &BTreeSet::new())
+            .unwrap();
         assert!(store.relay_list().unwrap().relays[&relay].entries[&founder].is_claimed);
     }
 }

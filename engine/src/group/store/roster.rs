@@ -93,7 +93,8 @@ impl Store {
 
     /// Returns up to `limit` entries of the member history, at most one page, newest first.
     pub(crate) fn member_changes(&self, limit: usize) -> Result<Vec<MemberChange>, StorageFault> {
-        let sql = "SELECT seen_ms, member, name, kind, other_name, number, server FROM member_change
+        let sql =
+            "SELECT seen_ms, member, name, kind, other_name, number, server FROM member_change
                    ORDER BY id DESC LIMIT ?1";
         let limit = integer(limit.min(PAGE_ROWS_MAX) as u64);
         self.connection.all(sql, [limit], |row| {

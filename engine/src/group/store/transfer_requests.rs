@@ -72,8 +72,10 @@ impl Store {
         let sql = "SELECT secret, transfer, sealed_bytes FROM transfer_request
                    WHERE member IS NULL AND until_ms > ?1 AND NOT instr(answered_by, hex(?3))
                    ORDER BY sealed_bytes IS NULL, until_ms DESC LIMIT ?2";
-        self.connection
-            .all(sql, params![integer(now_ms), REQUESTS_AT_ONCE, relay.as_bytes()], |row| {
+        self.connection.all(
+            sql,
+            params![integer(now_ms), REQUESTS_AT_ONCE, relay.as_bytes()],
+            |row| {
                 let (secret, id, sealed_bytes) = row.try_into().map_err(fault)?;
                 Ok(match sealed_bytes {
                     Some(bytes) => TransferRequest::Delete {
@@ -85,11 +87,15 @@ impl Store {
                         token: ReleaseToken::from_bytes(secret),
                     },
                 })
-            })
+            },
+        )
     }
 
     /// Whether a request is due that no relay has answered.
-    pub(crate) fn has_unanswered_transfer_requests(&self, now_ms: u64) -> Result<bool, StorageFault> {
+    pub(crate) fn has_unanswered_transfer_requests(
+        &self,
+        now_ms: u64,
+    ) -> Result<bool, StorageFault> {
         let sql = "SELECT EXISTS (SELECT 1 FROM transfer_request
                    WHERE member IS NULL AND until_ms > ?1 AND answered_by = '')";
         self.connection.value(sql, [integer(now_ms)])
@@ -103,7 +109,10 @@ impl Store {
         all: &[NoisePublic],
     ) -> Result<(), StorageFault> {
         let transaction = self.connection.unchecked_transaction().map_err(fault)?;
-        let all: Vec<_> = all.iter().map(|key| hex::encode_upper(key.as_bytes())).collect();
+        let all: Vec<_> = all
+            .iter()
+            .map(|key| hex::encode_upper(key.as_bytes()))
+            .collect();
         for request in requests {
             let (secret, ..) = request.columns();
             let answered_by: Option<String> = transaction.optional(
@@ -128,14 +137,23 @@ mod tests {
     fn request_is_due_for_each_relay_until_all_have_answered() {
         let (home, relays) = (Home::new(), [1, 2, 3].map(|seed| keys(seed).noise));
         let store = home.open();
-        let request = || TransferRequest::Delete { secret: UploadSecret::from_bytes([7; 32]), sealed_bytes: 4_192 };
+        let request = || TransferRequest::Delete {
+            secret: UploadSecret::from_bytes([7; 32]),
+            sealed_bytes: 4_192,
+        };
         let due = || relays.map(|relay| store.due_transfer_requests(relay, 1).unwrap().len());
-        store.add_transfer_requests(&[(request(), None)], 0).unwrap();
+        store
+            .add_transfer_requests(&[(request(), None)], 0)
+            .unwrap();
         assert!(store.has_unanswered_transfer_requests(1).unwrap());
-        store.note_transfer_answers(&[request()], relays[0], &relays[..2]).unwrap();
+        store
+            .note_transfer_answers(&[request()], relays[0], &relays[..2])
+            .unwrap();
         assert_eq!(due(), [0, 1, 1]);
         assert!(!store.has_unanswered_transfer_requests(1).unwrap());
-        store.note_transfer_answers(&[request()], relays[1], &relays[..2]).unwrap();
+        store
+            .note_transfer_answers(&[request()], relays[1], &relays[..2])
+            .unwrap();
         assert_eq!(due(), [0, 0, 0]);
     }
 }

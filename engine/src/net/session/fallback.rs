@@ -89,7 +89,9 @@ pub(crate) async fn connect(
     transport: Transport,
 ) -> Result<RawConnection, ConnectFailure> {
     let connected = match transport {
-        Transport::Tcp => net::connect(timing, relay.host(), port.of(relay), Scope::of(relay)).await?,
+        Transport::Tcp => {
+            net::connect(timing, relay.host(), port.of(relay), Scope::of(relay)).await?
+        }
         Transport::WebSocket => {
             // Port 443 may belong to anything, so its failures say nothing about the relay.
             let failure = ConnectFailure::NoAnswer;

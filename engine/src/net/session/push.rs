@@ -252,7 +252,10 @@ impl Pusher {
         let id = push.id;
         if let PushOutcome::Refused(refusal) = outcome
             && !refusal.is_permanent()
-            && self.registrar.send(Job::Repeat(vec![push], refusal)).is_ok()
+            && self
+                .registrar
+                .send(Job::Repeat(vec![push], refusal))
+                .is_ok()
         {
             return;
         }

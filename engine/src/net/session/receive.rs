@@ -167,7 +167,11 @@ impl Receiver {
             device,
             probes,
         };
-        let write_half = WriteHalf { writer, sealer, probed };
+        let write_half = WriteHalf {
+            writer,
+            sealer,
+            probed,
+        };
         let (echoed, echoes) = watch::channel(Echo::default());
         let failure = tokio::select! {
             failure = read_frames(timing, read_half, session, report, echoed) => failure,

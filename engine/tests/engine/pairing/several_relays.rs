@@ -22,7 +22,10 @@ async fn group(home: &RelayAddress, server: &RelayAddress) -> ([Device; 2], [Hom
     let is_approved = async || b.engine.approve_relay(server.clone()).await.is_ok();
     until_async("the server is listed and approved", is_approved).await;
     for device in [&a, &b] {
-        until("both relays are connected", || connected_relays(device) == 2).await;
+        until("both relays are connected", || {
+            connected_relays(device) == 2
+        })
+        .await;
         device.until_announced().await;
     }
     ([a, b], homes)
@@ -30,7 +33,10 @@ async fn group(home: &RelayAddress, server: &RelayAddress) -> ([Device; 2], [Hom
 
 fn connected_relays(device: &Device) -> usize {
     let relays = device.engine.relays().relays;
-    relays.iter().filter(|relay| relay.connection == Connection::Connected).count()
+    relays
+        .iter()
+        .filter(|relay| relay.connection == Connection::Connected)
+        .count()
 }
 
 /// Forwards a new local port to `port`. Once `is_cut` is set, connections stay open but are silent.
@@ -85,7 +91,9 @@ async fn device_joins_on_the_server_while_home_is_down() {
     let ([a, b], _homes) = group(&home.address(), &server.address()).await;
     home.stop().await;
     let tablet = Home::new("Tablet");
-    let c = tablet.start_with_several_relays(b.engine.invitation_relay()).await;
+    let c = tablet
+        .start_with_several_relays(b.engine.invitation_relay())
+        .await;
     pair(&b, &c).await;
     c.engine.send_text("hello").await.unwrap();
     a.until_received(1).await;

@@ -45,7 +45,10 @@ async fn info_reports_features_mode_and_token_validity() {
     };
     assert_eq!(
         info.features,
-        RelayInfo::REGISTRATION | RelayInfo::DELIVERY_TOKENS | RelayInfo::FILES | RelayInfo::BATCHES
+        RelayInfo::REGISTRATION
+            | RelayInfo::DELIVERY_TOKENS
+            | RelayInfo::FILES
+            | RelayInfo::BATCHES
     );
     assert!(info.is_private && !info.is_full);
     let token = Some(AccessToken::from_bytes([9; 32]));

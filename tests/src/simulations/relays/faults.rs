@@ -58,6 +58,13 @@ impl World {
                 self.start(node);
             }
         }
+        // A device may know no relay but its home, so that one's host has to switch it on again.
+        for node in 0..self.nodes.len() {
+            if let Some(host) = self.relays[self.nodes[node].home].host {
+                self.nodes[host].stands_in = true;
+                self.report_hosting(host);
+            }
+        }
         self.apply_reach()
     }
 
@@ -77,7 +84,8 @@ impl World {
         Ok(())
     }
 
-    fn apply_reach(&mut self) -> Verdict {
+    /// Lets every session notice what has changed, and drains every device.
+    pub(super) fn apply_reach(&mut self) -> Verdict {
         for node in 0..self.nodes.len() {
             for relay in 0..self.relays.len() {
                 self.follow_reach(Path { node, relay });

@@ -106,7 +106,9 @@ impl World {
     pub(super) fn judge_pushes(&mut self, path: Path, pushes: &[Push]) -> Verdict {
         let recipient = pushes[0].recipient;
         let to = self.node_of(recipient);
-        self.account.last_push_ms.insert((path.node, to), self.now_ms);
+        self.account
+            .last_push_ms
+            .insert((path.node, to), self.now_ms);
         if self.is_dropped(path)
             && let Some(push) = pushes.iter().find(|push| !self.is_of_removal(push))
         {
@@ -156,11 +158,18 @@ impl World {
             (0..self.relays.len()).any(|relay| self.is_dropped(Path { node: *node, relay }))
         };
         let is_current = |node: usize| self.nodes[node].is_current();
-        let stranded: Vec<&Pair> = pairs.iter().filter(|pair| self.is_stranded(**pair)).collect();
+        let stranded: Vec<&Pair> = pairs
+            .iter()
+            .filter(|pair| self.is_stranded(**pair))
+            .collect();
         if !members.iter().any(has_dropped)
-            && let Some((a, b)) = stranded.iter().find(|(a, b)| is_current(*a) || is_current(*b))
+            && let Some((a, b)) = stranded
+                .iter()
+                .find(|(a, b)| is_current(*a) || is_current(*b))
         {
-            return Err(format!("d{a}>d{b}: they share no relay, though none was dropped"));
+            return Err(format!(
+                "d{a}>d{b}: they share no relay, though none was dropped"
+            ));
         }
         if !stranded.is_empty() {
             return Ok(());
@@ -243,19 +252,22 @@ impl World {
     pub(super) fn is_dropped(&self, path: Path) -> bool {
         let (node, relay) = (&self.nodes[path.node], &self.relays[path.relay]);
         let other_host = relay.host.filter(|host| *host != path.node);
-        let is_host_removed = other_host.is_some_and(|host| node.knows_removal_of(&self.nodes[host]));
+        let is_host_removed =
+            other_host.is_some_and(|host| node.knows_removal_of(&self.nodes[host]));
         node.device.relay_route(relay.key()).is_some_and(|route| {
             route.role == RelayRole::Dropped || (route.host.is_some() && is_host_removed)
         })
     }
 
-    /// Whether the relay is reliable, and both devices know it and haven't dropped it.
+    /// Whether the relay works, and both devices know it and haven't dropped it.
     fn share(&self, (a, b): Pair, relay: usize) -> bool {
         let can_use = |node: usize| {
-            let route = self.nodes[node].device.relay_route(self.relays[relay].key());
+            let route = self.nodes[node]
+                .device
+                .relay_route(self.relays[relay].key());
             route.is_some_and(|route| route.role != RelayRole::Dropped)
         };
-        self.relays[relay].is_reliable() && can_use(a) && can_use(b)
+        self.relays[relay].is_reliable() && self.is_serving(relay) && can_use(a) && can_use(b)
     }
 
     fn is_stranded(&self, pair: Pair) -> bool {

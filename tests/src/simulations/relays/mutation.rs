@@ -40,7 +40,8 @@ impl World {
         if self.mutation == Some(Mutation::SkipsUnconfirmedCopies) {
             let opened = self.open(push);
             if matches!(Body::decode(&opened.body).kind, BodyKind::Text(_)) {
-                self.acknowledged.insert((opened.message_id(), push.recipient));
+                self.acknowledged
+                    .insert((opened.message_id(), push.recipient));
             }
         }
     }

@@ -93,9 +93,15 @@ impl World {
         &mut self.nodes[path.node].routes[path.relay]
     }
 
-    pub(super) fn reach(&self, path: Path) -> Reach {
+    /// Whether the relay is a server, or its host is running and has it switched on.
+    pub(super) fn is_serving(&self, relay: usize) -> bool {
+        let host = self.relays[relay].host.map(|host| &self.nodes[host]);
+        host.is_none_or(|host| host.is_running && host.stands_in)
+    }
+
+    fn reach(&self, path: Path) -> Reach {
         match self.relays[path.relay].host {
-            Some(host) if !self.nodes[host].is_running => Reach::Cut,
+            _ if !self.is_serving(path.relay) => Reach::Cut,
             Some(host) if host == path.node => Reach::Up,
             _ => self.nodes[path.node].routes[path.relay].reach,
         }
@@ -139,7 +145,8 @@ impl World {
         let asks = !route.knows_batch_support && node.device.has_backlog(relay.key());
         if asks {
             route.knows_batch_support = true;
-            node.device.handle_batch_support(relay.key(), relay.has_batches);
+            node.device
+                .handle_batch_support(relay.key(), relay.has_batches);
         }
         asks
     }
@@ -172,7 +179,9 @@ impl World {
 
     fn report_connection(&mut self, path: Path, connection: Connection) {
         let key = self.relays[path.relay].key();
-        self.nodes[path.node].device.handle_connection_on(key, connection);
+        self.nodes[path.node]
+            .device
+            .handle_connection_on(key, connection);
     }
 
     fn dial(&mut self, path: Path, delay_ms: u64) {
@@ -244,7 +253,9 @@ impl World {
         for _ in 0..=self.below(BLOBS_AT_ONCE_MAX) {
             let (node, relay) = (&mut self.nodes[path.node], &self.relays[path.relay]);
             let route = &mut node.routes[path.relay];
-            let next = relay.inboxes.next(node.keys.noise, route.cursor, self.now_ms);
+            let next = relay
+                .inboxes
+                .next(node.keys.noise, route.cursor, self.now_ms);
             let Some((blob, envelope)) = next else {
                 if !std::mem::replace(&mut route.is_drained, true) {
                     node.device.handle_inbox_drained(session);
@@ -329,7 +340,9 @@ impl World {
         let (device, now_ms, rng) = (&mut self.nodes[node].device, self.now_ms, &mut self.rng);
         for (push, report) in reports {
             match report {
-                Report::Stored => device.handle_push_outcome(push, PushOutcome::Stored, now_ms, rng),
+                Report::Stored => {
+                    device.handle_push_outcome(push, PushOutcome::Stored, now_ms, rng)
+                }
                 Report::Rejected(why) => device.handle_push_rejection(push, why, now_ms, rng),
                 Report::Unanswered => {
                     device.handle_push_outcome(push, PushOutcome::Unanswered, now_ms, rng);

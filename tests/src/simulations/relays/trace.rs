@@ -29,7 +29,11 @@ impl World {
             }
             Change::MembershipNoted(note) => {
                 let member = self.node_of(note.member.keys.noise);
-                let what = if note.is_added { "admission" } else { "removal" };
+                let what = if note.is_added {
+                    "admission"
+                } else {
+                    "removal"
+                };
                 self.note(|_| format!("d{node} learns of the {what} of d{member}"));
             }
             Change::PhaseSaved(phase) => self.note(|_| format!("d{node} is now {phase:?}")),
@@ -46,7 +50,12 @@ impl World {
             self.note(|world| format!("= d{node} has the members {:?}", world.view_of(node)));
             for listed in self.nodes[node].device.group_relays().relays {
                 let (relay, state) = (self.relay_of(listed.key), listed.state);
-                self.note(|_| format!("= d{node} lists r{relay}: {state:?}, {:?}", listed.connection));
+                self.note(|_| {
+                    format!(
+                        "= d{node} lists r{relay}: {state:?}, {:?}",
+                        listed.connection
+                    )
+                });
             }
             let mut kept = vec![Vec::new(); self.nodes.len()];
             for (sequence, to) in self.nodes[node].rows.entries.keys() {
@@ -83,7 +92,11 @@ fn describe_body(body: &Body) -> String {
             format!("query {:?}", shorten(sequences))
         }
         BodyKind::Control(ControlMessage::Copies(CopyControl::Answer { handled, missing })) => {
-            format!("answer {:?}, missing {:?}", shorten(handled), shorten(missing))
+            format!(
+                "answer {:?}, missing {:?}",
+                shorten(handled),
+                shorten(missing)
+            )
         }
         BodyKind::Control(ControlMessage::Announcement(_)) => "announcement".to_owned(),
         BodyKind::Control(ControlMessage::Relays(_)) => "list".to_owned(),
@@ -93,5 +106,8 @@ fn describe_body(body: &Body) -> String {
 }
 
 fn shorten(sequences: &[u64]) -> Vec<u64> {
-    sequences.iter().map(|sequence| sequence - START_MS).collect()
+    sequences
+        .iter()
+        .map(|sequence| sequence - START_MS)
+        .collect()
 }

@@ -42,7 +42,9 @@ impl World {
             return Err("pairing fails without any fault".to_owned());
         }
         for relay in 1..self.relays.len() {
-            let node = self.relays[relay].host.unwrap_or_else(|| self.below(founders));
+            let node = self.relays[relay]
+                .host
+                .unwrap_or_else(|| self.below(founders));
             if self.nodes[node].is_current() && self.hits(75) {
                 self.change_list(node, relay);
                 self.drive(node)?;
@@ -105,7 +107,7 @@ impl World {
             (11, _) => (0..12).for_each(|_| self.write(node)),
             _ => (0..=self.below(2)).for_each(|_| self.write(node)),
         }
-        self.drive(node)
+        self.apply_reach()
     }
 
     /// Writes a text whose id is a number that grows with each text.

@@ -91,7 +91,10 @@ async fn joining_again_leaves_one_entry_for_a_removed_group_and_its_backup() -> 
     let member = laptop.until_group(&group, "/members/0/id").await?;
     laptop
         .window
-        .invoke("remove_member_with", json!({ "group": group, "member": member }))
+        .invoke(
+            "remove_member_with",
+            json!({ "group": group, "member": member }),
+        )
         .await?;
     desktop.see("join-again").await?;
     click_in_settings(&mut desktop, "restore").await?;

@@ -100,7 +100,9 @@ async fn remove_founder(desktop: &mut Computer) -> anyhow::Result<()> {
     let find = "shown('member')\
         .find((one) => textOf(one.querySelector('bdi')) === 'Laptop')?.dataset.member";
     let id = desktop.until(find).await?;
-    desktop.click(&format!("[data-member={id}] > button")).await?;
+    desktop
+        .click(&format!("[data-member={id}] > button"))
+        .await?;
     desktop.click("remove-member").await?;
     desktop
         .see_text("confirm", "stops using the relay on Laptop")

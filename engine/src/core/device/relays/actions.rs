@@ -43,7 +43,10 @@ impl Device {
     ) -> Result<(), RelayListError> {
         self.check_may_choose()?;
         let key = *address.public_key();
-        let state = match self.selected_relay(key).filter(|relay| !relay.state.has_ended()) {
+        let state = match self
+            .selected_relay(key)
+            .filter(|relay| !relay.state.has_ended())
+        {
             Some(relay) if relay.is_owned => return Err(RelayListError::Hosted),
             Some(relay) => relay.server_state(),
             None => self.check_server_room().map(|()| ServerState::Active)?,
@@ -62,14 +65,21 @@ impl Device {
     /// # Errors
     ///
     /// [`RelayListError::Unknown`], or as [`Device::handle_add_server`].
-    pub fn handle_prefer_server(&mut self, relay: NoisePublic, now_ms: u64) -> Result<(), RelayListError> {
+    pub fn handle_prefer_server(
+        &mut self,
+        relay: NoisePublic,
+        now_ms: u64,
+    ) -> Result<(), RelayListError> {
         let (state, address) = self.listed_server(relay)?;
         match state {
             ListedState::Preferred => return Ok(()),
             ListedState::Active => {}
             _ => self.check_server_room()?,
         }
-        self.choose_server(ServerChoice::new(address, ServerState::Preferred, 0), now_ms)
+        self.choose_server(
+            ServerChoice::new(address, ServerState::Preferred, 0),
+            now_ms,
+        )
     }
 
     /// Retires a server for the whole group. It remains a fallback for 30 days.
@@ -77,12 +87,21 @@ impl Device {
     /// # Errors
     ///
     /// [`RelayListError::LastRelay`], or as [`Device::handle_prefer_server`].
-    pub fn handle_retire_server(&mut self, relay: NoisePublic, now_ms: u64) -> Result<(), RelayListError> {
+    pub fn handle_retire_server(
+        &mut self,
+        relay: NoisePublic,
+        now_ms: u64,
+    ) -> Result<(), RelayListError> {
         let (state, address) = self.listed_server(relay)?;
         if state == ListedState::Retired {
             return Ok(());
         }
-        if self.relays.selected.iter().all(|other| other.key == relay || other.state.has_ended()) {
+        if self
+            .relays
+            .selected
+            .iter()
+            .all(|other| other.key == relay || other.state.has_ended())
+        {
             return Err(RelayListError::LastRelay);
         }
         self.choose_server(ServerChoice::new(address, ServerState::Retired, 0), now_ms)
@@ -96,7 +115,9 @@ impl Device {
     /// [`RelayListError::Unknown`].
     pub fn handle_approve_relay(&mut self, address: RelayAddress) -> Result<(), RelayListError> {
         let key = *address.public_key();
-        let relay = self.selected_relay(key).filter(|relay| relay.state != ListedState::Dropped);
+        let relay = self
+            .selected_relay(key)
+            .filter(|relay| relay.state != ListedState::Dropped);
         relay.ok_or(RelayListError::Unknown)?;
         self.change_relays(self.relays.now_ms, |list| {
             if let Some(listing) = list.relays.get_mut(&key) {
@@ -121,8 +142,12 @@ impl Device {
             .dropped_in(&without_servers)
             .map(|relay| self.describe_relay(relay))
             .partition(|relay| relay.kind == RelayKind::Hosted);
-        let drops_home = self.dropped_in(&chosen).any(|relay| Some(relay.key) == self.home());
-        let stranded = self.home_bound_members().filter(|old| drops_home && old.id != *member);
+        let drops_home = self
+            .dropped_in(&chosen)
+            .any(|relay| Some(relay.key) == self.home());
+        let stranded = self
+            .home_bound_members()
+            .filter(|old| drops_home && old.id != *member);
         RemovalImpact {
             hosted,
             servers,
@@ -146,9 +171,13 @@ impl Device {
             return;
         }
         let (me, home) = (self.keys.signing, self.relays.home.clone());
-        self.change_servers(now_ms, |list| list.remove(me, member, servers, home.as_ref()));
+        self.change_servers(now_ms, |list| {
+            list.remove(me, member, servers, home.as_ref())
+        });
         let sequence = self.send_statement(|_, _| true, now_ms);
-        self.change_relays(now_ms, |list| list.record(member, now_ms).removal_sequence = sequence);
+        self.change_relays(now_ms, |list| {
+            list.record(member, now_ms).removal_sequence = sequence
+        });
     }
 
     /// Whether the outbox message `sequence` is a statement that belongs to a removal. It goes
@@ -159,17 +188,28 @@ impl Device {
     }
 
     /// Saves an access token with its relay's listing. Returns `false` if there is none.
-    pub(in crate::core::device) fn save_listed_token(&mut self, relay: NoisePublic, token: &AccessToken) -> bool {
+    pub(in crate::core::device) fn save_listed_token(
+        &mut self,
+        relay: NoisePublic,
+        token: &AccessToken,
+    ) -> bool {
         self.relays.is_enabled
             && self.change_relays(self.relays.now_ms, |list| {
                 let listing = list.relays.get_mut(&relay);
-                listing.map(|listing| listing.access = Some(token.clone())).is_some()
+                listing
+                    .map(|listing| listing.access = Some(token.clone()))
+                    .is_some()
             })
     }
 
     /// Enters the running relay in the list, once this device is a member.
     pub(super) fn list_own_relay(&mut self, now_ms: u64) {
-        let Some(hosting) = self.relays.hosting.as_ref().filter(|_| self.phase == Phase::Member) else {
+        let Some(hosting) = self
+            .relays
+            .hosting
+            .as_ref()
+            .filter(|_| self.phase == Phase::Member)
+        else {
             return;
         };
         let (me, key) = (self.keys.signing, *hosting.local.public_key());
@@ -190,7 +230,8 @@ impl Device {
     /// The relays that are dropped in `later`, but not yet.
     fn dropped_in(&self, later: &[Selected]) -> impl Iterator<Item = &Selected> {
         self.relays.selected.iter().filter(move |relay| {
-            let is_dropped = |of: &Selected| of.key == relay.key && of.state == ListedState::Dropped;
+            let is_dropped =
+                |of: &Selected| of.key == relay.key && of.state == ListedState::Dropped;
             !is_dropped(relay) && later.iter().any(is_dropped)
         })
     }
@@ -204,12 +245,17 @@ impl Device {
         self.relays.selected.iter().find(|relay| relay.key == key)
     }
 
-    fn listed_server(&self, key: NoisePublic) -> Result<(ListedState, RelayAddress), RelayListError> {
+    fn listed_server(
+        &self,
+        key: NoisePublic,
+    ) -> Result<(ListedState, RelayAddress), RelayListError> {
         self.check_may_choose()?;
         let address = self.relay_list().address(key, self.relays.home.as_ref());
         match (self.selected_relay(key), address) {
             (Some(relay), _) if relay.is_owned => Err(RelayListError::Hosted),
-            (Some(relay), Some(address)) if relay.state != ListedState::Dropped => Ok((relay.state, address)),
+            (Some(relay), Some(address)) if relay.state != ListedState::Dropped => {
+                Ok((relay.state, address))
+            }
             _ => Err(RelayListError::Unknown),
         }
     }
@@ -225,8 +271,14 @@ impl Device {
     }
 
     fn check_server_room(&self) -> Result<(), RelayListError> {
-        let servers = self.relays.selected.iter().filter(|of| !of.is_owned && !of.state.has_ended());
+        let servers = self
+            .relays
+            .selected
+            .iter()
+            .filter(|of| !of.is_owned && !of.state.has_ended());
         let max = GROUP_SERVERS_MAX;
-        (servers.count() < max).then_some(()).ok_or(RelayListError::Full { max })
+        (servers.count() < max)
+            .then_some(())
+            .ok_or(RelayListError::Full { max })
     }
 }

@@ -41,7 +41,10 @@ impl Device {
     /// Brings the list up to date, and queues the statement for the members that lack it.
     pub(in crate::core::device) fn share_relays(&mut self, now_ms: u64) {
         let is_recent = |at_ms: u64| at_ms.abs_diff(now_ms) < SWEEP_INTERVAL_MS;
-        if !self.relays.is_enabled || self.phase != Phase::Member || self.relays.shared_ms.is_some_and(is_recent) {
+        if !self.relays.is_enabled
+            || self.phase != Phase::Member
+            || self.relays.shared_ms.is_some_and(is_recent)
+        {
             return;
         }
         let members: Vec<SigningPublic> = self.view().map(|member| member.keys.signing).collect();
@@ -77,7 +80,9 @@ impl Device {
         now_ms: u64,
     ) -> Option<u64> {
         let (statement, list) = (self.own_statement(), self.relay_list());
-        let has_hosted = list.entries_of(self.keys.signing).any(|entry| entry.is_owner);
+        let has_hosted = list
+            .entries_of(self.keys.signing)
+            .any(|entry| entry.is_owner);
         if statement == RelayStatement::default() && !has_hosted {
             return None;
         }
@@ -86,7 +91,10 @@ impl Device {
         let mut recipients: Vec<DeviceKeys> = self.members().iter().map(|to| to.keys).collect();
         recipients.retain(|to| {
             self.follows_relays(&to.signing, now_ms)
-                && list.members.get(&to.signing).is_none_or(|record| is_due(record, digest))
+                && list
+                    .members
+                    .get(&to.signing)
+                    .is_none_or(|record| is_due(record, digest))
         });
         let sequence = self.queue_statement(statement, &recipients, now_ms)?;
         let has_proof = self.relays.hosting.is_some();
@@ -102,11 +110,17 @@ impl Device {
     fn pass_on_servers(&mut self, now_ms: u64) {
         let admitted = std::mem::take(&mut self.relays.newcomers);
         let members = self.view().map(|member| member.keys);
-        let newcomers: Vec<DeviceKeys> = members.filter(|to| admitted.contains(&to.noise)).collect();
-        let choices = self.relay_list().choices_for_newcomer(self.relays.home.as_ref());
+        let newcomers: Vec<DeviceKeys> =
+            members.filter(|to| admitted.contains(&to.noise)).collect();
+        let choices = self
+            .relay_list()
+            .choices_for_newcomer(self.relays.home.as_ref());
         if !choices.is_empty() {
             let mut statement = self.own_statement();
-            statement.choices = choices.into_iter().map(|(by, choice)| (Some(by), choice)).collect();
+            statement.choices = choices
+                .into_iter()
+                .map(|(by, choice)| (Some(by), choice))
+                .collect();
             self.queue_statement(statement, &newcomers, now_ms);
         }
     }
@@ -115,11 +129,17 @@ impl Device {
         let (me, list) = (self.keys.signing, self.relay_list());
         let announced = self.own_member_token().map(|(relay, _)| relay);
         let relays = self.relays.selected.iter();
-        let relays = relays.filter(|of| of.state != ListedState::Dropped && Some(of.key) != announced);
-        let tokens = relays.filter_map(|relay| Some((relay.key, self.member_token_for(relay.key)?)));
+        let relays =
+            relays.filter(|of| of.state != ListedState::Dropped && Some(of.key) != announced);
+        let tokens =
+            relays.filter_map(|relay| Some((relay.key, self.member_token_for(relay.key)?)));
         let mut statement = RelayStatement::default();
         statement.hosted = list.hosted_by(me).cloned();
-        statement.choices = list.own_choices(me).into_iter().map(|choice| (None, choice)).collect();
+        statement.choices = list
+            .own_choices(me)
+            .into_iter()
+            .map(|choice| (None, choice))
+            .collect();
         statement.tokens = tokens.collect();
         statement
     }
@@ -130,7 +150,10 @@ impl Device {
         recipients: &[DeviceKeys],
         now_ms: u64,
     ) -> Option<u64> {
-        let sequence = self.next_sequence(now_ms).ok().filter(|_| !recipients.is_empty())?;
+        let sequence = self
+            .next_sequence(now_ms)
+            .ok()
+            .filter(|_| !recipients.is_empty())?;
         if let (Some(hosted), Some(hosting)) = (&mut statement.hosted, &self.relays.hosting) {
             for to in recipients {
                 hosted.prove(&hosting.secret, &self.keys.signing, &to.noise);
@@ -138,7 +161,13 @@ impl Device {
         }
         let id = app_id(&self.take_sequence(sequence));
         let body = ControlMessage::Relays(statement).encode_with_id(id);
-        self.queue(sequence, OutboxKind::Sync { sent_at_ms: now_ms }, None, body, recipients);
+        self.queue(
+            sequence,
+            OutboxKind::Sync { sent_at_ms: now_ms },
+            None,
+            body,
+            recipients,
+        );
         Some(sequence)
     }
 }
@@ -156,8 +185,15 @@ impl Device {
         if !self.relays.is_enabled || self.phase != Phase::Member || self.member(&from).is_none() {
             return;
         }
-        let RelayStatement { hosted, choices, tokens, .. } = statement;
-        let proven = hosted.as_ref().filter(|hosted| hosted.is_proven(&from, &self.secrets.noise));
+        let RelayStatement {
+            hosted,
+            choices,
+            tokens,
+            ..
+        } = statement;
+        let proven = hosted
+            .as_ref()
+            .filter(|hosted| hosted.is_proven(&from, &self.secrets.noise));
         self.change_relays(now_ms, |list| {
             let record = list.record(from, now_ms);
             let may_pass_on = std::mem::take(&mut record.is_admitter)
@@ -177,7 +213,9 @@ impl Device {
             }
         });
         // Version 0 marks an admitter's home relay, so it counts only when it is passed on.
-        let own = choices.into_iter().filter(|(author, of)| author.is_none() && of.version > 0);
+        let own = choices
+            .into_iter()
+            .filter(|(author, of)| author.is_none() && of.version > 0);
         self.change_servers(now_ms, |list| {
             for (_, mut choice) in own {
                 choice.is_adder &= !list.is_original(*choice.address.public_key(), home);
@@ -187,7 +225,12 @@ impl Device {
     }
 
     /// Records the relay that a member's device info claims. Older hosts state it nowhere else.
-    pub(in crate::core::device) fn receive_relay_claim(&mut self, from: &MemberId, info: &DeviceInfo, now_ms: u64) {
+    pub(in crate::core::device) fn receive_relay_claim(
+        &mut self,
+        from: &MemberId,
+        info: &DeviceInfo,
+        now_ms: u64,
+    ) {
         if self.relays.is_enabled
             && let Some((member, relay)) = from.signing_key().zip(info.hosted_relay)
         {
@@ -216,10 +259,15 @@ impl Device {
             Some(_) => Some(Departure::Removed),
             None => Some(Departure::Void),
         };
-        let has_list = self.roster.as_ref().is_some_and(|of| !of.relays.members.is_empty());
+        let has_list = self
+            .roster
+            .as_ref()
+            .is_some_and(|of| !of.relays.members.is_empty());
         if self.relays.is_enabled || has_list {
             let now_ms = note.seen_ms;
-            self.change_relays(now_ms, |list| list.record(member, now_ms).departure = departure);
+            self.change_relays(now_ms, |list| {
+                list.record(member, now_ms).departure = departure
+            });
         }
     }
 }
@@ -228,15 +276,22 @@ impl Device {
 impl Device {
     /// Like [`Device::change_relays`], and logs each new choice that changes a server's state or
     /// address.
-    pub(super) fn change_servers<T>(&mut self, now_ms: u64, change: impl FnOnce(&mut RelayList) -> T) -> T {
+    pub(super) fn change_servers<T>(
+        &mut self,
+        now_ms: u64,
+        change: impl FnOnce(&mut RelayList) -> T,
+    ) -> T {
         let before = self.relay_list().clone();
         let earlier = before.select(self.home());
         let result = self.change_relays(now_ms, change);
         let servers = self.relays.selected.iter();
-        let servers = servers.filter(|relay| !relay.is_owned && relay.state != ListedState::Dropped);
+        let servers =
+            servers.filter(|relay| !relay.is_owned && relay.state != ListedState::Dropped);
         let notes = servers.filter_map(|relay| {
             let (author, choice) = self.relay_list().decision(relay.key)?;
-            let known = before.entries_of(author).any(|entry| entry.choice.as_ref() == Some(choice));
+            let known = before
+                .entries_of(author)
+                .any(|entry| entry.choice.as_ref() == Some(choice));
             let is_same = earlier.iter().any(|was| {
                 (was.key, was.state, &was.stated) == (relay.key, relay.state, &relay.stated)
             });
@@ -264,17 +319,29 @@ impl Device {
         });
         let kind = match (was_on, is_on) {
             (true, false) => MemberChangeKind::StandInStopped,
-            (false, true) if now_ms.abs_diff(noted_ms) >= STAND_IN_NOTE_PAUSE_MS => MemberChangeKind::StandInStarted,
+            (false, true) if now_ms.abs_diff(noted_ms) >= STAND_IN_NOTE_PAUSE_MS => {
+                MemberChangeKind::StandInStarted
+            }
             _ => return,
         };
-        self.change_relays(now_ms, |list| list.record(member, now_ms).noted = (is_on, now_ms));
+        self.change_relays(now_ms, |list| {
+            list.record(member, now_ms).noted = (is_on, now_ms)
+        });
         self.note_relay_change(member, kind, now_ms);
     }
 
     fn note_relay_change(&mut self, member: SigningPublic, kind: MemberChangeKind, seen_ms: u64) {
         // Only this device, in a group of one, has no pin.
-        let name = self.pin(&member).map_or(&self.name, |pin| &pin.member.name).clone();
-        let change = MemberChange { seen_ms, member, name, kind };
+        let name = self
+            .pin(&member)
+            .map_or(&self.name, |pin| &pin.member.name)
+            .clone();
+        let change = MemberChange {
+            seen_ms,
+            member,
+            name,
+            kind,
+        };
         self.step.changes.push(Change::MemberChangeNoted(change));
         self.emit(Event::MembersChanged(self.members()));
     }

@@ -57,16 +57,22 @@ fn act<T>(post: &mut Post, index: usize, input: impl FnOnce(&mut Device) -> T) -
 
 fn host(post: &mut Post, index: usize, relay: Option<u8>) {
     let hosting = relay.map(|relay| Hosting::new(secret(relay), address(relay), None));
-    act(post, index, |device| device.handle_hosting(hosting, START_MS));
+    act(post, index, |device| {
+        device.handle_hosting(hosting, START_MS)
+    });
 }
 
 fn add(post: &mut Post, index: usize, server: RelayAddress) -> Result<(), RelayListError> {
     let token = Some(AccessToken::from_bytes([3; 32]));
-    act(post, index, |device| device.handle_add_server(server, token, START_MS))
+    act(post, index, |device| {
+        device.handle_add_server(server, token, START_MS)
+    })
 }
 
 fn retire(post: &mut Post, index: usize, relay: u8) -> Result<(), RelayListError> {
-    act(post, index, |device| device.handle_retire_server(key(relay), START_MS))
+    act(post, index, |device| {
+        device.handle_retire_server(key(relay), START_MS)
+    })
 }
 
 fn send(post: &mut Post, index: usize, message: &ControlMessage) {
@@ -76,20 +82,27 @@ fn send(post: &mut Post, index: usize, message: &ControlMessage) {
 
 fn remove(post: &mut Post, by: usize, member: usize, servers: AddedServers) {
     let member = post.rigs[member].device.me().id;
-    act(post, by, |device| device.handle_remove_with(&member, servers, START_MS)).unwrap();
+    act(post, by, |device| {
+        device.handle_remove_with(&member, servers, START_MS)
+    })
+    .unwrap();
 }
 
 #[track_caller]
 fn assert_routes(post: &Post, index: usize, expected: &[(u8, RelayRole)]) {
     let routes = post.rigs[index].device.relay_routes().iter();
     let number = |relay| if relay == key(HOME) { HOME } else { OTHER };
-    let found: Vec<_> = routes.map(|route| (number(route.key), route.role)).collect();
+    let found: Vec<_> = routes
+        .map(|route| (number(route.key), route.role))
+        .collect();
     assert_eq!(found, expected);
 }
 
 fn history(post: &Post, index: usize) -> Vec<(&str, &str)> {
     let changes = post.rigs[index].store.member_changes.iter();
-    changes.map(|change| (change.name.as_str(), change.kind.code())).collect()
+    changes
+        .map(|change| (change.name.as_str(), change.kind.code()))
+        .collect()
 }
 
 #[test]
@@ -98,14 +111,31 @@ fn choices_reach_every_member_with_their_author_and_a_member_token() {
     add(&mut post, 0, address(OTHER)).unwrap();
     assert_routes(&post, 2, &[(OTHER, Active), (HOME, Active)]);
     let plan = post.rigs[2].device.access_plan(key(OTHER));
-    assert!(matches!(plan.registrations().next(), Some((Request::AddKeys { .. }, _))));
-    assert_eq!(post.rigs[2].device.access_plan(key(HOME)).registrations().count(), 0);
+    assert!(matches!(
+        plan.registrations().next(),
+        Some((Request::AddKeys { .. }, _))
+    ));
+    assert_eq!(
+        post.rigs[2]
+            .device
+            .access_plan(key(HOME))
+            .registrations()
+            .count(),
+        0
+    );
 
-    act(&mut post, 1, |device| device.handle_prefer_server(key(HOME), START_MS)).unwrap();
+    act(&mut post, 1, |device| {
+        device.handle_prefer_server(key(HOME), START_MS)
+    })
+    .unwrap();
     retire(&mut post, 2, OTHER).unwrap();
     for index in 0..3 {
         assert_routes(&post, index, &[(HOME, Active), (OTHER, Fallback)]);
-        let expected = [("device 0", "serverAdded"), ("device 1", "serverPreferred"), ("device 2", "serverRetired")];
+        let expected = [
+            ("device 0", "serverAdded"),
+            ("device 1", "serverPreferred"),
+            ("device 2", "serverRetired"),
+        ];
         assert_eq!(history(&post, index), expected);
     }
     post.rigs[0].now_ms += RETIRED_RELAY_MS;
@@ -116,7 +146,10 @@ fn choices_reach_every_member_with_their_author_and_a_member_token() {
 #[test]
 fn impossible_choices_are_refused() {
     let mut post = group(2, &[2]);
-    assert_eq!(add(&mut post, 2, address(OTHER)), Err(RelayListError::Disabled));
+    assert_eq!(
+        add(&mut post, 2, address(OTHER)),
+        Err(RelayListError::Disabled)
+    );
     assert_eq!(retire(&mut post, 0, HOME), Err(RelayListError::LastRelay));
     assert_eq!(retire(&mut post, 0, OTHER), Err(RelayListError::Unknown));
     host(&mut post, 1, Some(OTHER));
@@ -124,7 +157,10 @@ fn impossible_choices_are_refused() {
     for relay in 3..10 {
         add(&mut post, 0, address(relay)).unwrap();
     }
-    assert_eq!(add(&mut post, 0, address(10)), Err(RelayListError::Full { max: 8 }));
+    assert_eq!(
+        add(&mut post, 0, address(10)),
+        Err(RelayListError::Full { max: 8 })
+    );
 }
 
 #[test]
@@ -184,7 +220,11 @@ fn the_impact_of_removing_the_founder_names_stranded_members() {
     let mut post = group(3, &[2]);
     host(&mut post, 0, Some(HOME));
     let founder = post.rigs[0].device.me().id;
-    let impact = |post: &Post| post.rigs[1].device.removal_impact(&founder, AddedServers::Drop);
+    let impact = |post: &Post| {
+        post.rigs[1]
+            .device
+            .removal_impact(&founder, AddedServers::Drop)
+    };
     assert_eq!(impact(&post).stranded, [post.rigs[2].device.me()]);
     assert!(impact(&post).leaves_no_relay && impact(&post).hosted[0].is_home);
     host(&mut post, 1, Some(OTHER));
@@ -195,7 +235,11 @@ fn the_impact_of_removing_the_founder_names_stranded_members() {
 fn an_old_founders_claimed_relay_is_dropped_only_if_another_serves() {
     for (stand_in, role) in [(Some(OTHER), Dropped), (None, Fallback)] {
         let mut post = group(3, &[0]);
-        send(&mut post, 0, &ControlMessage::DeviceInfo(DeviceInfo::new(Some(key(HOME)), [])));
+        send(
+            &mut post,
+            0,
+            &ControlMessage::DeviceInfo(DeviceInfo::new(Some(key(HOME)), [])),
+        );
         host(&mut post, 1, stand_in);
         remove(&mut post, 1, 0, AddedServers::Drop);
         assert_eq!(post.rigs[2].device.relay_routes()[0].role, Active);
@@ -213,9 +257,18 @@ fn a_member_can_neither_take_over_the_server_nor_speak_for_another() {
     let forged = ServerChoice::new(address(OTHER), ServerState::Preferred, 2);
     let mut statement = RelayStatement::default();
     statement.hosted = Some(HostedRelay::new(key(HOME), None, 0));
-    statement.choices = vec![(None, added), (Some(post.rigs[0].device.keys().signing), forged)];
+    statement.choices = vec![
+        (None, added),
+        (Some(post.rigs[0].device.keys().signing), forged),
+    ];
     send(&mut post, 2, &ControlMessage::Relays(statement));
-    assert!(post.rigs[1].device.relay_list().decision(key(HOME)).is_some());
+    assert!(
+        post.rigs[1]
+            .device
+            .relay_list()
+            .decision(key(HOME))
+            .is_some()
+    );
     remove(&mut post, 0, 2, AddedServers::Drop);
     assert_routes(&post, 1, &[(HOME, Active)]);
 }
@@ -227,6 +280,12 @@ fn the_history_omits_the_founders_relay_and_flapping() {
     for relay in [Some(OTHER), None].repeat(3) {
         host(&mut post, 1, relay);
     }
-    assert_eq!(history(&post, 0), [("device 1", "standInStarted"), ("device 1", "standInStopped")]);
+    assert_eq!(
+        history(&post, 0),
+        [
+            ("device 1", "standInStarted"),
+            ("device 1", "standInStopped")
+        ]
+    );
     assert_eq!(history(&post, 1), history(&post, 0));
 }

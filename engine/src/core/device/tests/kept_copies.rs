@@ -12,7 +12,10 @@ use crate::core::message::{DeliveryState, MessageHandle};
 use crate::core::status::Status;
 
 fn state(network: &Network, id: &MessageId) -> DeliveryState {
-    network.rigs[0].store.delivery(id, &network.rigs[1].device.me().id).unwrap()
+    network.rigs[0]
+        .store
+        .delivery(id, &network.rigs[1].device.me().id)
+        .unwrap()
 }
 
 fn set_all(network: &mut Network, behaviour: Behaviour) {
@@ -28,8 +31,17 @@ fn acknowledged_copy_stops_waiting_and_is_kept_across_a_restart_until_it_is_conf
     assert_eq!(network.rigs[0].device.waiting_copies(), 1);
     network.run_steps(0);
     network.restart(0);
-    assert!(matches!(state(&network, &id), DeliveryState::OnRelay { .. }));
-    assert_eq!((network.rigs[0].device.waiting_copies(), network.unconfirmed()), (0, 1));
+    assert!(matches!(
+        state(&network, &id),
+        DeliveryState::OnRelay { .. }
+    ));
+    assert_eq!(
+        (
+            network.rigs[0].device.waiting_copies(),
+            network.unconfirmed()
+        ),
+        (0, 1)
+    );
     network.run(10);
     assert!(network.has_all_arrived() && network.rigs[0].store.bodies.is_empty());
     assert_eq!(network.copies(), [1, 0, 0]);
@@ -106,12 +118,18 @@ fn permanent_refusal_blocks_its_relay_and_fails_a_copy_only_if_all_refuse() {
     set_all(&mut network, Behaviour::Refuses(Refusal::TooLarge));
     let id = network.send();
     network.run(1);
-    assert_eq!(state(&network, &id), DeliveryState::Failed(SendFailure::TooLarge));
+    assert_eq!(
+        state(&network, &id),
+        DeliveryState::Failed(SendFailure::TooLarge)
+    );
     network.relays[2].behaviour = Behaviour::Withholds;
     let id = network.send();
     network.send();
     network.run(10);
-    assert!(matches!(state(&network, &id), DeliveryState::OnRelay { .. }));
+    assert!(matches!(
+        state(&network, &id),
+        DeliveryState::OnRelay { .. }
+    ));
     assert_eq!(network.copies(), [2, 2, 3]);
 }
 
@@ -150,7 +168,10 @@ fn kept_copy_is_erased_by_a_deletion_outlives_its_timer_and_expires_without_fail
     assert!(kept.eq(&network.sent[1..]));
     network.tick(OUTBOX_LIFE_MS);
     assert_eq!(network.unconfirmed(), 0);
-    assert!(matches!(state(&network, &ids[2]), DeliveryState::OnRelay { .. }));
+    assert!(matches!(
+        state(&network, &ids[2]),
+        DeliveryState::OnRelay { .. }
+    ));
 }
 
 #[test]
@@ -183,7 +204,10 @@ fn dropped_relay_gets_the_removal_even_after_a_restart_and_nothing_else() {
     network.restart(0);
     network.run(30);
     assert!(!network.rigs[0].device.listens_on(key(0)));
-    assert_eq!((network.relays[0].inboxes[1].len(), network.unconfirmed()), (1, 0));
+    assert_eq!(
+        (network.relays[0].inboxes[1].len(), network.unconfirmed()),
+        (1, 0)
+    );
     set_all(&mut network, Behaviour::Withholds);
     (network.relays[0].behaviour, network.blobs_per_tick) = (Behaviour::Works, 1);
     network.run(1);
@@ -212,7 +236,10 @@ fn old_member_is_served_on_home_and_nothing_is_kept() {
     network.send();
     network.run(10);
     assert_eq!(network.unconfirmed(), 0);
-    assert_eq!(network.relays.map(|relay| relay.inboxes[1].len()), [0, 0, 1]);
+    assert_eq!(
+        network.relays.map(|relay| relay.inboxes[1].len()),
+        [0, 0, 1]
+    );
 }
 
 #[test]

@@ -15,7 +15,9 @@ use crate::core::rig::{Post, Rig, SECOND_MS, Store, acknowledged, issues};
 use crate::core::run_marker::RunMarker;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::step::{Effect, Lookup as _, SessionId};
-use crate::core::timing::{CATCH_UP_MS_MAX, CONNECTING_RELAY_WAIT_MS, MARKER_HOLD_MS, SILENT_RELAY_WAIT_MS};
+use crate::core::timing::{
+    CATCH_UP_MS_MAX, CONNECTING_RELAY_WAIT_MS, MARKER_HOLD_MS, SILENT_RELAY_WAIT_MS,
+};
 
 const HOME: NoisePublic = NoisePublic::from_bytes([7; 32]);
 const SERVER: NoisePublic = NoisePublic::from_bytes([8; 32]);
@@ -50,9 +52,14 @@ impl Reader {
         rig.device.handle_home(Some(&address(HOME)));
         rig.device.handle_receiving(Receiving::Always);
         rig.drain();
-        rig.device.handle_add_server(address(SERVER), None, rig.now_ms).unwrap();
+        rig.device
+            .handle_add_server(address(SERVER), None, rig.now_ms)
+            .unwrap();
         rig.drain();
-        Self { rig, author: author.secrets.clone() }
+        Self {
+            rig,
+            author: author.secrets.clone(),
+        }
     }
 
     fn connected(mut self) -> Self {
@@ -104,7 +111,9 @@ impl Reader {
             Effect::StartHandler { run, .. } => Some(*run),
             _ => None,
         });
-        self.rig.device.handle_handler_outcome(run.unwrap(), Ok(()), self.rig.now_ms);
+        self.rig
+            .device
+            .handle_handler_outcome(run.unwrap(), Ok(()), self.rig.now_ms);
         self.rig.drain()
     }
 
@@ -115,7 +124,9 @@ impl Reader {
 }
 
 fn abandons(effects: &[Effect]) -> bool {
-    effects.iter().any(|effect| matches!(effect, Effect::AbandonHandler(_)))
+    effects
+        .iter()
+        .any(|effect| matches!(effect, Effect::AbandonHandler(_)))
 }
 
 #[test]
@@ -154,9 +165,16 @@ fn removed_members_stale_copy_raises_no_issue_but_its_new_message_does() {
     let [one, two] = [1, 2].map(|number| reader.text(number));
     reader.receive(ON_HOME, &one);
     let author = reader.author.keys().signing.member_id();
-    reader.rig.device.handle_remove(&author, reader.rig.now_ms).unwrap();
+    reader
+        .rig
+        .device
+        .handle_remove(&author, reader.rig.now_ms)
+        .unwrap();
     let effects = reader.receive(ON_SERVER, &one);
-    assert_eq!((acknowledged(&effects), issues(&effects)), (vec![2], vec![]));
+    assert_eq!(
+        (acknowledged(&effects), issues(&effects)),
+        (vec![2], vec![])
+    );
     assert_eq!(issues(&reader.receive(ON_SERVER, &two)).len(), 1);
 }
 
@@ -170,16 +188,30 @@ fn messages_that_overtake_their_authors_admission_keep_their_order() {
     let keys = reader.author.keys();
     let stated = MemberAnnouncement::new(keys.noise, DeviceName::clean("new", &keys.signing));
     let stated = ControlMessage::Announcement(stated).encode(&mut reader.rig.rng);
-    let queue = [reader.seal(2, MessageTag::Sync, &stated), reader.text(3), reader.text(4)];
+    let queue = [
+        reader.seal(2, MessageTag::Sync, &stated),
+        reader.text(3),
+        reader.text(4),
+    ];
     for envelope in &queue[..2] {
         assert!(acknowledged(&reader.receive(ON_SERVER, envelope)).is_empty());
     }
 
-    let admission = post.rigs[2].device.membership.as_ref().unwrap().current().encode();
+    let admission = post.rigs[2]
+        .device
+        .membership
+        .as_ref()
+        .unwrap()
+        .current()
+        .encode();
     let admission = reader.seal(1, MessageTag::GroupManifest, &admission);
     reader.rig.device.handle_deliver(ON_HOME, 99, admission);
     let effects = reader.receive(ON_SERVER, &queue[2]);
-    assert!(effects.iter().any(|effect| matches!(effect, Effect::RestartSession(ON_SERVER))));
+    assert!(
+        effects
+            .iter()
+            .any(|effect| matches!(effect, Effect::RestartSession(ON_SERVER)))
+    );
     assert_eq!(reader.rig.device.relay_of(ON_HOME), Some(HOME));
 
     reader.read(SERVER, LATER);
@@ -209,7 +241,10 @@ fn held_blobs_are_capped_per_session() {
 #[test]
 fn run_marker_is_sent_and_held_on_each_relay() {
     let mut reader = Reader::new().connected();
-    reader.rig.device.handle_runs(RunMarker::from_bytes([1; 16]), [].into());
+    reader
+        .rig
+        .device
+        .handle_runs(RunMarker::from_bytes([1; 16]), [].into());
     reader.rig.device.handle_look_for_copy();
     for effect in reader.rig.drain() {
         if let Effect::PushOn { relay, pushes } = effect
@@ -226,13 +261,22 @@ fn run_marker_is_sent_and_held_on_each_relay() {
 fn relay_that_never_connects_or_never_delivers_delays_sending_briefly() {
     let mut reader = Reader::new();
     reader.read(SERVER, ON_SERVER);
-    assert_eq!(reader.state_after(CONNECTING_RELAY_WAIT_MS - 1), InboxState::Fetching);
-    assert_eq!(reader.rig.device.connections.next_wakeup(), Some(reader.rig.now_ms + 1));
+    assert_eq!(
+        reader.state_after(CONNECTING_RELAY_WAIT_MS - 1),
+        InboxState::Fetching
+    );
+    assert_eq!(
+        reader.rig.device.connections.next_wakeup(),
+        Some(reader.rig.now_ms + 1)
+    );
     assert_eq!(reader.state_after(1), InboxState::Current);
 
     reader.rig.device.handle_session_started_on(HOME, ON_HOME);
     reader.rig.drain();
-    assert_eq!(reader.state_after(SILENT_RELAY_WAIT_MS - 1), InboxState::Fetching);
+    assert_eq!(
+        reader.state_after(SILENT_RELAY_WAIT_MS - 1),
+        InboxState::Fetching
+    );
     assert!(reader.rig.device.awaits_inbox());
     assert_eq!(reader.state_after(1), InboxState::Current);
     assert!(!reader.rig.device.awaits_inbox());
@@ -260,7 +304,10 @@ fn flapping_relay_causes_no_event_while_another_is_connected() {
     let mut reader = Reader::new().connected();
     reader.rig.device.handle_session_ended(ON_HOME, LOST);
     assert_eq!(reader.rig.device.relay_connection(HOME), LOST);
-    reader.rig.device.handle_connection_on(HOME, Connection::Connecting);
+    reader
+        .rig
+        .device
+        .handle_connection_on(HOME, Connection::Connecting);
     let is_change = |effect: &Effect| matches!(effect, Effect::Tell(Event::ConnectionChanged(_)));
     assert!(!reader.read(HOME, LATER).iter().any(is_change));
     for session in [LATER, ON_SERVER] {
@@ -275,7 +322,10 @@ fn own_relay_allows_sending_but_counts_only_once_a_member_is_heard_there() {
     let secret = DeviceSecrets::generate(&mut reader.rig.rng).noise;
     let own = secret.public();
     let hosting = Hosting::new(secret, address(own), None);
-    reader.rig.device.handle_hosting(Some(hosting), reader.rig.now_ms);
+    reader
+        .rig
+        .device
+        .handle_hosting(Some(hosting), reader.rig.now_ms);
     for relay in [HOME, SERVER] {
         reader.rig.device.handle_connection_on(relay, LOST);
     }
@@ -295,7 +345,9 @@ fn open_invitation_keeps_its_relay_until_that_fails() {
     let mut reader = Reader::new();
     reader.read(HOME, ON_HOME);
     let rig = &mut reader.rig;
-    rig.device.handle_start_pairing(rig.now_ms, &mut rig.rng).unwrap();
+    rig.device
+        .handle_start_pairing(rig.now_ms, &mut rig.rng)
+        .unwrap();
     rig.drain();
     reader.read(SERVER, ON_SERVER);
     assert_eq!(reader.rig.device.invitation_relay, Some(HOME));

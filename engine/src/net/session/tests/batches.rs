@@ -178,7 +178,8 @@ async fn refusal_applies_to_one_copy_and_skips_the_rest() {
         let mut relay = accept(&mut connections).await;
         relay.respond(&stored(1, Some(refusal.into()))).await;
         rig.assert_outcomes(0..1, PushOutcome::Stored).await;
-        rig.assert_outcomes(1..2, PushOutcome::Refused(refusal)).await;
+        rig.assert_outcomes(1..2, PushOutcome::Refused(refusal))
+            .await;
         rig.assert_skipped(2).await;
     }
 }
@@ -198,7 +199,10 @@ async fn answer_that_does_not_fit_the_batch_acknowledges_nothing() {
 
 #[tokio::test(start_paused = true)]
 async fn silent_relay_is_abandoned_after_a_change_or_at_the_deadline() {
-    for (changes, wait) in [(true, Duration::ZERO), (false, Timing::default().push_session)] {
+    for (changes, wait) in [
+        (true, Duration::ZERO),
+        (false, Timing::default().push_session),
+    ] {
         let (mut rig, mut connections) = Rig::scripted();
         rig.push(0..2, 1);
         let mut relay = accept(&mut connections).await;
@@ -225,7 +229,8 @@ async fn full_batches_for_a_large_group_all_pass_a_line_of_128_kbit_per_second()
         let bits = 8 * relay.request().await.encode().len() as u64;
         sleep(Duration::from_millis(bits / 128)).await;
         relay.respond(&stored(2, None)).await;
-        rig.assert_outcomes(2 * member..2 * member + 2, PushOutcome::Stored).await;
+        rig.assert_outcomes(2 * member..2 * member + 2, PushOutcome::Stored)
+            .await;
     }
 }
 
@@ -246,13 +251,18 @@ async fn refused_rest_is_repeated_with_the_delivery_token() {
     assert_eq!(session.command(&reserve).await, Ok(None));
 
     let mut rig = Rig::new(relay.clone(), Dialler::Network);
-    let plan = crate::core::rig::Rig::new(1, "Anna").device.access_plan(key);
+    let plan = crate::core::rig::Rig::new(1, "Anna")
+        .device
+        .access_plan(key);
     let target = Box::new((Route { relay, device }, plan));
     rig.jobs.send(Job::SetTarget(target)).unwrap();
     rig.push(0..8, 1);
     rig.assert_outcomes(0..6, PushOutcome::Stored).await;
     let report = next(&mut rig.reports).await;
-    assert!(matches!(report, Report::Rejected(PushId(6), Rejection::InboxFull)));
+    assert!(matches!(
+        report,
+        Report::Rejected(PushId(6), Rejection::InboxFull)
+    ));
     rig.assert_skipped(7).await;
     assert_eq!(server.stats().blobs, 6);
 }

@@ -236,8 +236,14 @@ async fn unanswered_probe_ends_the_session_long_before_the_idle_timeout() {
     let mock = MockRelay::new();
     let mut rig = Rig::new(mock.address(), &mock);
     tokio::time::sleep(Duration::from_secs(30)).await;
-    assert_eq!(rig.states(), [Connection::Connecting, Connection::Connected]);
+    assert_eq!(
+        rig.states(),
+        [Connection::Connecting, Connection::Connected]
+    );
     rig.commands.send(ReceiveCommand::Probe).unwrap();
     tokio::time::sleep(liveness_timeout() + Duration::from_millis(100)).await;
-    assert_eq!(rig.states(), [Connection::Disconnected(Some(ConnectFailure::NoAnswer))]);
+    assert_eq!(
+        rig.states(),
+        [Connection::Disconnected(Some(ConnectFailure::NoAnswer))]
+    );
 }

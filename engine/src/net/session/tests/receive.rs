@@ -323,7 +323,10 @@ async fn answered_probe_keeps_the_session() {
     let mut side = relay.accept_receive().await;
     rig.until_started().await;
     rig.commands.send(ReceiveCommand::Probe).unwrap();
-    assert_eq!(Frame::decode(&side.read().await.unwrap()), Ok(Frame::Heartbeat));
+    assert_eq!(
+        Frame::decode(&side.read().await.unwrap()),
+        Ok(Frame::Heartbeat)
+    );
     side.send(&Frame::Heartbeat).await;
     side.send(&deliver(7, b"")).await;
     assert!(matches!(rig.next().await, Report::Delivered { .. }));

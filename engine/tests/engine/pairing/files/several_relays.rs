@@ -24,7 +24,8 @@ impl Line {
         let (direct, cut) = (relay.address(), CancellationToken::new());
         let receive = forward(direct.receive_port(), cut.clone()).await;
         let push = forward(direct.push_port(), cut.clone()).await;
-        let address = RelayAddress::new(*direct.public_key(), direct.host(), receive, push).unwrap();
+        let address =
+            RelayAddress::new(*direct.public_key(), direct.host(), receive, push).unwrap();
         Self { address, cut }
     }
 }
@@ -43,7 +44,8 @@ async fn forward(to: u16, cut: CancellationToken) -> u16 {
 }
 
 async fn carry(mut device: TcpStream, mut relay: TcpStream, cut: CancellationToken) {
-    let ((from_device, mut to_device), (mut from_relay, mut to_relay)) = (device.split(), relay.split());
+    let ((from_device, mut to_device), (mut from_relay, mut to_relay)) =
+        (device.split(), relay.split());
     let mut from_device = from_device.take(LINE_BYTES);
     tokio::select! {
         biased;
@@ -58,13 +60,24 @@ impl Member {
         let (home, folder) = (Home::new(name), tempfile::tempdir().unwrap());
         let device = home.start_with_several_relays(Some(relay)).await;
         let transfers = Transfers::new(device.engine.clone(), folder.path().join("files"), |_| {});
-        Self { device, transfers, folder, home }
+        Self {
+            device,
+            transfers,
+            folder,
+            home,
+        }
     }
 
     /// Connects to a listed server. Its loopback address needs each member's approval.
     async fn approve(&self, server: &RelayAddress) {
         let engine = &self.device.engine;
-        let listed = || engine.relays().relays.into_iter().find(|one| one.key == *server.public_key());
+        let listed = || {
+            engine
+                .relays()
+                .relays
+                .into_iter()
+                .find(|one| one.key == *server.public_key())
+        };
         until("the server is listed", || listed().is_some()).await;
         engine.approve_relay(server.clone()).await.unwrap();
         let is_connected = || listed().is_some_and(|one| one.connection == Connection::Connected);
@@ -73,7 +86,11 @@ impl Member {
 
     /// Adds a server, which then ranks before home, and waits until both members use it.
     async fn add_server(&self, server: RelayAddress, other: &Self) {
-        self.device.engine.add_server(server.clone(), None).await.unwrap();
+        self.device
+            .engine
+            .add_server(server.clone(), None)
+            .await
+            .unwrap();
         self.approve(&server).await;
         other.approve(&server).await;
     }
@@ -96,7 +113,11 @@ async fn group(home: RelayAddress) -> (Member, Member) {
 }
 
 async fn two_relays() -> (TestRelay, TestRelay) {
-    let start = |byte| TestRelay::builder().key(NoiseSecret::from_bytes([byte; 32])).start();
+    let start = |byte| {
+        TestRelay::builder()
+            .key(NoiseSecret::from_bytes([byte; 32]))
+            .start()
+    };
     (start(7).await, start(9).await)
 }
 
@@ -108,8 +129,14 @@ async fn half_finished_upload_moves_from_a_retired_relay_to_a_private_server() {
     a.until_partly_done(sent).await;
 
     let (engine, token) = (&a.device.engine, server.make_private("family"));
-    engine.add_server(server.address(), Some(token)).await.unwrap();
-    engine.retire_server(*home.address().public_key()).await.unwrap();
+    engine
+        .add_server(server.address(), Some(token))
+        .await
+        .unwrap();
+    engine
+        .retire_server(*home.address().public_key())
+        .await
+        .unwrap();
     a.until(sent, State::Done).await;
     b.approve(&server.address()).await;
     let position = b.arrival(1).await;
@@ -122,7 +149,11 @@ async fn half_finished_upload_moves_from_a_retired_relay_to_a_private_server() {
 #[tokio::test(flavor = "multi_thread")]
 async fn upload_and_download_leave_a_relay_that_goes_silent() {
     let (home, server) = two_relays().await;
-    let ((a, b), line, bytes) = (group(home.address()).await, Line::to(&server).await, content(2));
+    let ((a, b), line, bytes) = (
+        group(home.address()).await,
+        Line::to(&server).await,
+        content(2),
+    );
     a.add_server(line.address, &b).await;
     a.try_send(&bytes).await.unwrap();
     let position = b.arrival(1).await;
@@ -157,7 +188,11 @@ async fn member_uploads_again_to_the_relay_that_the_requester_uses() {
     until_relay_holds(&home, 0).await;
     b.transfers.remove_copy(position).await.unwrap();
 
-    a.device.engine.add_server(server.address(), None).await.unwrap();
+    a.device
+        .engine
+        .add_server(server.address(), None)
+        .await
+        .unwrap();
     a.approve(&server.address()).await;
     a.serve().await;
     b.save(position).await;
@@ -172,7 +207,11 @@ async fn upload_goes_to_home_while_a_member_uses_only_that() {
     let old = Member::start(Home::new("B"), &home).await;
     pair(&a.device, &old.device).await;
     a.device.until_announced().await;
-    a.device.engine.add_server(server.address(), None).await.unwrap();
+    a.device
+        .engine
+        .add_server(server.address(), None)
+        .await
+        .unwrap();
     a.approve(&server.address()).await;
     a.upload(b"plan").await;
     let position = old.arrival(1).await;

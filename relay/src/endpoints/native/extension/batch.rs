@@ -49,7 +49,8 @@ async fn queue(endpoint: &NativeEndpoint, batch: Batch) -> Result<Vec<Queued>, R
     let bytes = envelopes.iter().map(|one| one.len() as u64).sum();
     let room = push::prepare(endpoint, charged_bytes(envelopes.len() as u64, bytes)).await?;
     let rooms = iter::once(room).chain(iter::repeat_with(PutRoom::uncounted));
-    let submit = |one: Vec<u8>| Submission::new(recipient, one.into(), batch.delivery_token.clone());
+    let submit =
+        |one: Vec<u8>| Submission::new(recipient, one.into(), batch.delivery_token.clone());
     let pushes = envelopes.into_iter().map(submit).zip(rooms).collect();
     let mut queued = endpoint.inboxes.put_batch(pushes, endpoint.clock.now_ms());
     queued.extend(too_large.map(|_| Err(Rejection::TooLarge)));

@@ -7,7 +7,9 @@ use super::*;
 
 /// A batch for device 1, with envelopes of these sizes that are numbered from `first`.
 fn batch(first: u64, sizes: &[usize]) -> Batch {
-    let envelopes = (first..).zip(sizes).map(|(number, bytes)| envelope(number, *bytes));
+    let envelopes = (first..)
+        .zip(sizes)
+        .map(|(number, bytes)| envelope(number, *bytes));
     Batch::new(key(1), envelopes.collect())
 }
 

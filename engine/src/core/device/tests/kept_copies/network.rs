@@ -70,7 +70,9 @@ impl Network {
         network.run(5);
         let rig = &mut network.rigs[up_to_date - 1];
         for relay in [0, 1] {
-            rig.device.handle_add_server(address(relay), None, rig.now_ms).unwrap();
+            rig.device
+                .handle_add_server(address(relay), None, rig.now_ms)
+                .unwrap();
         }
         rig.device.handle_prefer_server(key(0), rig.now_ms).unwrap();
         network.run(20);
@@ -96,7 +98,10 @@ impl Network {
 
     /// Sends a message from the first device.
     pub(super) fn send(&mut self) -> MessageId {
-        let (rig, body) = (&mut self.rigs[0], format!("message {}", self.sent.len()).into_bytes());
+        let (rig, body) = (
+            &mut self.rigs[0],
+            format!("message {}", self.sent.len()).into_bytes(),
+        );
         self.sent.push(body.clone());
         rig.device.handle_send(body, rig.now_ms).unwrap()
     }
@@ -110,7 +115,9 @@ impl Network {
     }
 
     pub(super) fn copies(&self) -> [usize; 3] {
-        self.relays.each_ref().map(|relay| relay.batches.iter().sum())
+        self.relays
+            .each_ref()
+            .map(|relay| relay.batches.iter().sum())
     }
 
     pub(super) fn run(&mut self, seconds: u64) {
@@ -141,7 +148,8 @@ impl Network {
             let rig = &mut self.rigs[index];
             for relay in 0..self.relays.len() {
                 if rig.device.listens_on(key(relay)) && !rig.device.inbox.is_up(session(relay)) {
-                    rig.device.handle_session_started_on(key(relay), session(relay));
+                    rig.device
+                        .handle_session_started_on(key(relay), session(relay));
                 }
             }
             let step = rig.take_step();
@@ -183,7 +191,8 @@ impl Network {
                     PushOutcome::Stored
                 }
             };
-            rig.device.handle_push_outcome(push.id, outcome, rig.now_ms, &mut rig.rng);
+            rig.device
+                .handle_push_outcome(push.id, outcome, rig.now_ms, &mut rig.rng);
         }
     }
 }
