@@ -19,6 +19,9 @@ pub struct Marks {
     pub(super) relays: Vec<RelayMarks>,
     #[prost(message, optional, tag = "4")]
     pub(super) sole: Option<SoleRelay>,
+    /// The waiting copies whose message the user has deleted.
+    #[prost(uint64, repeated, tag = "5")]
+    pub(super) deleted: Vec<u64>,
 }
 
 redacted_debug!(Marks(..));

@@ -75,8 +75,6 @@ struct Queued {
     reported: BTreeSet<SendFailure>,
     /// Whether the relay has stored a copy of the message. This is forgotten on restart.
     reached_relay: bool,
-    /// Whether the user has deleted the message, so that no copy is kept. This is forgotten too.
-    is_deleted: bool,
     /// Invariant: the number of queue entries with this sequence number; never 0.
     copies: usize,
 }
@@ -96,7 +94,6 @@ impl Outbox {
                 first: message.first,
                 reported: message.reported.into_iter().collect(),
                 reached_relay: false,
-                is_deleted: false,
                 copies: 0,
             };
             outbox.messages.insert(message.sequence, queued);
@@ -135,7 +132,6 @@ impl Outbox {
             first: message.first,
             reported: BTreeSet::new(),
             reached_relay: false,
-            is_deleted: false,
             copies: 0,
         };
         self.messages.insert(sequence, queued);
@@ -320,10 +316,10 @@ impl Outbox {
 
     /// Erases the kept copies of a deleted message. Its waiting copies are still sent.
     pub(super) fn erase_kept(&mut self, ids: &[MessageId], step: &mut Step) {
-        for sequence in ids.iter().filter_map(|id| self.sequences.get(id)) {
-            self.messages
-                .entry(*sequence)
-                .and_modify(|queued| queued.is_deleted = true);
+        for (recipient, sequence) in self.copies_of(ids, Queue::is_waiting) {
+            if let Some(queue) = self.queues.get_mut(&recipient) {
+                queue.deleted.insert(sequence);
+            }
         }
         let kept = self.copies_of(ids, |queue, sequence| !queue.is_waiting(sequence));
         self.withdraw(kept, step);
@@ -373,6 +369,12 @@ impl Outbox {
     /// Whether any copy has yet to reach a relay that counts.
     pub(super) fn has_waiting(&self) -> bool {
         self.queues.values().any(Queue::has_waiting)
+    }
+
+    /// Like [`Self::has_waiting`], but ignores the members that no copy can reach any more.
+    pub(super) fn has_deliverable(&self) -> bool {
+        let mut queues = self.queues.values();
+        queues.any(|queue| queue.has_waiting() && !queue.is_stranded())
     }
 
     pub(super) fn waiting_copies(&self) -> usize {
@@ -437,6 +439,7 @@ impl Outbox {
             return;
         }
         queue.confirmed.remove(&sequence);
+        queue.deleted.remove(&sequence);
         if self.admissions.get(&sequence) == Some(recipient) {
             self.admissions.remove(&sequence);
         }

@@ -103,11 +103,20 @@ impl Device {
         let is_first = self
             .pin(&from)
             .is_some_and(|pin| pin.announcement.is_none());
-        if is_first || !self.follows_relays(&from, now_ms) {
+        let was_old = !self.follows_relays(&from, now_ms);
+        if is_first || was_old {
             self.repeat_statement(from, now_ms);
         }
         if self.update_pins(now_ms, |update| update.receive(from, sequence, stated)) {
             self.emit(Event::MembersChanged(self.members()));
+        }
+        // An upgraded member's queue stays on one relay until a copy is confirmed there. Repeating
+        // the announcement provides that copy while the relay still works.
+        if was_old
+            && self.follows_relays(&from, now_ms)
+            && let Some(pin) = self.roster.as_mut().and_then(|of| of.pins.get_mut(&from))
+        {
+            pin.sent = None;
         }
         // A member that is new, or just upgraded from 0.1, lacks the disappearing-message timer.
         if let Some(member) = self.member(&from).filter(|_| is_first) {

@@ -158,24 +158,6 @@ impl Device {
         self.inbox.waiting_on(relay)
     }
 
-    /// Returns the addresses that may be dialled, connected ones first and the best one in front.
-    /// A received address is connected only after the shell has vetted it.
-    pub(crate) fn usable_relays(&self) -> Vec<RelayAddress> {
-        let is_up = |key: &NoisePublic| self.is_connected_to(self.slot_of(*key));
-        let usable = |route: &RelayRoute| match (route.role, route.address.clone()?) {
-            (RelayRole::Dropped, _) => None,
-            (_, address) if route.is_address_trusted => Some(address),
-            (_, address) => is_up(&route.key).then(|| address.public_only()),
-        };
-        let mut addresses = Vec::from_iter(self.relay_routes().iter().filter_map(usable));
-        let best = self.best_relay();
-        addresses.sort_by_key(|address| {
-            let key = address.public_key();
-            (!is_up(key), best.as_ref() != Some(key))
-        });
-        addresses
-    }
-
     /// Whether a session is up with a relay that other members use too.
     pub(super) fn is_online(&self) -> bool {
         let mut sources = self.connections.sources().iter();

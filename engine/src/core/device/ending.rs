@@ -92,7 +92,7 @@ impl Device {
     }
 
     fn has_announced_end(&self) -> bool {
-        !self.outbox.has_waiting() && !self.outbox.is_spreading(|to| self.holds_copies(to))
+        !self.outbox.has_deliverable() && !self.outbox.is_spreading(|to| self.holds_copies(to))
     }
 
     fn wipe(&mut self, ending: Ending, rng: &mut impl CryptoRngCore) {

@@ -122,7 +122,7 @@ impl Device {
     /// Returns the address for an invitation, unless that is the configured relay's.
     pub(crate) fn invitation_relay(&self) -> Option<RelayAddress> {
         let route = self.relay_route(self.invitation_relay?)?;
-        route.address.clone().filter(|_| !route.is_home)
+        route.guarded_address().filter(|_| !route.is_home)
     }
 
     /// Chooses the first active relay that is connected. An open window keeps its relay until that

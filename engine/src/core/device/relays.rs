@@ -325,9 +325,11 @@ impl Device {
                 .as_ref()
                 .filter(|address| address.ip().is_none_or(is_public))
         });
+        // Home always has a route, but a removed device must not be dialled for ever.
+        let is_given_up = role == RelayRole::Dropped && self.has_lapsed(relay);
         RelayRoute {
             key: relay.key,
-            address: trusted.or(shared).cloned(),
+            address: trusted.or(shared).filter(|_| !is_given_up).cloned(),
             is_address_trusted: trusted.is_some(),
             shared_address: shared.cloned(),
             role,

@@ -35,6 +35,8 @@ impl Outbox {
                 };
                 Some((Some(relay_key(&marks.relay)?), lane))
             }));
+            let deleted = marks.deleted.iter().copied();
+            queue.deleted = deleted.filter(|of| queue.copies.contains(*of)).collect();
             queue.kept = marks.kept;
             queue.sole.clone_from(&marks.sole);
             queue.saved = Some(marks);
@@ -72,7 +74,8 @@ impl Outbox {
             let released = queue
                 .copies
                 .between(Cursor::START, queue.released(topology));
-            let done = queue.confirmed.iter().copied().chain(released);
+            let erased = queue.deleted.range(..=queue.kept.sync);
+            let done = erased.chain(&queue.confirmed).copied().chain(released);
             let (done, is_all) = take_up_to(done, self.removal_budget());
             is_complete &= is_all;
             self.removed = self.removed.saturating_add(done.len());
@@ -136,6 +139,7 @@ impl Queue {
             kept: self.kept,
             relays: relays.collect(),
             sole: self.sole.clone(),
+            deleted: self.deleted.iter().copied().collect(),
         }
     }
 
@@ -168,7 +172,9 @@ impl Queue {
                 || lane.pushing.contains(&sequence)
                 || self.copies.covers(lane.stored, sequence)
         };
-        let mut refused = self.lanes.values().filter_map(|lane| lane.refused);
+        // A dropped relay must not be able to cancel the removal of its host.
+        let used = self.lanes.values().filter(|lane| lane.reach == Cursor::END);
+        let mut refused = used.filter_map(|lane| lane.refused);
         refused.find(|(sequence, _)| {
             !self.confirmed.contains(sequence)
                 && !self.lanes.values().any(|lane| has_chance(lane, *sequence))

@@ -285,10 +285,8 @@ impl Outbox {
             return;
         };
         lane.clear_backoff();
-        let mut is_final = lane.is_final;
         if let Some(queued) = self.messages.get_mut(&sequence) {
             queued.reached_relay = true;
-            is_final |= queued.is_deleted && lane.counts;
         }
         let state = DeliveryState::OnRelay { at_ms: now_ms };
         if !queue.copies.contains(sequence) {
@@ -296,7 +294,7 @@ impl Outbox {
             if let Some(message) = flight.message.filter(|_| lane.counts) {
                 self.note_delivery(&recipient, message, state, step);
             }
-        } else if is_final {
+        } else if lane.is_final {
             self.remove_copy(&recipient, sequence, state, step);
         } else {
             queue.copies.advance(&mut lane.stored, sequence);

@@ -20,6 +20,8 @@ pub(super) struct Queue {
     pub(super) kept: Cursor,
     /// The copies that the recipient has confirmed, until a step has room to remove them.
     pub(super) confirmed: BTreeSet<u64>,
+    /// The waiting copies whose message the user has deleted. They are sent, but not kept.
+    pub(super) deleted: BTreeSet<u64>,
     pub(super) lanes: BTreeMap<LaneKey, Lane>,
     pub(super) sole: Option<SoleRelay>,
     /// The best of the relays on which the recipient was last heard.
@@ -47,6 +49,7 @@ impl Queue {
             copies: Copies::default(),
             kept: Cursor::START,
             confirmed: BTreeSet::new(),
+            deleted: BTreeSet::new(),
             lanes: BTreeMap::from([(None, only)]),
             sole: None,
             heard_on: None,
@@ -71,6 +74,11 @@ impl Queue {
             .values()
             .map(|lane| lane.stored)
             .fold(self.kept, Cursor::max)
+    }
+
+    /// Whether the recipient reads only a relay that has been dropped.
+    pub(super) fn is_stranded(&self) -> bool {
+        self.sole.is_some() && self.lanes.values().all(|lane| lane.reach != Cursor::END)
     }
 
     pub(super) fn is_idle(&self) -> bool {

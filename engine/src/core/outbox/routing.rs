@@ -69,6 +69,12 @@ impl Topology {
             .map(|relay| relay.key)
     }
 
+    /// Whether the group has no active relay but this device's own.
+    fn has_only_own_relay(&self) -> bool {
+        let mut relays = self.relays.iter();
+        !relays.any(|relay| relay.role == RelayRole::Active && relay.counts)
+    }
+
     fn preferred(&self) -> Option<NoisePublic> {
         self.relays.first().map(|relay| relay.key)
     }
@@ -199,6 +205,9 @@ impl Queue {
             || primary.is_none_or(|relay| !relay.is_up || relay.role != RelayRole::Active);
         let is_offline = best.is_none_or(|relay| !relay.is_up || !relay.counts);
         let dials_all = topology.stage == Stage::Ending || (is_offline && self.has_waiting());
+        // A recipient that gets no query is never heard, so its copies would wait for ever.
+        let is_queried = self.expects_answers && topology.stage != Stage::Ending;
+        let own_relay_counts = !is_queried && topology.has_only_own_relay();
         for relay in &topology.relays {
             let is_primary = primary.is_some_and(|primary| primary.key == relay.key);
             let is_reachable = relay.is_up
@@ -219,7 +228,7 @@ impl Queue {
             lane.is_final = is_primary && support == Some(Support::Missing);
             lane.counts = match sole {
                 Some(_) => is_primary,
-                None => relay.counts || lane.heard_ms.is_some(),
+                None => relay.counts || own_relay_counts || lane.heard_ms.is_some(),
             };
         }
     }

@@ -2,6 +2,7 @@
 
 use rand_chacha::ChaCha8Rng;
 use rand_core::SeedableRng;
+use sealpost_protocol::frame::Refusal;
 
 use super::*;
 use crate::core::relay_list::RelayRole::{self, Active, Dropped};
@@ -16,6 +17,10 @@ const SYNC: OutboxKind = OutboxKind::Sync { sent_at_ms: 0 };
 
 /// Runs a step for a member that has only this device's own relay, which isn't home.
 fn route(outbox: &mut Outbox, role: RelayRole) -> Step {
+    route_in(outbox, role, Stage::Running)
+}
+
+fn route_in(outbox: &mut Outbox, role: RelayRole, stage: Stage) -> Step {
     let topology = Topology {
         relays: vec![Relay {
             key: RELAY,
@@ -33,7 +38,7 @@ fn route(outbox: &mut Outbox, role: RelayRole) -> Step {
             },
         )]
         .into(),
-        stage: Stage::Running,
+        stage,
         last_sequence: outbox.messages.keys().last().copied().unwrap_or(0),
     };
     let mut step = Step::default();
@@ -113,4 +118,28 @@ fn dropped_relay_gets_a_removal_with_its_list_but_no_text_or_later_manifest() {
     add(&mut outbox, 4, OutboxKind::GroupManifest);
     route(&mut outbox, Dropped);
     assert_eq!(push_all(&mut outbox), [2, 3]);
+}
+
+#[test]
+fn dropped_relay_cannot_fail_a_removal_by_refusing_it() {
+    let mut outbox = with_marked(0);
+    add(&mut outbox, 1, OutboxKind::GroupManifest);
+    route(&mut outbox, Dropped);
+    let push = outbox.start(&outbox.ready(0, |_| false)[0]);
+    let refused = PushOutcome::Refused(Refusal::TooLarge);
+    let mut rng = ChaCha8Rng::seed_from_u64(1);
+    outbox.handle_outcome(push, refused, 0, &mut rng, &mut Step::default());
+    route(&mut outbox, Dropped);
+    assert_eq!(outbox.waiting_copies(), 1);
+}
+
+#[test]
+fn host_of_the_only_relay_can_leave_without_hearing_anybody() {
+    let mut outbox = with_marked(0);
+    add(&mut outbox, 1, OutboxKind::GroupManifest);
+    assert_eq!(push_all(&mut outbox), [1]);
+    route(&mut outbox, Active);
+    assert!(outbox.has_deliverable());
+    route_in(&mut outbox, Active, Stage::Ending);
+    assert!(!outbox.has_deliverable());
 }

@@ -30,6 +30,17 @@ pub struct RelayRoute {
     pub host: Option<SigningPublic>,
 }
 
+impl RelayRoute {
+    /// The address, marked as public-only if a member chose it. A dropped relay has none.
+    pub(crate) fn guarded_address(&self) -> Option<RelayAddress> {
+        match (self.role, self.address.clone()?) {
+            (RelayRole::Dropped, _) => None,
+            (_, address) if self.is_address_trusted => Some(address),
+            (_, address) => Some(address.public_only()),
+        }
+    }
+}
+
 /// What a relay may be used for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]

@@ -10,7 +10,7 @@ use tokio::sync::watch;
 use super::Engine;
 use crate::core::error::EngineError;
 use crate::core::relay_list::{
-    AddedServers, GroupRelays, Hosting, RelayListError, RelayRole, RemovalImpact,
+    AddedServers, GroupRelays, Hosting, RelayListError, RemovalImpact,
 };
 
 impl Engine {
@@ -32,12 +32,7 @@ impl Engine {
     pub fn dial_address(&self, relay: NoisePublic) -> Option<RelayAddress> {
         let routes = self.actor.routes().borrow().relays.clone();
         let (route, _) = routes.into_iter().find(|(route, _)| route.key == relay)?;
-        let address = route.address.filter(|_| route.role != RelayRole::Dropped)?;
-        Some(if route.is_address_trusted {
-            address
-        } else {
-            address.public_only()
-        })
+        route.guarded_address()
     }
 
     /// Offers this program's relay to the group. Call it whenever the relay has started or moved.

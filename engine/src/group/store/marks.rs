@@ -39,3 +39,25 @@ pub(super) fn read(connection: &Connection) -> Result<BTreeMap<NoisePublic, Mark
     };
     Ok(rows.into_iter().filter_map(decode).collect())
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::core::step::Change;
+    use crate::group::store::Store;
+    use crate::keys::IdentityId;
+
+    #[test]
+    fn marks_are_saved_replaced_and_deleted() {
+        let folder = tempfile::tempdir().unwrap();
+        let (path, first) = (folder.path().join("group"), IdentityId::from_bytes([1; _]));
+        let mut store = Store::open(&path, &[7; 32], &first).unwrap();
+        let recipient = NoisePublic::from_bytes([2; 32]);
+        let with_member = |member: u8| Marks::decode(&[0x0a, 1, member][..]).unwrap();
+        for marks in [Some(with_member(1)), Some(with_member(2)), None] {
+            let change = Change::MarksSaved(recipient, marks.clone().map(Box::new));
+            store.apply(&[change], None).unwrap();
+            assert_eq!(store.roster().unwrap().marks.remove(&recipient), marks);
+        }
+    }
+}

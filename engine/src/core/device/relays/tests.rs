@@ -8,6 +8,7 @@ use super::*;
 use crate::core::relay_list::RelayRole::{Active, Dropped, Fallback};
 use crate::core::relay_list::{AddedServers, RelayListError};
 use crate::core::rig::{Post, START_MS};
+use crate::core::status::Status;
 
 const HOME: u8 = 1;
 const OTHER: u8 = 2;
@@ -288,4 +289,50 @@ fn the_history_omits_the_founders_relay_and_flapping() {
         ]
     );
     assert_eq!(history(&post, 1), history(&post, 0));
+}
+
+#[test]
+fn an_invitation_keeps_a_received_address_public_only() {
+    let mut post = group(2, &[]);
+    add(&mut post, 0, address(OTHER)).unwrap();
+    retire(&mut post, 0, HOME).unwrap();
+    let named = |index: usize| post.rigs[index].device.invitation_relay();
+    assert_eq!(named(0), Some(address(OTHER)));
+    assert_eq!(named(1), Some(address(OTHER).public_only()));
+}
+
+/// A group whose founder has been removed, which strands its old third member.
+fn group_without_home() -> Post {
+    let mut post = group(3, &[2]);
+    host(&mut post, 0, Some(HOME));
+    add(&mut post, 1, address(OTHER)).unwrap();
+    remove(&mut post, 1, 0, AddedServers::Drop);
+    assert_routes(&post, 1, &[(OTHER, Active), (HOME, Dropped)]);
+    post
+}
+
+#[test]
+fn a_stranded_member_does_not_keep_a_device_from_leaving() {
+    let mut post = group_without_home();
+    act(&mut post, 1, |device| device.handle_leave(START_MS)).unwrap();
+    assert_eq!(post.rigs[1].device.status(), Status::NotJoined);
+}
+
+#[test]
+fn a_dropped_home_is_not_dialled_for_ever() {
+    let rig = &mut group_without_home().rigs[1];
+    assert_eq!(rig.device.relay_routes()[1].address, Some(address(HOME)));
+    rig.now_ms += RETIRED_RELAY_MS;
+    rig.drain();
+    assert_eq!(rig.device.relay_routes()[1].address, None);
+}
+
+#[test]
+fn rejection_by_home_is_an_obstacle_only_until_home_is_retired() {
+    let (mut post, revoked) = (group(2, &[]), Some(Rejection::TokenUnknown));
+    add(&mut post, 0, address(OTHER)).unwrap();
+    post.rigs[1].device.handle_registration(revoked);
+    assert_eq!(post.rigs[1].device.relay_state().rejection, revoked);
+    retire(&mut post, 0, HOME).unwrap();
+    assert_eq!(post.rigs[1].device.relay_state().rejection, None);
 }

@@ -258,3 +258,38 @@ fn queue_from_before_an_upgrade_stays_on_home_until_a_query_is_answered_there() 
     network.run(6);
     assert!(network.has_all_arrived());
 }
+
+#[test]
+fn upgraded_member_is_reached_without_home_even_if_nothing_was_sent_to_it_since() {
+    let mut network = Network::new(2);
+    for up_to_date in [1, 2] {
+        network.up_to_date = up_to_date;
+        network.restart(1);
+        network.run(10);
+    }
+    network.relays[2].behaviour = Behaviour::Silent;
+    network.send();
+    network.run(6);
+    assert!(network.has_all_arrived());
+}
+
+#[test]
+fn waiting_copy_of_a_deleted_message_is_sent_but_not_kept_even_after_a_restart() {
+    let mut network = Network::new(2);
+    set_all(&mut network, Behaviour::Silent);
+    let id = network.send();
+    network.run_steps(0);
+    network.rigs[0].device.handle_delete_message(MessageHandle {
+        position: 1,
+        ids: vec![id],
+        body: Vec::new(),
+        failed: Vec::new(),
+        has_left: true,
+    });
+    network.run_steps(0);
+    set_all(&mut network, Behaviour::Works);
+    network.restart(0);
+    assert_eq!(network.unconfirmed(), 0);
+    network.run(1);
+    assert!(network.has_all_arrived());
+}

@@ -39,7 +39,7 @@ pub(super) struct Network {
     /// How many blobs the second device takes from each relay in a tick.
     pub(super) blobs_per_tick: usize,
     /// How many of the devices use several relays.
-    up_to_date: usize,
+    pub(super) up_to_date: usize,
     pub(super) sent: Vec<Vec<u8>>,
 }
 
