@@ -34,7 +34,7 @@ pub(super) async fn run(cli: &Invocation, doctor: &Doctor) -> Result<(), Failure
         if let Some(list) = super::group_relays::check_several(&group).await? {
             cli.output.print(Report::GroupRelays {
                 group: group.id.clone(),
-                list,
+                list: list.into(),
                 told: None,
             })?;
         }

@@ -1,6 +1,6 @@
 //! `group relays`: lists a group's relays, and changes the list for all members.
 
-use sealpost_client::view::{AddRelay, GroupRelayView, RelayIn};
+use sealpost_client::view::{AddRelay, GroupRelayState, GroupRelayView, GroupRelaysView, RelayIn};
 use sealpost_client::{Error, read_address};
 use serde_json::Value;
 
@@ -9,7 +9,7 @@ use crate::arguments::{GroupRelays, ListedRelay, RelayChange};
 use crate::failure::Failure;
 use crate::invocation::Invocation;
 use crate::open_group::{OpenGroup, or_default_if_unknown};
-use crate::report::{RelayList, Report};
+use crate::report::Report;
 
 pub(super) async fn run(cli: &Invocation, args: &GroupRelays) -> Result<(), Failure> {
     let group = cli.group(args.group.as_ref()).await?;
@@ -58,11 +58,12 @@ async fn apply(group: &OpenGroup<'_>, change: &RelayChange) -> Result<GroupRelay
     })
 }
 
-/// Probes and lists the relays of a group that has more than one, for `status` and `doctor`.
-pub(super) async fn check_several(group: &OpenGroup<'_>) -> Result<Option<RelayList>, Error> {
+/// Probes and lists a group's relays for `status` and `doctor`, unless it simply uses one.
+pub(super) async fn check_several(group: &OpenGroup<'_>) -> Result<Option<GroupRelaysView>, Error> {
     let listed = or_default_if_unknown(group.api.group_relays(group.args()).await)?;
-    if listed.relays.len() < 2 {
+    let is_dropped = |relay: &GroupRelayView| relay.state == GroupRelayState::Dropped;
+    if listed.relays.len() < 2 && !listed.relays.iter().any(is_dropped) {
         return Ok(None);
     }
-    Ok(Some(group.api.check_relays(group.args()).await?.into()))
+    Ok(Some(group.api.check_relays(group.args()).await?))
 }

@@ -83,12 +83,15 @@ pub(super) async fn hold(cli: &Invocation, daemon: &Daemon) -> Result<(), Failur
     };
     let socket = socket_path(&setup.directory()).display().to_string();
     let api = cli.connect(setup, None).await?;
-    if daemon.stand_in {
-        api.set_stand_in(view::SetStandIn::new(None, true)).await?;
-    }
+    // A proxy or a busy port must not keep a service from receiving.
+    let standing_in = match daemon.stand_in {
+        true => api.set_stand_in(view::SetStandIn::new(None, true)).await,
+        false => Ok(()),
+    };
     let state = api.state().await?;
+    let relay_failure = standing_in.err().or(state.relay.failure);
     let end = interrupted();
-    for error in [state.failure, state.relay.failure, state.phones.failure]
+    for error in [state.failure, relay_failure, state.phones.failure]
         .into_iter()
         .flatten()
     {

@@ -3,7 +3,7 @@
 use sealpost_client::ErrorCode;
 use sealpost_client::doctor::probe;
 use sealpost_client::read_address;
-use sealpost_client::view::{GroupView, RelayCheck};
+use sealpost_client::view::{GroupRelayState, GroupRelayView, GroupView, RelayCheck};
 
 use crate::arguments::InGroup;
 use crate::failure::Failure;
@@ -13,24 +13,28 @@ use crate::report::{Report, StatusReport, script_status};
 
 pub(super) async fn run(cli: &Invocation, args: &InGroup) -> Result<(), Failure> {
     for group in cli.groups(args.group.as_ref()).await? {
-        let address = group
-            .view()
-            .await?
-            .relay_address
-            .map(|address| read_address(&address))
-            .transpose()?;
+        let list = super::group_relays::check_several(&group).await?;
+        let (address, error) = match &list {
+            Some(list) => main_relay(&list.relays).map_or((None, None), |relay| {
+                (relay.address.clone(), relay.error.clone())
+            }),
+            None => (group.view().await?.relay_address, None),
+        };
+        let address = address.as_deref().map(read_address).transpose()?;
         // A probe, because a status fetches messages only if others wait to be sent.
-        let (relay, relay_reason) = match &address {
-            None => ("none", None),
-            Some(address) => match probe(address).await {
-                None => ("answers", None),
-                Some(error) if error.reason == "version" => ("relayVersionUnsupported", None),
-                Some(error) if error.code == ErrorCode::PathBlocked => {
-                    let (_side, fault) = error.reason.split_once('.').unwrap_or_default();
-                    ("unreachable", Some(fault.to_owned()))
-                }
-                Some(error) => ("unreachable", Some(error.reason)),
-            },
+        let error = match &address {
+            Some(address) if list.is_none() => probe(address).await,
+            _ => error,
+        };
+        let (relay, relay_reason) = match error {
+            _ if address.is_none() => ("none", None),
+            None => ("answers", None),
+            Some(error) if error.reason == "version" => ("relayVersionUnsupported", None),
+            Some(error) if error.code == ErrorCode::PathBlocked => {
+                let (_side, fault) = error.reason.split_once('.').unwrap_or_default();
+                ("unreachable", Some(fault.to_owned()))
+            }
+            Some(error) => ("unreachable", Some(error.reason)),
         };
         let check = match relay {
             "answers" => group.api.check_relay(group.args()).await?,
@@ -55,8 +59,20 @@ pub(super) async fn run(cli: &Invocation, args: &InGroup) -> Result<(), Failure>
             relay_private: check.is_private,
             rejection: own.map(|obstacle| obstacle.rejection),
             waiting: view.waiting,
-            list: super::group_relays::check_several(&group).await?,
+            list: list.map(Into::into),
         }))?;
     }
     Ok(())
+}
+
+/// The configured relay while it is active, or else the best one that is. Never a dropped one.
+fn main_relay(relays: &[GroupRelayView]) -> Option<&GroupRelayView> {
+    use GroupRelayState::{Active, Dropped, Preferred};
+
+    let is_active = |relay: &GroupRelayView| matches!(relay.state, Preferred | Active);
+    relays
+        .iter()
+        .filter(|relay| relay.address.is_some() && !relay.needs_approval)
+        .filter(|relay| is_active(relay) || (relay.is_home && relay.state != Dropped))
+        .min_by_key(|relay| (!is_active(relay), !relay.is_home))
 }

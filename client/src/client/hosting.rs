@@ -6,6 +6,7 @@ use super::Client;
 use crate::context::Unlocked;
 use crate::error::{Error, ErrorCode};
 use crate::groups::read_address;
+use crate::groups::relays::is_home_dropped;
 use crate::phones::PairingRequest;
 use crate::qr_code;
 use crate::settings::{GROUPS_ON_RELAY_HERE, RELAY, RelaySettings};
@@ -18,6 +19,7 @@ impl Client {
         let switched = self
             .run_or_stop(on.unwrap_or_else(|| self.relay.public_key().is_none()))
             .await;
+        self.phones.set_relay_provisional(false);
         // Refresh even after a failure, to reset the tray's check mark, which has already toggled.
         self.context.changed();
         switched
@@ -96,17 +98,19 @@ impl Client {
         };
         if matches!(request.route, PhoneRoute::Server { .. }) {
             self.switch_off_unused(true).await?;
-            return self.phones.start_pairing(request, false).await;
+            return self.phones.start_pairing(request).await;
         }
-        let is_off = self.relay.public_key().is_none();
-        if is_off {
+        if self.relay.public_key().is_none() {
             self.context.opened()?;
             if self.phones.is_relay_used() {
                 return Err(ErrorCode::PhonesNeedRelay.into());
             }
+            // No refresh may list the relay in the groups before it is marked.
+            let _refreshing = self.refreshing.lock().await;
             self.run_or_stop(true).await?;
+            self.phones.set_relay_provisional(true);
         }
-        self.phones.start_pairing(request, is_off).await
+        self.phones.start_pairing(request).await
     }
 
     pub(crate) async fn cancel_phone_pairing(&self) -> Result<(), Error> {
@@ -117,7 +121,10 @@ impl Client {
     /// The address of a group's relay or of the embedded one, as text and as a QR code.
     pub(crate) fn relay_code(&self, group: Option<&str>) -> Result<RelayCode, Error> {
         let relay = match group {
-            Some(group) => self.groups.engine(group)?.relay(),
+            Some(group) => match self.groups.engine(group)? {
+                engine if is_home_dropped(&engine) => self.groups.invitation_relay(group),
+                engine => engine.relay(),
+            },
             None => self.relay.address(),
         };
         let address = relay.ok_or(ErrorCode::RelayNeeded)?.to_text();
@@ -139,6 +146,11 @@ impl Client {
     }
 
     pub(super) async fn switch_off_unused(&self, cancel_pairing: bool) -> Result<(), Error> {
+        // No refresh may list the relay in the groups between losing its mark and stopping.
+        let _refreshing = match self.phones.is_relay_provisional() {
+            true => Some(self.refreshing.lock().await),
+            false => None,
+        };
         match self.phones.switch_off_unused(cancel_pairing).await? {
             true => self.run_or_stop(false).await,
             false => Ok(()),

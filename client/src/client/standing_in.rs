@@ -36,6 +36,7 @@ impl Client {
                 Some(_) => return refusal("standInOpen"),
                 None => self.run_relay(&unlocked).await?,
             }
+            self.phones.set_relay_provisional(false);
         }
         if let Some(group) = group {
             STAND_IN_GROUPS.update(&unlocked.0, |all| all.insert(group.to_owned(), args.on))?;
@@ -73,7 +74,9 @@ impl Client {
     }
 
     pub(super) fn stand_in_state(&self, group: &str) -> StandInState {
-        let is_on = self.relay.is_switched_on() && self.stand_in_choice(group) != Some(false);
+        let is_on = self.relay.is_switched_on()
+            && !self.phones.is_relay_provisional()
+            && self.stand_in_choice(group) != Some(false);
         match self.stand_in_obstacle(Some(group)) {
             Some(obstacle) => obstacle,
             None if is_on => StandInState::On,

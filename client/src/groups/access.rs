@@ -11,6 +11,7 @@ use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 
 use super::Groups;
+use super::relays::is_home_dropped;
 use crate::context::{Unlocked, blocking};
 use crate::error::{Error, ErrorCode};
 use crate::settings::RELAY;
@@ -50,8 +51,12 @@ impl Groups {
     }
 
     pub(crate) async fn set_access_token(&self, args: &SetAccessToken) -> Result<(), Error> {
-        let relay = self.engine(&args.group)?.relay_places();
-        let relay = relay.ok_or(ErrorCode::RelayNeeded)?;
+        let engine = self.engine(&args.group)?;
+        // Checking the token would reveal it to a removed device.
+        if is_home_dropped(&engine) {
+            return Err(Error::new(ErrorCode::RelayNeeded).with_reason("dropped"));
+        }
+        let relay = engine.relay_places().ok_or(ErrorCode::RelayNeeded)?;
         AccessToken::parse(&args.access_token)?;
         let grant = self.check_token(relay.current(), Some(&args.access_token), true);
         self.grant(&args.group, grant.await?).await

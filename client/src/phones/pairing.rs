@@ -89,14 +89,17 @@ pub(crate) async fn follow(phones: Weak<Phones>, links: Links, mut events: Links
 }
 
 impl Phones {
-    /// Shows a code to a phone, in place of any other. The caller holds the lifecycle lock, and says
-    /// whether it started the relay for this.
-    pub(crate) async fn start_pairing(
-        &self,
-        request: PairingRequest,
-        started_relay: bool,
-    ) -> Result<(), Error> {
-        self.state().switched_on.relay |= started_relay;
+    /// Whether the relay runs only to show a code, and stops again if no phone is paired.
+    pub(crate) fn is_relay_provisional(&self) -> bool {
+        self.state().switched_on.relay
+    }
+
+    pub(crate) fn set_relay_provisional(&self, is_provisional: bool) {
+        self.state().switched_on.relay = is_provisional;
+    }
+
+    /// Shows a code to a phone, in place of any other. The caller holds the lifecycle lock.
+    pub(crate) async fn start_pairing(&self, request: PairingRequest) -> Result<(), Error> {
         let (route, servers) = (request.route, request.servers);
         let (profile, _) = self.context.opened()?;
         let instead_of = match request.instead_of {

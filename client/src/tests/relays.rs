@@ -345,3 +345,34 @@ async fn removal_drops_the_hosts_relay_and_keeps_its_server_only_on_request() {
             .await;
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn relay_that_runs_only_for_a_phones_code_stands_in_only_on_request() {
+    let pair = hosted_pair().await;
+    let (app, group) = (&pair.phone, &pair.phone_group);
+    app.phone_code().await;
+    app.controller.client.refresh().await;
+    assert_eq!(app.relays(group).await.relays.len(), 1);
+
+    app.stand_in(group, true).await.unwrap();
+    app.controller.client.cancel_phone_pairing().await.unwrap();
+    assert_eq!(app.relays(group).await.stand_in, StandInState::On);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn removed_founders_relay_gets_no_token_and_is_not_shared() {
+    let pair = hosted_pair().await;
+    let (app, group) = (&pair.phone, &pair.phone_group);
+    let member = app.group(group).await.members.remove(0).id;
+    let mut removal = RemoveMember::new(group.clone(), member);
+    removal.stand_in = true;
+    app.controller.remove_member_with(removal).await.unwrap();
+
+    let refused = app.controller.set_access_token(SetAccessToken {
+        group: group.clone(),
+        access_token: format!("spa1_{}", "A".repeat(43)),
+    });
+    assert_eq!(refused.await.unwrap_err().reason, "dropped");
+    let shared = |group| app.controller.client.relay_code(group).unwrap().address;
+    assert_eq!(shared(Some(group.as_str())), shared(None));
+}

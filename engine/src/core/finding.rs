@@ -135,6 +135,7 @@ enum Plan {
 pub(crate) struct Finding {
     places: RelayPlaces,
     reach: Reach,
+    is_dropped: bool,
     /// Where the relay's own key is announced; the service whose turn it is comes first.
     announced: Vec<AnnouncedService>,
     /// Where members say that the relay is reached from outside its network.
@@ -186,6 +187,7 @@ impl Finding {
         Self {
             places,
             reach: Reach::Unknown,
+            is_dropped: false,
             announced: Vec::new(),
             public: Vec::new(),
             may_be_home: true,
@@ -211,6 +213,11 @@ impl Finding {
         } else {
             *self = Self::new(places);
         }
+    }
+
+    /// Suspends the search while the relay is dropped, because a removed device runs or chose it.
+    pub(crate) const fn set_dropped(&mut self, is_dropped: bool) {
+        self.is_dropped = is_dropped;
     }
 
     /// The Receive Session came up, went away, or changed its reason.
@@ -472,7 +479,9 @@ impl Finding {
     }
 
     fn plan(&self, now_ms: u64) -> Plan {
-        if self.reach == Reach::Reached {
+        if self.is_dropped {
+            Plan::Wait(None)
+        } else if self.reach == Reach::Reached {
             self.plan_probe(now_ms)
         } else {
             self.plan_of_search(now_ms)
@@ -538,7 +547,7 @@ impl Finding {
 
     /// What the search needs of the network.
     pub(crate) fn look(&self, now_ms: u64) -> Look {
-        if is_of_this_computer(self.places.current()) {
+        if self.is_dropped || is_of_this_computer(self.places.current()) {
             // No network has anything to say of it.
             Look::Away
         } else if self

@@ -15,6 +15,7 @@ use tokio::time::{sleep, timeout};
 use super::candidates::{announced, outside, public_addresses};
 use super::{Discovery, Wish, stand_ins};
 use crate::core::finding::{Finding, Look, RelayPlaces};
+use crate::core::relay_list::RelayRole;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::timing::FINDING_RECHECK_MS;
 use crate::group::Engine;
@@ -161,6 +162,8 @@ impl Search {
         if let Some(places) = &route.places {
             finding.handle_places(places.clone());
         }
+        let mut relays = route.relays.iter();
+        finding.set_dropped(relays.any(|(one, _)| one.is_home && one.role == RelayRole::Dropped));
         // Only what is new: a session that seems to be up is no answer of the relay.
         let home = Some((route.places, route.connection));
         if self.reported_route != home {

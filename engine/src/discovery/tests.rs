@@ -500,7 +500,8 @@ async fn stand_in_is_used_where_it_is_announced_and_proves_its_key() {
         stage.finder.wait_for_stand_in().await
     })
     .await;
-    assert!(stage.engine.usable_relays().contains(&hosted));
+    let dialled = stage.engine.dial_address(*hosted.public_key());
+    assert_eq!(dialled, Some(hosted));
     stage.close().await;
     host.close().await;
 }

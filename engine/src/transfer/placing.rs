@@ -89,6 +89,26 @@ impl Group {
             .await
     }
 
+    /// Opens an upload on an old member's relay. Returns `None` if there is no such relay besides
+    /// `done_on`, or if it will never accept the upload.
+    pub(super) async fn open_for_old_member(
+        &self,
+        spec: &UploadSpec,
+        done_on: NoisePublic,
+    ) -> Result<Option<OpenUpload>, Fault> {
+        let Candidates { mut relays, shared } = self.candidates(None, None).await?;
+        relays.retain(|relay| Some(relay.key) == shared && relay.key != done_on);
+        match relays.first() {
+            None => Ok(None),
+            // Waiting for a timeout would keep other transfers from this one's slot.
+            Some(relay) if relay.is_down() => Err(Fault::Connection),
+            Some(_) => match self.open_on(Candidates { relays, shared }, spec).await {
+                Err(fault) if fault.is_permanent() => Ok(None),
+                opened => opened.map(Some),
+            },
+        }
+    }
+
     async fn open_on(
         &self,
         candidates: Candidates,

@@ -35,8 +35,30 @@ impl Transfer {
         let spec = self.upload_spec().await?;
         let open = self.group.open_upload(&spec, self.started_on()).await?;
         self.erase_deleted().await?;
-        self.run_upload(&spec, open, Purpose::First { is_just_sealed })
-            .await
+        let purpose = Purpose::First { is_just_sealed };
+        let relay = self.run_upload(&spec, open, purpose).await?;
+        self.repeat_for_old_member(&spec, relay).await
+    }
+
+    /// Repeats an upload that has ended on `done_on`, if an old member uses another relay. Such a
+    /// member can't ask for files, so the upload stays pending while its relay is unreachable.
+    async fn repeat_for_old_member(
+        self: &Arc<Self>,
+        spec: &UploadSpec,
+        done_on: NoisePublic,
+    ) -> Result<(), Fault> {
+        if self.is_history || self.is_expired() {
+            return Ok(());
+        }
+        let Some(open) = self.group.open_for_old_member(spec, done_on).await? else {
+            return Ok(());
+        };
+        let purpose = Purpose::First {
+            is_just_sealed: false,
+        };
+        let wanted = open.relay;
+        let reached = self.run_upload(spec, open, purpose).await?;
+        (reached == wanted).then_some(()).ok_or(Fault::Connection)
     }
 
     /// The relay that has the beginning of the upload. Without a record of it, that is home.
@@ -58,13 +80,13 @@ impl Transfer {
         }
     }
 
-    /// Sends the missing chunks, to another relay if the upload has to move.
+    /// Sends the missing chunks. The upload may move, so this returns the relay that has them all.
     pub(super) async fn run_upload(
         self: &Arc<Self>,
         spec: &UploadSpec,
         mut open: OpenUpload,
         purpose: Purpose<'_>,
-    ) -> Result<(), Fault> {
+    ) -> Result<NoisePublic, Fault> {
         loop {
             if matches!(purpose, Purpose::First { .. }) {
                 self.record_relay(open.relay).await;
@@ -77,7 +99,7 @@ impl Transfer {
             let moved = self.group.move_upload(spec, relay, session.activity());
             open = tokio::select! {
                 biased;
-                sent = self.send_chunks(session, stored, purpose) => return sent,
+                sent = self.send_chunks(session, stored, purpose) => return sent.map(|()| relay),
                 moved = moved => moved?,
             };
         }

@@ -150,6 +150,7 @@ fn texts_a_file_and_a_removal_arrive_while_the_founder_is_cut_off() -> Result<()
 
     desktop.device.run_well(&["remove", "laptop", "--yes"])?;
     wait_for_members(&attic.device, 2)?;
+    assert_eq!(attic.device.run_well(&["status"])?[0]["relay"], "answers");
     assert_eq!(
         relays_in_state(&attic.device, "active")?,
         ["attic", "desktop"]
@@ -301,5 +302,15 @@ fn group_moves_to_a_server_with_a_member_off_and_a_file_half_uploaded() -> Resul
     let changes = attic.device.run_well(&["group", "relays", "--history"])?;
     let names_the_adder = |change: &Value| change["by"] == "laptop" && change["server"] == SERVER;
     ensure!(changes.iter().any(names_the_adder), "{changes:?}");
+    Ok(())
+}
+
+#[test]
+fn daemon_runs_although_a_proxy_keeps_it_from_standing_in() -> Result<()> {
+    let proxy = std::net::TcpListener::bind("127.0.0.1:0")?;
+    let url = format!("socks5://{}", proxy.local_addr()?);
+    let daemon = Daemon::start(Device::new("attic", "attic")?, &[])?;
+    daemon.call("set_proxy", &serde_json::json!({ "url": url }))?;
+    Daemon::start(daemon.stop()?, &["--stand-in"])?.stop()?;
     Ok(())
 }

@@ -109,8 +109,11 @@ impl Device {
                 has_manifest,
                 rejection,
             });
+        // A relay that the group has left is no obstacle. The list still shows its rejection.
+        let home = self.home().and_then(|home| self.relay_route(home));
+        let is_in_use = home.is_none_or(|home| home.role == RelayRole::Active);
         RelayState {
-            rejection: self.registration_rejection,
+            rejection: self.registration_rejection.filter(|_| is_in_use),
             waiting: waiting.collect(),
             inbox: self.inbox_state(),
         }

@@ -70,18 +70,6 @@ impl Device {
         self.outbox.needs(relay)
     }
 
-    /// Returns the most preferred relay that responds, or else the most preferred one. This
-    /// device's own relay comes behind the others, unless it is home or a member answers there.
-    #[must_use]
-    pub fn best_relay(&self) -> Option<NoisePublic> {
-        let mut relays = self.relays_for_outbox();
-        for relay in &mut relays {
-            relay.is_up &= !self.outbox.is_stalled_on(relay.key);
-            relay.counts |= self.is_answering_on(relay.key);
-        }
-        Relay::best(&relays).map(|relay| relay.key)
-    }
-
     /// Moves the stored marks from the roster to the outbox, which owns them from then on.
     pub(super) fn restore_marks(&mut self) {
         if let Some(roster) = &mut self.roster {

@@ -717,3 +717,16 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn dropped_relay_is_not_searched_for_after_a_network_change() {
+    for (is_dropped, look) in [(false, Look::Ask), (true, Look::Away)] {
+        let mut finding = finding("192.168.1.7");
+        finding.set_dropped(is_dropped);
+        finding.handle_network_change(0);
+        announce(&mut finding, &["192.168.1.8"]);
+        let now_ms = SILENT_BEFORE_FINDING_MS;
+        assert_eq!(finding.look(now_ms), look);
+        assert_eq!(finding.next_trial(now_ms).is_none(), is_dropped);
+    }
+}

@@ -40,11 +40,6 @@ impl Outbox {
                 .all(is_heard)
     }
 
-    pub(in crate::core) fn is_stalled_on(&self, relay: NoisePublic) -> bool {
-        self.lanes_on(relay)
-            .any(|(_, lane)| lane.stall == Timeout::Expired)
-    }
-
     /// Whether the relay is owed a copy, may bring an answer, or is where a member is reached.
     pub(in crate::core) fn needs(&self, relay: NoisePublic) -> bool {
         self.lanes_on(relay).any(|(queue, lane)| {

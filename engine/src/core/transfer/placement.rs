@@ -33,9 +33,15 @@ impl FileRelay {
         }
     }
 
-    /// A relay of the list. Returns `None` for a dropped one, which gets no request about files.
+    /// A relay of the list. Returns `None` for a dropped one, which gets no request about files,
+    /// and for a retired one without an address, which is no longer searched for.
     pub(crate) fn listed(route: &RelayRoute, connection: Connection) -> Option<Self> {
-        (route.role != RelayRole::Dropped).then(|| Self {
+        let is_usable = match route.role {
+            RelayRole::Active => true,
+            RelayRole::Fallback => route.address.is_some(),
+            RelayRole::Dropped => false,
+        };
+        is_usable.then(|| Self {
             key: route.key,
             address: match route.is_address_trusted {
                 true => route.address.clone(),
@@ -113,6 +119,24 @@ pub(super) mod tests {
         ordered
             .map(|relay| relay.address.unwrap().receive_port())
             .collect()
+    }
+
+    #[test]
+    fn relay_without_an_address_is_waited_for_only_while_it_is_active() {
+        for (role, is_listed) in [(RelayRole::Active, true), (RelayRole::Fallback, false)] {
+            let route = RelayRoute {
+                key: NoisePublic::from_bytes([7; 32]),
+                address: None,
+                is_address_trusted: false,
+                shared_address: None,
+                role,
+                is_home: false,
+                is_own: false,
+                host: None,
+            };
+            let listed = FileRelay::listed(&route, Connection::Disconnected(None));
+            assert_eq!(listed.is_some(), is_listed);
+        }
     }
 
     #[test]

@@ -5,7 +5,6 @@ use std::sync::mpsc::Sender;
 use std::sync::{Arc, Mutex};
 
 use rand_core::OsRng;
-use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoisePublic;
 use tokio::sync::{oneshot, watch};
 
@@ -188,7 +187,6 @@ pub(crate) struct RelayRoute {
     /// The connection to the configured relay, whose addresses are `places`.
     pub(crate) connection: Connection,
     pub(crate) relays: Vec<(relay_list::RelayRoute, Connection)>,
-    pub(crate) usable: Vec<RelayAddress>,
 }
 
 impl RelayRoute {
@@ -197,7 +195,6 @@ impl RelayRoute {
             places: view.relay.clone(),
             connection: view.home_connection,
             relays: view.relays.clone(),
-            usable: view.usable_relays.clone(),
         }
     }
 }

@@ -33,7 +33,6 @@ pub(crate) struct View {
     pub(crate) home_connection: Connection,
     /// Every relay with its connection. Empty unless the engine uses several relays.
     pub(crate) relays: Vec<(RelayRoute, Connection)>,
-    pub(crate) usable_relays: Vec<RelayAddress>,
     /// The relay for an invitation, unless that is the configured one.
     pub(crate) invitation_relay: Option<RelayAddress>,
     pub(crate) max_payload_bytes: usize,
@@ -66,7 +65,6 @@ impl View {
                 .iter()
                 .map(with_connection)
                 .collect(),
-            usable_relays: device.usable_relays(),
             invitation_relay: device.invitation_relay(),
             max_payload_bytes: device.max_payload_bytes(),
             own_returns: device.own_returns(),

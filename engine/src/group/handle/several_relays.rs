@@ -19,13 +19,6 @@ impl Engine {
         Self::start(options, Mode::SeveralRelays).await
     }
 
-    /// Returns the addresses at which this device may dial its relays, connected ones first and the
-    /// best of those in front. An address from another member is listed only while it is connected.
-    #[must_use]
-    pub fn usable_relays(&self) -> Vec<RelayAddress> {
-        self.actor.view().usable_relays.clone()
-    }
-
     /// Returns the relay to name in an invitation: the preferred one that is connected, or else
     /// [`Self::relay`]. While a pairing window is open, it changes only if that relay fails.
     ///

@@ -218,3 +218,25 @@ async fn upload_goes_to_home_while_a_member_uses_only_that() {
     old.save(position).await;
     old.assert_saved(position, b"plan").await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn upload_is_repeated_when_an_old_members_relay_returns() {
+    let (mut home, server) = two_relays().await;
+    let a = Member::with_several_relays("A", home.address()).await;
+    let old = Member::start(Home::new("B"), &home).await;
+    pair(&a.device, &old.device).await;
+    a.device.until_announced().await;
+    let engine = &a.device.engine;
+    engine.add_server(server.address(), None).await.unwrap();
+    a.approve(&server.address()).await;
+    home.stop().await;
+    let sent = a.try_send(b"plan").await.unwrap();
+    until_relay_holds(&server, 1).await;
+
+    home.resume().await;
+    a.until(sent, State::Done).await;
+    until_relay_holds(&home, 1).await;
+    let position = old.arrival(1).await;
+    old.save(position).await;
+    old.assert_saved(position, b"plan").await;
+}
