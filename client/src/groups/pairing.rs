@@ -43,7 +43,9 @@ impl Group {
         let mut chosen = self.engine.invitation_relay()?;
         if is_home_dropped(&self.engine) && self.engine.dial_address(*chosen.public_key()).is_none()
         {
-            chosen = main_relay(&self.engine).ok()?;
+            // A received address is named only once the engine has connected to it.
+            let successor = main_relay(&self.engine).ok();
+            chosen = successor.filter(|relay| !relay.is_public_only())?;
         }
         let is_chosen = |relay: &RelayAddress| relay.public_key() == chosen.public_key();
         match (self.engine.relay().filter(is_chosen), &self.state.hosted) {

@@ -378,8 +378,7 @@ impl Outbox {
     }
 
     pub(super) fn waiting_copies(&self) -> usize {
-        let waiting = |queue: &Queue| queue.copies.between(queue.kept, Cursor::END).count();
-        self.queues.values().map(waiting).sum()
+        self.queues.values().map(Queue::waiting_copies).sum()
     }
 
     pub(super) fn is_in_flight(&self, message: &MessageId, recipient: &NoisePublic) -> bool {

@@ -18,6 +18,7 @@ pub use self::view::{
 };
 
 mod merge;
+mod retention;
 mod selection;
 #[cfg(test)]
 mod tests;
@@ -38,8 +39,10 @@ redacted_debug!(RelayList(..));
 /// Everything that this device knows about one relay.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub(crate) struct Listing {
-    /// How many relays were known before this one. Later ones can't displace it.
+    /// A server's position in the order of activation. Later ones can't displace it.
     pub(crate) place: u32,
+    /// Whether a member was heard on the relay, which then keeps its route without a place.
+    pub(crate) is_retained: bool,
     /// A server's first known address. Only the local user changes it, so that no member can cut
     /// the others off by stating a wrong one.
     pub(crate) pinned: Option<RelayAddress>,
@@ -47,7 +50,7 @@ pub(crate) struct Listing {
     pub(crate) trusted: Option<RelayAddress>,
     /// This device's access token, which is never sent to a member.
     pub(crate) access: Option<AccessToken>,
-    /// When this device saw the relay being retired or dropped.
+    /// When this device saw the relay being retired, dropped or left without a place.
     pub(crate) ended_ms: Option<u64>,
     pub(crate) entries: BTreeMap<SigningPublic, Entry>,
 }
@@ -191,7 +194,7 @@ impl RelayList {
         if is_new && self.entries_of(member).count() >= RELAYS_PER_MEMBER_MAX {
             return None;
         }
-        let place = u32::try_from(self.relays.len()).ok()?;
+        let place = self.next_place();
         let listing = self.relays.entry(relay).or_insert_with(|| Listing {
             place,
             ..Listing::default()

@@ -130,7 +130,10 @@ impl Device {
     pub(super) fn choose_invitation_relay(&mut self) {
         let is_active = |route: &&RelayRoute| route.role == RelayRole::Active;
         let active = self.session_routes().iter().filter(is_active);
-        let mut active = active.map(|route| Some(route.key));
+        // The newcomer trusts the address, and only a session shows that it has passed vetting.
+        let mut active = active
+            .filter(|route| route.is_address_trusted || self.is_connected_to(Some(route.key)))
+            .map(|route| Some(route.key));
         let is_open = self.pairing.is_open();
         let current = active
             .clone()
@@ -146,7 +149,8 @@ impl Device {
             .or_else(|| active.find(has_not_failed))
             .flatten();
         let before = std::mem::replace(&mut self.invitation_relay, chosen);
-        if is_open && before.is_some() && before != chosen {
+        let home = self.home();
+        if is_open && before.or(home) != chosen.or(home) {
             self.emit(Event::PairingChanged);
         }
     }

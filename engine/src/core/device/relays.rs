@@ -24,7 +24,7 @@ mod statements;
 #[cfg(test)]
 mod tests;
 
-/// How many retired relays are routes at a time, and how many dropped ones.
+/// How many retired relays are routes at a time besides the retained ones, and how many dropped.
 const ENDED_RELAYS_MAX: usize = GROUP_SERVERS_MAX + GROUP_HOSTS_MAX;
 
 static EMPTY: RelayList = RelayList::NEW;
@@ -244,6 +244,7 @@ impl Device {
         let before = roster.relays.clone();
         let result = change(&mut roster.relays);
         roster.relays.discard_fatal_claims(home);
+        roster.relays.place_activated(&before, home);
         roster.relays.note_ends(home, now_ms);
         if roster.relays != before {
             let changes = &mut self.step.changes;
@@ -256,6 +257,24 @@ impl Device {
         result
     }
 
+    /// Retains a relay on which a member was heard. Releases those whose time is over, once the
+    /// active relays have shown that they reach everybody.
+    pub(super) fn update_retained(&mut self, heard_on: NoisePublic, now_ms: u64) {
+        if self.home() != Some(heard_on) && self.relay_list().can_retain(heard_on, now_ms) {
+            self.change_relays(now_ms, |list| list.set_retained(heard_on, true));
+        }
+        while let Some(relay) = self.relay_list().overdue_relay(now_ms)
+            && !self.wants_fallback()
+        {
+            self.change_relays(now_ms, |list| list.set_retained(relay, false));
+        }
+    }
+
+    /// Whether `relay` has a route whatever the members state.
+    fn keeps_route(&self, relay: NoisePublic) -> bool {
+        self.home() == Some(relay) || self.relay_list().is_retained(relay)
+    }
+
     fn update_routes(&mut self) {
         let home = self.home();
         let mut selected = self.relay_list().select(home);
@@ -264,7 +283,7 @@ impl Device {
             .any(|relay| relay.state <= ListedState::Active);
         let mut ended = BTreeMap::<ListedState, usize>::new();
         selected.retain(|relay| {
-            if !relay.state.has_ended() || home == Some(relay.key) {
+            if !relay.state.has_ended() || self.keeps_route(relay.key) {
                 return true;
             }
             let is_recent = !has_active || !self.has_lapsed(relay);
@@ -285,7 +304,7 @@ impl Device {
         }
         Some(match relay.state {
             ListedState::Preferred | ListedState::Active => RelayRole::Active,
-            ListedState::Standby => is_home.then_some(RelayRole::Fallback)?,
+            ListedState::Standby => self.keeps_route(relay.key).then_some(RelayRole::Fallback)?,
             // Concurrent retirements must not take the group's last relay.
             ListedState::Retired if !has_active => RelayRole::Active,
             ListedState::Retired => RelayRole::Fallback,

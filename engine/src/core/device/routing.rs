@@ -29,6 +29,7 @@ impl Device {
     }
 
     /// Counts the copies that haven't reached a relay where their recipient can be expected.
+    /// Those for an old member whose relay is dropped never will, and are left out.
     #[must_use]
     pub fn waiting_copies(&self) -> u64 {
         self.outbox.waiting_copies() as u64
@@ -84,6 +85,7 @@ impl Device {
             && let Some(member) = self.member(author)
         {
             self.outbox.note_heard(member.keys, relay, now_ms);
+            self.update_retained(relay, now_ms);
         }
     }
 

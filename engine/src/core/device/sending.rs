@@ -155,6 +155,13 @@ impl Device {
         }
     }
 
+    /// Erases the kept copies of these outbox messages. Their waiting copies are still sent.
+    pub(crate) fn erase_kept_copies(&mut self, sequences: &[u64]) {
+        let id = |sequence: &u64| MessageId::derive(&self.keys.signing, *sequence);
+        let ids = Vec::from_iter(sequences.iter().map(id));
+        self.outbox.erase_kept(&ids, &mut self.step);
+    }
+
     /// Adds a visible message to the history, or applies a received group name. Ignores other
     /// kinds.
     pub(super) fn store_message(&mut self, row: NewMessage, kind: &BodyKind) {

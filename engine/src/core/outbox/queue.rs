@@ -81,6 +81,19 @@ impl Queue {
         self.sole.is_some() && self.lanes.values().all(|lane| lane.reach != Cursor::END)
     }
 
+    /// Counts the copies that are worth waiting for. For a stranded recipient, that is only the
+    /// first attempt to push the removal, because its relay may never return.
+    pub(super) fn waiting_copies(&self) -> usize {
+        let through = if self.is_stranded() {
+            let lanes = self.lanes.values();
+            let untried = lanes.filter(|lane| lane.is_newly_dropped && lane.failures == 0);
+            untried.fold(Cursor::START, |through, lane| through.max(lane.reach))
+        } else {
+            Cursor::END
+        };
+        self.copies.between(self.kept, through).count()
+    }
+
     pub(super) fn is_idle(&self) -> bool {
         self.copies.is_empty() && self.lanes.values().all(|lane| lane.pushing.is_empty())
     }
@@ -183,6 +196,8 @@ pub(super) struct Lane {
     pub(super) reach: Cursor,
     /// For a dropped relay, the sequence number of the removal that dropped it.
     pub(super) removal: u64,
+    /// Whether that removal was queued since this machine started.
+    pub(super) is_newly_dropped: bool,
     /// Whether a Receive Session with the relay is up.
     pub(super) is_up: bool,
     /// Whether an `Ack` ends a copy's waiting.

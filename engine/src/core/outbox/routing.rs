@@ -177,7 +177,8 @@ impl Queue {
         let is_dropped = |relay: &Relay| relay.role == RelayRole::Dropped;
         for relay in last.relays.iter().filter(|relay| !is_dropped(relay)) {
             if next.relay(relay.key).is_some_and(is_dropped) {
-                self.lanes.entry(Some(relay.key)).or_default().removal = *removal;
+                let lane = self.lanes.entry(Some(relay.key)).or_default();
+                (lane.removal, lane.is_newly_dropped) = (*removal, true);
             }
         }
     }
@@ -228,6 +229,8 @@ impl Queue {
             lane.is_final = is_primary && support == Some(Support::Missing);
             lane.counts = match sole {
                 Some(_) => is_primary,
+                // The removed device may discard its removal, so another relay must have it.
+                None if relay.role == RelayRole::Dropped => topology.has_only_own_relay(),
                 None => relay.counts || own_relay_counts || lane.heard_ms.is_some(),
             };
         }

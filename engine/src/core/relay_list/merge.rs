@@ -107,8 +107,14 @@ impl RelayList {
             if relay.is_owned || relay.state == ListedState::Dropped {
                 continue;
             }
-            if entry.is_claimed {
-                choices.push(ServerChoice::new(address, ServerState::Retired, 0));
+            if self.claimants(relay.key).any(|claimant| claimant == member) {
+                // Retiring the relay confirms the claim, so a kept one must be active.
+                let mut choice = ServerChoice::new(address, ServerState::Retired, 0);
+                if servers == AddedServers::Keep {
+                    choice.state = relay.server_state().max(ServerState::Active);
+                    choice.is_adder = entry.choice.as_ref().is_some_and(|of| of.is_adder);
+                }
+                choices.push(choice);
             } else if let (Some(stated), AddedServers::Keep) = (&entry.choice, servers) {
                 let mut choice = ServerChoice::new(address, relay.server_state(), 0);
                 choice.is_adder = stated.is_adder;

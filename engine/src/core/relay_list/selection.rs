@@ -81,14 +81,25 @@ impl RelayList {
         }
     }
 
-    /// Starts the clock for each relay that has been retired or dropped, and resets the others'.
+    /// Starts the clock for each relay that is out of use, and resets the others'.
     pub(crate) fn note_ends(&mut self, home: Option<NoisePublic>, now_ms: u64) {
         for relay in self.select(home) {
             if let Some(listing) = self.relays.get_mut(&relay.key) {
                 let ended_ms = listing.ended_ms.unwrap_or(now_ms);
-                listing.ended_ms = relay.state.has_ended().then_some(ended_ms);
+                listing.ended_ms = (relay.state > ListedState::Active).then_some(ended_ms);
+                listing.is_retained &= relay.state != ListedState::Dropped;
             }
         }
+    }
+
+    /// The members that claim to host `relay`. A claim to a server that another member has added is
+    /// ignored.
+    pub(super) fn claimants(&self, relay: NoisePublic) -> impl Iterator<Item = SigningPublic> {
+        self.entries(relay).filter_map(move |(member, entry)| {
+            let mut choices = self.valid_choices(relay);
+            (entry.is_claimed && !choices.any(|(by, choice)| choice.is_adder && by != member))
+                .then_some(member)
+        })
     }
 
     fn mark_preferred(&self, relays: &mut [Selected]) {
@@ -136,10 +147,9 @@ impl RelayList {
         }
         let any_adder = self.choices(key).find(|(_, choice)| choice.is_adder);
         let adder = self.valid_choices(key).find(|(_, choice)| choice.is_adder);
-        let claimants = self.entries(key).filter(|(_, entry)| entry.is_claimed);
         let is_removed = |member| self.departure(member) == Some(Departure::Removed);
-        let host = claimants
-            .map(|(member, _)| member)
+        let host = self
+            .claimants(key)
             .max_by_key(|member| is_removed(*member));
         let decision = self.decision(key).map(|(_, choice)| choice);
         let state = match decision.map(|choice| choice.state) {

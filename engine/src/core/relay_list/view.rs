@@ -149,7 +149,7 @@ impl ListedState {
     }
 }
 
-/// What a removal does with the servers that the removed member added.
+/// What a removal does with the servers that the removed member added, or claimed without proof.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum AddedServers {
@@ -165,7 +165,8 @@ pub enum AddedServers {
 pub struct RemovalImpact {
     /// The relays in the member's app, which would be dropped.
     pub hosted: Vec<GroupRelay>,
-    /// The servers that only this member added, which would be dropped unless they are kept.
+    /// The servers that only this member added, which would be dropped unless they are kept. A
+    /// relay that it claims without proof may be a server, and so is in both lists.
     pub servers: Vec<GroupRelay>,
     /// The members that would lose the only relay that they are known to use.
     pub stranded: Vec<Member>,

@@ -144,6 +144,12 @@ impl Engine {
     ///
     /// [`EngineError::Storage`] or [`EngineError::Closed`].
     pub async fn clear_history(&self) -> Result<(), EngineError> {
+        self.actor
+            .call_with(Store::outbox_contents, |device, sequences, _| {
+                device.erase_kept_copies(&sequences);
+                Ok(())
+            })
+            .await?;
         let now_ms = self.now_ms();
         let last = self
             .actor

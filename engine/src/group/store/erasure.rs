@@ -8,6 +8,8 @@
 use std::time::{Duration, Instant};
 
 use rusqlite::{Connection, params};
+use sealpost_protocol::body::{Body, BodyKind};
+use sealpost_protocol::conversation::Action;
 use sealpost_protocol::message_id::MessageId;
 
 use super::apply::Applied;
@@ -138,10 +140,26 @@ impl Store {
         search::empty(&transaction)?;
         transaction.write("DELETE FROM early_action WHERE NOT is_deletion", [])?;
         transaction.write("DELETE FROM history_offer WHERE NOT own", [])?;
-        transaction.write("UPDATE device SET cleared_ms = ?1", [integer(now_ms)])?;
+        let sql = "UPDATE device SET cleared_ms = ?1, wants_vacuum = 1";
+        transaction.write(sql, [integer(now_ms)])?;
         let last = transaction.value("SELECT coalesce(max(position), 0) FROM message", [])?;
         transaction.commit().map_err(fault)?;
+        // Kept copies may have been erased even if there is no message to delete.
+        self.truncate_wal();
         number(last)
+    }
+
+    /// Returns the sequence numbers of the outbox's visible messages and edits. They include those
+    /// whose timer has run out, which the history no longer lists.
+    pub(crate) fn outbox_contents(&self) -> Result<Vec<u64>, StorageFault> {
+        let sql = "SELECT sequence, body FROM outbox_message";
+        let found = self.connection.all(sql, [], |row| {
+            let (sequence, body): (i64, Vec<u8>) = row.try_into().map_err(fault)?;
+            let body = Body::decode(&body);
+            let is_edit = matches!(body.kind, BodyKind::Action(Action::Edit { .. }));
+            Ok((body.kind.is_shown() || is_edit).then_some(number(sequence)?))
+        })?;
+        Ok(found.into_iter().flatten().collect())
     }
 
     /// When the history was last cleared; 0 if it never was.

@@ -20,8 +20,9 @@ pub(super) fn save(connection: &Connection, list: &RelayList) -> Result<(), Stor
     clear(connection)?;
     for (relay, listing) in &list.relays {
         connection.write(
-            "INSERT INTO relay_listing (relay, place, pinned, trusted, access_token, ended_ms)
-             VALUES (?1, ?2, ?3, ?4, ?5, ?6)",
+            "INSERT INTO relay_listing (relay, place, pinned, trusted, access_token, ended_ms,
+                 is_retained)
+             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)",
             params![
                 relay.as_bytes(),
                 listing.place,
@@ -29,6 +30,7 @@ pub(super) fn save(connection: &Connection, list: &RelayList) -> Result<(), Stor
                 listing.trusted.as_ref().map(RelayAddress::to_text),
                 listing.access.as_ref().map(AccessToken::as_bytes),
                 listing.ended_ms.map(integer),
+                listing.is_retained,
             ],
         )?;
         for (member, entry) in &listing.entries {
@@ -136,6 +138,7 @@ fn rows<T>(
 fn read_listing(row: &Row<'_>) -> rusqlite::Result<(NoisePublic, Listing)> {
     let listing = Listing {
         place: row.get("place")?,
+        is_retained: row.get("is_retained")?,
         pinned: address(row, "pinned")?,
         trusted: address(row, "trusted")?,
         access: row
@@ -229,6 +232,7 @@ mod tests {
         };
         let listing = Listing {
             place: 4,
+            is_retained: true,
             pinned: Some(at("pinned")),
             trusted: Some(at("fe80::1%eth0")),
             access: Some(AccessToken::from_bytes([5; 32])),

@@ -8,6 +8,7 @@ ALTER TABLE transfer_request ADD COLUMN answered_by TEXT NOT NULL DEFAULT '';
 CREATE TABLE relay_listing (
     relay        BLOB    NOT NULL,
     place        INTEGER NOT NULL,
+    is_retained  INTEGER NOT NULL DEFAULT 0,
     pinned       TEXT,
     trusted      TEXT,
     access_token BLOB,

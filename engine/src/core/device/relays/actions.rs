@@ -138,10 +138,11 @@ impl Device {
             list.remove(self.keys.signing, key, servers, self.relays.home.as_ref());
             list.select(self.home())
         });
-        let (hosted, servers) = self
-            .dropped_in(&without_servers)
-            .map(|relay| self.describe_relay(relay))
-            .partition(|relay| relay.kind == RelayKind::Hosted);
+        let dropped = || self.dropped_in(&without_servers);
+        let describe = |relay| self.describe_relay(relay);
+        let hosted = dropped().map(describe);
+        let hosted = hosted.filter(|of| of.kind == RelayKind::Hosted).collect();
+        let servers = dropped().filter(|of| !of.is_owned).map(describe).collect();
         let drops_home = self
             .dropped_in(&chosen)
             .any(|relay| Some(relay.key) == self.home());

@@ -9,9 +9,11 @@ use crate::core::relay_list::RelayRole::{Active, Dropped, Fallback};
 use crate::core::relay_list::{AddedServers, RelayListError};
 use crate::core::rig::{Post, START_MS};
 use crate::core::status::Status;
+use crate::core::step::SessionId;
 
 const HOME: u8 = 1;
 const OTHER: u8 = 2;
+const SESSION: SessionId = SessionId(1_000);
 
 fn secret(relay: u8) -> NoiseSecret {
     NoiseSecret::from_bytes([relay; 32])
@@ -292,13 +294,18 @@ fn the_history_omits_the_founders_relay_and_flapping() {
 }
 
 #[test]
-fn an_invitation_keeps_a_received_address_public_only() {
+fn an_invitation_names_a_received_address_only_while_it_is_connected() {
     let mut post = group(2, &[]);
     add(&mut post, 0, address(OTHER)).unwrap();
     retire(&mut post, 0, HOME).unwrap();
     let named = |index: usize| post.rigs[index].device.invitation_relay();
     assert_eq!(named(0), Some(address(OTHER)));
-    assert_eq!(named(1), Some(address(OTHER).public_only()));
+    assert_eq!(named(1), None);
+    let rig = &mut post.rigs[1];
+    rig.device.handle_session_started_on(key(OTHER), SESSION);
+    rig.drain();
+    let vetted = address(OTHER).public_only();
+    assert_eq!(rig.device.invitation_relay(), Some(vetted));
 }
 
 /// A group whose founder has been removed, which strands its old third member.
@@ -335,4 +342,94 @@ fn rejection_by_home_is_an_obstacle_only_until_home_is_retired() {
     assert_eq!(post.rigs[1].device.relay_state().rejection, revoked);
     retire(&mut post, 0, HOME).unwrap();
     assert_eq!(post.rigs[1].device.relay_state().rejection, None);
+}
+
+/// Lets device 2 state choices that its own checks would refuse.
+fn flood(post: &mut Post, servers: std::ops::Range<u8>, state: ServerState, version: u64) {
+    let choice = |server| (None, ServerChoice::new(address(server), state, version));
+    let mut statement = RelayStatement::default();
+    statement.choices = servers.map(choice).collect();
+    send(post, 2, &ControlMessage::Relays(statement));
+}
+
+/// Lets device 0 hear a member.
+fn hear(post: &mut Post, member: usize, relay: u8) {
+    let (author, rig) = (post.rigs[member].device.keys().signing, &mut post.rigs[0]);
+    rig.device.note_heard(&author, key(relay), rig.now_ms);
+}
+
+fn role_of_other(post: &Post) -> Option<RelayRole> {
+    Some(post.rigs[0].device.relay_route(key(OTHER))?.role)
+}
+
+#[test]
+fn servers_that_were_mentioned_early_displace_none() {
+    let mut post = group(3, &[]);
+    flood(&mut post, 10..18, ServerState::Retired, 1);
+    add(&mut post, 1, address(OTHER)).unwrap();
+    flood(&mut post, 10..18, ServerState::Active, 9);
+    let routes = post.rigs[0].device.relay_routes().iter();
+    assert_eq!(routes.filter(|route| route.role == Active).count(), 8);
+    assert_eq!(role_of_other(&post), Some(Active));
+}
+
+#[test]
+fn a_working_server_stays_a_fallback_until_everybody_is_heard_elsewhere() {
+    let mut post = group(3, &[]);
+    for server in 10..22 {
+        add(&mut post, 2, address(server)).unwrap();
+        retire(&mut post, 2, server).unwrap();
+    }
+    add(&mut post, 1, address(OTHER)).unwrap();
+    hear(&mut post, 1, OTHER);
+    retire(&mut post, 2, OTHER).unwrap();
+    assert_eq!(role_of_other(&post), Some(Fallback));
+    post.rigs[0].now_ms += RETIRED_RELAY_MS;
+    post.rigs[0].drain();
+    hear(&mut post, 2, HOME);
+    assert_eq!(role_of_other(&post), Some(Fallback));
+    hear(&mut post, 1, HOME);
+    assert_eq!(role_of_other(&post), None);
+}
+
+#[test]
+fn hosts_that_claim_seniority_leave_a_working_stand_in_its_route() {
+    let mut post = group(2, &[]);
+    host(&mut post, 1, Some(OTHER));
+    hear(&mut post, 1, OTHER);
+    post.rigs[0].device.change_relays(START_MS, |list| {
+        for number in 10..14 {
+            let liar = SigningPublic::from_bytes([number; 32]);
+            list.add_owner(liar, key(number));
+            list.set_hosted(liar, Some(&HostedRelay::new(key(number), None, 0)));
+        }
+    });
+    assert_eq!(role_of_other(&post), Some(Fallback));
+}
+
+#[test]
+fn a_false_claim_drops_neither_an_added_server_nor_a_kept_one() {
+    for (claimed, servers) in [(OTHER, AddedServers::Drop), (HOME, AddedServers::Keep)] {
+        let mut post = group(3, &[]);
+        add(&mut post, 0, address(OTHER)).unwrap();
+        let claim = DeviceInfo::new(Some(key(claimed)), []);
+        send(&mut post, 2, &ControlMessage::DeviceInfo(claim));
+        retire(&mut post, 2, claimed).unwrap();
+        let liar = post.rigs[2].device.me().id;
+        let impact = post.rigs[0].device.removal_impact(&liar, servers);
+        assert_eq!(impact.servers.len(), usize::from(claimed == HOME));
+        remove(&mut post, 0, 2, servers);
+        assert_routes(&post, 0, &[(OTHER, Active), (HOME, Active)]);
+        assert_routes(&post, 1, &[(OTHER, Active), (HOME, Active)]);
+    }
+}
+
+#[test]
+fn copies_for_a_stranded_member_are_queued_but_not_waited_for() {
+    let mut post = group_without_home();
+    let before = post.rigs[1].device.waiting_copies();
+    act(&mut post, 1, |device| device.handle_send(vec![1], START_MS)).unwrap();
+    let (stranded, device) = (post.rigs[2].device.keys().noise, &post.rigs[1].device);
+    assert!(device.outbox.has_waiting_for(&stranded));
+    assert_eq!(device.waiting_copies(), before);
 }

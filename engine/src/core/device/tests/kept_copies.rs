@@ -293,3 +293,32 @@ fn waiting_copy_of_a_deleted_message_is_sent_but_not_kept_even_after_a_restart()
     network.run(1);
     assert!(network.has_all_arrived());
 }
+
+#[test]
+fn removal_waits_until_a_relay_that_is_not_dropped_has_it() {
+    let mut network = Network::new(2);
+    set_all(&mut network, Behaviour::Refuses(Refusal::InboxFull));
+    (network.relays[0].behaviour, network.blobs_per_tick) = (Behaviour::Works, 0);
+    let (removed, rig) = (network.rigs[1].device.me().id, &mut network.rigs[0]);
+    rig.device.handle_remove(&removed, rig.now_ms).unwrap();
+    network.run(1);
+    assert_eq!(network.relays[0].inboxes[1].len(), 1);
+    assert_eq!(network.rigs[0].device.waiting_copies(), 1);
+    set_all(&mut network, Behaviour::Works);
+    network.run(30);
+    assert_eq!(network.rigs[0].device.waiting_copies(), 0);
+}
+
+#[test]
+fn kept_copy_can_be_erased_after_its_message_has_expired() {
+    let mut network = Network::new(2);
+    network.blobs_per_tick = 0;
+    network.send();
+    network.rigs[0].device.handle_expired([1]);
+    network.run(1);
+    assert_eq!(network.unconfirmed(), 1);
+    let sequences = Vec::from_iter(network.rigs[0].store.bodies.keys().copied());
+    network.rigs[0].device.erase_kept_copies(&sequences);
+    network.run(1);
+    assert!(network.rigs[0].store.bodies.is_empty());
+}

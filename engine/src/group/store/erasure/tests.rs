@@ -1,3 +1,4 @@
+use sealpost_protocol::control_message::{ControlMessage, DeviceInfo};
 use sealpost_protocol::conversation::{Attributes, Serial};
 use sealpost_testkit::sqlcipher;
 
@@ -212,4 +213,21 @@ fn a_text_with_a_timer_is_found_without_the_index_and_erased_when_it_expires() {
     store.apply(&Vec::from_iter(deleted), None).unwrap();
     assert!(!has_marker(&home));
     assert_eq!(hits(&store, "ordinary"), 150);
+}
+
+#[test]
+fn clearing_finds_and_erases_a_text_that_only_the_outbox_holds() {
+    let home = Home::new();
+    let mut store = home.open();
+    let hidden = ControlMessage::DeviceInfo(DeviceInfo::new(None, [])).encode_with_id([0; _]);
+    for row in [(1, hidden), (2, text(2, 1, MARKER).body)] {
+        let sql = "INSERT INTO outbox_message (sequence, kind, sent_at_ms, body)
+                   VALUES (?1, 0, 0, ?2)";
+        store.connection.write(sql, row).unwrap();
+    }
+    assert_eq!(store.outbox_contents(), Ok(vec![2]));
+    let removed = Change::OutboxMessageRemoved { sequence: 2 };
+    store.apply(&[removed], None).unwrap();
+    store.begin_clearing(5).unwrap();
+    assert!(!has_marker(&home));
 }
