@@ -60,6 +60,13 @@ impl Cursor {
         }
     }
 
+    pub(super) fn min(self, other: Self) -> Self {
+        Self {
+            control: self.control.min(other.control),
+            sync: self.sync.min(other.sync),
+        }
+    }
+
     pub(super) fn max(self, other: Self) -> Self {
         Self {
             control: self.control.max(other.control),

@@ -27,6 +27,7 @@ use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::pair::PairBody;
 use sealpost_protocol::token::{PairingSecret, PairingToken};
 
+use super::catch_up::RelaySlot;
 use super::event::{
     JoinProgress, JoinRequest, JoinRequestId, PairingJoin, PairingState, PairingWindow, Spent,
 };
@@ -80,6 +81,8 @@ struct Request {
     words: Option<[String; 4]>,
     looks_like: Option<DeviceName>,
     is_dismissed: bool,
+    /// The relay that brought it, which is the only one that the device reads.
+    relay: RelaySlot,
 }
 
 /// This device's attempt to join another device's group.
@@ -238,7 +241,12 @@ impl Pairing {
     /// Handles a join request. The caller must have checked that its sender owns the signing key in
     /// it. A request from a current member (`is_member`) that isn't for the open window is ignored,
     /// because it is a redelivery of the request with which that member joined.
-    pub(super) fn handle_pair(&mut self, body: PairBody, is_member: bool) -> PairOutcome {
+    pub(super) fn handle_pair(
+        &mut self,
+        body: PairBody,
+        is_member: bool,
+        relay: RelaySlot,
+    ) -> PairOutcome {
         let is_proven = |token: &PairingToken| body.is_proven(&token.keys(), token.secret());
         let Some(window) = self
             .window
@@ -277,6 +285,7 @@ impl Pairing {
             words: None,
             looks_like: None,
             is_dismissed: false,
+            relay,
         };
         window.requests.insert(id, request);
         PairOutcome::New(words)
@@ -317,6 +326,11 @@ impl Pairing {
         request.words = Some(words);
         request.looks_like = look_alike(&request.keys, &request.name);
         request.shown(id)
+    }
+
+    /// Returns the relay through which a request has arrived, if the device uses several.
+    pub(super) fn relay_of(&self, id: JoinRequestId) -> RelaySlot {
+        self.window.as_ref()?.requests.get(&id)?.relay
     }
 
     /// Returns the requester's keys and name, unless the request is dismissed or has no words yet.

@@ -79,6 +79,9 @@ impl Device {
         self.update_sources();
         if self.receiving != Receiving::Untracked {
             self.connections.advance(&self.inbox, now_ms);
+            // A relay that was only being read to the end must stop being a source before the shell
+            // closes its session. Otherwise it would count as unread, and be dialled again.
+            self.update_sources();
         }
         self.emit_connection();
     }

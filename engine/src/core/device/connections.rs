@@ -186,7 +186,9 @@ impl Device {
                 // Catching up on one more relay would hold back the last pushes.
                 RelayRole::Fallback if self.is_closing => self.reads_from(Some(route.key)),
                 RelayRole::Fallback => {
-                    self.wants_fallback()
+                    // A member can lose its other relays at any time, and then writes here.
+                    !self.has_lapsed(route.key)
+                        || self.wants_fallback()
                         || self.needs_relay(route.key)
                         || self.is_fetching_from(route.key)
                 }

@@ -67,6 +67,9 @@ impl Device {
             Phase::Member => self.admit(&keys, &name, now_ms)?,
             Phase::PendingJoin | Phase::Ending(_) => return Err(EngineError::PairingClosed),
         }
+        if let Some(relay) = self.pairing.relay_of(request) {
+            self.note_heard(&keys.signing, relay, now_ms);
+        }
         self.pairing.close_accepted(keys);
         self.emit(Event::PairingChanged);
         self.send_group_name(&[keys], now_ms);
@@ -190,9 +193,6 @@ impl Device {
             .issue_admission(keys, name, &self.secrets.signing, now_ms)
             .map_err(|error| Self::to_engine_error(&error))?;
         self.run_membership_effects(Some(keys.noise), now_ms);
-        if let Some(relay) = self.invitation_relay {
-            self.note_heard(&keys.signing, relay, now_ms);
-        }
         Ok(())
     }
 

@@ -338,7 +338,8 @@ impl Device {
             body.keys.signing == opened.author && !is_own && !self.matches_only_one_key(&body);
         let outcome = if may_ask {
             let is_member = self.view().any(|member| member.keys == body.keys);
-            self.pairing.handle_pair(body, is_member)
+            let relay = self.relay_of(at.session);
+            self.pairing.handle_pair(body, is_member, relay)
         } else {
             PairOutcome::Refused
         };

@@ -265,6 +265,7 @@ impl Device {
         }
         while let Some(relay) = self.relay_list().overdue_relay(now_ms)
             && !self.wants_fallback()
+            && !self.outbox.is_sole_relay(relay)
         {
             self.change_relays(now_ms, |list| list.set_retained(relay, false));
         }
@@ -281,12 +282,18 @@ impl Device {
         let has_active = selected
             .iter()
             .any(|relay| relay.state <= ListedState::Active);
+        // A member that has announced nothing may have joined through any of the retired relays.
+        let has_unannounced = self.view().any(|member| {
+            let pin = self.pin(&member.keys.signing);
+            member.keys != self.keys && pin.is_some_and(|pin| pin.announcement.is_none())
+        });
         let mut ended = BTreeMap::<ListedState, usize>::new();
         selected.retain(|relay| {
             if !relay.state.has_ended() || self.keeps_route(relay.key) {
                 return true;
             }
-            let is_recent = !has_active || !self.has_lapsed(relay);
+            let may_be_a_home = has_unannounced && relay.state == ListedState::Retired;
+            let is_recent = !has_active || may_be_a_home || !self.has_lapsed(relay.key);
             let count = ended.entry(relay.state).or_default();
             *count += usize::from(is_recent);
             is_recent && *count <= ENDED_RELAYS_MAX
@@ -313,11 +320,11 @@ impl Device {
     }
 
     /// Whether the relay has been out of use for so long that no copy can be left on it.
-    fn has_lapsed(&self, relay: &Selected) -> bool {
+    pub(super) fn has_lapsed(&self, relay: NoisePublic) -> bool {
         let ended_ms = self
             .relay_list()
             .relays
-            .get(&relay.key)
+            .get(&relay)
             .and_then(|of| of.ended_ms);
         ended_ms.is_some_and(|at_ms| self.relays.now_ms.saturating_sub(at_ms) >= RETIRED_RELAY_MS)
     }
@@ -345,13 +352,14 @@ impl Device {
                 .filter(|address| address.ip().is_none_or(is_public))
         });
         // Home always has a route, but a removed device must not be dialled for ever.
-        let is_given_up = role == RelayRole::Dropped && self.has_lapsed(relay);
+        let is_given_up = role == RelayRole::Dropped && self.has_lapsed(relay.key);
         RelayRoute {
             key: relay.key,
             address: trusted.or(shared).filter(|_| !is_given_up).cloned(),
             is_address_trusted: trusted.is_some(),
             shared_address: shared.cloned(),
             role,
+            is_preferred: relay.state == ListedState::Preferred,
             is_home: home.is_some(),
             is_own,
             host: is_own.then_some(self.keys.signing).or(relay.host),

@@ -53,7 +53,8 @@ impl Device {
         self.outbox.heard_on(&self.member(member)?.keys.noise)
     }
 
-    /// Whether retired relays should be listened on, because some member answers on no active one.
+    /// Whether some member answers on no active relay, so that even a home that was retired long
+    /// ago should be listened on.
     #[must_use]
     pub fn wants_fallback(&self) -> bool {
         let routes = self.relay_routes().iter();
@@ -149,10 +150,16 @@ impl Device {
     }
 
     fn relays_for_outbox(&self) -> Vec<Relay> {
+        // A relay that was retired long ago is probably gone, and would be retried for ever.
+        let is_gone = |route: &RelayRoute| {
+            route.role == RelayRole::Fallback
+                && self.has_lapsed(route.key)
+                && !self.is_connected_to(Some(route.key))
+        };
         let relay = |route: &RelayRoute| Relay {
             key: route.key,
             role: route.role,
-            has_address: route.address.is_some(),
+            may_dial: route.address.is_some() && !is_gone(route),
             is_up: self.is_connected_to(Some(route.key)),
             is_home: route.is_home,
             counts: route.is_home || !route.is_own,

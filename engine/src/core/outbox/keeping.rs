@@ -144,7 +144,7 @@ impl Queue {
     }
 
     /// Returns the copies that will never be confirmed and have reached all their relays: an old
-    /// member's own relay, or every relay for a device that isn't a member.
+    /// member's own relay, or every relay if that is unknown or the device isn't a member.
     fn released(&self, topology: &Topology) -> Cursor {
         if self.expects_answers {
             return Cursor::START;
@@ -155,11 +155,15 @@ impl Queue {
         let unfinished = topology.relays.iter().filter_map(|relay| {
             let lane = self.lanes.get(&Some(relay.key))?;
             let is_owed = relay.role != RelayRole::Dropped || lane.stored.control < lane.removal;
-            is_owed.then_some(lane.stored.control)
+            is_owed.then_some(lane.stored)
         });
+        let everywhere = unfinished.fold(self.kept, Cursor::min);
+        if self.is_unlocated(topology) {
+            return everywhere;
+        }
         Cursor {
-            control: unfinished.fold(self.kept.control, u64::min),
             sync: 0,
+            ..everywhere
         }
     }
 

@@ -24,7 +24,8 @@ impl Outbox {
             .any(|(_, lane)| lane.heard_ms.is_some())
     }
 
-    /// Whether there are such relays, and each member that answers queries is heard on one of them.
+    /// Whether there are such relays, and each member is heard on one of them. An old member whose
+    /// relay is known doesn't count.
     pub(in crate::core) fn is_everybody_heard_on(&self, relays: &[NoisePublic]) -> bool {
         let is_heard = |queue: &Queue| {
             let mut lanes = relays
@@ -32,12 +33,19 @@ impl Outbox {
                 .filter_map(|relay| queue.lanes.get(&Some(*relay)));
             lanes.any(|lane| lane.heard_ms.is_some())
         };
+        let topology = self.topology.as_ref();
+        let is_unlocated = |queue: &Queue| topology.is_some_and(|of| queue.is_unlocated(of));
         !relays.is_empty()
             && self
                 .queues
                 .values()
-                .filter(|queue| queue.expects_answers)
+                .filter(|queue| queue.expects_answers || is_unlocated(queue))
                 .all(is_heard)
+    }
+
+    /// Whether an old member reads no other relay.
+    pub(in crate::core) fn is_sole_relay(&self, relay: NoisePublic) -> bool {
+        self.lanes_on(relay).any(|(_, lane)| lane.is_final)
     }
 
     /// Whether the relay is owed a copy, may bring an answer, or is where a member is reached.

@@ -24,7 +24,8 @@ pub(in crate::core) struct Topology {
 pub(in crate::core) struct Relay {
     pub(in crate::core) key: NoisePublic,
     pub(in crate::core) role: RelayRole,
-    pub(in crate::core) has_address: bool,
+    /// Whether copies may be pushed to the relay even without a Receive Session.
+    pub(in crate::core) may_dial: bool,
     pub(in crate::core) is_up: bool,
     pub(in crate::core) is_home: bool,
     /// Whether reaching the relay says something about reaching others. This device's own relay is
@@ -86,7 +87,7 @@ impl Relay {
     pub(in crate::core) fn best(relays: &[Self]) -> Option<&Self> {
         let usable = relays
             .iter()
-            .filter(|relay| relay.role != RelayRole::Dropped && relay.has_address);
+            .filter(|relay| relay.role != RelayRole::Dropped && relay.may_dial);
         usable.min_by_key(|relay| (!relay.is_up, !relay.counts))
     }
 }
@@ -187,6 +188,8 @@ impl Queue {
         let member = topology.members.get(&self.recipient.noise);
         let support = match topology.stage {
             Stage::Joining => Some(Support::Missing),
+            // Like a former member, it gets its copies on every relay and confirms none.
+            _ if self.is_unlocated(topology) => None,
             _ => member.map(|member| member.support),
         };
         self.expects_answers = matches!(support, Some(Support::Announced | Support::Assumed));
@@ -212,7 +215,7 @@ impl Queue {
         for relay in &topology.relays {
             let is_primary = primary.is_some_and(|primary| primary.key == relay.key);
             let is_reachable = relay.is_up
-                || (relay.has_address && (dials_all || relay.role == RelayRole::Fallback));
+                || (relay.may_dial && (dials_all || relay.role == RelayRole::Fallback));
             let is_used = match sole {
                 Some(_) => is_primary,
                 None => is_reachable && (is_primary || spreads),
@@ -234,6 +237,16 @@ impl Queue {
                 None => relay.counts || own_relay_counts || lane.heard_ms.is_some(),
             };
         }
+    }
+
+    /// Whether the recipient is a member that reads only one of several relays, and hasn't shown
+    /// which. It may have joined through another relay than this device.
+    pub(super) fn is_unlocated(&self, topology: &Topology) -> bool {
+        let member = topology.members.get(&self.recipient.noise);
+        member.is_some_and(|member| member.support == Support::Missing)
+            && topology.relays.len() > 1
+            && self.sole.is_none()
+            && self.heard_on.is_none()
     }
 
     /// Whether the primary relay has failed, or has brought no confirmation in time.

@@ -25,7 +25,7 @@ fn route_in(outbox: &mut Outbox, role: RelayRole, stage: Stage) -> Step {
         relays: vec![Relay {
             key: RELAY,
             role,
-            has_address: true,
+            may_dial: true,
             is_up: true,
             is_home: false,
             counts: false,
@@ -142,4 +142,44 @@ fn host_of_the_only_relay_can_leave_without_hearing_anybody() {
     assert!(outbox.has_deliverable());
     route_in(&mut outbox, Active, Stage::Ending);
     assert!(!outbox.has_deliverable());
+}
+
+#[test]
+fn old_member_gets_its_copies_on_every_relay_until_it_is_heard_on_one() {
+    let home = NoisePublic::from_bytes([9; 32]);
+    let route_to_old = |outbox: &mut Outbox| {
+        let relay = |key| Relay {
+            key,
+            role: Active,
+            may_dial: true,
+            is_up: true,
+            is_home: key == home,
+            counts: true,
+        };
+        let member = Recipient {
+            keys: MEMBER,
+            support: Support::Missing,
+        };
+        let topology = Topology {
+            relays: vec![relay(RELAY), relay(home)],
+            members: [(MEMBER.noise, member)].into(),
+            stage: Stage::Running,
+            last_sequence: 0,
+        };
+        outbox.route(topology, 0);
+        outbox.apply_marks(0, &mut Step::default());
+    };
+    let mut outbox = with_marked(0);
+    add(&mut outbox, 1, SYNC);
+    route_to_old(&mut outbox);
+    assert_eq!(push_all(&mut outbox), [1, 1]);
+    route_to_old(&mut outbox);
+    assert!(outbox.is_empty());
+    assert!(!outbox.is_everybody_heard_on(&[home]));
+
+    outbox.note_heard(MEMBER, RELAY, 0);
+    add(&mut outbox, 2, SYNC);
+    route_to_old(&mut outbox);
+    assert_eq!(push_all(&mut outbox), [2]);
+    assert!(outbox.is_sole_relay(RELAY) && !outbox.is_sole_relay(home));
 }

@@ -63,6 +63,20 @@ impl RelayList {
         }
     }
 
+    /// Forgets the choices to use another member's server that `author` no longer states. It has
+    /// dropped that server, which a device that never knew the removed adder can't work out itself.
+    pub(crate) fn withdraw_unstated(
+        &mut self,
+        author: SigningPublic,
+        is_stated: impl Fn(NoisePublic) -> bool,
+    ) {
+        for (relay, entry) in self.entries_of_mut(author) {
+            entry.choice.take_if(|choice| {
+                !choice.is_adder && choice.state != ServerState::Retired && !is_stated(relay)
+            });
+        }
+    }
+
     /// Records a choice of this device, with a version that outranks all others.
     pub(crate) fn choose(
         &mut self,

@@ -80,10 +80,10 @@ impl Device {
         now_ms: u64,
     ) -> Option<u64> {
         let (statement, list) = (self.own_statement(), self.relay_list());
-        let has_hosted = list
+        let has_stated = list
             .entries_of(self.keys.signing)
-            .any(|entry| entry.is_owner);
-        if statement == RelayStatement::default() && !has_hosted {
+            .any(|entry| entry.is_owner || entry.choice.is_some());
+        if statement == RelayStatement::default() && !has_stated {
             return None;
         }
         let encoded = ControlMessage::Relays(statement.clone()).encode_with_id([0; _]);
@@ -138,10 +138,18 @@ impl Device {
         statement.choices = list
             .own_choices(me)
             .into_iter()
+            .filter(|choice| !self.is_dropped_server(*choice.address.public_key()))
             .map(|choice| (None, choice))
             .collect();
         statement.tokens = tokens.collect();
         statement
+    }
+
+    /// Whether `relay` was dropped with its adders. Stating it would lead newcomers there.
+    fn is_dropped_server(&self, relay: NoisePublic) -> bool {
+        let relays = self.relay_list().select(self.home());
+        let listed = relays.iter().find(|listed| listed.key == relay);
+        listed.is_some_and(|of| of.state == ListedState::Dropped && of.host.is_none())
     }
 
     fn queue_statement(
@@ -205,6 +213,10 @@ impl Device {
                 }
                 list.set_hosted(from, hosted.as_ref());
                 list.set_tokens(from, tokens);
+                list.withdraw_unstated(from, |relay| {
+                    let mut stated = choices.iter();
+                    stated.any(|(_, choice)| *choice.address.public_key() == relay)
+                });
             }
             for (author, choice) in &choices {
                 if let Some(author) = author.filter(|author| may_pass_on && *author != me) {

@@ -433,3 +433,34 @@ fn copies_for_a_stranded_member_are_queued_but_not_waited_for() {
     assert!(device.outbox.has_waiting_for(&stranded));
     assert_eq!(device.waiting_copies(), before);
 }
+
+/// Returns a group whose first device prefers the server that the second one has added.
+fn group_with_preferred_server() -> Post {
+    let mut post = group(2, &[]);
+    add(&mut post, 1, address(OTHER)).unwrap();
+    let prefer = |device: &mut Device| device.handle_prefer_server(key(OTHER), START_MS);
+    act(&mut post, 0, prefer).unwrap();
+    post
+}
+
+#[test]
+fn newcomer_is_not_led_to_a_dropped_server_by_a_member_that_preferred_it() {
+    let mut post = group_with_preferred_server();
+    remove(&mut post, 0, 1, AddedServers::Drop);
+    admit(&mut post, 2);
+    assert_routes(&post, 2, &[(HOME, Active)]);
+}
+
+#[test]
+fn member_that_never_heard_from_a_servers_adder_stops_using_it_after_the_removal() {
+    let mut post = group_with_preferred_server();
+    admit(&mut post, 2);
+    let adder = post.rigs[1].device.keys().signing;
+    post.rigs[2].device.change_relays(START_MS, |list| {
+        let listing = list.relays.get_mut(&key(OTHER)).unwrap();
+        listing.entries.remove(&adder);
+    });
+    assert_routes(&post, 2, &[(OTHER, Active), (HOME, Active)]);
+    remove(&mut post, 0, 1, AddedServers::Drop);
+    assert_routes(&post, 2, &[(HOME, Active)]);
+}

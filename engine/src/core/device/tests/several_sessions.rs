@@ -1,7 +1,8 @@
 //! A device that reads two relays at once.
 
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::control_message::{ControlMessage, MemberAnnouncement};
+use sealpost_protocol::control_message::{Capabilities, ControlMessage, MemberAnnouncement};
+use sealpost_protocol::copy_control::CopyControl;
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::key::{DeviceSecrets, NoisePublic};
 use sealpost_protocol::limit::HELD_BLOBS_MAX;
@@ -11,12 +12,13 @@ use sealpost_protocol::name::DeviceName;
 use crate::core::catch_up::{InboxState, Receiving};
 use crate::core::event::Event;
 use crate::core::relay_list::Hosting;
-use crate::core::rig::{Post, Rig, SECOND_MS, Store, acknowledged, issues};
+use crate::core::rig::{Post, Rig, SECOND_MS, Store, acknowledged, issues, pushes, words};
 use crate::core::run_marker::RunMarker;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::step::{Effect, Lookup as _, SessionId};
 use crate::core::timing::{
-    CATCH_UP_MS_MAX, CONNECTING_RELAY_WAIT_MS, MARKER_HOLD_MS, SILENT_RELAY_WAIT_MS,
+    CATCH_UP_MS_MAX, CONNECTING_RELAY_WAIT_MS, MARKER_HOLD_MS, RETIRED_RELAY_MS,
+    SILENT_RELAY_WAIT_MS,
 };
 
 const HOME: NoisePublic = NoisePublic::from_bytes([7; 32]);
@@ -354,4 +356,91 @@ fn open_invitation_keeps_its_relay_until_that_fails() {
     reader.rig.device.handle_session_ended(ON_HOME, LOST);
     reader.rig.drain();
     assert_eq!(reader.rig.device.invitation_relay(), Some(address(SERVER)));
+}
+
+/// Returns a reader that has retired its home `since_ms` ago, and has just heard from the other
+/// member on the server.
+fn with_retired_home(since_ms: u64) -> Reader {
+    let mut reader = Reader::new();
+    let rig = &mut reader.rig;
+    rig.device.handle_retire_server(HOME, rig.now_ms).unwrap();
+    let keys = reader.author.keys();
+    let mut stated = MemberAnnouncement::new(keys.noise, DeviceName::clean("new", &keys.signing));
+    stated.capabilities.features |= Capabilities::SEVERAL_RELAYS;
+    let stated = ControlMessage::Announcement(stated).encode(&mut reader.rig.rng);
+    let stated = reader.seal(1, MessageTag::Sync, &stated);
+    reader.read(SERVER, ON_SERVER);
+    reader.receive(ON_SERVER, &stated);
+    reader.rig.advance(since_ms);
+    let answer = CopyControl::Answer {
+        handled: reader.rig.store.bodies.keys().copied().collect(),
+        missing: Vec::new(),
+    };
+    let answer = ControlMessage::Copies(answer).encode(&mut reader.rig.rng);
+    let answer = reader.seal(2, MessageTag::Sync, &answer);
+    reader.receive(ON_SERVER, &answer);
+    assert!(!reader.rig.device.wants_fallback() && !reader.rig.device.needs_relay(HOME));
+    reader
+}
+
+#[test]
+fn retired_relay_is_read_for_30_days_although_every_member_answers_elsewhere() {
+    for (since_ms, is_read) in [(RETIRED_RELAY_MS - 1, true), (RETIRED_RELAY_MS, false)] {
+        let mut reader = with_retired_home(since_ms);
+        reader.read(HOME, ON_HOME);
+        assert_eq!(reader.rig.device.listens_on(HOME), is_read);
+    }
+}
+
+#[test]
+fn relay_that_was_only_read_to_the_end_is_not_dialled_again() {
+    let mut reader = with_retired_home(RETIRED_RELAY_MS);
+    assert!(reader.rig.device.listens_on(HOME));
+    reader.read(HOME, ON_HOME);
+    let closed = Connection::Disconnected(None);
+    reader.rig.device.handle_session_ended(ON_HOME, closed);
+    reader.rig.drain();
+    assert!(!reader.rig.device.listens_on(HOME));
+}
+
+#[test]
+fn newcomer_is_served_where_its_request_arrived_although_the_invitation_has_moved() {
+    let mut reader = Reader::new().connected();
+    let (rig, mut joiner) = (&mut reader.rig, Rig::new(5, "new"));
+    let token = rig.device.handle_start_pairing(rig.now_ms, &mut rig.rng);
+    let token = token.unwrap();
+    joiner.device.handle_join(&token, joiner.now_ms).unwrap();
+    for effect in reader.deliver(ON_SERVER, &pushes(&joiner.drain())[0].envelope) {
+        if let Effect::ComputeWords(request) = effect {
+            reader.rig.device.handle_words(request.target, words());
+        }
+    }
+    let rig = &mut reader.rig;
+    rig.device.handle_session_ended(ON_SERVER, LOST);
+    rig.drain();
+    assert_eq!(rig.device.invitation_relay, Some(HOME));
+    let request = rig.device.pairing().window.unwrap().requests[0].id;
+    let accepted = rig.device.handle_accept(request, rig.now_ms, &mut rig.rng);
+    assert_eq!(accepted, Ok(()));
+    let newcomer = joiner.device.keys().signing;
+    assert_eq!(rig.device.last_heard_on(&newcomer), Some(SERVER));
+}
+
+#[test]
+fn unreachable_retired_relay_is_pushed_to_for_only_30_days() {
+    for (since_ms, is_tried) in [(SECOND_MS, true), (RETIRED_RELAY_MS, false)] {
+        let Reader { mut rig, author } = with_retired_home(since_ms);
+        let member = author.keys().signing.member_id();
+        rig.device.handle_remove(&member, rig.now_ms).unwrap();
+        rig.drain();
+        assert_eq!(rig.device.needs_relay(HOME), is_tried);
+    }
+}
+
+#[test]
+fn retired_server_keeps_its_route_while_a_member_has_never_shown_its_relay() {
+    let Reader { mut rig, .. } = Reader::new().connected();
+    rig.device.handle_retire_server(SERVER, rig.now_ms).unwrap();
+    rig.advance(RETIRED_RELAY_MS);
+    assert!(rig.device.relay_route(SERVER).is_some());
 }
