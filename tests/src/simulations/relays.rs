@@ -5,8 +5,9 @@
 //! devices, some of which run release 0.1 or 0.2. Meanwhile connections are cut or fall silent,
 //! relays refuse pushes, devices quit or crash, and commits fail.
 //!
-//! Then the faults stop. At first only one relay is reachable, later all are, and finally the group
-//! is idle for six weeks. `judge.rs` lists what is checked. The same seed gives the same history.
+//! Then the faults stop. At first only one relay is reachable, later all are, and one group in four
+//! is then idle for six weeks. `judge.rs` lists what is checked. The same seed gives the same
+//! history.
 
 mod faults;
 mod judge;
@@ -107,11 +108,20 @@ fn play(world: &mut World) -> judge::Verdict {
     world.judge_agreement()?;
     world.run_for(DAY_MS)?;
     world.judge_confirmations()?;
+    // The idle weeks take more steps than all the rest.
+    if world.hits(75) {
+        return Ok(());
+    }
 
     // Copies for a device that can't confirm them are kept until they expire, and then it is asked
     // for a receipt for a week. The idle days lie between two renewals of the list.
     world.run_for(RELAY_LIFE_MS_MAX + 10 * DAY_MS)?;
     let idle_since_ms = world.now_ms;
     world.run_for(2 * DAY_MS)?;
-    world.judge_idleness(idle_since_ms)
+    world.judge_idleness(idle_since_ms)?;
+
+    world.let_all_write()?;
+    world.run_for(RECOVERY_MS)?;
+    world.judge_delivery(&all)?;
+    world.judge_agreement()
 }

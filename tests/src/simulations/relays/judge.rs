@@ -7,17 +7,19 @@
 //!
 //! Once the faults have stopped:
 //! - Two members that share a reliable relay have all of each other's texts.
-//! - Any two members share one, unless a relay was dropped or both are old.
-//! - The members agree on who they are and on their relays.
+//! - Any two members share one, unless a relay was dropped or both were old.
+//! - The members agree on who they are and on their relays, if any two share one.
 //! - Kept copies are deleted, and then nothing is pushed any more.
 //!
-//! A text whose author was told that it is too large may be missing or late.
+//! [`exceptions`] has the cases that the product doesn't promise.
+
+mod exceptions;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sealpost_engine::core::issue::{DeliveryIssue, SendFailure};
-use sealpost_engine::core::message::{DeliveryState, NewMessage};
-use sealpost_engine::core::relay_list::{ListedState, RelayRole};
+use sealpost_engine::core::issue::DeliveryIssue;
+use sealpost_engine::core::message::NewMessage;
+use sealpost_engine::core::relay_list::{GroupRelay, ListedState, RelayRole};
 use sealpost_engine::core::step::{Change, Push};
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
@@ -43,14 +45,23 @@ pub(super) struct Account {
     /// The numbers of the texts that the recipient has shown.
     shown: BTreeMap<Pair, BTreeSet<u128>>,
     last_push_ms: BTreeMap<Pair, u64>,
-    admitted: BTreeSet<usize>,
+    /// Each admitted device, with its admitter.
+    admitted: BTreeMap<usize, usize>,
     removed: BTreeSet<usize>,
+    /// The relays that some device has ever regarded as retired or dropped.
+    ended: BTreeSet<usize>,
+    /// Whether any of those was dropped.
+    has_dropped: bool,
 }
 
 struct Text {
     id: MessageId,
     author: usize,
+    written_ms: u64,
+    /// The recipients to which it is promised.
     recipients: Vec<usize>,
+    /// The recipients for which its author keeps no copy, because one of them is old.
+    unkept: Vec<usize>,
     is_long: bool,
 }
 
@@ -62,23 +73,21 @@ pub(super) fn number_of(row: &NewMessage) -> u128 {
 impl World {
     pub(super) fn judge_change(&mut self, node: usize, change: &Change) -> Verdict {
         match change {
-            Change::MessageStored(row) if row.own => {
-                let recipients = row.recipients.iter();
-                let text = Text {
-                    id: row.id,
-                    author: node,
-                    recipients: recipients.map(|to| self.node_of(to.keys.noise)).collect(),
-                    is_long: row.body.len() > LONG_TEXT_BYTES,
-                };
-                self.account.texts.insert(number_of(row), text);
-            }
+            Change::MessageStored(row) if row.own => self.record_text(node, row),
             Change::MessageStored(row) => return self.judge_shown(node, number_of(row)),
             Change::MembershipNoted(note) if note.by_me => {
                 let member = self.node_of(note.member.keys.noise);
                 if note.is_added {
-                    self.account.admitted.insert(member);
+                    self.account.admitted.insert(member, node);
                 } else {
                     self.account.removed.insert(member);
+                }
+            }
+            Change::RelayListSaved(_) => {
+                let routes = self.nodes[node].device.relay_routes().iter();
+                for route in routes.filter(|route| route.role != RelayRole::Active) {
+                    self.account.ended.insert(self.relay_of(route.key));
+                    self.account.has_dropped |= route.role == RelayRole::Dropped;
                 }
             }
             Change::IssueAdded {
@@ -90,9 +99,25 @@ impl World {
         Ok(())
     }
 
+    fn record_text(&mut self, author: usize, row: &NewMessage) {
+        let device = &self.nodes[author].device;
+        let keeps = |to: &usize| device.follows_relays(&self.nodes[*to].keys.signing, self.now_ms);
+        let is_promised = |to: &usize| !self.may_be_lost((author, *to));
+        let all = row.recipients.iter().map(|to| self.node_of(to.keys.noise));
+        let text = Text {
+            id: row.id,
+            author,
+            written_ms: self.now_ms,
+            recipients: all.clone().filter(is_promised).collect(),
+            unkept: all.filter(|to| !keeps(to)).collect(),
+            is_long: row.body.len() > LONG_TEXT_BYTES,
+        };
+        self.account.texts.insert(number_of(row), text);
+    }
+
     fn judge_shown(&mut self, node: usize, number: u128) -> Verdict {
         let text = &self.account.texts[&number];
-        let (from, may_be_late) = (text.author, self.was_too_large(text, node));
+        let (from, may_be_late) = (text.author, self.may_be_late(text, node));
         let shown = self.account.shown.entry((from, node)).or_default();
         if !shown.insert(number) {
             return Err(format!("d{from}>d{node}: text {number} is shown twice"));
@@ -135,13 +160,12 @@ impl World {
 impl World {
     pub(super) fn judge_delivery(&mut self, reachable: &[usize]) -> Verdict {
         for pair @ (from, to) in self.pairs() {
-            if !reachable.iter().any(|relay| self.share(pair, *relay)) {
+            if !self.can_talk(pair, reachable) {
                 continue;
             }
             let shown = self.account.shown.get(&pair);
             for (number, text) in &self.account.texts {
-                let is_owed = text.author == from && text.recipients.contains(&to);
-                if is_owed && !self.was_too_large(text, to) {
+                if text.author == from && self.is_owed(text, to) {
                     self.history.deliveries += 1;
                     if shown.is_none_or(|shown| !shown.contains(number)) {
                         return Err(format!("d{from}>d{to}: text {number} doesn't arrive"));
@@ -154,31 +178,21 @@ impl World {
 
     pub(super) fn judge_agreement(&self) -> Verdict {
         let (members, pairs) = (self.members(), self.pairs());
-        let has_dropped = |node: &usize| {
-            (0..self.relays.len()).any(|relay| self.is_dropped(Path { node: *node, relay }))
-        };
-        let is_current = |node: usize| self.nodes[node].is_current();
-        let stranded: Vec<&Pair> = pairs
-            .iter()
-            .filter(|pair| self.is_stranded(**pair))
-            .collect();
-        if !members.iter().any(has_dropped)
-            && let Some((a, b)) = stranded
-                .iter()
-                .find(|(a, b)| is_current(*a) || is_current(*b))
-        {
-            return Err(format!(
-                "d{a}>d{b}: they share no relay, though none was dropped"
-            ));
+        for &pair @ (a, b) in pairs.iter().filter(|_| !self.account.has_dropped) {
+            let is_promised = self.was_never_old(a) || self.was_never_old(b);
+            if is_promised && !(0..self.relays.len()).any(|relay| self.share(pair, relay)) {
+                return Err(format!("d{a}>d{b}: they are cut off without a removal"));
+            }
         }
-        if !stranded.is_empty() {
+        if pairs.iter().any(|pair| self.is_stranded(*pair)) {
             return Ok(());
         }
+        let is_current = |node: usize| self.nodes[node].is_current();
         if let Some(node) = members.iter().find(|node| self.view_of(**node) != members) {
             return Err(format!("d{node} disagrees about the members {members:?}"));
         }
         let differ = |(a, b): &Pair| {
-            is_current(*a) && is_current(*b) && self.list_of(*a) != self.list_of(*b)
+            is_current(*a) && is_current(*b) && self.lists_differ((*a, *b))
         };
         match pairs.into_iter().find(differ) {
             Some((a, b)) => Err(format!("d{a}>d{b}: their lists of relays differ")),
@@ -199,14 +213,16 @@ impl World {
     /// Checks that members have nothing left to send, not even to old or removed devices.
     pub(super) fn judge_idleness(&self, since_ms: u64) -> Verdict {
         let members = self.members();
+        let is_split = self.pairs().into_iter().any(|pair| self.is_stranded(pair));
         for (&pair @ (from, to), &pushed_ms) in &self.account.last_push_ms {
-            if !members.contains(&from) || (members.contains(&to) && self.is_stranded(pair)) {
+            let may_go_on = is_split && (!members.contains(&to) || self.is_stranded(pair));
+            if !members.contains(&from) || may_go_on {
                 continue;
             }
             if pushed_ms >= since_ms {
                 return Err(format!("d{from}>d{to}: the traffic never stops"));
             }
-            if self.keeps_copy(pair) {
+            if self.keeps_copy(pair) && !self.may_keep_copy(pair) {
                 return Err(format!("d{from}>d{to}: a copy is kept for ever"));
             }
         }
@@ -219,7 +235,7 @@ impl World {
     /// The founder and the devices that somebody has admitted, unless somebody has removed them.
     pub(super) fn members(&self) -> Vec<usize> {
         (0..self.nodes.len())
-            .filter(|node| *node == 0 || self.account.admitted.contains(node))
+            .filter(|node| *node == 0 || self.account.admitted.contains_key(node))
             .filter(|node| !self.account.removed.contains(node))
             .collect()
     }
@@ -232,13 +248,19 @@ impl World {
         view.into_iter().collect()
     }
 
-    /// The relays in use according to one device.
-    fn list_of(&self, node: usize) -> BTreeMap<usize, ListedState> {
-        let relays = self.nodes[node].device.group_relays().relays.into_iter();
-        relays
-            .filter(|relay| !matches!(relay.state, ListedState::Retired | ListedState::Dropped))
-            .map(|relay| (self.relay_of(relay.key), relay.state))
-            .collect()
+    fn lists_differ(&self, (a, b): Pair) -> bool {
+        let state = |node, relay| {
+            let state = self.listing(node, relay)?.state;
+            (!matches!(state, ListedState::Retired | ListedState::Dropped)).then_some(state)
+        };
+        (0..self.relays.len())
+            .filter(|relay| !self.was_not_told(a, *relay) && !self.was_not_told(b, *relay))
+            .any(|relay| state(a, relay) != state(b, relay))
+    }
+
+    fn listing(&self, node: usize, relay: usize) -> Option<GroupRelay> {
+        let mut relays = self.nodes[node].device.group_relays().relays.into_iter();
+        relays.find(|listed| listed.key == self.relays[relay].key())
     }
 
     fn pairs(&self) -> Vec<Pair> {
@@ -271,17 +293,11 @@ impl World {
     }
 
     fn is_stranded(&self, pair: Pair) -> bool {
-        !(0..self.relays.len()).any(|relay| self.share(pair, relay))
+        !self.can_talk(pair, &Vec::from_iter(0..self.relays.len()))
     }
 
     fn keeps_copy(&self, (from, to): Pair) -> bool {
         let mut copies = self.nodes[from].rows.entries.values();
         copies.any(|recipient| *recipient == self.nodes[to].keys)
-    }
-
-    fn was_too_large(&self, text: &Text, to: usize) -> bool {
-        let member = || self.nodes[to].keys.signing.member_id();
-        let failed = Some(DeliveryState::Failed(SendFailure::TooLarge));
-        text.is_long && self.nodes[text.author].rows.delivery(&text.id, &member()) == failed
     }
 }

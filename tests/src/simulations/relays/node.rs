@@ -29,6 +29,7 @@ pub(super) struct Node {
     /// The keys with which it joins. The device replaces them when it is removed.
     pub(super) keys: DeviceKeys,
     pub(super) release: Release,
+    pub(super) was_upgraded: bool,
     pub(super) home: usize,
     /// Its route to each relay.
     pub(super) routes: Vec<Route>,
@@ -59,6 +60,7 @@ impl Node {
             rows,
             keys,
             release,
+            was_upgraded: false,
             home,
             routes,
             is_running: false,

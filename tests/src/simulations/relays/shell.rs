@@ -8,7 +8,7 @@ use super::network::Path;
 use super::world::{Event, World};
 
 /// Several times the steps of the longest histories. More mean a busy loop or a storm of pushes.
-const STEPS_MAX: u64 = 300_000;
+const STEPS_MAX: u64 = 1_000_000;
 
 /// How long a user takes at most to accept a request to join.
 const ACCEPT_MS_MAX: u64 = 2_000;

@@ -102,12 +102,23 @@ impl World {
             (3..6, false) => {
                 self.note(|_| format!("* d{node} is upgraded"));
                 self.nodes[node].release = Release::Current;
+                self.nodes[node].was_upgraded = true;
                 self.start(node);
             }
             (11, _) => (0..12).for_each(|_| self.write(node)),
             _ => (0..=self.below(2)).for_each(|_| self.write(node)),
         }
         self.apply_reach()
+    }
+
+    pub(super) fn let_all_write(&mut self) -> Verdict {
+        for node in self.members() {
+            if self.nodes[node].rows.phase == Phase::Member {
+                self.write(node);
+                self.drive(node)?;
+            }
+        }
+        Ok(())
     }
 
     /// Writes a text whose id is a number that grows with each text.
