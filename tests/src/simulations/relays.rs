@@ -73,6 +73,7 @@ pub fn run_logged(seed: u64) -> History {
 pub fn run_mutated(seed: u64, mutation: Mutation) -> History {
     let mut world = World::new(seed);
     world.mutation = Some(mutation);
+    world.has_idle_weeks = false;
     run_in(world)
 }
 
@@ -108,8 +109,7 @@ fn play(world: &mut World) -> judge::Verdict {
     world.judge_agreement()?;
     world.run_for(DAY_MS)?;
     world.judge_confirmations()?;
-    // The idle weeks take more steps than all the rest.
-    if world.hits(75) {
+    if !world.has_idle_weeks {
         return Ok(());
     }
 

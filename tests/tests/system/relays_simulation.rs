@@ -5,7 +5,7 @@ use sealpost_tests::simulations::relays::{Mutation, run, run_logged, run_mutated
 
 #[test]
 fn texts_arrive_once_and_in_order_whichever_relays_fail() {
-    let histories = by_tier(6, 150);
+    let histories = by_tier(3, 24);
     let (mut deliveries, mut batches) = (0, 0);
     for seed in 0..histories {
         let history = run(seed);

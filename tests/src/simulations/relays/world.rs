@@ -49,6 +49,8 @@ pub(super) struct World {
     pub(super) crash_percent: usize,
     pub(super) account: Account,
     pub(super) history: History,
+    /// Whether the history ends with six idle weeks, which take more steps than all the rest.
+    pub(super) has_idle_weeks: bool,
     pub(super) is_logged: bool,
     pub(super) mutation: Option<Mutation>,
     /// The texts that some relay has acknowledged, with their recipients. Only a mutation uses it.
@@ -68,6 +70,7 @@ impl World {
             crash_percent: 0,
             account: Account::default(),
             history: History::default(),
+            has_idle_weeks: seed % 4 == 3,
             is_logged: false,
             mutation: None,
             acknowledged: BTreeSet::new(),
