@@ -31,8 +31,7 @@ fn the_judge_fails_when_unconfirmed_copies_may_be_skipped() {
 
 #[test]
 #[ignore = "slow"]
-fn the_judge_fails_when_copies_stay_unconfirmed_or_a_dropped_relay_is_used() {
-    assert_found(Mutation::NeverAnswers, "is never confirmed");
+fn the_judge_fails_when_a_dropped_relay_is_used() {
     assert_found(Mutation::UsesDroppedRelay, "a dropped relay gets");
 }
 

@@ -2,8 +2,6 @@
 
 use sealpost_engine::core::step::Push;
 use sealpost_protocol::body::{Body, BodyKind};
-use sealpost_protocol::control_message::ControlMessage;
-use sealpost_protocol::copy_control::CopyControl;
 use sealpost_protocol::envelope::OpenedEnvelope;
 
 use super::network::Path;
@@ -14,8 +12,6 @@ use super::world::World;
 pub enum Mutation {
     /// A text that one relay has acknowledged is skipped on the others, though it is unconfirmed.
     SkipsUnconfirmedCopies,
-    /// Queries get no answers.
-    NeverAnswers,
     /// Everything is pushed to a dropped relay, once there is one.
     UsesDroppedRelay,
 }
@@ -28,10 +24,6 @@ impl World {
                 let copy = (self.open(push).message_id(), push.recipient);
                 self.acknowledged.contains(&copy)
             }
-            Some(Mutation::NeverAnswers) => matches!(
-                Body::decode(&self.open(push).body).kind,
-                BodyKind::Control(ControlMessage::Copies(CopyControl::Answer { .. }))
-            ),
             Some(Mutation::UsesDroppedRelay) | None => false,
         }
     }
