@@ -851,8 +851,8 @@ remove-does-told = Es erfährt, dass es entfernt wurde, und die anderen erfahren
 remove-does-relay = Die Gruppe benutzt das Relay auf { $name } nicht mehr.
 remove-keep-servers = { $names } weiter benutzen
     .about = { $count ->
-        [one] { $name } hat diesen Server hinzugefügt. Behalte ihn nur, wenn du dem Betreiber vertraust.
-       *[other] { $name } hat diese Server hinzugefügt. Behalte sie nur, wenn du den Betreibern vertraust.
+        [one] Dieses Relay stammt von { $name }. Behalte es nur, wenn du dem Betreiber vertraust.
+       *[other] Diese Relays stammen von { $name }. Behalte sie nur, wenn du den Betreibern vertraust.
     }
 remove-stand-in = Die Gruppe hätte sonst kein Relay. Dieses nimmt Verbindungen aus deinem Netz an.
 remove-no-relay = Die Gruppe hat danach kein Relay mehr und kann keine Nachrichten austauschen.

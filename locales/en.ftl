@@ -847,8 +847,8 @@ remove-does-told = All devices in the group are told, including that one.
 remove-does-relay = The group stops using the relay on { $name }.
 remove-keep-servers = Keep using { $names }
     .about = { $count ->
-        [one] { $name } added this server. Keep it only if you trust whoever runs it.
-       *[other] { $name } added these servers. Keep them only if you trust whoever runs them.
+        [one] This relay came from { $name }. Keep it only if you trust whoever runs it.
+       *[other] These relays came from { $name }. Keep them only if you trust whoever runs them.
     }
 remove-stand-in = The group would have no other relay. This one accepts connections from your network.
 remove-no-relay = The group will have no relay left, so no messages can be exchanged.

@@ -51,8 +51,9 @@ impl From<&CopyControl> for WireCopyControl {
 impl WireCopyControl {
     /// Returns `None` for an unknown kind or too many numbers.
     pub(crate) fn decoded(self) -> Option<CopyControl> {
+        let count = self.sequences.len().saturating_add(self.missing.len());
         match self.kind {
-            _ if self.sequences.len() + self.missing.len() > QUERY_SEQUENCES_MAX => None,
+            _ if count > QUERY_SEQUENCES_MAX => None,
             KIND_QUERY => Some(CopyControl::Query(self.sequences)),
             KIND_ANSWER => Some(CopyControl::Answer {
                 handled: self.sequences,

@@ -36,6 +36,8 @@ pub(crate) enum RelayChange {
     Retire(ListedRelay),
     /// Let this device use an address that another member added and that can't be checked.
     Approve(ListedRelay),
+    /// Let this computer's relay serve the group, whenever the app or the daemon runs.
+    StandIn,
 }
 
 // The relay that a change is about.

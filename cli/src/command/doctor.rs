@@ -30,31 +30,7 @@ pub(super) async fn run(cli: &Invocation, doctor: &Doctor) -> Result<(), Failure
             .run(0, |test| steps.update(test))
             .await;
     } else {
-        let group = cli.group(doctor.group.as_ref()).await?;
-        if let Some(list) = super::group_relays::check_several(&group).await? {
-            cli.output.print(Report::GroupRelays {
-                group: group.id.clone(),
-                list: list.into(),
-                told: None,
-            })?;
-        }
-        let args = || view::TestRelay::Group {
-            group: group.id.clone(),
-            web: doctor.web.clone(),
-        };
-        group.api.test_relay(args()).await?;
-        loop {
-            match group.next_event().await {
-                Event::RelayTest(test) => {
-                    steps.update(&test);
-                    if test.done {
-                        break;
-                    }
-                }
-                Event::Resync => drop(group.api.test_relay(args()).await?),
-                _ => {}
-            }
-        }
+        test_group(cli, doctor, &mut steps).await?;
     }
     steps.printed?;
     let failed = steps
@@ -92,6 +68,35 @@ pub(super) async fn run(cli: &Invocation, doctor: &Doctor) -> Result<(), Failure
         .or(obstacle.map(Failure::from))
         .or(outside_failure.map(Failure::from))
         .map_or(Ok(()), Err)
+}
+
+/// Lists the group's relays if it has several, and tests one of them.
+async fn test_group(cli: &Invocation, doctor: &Doctor, steps: &mut Steps) -> Result<(), Failure> {
+    let group = cli.group(doctor.group.as_ref()).await?;
+    if let Some(list) = super::group_relays::check_several(&group).await? {
+        cli.output.print(Report::GroupRelays {
+            group: group.id.clone(),
+            list: list.into(),
+            told: None,
+        })?;
+    }
+    let args = || view::TestRelay::Group {
+        group: group.id.clone(),
+        web: doctor.web.clone(),
+    };
+    group.api.test_relay(args()).await?;
+    loop {
+        match group.next_event().await {
+            Event::RelayTest(test) => {
+                steps.update(&test);
+                if test.done {
+                    return Ok(());
+                }
+            }
+            Event::Resync => drop(group.api.test_relay(args()).await?),
+            _ => {}
+        }
+    }
 }
 
 /// Prints each step once, when it has finished.

@@ -1,6 +1,8 @@
 //! `group relays`: lists a group's relays, and changes the list for all members.
 
-use sealpost_client::view::{AddRelay, GroupRelayState, GroupRelayView, GroupRelaysView, RelayIn};
+use sealpost_client::view::{
+    AddRelay, GroupRelayState, GroupRelayView, GroupRelaysView, RelayIn, SetStandIn,
+};
 use sealpost_client::{Error, read_address};
 use serde_json::Value;
 
@@ -36,10 +38,10 @@ pub(super) async fn run(cli: &Invocation, args: &GroupRelays) -> Result<(), Fail
     })
 }
 
-async fn apply(group: &OpenGroup<'_>, change: &RelayChange) -> Result<GroupRelayView, Failure> {
+async fn apply(group: &OpenGroup<'_>, change: &RelayChange) -> Result<(), Failure> {
     group.prepare_to_write().await?;
     let args = |listed: &ListedRelay| RelayIn::new(group.id.clone(), listed.relay.clone());
-    Ok(match change {
+    match change {
         RelayChange::Add {
             address,
             prefer,
@@ -50,12 +52,20 @@ async fn apply(group: &OpenGroup<'_>, change: &RelayChange) -> Result<GroupRelay
                 let args = AddRelay::new(group.id.clone(), address.to_text(), token, *prefer);
                 group.api.add_relay(args).await
             };
-            with_token(token.given()?, add).await?
+            with_token(token.given()?, add).await?;
         }
-        RelayChange::Prefer(listed) => group.api.prefer_relay(args(listed)).await?,
-        RelayChange::Retire(listed) => group.api.retire_relay(args(listed)).await?,
-        RelayChange::Approve(listed) => group.api.approve_relay(args(listed)).await?,
-    })
+        RelayChange::Prefer(listed) => drop(group.api.prefer_relay(args(listed)).await?),
+        RelayChange::Retire(listed) => drop(group.api.retire_relay(args(listed)).await?),
+        RelayChange::Approve(listed) => drop(group.api.approve_relay(args(listed)).await?),
+        RelayChange::StandIn => {
+            let args = SetStandIn::new(Some(group.id.clone()), true);
+            group.api.set_stand_in(args).await?;
+            group
+                .output
+                .note("standing-in", "standing-in", &Value::Null);
+        }
+    }
+    Ok(())
 }
 
 /// Probes and lists a group's relays for `status` and `doctor`, unless it simply uses one.

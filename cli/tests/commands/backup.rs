@@ -226,20 +226,26 @@ fn what_is_readable_of_a_damaged_group_is_printed_and_the_group_stays_as_it_is()
         .find(|path| path.extension().is_some_and(|extension| extension == "db"))
         .unwrap();
     let good = fs::read(&database).unwrap();
-    let (mut least, mut rounds) = (12, 0);
+    let (mut least, mut rounds, mut unreadable) = (12, 0, 0);
     // Each fourth page: one of them has a message on it, or leads to some.
     for page in (8..good.len() / 4_096).step_by(4) {
         let mut bytes = good.clone();
         bytes[page * 4_096 + 100..][..64].fill(0xa5);
         fs::write(&database, &bytes).unwrap();
         let read = Ended::run(folder, "host", &["export", "--group", "1"]);
-        assert_eq!(read.exit, 0, "{read:?}");
         assert!(fs::read(&database).unwrap() == bytes, "page {page}");
+        if read.exit != 0 {
+            assert_eq!((read.exit, read.only_code()), (6, "data-damaged"));
+            unreadable += 1;
+            continue;
+        }
         let read = texts(&read.said).len();
         least = least.min(read);
         rounds += 1;
     }
     assert!(rounds > 3 && least < 12, "{rounds} {least}");
+    // Nothing can be read without the schema, whose two pages move when a table is added.
+    assert!(unreadable <= 2, "{unreadable}");
     // Without its first page nothing of it can be read; that is said.
     let mut bytes = good;
     bytes[100..164].fill(0xa5);

@@ -167,7 +167,7 @@ impl Group {
         }
     }
 
-    /// Waits until `relay` is retired or silent and another relay has accepted the running upload,
+    /// Waits until `relay` is superseded or silent and another has accepted the running upload,
     /// so an upload that can go nowhere else is never interrupted. Fails if `relay` is dropped.
     pub(super) async fn move_upload(
         &self,
@@ -177,7 +177,11 @@ impl Group {
     ) -> Result<OpenUpload, Fault> {
         while let Some(current) = self.until_choice(relay).await {
             let is_silent = is_silent(&current, &activity).await;
-            if !is_silent && !self.relay(relay).is_some_and(|now| now.is_retired) {
+            let is_superseded = self.relays().iter().any(|one| match one.key == relay {
+                true => one.is_retired,
+                false => one.attracts_uploads(),
+            });
+            if !is_silent && !is_superseded {
                 continue;
             }
             let mut others = self.candidates(spec.member, Some(relay)).await?;

@@ -84,9 +84,8 @@ fn measure_copies(members: &[Member]) -> anyhow::Result<()> {
     members.iter().try_for_each(Member::start_counting_blobs)?;
     for (number, member) in (0..TEXTS).zip(members.iter().cycle()) {
         let text = format!("{number:x<TEXT_BYTES$}");
-        member
-            .daemon
-            .call("send_message", &json!({ "group": "000001", "text": text }))?;
+        let message = json!({ "group": member.daemon.first_group()?, "text": text });
+        member.daemon.call("send_message", &message)?;
         sleep(TEXT_INTERVAL);
     }
     for member in members {

@@ -214,8 +214,8 @@ impl Queue {
         let own_relay_counts = !is_queried && topology.has_only_own_relay();
         for relay in &topology.relays {
             let is_primary = primary.is_some_and(|primary| primary.key == relay.key);
-            let is_reachable = relay.is_up
-                || (relay.may_dial && (dials_all || relay.role == RelayRole::Fallback));
+            let is_reachable =
+                relay.is_up || (relay.may_dial && (dials_all || relay.role == RelayRole::Fallback));
             let is_used = match sole {
                 Some(_) => is_primary,
                 None => is_reachable && (is_primary || spreads),

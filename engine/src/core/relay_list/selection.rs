@@ -148,9 +148,7 @@ impl RelayList {
         let any_adder = self.choices(key).find(|(_, choice)| choice.is_adder);
         let adder = self.valid_choices(key).find(|(_, choice)| choice.is_adder);
         let is_removed = |member| self.departure(member) == Some(Departure::Removed);
-        let host = self
-            .claimants(key)
-            .max_by_key(|member| is_removed(*member));
+        let host = self.claimants(key).max_by_key(|member| is_removed(*member));
         let decision = self.decision(key).map(|(_, choice)| choice);
         let state = match decision.map(|choice| choice.state) {
             _ if any_adder.is_some() && adder.is_none() => ListedState::Dropped,

@@ -22,6 +22,8 @@ pub struct RelayRoute {
     pub shared_address: Option<RelayAddress>,
     /// What the relay may be used for.
     pub role: RelayRole,
+    /// Whether a member has made it the preferred server.
+    pub is_preferred: bool,
     /// Whether it is this device's configured relay.
     pub is_home: bool,
     /// Whether it runs in this device's app.

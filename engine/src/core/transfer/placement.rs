@@ -15,6 +15,7 @@ pub(crate) struct FileRelay {
     /// The state of its Receive Session.
     pub(crate) connection: Connection,
     pub(crate) is_home: bool,
+    pub(crate) is_preferred: bool,
     pub(crate) is_retired: bool,
     /// Whether it runs on this device and isn't home.
     pub(crate) is_own_stand_in: bool,
@@ -28,6 +29,7 @@ impl FileRelay {
             address: Some(address),
             connection,
             is_home: true,
+            is_preferred: false,
             is_retired: false,
             is_own_stand_in: false,
         }
@@ -49,6 +51,7 @@ impl FileRelay {
             },
             connection,
             is_home: route.is_home,
+            is_preferred: route.is_preferred,
             is_retired: route.role == RelayRole::Fallback,
             is_own_stand_in: route.is_own && !route.is_home,
         })
@@ -56,6 +59,12 @@ impl FileRelay {
 
     pub(crate) fn is_connected(&self) -> bool {
         self.connection == Connection::Connected
+    }
+
+    /// Whether unfinished uploads move here. After a group has moved to a server, its former relay
+    /// may be switched off before every member has downloaded them.
+    pub(crate) fn attracts_uploads(&self) -> bool {
+        self.is_preferred && self.is_connected()
     }
 
     /// Whether the last attempt at a Receive Session has failed.
@@ -89,6 +98,7 @@ impl Placement {
                 self.shared != Some(relay.key),
                 relay.is_down(),
                 relay.is_retired,
+                !relay.attracts_uploads(),
                 self.started != Some(relay.key),
                 !relay.is_connected(),
                 relay.is_own_stand_in,
@@ -130,6 +140,7 @@ pub(super) mod tests {
                 is_address_trusted: false,
                 shared_address: None,
                 role,
+                is_preferred: false,
                 is_home: false,
                 is_own: false,
                 host: None,
@@ -137,6 +148,19 @@ pub(super) mod tests {
             let listed = FileRelay::listed(&route, Connection::Disconnected(None));
             assert_eq!(listed.is_some(), is_listed);
         }
+    }
+
+    #[test]
+    fn started_upload_follows_the_preferred_server_once_that_is_connected() {
+        let mut relays = relays();
+        let placement = Placement {
+            started: Some(relays[1].key),
+            ..Placement::default()
+        };
+        relays[0].is_preferred = true;
+        assert_eq!(order(placement, &relays), [1, 2, 3]);
+        relays[0].connection = Connection::Connecting;
+        assert_eq!(order(placement, &relays), [2, 3, 1]);
     }
 
     #[test]

@@ -191,9 +191,8 @@ impl World {
         if let Some(node) = members.iter().find(|node| self.view_of(**node) != members) {
             return Err(format!("d{node} disagrees about the members {members:?}"));
         }
-        let differ = |(a, b): &Pair| {
-            is_current(*a) && is_current(*b) && self.lists_differ((*a, *b))
-        };
+        let differ =
+            |(a, b): &Pair| is_current(*a) && is_current(*b) && self.lists_differ((*a, *b));
         match pairs.into_iter().find(differ) {
             Some((a, b)) => Err(format!("d{a}>d{b}: their lists of relays differ")),
             None => Ok(()),
