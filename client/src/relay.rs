@@ -143,7 +143,8 @@ impl EmbeddedRelay {
         self.with_running(|relay| relay.public_key())
     }
 
-    /// Whether the relay runs, or starts with the app. A restart on other ports doesn't change this.
+    /// Whether the relay runs, or starts with the app. A restart on other ports doesn't change
+    /// this.
     pub(crate) fn is_switched_on(&self) -> bool {
         let settings = self
             .context

@@ -1,7 +1,8 @@
 //! Decides which groups the embedded relay serves, and when to suggest that to the user.
 //!
 //! A relay that is switched on *stands in* for the other relays of all the profile's groups, unless
-//! it is open, a proxy is set, or the user has excluded the group. Only an explicit choice starts it.
+//! it is open, a proxy is set, or the user has excluded the group. Only an explicit choice starts
+//! it.
 
 use std::time::Duration;
 
@@ -120,7 +121,8 @@ impl Client {
         }))
     }
 
-    /// An invitation doesn't say whether its relay runs in an app, so any on a local network counts.
+    /// An invitation doesn't say whether its relay runs in an app, so any on a local network
+    /// counts.
     fn may_stand_in_for(&self, relay: &RelayAddress) -> bool {
         let is_nearby =
             relay.ip().is_some_and(is_local) || relay.host().rsplit('.').next() == Some("local");

@@ -89,7 +89,8 @@ impl Group {
     pub(crate) fn relay_owner(&self) -> Option<String> {
         let home = self.engine.relay()?;
         let key = *home.public_key();
-        // A member that stands in names its relay only in the list, and an old one only in its info.
+        // A member that stands in names its relay only in the list, and an old one only in its
+        // info.
         let hosted = listed(&self.engine, &home).filter(|relay| relay.kind == RelayKind::Hosted);
         let host = hosted.and_then(|relay| relay.member);
         let hosts = |info: &DeviceInfo| info.hosted_relay == Some(key);

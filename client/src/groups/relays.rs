@@ -82,7 +82,8 @@ impl Groups {
         Ok(current_view(&engine, relay))
     }
 
-    /// Resolves a relay's address, key or name. Members choose the names, so a key takes precedence.
+    /// Resolves a relay's address, key or name. Members choose the names, so a key takes
+    /// precedence.
     pub(crate) fn find_relay(&self, args: &RelayIn) -> Result<(Engine, GroupRelay), Error> {
         let engine = self.engine(&args.group)?;
         let wanted = match read_address(&args.relay) {

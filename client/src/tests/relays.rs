@@ -1,6 +1,7 @@
 //! Groups with several relays: standing in, changing the list, and removing a host.
 //!
-//! There is no mDNS here and every address is private, so a member approves each relay that it uses.
+//! There is no mDNS here and every address is private, so a member approves each relay that it
+//! uses.
 
 use sealpost_testkit::TestRelay;
 use sealpost_testkit::wait::{until_async, until_some};

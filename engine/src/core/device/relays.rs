@@ -17,7 +17,7 @@ use crate::core::relay_list::{
 };
 use crate::core::status::Connection;
 use crate::core::step::Change;
-use crate::core::timing::{RETIRED_RELAY_MS, UNANNOUNCED_MEMBER_MS};
+use crate::core::timing::UNANNOUNCED_MEMBER_MS;
 
 mod actions;
 mod statements;
@@ -321,12 +321,8 @@ impl Device {
 
     /// Whether the relay has been out of use for so long that no copy can be left on it.
     pub(super) fn has_lapsed(&self, relay: NoisePublic) -> bool {
-        let ended_ms = self
-            .relay_list()
-            .relays
-            .get(&relay)
-            .and_then(|of| of.ended_ms);
-        ended_ms.is_some_and(|at_ms| self.relays.now_ms.saturating_sub(at_ms) >= RETIRED_RELAY_MS)
+        let listing = self.relay_list().relays.get(&relay);
+        listing.is_some_and(|listing| listing.has_lapsed(self.relays.now_ms))
     }
 
     fn route_to(&self, relay: &Selected, role: RelayRole) -> RelayRoute {

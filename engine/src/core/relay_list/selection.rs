@@ -61,8 +61,9 @@ impl RelayList {
         relays
     }
 
-    /// Forgets the claims that would drop the group's last relay, because a claim may be false. That
-    /// relay is then merely retired, so the members can still learn of its successor through it.
+    /// Forgets the claims that would drop the group's last relay, because a claim may be false.
+    /// That relay is then merely retired, so the members can still learn of its successor through
+    /// it.
     pub(crate) fn discard_fatal_claims(&mut self, home: Option<NoisePublic>) {
         let relays = self.select(home);
         if relays.iter().any(|relay| !relay.state.has_ended()) {
