@@ -10,6 +10,7 @@ use crate::core::relay_list::{AddedServers, RelayListError};
 use crate::core::rig::{Post, START_MS};
 use crate::core::status::Status;
 use crate::core::step::SessionId;
+use crate::core::timing::RETIRED_RELAY_MS;
 
 const HOME: u8 = 1;
 const OTHER: u8 = 2;
