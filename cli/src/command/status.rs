@@ -65,7 +65,8 @@ pub(super) async fn run(cli: &Invocation, args: &InGroup) -> Result<(), Failure>
     Ok(())
 }
 
-/// The configured relay while it is active, or else the best one that is. Never a dropped one.
+/// The relay that `doctor` tests too: the preferred server, or else the configured relay while it
+/// is active, or else the best one that is. Never a dropped one.
 fn main_relay(relays: &[GroupRelayView]) -> Option<&GroupRelayView> {
     use GroupRelayState::{Active, Dropped, Preferred};
 
@@ -74,5 +75,5 @@ fn main_relay(relays: &[GroupRelayView]) -> Option<&GroupRelayView> {
         .iter()
         .filter(|relay| relay.address.is_some() && !relay.needs_approval)
         .filter(|relay| is_active(relay) || (relay.is_home && relay.state != Dropped))
-        .min_by_key(|relay| (!is_active(relay), !relay.is_home))
+        .min_by_key(|relay| (relay.state != Preferred, !is_active(relay), !relay.is_home))
 }

@@ -167,11 +167,12 @@ pub(crate) fn current_view(engine: &Engine, before: GroupRelay) -> GroupRelayVie
     relay_view(&current.unwrap_or(before))
 }
 
-/// The configured relay while it is active, or else the best one that is. Fails if none is left.
+/// The preferred server, or else the configured relay while it is active, or else the best one that
+/// is. Fails if none is left.
 pub(crate) fn main_relay(engine: &Engine) -> Result<RelayAddress, Error> {
     let mut active = engine.relays().relays;
-    active.retain(is_active);
-    active.sort_by_key(|relay| !relay.is_home);
+    active.retain(|relay| is_active(relay) && !relay.needs_approval);
+    active.sort_by_key(|relay| (relay.state != ListedState::Preferred, !relay.is_home));
     let mut successors = active.iter().take_while(|relay| !relay.is_home);
     let successor = successors.find_map(|relay| engine.dial_address(relay.key));
     match (successor, engine.relay_places()) {

@@ -299,6 +299,8 @@ fn group_moves_to_a_server_with_a_member_off_and_a_file_half_uploaded() -> Resul
     assert_receives(&attic.device, "desktop", &["before", "during", "after"])?;
     assert_saves(&attic.device, &source)?;
     assert_eq!(relays_in_state(&attic.device, "preferred")?, [SERVER]);
+    assert_eq!(attic.device.run_well(&["status"])?[0]["relay_host"], SERVER);
+    attic.device.run_well(&["doctor"])?;
     let changes = attic.device.run_well(&["group", "relays", "--history"])?;
     let names_the_adder = |change: &Value| change["by"] == "laptop" && change["server"] == SERVER;
     ensure!(changes.iter().any(names_the_adder), "{changes:?}");
