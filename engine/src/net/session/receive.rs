@@ -129,16 +129,19 @@ impl Receiver {
         let began = Instant::now();
         tracing::debug!(session = session.0, "receive session up");
         (self.report)(Report::Started(session));
+        let mut drain = Drain::default();
         let ended = tokio::select! {
             // Poll the session first, so that queued acknowledgements are written before it ends.
             biased;
-            fault = self.exchange_frames(open, session, &route.device) => Some(fault),
+            fault = self.exchange_frames(open, session, &route.device, &mut drain) => Some(fault),
             _ = goals.changed() => None,
             () = moved(ip_route) => None,
         };
         tracing::debug!(session = session.0, ?ended, "receive session ended");
         let connection = ended.map_or(Connection::Connecting, SessionFault::connection);
         (self.report)(Report::Ended(session, connection));
+        // The waiters wake only now, so their next call finds that the session has ended.
+        drop(drain);
         ended.map(|fault| End {
             fault,
             lived: began.elapsed(),
@@ -151,6 +154,7 @@ impl Receiver {
         open: Open<Reader, Writer>,
         session: SessionId,
         device: &NoiseSecret,
+        drain: &mut Drain,
     ) -> SessionFault {
         let (timing, commands, report) = (&self.timing, &mut self.commands, &self.report);
         let Open {
@@ -175,7 +179,7 @@ impl Receiver {
         let (echoed, echoes) = watch::channel(Echo::default());
         let failure = tokio::select! {
             failure = read_frames(timing, read_half, session, report, echoed) => failure,
-            failure = write_frames(timing, write_half, session, commands, echoes) => failure,
+            failure = write_frames(timing, write_half, session, commands, echoes, drain) => failure,
         };
         failure.into()
     }
@@ -323,8 +327,8 @@ async fn write_frames<W: AsyncWrite + Unpin>(
     session: SessionId,
     commands: &mut UnboundedReceiver<ReceiveCommand>,
     mut echoes: watch::Receiver<Echo>,
+    drain: &mut Drain,
 ) -> ConnectFailure {
-    let mut drain = Drain::default();
     let mut heartbeat = interval_at(Instant::now() + timing.heartbeat, timing.heartbeat);
     heartbeat.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let mut waiting = Vec::with_capacity(ACKS_AT_ONCE_MAX);

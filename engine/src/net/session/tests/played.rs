@@ -2,12 +2,13 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
+use std::task::{Context, Wake, Waker};
 
 use sealpost_protocol::channel::ExpectReceiveHello;
 use sealpost_protocol::version::PREFIX_BYTES;
 use tokio::io::{DuplexStream, duplex, split};
 use tokio::sync::mpsc::{UnboundedSender, error::TryRecvError};
-use tokio::sync::{Notify, watch};
+use tokio::sync::{Notify, oneshot, watch};
 
 use super::*;
 use crate::net::dial::{Dialler, IpRoute, RawConnection};
@@ -246,4 +247,33 @@ async fn unanswered_probe_ends_the_session_long_before_the_idle_timeout() {
         rig.states(),
         [Connection::Disconnected(Some(ConnectFailure::NoAnswer))]
     );
+}
+
+/// A waker that records which states had been reported at the moment of waking.
+struct StatesAtWake(Mutex<(Rig, Vec<Connection>)>);
+
+impl Wake for StatesAtWake {
+    fn wake(self: Arc<Self>) {
+        let (rig, states) = &mut *self.0.lock().unwrap();
+        *states = rig.states();
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn end_of_a_session_is_reported_before_a_drain_fails() {
+    let mock = MockRelay::new();
+    let mut rig = Rig::new(mock.address(), &mock);
+    tokio::time::sleep(Duration::from_secs(30)).await;
+    assert_eq!(rig.states().last(), Some(&Connection::Connected));
+    let (waiter, drained) = oneshot::channel();
+    rig.commands.send(ReceiveCommand::Probe).unwrap();
+    rig.commands.send(ReceiveCommand::Drain(waiter)).unwrap();
+    let seen = Arc::new(StatesAtWake(Mutex::new((rig, Vec::new()))));
+    let (waker, mut drained) = (Waker::from(Arc::clone(&seen)), Box::pin(drained));
+    let polled = drained.as_mut().poll(&mut Context::from_waker(&waker));
+    assert!(polled.is_pending());
+
+    tokio::time::sleep(liveness_timeout() * 2).await;
+    let failed = Connection::Disconnected(Some(ConnectFailure::NoAnswer));
+    assert_eq!(seen.0.lock().unwrap().1, [failed]);
 }
