@@ -189,11 +189,18 @@
     if (desk.place === from) desk.openGroup(joined.group);
   }
 
+  /** Each attempt waits a second for mDNS, so the other computer's name may follow the offer. */
+  const NAMING_ATTEMPTS_MAX = 10;
+
   /** The join doesn't wait for the offer. If none is shown in time, the conversation asks later. */
   async function offerStandIn(joined: string, invitation: string): Promise<void> {
     desk.standInOffers.delete(joined);
-    const offer = await desk.api.relays.standInOffer(invitation);
-    if (offer !== null) desk.standInOffers.set(joined, { ...offer, on: true });
+    for (let count = 0; count < NAMING_ATTEMPTS_MAX; count += 1) {
+      const offer = await desk.api.relays.standInOffer(invitation);
+      if (offer === null) return;
+      desk.standInOffers.set(joined, { ...offer, on: desk.standInOffers.get(joined)?.on ?? true });
+      if (offer.host !== null) return;
+    }
   }
 
   /** Exchanges the code. An invitation to the relay that was named is followed at once; one to
