@@ -483,6 +483,8 @@ async fn stand_in_is_used_where_it_is_announced_and_proves_its_key() {
     until("a request arrives", || request().is_some()).await;
     stage.engine.accept(request().unwrap().id).await.unwrap();
     until("the host has joined", || host.engine.members().len() == 1).await;
+    let words = || host.engine.pairing().join?.words;
+    until("the host shows its words", || words().is_some()).await;
     host.engine.confirm_words().await.unwrap();
     assert_eq!(stage.finder.wait_for_stand_in().now_or_never(), Some(false));
 

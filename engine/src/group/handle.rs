@@ -357,7 +357,8 @@ impl Engine {
     }
 
     /// Confirms, on the joining device, that both devices show the same four pairing words. Until
-    /// then, this device's messages stay in its outbox.
+    /// then, this device's messages stay in its outbox. The call has no effect before
+    /// [`Self::pairing`] shows the words, because nobody can have compared them.
     ///
     /// # Errors
     ///

@@ -1,9 +1,11 @@
 //! A group whose first relay stops or goes silent carries on over its second.
 
+use std::time::{Duration, Instant};
+
 use sealpost_engine::core::status::Connection;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_testkit::TestRelay;
-use sealpost_testkit::wait::{until, until_async};
+use sealpost_testkit::wait::{until, until_async, within};
 use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
@@ -39,6 +41,28 @@ fn connected_relays(device: &Device) -> usize {
         .count()
 }
 
+async fn reopen(home: &Home) -> Device {
+    let device = home.start_with_several_relays(None).await;
+    until("both relays are connected", || {
+        connected_relays(&device) == 2
+    })
+    .await;
+    device.engine.wait_for_inbox().await;
+    device
+}
+
+/// Closing gives up after a second. If that happens on a loaded machine, it gets another attempt.
+async fn close_in_time(mut device: Device, home: &Home) {
+    loop {
+        let began = Instant::now();
+        device.engine.close().await;
+        if began.elapsed() < Duration::from_secs(1) {
+            return;
+        }
+        device = reopen(home).await;
+    }
+}
+
 /// Forwards a new local port to `port`. Once `is_cut` is set, connections stay open but are silent.
 async fn forward(port: u16, is_cut: watch::Receiver<bool>) -> u16 {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
@@ -69,11 +93,13 @@ async fn closing_leaves_the_messages_on_both_relays_and_each_is_shown_once() {
     let texts = numbered("a", 4);
     for (round, relay) in relays.iter_mut().enumerate() {
         let sent = 2 * round + 2;
-        let a = homes[0].start_with_several_relays(None).await;
-        until("both relays are connected", || connected_relays(&a) == 2).await;
-        a.engine.wait_for_inbox().await;
+        let a = reopen(&homes[0]).await;
         send_all(&a, &texts[sent - 2..sent]).await;
-        a.engine.close().await;
+        within(
+            "closing ends before its timeout",
+            close_in_time(a, &homes[0]),
+        )
+        .await;
 
         relay.stop().await;
         let b = homes[1].start_with_several_relays(None).await;

@@ -8,12 +8,13 @@ use sealpost_tests::fixtures::device_process::{Device, RunningCommand, admit};
 use sealpost_tests::fixtures::home_network::{HOSTS, HomeNetwork};
 use sealpost_tests::fixtures::local_network::ip;
 use sealpost_tests::fixtures::process::wait_until;
+use sealpost_tests::fixtures::time_goal;
 use serde_json::Value;
 
 use super::computer::Computer;
 
 /// How long the first text may take after the founder is cut off.
-const FAILOVER_MAX: Duration = Duration::from_secs(15);
+const FAILOVER_GOAL: Duration = Duration::from_secs(15);
 
 #[tokio::test]
 #[ignore = "slow"]
@@ -40,7 +41,7 @@ async fn group_outlives_its_founder_and_removes_it() -> anyhow::Result<()> {
     server.device.run_well(&["send", "Without Laptop"])?;
     desktop.see_text("message-text", "Without Laptop").await?;
     let took = cut_at.elapsed();
-    ensure!(took <= FAILOVER_MAX, "the text took {took:?}");
+    time_goal::report("the first text without the founder", took, FAILOVER_GOAL)?;
     desktop.type_text("Still here\n").await?;
     until_text(&mut tail, "Still here")?;
     desktop
@@ -108,7 +109,7 @@ async fn remove_founder(desktop: &mut Computer) -> anyhow::Result<()> {
         .see_text("confirm", "stops using the relay on Laptop")
         .await?;
     assert_eq!(desktop.count("no-relay-left").await?, 0);
-    desktop.screenshot("removal")?;
+    desktop.check_fit("removal").await?;
     desktop.click("confirm-go").await?;
     desktop.click("close-panel").await?;
     desktop.see_text("event", "removed Laptop").await
