@@ -209,6 +209,13 @@ fn what_is_readable_of_a_damaged_group_is_printed_and_the_group_stays_as_it_is()
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
     let _relay = paired(folder);
+    let entries = fs::read_dir(folder.join("host")).unwrap();
+    let paths = entries.map(|entry| entry.unwrap().path());
+    let database = paths
+        .into_iter()
+        .find(|path| path.extension().is_some_and(|extension| extension == "db"))
+        .unwrap();
+    let without_texts = fs::read(&database).unwrap();
     let long = "x".repeat(3_000);
     for number in 0..12 {
         let text = format!("{number} {long}");
@@ -219,12 +226,6 @@ fn what_is_readable_of_a_damaged_group_is_printed_and_the_group_stays_as_it_is()
     assert_eq!(whole.said[0]["type"], "export");
     assert_eq!(whole.said[0]["complete"], true);
     assert_eq!(texts(&whole.said).len(), 12);
-    let entries = fs::read_dir(folder.join("host")).unwrap();
-    let paths = entries.map(|entry| entry.unwrap().path());
-    let database = paths
-        .into_iter()
-        .find(|path| path.extension().is_some_and(|extension| extension == "db"))
-        .unwrap();
     let good = fs::read(&database).unwrap();
     let (mut least, mut rounds, mut unreadable) = (12, 0, 0);
     // Each fourth page: one of them has a message on it, or leads to some.
@@ -236,6 +237,9 @@ fn what_is_readable_of_a_damaged_group_is_printed_and_the_group_stays_as_it_is()
         assert!(fs::read(&database).unwrap() == bytes, "page {page}");
         if read.exit != 0 {
             assert_eq!((read.exit, read.only_code()), (6, "data-damaged"));
+            let range = page * 4_096..(page + 1) * 4_096;
+            let is_unchanged = without_texts.get(range.clone()) == good.get(range);
+            assert!(is_unchanged, "page {page} isn't part of the schema");
             unreadable += 1;
             continue;
         }
