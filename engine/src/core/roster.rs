@@ -66,6 +66,12 @@ impl Pin {
         }
     }
 
+    /// Whether the member has the feature with this bit, if its announcement has arrived.
+    pub(super) fn has_feature(&self, feature: u64) -> Option<bool> {
+        let (_, stated) = self.announcement.as_ref()?;
+        Some(stated.capabilities.features & feature != 0)
+    }
+
     fn wanted_noise(&self) -> NoisePublic {
         let announced = self.announcement.as_ref();
         announced.map_or(self.member.keys.noise, |(_, stated)| stated.noise)

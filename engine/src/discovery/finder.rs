@@ -19,7 +19,7 @@ use crate::core::relay_list::RelayRole;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::timing::FINDING_RECHECK_MS;
 use crate::group::Engine;
-use crate::group::actor::RelayRoute;
+use crate::group::actor::Routes;
 use crate::net;
 use crate::net::monitor::{self, MonitorGuard};
 use crate::net::probe::probe_endpoints;
@@ -39,7 +39,7 @@ redacted_debug!(FoundAgain);
 /// It holds a handle of the group, which so stays open as long as this lives.
 pub struct Finder {
     task: AbortHandle,
-    routes: watch::Receiver<RelayRoute>,
+    routes: watch::Receiver<Routes>,
 }
 
 impl Drop for Finder {
@@ -97,7 +97,7 @@ impl Finder {
 
 struct Search {
     engine: Engine,
-    routes: watch::Receiver<RelayRoute>,
+    routes: watch::Receiver<Routes>,
     reported_route: Option<(Option<RelayPlaces>, Connection)>,
     /// Public addresses arrive during a session, so they are read when that has changed.
     is_public_stale: bool,

@@ -19,7 +19,8 @@ use crate::core::finding::{Look, StandInFinding};
 use crate::core::relay_list::{RelayRole, RelayRoute};
 use crate::core::status::Connection;
 use crate::core::timing::{FINDING_LOCAL_TRIAL_MS, FINDING_STAND_IN_MS};
-use crate::group::{Engine, actor};
+use crate::group::Engine;
+use crate::group::actor::Routes;
 use crate::net;
 use crate::net::probe::probe_endpoints;
 
@@ -132,7 +133,7 @@ impl Search {
 }
 
 /// Waits a few seconds for a relay that is searched for to be connected, if there is such a relay.
-pub(super) async fn wait_for_connection(mut routes: watch::Receiver<actor::RelayRoute>) -> bool {
+pub(super) async fn wait_for_connection(mut routes: watch::Receiver<Routes>) -> bool {
     if searched(&routes.borrow()).next().is_none() {
         return false;
     }
@@ -144,7 +145,7 @@ pub(super) async fn wait_for_connection(mut routes: watch::Receiver<actor::Relay
 
 /// The other members' relays, and the servers that are known only in the local network. A server
 /// with a name or a public address keeps that, because it works from everywhere.
-fn searched(routes: &actor::RelayRoute) -> impl Iterator<Item = &(RelayRoute, Connection)> {
+fn searched(routes: &Routes) -> impl Iterator<Item = &(RelayRoute, Connection)> {
     routes.relays.iter().filter(|(route, _)| {
         let is_local = route
             .address

@@ -38,7 +38,7 @@ use sealpost_protocol::pairing_words::pairing_words;
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
 
-pub(crate) use self::call::{ActorHandle, RelayRoute};
+pub(crate) use self::call::{ActorHandle, Routes};
 use self::call::{Answer, Input, Query, Shared, StoredCall};
 use self::group::Group;
 use self::runs::Runs;

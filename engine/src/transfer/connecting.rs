@@ -7,7 +7,7 @@ use tokio::time::sleep;
 
 use super::Group;
 use crate::core::transfer::{Failure, Fault, FileRelay};
-use crate::group::actor::RelayRoute;
+use crate::group::actor::Routes;
 use crate::net::dial::Dialler;
 use crate::net::session::extension::ExtensionSession;
 use crate::net::timing::{Timing, relay_stagger};
@@ -35,7 +35,7 @@ impl Group {
     }
 }
 
-fn file_relays(routes: &RelayRoute) -> Vec<FileRelay> {
+fn file_relays(routes: &Routes) -> Vec<FileRelay> {
     match &routes.places {
         Some(home) if routes.relays.is_empty() => {
             vec![FileRelay::home(home.current().clone(), routes.connection)]

@@ -58,7 +58,7 @@ fn old_devices_join_and_admit_on_a_private_relay() {
     registering.terminate().unwrap();
     let all = [&anna, &ben, &cleo];
     for device in all {
-        wait_for_members(device, 3);
+        device.wait_for_members(3).unwrap();
     }
     exchange(&all, "three members");
     assert_only_texts(&ben, 5);
@@ -100,7 +100,7 @@ fn mixed_group(founder: Version, relay: Version) {
     admit_by_code(&ben, &cleo, &relay.web_url);
     let all = [&anna, &ben, &cleo];
     for device in all {
-        wait_for_members(device, 3);
+        device.wait_for_members(3).unwrap();
     }
 
     ben.run_well(&["group", "rename", "Family"]).unwrap();
@@ -115,7 +115,7 @@ fn mixed_group(founder: Version, relay: Version) {
     }
 
     ben.run_well(&["remove", "Cleo", "--yes"]).unwrap();
-    wait_for_members(&anna, 2);
+    anna.wait_for_members(2).unwrap();
     assert_eq!(wait_for_exclusion(&cleo), "removed");
     exchange(&[&anna, &ben], "two members");
 
@@ -141,17 +141,6 @@ fn admit_by_code(host: &Device, guest: &Device, web_url: &str) {
     let join = ["join", code, "--web", web_url, "--yes"];
     guest.run_well(&join).unwrap();
     assert!(inviting.wait().unwrap().success());
-}
-
-pub(crate) fn wait_for_members(device: &Device, count: usize) {
-    let mut tail = device.start(&["tail", "--members"]).unwrap();
-    loop {
-        let list = tail.wait_for("membership").unwrap();
-        if list["members"].as_array().unwrap().len() == count {
-            tail.terminate().unwrap();
-            return;
-        }
-    }
 }
 
 /// Waits until the device is no longer in its group, and returns the reason.

@@ -6,7 +6,7 @@ use sealpost_tests::fixtures::device_process::{Device, admit};
 use sealpost_tests::fixtures::internet::Internet;
 use serde_json::json;
 
-use crate::mixed::{assert_only_texts, exchange, wait_for_members};
+use crate::mixed::{assert_only_texts, exchange};
 use crate::version::Version::{New, Old};
 use crate::version::{old_is_0_1, oldest_client};
 
@@ -39,7 +39,7 @@ fn old_members_get_everything_when_their_relay_returns() -> Result<()> {
         admit(&laptop.device, member)?;
     }
     for member in members {
-        wait_for_members(member, 5);
+        member.wait_for_members(5).unwrap();
     }
     desktop.wait_for_relays(3)?;
     attic.wait_for_relays(3)?;

@@ -38,7 +38,7 @@ fn group_of_three(network: &Internet, options: &[&str]) -> Result<[Daemon; 3]> {
     let attic = Daemon::start(device("attic")?, options)?;
     admit(&laptop.device, &desktop.device)?;
     admit(&laptop.device, &attic.device)?;
-    wait_for_members(&desktop.device, 3)?;
+    desktop.device.wait_for_members(3)?;
     Ok([laptop, desktop, attic])
 }
 
@@ -48,16 +48,6 @@ fn three_hosts(network: &Internet) -> Result<[Daemon; 3]> {
         host.wait_for_relays(3)?;
     }
     Ok(hosts)
-}
-
-fn wait_for_members(device: &Device, count: usize) -> Result<()> {
-    let mut tail = device.start(&["tail", "--members"])?;
-    while tail.wait_for("membership")?["members"]
-        .as_array()
-        .map(Vec::len)
-        != Some(count)
-    {}
-    Ok(())
 }
 
 fn wait_for_text(tail: &mut RunningCommand, text: &str) -> Result<()> {
@@ -149,7 +139,7 @@ fn texts_a_file_and_a_removal_arrive_while_the_founder_is_cut_off() -> Result<()
     assert_saves(&attic.device, &source)?;
 
     desktop.device.run_well(&["remove", "laptop", "--yes"])?;
-    wait_for_members(&attic.device, 2)?;
+    attic.device.wait_for_members(2)?;
     assert_eq!(attic.device.run_well(&["status"])?[0]["relay"], "answers");
     assert_eq!(
         relays_in_state(&attic.device, "active")?,

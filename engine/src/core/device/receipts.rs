@@ -275,8 +275,7 @@ impl Device {
 
     /// Whether the member sends receipts, if its announcement has arrived.
     fn announces_receipts(&self, member: &SigningPublic) -> Option<bool> {
-        let (_, stated) = self.pin(member)?.announcement.as_ref()?;
-        Some(stated.capabilities.features & Capabilities::RECEIPTS != 0)
+        self.pin(member)?.has_feature(Capabilities::RECEIPTS)
     }
 
     pub(super) fn change_peer<T>(

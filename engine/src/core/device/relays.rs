@@ -130,12 +130,11 @@ impl Device {
         let Some(pin) = self.pin(member).filter(|_| self.relays.is_enabled) else {
             return false;
         };
-        match &pin.announcement {
-            Some((_, stated)) => stated.capabilities.features & Capabilities::SEVERAL_RELAYS != 0,
-            None => self.relay_list().members.get(member).is_none_or(|record| {
-                now_ms.saturating_sub(record.since_ms) < UNANNOUNCED_MEMBER_MS
-            }),
-        }
+        pin.has_feature(Capabilities::SEVERAL_RELAYS)
+            .unwrap_or_else(|| {
+                let record = self.relay_list().members.get(member);
+                record.is_none_or(|of| now_ms.saturating_sub(of.since_ms) < UNANNOUNCED_MEMBER_MS)
+            })
     }
 
     /// Returns the relays and the members that can't follow them, for display.
@@ -164,9 +163,10 @@ impl Device {
     /// The other members that haven't announced that they use several relays.
     fn home_bound_members(&self) -> impl Iterator<Item = Member> {
         let is_bound = |member: &SigningPublic| {
-            let announced = self.pin(member).and_then(|pin| pin.announcement.as_ref());
-            let features = announced.map_or(0, |(_, stated)| stated.capabilities.features);
-            *member != self.keys.signing && features & Capabilities::SEVERAL_RELAYS == 0
+            let announced = self
+                .pin(member)
+                .and_then(|pin| pin.has_feature(Capabilities::SEVERAL_RELAYS));
+            *member != self.keys.signing && announced != Some(true)
         };
         let members = self.view().filter(|_| self.relays.is_enabled);
         members

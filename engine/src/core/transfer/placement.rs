@@ -45,10 +45,7 @@ impl FileRelay {
         };
         is_usable.then(|| Self {
             key: route.key,
-            address: match route.is_address_trusted {
-                true => route.address.clone(),
-                false => route.address.clone().map(RelayAddress::public_only),
-            },
+            address: route.guarded_address(),
             connection,
             is_home: route.is_home,
             is_preferred: route.is_preferred,

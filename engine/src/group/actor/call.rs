@@ -20,7 +20,7 @@ use crate::core::finding::RelayPlaces;
 use crate::core::issue::{DeliveryIssue, HandlerError};
 use crate::core::message::Message;
 use crate::core::relay_access::RelayState;
-use crate::core::relay_list::{self, GroupRelays};
+use crate::core::relay_list::{GroupRelays, RelayRoute};
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::step::{HandlerRun, WordsRequest};
 use crate::group::notices::Notices;
@@ -114,7 +114,7 @@ pub(crate) struct Shared {
     inputs: Sender<Input>,
     view: Mutex<Arc<View>>,
     /// The part of the view that relay discovery watches.
-    route: watch::Sender<RelayRoute>,
+    route: watch::Sender<Routes>,
     relay_state: watch::Sender<RelayState>,
     group_relays: watch::Sender<GroupRelays>,
     handler: Mutex<Option<MessageHandler>>,
@@ -130,7 +130,7 @@ impl Shared {
     pub(super) fn new(inputs: Sender<Input>, notices: Notices, view: View) -> Self {
         Self {
             inputs,
-            route: watch::channel(RelayRoute::of(&view)).0,
+            route: watch::channel(Routes::of(&view)).0,
             view: Mutex::new(Arc::new(view)),
             relay_state: watch::Sender::default(),
             group_relays: watch::Sender::default(),
@@ -153,7 +153,7 @@ impl Shared {
     }
 
     pub(super) fn set_view(&self, view: View) {
-        let route = RelayRoute::of(&view);
+        let route = Routes::of(&view);
         *lock(&self.view) = Arc::new(view);
         publish(&self.route, route);
     }
@@ -182,14 +182,14 @@ fn publish<T: PartialEq>(watched: &watch::Sender<T>, value: T) {
 
 /// The addresses of a group's relays and the state of the connections to them.
 #[derive(Clone, PartialEq, Eq)]
-pub(crate) struct RelayRoute {
+pub(crate) struct Routes {
     pub(crate) places: Option<RelayPlaces>,
     /// The connection to the configured relay, whose addresses are `places`.
     pub(crate) connection: Connection,
-    pub(crate) relays: Vec<(relay_list::RelayRoute, Connection)>,
+    pub(crate) relays: Vec<(RelayRoute, Connection)>,
 }
 
-impl RelayRoute {
+impl Routes {
     fn of(view: &View) -> Self {
         Self {
             places: view.relay.clone(),
@@ -224,7 +224,7 @@ impl ActorHandle {
     }
 
     /// Subscribes to changes of the relay's addresses and of the connection state.
-    pub(crate) fn routes(&self) -> watch::Receiver<RelayRoute> {
+    pub(crate) fn routes(&self) -> watch::Receiver<Routes> {
         self.shared.route.subscribe()
     }
 

@@ -3,7 +3,7 @@
 use sealpost_tests::fixtures::device_process::pair;
 use serde_json::{Value, json};
 
-use crate::mixed::{admit_with_history, assert_only_texts, exchange, send, wait_for_members};
+use crate::mixed::{admit_with_history, assert_only_texts, exchange, send};
 use crate::version::Version::{New, Old};
 
 #[test]
@@ -13,7 +13,7 @@ fn an_old_device_sees_every_text_and_reply_and_nothing_else() {
     pair(&anna, &cleo, "Home", &relay.address).unwrap();
     send(&anna, &["before Ben"]);
     admit_with_history(&anna, &ben);
-    wait_for_members(&cleo, 3);
+    cleo.wait_for_members(3).unwrap();
     cleo.run_well(&["receipts", "read"]).unwrap();
     let mut confirming = cleo.start(&["tail"]).unwrap();
 

@@ -5,7 +5,7 @@ use sealpost_tests::fixtures::file_tree::{digest, write_random};
 use sealpost_tests::fixtures::program::Program;
 use serde_json::Value;
 
-use crate::mixed::{exchange, wait_for_members};
+use crate::mixed::exchange;
 use crate::version::Version::{New, Old};
 
 #[test]
@@ -14,7 +14,7 @@ fn a_new_device_saves_the_file_and_an_old_one_sees_a_hint() {
     let (anna, ben, cleo) = (New.device("Anna"), Old.device("Ben"), New.device("Cleo"));
     pair(&anna, &ben, "Home", &relay.address).unwrap();
     admit(&anna, &cleo).unwrap();
-    wait_for_members(&ben, 3);
+    ben.wait_for_members(3).unwrap();
     let source = anna.folder().join("Grüße.pdf");
     write_random(&source, 3 << 20).unwrap();
     let send = [

@@ -10,7 +10,7 @@ use sealpost_tests::fixtures::file_tree::{digest, names_in, write_random};
 use sealpost_tests::fixtures::program::Program;
 use serde_json::Value;
 
-use crate::mixed::{admit_with_history, assert_only_texts, exchange, send, wait_for_members};
+use crate::mixed::{admit_with_history, assert_only_texts, exchange, send};
 use crate::version::Version::{New, Old};
 
 /// Each file's name, its mode, and the name that release 0.2 gives it.
@@ -98,7 +98,7 @@ fn old_member_ignores_a_request_for_files_and_is_not_asked_once_it_is_known() {
         saving.logged().unwrap().contains("waiting for Ben")
     });
     saving.terminate().unwrap();
-    wait_for_members(&ben, 3);
+    ben.wait_for_members(3).unwrap();
     exchange(&[&anna, &ben, &cleo], "after the request");
 
     // Ben never answers, so another request to him would end in `transfer-unfinished`.

@@ -133,23 +133,23 @@ impl Device {
             relays.filter(|of| of.state != ListedState::Dropped && Some(of.key) != announced);
         let tokens =
             relays.filter_map(|relay| Some((relay.key, self.member_token_for(relay.key)?)));
+        // Stating a server that was dropped with its adders would lead newcomers there.
+        let mut dropped = list.select(self.home());
+        dropped.retain(|of| of.state == ListedState::Dropped && of.host.is_none());
         let mut statement = RelayStatement::default();
         statement.hosted = list.hosted_by(me).cloned();
         statement.choices = list
             .own_choices(me)
             .into_iter()
-            .filter(|choice| !self.is_dropped_server(*choice.address.public_key()))
+            .filter(|choice| {
+                dropped
+                    .iter()
+                    .all(|of| of.key != *choice.address.public_key())
+            })
             .map(|choice| (None, choice))
             .collect();
         statement.tokens = tokens.collect();
         statement
-    }
-
-    /// Whether `relay` was dropped with its adders. Stating it would lead newcomers there.
-    fn is_dropped_server(&self, relay: NoisePublic) -> bool {
-        let relays = self.relay_list().select(self.home());
-        let listed = relays.iter().find(|listed| listed.key == relay);
-        listed.is_some_and(|of| of.state == ListedState::Dropped && of.host.is_none())
     }
 
     fn queue_statement(
