@@ -231,6 +231,85 @@ fn command_without_a_daemon_sends_while_the_founder_is_cut_off() -> Result<()> {
     assert_saves(&attic.device, &source)
 }
 
+fn lists_text(device: &Device, text: &str) -> Result<bool> {
+    let messages = device.run_well(&["messages"])?;
+    Ok(messages.iter().any(|message| message["text"] == text))
+}
+
+fn wait_until_gone(device: &Device, text: &str) -> Result<()> {
+    wait_until(&format!("{text:?} to disappear"), || {
+        (!lists_text(device, text).ok()?).then_some(())
+    })
+}
+
+#[test]
+#[ignore = "slow"]
+fn deletions_and_timers_reach_a_founder_that_was_cut_off() -> Result<()> {
+    let Some(network) = enter("deletions_and_timers_reach_a_founder_that_was_cut_off")? else {
+        return Ok(());
+    };
+    let [laptop, desktop, attic] = three_hosts(&network)?;
+    let mut founder_tail = laptop.device.start(&["tail"])?;
+    let mut tail = attic.device.start(&["tail"])?;
+    deliver(&desktop.device, &mut founder_tail, "seen by all")?;
+
+    network.cut_off("laptop")?;
+    deliver(&desktop.device, &mut tail, "missed by the founder")?;
+    desktop.device.run_well(&["delete", "1"])?;
+    desktop.device.run_well(&["delete", "2"])?;
+    desktop.device.run_well(&["group", "timer", "10s"])?;
+    deliver(&desktop.device, &mut tail, "short-lived")?;
+    desktop.device.run_well(&["group", "timer", "off"])?;
+    deliver(&desktop.device, &mut tail, "kept")?;
+    wait_until_gone(&desktop.device, "short-lived")?;
+
+    network.reconnect("laptop")?;
+    wait_for_text(&mut founder_tail, "short-lived")?;
+    for member in [&laptop, &attic] {
+        wait_until_gone(&member.device, "short-lived")?;
+        assert_receives(&member.device, "desktop", &["kept"])?;
+    }
+    Ok(())
+}
+
+#[test]
+#[ignore = "slow"]
+fn file_crosses_a_slow_line_once_although_there_are_two_relays() -> Result<()> {
+    const BYTES: u64 = 1_200_000;
+    let Some(network) = enter("file_crosses_a_slow_line_once_although_there_are_two_relays")?
+    else {
+        return Ok(());
+    };
+    let [laptop, desktop, attic] = group_of_three(&network, &[])?;
+    attic.device.run_well(&["group", "relays", "stand-in"])?;
+    desktop.wait_for_relays(2)?;
+    shell("tc -n desktop qdisc add dev lan0 root tbf rate 128kbit burst 4k latency 2s")?;
+    let transmitted = || -> Result<u64> {
+        let queues = shell("tc -n desktop -json -stats qdisc show dev lan0")?;
+        let queues: Value = serde_json::from_str(&queues)?;
+        queues[0]["bytes"].as_u64().context("no byte count")
+    };
+
+    let source = desktop.device.folder().join(FILE_NAME);
+    write_random(&source, BYTES)?;
+    let send = ["send", "--file", &source.to_string_lossy(), "--wait", "240"];
+    let mut sending = desktop.device.start(&send)?;
+    wait_until("the upload's start", || {
+        (transmitted().ok()? > 150_000).then_some(())
+    })?;
+    desktop.device.run_well(&["send", "meanwhile"])?;
+    while sending.next(Duration::from_mins(5))?.is_some() {}
+    finish(sending)?;
+
+    for member in [&laptop, &attic] {
+        assert_saves(&member.device, &source)?;
+        assert_receives(&member.device, "desktop", &["meanwhile"])?;
+    }
+    let bytes = transmitted()?;
+    ensure!(bytes < BYTES * 5 / 4, "{bytes} bytes passed for {BYTES}");
+    Ok(())
+}
+
 /// Starts a private relay on the internet, and returns it with an access token.
 fn private_server() -> Result<(RelayProcess, Vec<u8>)> {
     let mut server = RelayProcess::stopped(&FILES_ON)?;

@@ -1,17 +1,21 @@
-//! A group goes on in the window after the computer that founded it has vanished.
+//! A group goes on in the window and on a phone after the computer that founded it has vanished.
 
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
 use sealpost_tests::fixtures::daemon::Daemon;
 use sealpost_tests::fixtures::device_process::{Device, RunningCommand, admit};
+use sealpost_tests::fixtures::file_tree::{digest, write_random};
 use sealpost_tests::fixtures::home_network::{HOSTS, HomeNetwork};
-use sealpost_tests::fixtures::local_network::ip;
+use sealpost_tests::fixtures::local_network::{LocalNetwork, ip};
+use sealpost_tests::fixtures::phone::Browser;
 use sealpost_tests::fixtures::process::wait_until;
 use sealpost_tests::fixtures::time_goal;
 use serde_json::Value;
 
 use super::computer::Computer;
+use super::phone_conversation::{see, write};
+use super::phone_files::{open_phone, pair_phone, pick, screenshot};
 
 /// How long the first text may take after the founder is cut off.
 const FAILOVER_GOAL: Duration = Duration::from_secs(15);
@@ -62,6 +66,43 @@ async fn group_outlives_its_founder_and_removes_it() -> anyhow::Result<()> {
     server.device.run_well(&["send", "Only us now"])?;
     desktop.see_text("message-text", "Only us now").await?;
     desktop.check_fit("removed").await?;
+    desktop.finish().await
+}
+
+in_each_browser!(
+    #[ignore = "slow"]
+    phone_exchanges_texts_and_a_file_while_the_founder_is_off
+);
+async fn phone_exchanges_texts_and_a_file_while_the_founder_is_off(
+    browser: Browser,
+    network: LocalNetwork,
+) -> anyhow::Result<()> {
+    // This network has only two hosts, so the daemons share the phone's.
+    let laptop = Daemon::found_group(device("phone", "Laptop")?, "Laptop")?;
+    let server = Daemon::start(device("phone", "Server")?, &[])?;
+    admit(&laptop.device, &server.device)?;
+    let mut desktop = Computer::start_in_network().await?;
+    join(&mut desktop, &laptop.device).await?;
+    server.wait_for_relays(2)?;
+    laptop.stop()?;
+
+    let phone = open_phone(browser, &network, &desktop).await?;
+    pair_phone(&desktop, &phone).await?;
+    server.device.run_well(&["send", "Without Laptop"])?;
+    see(&phone, "message-text", "Without Laptop").await?;
+    write(&phone, "From the phone").await?;
+    until_text(&mut server.device.start(&["tail"])?, "From the phone")?;
+
+    let source = desktop.desktop.folder().join("scan.bin");
+    write_random(&source, 2_000_000)?;
+    pick(&phone, "file", &source).await?;
+    phone.tap("preview-send").await?;
+    let saved = tempfile::tempdir()?;
+    let folder = saved.path().to_string_lossy();
+    let save = ["save", "--to", &folder, "--wait", "50"];
+    server.device.run_well(&save)?;
+    assert_eq!(digest(&saved.path().join("scan.bin"))?, digest(&source)?);
+    screenshot(&desktop, &phone, "without-founder").await?;
     desktop.finish().await
 }
 
