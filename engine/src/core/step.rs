@@ -41,13 +41,16 @@ pub struct Step {
     pub changes: Vec<Change>,
     /// What to do after the commit, in this order.
     pub effects: Vec<Effect>,
+    /// What to push to particular relays after the effects, in this order. These aren't effects
+    /// because released shells match on [`Effect`] exhaustively.
+    pub batches: Vec<PushBatch>,
 }
 
 impl Step {
     /// Whether there is nothing to write and nothing to do.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
-        self.changes.is_empty() && self.effects.is_empty()
+        self.changes.is_empty() && self.effects.is_empty() && self.batches.is_empty()
     }
 
     /// Whether the step writes only handled messages, and cancels no handler run or session.
@@ -81,6 +84,7 @@ impl Step {
         !self.changes.is_empty()
             && self.changes.iter().all(is_of_send)
             && self.effects.iter().all(is_stored_event)
+            && self.batches.is_empty()
     }
 
     /// Removes the first `StartHandler` effect from the step and returns its contents.
@@ -304,15 +308,19 @@ pub enum Effect {
     ComputeWords(WordsRequest),
     /// Close the push and receive sessions, so that the next ones use the device's new keys.
     RestartIdentity,
-    /// Push envelopes for one recipient to one of several relays, in order. Report each as for
-    /// [`Effect::Push`], but those behind the first that wasn't stored with
-    /// [`super::device::Device::handle_push_skipped`].
-    PushOn {
-        /// The relay's key.
-        relay: NoisePublic,
-        /// One push, or an ordered batch if the relay is known to take those.
-        pushes: Vec<Push>,
-    },
+}
+
+/// Envelopes to push for one recipient to one of several relays, in order.
+///
+/// Report each as for [`Effect::Push`], but those behind the first that wasn't stored with
+/// [`super::device::Device::handle_push_skipped`].
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct PushBatch {
+    /// The relay's key.
+    pub relay: NoisePublic,
+    /// One push, or several if the relay is known to take ordered batches.
+    pub pushes: Vec<Push>,
 }
 
 /// Identifies a Receive Session. The shell assigns increasing numbers and never reuses one.

@@ -498,7 +498,6 @@ impl Actor {
                 Effect::Push(push) => self
                     .sessions
                     .push(self.group.device.home_slot(), vec![push]),
-                Effect::PushOn { relay, pushes } => self.sessions.push(Some(relay), pushes),
                 Effect::StartHandler { run, message } => self.start_run(run, message),
                 Effect::AbandonHandler(run) => self.runs.abandon(run),
                 Effect::ComputeWords(request) => {
@@ -508,6 +507,9 @@ impl Actor {
                 // `commit` has already run these effects.
                 Effect::RestartIdentity | Effect::Acknowledge { .. } => {}
             }
+        }
+        for batch in step.batches {
+            self.sessions.push(Some(batch.relay), batch.pushes);
         }
         self.shared.notices.report(applied);
         if has_stored_issue {

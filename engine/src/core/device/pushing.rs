@@ -8,7 +8,7 @@ use sealpost_protocol::limit::{BATCH_BYTES_MAX, BATCH_COPIES_MAX};
 use super::Device;
 use crate::core::issue::SendFailure;
 use crate::core::outbox::{Ready, is_expired};
-use crate::core::step::{Effect, Lookup, OutboxKind, Push, PushId};
+use crate::core::step::{Effect, Lookup, OutboxKind, Push, PushBatch, PushId};
 
 /// Why a copy wasn't sealed.
 enum SealError {
@@ -162,10 +162,10 @@ impl Device {
     }
 
     fn emit_pushes(&mut self, relay: Option<NoisePublic>, pushes: Vec<Push>) {
-        let effects = &mut self.step.effects;
+        let step = &mut self.step;
         match relay {
-            Some(relay) => effects.push(Effect::PushOn { relay, pushes }),
-            None => effects.extend(pushes.into_iter().map(Effect::Push)),
+            Some(relay) => step.batches.push(PushBatch { relay, pushes }),
+            None => step.effects.extend(pushes.into_iter().map(Effect::Push)),
         }
     }
 }

@@ -112,10 +112,6 @@ impl Post {
                 }
                 vec![index]
             }
-            Effect::PushOn { pushes, .. } => pushes
-                .into_iter()
-                .flat_map(|push| self.run_effect(index, Effect::Push(push)))
-                .collect(),
             Effect::StartHandler { run, .. } => {
                 let rig = &mut self.rigs[index];
                 rig.device.handle_handler_outcome(run, Ok(()), rig.now_ms);

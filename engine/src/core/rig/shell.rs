@@ -65,7 +65,11 @@ impl Rig {
     pub(crate) fn drain(&mut self) -> Vec<Effect> {
         let step = self.take_step();
         self.store.commit(step.changes);
+        let pushes = step.batches.into_iter().flat_map(|batch| batch.pushes);
         step.effects
+            .into_iter()
+            .chain(pushes.map(Effect::Push))
+            .collect()
     }
 
     /// Drops the machine and builds it from the store.

@@ -470,6 +470,7 @@ impl World {
             return;
         }
         self.nodes[index].rig.store.commit(step.changes);
+        assert!(step.batches.is_empty(), "these devices have one relay");
         for effect in step.effects {
             if self.hits(self.faults.crash / 2) {
                 self.crash(index);
@@ -512,7 +513,6 @@ impl World {
             Effect::StartHandler { run, .. } => node.runs.push(run),
             Effect::AbandonHandler(run) => node.runs.retain(|known| *known != run),
             Effect::ComputeWords(request) => node.words.push(request.target),
-            Effect::PushOn { .. } => unreachable!("these devices have one relay"),
             Effect::RestartIdentity => node.is_up = false,
             Effect::RestartSession(_) => panic!("no look-up fails in this world"),
             Effect::Tell(_) | Effect::Raise(_) | Effect::TellMessageStored(_) => {}

@@ -180,7 +180,7 @@ async fn identity_changes_only_after_the_key_store_saves_the_new_keys() {
     let fresh = sealpost_protocol::key::DeviceSecrets::generate(&mut OsRng);
     let step = || Step {
         changes: vec![Change::GroupWiped, Change::IdentityReplaced(fresh.clone())],
-        effects: Vec::new(),
+        ..Step::default()
     };
     // If the key store refuses the new identity, nothing changes.
     home.keys.fail_with(Some(KeyStoreError::Locked));
@@ -568,8 +568,8 @@ async fn words_are_computed_one_at_a_time_and_again_after_a_failure() {
         })
     });
     let step = Step {
-        changes: Vec::new(),
         effects: effects.collect(),
+        ..Step::default()
     };
     actor.run_effects(step, &Applied::default());
     let has_words = |actor: &Actor| {

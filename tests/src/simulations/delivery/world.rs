@@ -203,6 +203,7 @@ impl World {
         self.commit(index, step.changes);
         self.register(index)?;
         let mut drops_held = false;
+        assert!(step.batches.is_empty(), "these devices have one relay");
         for effect in step.effects {
             if self.hits(self.faults.crash / 2) {
                 self.crash(index)?;
@@ -369,7 +370,6 @@ impl World {
                 node.runs.retain(|known| known.run != run);
                 Ok(())
             }
-            Effect::PushOn { .. } => unreachable!("these devices have one relay"),
             Effect::RestartIdentity => {
                 let node = &mut self.nodes[index];
                 node.is_up = false;

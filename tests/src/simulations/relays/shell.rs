@@ -59,11 +59,16 @@ impl World {
         }
         self.nodes[index].rows.write(step.changes);
         if fails {
-            step.effects.truncate(self.below(step.effects.len() + 1));
+            let done = self.below(step.effects.len() + step.batches.len() + 1);
+            step.effects.truncate(done);
+            step.batches.truncate(done - step.effects.len());
         }
         let mut has_input = false;
         for effect in step.effects {
             has_input |= self.run_effect(index, effect)?;
+        }
+        for batch in step.batches {
+            self.push(index, self.relay_of(batch.relay), batch.pushes)?;
         }
         if fails {
             self.note(|_| format!("d{index} crashes after a commit"));
@@ -104,7 +109,6 @@ impl World {
                 return Ok(true);
             }
             Effect::Push(push) => self.push(node, self.nodes[node].home, vec![push])?,
-            Effect::PushOn { relay, pushes } => self.push(node, self.relay_of(relay), pushes)?,
             Effect::Acknowledge { session, blob } => self.acknowledge(node, session, blob),
             Effect::RestartIdentity => self.nodes[node].close_connections(),
             Effect::Tell(DeviceEvent::JoinRequested(request)) => {

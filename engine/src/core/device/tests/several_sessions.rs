@@ -15,7 +15,7 @@ use crate::core::relay_list::Hosting;
 use crate::core::rig::{Post, Rig, SECOND_MS, Store, acknowledged, issues, pushes, words};
 use crate::core::run_marker::RunMarker;
 use crate::core::status::{ConnectFailure, Connection};
-use crate::core::step::{Effect, Lookup as _, SessionId};
+use crate::core::step::{Effect, Lookup as _, PushBatch, SessionId};
 use crate::core::timing::{
     CATCH_UP_MS_MAX, CONNECTING_RELAY_WAIT_MS, MARKER_HOLD_MS, RETIRED_RELAY_MS,
     SILENT_RELAY_WAIT_MS,
@@ -248,10 +248,10 @@ fn run_marker_is_sent_and_held_on_each_relay() {
         .device
         .handle_runs(RunMarker::from_bytes([1; 16]), [].into());
     reader.rig.device.handle_look_for_copy();
-    for effect in reader.rig.drain() {
-        if let Effect::PushOn { relay, pushes } = effect
-            && pushes[0].recipient == reader.rig.noise()
-        {
+    let step = reader.rig.take_step();
+    reader.rig.store.commit(step.changes);
+    for PushBatch { relay, pushes } in step.batches {
+        if pushes[0].recipient == reader.rig.noise() {
             let session = if relay == HOME { ON_HOME } else { ON_SERVER };
             reader.deliver(session, &pushes[0].envelope);
         }

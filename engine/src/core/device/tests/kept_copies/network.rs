@@ -160,13 +160,15 @@ impl Network {
             for effect in step.effects {
                 match effect {
                     Effect::Push(push) => self.push(index, key(2), vec![push]),
-                    Effect::PushOn { relay, pushes } => self.push(index, relay, pushes),
                     Effect::StartHandler { run, .. } => {
                         let rig = &mut self.rigs[index];
                         rig.device.handle_handler_outcome(run, Ok(()), rig.now_ms);
                     }
                     _ => {}
                 }
+            }
+            for batch in step.batches {
+                self.push(index, batch.relay, batch.pushes);
             }
         }
     }
