@@ -6,6 +6,7 @@
 mod access_token;
 mod arguments;
 mod command;
+mod countdown;
 mod failure;
 mod input;
 mod interrupt;

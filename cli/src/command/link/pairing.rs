@@ -3,22 +3,23 @@
 //! Nothing is connected before the user has seen which relay that is. The pairing ends with the
 //! command, unless both sides have confirmed.
 
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
 use sealpost_client::rpc::Connection;
 use sealpost_client::view::{self, LinkPairingView, PhonePairingStep};
 use sealpost_client::{ErrorCode, read_link_code};
-use serde_json::{Value, json};
+use serde_json::Value;
 use tokio::time::{Instant, timeout};
 
 use super::messages::check_open;
 use super::{OpenLink, erase};
 use crate::arguments::{LinkJoin, LinkNew};
+use crate::countdown::{Countdown, seconds_until};
 use crate::failure::{Exit, Failure};
 use crate::input::Lines;
 use crate::interrupt::interrupted;
 use crate::invocation::poll_until;
-use crate::output::{Output, print_status};
+use crate::output::Output;
 use crate::question::Question;
 use crate::report::Report;
 use crate::texts;
@@ -37,7 +38,7 @@ struct Pairing<'a> {
     step: Option<PhonePairingStep>,
     is_code_printed: bool,
     is_asking: bool,
-    has_countdown: bool,
+    countdown: Countdown,
 }
 
 pub(super) async fn show(api: &Connection, args: &LinkNew, output: Output) -> Result<(), Failure> {
@@ -80,6 +81,7 @@ pub(super) async fn join(api: &Connection, args: &LinkJoin, output: Output) -> R
 impl<'a> Pairing<'a> {
     const fn new(link: OpenLink<'a>, yes: bool, lines: Option<Lines>) -> Self {
         Self {
+            countdown: Countdown::new(link.output),
             link,
             yes,
             draws: false,
@@ -87,14 +89,13 @@ impl<'a> Pairing<'a> {
             step: None,
             is_code_printed: false,
             is_asking: false,
-            has_countdown: false,
         }
     }
 
     /// Follows the pairing to its end, and cleans up after one that failed.
     async fn run(mut self) -> Result<(), Failure> {
         let outcome = self.follow().await;
-        self.end_countdown();
+        self.countdown.end();
         let api = self.link.api;
         if outcome.is_err() {
             // The first error says more than a second one.
@@ -142,11 +143,6 @@ impl<'a> Pairing<'a> {
 
     async fn print(&mut self, pairing: LinkPairingView, name: String) -> Result<(), Failure> {
         let (output, link) = (self.link.output, self.link.id.clone());
-        let expires = UNIX_EPOCH + Duration::from_millis(pairing.expires_at_ms);
-        let left = expires
-            .duration_since(SystemTime::now())
-            .unwrap_or_default();
-        let seconds = left.as_secs() + u64::from(left.subsec_millis() > 0);
         if let Some(url) = pairing
             .url
             .filter(|_| !std::mem::replace(&mut self.is_code_printed, true))
@@ -158,15 +154,13 @@ impl<'a> Pairing<'a> {
                 link: link.clone(),
                 url,
                 expires_at_ms: pairing.expires_at_ms,
-                seconds,
+                seconds: seconds_until(pairing.expires_at_ms),
             })?;
         }
         if pairing.step == PhonePairingStep::Code && self.is_code_printed {
-            let time = format!("{}:{:02}", seconds / 60, seconds % 60);
-            self.has_countdown =
-                output.overwrite(&texts::text("countdown", &json!({ "time": time })));
+            self.countdown.show(pairing.expires_at_ms);
         } else {
-            self.end_countdown();
+            self.countdown.end();
         }
         match pairing.step {
             step if self.step.replace(step) == Some(step) => Ok(()),
@@ -200,11 +194,5 @@ impl<'a> Pairing<'a> {
             link: link.id.clone(),
             name,
         })
-    }
-
-    fn end_countdown(&mut self) {
-        if std::mem::take(&mut self.has_countdown) {
-            print_status("");
-        }
     }
 }
