@@ -1,13 +1,13 @@
 //! A group that loses its founder's relay or moves to a server, with each program on its own host.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
 use sealpost_tests::fixtures::cluster::wait_for_readiness;
 use sealpost_tests::fixtures::daemon::Daemon;
 use sealpost_tests::fixtures::device_process::{Device, RunningCommand, admit};
-use sealpost_tests::fixtures::file_tree::{digest, write_random};
+use sealpost_tests::fixtures::file_tree::write_random;
 use sealpost_tests::fixtures::internet::{Internet, SERVER};
 use sealpost_tests::fixtures::local_network::shell;
 use sealpost_tests::fixtures::process::wait_until;
@@ -92,19 +92,6 @@ fn finish(mut command: RunningCommand) -> Result<()> {
     Ok(())
 }
 
-fn assert_saves(device: &Device, source: &Path) -> Result<()> {
-    let folder = tempfile::tempdir()?;
-    device.run_well(&[
-        "save",
-        "--to",
-        &folder.path().to_string_lossy(),
-        "--wait",
-        "50",
-    ])?;
-    assert_eq!(digest(&folder.path().join(FILE_NAME))?, digest(source)?);
-    Ok(())
-}
-
 /// Returns the names of the relays that `device` lists in this state, sorted.
 fn relays_in_state(device: &Device, state: &str) -> Result<Vec<String>> {
     let report = device.run_well(&["group", "relays"])?;
@@ -136,7 +123,7 @@ fn texts_a_file_and_a_removal_arrive_while_the_founder_is_cut_off() -> Result<()
     }
     let (source, sending) = start_sending_file(&desktop.device, 3_000_000)?;
     finish(sending)?;
-    assert_saves(&attic.device, &source)?;
+    attic.device.assert_saves(&source)?;
 
     desktop.device.run_well(&["remove", "laptop", "--yes"])?;
     attic.device.wait_for_members(2)?;
@@ -179,7 +166,7 @@ fn founder_that_returns_has_everything_once_and_in_order() -> Result<()> {
     deliver(&desktop.device, &mut tail, texts[4])?;
     assert_receives(&laptop.device, "desktop", &texts)?;
     assert_receives(&laptop.device, "tablet", &["new here"])?;
-    assert_saves(&laptop.device, &source)?;
+    laptop.device.assert_saves(&source)?;
     laptop.device.run_well(&["send", "back"])?;
     assert_receives(&tablet.device, "laptop", &["back"])?;
     assert_receives(&attic.device, "laptop", &["alone", "back"])?;
@@ -228,18 +215,7 @@ fn command_without_a_daemon_sends_while_the_founder_is_cut_off() -> Result<()> {
     )?;
     let (source, sending) = start_sending_file(&desktop, 100_000)?;
     finish(sending)?;
-    assert_saves(&attic.device, &source)
-}
-
-fn lists_text(device: &Device, text: &str) -> Result<bool> {
-    let messages = device.run_well(&["messages"])?;
-    Ok(messages.iter().any(|message| message["text"] == text))
-}
-
-fn wait_until_gone(device: &Device, text: &str) -> Result<()> {
-    wait_until(&format!("{text:?} to disappear"), || {
-        (!lists_text(device, text).ok()?).then_some(())
-    })
+    attic.device.assert_saves(&source)
 }
 
 #[test]
@@ -261,12 +237,12 @@ fn deletions_and_timers_reach_a_founder_that_was_cut_off() -> Result<()> {
     deliver(&desktop.device, &mut tail, "short-lived")?;
     desktop.device.run_well(&["group", "timer", "off"])?;
     deliver(&desktop.device, &mut tail, "kept")?;
-    wait_until_gone(&desktop.device, "short-lived")?;
+    desktop.device.wait_until_gone("short-lived")?;
 
     network.reconnect("laptop")?;
     wait_for_text(&mut founder_tail, "short-lived")?;
     for member in [&laptop, &attic] {
-        wait_until_gone(&member.device, "short-lived")?;
+        member.device.wait_until_gone("short-lived")?;
         assert_receives(&member.device, "desktop", &["kept"])?;
     }
     Ok(())
@@ -302,7 +278,7 @@ fn file_crosses_a_slow_line_once_although_there_are_two_relays() -> Result<()> {
     finish(sending)?;
 
     for member in [&laptop, &attic] {
-        assert_saves(&member.device, &source)?;
+        member.device.assert_saves(&source)?;
         assert_receives(&member.device, "desktop", &["meanwhile"])?;
     }
     let bytes = transmitted()?;
@@ -359,14 +335,14 @@ fn group_moves_to_a_server_with_a_member_off_and_a_file_half_uploaded() -> Resul
     laptop.device.run_well(&add)?;
     finish(sending)?;
     desktop.device.run_well(&["send", "during"])?;
-    assert_saves(&laptop.device, &source)?;
+    laptop.device.assert_saves(&source)?;
 
     let attic = Daemon::start(attic, &[])?;
     attic.wait_for_relays(2)?;
     laptop.stop()?;
     desktop.device.run_well(&["send", "after"])?;
     assert_receives(&attic.device, "desktop", &["before", "during", "after"])?;
-    assert_saves(&attic.device, &source)?;
+    attic.device.assert_saves(&source)?;
     assert_eq!(relays_in_state(&attic.device, "preferred")?, [SERVER]);
     assert_eq!(attic.device.run_well(&["status"])?[0]["relay_host"], SERVER);
     attic.device.run_well(&["doctor"])?;

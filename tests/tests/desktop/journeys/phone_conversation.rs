@@ -4,10 +4,8 @@
 use anyhow::ensure;
 use fantoccini::Locator;
 use sealpost_testkit::wait::until_some;
-use sealpost_tests::fixtures::device_process::Device;
 use sealpost_tests::fixtures::local_network::LocalNetwork;
 use sealpost_tests::fixtures::phone::{Browser, Phone};
-use sealpost_tests::fixtures::process::wait_until;
 use serde_json::json;
 
 use super::computer::Computer;
@@ -66,14 +64,6 @@ pub(super) async fn write(phone: &Phone, text: &str) -> anyhow::Result<()> {
     phone.tap("send").await
 }
 
-/// Waits until it is `is_wanted` whether a device's messages have `text`.
-fn until_listed(device: &Device, text: &str, is_wanted: bool) -> anyhow::Result<()> {
-    wait_until(text, || {
-        let listed = json!(device.run_well(&["messages"]).ok()?).to_string();
-        (listed.contains(text) == is_wanted).then_some(())
-    })
-}
-
 in_each_browser!(
     #[ignore = "slow"]
     phone_replies_reacts_edits_and_deletes
@@ -96,27 +86,27 @@ async fn phone_replies_reacts_edits_and_deletes(
     see(&phone, "state", "Delivered").await?;
     act(&phone, "The 8:14", &["edit"]).await?;
     write(&phone, "The 8:14 from platform 2").await?;
-    until_listed(&ben, "The 8:14 from platform 2", true)?;
+    ben.wait_until_listed("The 8:14 from platform 2")?;
     see(&phone, "edited", "edited").await?;
 
     act(&phone, "Which train?", &["quick-reaction"]).await?;
-    until_listed(&ben, "👍", true)?;
+    ben.wait_until_listed("👍")?;
     act(&phone, "Which train?", &[]).await?;
     phone.element("other-emoji").await?.send_keys("☕").await?;
-    until_listed(&ben, "☕", true)?;
+    ben.wait_until_listed("☕")?;
     ben.run_well(&["react", "2", "🎉"])?;
     see(&phone, "reaction", "🎉").await?;
     screenshot(&laptop, &phone, "talk").await?;
 
     act(&phone, "The 8:14", &["delete", "delete-for-everyone"]).await?;
-    until_listed(&ben, "The 8:14", false)?;
+    ben.wait_until_gone("The 8:14")?;
     until_trace(&phone, "The 8:14", false).await?;
     act(&phone, "Which train?", &["delete"]).await?;
     ensure!(!phone.is_shown("delete-for-everyone").await);
     phone.tap("delete-for-me").await?;
     until_trace(&phone, "Which train?", false).await?;
     laptop.until_gone("message-text").await?;
-    until_listed(&ben, "Which train?", true)?;
+    ben.wait_until_listed("Which train?")?;
     laptop.finish().await
 }
 

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, ensure};
 use sealpost_tests::fixtures::daemon::Daemon;
 use sealpost_tests::fixtures::device_process::{Device, RunningCommand, admit};
-use sealpost_tests::fixtures::file_tree::{digest, write_random};
+use sealpost_tests::fixtures::file_tree::write_random;
 use sealpost_tests::fixtures::home_network::{HOSTS, HomeNetwork};
 use sealpost_tests::fixtures::local_network::{LocalNetwork, ip};
 use sealpost_tests::fixtures::phone::Browser;
@@ -97,11 +97,7 @@ async fn phone_exchanges_texts_and_a_file_while_the_founder_is_off(
     write_random(&source, 2_000_000)?;
     pick(&phone, "file", &source).await?;
     phone.tap("preview-send").await?;
-    let saved = tempfile::tempdir()?;
-    let folder = saved.path().to_string_lossy();
-    let save = ["save", "--to", &folder, "--wait", "50"];
-    server.device.run_well(&save)?;
-    assert_eq!(digest(&saved.path().join("scan.bin"))?, digest(&source)?);
+    server.device.assert_saves(&source)?;
     screenshot(&desktop, &phone, "without-founder").await?;
     desktop.finish().await
 }
