@@ -8,6 +8,7 @@ mod files;
 mod group_relays;
 mod kept_wormhole;
 mod link;
+mod phone;
 mod wormhole;
 
 use std::path::PathBuf;
@@ -24,6 +25,9 @@ pub(crate) use self::group_relays::{GroupRelays, ListedRelay, RelayChange};
 pub(crate) use self::kept_wormhole::{KeepCommand, KeepTail, OnWormhole};
 pub(crate) use self::link::{
     Link, LinkJoin, LinkList, LinkNew, LinkOutbox, LinkSend, LinkTail, OnLink,
+};
+pub(crate) use self::phone::{
+    Phone, PhoneAddress, PhoneNotify, PhonePair, PhoneShare, PhoneUnpair, PushHosts,
 };
 pub(crate) use self::wormhole::{AtServer, WormholeCommand, WormholeReceive, WormholeSend};
 
@@ -147,7 +151,10 @@ pub(crate) enum Command {
     Restore(Restore),
     /// Print what can be read of the messages, also of a damaged group; changes nothing.
     Export(InGroup),
-    /// Pair phones and other devices by a code, and talk to them; no group is needed.
+    /// Let phones use this computer's groups. The daemon or the app must be running.
+    #[command(subcommand)]
+    Phone(Phone),
+    /// Pair with another device by a code, and talk to it outside any group.
     #[command(subcommand)]
     Link(Link),
     /// Hand a text over by a code, to or from any magic-wormhole client.

@@ -16,6 +16,7 @@ mod link;
 mod members;
 mod messages;
 mod pair;
+mod phone;
 mod profile;
 mod reach;
 mod relay;
@@ -31,8 +32,8 @@ use sealpost_client::Mode;
 use sealpost_relay::command_line;
 
 use crate::arguments::{
-    Arguments, Command, Group, KeepCommand, KeepTail, Link, LinkList, LinkOutbox, LinkTail, Relay,
-    Tail, WormholeCommand, is_stream,
+    Arguments, Command, Group, KeepCommand, KeepTail, Link, LinkList, LinkOutbox, LinkTail, Phone,
+    Relay, Tail, WormholeCommand, is_stream,
 };
 use crate::failure::{Exit, Failure};
 use crate::interrupt::output_closed;
@@ -75,6 +76,7 @@ pub(crate) async fn run(cli: &Invocation, command: &Command) -> Result<(), Failu
         Command::Backup(backup) => backup::write(cli, backup).await,
         Command::Restore(restore) => backup::restore(cli, restore).await,
         Command::Export(group) => export::run(cli, group).await,
+        Command::Phone(phone) => phone::run(cli, phone).await,
         Command::Link(link) => link::run(cli, link).await,
         Command::Wormhole(wormhole) => wormhole::run(cli, wormhole).await,
         Command::Relay(Relay::Run(run)) => relay::run(cli, run).await,
@@ -149,6 +151,7 @@ impl Command {
             | Self::Relays(_)
             | Self::Completions { .. }
             | Self::Group(Group::List)
+            | Self::Phone(Phone::List)
             | Self::Link(Link::Messages(_))
             | Self::Wormhole(WormholeCommand::Keep(KeepCommand::List)) => true,
             _ => false,

@@ -6,6 +6,7 @@
 mod diagnosis;
 mod files;
 mod messages;
+mod phones;
 mod relays;
 
 use sealpost_client::ErrorArgument;
@@ -24,6 +25,7 @@ pub(crate) use self::files::{
 };
 use self::messages::MessageReport;
 pub(crate) use self::messages::ReceiptReport;
+pub(crate) use self::phones::{PhoneReport, SharingReport};
 pub(crate) use self::relays::RelayList;
 use crate::arguments::Lifetime;
 use crate::output::to_json;
@@ -373,6 +375,38 @@ pub(crate) enum Report {
     },
     Diagnosis(DiagnosisReport),
 
+    Phone(PhoneReport),
+    /// The URL holds a key: whoever has it can try to pair.
+    PhoneCode {
+        url: String,
+        https: bool,
+        expires_at_ms: u64,
+        seconds: u64,
+    },
+    PhoneDigits {
+        name: String,
+        digits: String,
+        #[serde(flatten)]
+        sharing: SharingReport,
+    },
+    PhoneConfirmed,
+    PhonePaired(PhoneReport),
+    PhoneUnpaired {
+        phone: String,
+        name: String,
+    },
+    PhoneNotified {
+        phone: String,
+        name: String,
+    },
+    PhoneAddress {
+        url: Option<String>,
+        port: Option<u16>,
+    },
+    PushHosts {
+        hosts: Vec<String>,
+    },
+
     Link {
         #[serde(flatten)]
         summary: LinkSummary,
@@ -559,6 +593,7 @@ impl Report {
             self,
             Self::Invitation { .. }
                 | Self::AccessToken { .. }
+                | Self::PhoneCode { .. }
                 | Self::LinkCode { .. }
                 | Self::WormholeCode { .. }
                 | Self::WormholeText { .. }
@@ -599,6 +634,8 @@ impl Report {
         match self {
             Self::BackupFiles { bytes, .. } => json!({ "size": size_text(*bytes) }),
             Self::BackupMissing { names, .. } => json!({ "names": names.join(", ") }),
+            Self::Phone(phone) | Self::PhonePaired(phone) => phone.sharing.text_fields(),
+            Self::PhoneDigits { sharing, .. } => sharing.text_fields(),
             Self::Link { problem, .. } => json!({ "problem": problem }),
             Self::KeptWormhole { summary, problem } => {
                 json!({ "problem": problem, "pending": summary.waiting + summary.on_relay })

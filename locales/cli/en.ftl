@@ -15,6 +15,7 @@ other-device = The other device
 -goes-later = It goes out with the next `sealpost tail` or `sealpost send` that reaches the relay.
 -new-invitation = Ask a member for a new invitation, and run `sealpost join` with it.
 -new-link = Start again with `sealpost link new`.
+-new-phone = Start again with `sealpost phone pair`.
 -new-wormhole = Create a new one with `sealpost wormhole keep new`, and remove this one with `sealpost wormhole keep end`.
 -held = This device holds it until the four words of its join are compared.
 -held-action = Don't send it again: it is stored. Run `sealpost join` and compare the words.
@@ -139,9 +140,11 @@ question-forget = Stop notifying the others? Those who don't know yet will keep 
 question-forget-destroying = Stop notifying the others that the group has ended? Those who don't know yet will keep using it.
 question-leave = Leave this group? Only another member can admit this device again.
 question-leave_soon = A device was admitted only minutes ago. If another member leaves now too, the devices that the two admitted never learn of each other. It is safer to wait ten minutes. Leave anyway? Only another member can admit this device again.
+question-phone-digits = Does the phone show the same six digits?
 question-relay = Connect to this relay?
 question-remove = Remove this device from the group? It keeps what it has, and gets nothing more.
 question-unpair = End this link? Its keys and its unsent messages are deleted.
+question-unpair-phone = Unpair this phone? It gets nothing more, and erases its messages when it next connects.
 question-words = Are these the same four words as on the other screen?
 prompt-current = { $secret ->
         [backup] Passphrase of the backup:
@@ -199,6 +202,7 @@ note-left-soon = A device was admitted only minutes ago. If another member leave
 note-link = { $name }: { $cause }
 note-link-still-valid = { $cause } The invitation's link is still valid.
 note-looking = Looking for relays on this network…
+note-phones-off = Phones can't connect to this computer, because its relay or its port for phones is switched off. Turn both on in the app.
 note-plain = { $cause }
 note-rejected = { $cause } { $action }
 note-save-folder = { $cause } { $action }
@@ -681,6 +685,92 @@ remedy-place = { $mended_at ->
        *[here] On this computer
     }
 report-diagnosis-commands = {"\u000A    "}({ $system }) { $command }
+report-phone =
+    { $phone }  { $name }  { $has_last_contact_ms ->
+        [yes] last seen { $last_contact_ms }
+       *[no] not seen yet
+    }{ $has_server ->
+        [yes] {"  "}through { $server }
+       *[no] {""}
+    }
+    {"  "}Status:        { $has_address_gone ->
+        [yes] paired at { $address_gone }, which is no longer this computer's address; pair it again
+       *[no] { phone-state }
+    }
+    {"  "}Groups:        { phone-groups }
+    {"  "}Notifications: { phone-notifications }{ $has_notification_trouble ->
+        [yes] ; the last one failed, because { phone-notification-trouble }
+       *[no] {""}
+    }
+phone-state = { $state ->
+        [unconfirmed] not seen since the relay lost its mailbox
+        [lost] the relay has lost its mailbox; pair it again
+        [unpairedThere] unpaired on the phone
+        [broken] the link has failed; pair it again
+       *[linked] paired{ $has_trouble ->
+            [yes] , but { phone-trouble }
+           *[no] {""}
+        }
+    }
+phone-trouble = { $trouble ->
+        [full] its mailbox is full until its page is opened
+        [behind] many of its messages have yet to be processed
+        [newer] its page is newer than this program
+        [storage] this computer can't store its messages
+        [serverUnreachable] its server can't be reached
+       *[other] the relay doesn't serve its mailbox
+    }
+phone-groups = { $has_group_names ->
+        [yes] { $group_names }
+       *[no] none
+    }{ $later_groups ->
+        [yes] {" "}(new groups are added)
+       *[no] {""}
+    }
+phone-notifications = { $push ->
+        [yes] Web Push{ $ntfy ->
+            [yes] {" "}and ntfy
+           *[no] {""}
+        }
+       *[no] { $ntfy ->
+            [yes] ntfy
+           *[no] off
+        }
+    }
+phone-notification-trouble = { $notification_trouble ->
+        [hostNotAllowed] its service isn't in `sealpost phone push-hosts`
+        [invalid] the subscription is invalid
+        [gone] the subscription has ended
+        [rateLimited] the service asked for a pause
+        [unreachable] the service couldn't be reached
+       *[other] the service refused it
+    }
+report-phone-code =
+    Scan the code with the phone's camera, or open this link there. It is valid for 5 minutes and for one phone.{ $https ->
+        [yes] {""}
+       *[no] {"\u000A"}It uses plain HTTP, so pair only on a network that you trust. With --https, the page can also notify you and share files.
+    }
+
+    { $url }{"\u000A"}
+report-phone-digits =
+    Phone:  { $name }
+    Groups: { phone-groups }
+    Digits: { $digits }
+report-phone-confirmed =
+    .status = Confirmed here. Waiting for the phone.
+report-phone-paired = Paired with { $name } (id { $phone }).
+report-phone-unpaired = { $name } is no longer paired.
+report-phone-notified = The test for { $name } was accepted. Check that the phone shows it.
+report-phone-address =
+    HTTPS address: { $has_url ->
+        [yes] { $url }
+       *[no] none
+    }
+    Port:          { $has_port ->
+        [yes] { $port }
+       *[no] not chosen yet
+    }
+report-push-hosts = { $hosts }
 report-link = { $link }  { $name }  { $has_problem ->
         [yes] { $problem }
        *[no] { link-state }
@@ -1546,6 +1636,51 @@ error-relay-store =
 error-relay-store-too-new =
     .why = { system-says }
     .action = Update this program. { -unchanged }
+
+## Phones
+
+error-daemon-needed = Nothing serves this profile's phones.
+    .why = Neither the daemon nor the app is running with the profile { $profile }.
+    .action = Run `systemctl --user start sealpost` or `sealpost daemon`, or open the app. For the app's phones, add --profile default.
+error-daemon-too-old = The running daemon or app can't do this.
+    .why = It is an older version than this command.
+    .action = Restart it, for example with `systemctl --user restart sealpost`.
+error-phones-need-relay =
+    .action = Turn it on in the app, or run the daemon as `sealpost daemon --stand-in`.
+error-phone-port-in-use = The port for phones, { $port }, can't be opened.
+    .why = Another program listens on it, or this user may not.
+    .action = Stop that program, or choose a port above 1023 with `sealpost phone address --port`. Phones that use plain HTTP then have to be paired again.
+error-push-host-not-allowed =
+    .action = If you trust it, run `sealpost phone push-hosts` with the current entries and this one.
+error-phone-unknown = There is no such phone.
+    .why = No phone of this profile has this name or id.
+    .action = `sealpost phone list` shows the phones.
+error-phone-ambiguous = It isn't clear which phone is meant.
+    .why = { $count } phones have this name.
+    .action = Use its id; `sealpost phone list` shows it.
+error-phone-code-expired = The code has expired.
+    .why = No phone was paired within 5 minutes.
+    .action = { -new-phone } If the phone couldn't open the page, check that the firewall allows the link's port.
+error-phone-digits-differ = The digits differ, so the phone was not paired.
+    .why = Somebody may be in between, or another phone has used the code.
+    .action = Start again with `sealpost phone pair` on a network that you trust.
+error-phone-pairing-cancelled = The pairing is cancelled.
+    .why = This command was interrupted.
+    .action = { -new-phone }
+error-phone-pairing-lost = The pairing was cut off.
+    .why = The daemon or the app has stopped.
+    .action = Start it again. If `sealpost phone list` doesn't show the phone, pair it again.
+error-phone-not-paired = No phone was paired.
+    .why = { $reason ->
+            [cancelled] The app or another command has cancelled or replaced the code.
+            [twoDevices] Two devices used the code, so somebody else may have seen it.
+            [mismatch] The phone couldn't be verified. Somebody may be in between.
+            [phoneGaveUp] The pairing was cancelled on the phone.
+            [doorClosed] The relay or the port for phones was switched off.
+            [addressChanged] This computer's address has changed.
+           *[other] The relay refused the pairing, or it couldn't be saved.
+        }
+    .action = { -new-phone }
 
 ## Links
 

@@ -101,6 +101,9 @@ pub(super) async fn hold(cli: &Invocation, daemon: &Daemon) -> Result<(), Failur
         profile: cli.profile.clone(),
         socket,
     })?;
+    // If this fails, systemd reports that the start has timed out.
+    #[cfg(target_os = "linux")]
+    let _ = crate::systemd::notify_ready();
     tokio::select! {
         () = end => {}
         () = super::files::auto_save::report_trouble(api, cli.output) => {}

@@ -26,7 +26,7 @@ fn of(error: impl Into<Error>) -> Failure {
 
 /// The values of every argument that some sentence needs.
 fn with_arguments(failure: Failure) -> Failure {
-    let names = "cause count failed found known line listener max maxGib min mode needed number of path place port position profile progress rejection system unit variable";
+    let names = "cause count entry failed found known line listener max maxGib min mode needed number of path place port position profile progress rejection server system unit variable";
     names
         .split(' ')
         .fold(failure, |failure, name| failure.with(name, 7))
@@ -83,7 +83,7 @@ fn every_error_of_the_client_has_its_row_and_three_sentences() {
         );
         assert_complete(failure);
     }
-    assert_complete(of(ErrorCode::PhonePortInUse));
+    assert_complete(of(ErrorCode::PhoneNameUnresolved));
 }
 
 #[test]

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use crate::command::leave::destroy_limits;
 use crate::output::to_json;
-use crate::report::{DiagnosisReport, Report, StatusReport};
+use crate::report::{DiagnosisReport, PhoneReport, Report, StatusReport};
 
 const AT_MS: u64 = 1_790_812_800_000;
 
@@ -524,4 +524,27 @@ fn relay_list_has_safe_names_and_says_who_is_too_old() {
         "Relays of the group:\n    Lap\\u{202e}top  (a member's computer, active, answers)\n    \
          Too old to use more than one relay: Attic, Shed"
     );
+}
+
+#[test]
+fn phone_has_a_safe_name_and_says_what_is_wrong() {
+    let settings = json!({ "pushHosts": [], "notifications": [
+        { "phone": "p1", "push": true, "ntfy": "https://ntfy.test/secret", "trouble": "unreachable" },
+    ] });
+    let phone = json!({
+        "id": "p1", "name": "Pi\u{1b}[2J\nxel", "state": "linked", "trouble": "newer", "waiting": 0,
+        "passedOver": 0, "lastContactMs": AT_MS, "sharing": { "groups": [], "later": true },
+    });
+    let phone = PhoneReport::new(view(phone, &json!({})), &[], &view(settings, &json!({})));
+    let report = Report::Phone(phone);
+    assert_eq!(
+        Vec::from_iter(text(&report).lines()),
+        [
+            "p1  Pi\\u{1b}[2J\\u{a}xel  last seen 2026-10-01 00:00:00Z",
+            "  Status:        paired, but its page is newer than this program",
+            "  Groups:        none (new groups are added)",
+            "  Notifications: Web Push and ntfy; the last one failed, because the service couldn't be reached",
+        ]
+    );
+    assert!(!to_json(&report).contains("secret"));
 }

@@ -29,6 +29,7 @@ mod membership;
 mod membership_simulation;
 mod network_change;
 mod pairing;
+mod phone_commands;
 mod platforms;
 mod private_relay;
 mod receipt_simulation;

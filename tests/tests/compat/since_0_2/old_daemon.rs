@@ -4,6 +4,7 @@ use std::fs::{self, File};
 
 use sealpost_tests::fixtures::device_process::pair;
 use sealpost_tests::fixtures::file_tree::write_random;
+use sealpost_tests::fixtures::program::Program;
 use sealpost_tests::fixtures::relay_process::{FILES_ON, RelayProcess};
 
 use crate::version::Version::{New, Old};
@@ -35,4 +36,26 @@ fn new_commands_pipe_and_save_through_an_old_daemon() {
     save(false);
     fs::write(out.join("data"), "changed").unwrap();
     save(false);
+}
+
+#[test]
+fn old_daemon_pairs_a_phone_and_asks_for_a_restart_for_new_settings() {
+    let (mut server, phone) = (Old.device("Server"), New.device("Pixel"));
+    let mut daemon = server
+        .start(&["daemon", "--relay-host", "127.0.0.1"])
+        .unwrap();
+    daemon.wait_for("daemon_running").unwrap();
+    server.use_program(&New.program(Program::Client));
+    let mut pairing = server.start(&["phone", "pair", "--yes"]).unwrap();
+    let code = pairing.wait_for("phone_code").unwrap();
+    phone
+        .run_well(&["link", "join", "--yes", code["url"].as_str().unwrap()])
+        .unwrap();
+    assert_eq!(pairing.wait_for("phone_paired").unwrap()["name"], "Pixel");
+
+    let refused = server.run(&["phone", "address", "--off"]).unwrap();
+    assert_eq!(refused.error.unwrap()["code"], "daemon-too-old");
+    server
+        .run_well(&["phone", "unpair", "Pixel", "--yes"])
+        .unwrap();
 }

@@ -1,0 +1,205 @@
+//! `phone`: the phones that the app or the daemon serves.
+
+mod pairing;
+
+use sealpost_client::rpc::Connection;
+use sealpost_client::view::{self, PhoneDoor, PhoneSettingsView, PhoneSharingView};
+use sealpost_client::{Error, ErrorCode};
+use serde_json::Value;
+
+use crate::arguments::{Phone, PhoneAddress, PhoneNotify, PhoneShare, PhoneUnpair, PushHosts};
+use crate::failure::{Exit, Failure};
+use crate::input;
+use crate::invocation::{Invocation, pick};
+use crate::output::Output;
+use crate::question::Question;
+use crate::report::{PhoneReport, Report};
+
+const UNPAIR: Question = Question {
+    id: "unpair-phone",
+    ..Question::new("unpair")
+};
+
+/// A connection to the app or the daemon.
+#[derive(Clone, Copy)]
+struct Phones<'a> {
+    api: &'a Connection,
+    output: Output,
+    /// Whether it runs a release without HTTPS addresses and notifications.
+    is_old: bool,
+}
+
+pub(super) async fn run(cli: &Invocation, command: &Phone) -> Result<(), Failure> {
+    let phones = Phones::connect(cli).await?;
+    match command {
+        Phone::Pair(args) => pairing::run(phones, args).await,
+        Phone::List => phones.list().await,
+        Phone::Share(args) => phones.share(args).await,
+        Phone::Unpair(args) => phones.unpair(args).await,
+        Phone::Address(args) => phones.address(args).await,
+        Phone::Notify(args) => phones.notify(args).await,
+        Phone::PushHosts(args) => phones.push_hosts(args).await,
+    }
+}
+
+impl<'a> Phones<'a> {
+    async fn connect(cli: &'a Invocation) -> Result<Self, Failure> {
+        let (api, output) = (cli.api().await?, cli.output);
+        // This call fails if only a command holds the profile.
+        let is_old = match api.phone_settings().await {
+            Ok(_) => false,
+            Err(error) if error.code == ErrorCode::InvalidRequest && error.reason == "method" => {
+                true
+            }
+            Err(error) => return Err(error.into()),
+        };
+        Ok(Self {
+            api,
+            output,
+            is_old,
+        })
+    }
+
+    async fn list(self) -> Result<(), Failure> {
+        let (all, phones) = (self.all().await?, self.api.state().await?.phones);
+        let has_front_end = self.settings().await?.https_address.is_some();
+        let needs_port = phones
+            .phones
+            .iter()
+            .any(|phone| has_front_end || phone.server.is_none());
+        self.output.print_all(all.into_iter().map(Report::Phone))?;
+        match (phones.failure, phones.door) {
+            (Some(error), PhoneDoor::Failed) => self.output.warn(&error.into(), "plain"),
+            // The stored phones can't be read, so an empty list would mislead.
+            (Some(error), _) => return Err(error.into()),
+            (None, PhoneDoor::Off | PhoneDoor::RelayOff) if needs_port => {
+                self.output.note("phones-off", "phones-off", &Value::Null);
+            }
+            (None, _) => {}
+        }
+        Ok(())
+    }
+
+    async fn share(self, args: &PhoneShare) -> Result<(), Failure> {
+        let id = self.find(&args.phone).await?.phone;
+        let groups = match (args.all, args.none) {
+            (true, _) => self.api.list_groups().await?,
+            (_, true) => Vec::new(),
+            _ => self.group_ids(&args.groups).await?,
+        };
+        let choice = view::SetPhoneSharing {
+            phone: Some(id.clone()),
+            sharing: PhoneSharingView {
+                groups,
+                later: args.all,
+            },
+        };
+        self.api.set_phone_sharing(choice).await?;
+        self.output.print(Report::Phone(self.find(&id).await?))
+    }
+
+    async fn unpair(self, args: &PhoneUnpair) -> Result<(), Failure> {
+        let found = self.find(&args.phone).await?;
+        let (phone, name) = (found.phone.clone(), found.name.clone());
+        if !args.yes {
+            self.output.print(Report::Phone(found))?;
+        }
+        UNPAIR.confirm(args.yes, &mut None, self.output).await?;
+        let target = view::OfPhone {
+            phone: phone.clone(),
+        };
+        self.api.unpair_phone(target).await?;
+        self.output.print(Report::PhoneUnpaired { phone, name })
+    }
+
+    async fn address(self, args: &PhoneAddress) -> Result<(), Failure> {
+        if args.off || args.url.is_some() {
+            self.set_address(args.url.clone()).await?;
+        }
+        if let Some(port) = args.listen.port {
+            self.set_port(port).await?;
+        }
+        let port = self.api.state().await?.phones.port;
+        self.output.print(Report::PhoneAddress {
+            url: self.settings().await?.https_address,
+            port: (port != 0).then_some(port),
+        })
+    }
+
+    async fn notify(self, args: &PhoneNotify) -> Result<(), Failure> {
+        let api = self.current_api()?;
+        let PhoneReport { phone, name, .. } = self.find(&args.phone).await?;
+        if args.no_ntfy || args.ntfy.is_some() {
+            let url = args.ntfy.as_deref().map(input::message).transpose()?;
+            let topic = view::SetPhoneNtfy::new(phone.clone(), url.map(|url| url.trim().into()));
+            api.set_phone_ntfy(topic).await?;
+        }
+        if args.test {
+            let target = view::OfPhone {
+                phone: phone.clone(),
+            };
+            api.test_phone_notification(target).await?;
+        }
+        self.output.print(Report::Phone(self.find(&phone).await?))?;
+        let tested = args.test.then_some(Report::PhoneNotified { phone, name });
+        self.output.print_all(tested)
+    }
+
+    async fn push_hosts(self, args: &PushHosts) -> Result<(), Failure> {
+        let api = self.current_api()?;
+        if args.default || !args.hosts.is_empty() {
+            let hosts = (!args.default).then(|| args.hosts.clone());
+            api.set_push_hosts(view::SetPushHosts::new(hosts)).await?;
+        }
+        let hosts = self.settings().await?.push_hosts;
+        self.output.print(Report::PushHosts { hosts })
+    }
+
+    async fn set_address(self, url: Option<String>) -> Result<(), Failure> {
+        let address = view::SetPhoneAddress::new(url);
+        Ok(self.current_api()?.set_phone_address(address).await?)
+    }
+
+    async fn set_port(self, port: u16) -> Result<(), Failure> {
+        let port = view::SetPhonePort::new(port);
+        Ok(self.current_api()?.set_phone_port(port).await?)
+    }
+
+    /// The connection, for a call that older releases lack.
+    fn current_api(self) -> Result<&'a Connection, Failure> {
+        match self.is_old {
+            true => Err(Failure::new("daemon-too-old", Exit::Profile)),
+            false => Ok(self.api),
+        }
+    }
+
+    async fn settings(self) -> Result<PhoneSettingsView, Error> {
+        match self.is_old {
+            true => Ok(PhoneSettingsView::default()),
+            false => self.api.phone_settings().await,
+        }
+    }
+
+    async fn all(self) -> Result<Vec<PhoneReport>, Error> {
+        let (state, settings) = (self.api.state().await?, self.settings().await?);
+        let report = |phone| PhoneReport::new(phone, &state.groups, &settings);
+        Ok(state.phones.phones.into_iter().map(report).collect())
+    }
+
+    async fn find(self, wanted: &str) -> Result<PhoneReport, Failure> {
+        let all = self.all().await?;
+        pick(all, Some(wanted), |one| (&one.phone, &one.name)).map_err(|count| match count {
+            0 => Failure::new("phone-unknown", Exit::Input),
+            _ => Failure::new("phone-ambiguous", Exit::Input).with("count", count),
+        })
+    }
+
+    async fn group_ids(self, names: &[String]) -> Result<Vec<String>, Error> {
+        let mut ids = Vec::new();
+        for name in names {
+            let name = Some(name.clone());
+            ids.push(self.api.find_group(view::FindGroup { name }).await?);
+        }
+        Ok(ids)
+    }
+}
