@@ -5,6 +5,7 @@
 #![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
 
 mod commands;
+mod home_server;
 mod page;
 
 use std::collections::HashSet;
@@ -66,7 +67,11 @@ fn pages_stay_within_their_size_limits() {
 #[test]
 fn tests_named_in_the_threat_model_exist() {
     let sources: String = files(&root(), &["rs"]).iter().map(read).collect();
-    for page in ["docs/threat-model.md", "docs/threat-model-networks.md"] {
+    for page in [
+        "docs/threat-model.md",
+        "docs/threat-model-networks.md",
+        "docs/threat-model-phones.md",
+    ] {
         let named = Page::read(page).code_in_column("test");
         assert!(!named.is_empty(), "{page} names no test");
         let missing: Vec<String> = named

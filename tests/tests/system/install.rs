@@ -53,6 +53,8 @@ fn uninstalling_removes_everything_but_the_users_data() {
         mkdir -p .config/autostart
         echo "Exec=\"$HOME/.local/bin/sealpost-app\"" > .config/autostart/app.sealpost.desktop.desktop
         echo 'Exec="/usr/bin/sealpost-app"' > .config/autostart/app.sealpost.desktop.work.desktop
+        mkdir -p .config/systemd/user/default.target.wants
+        ln -s "$HOME/.local/share/systemd/user/sealpost.service" .config/systemd/user/default.target.wants
         touch .local/share/man/man1/sealpost-{relay,old}.1
         echo "$HOME/.local/share/man/man1/sealpost-old.1" >> .local/share/doc/sealpost/installed-files
     "#;
@@ -64,7 +66,7 @@ fn uninstalling_removes_everything_but_the_users_data() {
 
     succeed(home, r#""$INSTALL" --remove"#);
     assert_eq!(succeed(home, digest_data), data);
-    let others = "find -type f ! -path '*/app.sealpost.desktop/*' ! -name mimeinfo.cache | sort";
+    let others = "find ! -type d ! -path '*/app.sealpost.desktop/*' ! -name mimeinfo.cache | sort";
     assert_eq!(
         succeed(home, others),
         "./.config/autostart/app.sealpost.desktop.work.desktop\n\
@@ -85,4 +87,24 @@ fn unusable_prefix_is_refused_before_anything_is_written() {
         );
     }
     assert_eq!(fs::read_dir(home.path()).unwrap().count(), 0);
+}
+
+#[test]
+#[ignore = "slow"]
+fn systemd_accepts_the_installed_unit() {
+    if sealpost_testkit::skip::without_program("systemd-analyze") {
+        return;
+    }
+    let folder = tempfile::tempdir().unwrap();
+    let home = &folder.path().join("Zoë & O'Neill");
+    fs::create_dir(home).unwrap();
+    succeed(home, INSTALL);
+    let verify =
+        "XDG_RUNTIME_DIR=$HOME systemd-analyze --user --man=no verify sealpost.service 2>&1";
+    // An unknown setting is only a warning.
+    let warnings = succeed(home, verify);
+    assert!(!warnings.contains("sealpost.service"), "{warnings}");
+    let start =
+        r#"eval "$(sed -n 's/^ExecStart=//p' .local/share/systemd/user/sealpost.service)" --help"#;
+    assert!(succeed(home, start).contains("Usage: sealpost daemon"));
 }
