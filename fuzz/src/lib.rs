@@ -21,6 +21,7 @@ mod handshake;
 mod history;
 mod link;
 mod listing;
+mod notification;
 mod phone_files;
 mod photo;
 mod prefix;
@@ -44,7 +45,7 @@ pub struct Target {
 }
 
 /// All targets.
-pub const TARGETS: [Target; 24] = [
+pub const TARGETS: [Target; 25] = [
     Target {
         name: "announcement",
         run: announcement::run,
@@ -164,6 +165,11 @@ pub const TARGETS: [Target; 24] = [
         name: "phone_files",
         run: phone_files::run,
         seeds: phone_files::seeds,
+    },
+    Target {
+        name: "notification",
+        run: notification::run,
+        seeds: notification::seeds,
     },
 ];
 

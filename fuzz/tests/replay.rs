@@ -148,6 +148,11 @@ fn phone_file_requests_are_replayed() {
 }
 
 #[test]
+fn notifications_are_replayed() {
+    replay("notification");
+}
+
+#[test]
 fn corpora_belong_to_targets_and_are_small() {
     let mut bytes = 0;
     for folder in std::fs::read_dir(corpora()).unwrap() {

@@ -267,7 +267,7 @@ fn public_key(digits: &str) -> Result<NoisePublic, AddressError> {
 }
 
 /// Splits a port from a host; an IPv6 address keeps its brackets.
-fn split_port(authority: &str) -> Result<(&str, Option<&str>), AddressError> {
+pub(crate) fn split_port(authority: &str) -> Result<(&str, Option<&str>), AddressError> {
     let end = if authority.starts_with('[') {
         authority
             .find(']')
@@ -331,7 +331,7 @@ fn ipv6_host(host: &str) -> Result<String, AddressError> {
 }
 
 /// A DNS name or an IPv4 address.
-fn named_host(host: &str) -> Result<String, AddressError> {
+pub(crate) fn named_host(host: &str) -> Result<String, AddressError> {
     // A name that ends in a dot is the same one, said more exactly. Numbers end in none.
     let host = match host.strip_suffix('.') {
         Some(name) if !name.ends_with(|c: char| c.is_ascii_digit()) => name,

@@ -143,6 +143,15 @@ pub const CHUNK_KEY: &[u8] = b"sealpost transfer chunk key v1\0";
 /// Prefixes the input to a chunk's signature.
 pub const CHUNK_SIGNATURE: &[u8] = b"sealpost transfer chunk signature v1\0";
 
+/// Prefixes both public keys in the HKDF info for a push's key material. RFC 8291 defines it.
+pub const WEB_PUSH_INFO: &[u8] = b"WebPush: info\0";
+
+/// The HKDF info that derives a push's encryption key. RFC 8188 defines it.
+pub const WEB_PUSH_KEY: &[u8] = b"Content-Encoding: aes128gcm\0";
+
+/// The HKDF info that derives a push's nonce. RFC 8188 defines it.
+pub const WEB_PUSH_NONCE: &[u8] = b"Content-Encoding: nonce\0";
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -193,6 +202,9 @@ mod tests {
             TRANSFER_RECORD,
             CHUNK_KEY,
             CHUNK_SIGNATURE,
+            WEB_PUSH_INFO,
+            WEB_PUSH_KEY,
+            WEB_PUSH_NONCE,
         ];
         for (i, one) in labels.iter().enumerate() {
             assert_eq!(one.iter().filter(|byte| **byte == 0).count(), 1);

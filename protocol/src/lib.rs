@@ -1,7 +1,8 @@
 //! Sealpost's wire formats, identifiers, limits and cryptography, including the Noise channel.
 //!
 //! This crate performs no I/O. It never opens a socket or a file, reads a clock or uses the system
-//! RNG. The time and the RNG are passed in as arguments, so every result is reproducible.
+//! RNG. The time and the RNG are passed in as arguments, so every result is reproducible. The one
+//! exception is the ECDSA signature in [`web_push`], whose nonce AWS-LC draws itself.
 //!
 //! These invariants hold throughout the crate:
 //!
@@ -61,6 +62,7 @@ mod opaque_bytes;
 
 mod base64url;
 mod field_reader;
+mod json_string;
 mod secret;
 #[cfg(test)]
 mod vectors;
@@ -93,4 +95,5 @@ pub mod relay_statement;
 pub mod token;
 pub mod transfer;
 pub mod version;
+pub mod web_push;
 pub mod wormhole;

@@ -27,6 +27,9 @@ pub const RECEIVE_SESSION_PATH: &str = "/v1/sessions/receive";
 /// The URL path on the web port that tunnels a Push Session over a WebSocket.
 pub const PUSH_SESSION_PATH: &str = "/v1/sessions/push";
 
+/// The path at which a relay reports what its HTTPS front end passes on (`docs/wire/link.md`).
+pub const FRONT_END_PATH: &str = "/v1/front-end";
+
 /// The maximum size of a WebSocket message when the WebSocket tunnels a byte stream.
 pub const STREAM_MESSAGE_BYTES_MAX: usize = 65_536;
 

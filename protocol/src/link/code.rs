@@ -261,7 +261,7 @@ fn cleaned(raw: &str) -> Option<String> {
     name::clean(&short)
 }
 
-fn percent_encoded(text: &str) -> String {
+pub(crate) fn percent_encoded(text: &str) -> String {
     let mut encoded = String::new();
     for byte in text.bytes() {
         if byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_' | b'~') {
@@ -275,7 +275,7 @@ fn percent_encoded(text: &str) -> String {
 }
 
 /// Undoes percent encoding; what isn't valid is kept as it stands, or replaced.
-fn percent_decoded(text: &str) -> String {
+pub(crate) fn percent_decoded(text: &str) -> String {
     let mut bytes = Vec::new();
     let mut rest = text.as_bytes();
     while let Some((first, after)) = rest.split_first() {

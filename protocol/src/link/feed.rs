@@ -237,8 +237,10 @@ macro_rules! body {
 mod annotations;
 mod conversation;
 mod files;
+mod notifications;
+mod whole_text;
 
-pub use annotations::{Annotated, Annotations};
+pub use annotations::{ABILITIES, Annotated, Annotations};
 pub use conversation::{
     Conversation, ConversationAction, ConversationAnswer, ConversationRequest, Details,
     ERASED_BODY, Line, Quote, Reaction, Receipts, is_written_on,
@@ -246,6 +248,10 @@ pub use conversation::{
 pub use files::{
     FileItem, FileRequest, FileState, Files, PhoneOffer, ThumbnailAnswer, parse_transfer_id,
 };
+pub use notifications::{
+    NOTIFICATIONS_KEY, NotificationAnswer, NotificationRequest, PushOutcome, PushSettings, Show,
+};
+pub use whole_text::{TextPart, TextRequest};
 
 body!(FromDesktop);
 body!(FromPhone);

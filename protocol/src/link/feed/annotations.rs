@@ -4,6 +4,9 @@ use serde::{Deserialize, Serialize};
 
 use super::{Conversation, Details, Files, FromDesktop};
 
+/// The [`Annotations::abilities`] of this build.
+pub const ABILITIES: [&str; 2] = ["push", "wholeText"];
+
 /// A body from the desktop with its annotations, as one JSON object.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -38,6 +41,9 @@ pub struct Annotations {
     /// The state of the group; only in a tail.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub conversation: Option<Conversation>,
+    /// The optional features that the desktop has; only beside the groups.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub abilities: Vec<String>,
 }
 
 body!(Annotated);
