@@ -111,6 +111,12 @@ impl Links {
         view.links.iter().find(|link| link.name == *name).cloned()
     }
 
+    /// The mailbox of a paired link, wherever its relay is.
+    #[must_use]
+    pub fn mailbox(&self, name: &LinkName) -> Option<MailboxId> {
+        Some(self.actor.view().paired.get(name)?.mailbox)
+    }
+
     /// The paired link that has `mailbox`.
     #[must_use]
     pub fn of_mailbox(&self, mailbox: &MailboxId) -> Option<LinkInfo> {
@@ -236,6 +242,35 @@ impl Links {
         let (name, peer_name) = (name.clone(), peer_name.to_owned());
         self.actor
             .call(move |actor| actor.rename(&name, &peer_name))
+            .await
+    }
+
+    /// The value of [`Self::set_app_data`]; `None` if there is none or the link has ended.
+    ///
+    /// # Errors
+    ///
+    /// [`LinksError::UnknownLink`], [`LinksError::StillPairing`], [`LinksError::Storage`] or
+    /// [`LinksError::Closed`].
+    pub async fn app_data(&self, name: &LinkName) -> Result<Option<Vec<u8>>, LinksError> {
+        let name = name.clone();
+        self.actor.call(move |actor| actor.app_data(&name)).await
+    }
+
+    /// Stores one opaque value with a link, until either side ends the link. It is never sent.
+    ///
+    /// Changing or removing a value [vacuums](Self::vacuum) the store, so it should change rarely.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::app_data`], or [`LinksError::Ended`].
+    pub async fn set_app_data(
+        &self,
+        name: &LinkName,
+        value: Option<Vec<u8>>,
+    ) -> Result<(), LinksError> {
+        let name = name.clone();
+        self.actor
+            .call(move |actor| actor.set_app_data(&name, value.as_deref()))
             .await
     }
 

@@ -1,7 +1,8 @@
 //! The encrypted database of a profile's links: its schema, migrations and SQL statements.
 //!
-//! It stores the core's [`LinkChange`]s and the names that the user gives to devices. The file is
-//! created by [`crate::db::encrypted`] under its own key ([`crate::keys::KeyItemName::links`]).
+//! It stores the core's [`LinkChange`]s, the names that the user gives to devices, and the
+//! application's data for each link. The file is created by [`crate::db::encrypted`] under its own
+//! key ([`crate::keys::KeyItemName::links`]).
 //!
 //! Invariants:
 //! - [`LinkStore::apply`] writes all changes of a step in one transaction.
@@ -26,9 +27,10 @@ pub(super) use self::apply::{EndRecord, Of};
 pub(super) use self::read::LinkRecord;
 
 /// Script *n* leads from version *n* to *n* + 1.
-const MIGRATIONS: [&str; 2] = [
+const MIGRATIONS: [&str; 3] = [
     include_str!("store/schema_1.sql"),
     include_str!("store/schema_2.sql"),
+    include_str!("store/schema_3.sql"),
 ];
 
 /// Where the database of the links is.
@@ -53,6 +55,13 @@ impl LinkStore {
         let vacuumed = self.connection.execute_batch("VACUUM");
         self.connection.truncate_wal();
         vacuumed.map_err(fault)
+    }
+
+    /// Vacuums after a deletion. A failure is only logged, because the deletion is committed.
+    fn erase_traces(&self) {
+        if let Err(fault) = self.vacuum() {
+            tracing::warn!(%fault, "the store of the links can't be vacuumed");
+        }
     }
 }
 

@@ -146,6 +146,22 @@ impl Actor {
         Ok(())
     }
 
+    pub(in crate::link) fn app_data(&mut self, name: &LinkName) -> Result<Option<Vec<u8>>> {
+        let position = self.position(name)?;
+        Ok(self.store.app_data(position)?)
+    }
+
+    pub(in crate::link) fn set_app_data(
+        &mut self,
+        name: &LinkName,
+        value: Option<&[u8]>,
+    ) -> Result<()> {
+        // A late write must not restore what the end of the link has erased.
+        self.entry(name)?.working()?;
+        let position = self.position(name)?;
+        Ok(self.store.set_app_data(position, value)?)
+    }
+
     /// Ends a link, or a pairing.
     pub(in crate::link) fn unpair(&mut self, name: &LinkName) -> Result<()> {
         if self.pairings.contains_key(name) {

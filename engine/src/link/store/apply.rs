@@ -64,7 +64,7 @@ impl LinkStore {
         let position = writing.position;
         transaction.commit().map_err(fault)?;
         if changes.contains(&LinkChange::Forgotten) {
-            self.connection.truncate_wal();
+            self.erase_traces();
         }
         Ok(position)
     }
@@ -223,6 +223,7 @@ impl Writing<'_> {
             "DELETE FROM outbox WHERE link = ?1",
             "DELETE FROM failed WHERE link = ?1",
             "DELETE FROM accepted WHERE link = ?1",
+            "DELETE FROM app_data WHERE link = ?1",
         ] {
             self.run(sql, params![self.position])?;
         }

@@ -158,10 +158,34 @@ impl LinkStore {
         )
     }
 
+    pub(in crate::link) fn app_data(&self, link: i64) -> Read<Option<Vec<u8>>> {
+        let sql = "SELECT value FROM app_data WHERE link = ?1";
+        self.connection.optional(sql, [link])
+    }
+
+    /// Replaces or removes the application's value, and leaves no trace of the previous one.
+    pub(in crate::link) fn set_app_data(&self, link: i64, value: Option<&[u8]>) -> Read<()> {
+        let previous = self.app_data(link)?;
+        if previous.as_deref() == value {
+            return Ok(());
+        }
+        match value {
+            Some(value) => self.change(
+                "INSERT OR REPLACE INTO app_data (link, value) VALUES (?1, ?2)",
+                params![link, value],
+            )?,
+            None => self.change("DELETE FROM app_data WHERE link = ?1", [link])?,
+        };
+        if previous.is_some() {
+            self.erase_traces();
+        }
+        Ok(())
+    }
+
     /// Forgets what is left of a link.
     pub(in crate::link) fn remove_link(&self, link: i64) -> Read<bool> {
         let is_gone = self.change("DELETE FROM link WHERE position = ?1", [link])?;
-        self.connection.truncate_wal();
+        self.erase_traces();
         Ok(is_gone)
     }
 

@@ -6,6 +6,7 @@ use rand_chacha::ChaCha20Rng;
 use rand_core::SeedableRng;
 use sealpost_protocol::link::key::{Direction, LinkId, LinkKey, LinkToken, MailboxId, Role};
 use sealpost_protocol::link::payload::PayloadId;
+use sealpost_testkit::sqlcipher;
 
 use super::apply::{EndRecord, Of};
 use super::*;
@@ -74,6 +75,10 @@ impl Folder {
 
     fn open(&self) -> LinkStore {
         LinkStore::open(&path(self.folder.path()), &KEY).unwrap()
+    }
+
+    fn has_trace_of(&self, text: &str) -> bool {
+        sqlcipher::contains(&path(self.folder.path()), &KEY, text)
     }
 
     fn bytes(&self) -> Vec<u8> {
@@ -247,6 +252,56 @@ fn key_rows(store: &LinkStore) -> i64 {
         .connection
         .query_row(count, [], |row| row.get(0))
         .unwrap()
+}
+
+#[test]
+fn app_data_leaves_no_trace_when_it_is_replaced_or_removed() {
+    for next in [Some(b"another".as_slice()), None] {
+        let folder = Folder::new();
+        let (store, link) = with_link(&folder);
+        let position = link.position.unwrap();
+        store.set_app_data(position, Some(b"an endpoint")).unwrap();
+        assert!(folder.has_trace_of("an endpoint"));
+        store.set_app_data(position, next).unwrap();
+        assert!(!folder.has_trace_of("an endpoint"));
+        let before = folder.bytes();
+        store.set_app_data(position, next).unwrap();
+        assert!(folder.bytes() == before, "an equal value isn't written");
+        drop(store);
+        assert_eq!(folder.open().app_data(position).unwrap().as_deref(), next);
+    }
+}
+
+#[test]
+fn app_data_leaves_no_trace_when_either_side_ends_the_link() {
+    for end in [EndRecord::Nothing, EndRecord::WhatArrived] {
+        let folder = Folder::new();
+        let (mut store, link) = with_link(&folder);
+        let position = link.position.unwrap();
+        store.set_app_data(position, Some(b"an endpoint")).unwrap();
+        assert!(folder.has_trace_of("an endpoint"));
+        store
+            .apply(&link, &[LinkChange::Forgotten], &[], end)
+            .unwrap();
+        assert!(!folder.has_trace_of("an endpoint"));
+    }
+}
+
+#[test]
+fn a_link_of_version_2_is_kept_and_takes_app_data() {
+    let folder = Folder::new();
+    let opened = encrypted::open_migrated(&path(folder.folder.path()), &KEY, &MIGRATIONS[..2]);
+    let connection = opened.unwrap();
+    let mut old = LinkStore { connection };
+    let added = old.apply(&of(None, 1), &[new_link()], &[], EndRecord::Nothing);
+    let position = added.unwrap().unwrap();
+    drop(old);
+    let store = folder.open();
+    let snapshot = store.snapshot(&store.links().unwrap()[0]).unwrap().unwrap();
+    assert_eq!(snapshot.outbox, [row(1, RowKind::Msg)]);
+    assert_eq!(store.app_data(position), Ok(None));
+    store.set_app_data(position, Some(b"new")).unwrap();
+    assert_eq!(store.app_data(position), Ok(Some(b"new".to_vec())));
 }
 
 #[test]

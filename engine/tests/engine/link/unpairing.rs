@@ -62,6 +62,19 @@ async fn online_both_sides_lose_their_keys_and_the_other_is_told_who_did_it() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn app_data_ends_with_the_link_and_a_late_write_is_refused() {
+    let relay = start_relay().await;
+    let pair = Pair::make(&relay).await;
+    let write = || pair.b.set_app_data(&pair.on_b, Some(vec![1]));
+    write().await.unwrap();
+    assert_eq!(pair.b.app_data(&pair.on_b).await, Ok(Some(vec![1])));
+    pair.a.unpair(&pair.on_a).await.unwrap();
+    until("B is told", || state(&pair.b, &pair.on_b) == "ended").await;
+    assert_eq!(write().await, Err(LinksError::Ended));
+    assert_eq!(pair.b.app_data(&pair.on_b).await, Ok(None));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn offline_the_keys_go_at_once_and_the_mailbox_when_the_relay_is_back() {
     let mut relay = start_relay().await;
     let pair = Pair::make(&relay).await;
