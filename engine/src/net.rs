@@ -8,7 +8,8 @@
 //!   connection when the setting changes.
 //! - `http`, `websocket` and `text_socket` are the clients for a relay's web port.
 //! - `session` runs the Noise sessions over which a group pushes and receives envelopes.
-//! - `probe`, `relay_info` and `check` make one-off queries to a relay.
+//! - `probe`, `relay_info`, `check` and `front_end` make one-off queries to a relay.
+//! - `posting` sends a phone's notification to a push service.
 //! - `vetting` keeps the addresses that members send from leading into this computer's networks.
 //! - `failure` and `path` describe why a connection failed, and which transport works.
 //! - `monitor` detects network changes and clock jumps; `timing` holds timeouts and limits.
@@ -16,9 +17,11 @@
 mod check;
 pub(crate) mod dial;
 mod failure;
+mod front_end;
 pub(crate) mod http;
 pub(crate) mod monitor;
 mod path;
+mod posting;
 pub(crate) mod probe;
 mod proxy;
 pub(crate) mod relay_info;
@@ -41,8 +44,10 @@ use tokio::time::timeout;
 pub use self::check::{check_web_port, serves_phones};
 use self::dial::{IpRoute, dial};
 pub use self::failure::LinkFailure;
+pub use self::front_end::{FrontEndFault, check_front_end};
 pub use self::path::{PathFault, path_fault, uses_websocket, web_url};
 pub(crate) use self::path::{Transport, note_response, note_transport, preferred_transport};
+pub use self::posting::{Posted, post};
 pub use self::proxy::{
     InvalidProxy, Proxy, ProxyInUse, authority, is_proxied, proxy_in_use, set_proxy,
 };

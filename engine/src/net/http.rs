@@ -111,7 +111,7 @@ impl ConnectionPool {
 }
 
 /// Distinguishes a response that isn't HTTP from a broken connection.
-fn not_http(error: &hyper::Error) -> LinkFailure {
+pub(super) fn not_http(error: &hyper::Error) -> LinkFailure {
     if error.is_parse() {
         LinkFailure::SomethingElse
     } else {

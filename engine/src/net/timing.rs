@@ -84,6 +84,15 @@ pub(crate) const HTTP_RESPONSE_BYTES_MAX: usize = 2 * 1024 * 1024;
 /// How many idle connections the HTTP client keeps per pool.
 pub(crate) const HTTP_IDLE_CONNECTIONS_MAX: usize = 4;
 
+/// The timeout for a notification's request and the head of its response, once connected.
+pub(crate) const POST_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// The size of the buffer for the head of a push service's response.
+pub(crate) const POST_HEAD_BYTES_MAX: usize = 32 * 1024;
+
+/// The longest pause that a push service may ask for.
+pub(crate) const POST_RETRY_AFTER_MAX_MS: u64 = 24 * 60 * 60 * 1_000;
+
 /// How long to wait when sending a WebSocket close frame, or for the server's.
 pub(crate) const WEBSOCKET_CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 
