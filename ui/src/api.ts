@@ -135,6 +135,10 @@ export interface Api extends CodesApi {
   retryPhonePort(): Promise<void>;
   choosePhonePort(): Promise<void>;
   startPhonesAnew(): Promise<void>;
+  setPhoneAddress(url: string | null): Promise<void>;
+  setPushHosts(hosts: string[] | null): Promise<void>;
+  setPhoneNtfy(phone: string, url: string | null): Promise<void>;
+  testPhoneNotification(phone: string): Promise<void>;
   relayCode(group: string | null): Promise<RelayCode>;
   setRelayPorts(args: SetRelayPorts): Promise<void>;
   setSettings(args: SetSettings): Promise<void>;
@@ -249,6 +253,10 @@ export function makeApi(channel: Channel): Api {
     retryPhonePort: () => call("retry_phone_port"),
     choosePhonePort: () => call("choose_phone_port"),
     startPhonesAnew: () => call("start_phones_anew"),
+    setPhoneAddress: (url) => call("set_phone_address", { url }),
+    setPushHosts: (hosts) => call("set_push_hosts", { hosts }),
+    setPhoneNtfy: (phone, url) => call("set_phone_ntfy", { phone, url }),
+    testPhoneNotification: (phone) => call("test_phone_notification", { phone }),
     relayCode: (group) => call("relay_code", { group }),
     setRelayPorts: (args) => call("set_relay_ports", args),
     setSettings: (args) => call("set_settings", args),

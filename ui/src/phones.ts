@@ -101,13 +101,21 @@ export function routeId(route: PhoneRoute): string {
   return route.kind === "server" ? route.url : route.kind;
 }
 
-export function routeLabel(route: PhoneRoute): string {
+export function routeLabel(route: PhoneRoute, httpsAddress: string | null): string {
+  if (routeId(route) === httpsAddress) return t("phone-route-https", { host: new URL(httpsAddress).host });
   if (route.kind === "server") return t("phone-route-server", { host: new URL(route.url).hostname });
   return t(route.kind === "name" ? "phone-route-name" : "phone-route-address");
 }
 
+/** What to do with the code, and where the phone has to be. */
+export function routeInstructions(route: PhoneRoute, httpsAddress: string | null): string {
+  if (routeId(route) === httpsAddress) return t("phone-how-https");
+  return t(route.kind === "server" ? "phone-how-server" : "phone-how");
+}
+
 /** Who could read along if the phone is paired with this code. */
-export function routeCaution({ route, host }: PhonePairingView): { title: string; about: string } {
+export function routeCaution({ route, host }: PhonePairingView, httpsAddress: string | null): { title: string; about: string } {
+  if (routeId(route) === httpsAddress) return { title: t("phone-https-caution"), about: t("phone-https-caution-about", { host }) };
   if (route.kind === "server") return { title: t("phone-server-caution"), about: t("phone-server-caution-about", { host }) };
   if (route.kind === "name") return { title: t("phone-name-caution"), about: t("phone-name-caution-about") };
   return { title: t("phone-network"), about: t("phone-network-about") };

@@ -46,7 +46,7 @@ describe("phones", () => {
     await at(page, "phone-later").first().uncheck();
     await at(page, "phone-same").click();
     const fresh = page.locator('[data-phone="new"]');
-    await fresh.locator("summary").click();
+    await fresh.locator("summary").first().click();
     expect(await fresh.locator('[data-testid="phone-group"]:checked').count()).toBe(1);
     expect(await fresh.locator('[data-testid="phone-later"]').isChecked()).toBe(false);
   });

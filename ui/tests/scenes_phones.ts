@@ -1,10 +1,13 @@
 // The phones: the list, a pairing step by step, and what can be wrong.
 
-import { at } from "./fixture";
+import { at, play } from "./fixture";
 import { after, dialog, group, press, type Scene } from "./scene";
 
 const phones = press("phones-open");
 const pairing = press("pair-device");
+const notifications = after(phones, async (page) => {
+  for (const summary of await at(page, "phone-notify").all()) await summary.click();
+}, press("phone-notify-test"));
 
 export const phoneScenes: Record<string, Scene> = {
   "phones": { address: "?scene=phones:list", tall: 1_700, go: phones },
@@ -19,6 +22,12 @@ export const phoneScenes: Record<string, Scene> = {
   "phones-code-german": { address: "?lang=de", go: after(pairing, async (page) => at(page, "qr-code").locator("svg").waitFor()) },
   "phones-code-from-list": { address: "", isVariant: true, go: after(phones, press("pair-phone"), async (page) => at(page, "qr-code").locator("svg").waitFor()) },
   "phones-code-relay-off": { address: "?scene=phones:relay-off", isVariant: true, go: after(pairing, async (page) => at(page, "phones-need-relay").waitFor()) },
+  "phones-https": { address: "?scene=phones:https", tall: 1_400, go: after(phones, press("push-services")) },
+  "phones-https-ask": { address: "?scene=phones:https", isVariant: true, go: dialog(null, "phones-open", "phones-https-reset") },
+  "phones-https-code": { address: "?scene=phones:https", isVariant: true, go: after(pairing, async (page) => at(page, "qr-code").locator("svg").waitFor()) },
+  "phones-https-failed": { address: "?scene=phones:https", go: after(async (page) => play(page, "refuse", "start_phone_pairing", "phone-server-unknown"), pairing, async (page) => at(page, "edit-https").waitFor()) },
+  "phones-notifications": { address: "?scene=phones:https", tall: 1_900, go: notifications },
+  "phones-notifications-german": { address: "?scene=phones:https&lang=de", tall: 2_000, go: notifications },
   "phones-contacted": { address: "?scene=phones:contacted", go: pairing },
   "phones-compare": { address: "?scene=phones:compare", gate: "light", tall: 1_000, go: after(pairing, press("phone-sees")) },
   "phones-compare-german": { address: "?scene=phones:compare&lang=de", go: after(pairing, press("phone-sees")) },

@@ -3,7 +3,6 @@
 
 import type { AppError } from "../bindings/AppError";
 import type { AppErrorCode } from "../bindings/AppErrorCode";
-import type { AppView } from "../bindings/AppView";
 import type { GroupJson } from "../bindings/GroupJson";
 import type { GroupView } from "../bindings/GroupView";
 import type { HistoryEntry } from "../bindings/HistoryEntry";
@@ -15,6 +14,7 @@ import type { RelayRejection } from "../bindings/RelayRejection";
 import type { RelayTestStepName } from "../bindings/RelayTestStepName";
 import type { RelayTestView } from "../bindings/RelayTestView";
 import { plainText } from "../content";
+import type { ViewWithPhoneSettings } from "../phone_settings";
 import { chatMessages, quoteOf } from "./conversation";
 import { albumFromPhone, everydayFiles, filesInEveryState } from "./files";
 import { sampleIssues } from "./lists";
@@ -24,7 +24,7 @@ import { member, otherWords, sceneView } from "./view";
 export type Args = Record<string, unknown>;
 
 export class SampleState {
-  view: AppView;
+  view: ViewWithPhoneSettings;
   readonly messages = new Map<string, MessageView[]>();
   /** By group: what happened since the window was opened, newest first. */
   readonly events = new Map<string, HistoryEntry[]>();
@@ -90,7 +90,7 @@ export class SampleState {
     this.emit("view", this.view);
   }
 
-  set(change: Partial<AppView>): void {
+  set(change: Partial<ViewWithPhoneSettings>): void {
     this.view = { ...this.view, ...change };
     this.tell();
   }

@@ -17,6 +17,7 @@ import { groupCommands } from "./group_commands";
 import { messageCommands } from "./message_commands";
 import { LINK, pairingCommands } from "./pairing_commands";
 import { phoneCommands } from "./phone_commands";
+import { phoneSettingsCommands } from "./phone_settings";
 import { relayCommands } from "./relay_commands";
 
 /** The size of samples/code.svg without its border. */
@@ -41,7 +42,7 @@ export class SampleApp extends SampleState implements Channel {
 
   constructor(scene: string, language: string, size: number) {
     super(scene, language, size);
-    this.#commands = { ...pairingCommands(this), ...messageCommands(this), ...conversationCommands(this), ...groupCommands(this), ...phoneCommands(this), ...codeCommands(this), ...accessCommands(this), ...reachCommands(this), ...relayCommands(this), ...appCommands(this), ...desktopCommands(this, this.files.attached), ...this.files.commands() };
+    this.#commands = { ...pairingCommands(this), ...messageCommands(this), ...conversationCommands(this), ...groupCommands(this), ...phoneCommands(this), ...phoneSettingsCommands(this), ...codeCommands(this), ...accessCommands(this), ...reachCommands(this), ...relayCommands(this), ...appCommands(this), ...desktopCommands(this, this.files.attached), ...this.files.commands() };
   }
 
   async call(command: CommandName, args: object): Promise<unknown> {

@@ -8,6 +8,7 @@ import type { PhonesView } from "../bindings/PhonesView";
 import type { PhoneView } from "../bindings/PhoneView";
 import { type Args, refusal, type SampleState } from "./app";
 import codeSvg from "./code.svg?raw";
+import { HTTPS_HOST } from "./phone_settings";
 
 const DAY_MS = 86_400_000;
 const CODE_LIFE_MS = 5 * 60_000;
@@ -26,6 +27,12 @@ const open: PhonesView = { ...noPhones, on: true, door: "open", port: 24_817 };
 
 function pairing(change: Partial<PhonePairingView> = {}): PhonePairingView {
   return { step: "code", link: LINK, qrSvg: codeSvg, expiresAtMs: Date.now() + CODE_LIFE_MS, name: null, digits: null, sharing: { groups: ["devices", "family"], later: true }, insteadOf: null, route: { kind: "address" }, routes: LOCAL_ROUTES, host: "192.168.178.24", ...change };
+}
+
+/** The routes of a pairing on a computer that has the HTTPS address `url`. */
+function routesWith(url: string, chosen: PhoneRoute | null): Partial<PhonePairingView> {
+  const own: PhoneRoute = { kind: "server", url };
+  return { route: chosen ?? own, routes: [own, ...LOCAL_ROUTES], host: new URL(url).hostname };
 }
 
 /** The phones of a scene such as `phones:lost`. */
@@ -47,6 +54,8 @@ export function samplePhones(scene: string | undefined): PhonesView {
           phone("gone", "Nokia", ["devices"], { state: "unpairedThere" }),
         ],
       };
+    case "https":
+      return { ...open, phones: [{ ...moto, server: HTTPS_HOST }, phone("fair", "Fairphone", ["family"], { server: HTTPS_HOST }), phone("tablet", "Tablet", ["devices"])] };
     case "passed-over":
       return { ...open, phones: [phone("moto", "Moto g84", ["devices", "family"], { passedOver: 16, passedOverAtMs: Date.now() - 2 * DAY_MS }), phone("fair", "Fairphone", ["family"], { passedOver: 1, passedOverAtMs: Date.now() })] };
     case "troubles":
@@ -95,7 +104,9 @@ export function phoneCommands(app: SampleState) {
       const shown = app.view.phones.pairing;
       if (shown !== null && route !== null) return change({ pairing: { ...shown, route: route as PhoneRoute } });
       if (app.view.relay.state !== "on" && app.view.groups.some((one) => one.relayIsHere)) throw refusal("phones-need-relay");
-      change({ on: true, door: "open", port: 24_817, pairingClosed: null, pairing: pairing({ insteadOf: insteadOf === null ? null : String(insteadOf) }) });
+      const address = app.view.phoneSettings?.httpsAddress;
+      const routes = address ? routesWith(address, route as PhoneRoute | null) : {};
+      change({ on: true, door: "open", port: 24_817, pairingClosed: null, pairing: pairing({ ...routes, insteadOf: insteadOf === null ? null : String(insteadOf) }) });
     },
     cancel_phone_pairing: () => change({ pairing: null, pairingClosed: "cancelled" }),
     confirm_phone: () => {

@@ -14,6 +14,7 @@ import type { RelayView } from "../bindings/RelayView";
 import type { SettingsView } from "../bindings/SettingsView";
 import { noCodes, sampleCodes } from "./codes";
 import { noPhones, samplePhones } from "./phone_commands";
+import { samplePhoneSettings } from "./phone_settings";
 import { sampleReach } from "./reach";
 import { sampleRelays } from "./relays";
 
@@ -214,7 +215,7 @@ export function sceneView(scene: string, language: string): AppView {
     const kind = (detail ?? "missing") as KeychainTrouble;
     return { ...base("keychain", language), keychain: { kind, mayChoosePassphrase: kind === "missing" || kind === "dismissed" } };
   }
-  const view = { ...base("ready", language), groups: sampleGroups(), relay: relayOn, issueCount: 15 };
+  const view = { ...base("ready", language), groups: sampleGroups(), relay: relayOn, issueCount: 15, phoneSettings: samplePhoneSettings(detail) };
   if (name === "quiet") {
     view.groups.forEach((one) => (one.issueCount = 0));
     view.issueCount = 0;

@@ -1,17 +1,21 @@
-<!-- The phones: how each of them stands, what it sees, and unpairing it. -->
+<!-- The phones: how each of them stands, what it sees, and the settings for all of them. -->
 <script lang="ts">
   import { tick } from "svelte";
   import { useDesk } from "../desk";
+  import { phoneSettings } from "../phone_settings";
   import { t } from "../text";
   import Empty from "../parts/Empty.svelte";
   import Icon from "../parts/Icon.svelte";
   import PageHead from "../parts/PageHead.svelte";
+  import PhoneAddress from "../parts/phones/PhoneAddress.svelte";
   import PhoneCard from "../parts/phones/PhoneCard.svelte";
   import PhoneDoor from "../parts/phones/PhoneDoor.svelte";
   import PhoneSwitch from "../parts/phones/PhoneSwitch.svelte";
+  import PushServices from "../parts/phones/PushServices.svelte";
 
   const desk = useDesk();
   const phones = $derived(desk.view?.phones ?? null);
+  const settings = $derived(phoneSettings(desk.view));
   /** A server pairs phones while the relay on this computer is off. */
   const mayHaveServer = $derived(desk.view?.groups.some((group) => !group.relayIsHere && group.relayOwner === null));
   let list: HTMLElement | undefined = $state();
@@ -54,5 +58,9 @@
       </section>
     {/if}
     {#if phones.port > 0}<PhoneSwitch {phones} />{/if}
+    <div class="card small stack">
+      <PhoneAddress address={settings.httpsAddress} {phones} />
+      {#if phones.phones.length > 0}<PushServices hosts={settings.pushHosts} />{/if}
+    </div>
   {/if}
 </main>

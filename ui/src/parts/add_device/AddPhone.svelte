@@ -5,6 +5,7 @@
   import type { PhonePairingView } from "../../bindings/PhonePairingView";
   import type { PhoneRoute } from "../../bindings/PhoneRoute";
   import { useDesk } from "../../desk";
+  import { phoneSettings } from "../../phone_settings";
   import { closedAbout, closedSentence } from "../../phones";
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
@@ -24,6 +25,7 @@
 
   const desk = useDesk();
   const phones = $derived(desk.view?.phones ?? null);
+  const { httpsAddress } = $derived(phoneSettings(desk.view));
   let failure = $state.raw<AppError | null>(null);
   /** Whether a code has been shown since the last start: only then is an end about this one. */
   let wasShown = $state(false);
@@ -54,6 +56,11 @@
     if (failure !== null) route = null;
   }
 
+  async function startWithoutHttps(): Promise<void> {
+    route = { kind: "address" };
+    await start();
+  }
+
   /** Replaces the code by one for `wanted`, after `prepare`. */
   async function change(wanted: PhoneRoute, prepare?: () => Promise<void>): Promise<void> {
     if (pairing === null) return;
@@ -77,6 +84,7 @@
     <PhonePairing
       {pairing}
       wanted={replaced?.route ?? null}
+      {httpsAddress}
       onroute={change}
       oninterface={(name) => change({ kind: "address" }, () => desk.api.reach.setInterface(name))}
     />
@@ -86,7 +94,17 @@
 {:else if failure}
   <div class="stack">
     <ErrorText error={failure} />
-    <div><button type="button" class="button" onclick={start} data-testid="new-code">{t("try-again")}</button></div>
+    <div class="row">
+      <button type="button" class="button" onclick={start} data-testid="new-code">{t("try-again")}</button>
+      {#if httpsAddress !== null && failure.code === "phone-server-unknown"}
+        <button type="button" class="button" onclick={() => desk.go({ at: "phones" })} data-testid="edit-https">
+          {t("phones-https-change")}
+        </button>
+        <button type="button" class="button" onclick={startWithoutHttps} data-testid="pair-without-https">
+          {t("phone-pair-without-https")}
+        </button>
+      {/if}
+    </div>
   </div>
 {:else if ended !== null}
   <div class="card" role="status" data-testid="pairing-ended" data-end={ended}>

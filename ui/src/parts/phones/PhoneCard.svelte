@@ -1,4 +1,4 @@
-<!-- One phone: its name, when it was heard of, what is wrong, what it sees. -->
+<!-- One phone: its name, when it was heard of, what is wrong, what it sees, its notifications. -->
 <script lang="ts">
   import { tick } from "svelte";
   import type { AppError } from "../../bindings/AppError";
@@ -6,6 +6,7 @@
   import { clock } from "../../clock.svelte";
   import { useDesk } from "../../desk";
   import { nameProblem } from "../../name_problem";
+  import { notificationsOf, notificationsSummary, phoneSettings } from "../../phone_settings";
   import { contactSentence, passedOverWords, phoneName, phoneTroubles, wantsPairing } from "../../phones";
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
@@ -14,6 +15,7 @@
   import ErrorText from "../ErrorText.svelte";
   import Icon from "../Icon.svelte";
   import NameField from "../NameField.svelte";
+  import PhoneNotifications from "./PhoneNotifications.svelte";
   import PhoneSharing from "./PhoneSharing.svelte";
   import PhoneTrouble from "./PhoneTrouble.svelte";
 
@@ -30,6 +32,7 @@
   const name = $derived(phoneName(phone));
   const troubles = $derived(phoneTroubles(phone, isDoorOpen));
   const passedOver = $derived(passedOverWords(phone));
+  const notifications = $derived(notificationsOf(phoneSettings(desk.view), phone.id));
   const hasEnded = $derived(phone.state === "unpairedThere" || phone.state === "broken");
   let typed = $state<string | null>(null);
   let failure = $state.raw<AppError | null>(null);
@@ -111,6 +114,10 @@
       <summary>{t("phone-sees", { count: phone.sharing.groups.length })}</summary>
       <PhoneSharing title={t("phone-sees-title", { name })} sharing={phone.sharing} onchange={(sharing) => desk.api.setPhoneSharing(phone.id, sharing)} />
     </details>
+    <details>
+      <summary class:failing={notifications.trouble !== null} data-testid="phone-notify">{notificationsSummary(notifications)}</summary>
+      <PhoneNotifications {notifications} hasHttps={phone.server !== null} />
+    </details>
   {/if}
   <div class="row">
     {#if wantsPairing(phone, isDoorOpen)}
@@ -152,6 +159,14 @@
 
   summary {
     font-weight: 550;
+  }
+
+  .failing {
+    color: var(--bad);
+  }
+
+  details:not([open]) + details {
+    margin-top: -0.75rem;
   }
 
   details[open] > summary {

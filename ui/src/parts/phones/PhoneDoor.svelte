@@ -3,6 +3,7 @@
   import type { AppError } from "../../bindings/AppError";
   import type { PhonesView } from "../../bindings/PhonesView";
   import { useDesk } from "../../desk";
+  import { phonesAt, phoneSettings } from "../../phone_settings";
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
   import ConfirmDialog from "../ConfirmDialog.svelte";
@@ -21,8 +22,10 @@
   let busy = $state(false);
   let asking: "port" | "anew" | null = $state(null);
   const relay = $derived(desk.view?.relay.state ?? "off");
+  const { httpsAddress } = $derived(phoneSettings(desk.view));
+  const isUsed = $derived(phones.phones.some((phone) => phone.server === null) || phonesAt(httpsAddress, phones.phones).length > 0);
   /** A relay that nothing uses is started with the first pairing. */
-  const needsRelay = $derived(relay === "failed" || (relay === "off" && (onfixed !== undefined || phones.phones.some((phone) => phone.server === null))));
+  const needsRelay = $derived(relay === "failed" || (relay === "off" && (onfixed !== undefined || isUsed)));
 
   async function run(work: () => Promise<unknown>): Promise<void> {
     busy = true;
@@ -60,7 +63,7 @@
 {#if asking === "port"}
   <ConfirmDialog
     title={t("phones-new-port-title")}
-    does={[t("phones-new-port-does-move"), t("phones-new-port-does-pair")]}
+    does={[t("phones-new-port-does-move"), t(httpsAddress === null ? "phones-new-port-does-pair" : "phones-new-port-does-forward")]}
     doesNot={[t("phones-new-port-not-groups")]}
     confirm={t("phones-new-port")}
     run={() => fix(() => desk.api.choosePhonePort())}

@@ -7,7 +7,7 @@
   import type { PhoneRoute } from "../../bindings/PhoneRoute";
   import { useDesk } from "../../desk";
   import { cleanName } from "../../names";
-  import { routeCaution } from "../../phones";
+  import { routeCaution, routeInstructions } from "../../phones";
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
   import MatchButtons from "../add_device/MatchButtons.svelte";
@@ -25,10 +25,11 @@
     pairing: PhonePairingView;
     /** The route whose code is being prepared in place of this one. */
     wanted: PhoneRoute | null;
+    httpsAddress: string | null;
     onroute: (route: PhoneRoute) => void;
     oninterface: (name: string | null) => void;
   }
-  const { pairing, wanted, onroute, oninterface }: Props = $props();
+  const { pairing, wanted, httpsAddress, onroute, oninterface }: Props = $props();
 
   const LIFE_MS = 5 * 60_000;
   const desk = useDesk();
@@ -37,7 +38,7 @@
   let heading: HTMLElement | undefined = $state();
   let known: PhonePairingStep | null = null;
   const name = $derived(pairing.name === null ? t("phone-unnamed") : cleanName(pairing.name));
-  const caution = $derived(routeCaution(pairing));
+  const caution = $derived(routeCaution(pairing, httpsAddress));
   /** In two groups of three, as people read digits out. */
   const digits = $derived(pairing.digits?.replace(/(\d{3})(\d{3})/, "$1 $2") ?? "");
 
@@ -90,8 +91,8 @@
         {#if pairing.step === "contacted"}
           <Waiting text={t("phone-contacted")} />
         {:else}
-          <p>{t(pairing.route.kind === "server" ? "phone-how-server" : "phone-how")}</p>
-          <PhoneRoutes {pairing} {wanted} onchoose={onroute} />
+          <p>{routeInstructions(pairing.route, httpsAddress)}</p>
+          <PhoneRoutes {pairing} {wanted} {httpsAddress} onchoose={onroute} />
           {#if pairing.route.kind === "address" && desk.view}<InterfaceChoice relay={desk.view.relay} onchange={oninterface} />{/if}
         {/if}
         <Countdown untilMs={pairing.expiresAtMs} lifeMs={LIFE_MS} />
@@ -99,6 +100,7 @@
       </div>
     </div>
     <div class="caution" data-testid="phone-network"><Icon name="info" /><p><strong>{caution.title}</strong> {caution.about}</p></div>
+    {#if pairing.route.kind !== "server"}<p class="hint" data-testid="phone-https-adds">{t("phone-https-adds")}</p>{/if}
   {/if}
 </section>
 

@@ -1,4 +1,4 @@
-<!-- Where a phone's code leads: this computer's address, its name, or a server. -->
+<!-- Where a phone's code leads: this computer's address, its name, its HTTPS address, or a server. -->
 <script lang="ts">
   import type { PhonePairingView } from "../../bindings/PhonePairingView";
   import type { PhoneRoute } from "../../bindings/PhoneRoute";
@@ -9,9 +9,10 @@
     pairing: PhonePairingView;
     /** The route that is being prepared. */
     wanted: PhoneRoute | null;
+    httpsAddress: string | null;
     onchoose: (route: PhoneRoute) => void;
   }
-  const { pairing, wanted, onchoose }: Props = $props();
+  const { pairing, wanted, httpsAddress, onchoose }: Props = $props();
 
   const name = $props.id();
   const chosen = $derived(routeId(wanted ?? pairing.route));
@@ -30,7 +31,7 @@
             onchoose(route);
           }}
         />
-        {routeLabel(route)}
+        {routeLabel(route, httpsAddress)}
       </label>
     {/each}
   </fieldset>
