@@ -209,12 +209,14 @@ async fn pair(mut command: RunningCommand, phone: &Phone) -> Result<()> {
 
 async fn receive_on_phone(phone: &Phone, server: &Device, photo: &Path) -> Result<()> {
     server.run_well(&["send", "Dinner is ready"])?;
-    server.run_well(&[
+    // This command goes on waiting for the upload, which the phone doesn't need.
+    let mut sending = server.start(&[
         "send",
         "From the server",
         "--file",
         &photo.to_string_lossy(),
     ])?;
+    sending.wait_for("queued")?;
     until(
         phone,
         "message-text",
