@@ -1,8 +1,12 @@
-//! Lists the files of the phone's page, so that they become part of the binary.
+//! Lists and compresses the files of the phone's page, so that they become part of the binary.
 
-use std::fmt::Write as _;
+use std::hash::{DefaultHasher, Hasher as _};
+use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
+
+use flate2::Compression;
+use flate2::write::GzEncoder;
 
 /// The folder of the page, beside this file.
 const PAGE: &str = "page";
@@ -25,14 +29,33 @@ fn main() -> io::Result<()> {
             .map(|part| part.as_os_str().to_string_lossy())
             .collect::<Vec<_>>()
             .join("/");
-        // Cargo doesn't rerun this script when the checkout moves, so the table has no absolute path.
-        let (kind, path) = (kind_of(&file)?, format!("/{PAGE}/{name}"));
-        let bytes = format!(r#"include_bytes!(concat!(env!("CARGO_MANIFEST_DIR"), {path:?}))"#);
-        writeln!(table, "    ({name:?}, {kind:?}, {bytes}),").map_err(io::Error::other)?;
+        table.push_str(&entry(&name, &file)?);
     }
     table.push_str("];\n");
     let target = env::var_os("OUT_DIR").ok_or(io::ErrorKind::NotFound)?;
     fs::write(Path::new(&target).join("page_files.rs"), table)
+}
+
+/// The source code of one `File` in the table.
+fn entry(name: &str, file: &Path) -> io::Result<String> {
+    let (kind, content) = (kind_of(file)?, fs::read(file)?);
+    let mut hasher = DefaultHasher::new();
+    hasher.write(&content);
+    let etag = format!(r#"W/"{:016x}""#, hasher.finish());
+    let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
+    encoder.write_all(&content)?;
+    let gzipped = encoder.finish()?.escape_ascii().to_string();
+    // Cargo doesn't rerun this script when the checkout moves, so the table has no absolute path.
+    let path = format!("/{PAGE}/{name}");
+    Ok(format!(
+        r#"File {{
+            name: {name:?},
+            kind: {kind:?},
+            etag: {etag:?},
+            bytes: include_bytes!(concat!(env!("CARGO_MANIFEST_DIR"), {path:?})),
+            gzipped: b"{gzipped}",
+        }},"#
+    ))
 }
 
 fn list(folder: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {

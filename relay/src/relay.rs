@@ -21,6 +21,7 @@ use tokio_util::sync::CancellationToken;
 
 use self::startup::{Listeners, Setup};
 use crate::announcer::{self, AnnounceError, Announcer};
+use crate::authority::Authority;
 use crate::backend::{Inboxes, local};
 use crate::clock::Clock;
 use crate::cluster::{Cluster, ClusterError};
@@ -223,6 +224,19 @@ impl Relay {
         self.announce_ports();
         tracing::info!("web port opened");
         Ok(port)
+    }
+
+    /// Names the HTTPS front end of the open web port, until that closes. Requests under this name
+    /// are accepted, have no rates per address, and reach no wormholes (`docs/wire/link.md`).
+    pub fn set_front_end(&self, name: Option<Authority>) {
+        if let Some(web) = self.web().as_ref() {
+            web.front_end().set_name(name);
+        }
+    }
+
+    /// The id that the open web port reports to a check of its front end.
+    pub fn web_id(&self) -> Option<String> {
+        self.web().as_ref().map(|web| web.front_end().id())
     }
 
     /// Opens a second web port that serves only wormholes, until the relay stops, and returns its

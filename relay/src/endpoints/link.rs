@@ -24,7 +24,7 @@ use crate::config::Claims;
 use crate::mailbox::MailboxAccess;
 use crate::store::WatchRefusal;
 
-pub(crate) use answer::{EXPOSED, Problem, empty};
+pub(crate) use answer::{EXPOSED, Problem, empty, json};
 pub(crate) use route::BASE;
 pub use route::{
     DirectionRequest, MailboxRequest, Route, RouteError, WATCH_PROTOCOL, bearer_of_header,

@@ -14,6 +14,7 @@ mod body;
 mod files;
 mod forwarded_for;
 mod forwarding;
+mod front_end;
 mod host;
 mod pipe;
 mod stream;
@@ -50,6 +51,7 @@ pub(super) use self::body::{BodyError, RequestBody};
 use self::files::ChunkRoute;
 pub(super) use self::forwarded_for::REAL_IP;
 use self::forwarding::Computers;
+use self::front_end::FrontEnd;
 use self::host::{From, Names, Stranger};
 pub(crate) use self::stream::{Deadline, TimedStream, WebStream};
 
@@ -96,6 +98,7 @@ pub(crate) struct WebEndpoint {
     /// Set if native sessions are served here too.
     native: Option<Arc<NativeEndpoint>>,
     names: Names,
+    front_end: FrontEnd,
     addresses: Addresses,
     tls: Option<Tls>,
     metrics: Arc<WebMetrics>,
@@ -109,6 +112,8 @@ pub(super) struct Asked {
     pub(super) address: IpAddr,
     /// The other end of the connection, which may be a proxy.
     pub(super) peer: SocketAddr,
+    /// Whether it came through the [`front_end`], whose clients all have one address.
+    pub(super) is_fronted: bool,
     /// When.
     pub(super) at_ms: u64,
     /// Until when its connection lives.
@@ -181,6 +186,7 @@ impl OpenEndpoint {
             wormholes,
             clock,
             names: Names::new(&port.config),
+            front_end: FrontEnd::new(),
             addresses: Addresses::new(port.config.limits, rates.unwrap_or_default()),
             config: port.config,
             serves_links: port.serves_links,
@@ -209,6 +215,10 @@ impl OpenEndpoint {
     /// The port's number.
     pub(crate) fn port(&self) -> u16 {
         self.port
+    }
+
+    pub(crate) fn front_end(&self) -> &FrontEnd {
+        &self.endpoint.front_end
     }
 
     pub(crate) fn is_tls(&self) -> bool {
@@ -336,6 +346,7 @@ impl WebEndpoint {
                 let asked = Asked {
                     address: endpoint.client_of(&parts.headers, address),
                     peer,
+                    is_fronted: endpoint.front_end.is_named_in(&parts.headers),
                     at_ms,
                     deadline,
                 };
@@ -395,15 +406,21 @@ impl WebEndpoint {
         parts: Parts,
         body: RequestBody,
     ) -> Response<Body> {
+        if let Some(report) = self.front_end.answer_check(&parts) {
+            self.metrics.answer(report.status());
+            return report;
+        }
         let path = parts.uri.path();
         let wormhole = self.config.wormhole.as_ref();
-        let wormhole = wormhole.filter(|_| wormhole::is_path(path));
+        let wormhole = wormhole.filter(|_| wormhole::is_path(path) && !asked.is_fronted);
         let may_move = host::is_mdns_name(&parts.headers);
-        let from = match self.names.check(&parts.headers, local) {
+        let from = match self.names.check(&parts.headers, local, asked.is_fronted) {
             // The wormhole endpoint has its own rule for origins.
             Err(Stranger::OriginDenied) if wormhole.is_some_and(|one| one.any_origin) => {
                 Ok(From::Here)
             }
+            // A share sheet's origin is `null`, and the answer is only a redirect.
+            Err(Stranger::OriginDenied) if page::is_share(&parts) => Ok(From::Here),
             from => from,
         };
         let answered = match (&from, wormhole) {
@@ -416,7 +433,7 @@ impl WebEndpoint {
             (Ok(from), None) => self.answer_known(asked, from, parts, body).await,
         };
         let mut answer = answered.unwrap_or_else(|problem| {
-            if problem.is_failure() {
+            if problem.is_failure() && !asked.is_fronted {
                 self.addresses.fail(asked.address, asked.at_ms);
             }
             problem.answer()
@@ -441,16 +458,12 @@ impl WebEndpoint {
         parts: Parts,
         body: RequestBody,
     ) -> Result<Response<Body>, Problem> {
-        let (path, addresses) = (parts.uri.path(), &self.addresses);
-        if self.files.is_some() && path.starts_with(files::BASE) {
-            // A phone's chunks would use up the rate that its link needs. Guesses still count
-            // as failures.
-            let paused = addresses.check_pause(asked.address, asked.at_ms);
-            paused.map_err(Problem::RateLimited)?;
+        let path = parts.uri.path();
+        let is_chunk = self.files.is_some() && path.starts_with(files::BASE);
+        self.check_rate(asked, is_chunk)?;
+        if is_chunk {
             return self.answer_chunk(asked, parts, body).await;
         }
-        let taken = addresses.take_request(asked.address, asked.at_ms);
-        taken.map_err(Problem::RateLimited)?;
         if let Some((native, kind)) = self.native.clone().zip(session_kind(path)) {
             let serve = move |pipe| native.serve_pipe(kind, pipe);
             return pipe::upgrade(self, asked, parts, serve).await;
@@ -466,9 +479,20 @@ impl WebEndpoint {
             return link::answer(self, asked, parts, body).await;
         }
         if self.config.page {
-            return page::answer(&parts.method, path);
+            return page::answer(&parts);
         }
         Err(Problem::NotFound)
+    }
+
+    fn check_rate(&self, asked: &Asked, is_chunk: bool) -> Result<(), Problem> {
+        let checked = match (asked.is_fronted, is_chunk) {
+            (true, _) => Ok(()),
+            // A phone's chunks would use up the rate that its link needs. Guesses still count
+            // as failures.
+            (false, true) => self.addresses.check_pause(asked.address, asked.at_ms),
+            (false, false) => self.addresses.take_request(asked.address, asked.at_ms),
+        };
+        checked.map_err(Problem::RateLimited)
     }
 
     /// Passes a phone's chunk request to the embedding program, or else to the phone's computer.

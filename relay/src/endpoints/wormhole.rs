@@ -196,6 +196,7 @@ mod tests {
         let asked = Asked {
             address: peer.ip(),
             peer,
+            is_fronted: false,
             at_ms: 0,
             deadline: Deadline::new(Duration::from_secs(1)),
         };

@@ -256,7 +256,7 @@ fn add_life(headers: &mut HeaderMap, created_ms: u64, expires_s: u64) {
     headers.insert(EXPIRES, HeaderValue::from(expires_s));
 }
 
-fn json(status: StatusCode, value: &impl Serialize) -> Response<Body> {
+pub(crate) fn json(status: StatusCode, value: &impl Serialize) -> Response<Body> {
     // Our own types have nothing that can't be written.
     let body = serde_json::to_vec(value).unwrap_or_default();
     let mut answer = empty(status);

@@ -114,21 +114,26 @@ impl Names {
         }
     }
 
-    /// Checks both headers of a request that arrived at `local`.
-    pub(crate) fn check(&self, headers: &HeaderMap, local: IpAddr) -> Result<From, Stranger> {
-        let mut hosts = headers.get_all(HOST).iter();
-        let (first, second) = (hosts.next(), hosts.next());
-        let host = first
-            .filter(|_| second.is_none())
-            .and_then(|host| host.to_str().ok())
-            .and_then(Authority::parse);
-        if !self.is_ours(host.as_ref(), local) {
+    /// Checks both headers of a request that arrived at `local`. If it `is_fronted`, its host is
+    /// known to be the front end's.
+    pub(crate) fn check(
+        &self,
+        headers: &HeaderMap,
+        local: IpAddr,
+        is_fronted: bool,
+    ) -> Result<From, Stranger> {
+        let host = host_of(headers);
+        let scheme = if is_fronted {
+            Some(Scheme::Https)
+        } else if self.is_ours(host.as_ref(), local) {
+            self.scheme(headers)
+        } else {
             return Err(Stranger::BadHost);
-        }
+        };
         let mut origins = headers.get_all(ORIGIN).iter();
         match (origins.next(), origins.next()) {
             (None, _) => Ok(From::Here),
-            (Some(origin), None) => self.check_origin(origin, host.as_ref(), self.scheme(headers)),
+            (Some(origin), None) => self.check_origin(origin, host.as_ref(), scheme),
             (Some(_), Some(_)) => Err(Stranger::OriginDenied),
         }
     }
@@ -177,9 +182,19 @@ impl Names {
     }
 }
 
+/// A request's `Host`, if it has exactly one.
+fn host_of(headers: &HeaderMap) -> Option<Authority> {
+    let mut hosts = headers.get_all(HOST).iter();
+    let only = hosts.next().filter(|_| hosts.next().is_none())?;
+    Authority::parse(only.to_str().ok()?)
+}
+
+/// Whether a request calls the relay by `name`, where a missing port is that of HTTPS.
+pub(super) fn is_https_name(headers: &HeaderMap, name: &Authority) -> bool {
+    host_of(headers).is_some_and(|host| host.is_same(name, Scheme::Https.port()))
+}
+
 /// Whether a request calls the relay by an mDNS name, whose address may change at any time.
 pub(super) fn is_mdns_name(headers: &HeaderMap) -> bool {
-    let host = headers.get(HOST).and_then(|host| host.to_str().ok());
-    let host = host.and_then(Authority::parse);
-    host.is_some_and(|one| one.host.rsplit('.').next() == Some("local"))
+    host_of(headers).is_some_and(|one| one.host.rsplit('.').next() == Some("local"))
 }

@@ -8,6 +8,7 @@ mod clock;
 mod envelopes;
 mod files;
 mod forwarding;
+mod front_end;
 mod limits;
 mod order;
 mod page;

@@ -22,6 +22,7 @@ async fn the_page_may_load_nothing_from_elsewhere_and_tell_nobody_where_it_was()
             "script-src 'self'",
             "style-src 'self'",
             "img-src 'self' data: blob:",
+            "media-src blob:",
             "connect-src 'self'",
             "worker-src 'self'",
             "base-uri 'none'",
@@ -77,4 +78,64 @@ async fn a_server_without_a_certificate_serves_no_page() {
     let server = WebRelay::open().await;
     let page = Request::new("GET", "/p").send(server.port).await;
     assert_eq!(page.said(), (404, "not_found"));
+}
+
+#[tokio::test]
+async fn every_manifest_is_served_as_one() {
+    let server = WebRelay::open_with(|web| web.page = true).await;
+    let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/page")).unwrap();
+    let names = files.map(|file| file.unwrap().file_name().into_string().unwrap());
+    let names = Vec::from_iter(names.filter(|name| name.ends_with(".webmanifest")));
+    assert!(names.len() > 1, "one has the share target, and one doesn't");
+    for name in names {
+        let answer = Request::new("GET", &format!("/p/{name}"))
+            .send(server.port)
+            .await;
+        assert_eq!(
+            answer.header("content-type"),
+            Some("application/manifest+json")
+        );
+    }
+}
+
+#[tokio::test]
+async fn share_without_a_worker_is_redirected_before_its_body_arrives() {
+    let server = WebRelay::open_with(|web| web.page = true).await;
+    for origin in ["null", "https://relay.test"] {
+        let share = Request::new("POST", "/p/share").header("Origin", origin);
+        let answer = share
+            .header("Content-Length", "5000000000")
+            .send(server.port)
+            .await;
+        assert_eq!(answer.status, 303);
+        assert_eq!(answer.header("location"), Some("../p#share=failed"));
+    }
+}
+
+#[tokio::test]
+async fn files_are_compressed_only_on_request() {
+    let server = WebRelay::open_with(|web| web.page = true).await;
+    let script = |codings| Request::new("GET", "/p/page.js").header("Accept-Encoding", codings);
+    let plain = script("br, gzip;q=0").send(server.port).await;
+    assert_eq!(plain.header("content-encoding"), None);
+    let gzipped = script("deflate, gzip").send(server.port).await;
+    assert_eq!(gzipped.header("content-encoding"), Some("gzip"));
+    assert_eq!(gzipped.header("vary"), Some("Accept-Encoding"));
+    assert!(gzipped.body.len() < plain.body.len() / 2);
+    // A gzip stream ends with the length of its content (RFC 1952).
+    let length = u32::try_from(plain.body.len()).unwrap();
+    assert!(gzipped.body.ends_with(&length.to_le_bytes()));
+}
+
+#[tokio::test]
+async fn unchanged_file_is_not_sent_again() {
+    let server = WebRelay::open_with(|web| web.page = true).await;
+    let page = Request::new("GET", "/p").send(server.port).await;
+    let known = format!(r#""other", {}"#, page.header("etag").unwrap());
+    for (path, status) in [("/p", 304), ("/p/page.js", 200)] {
+        let request = Request::new("GET", path).header("If-None-Match", &known);
+        let answer = request.send(server.port).await;
+        assert_eq!(answer.status, status);
+        assert_eq!(answer.header("cache-control"), Some("no-cache"));
+    }
 }
