@@ -358,6 +358,16 @@ api! {
         acknowledge_link(args: LinkMessageIds) -> () = this.client.links.acknowledge(args).await;
         /// Renames a phone, or the other device of any link.
         rename_phone(args: RenamePhone) -> () = this.client.links.rename(args).await;
+        /// Returns the HTTPS address for phones, and how they are notified. `state` has the same as `phoneSettings`.
+        phone_settings() -> PhoneSettingsView = this.client.phones.settings_view();
+        /// Sets or removes the HTTPS address of a front end for phones. Pairing checks it, and uses it by default.
+        set_phone_address(args: SetPhoneAddress) -> () = this.client.phones.set_phone_address(args).await;
+        /// Sets the port for phones. Those that use it without a front end have to be paired again.
+        set_phone_port(args: SetPhonePort) -> () = this.client.phones.set_phone_port(args).await;
+        /// Sets the allowed push services, as `host`, `*.suffix` or `host:port`. Without `hosts`, the default list applies.
+        set_push_hosts(args: SetPushHosts) -> () = this.client.phones.set_push_hosts(args).await;
+        /// Sets or removes the URL of the ntfy topic that notifies a phone.
+        set_phone_ntfy(args: SetPhoneNtfy) -> () = this.client.phones.set_phone_ntfy(args).await;
 
         /// Lists the lasting wormholes.
         wormholes() -> Vec<WormholeView> = this.client.wormholes.list().await;
@@ -450,6 +460,8 @@ api! {
         unpair_phone(args: OfPhone) -> () = this.client.phones.unpair_phone(args).await;
         /// Dismisses `count` of the unreadable envelopes that were counted on a link.
         note_passed_over(args: NotePassedOver) -> () = this.client.links.note_passed_over(args).await;
+        /// Sends a phone a test notification, and fails unless the service accepts it.
+        test_phone_notification(args: OfPhone) -> () = this.client.phones.test_phone_notification(args).await;
         /// Sets whether phones may connect.
         set_phones_on(args: SetPhonesOn) -> () = this.client.phones.set_phones_on(args).await;
         /// Tries again to open the port for phones.

@@ -183,12 +183,16 @@ pub fn export_bindings(config: &Config) -> Result<(), ExportError> {
     SearchPageJson::export_all(config)
 }
 
-/// The JSON of the whole state, in which each group is a [`GroupJson`].
+/// The JSON of the whole state, in which each group is a [`GroupJson`]. While the app or a daemon
+/// has the profile open, it also has `phoneSettings`.
 pub(crate) fn app_view(session: &Session, mut view: AppView) -> Result<Value, Error> {
     let groups = std::mem::take(&mut view.groups).into_iter();
     let groups = Vec::from_iter(groups.map(|group| GroupJson::new(session, group)));
     let mut json = encode(view)?;
     json["groups"] = encode(groups)?;
+    if let Ok(settings) = session.client.phones.settings_view() {
+        json["phoneSettings"] = encode(settings)?;
+    }
     Ok(json)
 }
 

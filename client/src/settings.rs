@@ -224,6 +224,10 @@ pub(crate) struct PhonesSettings {
     /// The port of the page that they open; zero until one was chosen. Phones know it, so it
     /// stays.
     pub(crate) port: u16,
+    /// The URL under which a front end serves that port over HTTPS.
+    pub(crate) https_address: Option<String>,
+    /// The push services that notifications may be posted to; none for the default list.
+    pub(crate) push_hosts: Option<Vec<String>>,
     /// The phones, by what their links are called on this computer.
     pub(crate) phones: BTreeMap<String, PhoneSettings>,
 }
@@ -235,8 +239,10 @@ pub(crate) struct PhoneSettings {
     /// Which groups it sees.
     pub(crate) sharing: Sharing,
     /// The host and port of this computer in the code that it scanned; none if it was paired
-    /// through a server.
+    /// through a server or a front end.
     pub(crate) address: Option<String>,
+    /// The front end's URL, if it was paired through that.
+    pub(crate) https_address: Option<String>,
     /// Whether it was paired through a server.
     pub(crate) is_remote: bool,
 }

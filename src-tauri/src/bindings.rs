@@ -41,6 +41,7 @@ fn export_types(directory: &Path) {
     export!(config; view::NewAccessToken, view::RelayUserName, view::RelayUsers);
     export!(config; view::SetProxy, view::SetRelayInterface, view::SetRelayOutside);
     export!(config; view::Accepted, view::AcceptRequest, view::EditMessage, view::React);
+    export!(config; view::PhoneSettingsView, view::SetPhoneAddress, view::SetPhoneNtfy, view::SetPushHosts);
     export!(config; view::MessageText, view::SendMessage, view::SentMessage);
     export!(config; view::Mute, view::MuteGroup, view::SetDeviceName, view::SetReceipts, view::SetTimer);
     export!(config;

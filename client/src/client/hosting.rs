@@ -10,7 +10,7 @@ use crate::groups::relays::is_home_dropped;
 use crate::phones::PairingRequest;
 use crate::qr_code;
 use crate::settings::{GROUPS_ON_RELAY_HERE, RELAY, RelaySettings};
-use crate::view::{PhoneRoute, RelayChoice, RelayCode, SetRelayPorts, StartPhonePairing};
+use crate::view::{RelayChoice, RelayCode, SetRelayPorts, StartPhonePairing};
 
 impl Client {
     /// Starts or stops the embedded relay. `None` toggles it.
@@ -83,11 +83,8 @@ impl Client {
         let servers = self.phones.servers().await;
         let _lifecycle = self.context.lifecycle.lock().await;
         let shown = self.phones.shown_route();
-        let default = || match &args.instead_of {
-            Some(phone) => self.phones.route_again(phone, &servers),
-            None => servers.default_route(args.group.as_deref()),
-        };
-        let route = args.route.or_else(|| shown.clone()).unwrap_or_else(default);
+        let default = self.phones.default_route(&args, &servers);
+        let route = args.route.or_else(|| shown.clone()).unwrap_or(default);
         if shown.as_ref() == Some(&route) {
             return Ok(());
         }
@@ -96,7 +93,7 @@ impl Client {
             servers,
             instead_of: args.instead_of,
         };
-        if matches!(request.route, PhoneRoute::Server { .. }) {
+        if self.phones.is_remote(&request.route) {
             self.switch_off_unused(true).await?;
             return self.phones.start_pairing(request).await;
         }

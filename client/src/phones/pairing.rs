@@ -32,6 +32,9 @@ pub(crate) struct Pairing {
     link: LinkName,
     sharing: Sharing,
     route: PhoneRoute,
+    /// Whether the link is on a server.
+    is_remote: bool,
+    /// The routes on offer, without the front end, which may be set meanwhile.
     routes: Vec<PhoneRoute>,
     pub(super) servers: Servers,
     /// The URL in the code.
@@ -43,15 +46,13 @@ pub(crate) struct Pairing {
 }
 
 impl Pairing {
-    const fn is_remote(&self) -> bool {
-        matches!(self.route, PhoneRoute::Server { .. })
-    }
-
     fn settings(&self) -> PhoneSettings {
+        let is_direct = matches!(self.route, PhoneRoute::Address | PhoneRoute::Name);
         PhoneSettings {
             sharing: self.sharing.clone(),
-            address: (!self.is_remote()).then(|| self.url.authority()),
-            is_remote: self.is_remote(),
+            address: is_direct.then(|| self.url.authority()),
+            https_address: (!is_direct && !self.is_remote).then(|| self.url.to_text()),
+            is_remote: self.is_remote,
         }
     }
 }
@@ -107,13 +108,14 @@ impl Phones {
             None => None,
         };
         let replaced = instead_of.as_ref().map(|phone| self.state().sharing(phone));
+        let is_remote = self.is_remote(&route);
         let (place, url, sharing) = match &route {
-            PhoneRoute::Server { url } => {
+            PhoneRoute::Server { url } if is_remote => {
                 let (url, sharing) = servers.find(url, replaced.as_ref())?;
                 (LinkPlace::At(url.clone()), url, sharing)
             }
-            PhoneRoute::Address | PhoneRoute::Name => {
-                self.open_port_for_pairing(&profile).await?;
+            _ => {
+                self.open_port_for_pairing(&profile, &route).await?;
                 // Everything that there is, to be narrowed while the code is scanned.
                 let sharing =
                     replaced.unwrap_or_else(|| Sharing::new(true, &self.groups.ids(), []));
@@ -132,6 +134,7 @@ impl Phones {
             link: started.name,
             sharing,
             route,
+            is_remote,
             routes: servers.routes().chain(self.local_routes()).collect(),
             servers,
             url,
@@ -140,7 +143,7 @@ impl Phones {
             drawn: DrawnCode::new(started.url.as_str().to_owned()),
         };
         // Otherwise the next start would take a link that is left over for a shell's.
-        let remote = pairing.is_remote().then(|| pairing.settings());
+        let remote = is_remote.then(|| pairing.settings());
         let name = pairing.link.as_str().to_owned();
         {
             let mut state = self.state();
@@ -160,8 +163,15 @@ impl Phones {
         Some(self.state().pairing.as_ref()?.route.clone())
     }
 
-    async fn open_port_for_pairing(&self, profile: &Arc<Profile>) -> Result<(), Error> {
-        self.relay.host().ok_or(ErrorCode::PhonesNeedNetwork)?;
+    async fn open_port_for_pairing(
+        &self,
+        profile: &Arc<Profile>,
+        route: &PhoneRoute,
+    ) -> Result<(), Error> {
+        // A front end can reach the port over the loopback interface.
+        if !matches!(route, PhoneRoute::Server { .. }) {
+            self.relay.host().ok_or(ErrorCode::PhonesNeedNetwork)?;
+        }
         self.make_links(profile).await?;
         let was_off = !self.state().settings.on;
         self.state().switched_on.port |= was_off;
@@ -281,7 +291,7 @@ impl Phones {
             .state()
             .pairing
             .as_ref()
-            .is_some_and(Pairing::is_remote)
+            .is_some_and(|pairing| pairing.is_remote)
         {
             self.end_pairing(reason).await;
         }
@@ -406,6 +416,9 @@ pub(super) fn pairing_view(
         PhonePairingStep::Code if drawn.is_none() => PhonePairingStep::Contacted,
         step => step,
     };
+    let front_end = state
+        .front_end_route()
+        .filter(|route| !pairing.routes.contains(route));
     Some(PhonePairingView {
         step,
         link: drawn.map(|drawn| drawn.link.clone()),
@@ -419,7 +432,10 @@ pub(super) fn pairing_view(
             .as_ref()
             .map(|phone| phone.as_str().to_owned()),
         route: pairing.route.clone(),
-        routes: pairing.routes.clone(),
+        routes: front_end
+            .into_iter()
+            .chain(pairing.routes.clone())
+            .collect(),
         host: pairing.url.host().to_owned(),
     })
 }

@@ -4,6 +4,8 @@
 //! and only then does the port open. The port number is chosen on first use and then kept, because
 //! a phone's browser treats another port as another origin, which has none of the stored keys.
 
+use std::io::ErrorKind;
+use std::net::TcpListener;
 use std::sync::Arc;
 
 use rand_core::{OsRng, RngCore as _};
@@ -15,7 +17,8 @@ use super::Phones;
 use super::files::ChunkRoutes;
 use super::transport::InProcessTransport;
 use crate::error::{Error, ErrorCode};
-use crate::view::{PhoneDoor, PhonePairingClosed, SetPhonesOn};
+use crate::settings::PHONES;
+use crate::view::{PhoneDoor, PhonePairingClosed, SetPhonePort, SetPhonesOn};
 
 /// The ports that one is drawn from: high, and below those that systems give to connections.
 const PORTS: std::ops::Range<u16> = 20_000..32_000;
@@ -90,11 +93,52 @@ impl Phones {
     pub(crate) async fn choose_phone_port(&self) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
         let (profile, _) = self.context.opened()?;
+        self.move_port(&profile, 0).await
+    }
+
+    /// Moves the port to a given number. If that is taken, nothing changes.
+    ///
+    /// # Errors
+    ///
+    /// `phone-port-in-use`, what keeps the profile from being written.
+    pub(crate) async fn set_phone_port(&self, args: SetPhonePort) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let (profile, _) = self.context.opened()?;
+        if args.port == 0 {
+            return Err(port_in_use(0).with_reason("reserved"));
+        }
+        if args.port == PHONES.get(&profile).port {
+            return Ok(());
+        }
+        self.check_port(args.port)?;
+        self.move_port(&profile, args.port).await
+    }
+
+    /// Draws a port that is free, without opening it.
+    pub(super) fn free_port(&self) -> Result<u16, Error> {
+        let mut drawn = std::iter::repeat_with(draw_port).take(PORT_TRIES);
+        let free = drawn.find(|port| self.check_port(*port).is_ok());
+        free.ok_or_else(|| ErrorCode::Internal.into())
+    }
+
+    /// Fails if a port is taken or reserved. Other errors, such as a lack of IPv6, are left to the
+    /// relay.
+    fn check_port(&self, port: u16) -> Result<(), Error> {
+        match TcpListener::bind(self.relay.listen_address(port)).map_err(|error| error.kind()) {
+            Err(ErrorKind::AddrInUse) => Err(port_in_use(port)),
+            Err(ErrorKind::PermissionDenied) => Err(port_in_use(port).with_reason("reserved")),
+            _ => Ok(()),
+        }
+    }
+
+    /// Reopens the port under another number, which is drawn if `port` is zero.
+    async fn move_port(&self, profile: &Arc<Profile>, port: u16) -> Result<(), Error> {
         self.end_local_pairing(PhonePairingClosed::AddressChanged)
             .await;
         self.close_port().await;
-        self.change_phones(|settings| settings.port = 0)?;
-        self.let_phones_in(&profile).await;
+        self.change_phones(|settings| settings.port = port)?;
+        self.let_phones_in(profile).await;
+        self.context.changed();
         self.port_result()
     }
 
@@ -160,7 +204,8 @@ impl Phones {
         let known = self.state().settings.port;
         let open = |port| {
             let files = Arc::new(ChunkRoutes(self.this.clone()));
-            relay.open_web_with_files(self.relay.web_config(port), Some(files))
+            let opened = relay.open_web_with_files(self.relay.web_config(port), Some(files));
+            opened.inspect(|_| self.admit_front_end())
         };
         if known != 0 {
             return open(known).map(drop).map_err(port_error);
@@ -217,11 +262,15 @@ fn draw_port() -> u16 {
     PORTS.start.saturating_add(offset)
 }
 
+fn port_in_use(port: u16) -> Error {
+    Error::new(ErrorCode::PhonePortInUse).with_number("port", port)
+}
+
 /// The port of the phones is told apart from those of the relay: what to do is another thing.
 fn port_error(error: StartError) -> Error {
     match error {
         StartError::PortInUse { number, .. } | StartError::PortForbidden { number, .. } => {
-            Error::new(ErrorCode::PhonePortInUse).with_number("port", number)
+            port_in_use(number)
         }
         other => other.into(),
     }

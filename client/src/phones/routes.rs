@@ -1,4 +1,5 @@
-//! The routes by which a phone connects: this computer's IP address or `.local` name, or a server.
+//! The routes by which a phone connects: this computer's IP address, `.local` name or
+//! [front end](super::front_end), or a server.
 //!
 //! A server delivers the page, so it could read whatever the phone sees. A phone that is paired
 //! through one therefore starts with that server's groups only.
@@ -7,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use sealpost_engine::core::phone_feed::Sharing;
-use sealpost_engine::link::{LinkPlace, RelayUrl};
+use sealpost_engine::link::{LinkInfo, LinkPlace, RelayUrl};
 use sealpost_engine::net;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::interface::is_local;
@@ -19,7 +20,10 @@ use super::Phones;
 use crate::error::{Error, ErrorCode};
 use crate::groups::relays::is_home_dropped;
 use crate::relay::web_url;
-use crate::view::PhoneRoute;
+use crate::view::{PhoneRoute, StartPhonePairing};
+
+/// The path of the page below the URL of a web port.
+pub(super) const PAGE_PATH: &str = "/p";
 
 /// How long the user waits for a server's answer before the code is shown without it.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(3);
@@ -30,11 +34,11 @@ const CHECK_TIMEOUT_BY_PROXY: Duration = Duration::from_secs(20);
 pub(crate) struct Servers(BTreeMap<RelayUrl, BTreeSet<String>>);
 
 impl Servers {
-    /// The server of `group`, or any if there is no group; otherwise this computer's address.
-    pub(crate) fn default_route(&self, group: Option<&str>) -> PhoneRoute {
+    /// The server of `group`, or any if there is no group.
+    fn route_of(&self, group: Option<&str>) -> Option<PhoneRoute> {
         let mut servers = self.0.iter();
         let found = servers.find(|(_, groups)| group.is_none_or(|group| groups.contains(group)));
-        found.map_or(PhoneRoute::Address, |(url, _)| route_through(url))
+        found.map(|(url, _)| route_through(url))
     }
 
     pub(super) fn routes(&self) -> impl Iterator<Item = PhoneRoute> {
@@ -56,7 +60,7 @@ impl Servers {
     }
 }
 
-fn route_through(url: &RelayUrl) -> PhoneRoute {
+pub(super) fn route_through(url: &RelayUrl) -> PhoneRoute {
     PhoneRoute::Server { url: url.to_text() }
 }
 
@@ -83,19 +87,50 @@ impl Phones {
         Servers(found.into_iter().flatten().collect())
     }
 
-    /// The route for pairing `phone` again. It leads to a server only if the phone used that one.
-    pub(crate) fn route_again(&self, phone: &str, servers: &Servers) -> PhoneRoute {
-        let info = self
-            .phone(phone)
-            .ok()
-            .and_then(|(links, name)| links.info(&name));
-        match info.map(|info| info.place) {
-            Some(LinkPlace::At(url)) if servers.0.contains_key(&url) => route_through(&url),
-            _ => PhoneRoute::Address,
+    /// The route of a pairing that names none. A phone is paired again through a server only if it
+    /// used that one.
+    pub(crate) fn default_route(&self, args: &StartPhonePairing, servers: &Servers) -> PhoneRoute {
+        let front_end = self.front_end_route();
+        let secure = match &args.instead_of {
+            Some(phone) => self.server_route(phone, servers).or(front_end),
+            None => front_end.or_else(|| servers.route_of(args.group.as_deref())),
+        };
+        secure.unwrap_or(PhoneRoute::Address)
+    }
+
+    /// The route through the server that `phone` uses, if that still pairs phones.
+    fn server_route(&self, phone: &str, servers: &Servers) -> Option<PhoneRoute> {
+        let (links, name) = self.phone(phone).ok()?;
+        match links.info(&name)?.place {
+            LinkPlace::At(url) if servers.0.contains_key(&url) => Some(route_through(&url)),
+            _ => None,
         }
     }
 
-    /// The routes that lead to this computer.
+    /// Whether a route puts the link on a server instead of this computer's relay.
+    pub(crate) fn is_remote(&self, route: &PhoneRoute) -> bool {
+        matches!(route, PhoneRoute::Server { .. }) && self.front_end_route().as_ref() != Some(route)
+    }
+
+    /// The URL at which a paired phone opens its page.
+    pub(super) fn page_url(&self, phone: &LinkInfo) -> Option<String> {
+        let base = match &phone.place {
+            LinkPlace::At(url) => url.to_text(),
+            LinkPlace::Here => {
+                let kept = self
+                    .state()
+                    .settings
+                    .phones
+                    .get(phone.name.as_str())?
+                    .clone();
+                let plain = kept.address.map(|address| format!("http://{address}"));
+                kept.https_address.or(plain)?
+            }
+        };
+        Some(format!("{base}{PAGE_PATH}"))
+    }
+
+    /// The routes that lead straight to this computer.
     pub(super) fn local_routes(&self) -> Vec<PhoneRoute> {
         let may_announce =
             self.context.setup.announces && self.context.preferences().announce_relay;
@@ -103,18 +138,20 @@ impl Phones {
         [PhoneRoute::Address].into_iter().chain(name).collect()
     }
 
-    /// The URL of this computer's phone port. The name is used only if it resolves.
+    /// The URL of this computer's phone port. A name or front end is used only if it works.
     pub(super) async fn local_url(&self, route: &PhoneRoute) -> Result<RelayUrl, Error> {
-        let host = if *route == PhoneRoute::Name {
-            let relay = self.relay.running().ok_or(ErrorCode::PhonesNeedRelay)?;
-            let (name, check) = (relay.local_name(), relay.check_local_name());
-            drop(relay);
-            check
-                .await
-                .then_some(name)
-                .ok_or(ErrorCode::PhoneNameUnresolved)?
-        } else {
-            self.relay.host().ok_or(ErrorCode::PhonesNeedNetwork)?
+        let host = match route {
+            PhoneRoute::Server { .. } => return self.checked_front_end().await,
+            PhoneRoute::Name => {
+                let relay = self.relay.running().ok_or(ErrorCode::PhonesNeedRelay)?;
+                let (name, check) = (relay.local_name(), relay.check_local_name());
+                drop(relay);
+                check
+                    .await
+                    .then_some(name)
+                    .ok_or(ErrorCode::PhoneNameUnresolved)?
+            }
+            PhoneRoute::Address => self.relay.host().ok_or(ErrorCode::PhonesNeedNetwork)?,
         };
         let port = self.state().settings.port;
         Ok(web_url(&host, port).map_err(|_| ErrorCode::PhonesNeedNetwork)?)

@@ -2,12 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use sealpost_engine::link::{LinkEnd, LinkInfo, LinkPlace, LinkState, LinkTrouble, Links};
+use sealpost_engine::link::{
+    LinkEnd, LinkInfo, LinkPlace, LinkState, LinkTrouble, Links, RelayUrl,
+};
 use sealpost_engine::net::authority;
 
 use super::pairing::{is_phone, pairing_view};
 use super::{Phones, State, sharing_view};
-use crate::view::{PhoneState, PhoneTrouble, PhoneView, PhonesView};
+use crate::error::{Error, ErrorCode};
+use crate::settings::PHONES;
+use crate::view::{PhoneSettingsView, PhoneState, PhoneTrouble, PhoneView, PhonesView};
 
 impl Phones {
     /// Builds what the window shows of the phones.
@@ -33,6 +37,23 @@ impl Phones {
         }
     }
 
+    /// Returns the settings for phones.
+    ///
+    /// # Errors
+    ///
+    /// `closed`, or `phones-need-relay` if a command holds the profile, which loads no phones.
+    pub(crate) fn settings_view(&self) -> Result<PhoneSettingsView, Error> {
+        let (profile, _) = self.context.opened()?;
+        if !self.context.is_resident() {
+            return Err(Error::new(ErrorCode::PhonesNeedRelay).with_reason("notResident"));
+        }
+        Ok(PhoneSettingsView {
+            https_address: PHONES.get(&profile).https_address,
+            push_hosts: self.push_hosts(),
+            notifications: self.notifications(),
+        })
+    }
+
     /// Where phones may find this computer; empty while that isn't known.
     fn own_hosts(&self, state: &State) -> BTreeSet<String> {
         let port = state.settings.port;
@@ -56,6 +77,10 @@ fn phone_view(
 ) -> PhoneView {
     let kept = state.settings.phones.get(info.name.as_str());
     let address = kept.and_then(|kept| kept.address.clone());
+    let address_gone = address.filter(|address| !own.is_empty() && !own.contains(address));
+    let https = kept.and_then(|kept| kept.https_address.as_ref());
+    let https_gone = https.filter(|_| https != state.settings.https_address.as_ref());
+    let front_end = https.and_then(|url| RelayUrl::parse(url).ok());
     let server = match &info.place {
         LinkPlace::At(url) => Some(url.host().to_owned()),
         LinkPlace::Here => None,
@@ -71,10 +96,10 @@ fn phone_view(
         last_contact_ms: info.last_contact_ms,
         waiting: info.waiting,
         trouble: info.trouble.and_then(trouble).or(of_server),
-        server,
+        server: server.or_else(|| front_end.map(|url| url.host().to_owned())),
         passed_over: info.passed_over,
         passed_over_at_ms: info.passed_over_at_ms,
-        address_gone: address.filter(|address| !own.is_empty() && !own.contains(address)),
+        address_gone: https_gone.cloned().or(address_gone),
         sharing: sharing_view(groups, &state.sharing(&info.name)),
     }
 }

@@ -80,7 +80,7 @@ pub enum PhoneRoute {
     Address,
     /// Its `.local` name, which survives a change of address.
     Name,
-    /// A group's relay that has HTTPS, which works from anywhere.
+    /// A group's relay that has HTTPS, or this computer's HTTPS address.
     Server {
         /// The URL of its web port.
         url: String,
@@ -155,7 +155,7 @@ pub struct PhoneView {
     /// The address of this computer that it was paired at, where that is gone: there the
     /// phone finds nothing.
     pub address_gone: Option<String>,
-    /// The host of the server that it was paired through.
+    /// The host of the server or front end that it was paired through.
     pub server: Option<String>,
     /// What it sees.
     pub sharing: PhoneSharingView,
@@ -219,8 +219,9 @@ pub struct StartPhonePairing {
     pub instead_of: Option<String>,
     /// The group that the user is in.
     pub group: Option<String>,
-    /// Where the code leads. By default that is the group's relay if it pairs phones over HTTPS
-    /// (without a group, any group's), and otherwise this computer's address.
+    /// Where the code leads. By default that is this computer's HTTPS address, or else the group's
+    /// relay if it pairs phones over HTTPS (without a group, any group's), or else this computer's
+    /// IP address.
     pub route: Option<PhoneRoute>,
 }
 

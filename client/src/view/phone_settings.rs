@@ -1,0 +1,98 @@
+//! The HTTPS address for phones, and how phones are notified.
+
+use serde::{Deserialize, Serialize};
+use ts_rs::TS;
+
+/// The settings for phones.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct PhoneSettingsView {
+    /// The URL under which a front end serves the port for phones.
+    pub https_address: Option<String>,
+    /// The push services that this computer posts to.
+    pub push_hosts: Vec<String>,
+    /// How each phone is notified.
+    pub notifications: Vec<PhoneNotifications>,
+}
+
+/// How a phone is notified while its page is closed.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct PhoneNotifications {
+    /// The phone's id.
+    pub phone: String,
+    /// Whether it has subscribed to Web Push.
+    pub push: bool,
+    /// The URL of its ntfy topic.
+    pub ntfy: Option<String>,
+    /// Why the last notification failed: an outcome of `docs/wire/phone.md`.
+    pub trouble: Option<String>,
+}
+
+/// The arguments of `set_phone_address`.
+#[derive(Clone, Serialize, Deserialize, TS)]
+#[non_exhaustive]
+pub struct SetPhoneAddress {
+    /// The address, with or without `https://`; null removes it.
+    pub url: Option<String>,
+}
+
+impl SetPhoneAddress {
+    /// Sets the address, or removes it.
+    #[must_use]
+    pub const fn new(url: Option<String>) -> Self {
+        Self { url }
+    }
+}
+
+/// The arguments of `set_phone_port`.
+#[derive(Clone, Copy, Serialize, Deserialize, TS)]
+#[non_exhaustive]
+pub struct SetPhonePort {
+    /// The TCP port, from 1 to 65535.
+    pub port: u16,
+}
+
+impl SetPhonePort {
+    /// Selects `port`.
+    #[must_use]
+    pub const fn new(port: u16) -> Self {
+        Self { port }
+    }
+}
+
+/// The arguments of `set_push_hosts`.
+#[derive(Clone, Serialize, Deserialize, TS)]
+#[non_exhaustive]
+pub struct SetPushHosts {
+    /// Entries of the form `host`, `*.suffix` or `host:port`; null restores the default list.
+    pub hosts: Option<Vec<String>>,
+}
+
+impl SetPushHosts {
+    /// Replaces the list, or restores the default one.
+    #[must_use]
+    pub const fn new(hosts: Option<Vec<String>>) -> Self {
+        Self { hosts }
+    }
+}
+
+/// The arguments of `set_phone_ntfy`.
+#[derive(Clone, Serialize, Deserialize, TS)]
+#[non_exhaustive]
+pub struct SetPhoneNtfy {
+    /// The phone's id.
+    pub phone: String,
+    /// The URL of the topic; null removes it.
+    pub url: Option<String>,
+}
+
+impl SetPhoneNtfy {
+    /// Sets a phone's topic, or removes it.
+    #[must_use]
+    pub const fn new(phone: String, url: Option<String>) -> Self {
+        Self { phone, url }
+    }
+}
