@@ -21,6 +21,12 @@ pub fn is_child() -> bool {
 /// If the child fails, or if called from a thread that the test has spawned.
 #[track_caller]
 pub fn rerun_current_test() {
+    rerun_current_test_with(&[]);
+}
+
+/// Like [`rerun_current_test`], with further environment variables.
+#[track_caller]
+pub fn rerun_current_test_with(variables: &[(&str, &str)]) {
     // libtest names each test's thread after the test.
     let thread = std::thread::current();
     let name = thread.name().expect("called from the test's own thread");
@@ -29,6 +35,7 @@ pub fn rerun_current_test() {
         .args(["--exact", name, "--include-ignored"])
         .env(CHILD, "1")
         .env("SEALPOST_DISCOVERY", "off")
+        .envs(variables.iter().copied())
         .output();
     assert_one_test_passed(&output.expect("the test binary starts"));
 }
