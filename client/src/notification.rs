@@ -14,7 +14,14 @@ pub mod words;
 
 use std::collections::BTreeMap;
 
+use sealpost_engine::core::history::StoredMessage;
+use sealpost_protocol::transfer::FileOffer;
+
+use crate::timeline::{Content, sender_name};
 use crate::view::NotificationPrivacy;
+
+/// How many of the newest messages one notification is made from.
+pub(crate) const NEW_MESSAGES_MAX: usize = 500;
 
 /// The shortest time between two changes of one notification.
 const BURST_MS: u64 = 3_000;
@@ -44,6 +51,20 @@ pub struct NewMessage {
     pub text: Option<String>,
     /// How many files it offers, if it is an offer.
     pub files: Option<u64>,
+}
+
+impl NewMessage {
+    /// Converts a stored message. `offers` has the group's file offers by position.
+    pub(crate) fn new(group: &str, row: StoredMessage, offers: &BTreeMap<u64, FileOffer>) -> Self {
+        let offer = offers.get(&row.position);
+        Self {
+            group: group.to_owned(),
+            position: row.position,
+            author: sender_name(&row).to_owned(),
+            text: Content::from(row.content).plain_text().map(str::to_owned),
+            files: offer.map(|offer| offer.file_count.into()),
+        }
+    }
 }
 
 /// What a notification says, before it has words.
@@ -296,6 +317,21 @@ impl Entry {
         let earliest = |shown: u64| shown.saturating_add(BURST_MS);
         self.is_old.then(|| self.shown_at_ms.map_or(0, earliest))
     }
+}
+
+/// Summarises messages of one group, oldest first, for a notification that is never updated.
+pub(crate) fn summarize(
+    privacy: NotificationPrivacy,
+    messages: impl Iterator<Item = NewMessage>,
+) -> Option<Summary> {
+    let mut notifications = Notifications::default();
+    notifications.choose(privacy, None);
+    for message in messages {
+        notifications.handle_message(message, 0);
+    }
+    let (subject, entry) = notifications.entries.first_key_value()?;
+    let offer = notifications.as_one_offer(subject);
+    Some(offer.unwrap_or_else(|| entry.summary.clone()))
 }
 
 #[cfg(test)]

@@ -16,11 +16,14 @@ mod erasure;
 mod feed;
 mod files;
 mod forwarding;
+mod front_end;
+mod notifications;
 mod pairing;
 mod port;
 mod routes;
 mod transport;
 mod view;
+mod whole_text;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
@@ -34,6 +37,7 @@ use tokio::sync::Notify;
 use tokio_util::task::AbortOnDropHandle;
 use transport::InProcessTransport;
 
+use self::notifications::Notifiers;
 pub(crate) use self::pairing::PairingRequest;
 use self::port::Port;
 use crate::context::{Context, blocking, lock};
@@ -79,6 +83,7 @@ struct State {
     transfers: files::SeenStates,
     /// The tasks that answer the chunk requests of phones that are paired through a server.
     forwarding: BTreeMap<LinkName, AbortOnDropHandle<()>>,
+    notifiers: Notifiers,
 }
 
 /// A message, as an event names it.
@@ -118,7 +123,12 @@ impl State {
 impl Listener for Phones {
     fn handle(&self, event: &Event) {
         match event {
-            Event::Message { group, .. } => self.state().note_rows(group, None),
+            Event::Message { group, position } => {
+                let mut state = self.state();
+                state.note_rows(group, None);
+                state.notifiers.handle_stored(group, *position);
+            }
+            Event::GroupDeleted { group } => self.state().notifiers.handle_deleted(group),
             Event::MessageChanged { group, id } => {
                 let row = MessageId::parse(id).map(Row::Id);
                 self.state().note_rows(group, row);
@@ -312,6 +322,7 @@ impl Phones {
             let mut state = self.state();
             state.pairing = None;
             state.forwarding.clear();
+            state.notifiers = Notifiers::default();
             state.changes.clear();
             state.revised.clear();
             state.links.take()

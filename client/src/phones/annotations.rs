@@ -54,7 +54,10 @@ impl Phones {
                     .count();
                 details.receipts = download_receipts(details.receipts, count as u32);
             }
-            details.tag = phone_feed::tag(&phone_feed::message(row), files, &details);
+            // An edit may change only the part of a long text that the phone fetches separately.
+            let mut whole = phone_feed::message(row);
+            whole.text = row.content.text().map(str::to_owned);
+            details.tag = phone_feed::tag(&whole, files, &details);
             if details.tag != 0 {
                 annotations.details.push(details);
             }

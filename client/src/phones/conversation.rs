@@ -2,7 +2,9 @@
 //!
 //! A request may be redelivered after a crash, so each handler first checks whether it already ran.
 
+use sealpost_engine::core::history::StoredMessage;
 use sealpost_engine::core::phone_feed::{self, Refusal, Verdict};
+use sealpost_engine::link::{LinkName, Links};
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::link::feed::{
     ConversationAction, ConversationAnswer, ConversationRequest, is_written_on,
@@ -142,17 +144,22 @@ impl Phones {
         position: u64,
     ) -> Result<(), Error> {
         let row = message_at(&self.groups.engine(group)?, position).await?;
-        let is_of_phone = |mailbox| {
-            let link = asked.links.of_mailbox(&mailbox);
-            link.is_some_and(|link| link.name == asked.phone.name)
-                && row.app_id.is_some_and(|id| is_written_on(&id, &mailbox))
-        };
-        let mut addresses = asked.links.known_mailboxes().into_iter();
-        match row.own && addresses.any(|address| is_of_phone(address.mailbox)) {
+        match marked_by(asked.links, &row).as_ref() == Some(&asked.phone.name) {
             true => Ok(()),
             false => Err(ErrorCode::MessageNotOwn.into()),
         }
     }
+}
+
+/// The linked phone whose mark is in a message's id, and which therefore wrote it.
+pub(super) fn marked_by(links: &Links, row: &StoredMessage) -> Option<LinkName> {
+    let id = row.app_id.filter(|_| row.own)?;
+    let mut phones = links.list().into_iter().map(|info| info.name);
+    phones.find(|phone| {
+        links
+            .mailbox(phone)
+            .is_some_and(|mailbox| is_written_on(&id, &mailbox))
+    })
 }
 
 /// Deleting a message that is gone succeeds.

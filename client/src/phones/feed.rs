@@ -21,7 +21,8 @@ use sealpost_engine::link::{
     Arrived, LinkContent, LinkInfo, LinkName, LinkPlace, LinkProgress, LinkState, Links, LinksEvent,
 };
 use sealpost_protocol::link::feed::{
-    Annotations, ConversationRequest, FromDesktop, Group, Trouble, tail_key,
+    ABILITIES, Annotated, Annotations, ConversationRequest, FromDesktop, Group,
+    NotificationRequest, TextRequest, Trouble, tail_key,
 };
 use sealpost_protocol::link::payload::PayloadId;
 use sha2::{Digest as _, Sha256};
@@ -122,6 +123,7 @@ impl Phones {
                 std::mem::take(&mut state.revised),
             )
         };
+        self.update_notifiers(links, &phones).await;
         let is_reported = |phone: &&LinkInfo| !matches!(phone.state, LinkState::Ended(_));
         let told: Vec<&LinkInfo> = phones.iter().filter(is_reported).collect();
         for phone in &told {
@@ -141,6 +143,9 @@ impl Phones {
             if let Some(feed) = feeds.phones.get_mut(&phone.name) {
                 let names = (desktop.as_str(), phone.peer_name.as_str());
                 revised.extend(feed.share(&sharing, &view, names, language));
+                if let Some(state) = self.notifications_state(&phone.name) {
+                    feed.states.offer_notifications(&state);
+                }
             }
         }
         self.revise(links, &phones, &revised, feeds).await;
@@ -314,6 +319,9 @@ impl Phones {
         message: &Arrived,
         waiting: &mut BTreeSet<String>,
     ) -> Option<()> {
+        if let Some(request) = NotificationRequest::decode(&message.body) {
+            return self.act_on_notifications(asked, request).await;
+        }
         self.groups
             .note_written_on_phone(*message.id.as_bytes(), message.sealed_at_ms);
         let sharing = self.state().sharing(&asked.phone.name);
@@ -321,6 +329,15 @@ impl Phones {
             true => Standing::Closed,
             false => self.standing(asked.known, &sharing, group),
         };
+        if let Some(TextRequest::WholeText {
+            group,
+            position,
+            offset,
+        }) = TextRequest::decode(&message.body)
+        {
+            let part = self.text_part(&group, standing(&group), position, offset);
+            return asked.answer(message.id, part.await?.encode()).await;
+        }
         if let Some(request) = ConversationRequest::decode(&message.body) {
             let verdict = phone_feed::judge(&request, standing);
             let done = self
@@ -426,9 +443,9 @@ pub(super) struct Asked<'a> {
     pub(super) links: &'a Links,
     pub(super) phone: &'a LinkInfo,
     /// The groups of this profile.
-    known: &'a BTreeSet<String>,
+    pub(super) known: &'a BTreeSet<String>,
     /// Whether the phone collects what it is answered.
-    has_room: bool,
+    pub(super) has_room: bool,
 }
 
 impl Asked<'_> {
@@ -508,12 +525,16 @@ impl Feed {
         self.offered.retain(|group| is_shared(group));
         self.revisions.retain(|group, _| is_shared(group));
         self.shared = shared.iter().map(|group| group.id.clone()).collect();
-        self.states.offer_groups(&FromDesktop::Groups {
+        let groups = FromDesktop::Groups {
             desktop: desktop.to_owned(),
             phone: phone.to_owned(),
             language: language.to_owned(),
             groups: shared.into_iter().map(group_for_phone).collect(),
-        });
+        };
+        let mut annotations = Annotations::default();
+        annotations.abilities = ABILITIES.map(str::to_owned).into();
+        self.states
+            .offer_annotated_groups(&Annotated::new(groups, annotations));
         gone
     }
 

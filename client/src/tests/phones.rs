@@ -2,6 +2,8 @@
 
 mod conversation;
 mod files;
+mod front_end;
+mod notifications;
 
 use std::collections::BTreeMap;
 

@@ -17,13 +17,10 @@ use super::session::{State, WindowSession};
 use crate::error::{Error, ErrorCode};
 use crate::event::Event;
 use crate::notification::words::{Words, words};
-use crate::notification::{Change, NewMessage, Subject};
-use crate::timeline::{Content, is_from_elsewhere, sender_name};
+use crate::notification::{Change, NEW_MESSAGES_MAX, NewMessage, Subject};
+use crate::timeline::is_from_elsewhere;
 use crate::view::{AppView, MessageIn, MuteGroup, NotificationPrivacy, Place};
 use crate::{PRODUCT_NAME, passive_file};
-
-/// How many of the newest messages one notification is made from.
-const NEW_MESSAGES_MAX: usize = 500;
 
 /// What the button of a notification about one message does.
 #[derive(Clone, Copy)]
@@ -242,17 +239,7 @@ impl WindowSession {
         let mut state = self.state();
         // The app may have been locked while they were read.
         for row in rows.into_iter().filter(|_| self.context.is_unlocked()) {
-            let author = sender_name(&row).to_owned();
-            let text = Content::from(row.content).plain_text().map(str::to_owned);
-            let message = NewMessage {
-                group: group.to_owned(),
-                position: row.position,
-                text,
-                files: offers
-                    .get(&row.position)
-                    .map(|offer| offer.file_count.into()),
-                author,
-            };
+            let message = NewMessage::new(group, row, offers);
             state
                 .notifications
                 .handle_message(message, self.context.now_ms());

@@ -10,17 +10,17 @@ use sha2::{Digest as _, Sha256};
 
 use super::*;
 
-const MARKER: &str = "hunter2-marker";
+pub(super) const MARKER: &str = "hunter2-marker";
 
 /// A paired phone that speaks JSON about one group.
-struct Page {
-    phone: TestPhone,
-    group: String,
+pub(super) struct Page {
+    pub(super) phone: TestPhone,
+    pub(super) group: String,
     mailbox: MailboxId,
 }
 
 impl Page {
-    async fn pair(app: &App, group: &str) -> Self {
+    pub(super) async fn pair(app: &App, group: &str) -> Self {
         let links = app.controller.client.links.open().await.unwrap();
         let before = links.known_mailboxes();
         let phone = app.pair_phone("Moto").await;
@@ -36,7 +36,7 @@ impl Page {
     }
 
     /// Sends a request under an id that is marked as the page does it.
-    async fn ask(&self, mut request: Value) -> PayloadId {
+    pub(super) async fn ask(&self, mut request: Value) -> PayloadId {
         let mut id = [0; 16];
         OsRng.fill_bytes(&mut id);
         let hash =
@@ -50,7 +50,7 @@ impl Page {
     }
 
     /// The next body of `kind` for which `is_it` holds.
-    async fn hear(&self, kind: &str, is_it: impl Fn(&Value) -> bool) -> Value {
+    pub(super) async fn hear(&self, kind: &str, is_it: impl Fn(&Value) -> bool) -> Value {
         let TestPhone { links, link, .. } = &self.phone;
         let probe = async || {
             for arrived in links.arrived(link, 0, 100).await.unwrap() {
@@ -66,11 +66,11 @@ impl Page {
     }
 
     /// The next tail whose newest message has `text`.
-    async fn tail_ending(&self, text: &str) -> Value {
+    pub(super) async fn tail_ending(&self, text: &str) -> Value {
         self.hear("tail", |tail| newest(tail)["text"] == text).await
     }
 
-    async fn write(&self, text: &str) -> u64 {
+    pub(super) async fn write(&self, text: &str) -> u64 {
         self.ask(json!({ "type": "text", "text": text })).await;
         let tail = self.tail_ending(text).await;
         newest(&tail)["position"].as_u64().unwrap()
@@ -108,7 +108,14 @@ fn details(body: &Value, position: u64) -> &Value {
 }
 
 impl App {
-    async fn delete_at(&self, group: &str, position: u64) {
+    /// Chooses the groups of the first phone.
+    pub(super) async fn share_only(&self, groups: &[&str]) {
+        let phone = self.phones().await.phones.remove(0).id;
+        let args = json!({ "phone": phone, "sharing": { "groups": groups, "later": false } });
+        self.json("set_phone_sharing", args).await;
+    }
+
+    pub(super) async fn delete_at(&self, group: &str, position: u64) {
         let group = group.to_owned();
         self.controller
             .delete_message(MessageIn { group, position })
@@ -117,7 +124,7 @@ impl App {
     }
 
     /// Returns a test for whether the decrypted `links.db` or its WAL contains the marker.
-    fn marker_in_links(&self) -> impl Fn() -> bool + use<> {
+    pub(super) fn marker_in_links(&self) -> impl Fn() -> bool + use<> {
         let profile = self.controller.client.context.profile().unwrap();
         let item = self.keychain.load(&KeyItemName::links(&profile.id()));
         let key = item.unwrap().unwrap().links_key(&profile.id()).unwrap();
@@ -329,4 +336,44 @@ async fn closed_links_db_has_no_text_that_a_command_could_delete() {
     assert!(has_marker());
     drop(app);
     assert!(!has_marker());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn long_text_is_fetched_in_parts_until_it_is_unshared_or_deleted() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let group = app.start_group().await;
+    let text = "東\"\"\"".repeat(8_000);
+    app.send(&group, &text).await;
+    let position = app.messages(&group).await[0].position;
+    let page = Page::pair(&app, &group).await;
+    let groups = page.hear("groups", |_| true).await;
+    assert_eq!(groups["abilities"], json!(["push", "wholeText"]));
+    let part = async |offset: u64| {
+        page.ask(json!({ "type": "wholeText", "position": position, "offset": offset }))
+            .await;
+        page.hear("textPart", |_| true).await
+    };
+    let (mut whole, mut next) = (String::new(), Some(0));
+    while let Some(offset) = next {
+        let part = part(offset).await;
+        whole.push_str(part["text"].as_str().unwrap());
+        next = part["next"].as_u64();
+    }
+    assert!(whole == text);
+
+    let mut tags = Vec::new();
+    for end in ["one", "two"] {
+        let edit = json!({ "group": group, "position": position, "text": format!("{text}{end}") });
+        app.json("edit_message", edit).await;
+        tags.push(part(0).await["tag"].take());
+    }
+    assert_ne!(tags[0], tags[1], "the tag covers the end of the text");
+
+    app.share_only(&[]).await;
+    assert!(part(0).await["text"].is_null());
+    app.share_only(&[&group]).await;
+    assert!(part(0).await["text"].is_string());
+    app.delete_at(&group, position).await;
+    assert!(part(0).await["text"].is_null());
 }

@@ -6,7 +6,7 @@ use proptest::prelude::*;
 use sealpost_protocol::limit::LINK_BODY_BYTES_MAX;
 use sealpost_protocol::link::feed::{
     Annotated, Annotations, Conversation, ConversationAnswer, ConversationRequest, Details,
-    FromDesktop, Quote,
+    FromDesktop, Quote, TextPart,
 };
 use sealpost_protocol::link::payload::PayloadId;
 use serde_json::json;
@@ -113,6 +113,7 @@ fn bodies_with_messages_or_thumbnails_name_their_group() {
         history("g", "r", &rows).encode(),
         changed("g", &[message(&rows[0])]).encode(),
         thumbnail.to_string().into_bytes(),
+        TextPart::new("g", 1, 0, 0, Some("a")).encode(),
     ] {
         assert_eq!(content_group(&body).as_deref(), Some("g"));
     }

@@ -2,7 +2,7 @@
 
 use sealpost_protocol::link::feed::{
     Annotated, Annotations, Delivery as FeedDelivery, DeliveryState as FeedState, Details, Files,
-    FromDesktop, Message, ThumbnailAnswer,
+    FromDesktop, Message, TextPart, ThumbnailAnswer,
 };
 use sealpost_protocol::link::payload::PayloadId;
 
@@ -82,7 +82,7 @@ pub(super) fn changed_items(
     Annotated::new(FromDesktop::Changed { group, messages }, annotations)
 }
 
-/// The group whose messages or thumbnail a body for a phone contains.
+/// The group whose messages, thumbnail or long text a body for a phone contains.
 #[must_use]
 pub fn content_group(body: &[u8]) -> Option<String> {
     match FromDesktop::decode(body)? {
@@ -93,7 +93,9 @@ pub fn content_group(body: &[u8]) -> Option<String> {
         | FromDesktop::Page {
             group, messages, ..
         } => (!messages.is_empty()).then_some(group),
-        FromDesktop::Unknown => ThumbnailAnswer::decode(body).map(|answer| answer.group),
+        FromDesktop::Unknown => ThumbnailAnswer::decode(body)
+            .map(|answer| answer.group)
+            .or_else(|| TextPart::decode(body).map(|part| part.group)),
         FromDesktop::Groups { .. } | FromDesktop::Refused { .. } => None,
     }
 }

@@ -6,7 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use sealpost_protocol::link::feed::{
-    Annotated, Annotations, FromDesktop, GROUPS_KEY, Message, changed_key, tail_key,
+    Annotated, Annotations, FromDesktop, GROUPS_KEY, Message, NOTIFICATIONS_KEY,
+    NotificationAnswer, changed_key, tail_key,
 };
 use sealpost_protocol::link::payload::PayloadId;
 use sha2::{Digest as _, Sha256};
@@ -93,6 +94,16 @@ impl PhoneFeed {
     /// Offers the list of the groups that are shared.
     pub fn offer_groups(&mut self, groups: &FromDesktop) {
         self.offer(GROUPS_KEY.to_owned(), groups.encode());
+    }
+
+    /// As [`Self::offer_groups`], with this device's abilities.
+    pub fn offer_annotated_groups(&mut self, groups: &Annotated) {
+        self.offer(GROUPS_KEY.to_owned(), groups.encode());
+    }
+
+    /// Offers the state that says how the phone is notified while its page is closed.
+    pub fn offer_notifications(&mut self, state: &NotificationAnswer) {
+        self.offer(NOTIFICATIONS_KEY.to_owned(), state.encode());
     }
 
     /// Offers the newest messages of a group that is shared.

@@ -1,0 +1,162 @@
+//! Notifies phones whose page is closed, by Web Push or through an ntfy topic.
+//!
+//! This file connects the feed to one [`notifier`] for each phone. [`schedule`] decides when it
+//! posts, [`content`] what, and [`targets`] holds where.
+//!
+//! Invariants:
+//! - The feed never waits for a push service.
+//! - Only messages that were stored since the profile was opened are notified, so a restart
+//!   repeats nothing.
+//! - A notifier stops when its link ends or the profile is locked.
+
+mod commands;
+mod content;
+mod notifier;
+mod schedule;
+mod targets;
+
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use sealpost_engine::link::{LinkInfo, LinkName, LinkState, Links};
+use sealpost_protocol::link::feed::{NotificationAnswer, NotificationRequest, PushOutcome};
+use tokio_util::task::AbortOnDropHandle;
+
+use self::notifier::Notifier;
+use self::targets::{Channel, Targets};
+use super::Phones;
+use super::feed::Asked;
+use crate::error::{Error, ErrorCode};
+
+#[derive(Default)]
+pub(super) struct Notifiers {
+    running: BTreeMap<LinkName, (Arc<Notifier>, AbortOnDropHandle<()>)>,
+    /// The positions that aren't scheduled yet, by group. The groups open before the links, and
+    /// what they fetch in between must not be missed.
+    stored: BTreeMap<String, RangeInclusive<u64>>,
+}
+
+impl Notifiers {
+    pub(super) fn handle_stored(&mut self, group: &str, position: u64) {
+        let first = self
+            .stored
+            .get(group)
+            .map_or(position, |earlier| *earlier.start());
+        self.stored.insert(group.to_owned(), first..=position);
+    }
+
+    pub(super) fn handle_deleted(&mut self, group: &str) {
+        self.stored.remove(group);
+        for (notifier, _) in self.running.values() {
+            notifier.update_schedules(|schedule| schedule.handle_deleted(group));
+        }
+    }
+
+    fn get(&self, phone: &LinkName) -> Option<Arc<Notifier>> {
+        self.running
+            .get(phone)
+            .map(|(notifier, _)| Arc::clone(notifier))
+    }
+}
+
+impl Phones {
+    /// Keeps a notifier running for each linked phone, and passes the new messages to them.
+    pub(super) async fn update_notifiers(&self, links: &Links, phones: &[LinkInfo]) {
+        for phone in phones {
+            // After a failure, the feed's next pass tries again.
+            let _ = self.notifier(links, phone).await;
+        }
+        let Notifiers { running, stored } = &mut self.state().notifiers;
+        let count = running.len();
+        running.retain(|phone, _| links.info(phone).as_ref().is_some_and(is_linked));
+        if running.len() < count {
+            self.context.changed();
+        }
+        for (notifier, _) in running.values() {
+            for (group, positions) in &*stored {
+                notifier.handle_stored(group, positions);
+            }
+            // Also without new messages, because timers stand still while the computer sleeps.
+            notifier.wake();
+        }
+        stored.clear();
+    }
+
+    /// Handles a phone's request; `None` if it has to wait.
+    pub(super) async fn act_on_notifications(
+        &self,
+        asked: &Asked<'_>,
+        request: NotificationRequest,
+    ) -> Option<()> {
+        if !is_linked(asked.phone) {
+            return Some(());
+        }
+        let notifier = self.notifier(asked.links, asked.phone).await.ok()?;
+        match request {
+            NotificationRequest::Push { subscription } => {
+                notifier
+                    .change(|targets| targets.subscribe(subscription))
+                    .await
+                    .ok()?;
+            }
+            NotificationRequest::Seen { group, position } if asked.known.contains(&group) => {
+                notifier.update_schedules(|schedule| schedule.handle_seen(&group, position));
+            }
+            NotificationRequest::TestPush if asked.has_room => notifier.request_test(),
+            NotificationRequest::TestPush => return None,
+            _ => {}
+        }
+        Some(())
+    }
+
+    /// The `notifications` state of a phone, or `None` if it has never had a channel.
+    pub(super) fn notifications_state(&self, phone: &LinkName) -> Option<NotificationAnswer> {
+        let (targets, trouble) = self.notification_status(phone)?;
+        Some(NotificationAnswer::Notifications {
+            push: targets.push.is_some(),
+            ntfy: targets.ntfy.is_some(),
+            trouble,
+        })
+    }
+
+    /// A phone's targets, and what keeps one of them from working.
+    fn notification_status(&self, phone: &LinkName) -> Option<(Targets, Option<PushOutcome>)> {
+        let notifier = self.state().notifiers.get(phone)?;
+        let targets = notifier.targets()?;
+        let unusable = match &targets.push {
+            Some(push) => self.subscription(push).err(),
+            None => targets.gone.is_some().then_some(PushOutcome::Gone),
+        };
+        let failure = Channel::ALL
+            .into_iter()
+            .find_map(|channel| notifier.failure(channel));
+        Some((targets, unusable.or(failure)))
+    }
+
+    /// Returns a phone's notifier, which is started on first use.
+    async fn notifier(&self, links: &Links, phone: &LinkInfo) -> Result<Arc<Notifier>, Error> {
+        if !is_linked(phone) {
+            return Err(ErrorCode::PhoneUnknown.into());
+        }
+        if let Some(notifier) = self.state().notifiers.get(&phone.name) {
+            return Ok(notifier);
+        }
+        let loaded = Arc::new(Notifier::load(self, links, &phone.name).await?);
+        let mut state = self.state();
+        if state.links.is_none() {
+            return Err(ErrorCode::Closed.into());
+        }
+        let entry = state.notifiers.running.entry(phone.name.clone());
+        let (notifier, _) = entry.or_insert_with(|| {
+            let task = tokio::spawn(Arc::clone(&loaded).run());
+            (loaded, AbortOnDropHandle::new(task))
+        });
+        self.context.changed();
+        Ok(Arc::clone(notifier))
+    }
+}
+
+fn is_linked(phone: &LinkInfo) -> bool {
+    !matches!(phone.state, LinkState::Pairing(_) | LinkState::Ended(_))
+}

@@ -1,0 +1,241 @@
+//! Posts one phone's notifications. Each channel has its own schedule and loop, so a service that
+//! hangs delays only its own notifications to this phone.
+
+use std::ops::RangeInclusive;
+use std::sync::{Arc, Mutex, MutexGuard, Weak};
+use std::time::Duration;
+
+use sealpost_engine::link::{LinkContent, LinkName, Links, LinksError};
+use sealpost_engine::net::{self, Posted};
+use sealpost_protocol::link::feed::{NotificationAnswer, PushOutcome};
+use sealpost_protocol::web_push::Post;
+use tokio::sync::Notify;
+use tokio::time::timeout;
+
+use super::content::Recipient;
+use super::is_linked;
+use super::schedule::{Due, Schedule};
+use super::targets::{Channel, Targets};
+use crate::context::{Context, lock};
+use crate::phones::Phones;
+
+pub(super) struct Notifier {
+    phones: Weak<Phones>,
+    context: Arc<Context>,
+    links: Links,
+    phone: LinkName,
+    /// As stored. `None` if the phone has never had a channel.
+    targets: Mutex<Option<Targets>>,
+    /// Held while the targets change, so that no change is lost.
+    saving: tokio::sync::Mutex<()>,
+    /// Indexed by [`Channel`], as is `wakers`.
+    channels: [Mutex<ChannelState>; 2],
+    wakers: [Notify; 2],
+    test_requested: Notify,
+}
+
+#[derive(Default)]
+struct ChannelState {
+    schedule: Schedule,
+    /// Why the service didn't accept the latest request.
+    failure: Option<PushOutcome>,
+}
+
+impl Notifier {
+    pub(super) async fn load(
+        phones: &Phones,
+        links: &Links,
+        phone: &LinkName,
+    ) -> Result<Self, LinksError> {
+        let stored = links.app_data(phone).await?;
+        let targets = stored.as_deref().map(Targets::decode);
+        Ok(Self {
+            phones: phones.this.clone(),
+            context: Arc::clone(&phones.context),
+            links: links.clone(),
+            phone: phone.clone(),
+            targets: Mutex::new(targets),
+            saving: tokio::sync::Mutex::default(),
+            channels: Default::default(),
+            wakers: Default::default(),
+            test_requested: Notify::new(),
+        })
+    }
+
+    /// Runs until it is aborted.
+    pub(super) async fn run(self: Arc<Self>) {
+        tokio::join!(
+            self.run_channel(Channel::Push),
+            self.run_channel(Channel::Ntfy),
+            self.answer_tests()
+        );
+    }
+
+    pub(super) fn targets(&self) -> Option<Targets> {
+        lock(&self.targets).clone()
+    }
+
+    pub(super) fn failure(&self, channel: Channel) -> Option<PushOutcome> {
+        self.channel(channel).failure
+    }
+
+    /// Changes the targets, on disk first. A channel with a new URL starts afresh.
+    pub(super) async fn change(&self, change: impl FnOnce(&mut Targets)) -> Result<(), LinksError> {
+        let _saving = self.saving.lock().await;
+        let old = self.targets().unwrap_or_default();
+        let mut new = old.clone();
+        change(&mut new);
+        if new == old {
+            return Ok(());
+        }
+        // Strings and lists of them always have a form in JSON.
+        let bytes = serde_json::to_vec(&new).ok();
+        self.links.set_app_data(&self.phone, bytes).await?;
+        for channel in Channel::ALL {
+            if new.url(channel) != old.url(channel) {
+                *self.channel(channel) = ChannelState::default();
+            }
+        }
+        *lock(&self.targets) = Some(new);
+        self.context.changed();
+        Ok(())
+    }
+
+    pub(super) fn handle_stored(&self, group: &str, positions: &RangeInclusive<u64>) {
+        self.update_schedules(|schedule| {
+            schedule.handle_stored(group, positions.clone(), self.context.now_ms());
+        });
+    }
+
+    /// Calls `update` for each channel that is on.
+    pub(super) fn update_schedules(&self, update: impl Fn(&mut Schedule)) {
+        for channel in self.active_channels() {
+            update(&mut self.channel(channel).schedule);
+        }
+    }
+
+    /// Makes the loops poll their schedules.
+    pub(super) fn wake(&self) {
+        self.wakers.iter().for_each(Notify::notify_one);
+    }
+
+    /// Starts a test whose outcome goes to the phone. Requests that wait are merged.
+    pub(super) fn request_test(&self) {
+        self.test_requested.notify_one();
+    }
+
+    /// Posts a test at once, unless the service has asked for a pause.
+    pub(super) async fn test(&self, channel: Channel) -> PushOutcome {
+        if self
+            .channel(channel)
+            .schedule
+            .is_paused(self.context.now_ms())
+        {
+            return PushOutcome::RateLimited;
+        }
+        self.post(channel, None)
+            .await
+            .unwrap_or(PushOutcome::NotSubscribed)
+    }
+
+    async fn run_channel(&self, channel: Channel) {
+        loop {
+            let due = self.channel(channel).schedule.poll(self.context.now_ms());
+            if let Some(due) = due {
+                if self.post(channel, Some(&due)).await.is_none() {
+                    self.channel(channel).schedule.handle_skipped(&due);
+                }
+                continue;
+            }
+            let wait_ms = self
+                .channel(channel)
+                .schedule
+                .timeout_ms(self.context.now_ms());
+            let wait = wait_ms.map_or(Duration::MAX, Duration::from_millis);
+            let _ = timeout(wait, self.wakers[channel as usize].notified()).await;
+        }
+    }
+
+    async fn answer_tests(&self) {
+        loop {
+            self.test_requested.notified().await;
+            let channel = self.active_channels().next().unwrap_or(Channel::Push);
+            let outcome = self.test(channel).await;
+            let body = NotificationAnswer::PushTested { outcome }.encode();
+            // Without an answer, the user can repeat the test.
+            let _ = self
+                .links
+                .send(&self.phone, LinkContent::Message, body, None)
+                .await;
+        }
+    }
+
+    /// Posts a notification, or a test if `due` is `None`. Returns `None` if there is none to post.
+    async fn post(&self, channel: Channel, due: Option<&Due>) -> Option<PushOutcome> {
+        let targets = self.targets()?;
+        let url = targets.url(channel)?;
+        let mut posted = match self.request(channel, &targets, due).await? {
+            Ok(request) => net::post(&request, self.context.now_ms()).await,
+            Err(outcome) => Posted::new(outcome, None),
+        };
+        // ntfy's topics don't expire, so its 404 means a wrong address.
+        if channel == Channel::Ntfy && posted.outcome == PushOutcome::Gone {
+            posted.outcome = PushOutcome::Refused;
+        }
+        tracing::debug!(outcome = %posted.outcome.code(), "posted a notification for a phone");
+        if self.targets()?.url(channel) == Some(url) {
+            self.record(channel, due, posted);
+        }
+        if posted.outcome == PushOutcome::Gone {
+            // If this fails, the next notification gets the same answer.
+            let _ = self.change(|targets| targets.end_subscription(url)).await;
+        }
+        Some(posted.outcome)
+    }
+
+    async fn request(
+        &self,
+        channel: Channel,
+        targets: &Targets,
+        due: Option<&Due>,
+    ) -> Option<Result<Post, PushOutcome>> {
+        let phones = self.phones.upgrade()?;
+        let recipient = Recipient {
+            phones: &phones,
+            links: &self.links,
+            phone: self.links.info(&self.phone).filter(is_linked)?,
+            targets,
+        };
+        let notification = match due {
+            Some(due) => recipient.notification(due).await?,
+            None => recipient.test_notification(),
+        };
+        Some(recipient.request(channel, &notification))
+    }
+
+    fn record(&self, channel: Channel, due: Option<&Due>, posted: Posted) {
+        // Whether the host is allowed follows from the current list, which may change.
+        let is_kept = !matches!(
+            posted.outcome,
+            PushOutcome::Accepted | PushOutcome::HostNotAllowed
+        );
+        let mut state = self.channel(channel);
+        state
+            .schedule
+            .handle_posted(due, posted, self.context.now_ms());
+        state.failure = is_kept.then_some(posted.outcome);
+        drop(state);
+        self.context.changed();
+    }
+
+    fn active_channels(&self) -> impl Iterator<Item = Channel> {
+        let targets = self.targets().unwrap_or_default();
+        Channel::ALL
+            .into_iter()
+            .filter(move |channel| targets.url(*channel).is_some())
+    }
+
+    fn channel(&self, channel: Channel) -> MutexGuard<'_, ChannelState> {
+        lock(&self.channels[channel as usize])
+    }
+}

@@ -1,0 +1,356 @@
+//! Web Push and ntfy, from a phone's subscription to the request that a service receives.
+
+mod push_server;
+
+use serde_json::{Value, json};
+
+use self::push_server::PushServer;
+use super::conversation::{MARKER, Page};
+use super::*;
+
+/// A computer with two groups, and a phone that has subscribed.
+struct Subscribed {
+    app: App,
+    page: Page,
+    server: PushServer,
+    phone: String,
+    other_group: String,
+    data: tempfile::TempDir,
+}
+
+impl Subscribed {
+    /// Returns `None` if the test has passed in a child process.
+    async fn start() -> Option<Self> {
+        let server = PushServer::start().await?;
+        let data = tempfile::tempdir().unwrap();
+        let app = App::fresh(data.path(), "default").await;
+        let (group, other_group) = (app.start_group().await, app.start_group().await);
+        assert_ne!(group, other_group);
+        let page = Page::pair(&app, &group).await;
+        let phone = app.phones().await.phones.remove(0).id;
+        app.json("set_push_hosts", json!({ "hosts": [server.authority()] }))
+            .await;
+        let this = Self {
+            app,
+            page,
+            server,
+            phone,
+            other_group,
+            data,
+        };
+        this.subscribe("show", json!("names")).await;
+        Some(this)
+    }
+
+    /// Repeats the subscription with one field changed.
+    async fn subscribe(&self, field: &str, value: Value) {
+        let mut subscription = self.server.subscription(MARKER);
+        subscription[field] = value;
+        self.page
+            .ask(json!({ "type": "push", "subscription": subscription }))
+            .await;
+        self.sync().await;
+    }
+
+    /// Waits until the feed has handled everything so far.
+    async fn sync(&self) {
+        self.page
+            .ask(json!({ "type": "wholeText", "position": 0, "offset": 0 }))
+            .await;
+        self.page.hear("textPart", |_| true).await;
+    }
+
+    /// Calls a method about the phone or its first group.
+    async fn call(&self, method: &str, mut args: Value) -> Result<Value, Error> {
+        (args["phone"], args["group"]) = (json!(self.phone), json!(self.page.group));
+        self.app.controller.call(method, args).await
+    }
+
+    async fn send(&self, text: &str) -> u64 {
+        self.app.send(&self.page.group, text).await;
+        self.app
+            .messages(&self.page.group)
+            .await
+            .pop()
+            .unwrap()
+            .position
+    }
+
+    async fn status(&self) -> (bool, Value) {
+        let settings = self.app.json("phone_settings", json!({})).await;
+        let status = &settings["notifications"][0];
+        (status["push"] == true, status["trouble"].clone())
+    }
+
+    async fn failed_test(&self) -> String {
+        self.call("test_phone_notification", json!({}))
+            .await
+            .unwrap_err()
+            .reason
+    }
+
+    async fn test_answered_with(&self, status: &str) -> String {
+        let answer = async { self.server.next().await.answer(status).await };
+        tokio::join!(self.failed_test(), answer).0
+    }
+
+    /// Holds notifications back for a minute, so that a slow test doesn't race the grace period.
+    async fn pause(&self) {
+        assert_eq!(self.test_answered_with("429 Busy").await, "pushRateLimited");
+    }
+
+    async fn skip_minute(&self) {
+        self.sync().await;
+        self.app.clock.advance(60_000);
+        self.app.controller.client.phones.wake_feed();
+    }
+
+    /// Accepts the next notification, which must be about `group`, and returns its body.
+    async fn notified_in(&self, group: &str) -> String {
+        self.skip_minute().await;
+        let mut request = self.server.next().await;
+        request.answer("201 Created").await;
+        let notification = request.notification();
+        assert_eq!(notification["tag"], group, "{notification}");
+        visible(notification["body"].as_str().unwrap())
+    }
+
+    async fn notified(&self) -> String {
+        self.notified_in(&self.page.group).await
+    }
+
+    /// Notifications are posted in order, so one about the first group would come before this one.
+    async fn assert_silent(&self) {
+        self.sync().await;
+        self.app.send(&self.other_group, "later").await;
+        self.notified_in(&self.other_group).await;
+    }
+
+    async fn restart(mut self) -> Self {
+        self.app = self.app.restart(self.data.path(), "default").await;
+        self
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn burst_is_one_notification_that_shows_what_the_phone_chose() {
+    let Some(rig) = Subscribed::start().await else {
+        return;
+    };
+    rig.pause().await;
+    for text in ["one", "two", "three"] {
+        rig.send(text).await;
+    }
+    assert_eq!(rig.notified().await, "3 messages from Laptop");
+    for (field, value, body) in [
+        ("language", "de-AT", "Eine Nachricht von Laptop"),
+        ("show", "nothing", "New activity in Sealpost"),
+        ("show", "text", "Laptop: hello"),
+    ] {
+        rig.send("hello").await;
+        rig.subscribe(field, json!(value)).await;
+        assert_eq!(rig.notified().await, body);
+    }
+    rig.send("kept").await;
+    rig.app
+        .delete_at(&rig.page.group, rig.send("deleted").await)
+        .await;
+    assert_eq!(rig.notified().await, "Laptop: kept");
+    rig.call("set_timer", json!({ "seconds": 3_600 }))
+        .await
+        .unwrap();
+    rig.send("under a timer").await;
+    assert_eq!(rig.notified().await, "A message from Laptop");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn message_that_is_seen_read_muted_or_unshared_while_it_waits_is_silent() {
+    let Some(rig) = Subscribed::start().await else {
+        return;
+    };
+    rig.subscribe("show", json!("text")).await;
+    for case in ["seen", "read", "muted", "muted on the phone", "unshared"] {
+        rig.pause().await;
+        let position = rig.send(case).await;
+        match case {
+            "seen" => {
+                _ = rig
+                    .page
+                    .ask(json!({ "type": "seen", "position": position }))
+                    .await
+            }
+            "read" => {
+                _ = rig
+                    .call("mark_read", json!({ "position": position }))
+                    .await
+                    .unwrap()
+            }
+            "muted" => _ = rig.call("mute_group", json!({ "on": true })).await.unwrap(),
+            "muted on the phone" => {
+                rig.call("mute_group", json!({ "on": false }))
+                    .await
+                    .unwrap();
+                rig.subscribe("muted", json!([rig.page.group])).await;
+            }
+            _ => {
+                rig.subscribe("muted", json!([])).await;
+                rig.app.share_only(&[&rig.other_group]).await;
+            }
+        }
+        rig.assert_silent().await;
+    }
+    rig.app
+        .json(
+            "mute",
+            json!({ "untilMs": rig.app.clock.now_ms() + 3_600_000 }),
+        )
+        .await;
+    rig.app.send(&rig.other_group, "all muted").await;
+    rig.skip_minute().await;
+    assert!(rig.server.is_idle().await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn phone_is_notified_of_a_namesakes_message_but_not_of_its_own_or_a_reaction() {
+    let Some(rig) = Subscribed::start().await else {
+        return;
+    };
+    let namesake = Page::pair(&rig.app, &rig.page.group).await;
+    let position = rig.page.write("marked").await;
+    rig.page.phone.write(&rig.page.group, "unmarked").await;
+    rig.call("react", json!({ "position": position, "emoji": "👍" }))
+        .await
+        .unwrap();
+    rig.assert_silent().await;
+    namesake.write("from the other one").await;
+    assert_eq!(rig.notified().await, "A message from Moto");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn nothing_is_posted_to_an_unlisted_host_over_http_or_after_a_redirect() {
+    let Some(rig) = Subscribed::start().await else {
+        return;
+    };
+    let redirect = format!("307 Moved\r\nLocation: {}", rig.server.url("elsewhere"));
+    assert_eq!(rig.test_answered_with(&redirect).await, "pushRefused");
+    assert_eq!(rig.status().await, (true, json!("refused")));
+
+    rig.subscribe(
+        "endpoint",
+        json!(format!("http://{}/plain", rig.server.authority())),
+    )
+    .await;
+    assert_eq!(rig.failed_test().await, "pushInvalid");
+
+    rig.subscribe("show", json!("names")).await;
+    let malformed = rig
+        .call("set_push_hosts", json!({ "hosts": ["two words"] }))
+        .await;
+    assert_eq!(malformed.unwrap_err().reason, "pushHost");
+    rig.call("set_push_hosts", json!({ "hosts": null }))
+        .await
+        .unwrap();
+    assert_eq!(rig.status().await, (true, json!("hostNotAllowed")));
+    rig.send("hello").await;
+    rig.skip_minute().await;
+    rig.page.ask(json!({ "type": "testPush" })).await;
+    assert_eq!(
+        rig.page.hear("pushTested", |_| true).await["outcome"],
+        "hostNotAllowed"
+    );
+    assert!(rig.server.is_idle().await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn hanging_service_delays_no_message_and_retry_after_is_obeyed() {
+    let Some(rig) = Subscribed::start().await else {
+        return;
+    };
+    rig.send("first").await;
+    rig.skip_minute().await;
+    let mut hanging = rig.server.next().await;
+    rig.page.write("from the phone").await;
+    rig.send("second").await;
+    rig.page.tail_ending("second").await;
+    hanging.answer("429 Busy\r\nRetry-After: 120").await;
+    rig.page
+        .hear("notifications", |state| state["trouble"] == "rateLimited")
+        .await;
+    rig.skip_minute().await;
+    assert_eq!(rig.failed_test().await, "pushRateLimited");
+    assert!(rig.server.is_idle().await);
+    assert_eq!(rig.notified().await, "2 messages from Laptop");
+    rig.page
+        .hear("notifications", |state| state["trouble"].is_null())
+        .await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn ended_subscription_stays_ended_until_the_page_makes_a_new_one() {
+    let Some(rig) = Subscribed::start().await else {
+        return;
+    };
+    assert_eq!(rig.test_answered_with("410 Gone").await, "pushGone");
+    let rig = rig.restart().await;
+    rig.subscribe("show", json!("names")).await;
+    assert_eq!(rig.status().await, (false, json!("gone")));
+    assert_eq!(rig.failed_test().await, "pushOff");
+    rig.subscribe("endpoint", json!(rig.server.url("new")))
+        .await;
+    assert_eq!(rig.status().await, (true, Value::Null));
+    assert_eq!(rig.test_answered_with("404 Not Found").await, "pushGone");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn subscription_survives_a_restart_and_unpairing_erases_it() {
+    let Some(rig) = Subscribed::start().await else {
+        return;
+    };
+    rig.pause().await;
+    rig.send("before the restart").await;
+    let rig = rig.restart().await;
+    rig.sync().await;
+    rig.send("after the restart").await;
+    assert_eq!(rig.notified().await, "A message from Laptop");
+
+    let is_stored = rig.app.marker_in_links();
+    assert!(is_stored());
+    rig.send("waiting").await;
+    rig.sync().await;
+    rig.call("unpair_phone", json!({})).await.unwrap();
+    rig.app.clock.advance(60_000);
+    rig.app.controller.client.phones.wake_feed();
+    until("the endpoint is erased", || !is_stored()).await;
+    assert!(rig.server.is_idle().await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn ntfy_gets_no_name_or_text_and_keeps_its_topic_after_a_404() {
+    let Some(rig) = Subscribed::start().await else {
+        return;
+    };
+    rig.page
+        .ask(json!({ "type": "push", "subscription": null }))
+        .await;
+    rig.sync().await;
+    let no_topic = rig
+        .call("set_phone_ntfy", json!({ "url": rig.server.url("") }))
+        .await;
+    assert_eq!(no_topic.unwrap_err().reason, "ntfyTopic");
+    rig.call("set_phone_ntfy", json!({ "url": rig.server.url("topic") }))
+        .await
+        .unwrap();
+    assert_eq!(rig.test_answered_with("404 Not Found").await, "ntfyRefused");
+    rig.send("secret").await;
+    rig.skip_minute().await;
+    let request = rig.server.next().await;
+    assert_eq!(request.body, b"New message");
+    assert!(request.head.contains("\r\nclick: http://127.0.0.1:"));
+    for personal in ["secret", "laptop", "moto", &rig.page.group] {
+        assert!(!request.head.contains(personal), "{personal}");
+    }
+    rig.call("set_phone_ntfy", json!({ "url": null }))
+        .await
+        .unwrap();
+    assert_eq!(rig.failed_test().await, "pushOff");
+}
