@@ -21,6 +21,7 @@ mod opening;
 mod phone_conversation;
 mod phone_files;
 mod phone_interruptions;
+mod phone_media;
 mod phone_routes;
 mod phone_slow_line;
 mod phone_to_folder;

@@ -156,7 +156,7 @@ impl Stage {
         );
         phone.tap("same").await?;
         self.window.click("phone-same").await?;
-        phone.element("groups").await?;
+        phone.element("conversation").await?;
         self.window.element("paired").await?;
         self.picture(phone, "paired").await
     }
@@ -165,7 +165,6 @@ impl Stage {
     async fn talk_alone(&self, phone: &Phone) -> anyhow::Result<()> {
         self.window.click("group").await?;
         self.window.element("empty-group").await?;
-        phone.tap("group").await?;
         self.write_in_window("A note at the computer").await?;
         shows(phone, "A note at the computer").await?;
         self.write_on_phone(phone, "A note on the phone").await?;
@@ -235,7 +234,6 @@ impl Stage {
 
     async fn reload(&self, phone: &Phone) -> anyhow::Result<()> {
         phone.client().refresh().await?;
-        phone.tap("group").await?;
         for text in ["From the computer", "From the phone"] {
             shows(phone, text).await?;
         }
@@ -251,7 +249,6 @@ impl Stage {
         let second = client.new_window(true).await?;
         client.switch_to_window(second.handle).await?;
         phone.visit(address.as_str()).await?;
-        phone.tap("group").await?;
         shows(phone, "After the reload").await?;
         self.write_on_phone(phone, "From the second tab").await?;
         self.window

@@ -88,7 +88,6 @@ async fn add_phone(laptop: &mut Computer, phone: &Phone) -> anyhow::Result<()> {
     laptop.check_fit("digits").await?;
     phone.tap("same").await?;
     laptop.click("phone-same").await?;
-    phone.tap("group").await?;
     phone.type_into("composer", "Hello from the phone").await?;
     phone.tap("send").await?;
     laptop

@@ -141,7 +141,6 @@ async fn phone_forgets_what_was_deleted_or_expired_while_it_was_away(
     phone.visit(page.as_str()).await?;
     until_trace(&phone, MARKER, false).await?;
 
-    phone.tap("group").await?;
     see(&phone, "timer", "10 seconds").await?;
     laptop.write(&group, "Gone soon").await?;
     phone.element("disappears").await?;

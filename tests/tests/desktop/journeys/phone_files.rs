@@ -54,7 +54,7 @@ pub(super) async fn open_phone(
     Phone::open_in(browser, network, &computer.desktop.folder().join("phone")).await
 }
 
-/// Sets the scene: pairs a phone, and opens the computer's first group on it.
+/// Sets the scene: pairs a phone, which then opens the computer's only group.
 pub(super) async fn pair_phone(computer: &Computer, phone: &Phone) -> anyhow::Result<()> {
     pair_with_link(computer, phone, &pairing_link(computer).await?).await
 }
@@ -74,7 +74,7 @@ pub(super) async fn pair_with_link(
     phone.tap("same").await?;
     until_pairing_has(computer, "digits").await?;
     computer.window.invoke("confirm_phone", json!(null)).await?;
-    phone.tap("group").await
+    phone.element("conversation").await.map(drop)
 }
 
 async fn until_pairing_has(computer: &Computer, field: &str) -> anyhow::Result<String> {
@@ -155,7 +155,6 @@ async fn interrupted_100_mb_from_a_phone_reach_a_computer_that_was_off(
         .execute_async(UNTIL_COPIED, vec![json!(BYTES)])
         .await?;
     driver.refresh().await?;
-    phone.tap("group").await?;
     until_shown(&phone, "[data-state=ready]").await?;
     assert_eq!(phone.run(FIRST_CHUNK, vec![]).await?, 60);
     screenshot(&laptop, &phone, "uploaded").await?;

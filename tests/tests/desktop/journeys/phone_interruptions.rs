@@ -13,7 +13,7 @@ use super::computer::Computer;
 use super::phone_conversation::{see, write};
 use super::phone_files::{open_phone, pair_phone, pair_with_link, pairing_link, screenshot};
 
-const HTTPS_PORT: u16 = 8443;
+pub(super) const HTTPS_PORT: u16 = 8443;
 
 /// Writes a text once the browser has closed the page's database, and another once `arguments[0]` is
 /// shown. WebKit ends the WebDriver session together with the storage process, so the page acts alone.
@@ -76,14 +76,15 @@ async fn page_in_webkits_back_forward_cache_blocks_no_other_and_resumes() -> any
     pair_phone(&laptop, &phone).await?;
     laptop.click("group").await?;
     let page = phone.client().current_url().await?;
-    phone.run("window.isFirst = true", vec![]).await?;
+    let mark = "window.isFirst = true; return history.length";
+    let entries = phone.run(mark, vec![]).await?;
 
     phone.visit("about:blank").await?;
     phone.visit(page.as_str()).await?;
-    phone.tap("group").await?;
     write(&phone, "From the second page").await?;
     laptop.see_text("message-text", "From the second").await?;
-    phone.run("history.go(-3)", vec![]).await?;
+    let go_back = "history.go(arguments[0] - history.length)";
+    phone.run(go_back, vec![entries]).await?;
     let is_first = "return window.isFirst";
     phone.run_until("the cached page", is_first, vec![]).await?;
     see(&phone, "message-text", "From the second page").await?;
@@ -118,12 +119,10 @@ async fn page_over_https_opens_without_a_network(
     drop(proxy);
     network.cut()?;
     phone.visit(&page).await?;
-    phone.tap("group").await?;
     see(&phone, "message-text", "Before the tunnel").await?;
     write(&phone, "From the tunnel").await?;
     see(&phone, "state", "Waiting on this phone").await?;
     phone.client().refresh().await?;
-    phone.tap("group").await?;
     see(&phone, "state", "Waiting on this phone").await?;
     screenshot(&laptop, &phone, "offline").await?;
 
@@ -132,7 +131,7 @@ async fn page_over_https_opens_without_a_network(
     laptop.see_text("message-text", "From the tunnel").await?;
     phone.tap("back").await?;
     phone.tap("this-phone").await?;
-    see(&phone, "phone", "Through a server").await?;
+    see(&phone, "phone", "Over HTTPS").await?;
     screenshot(&laptop, &phone, "this-phone").await?;
     laptop.finish().await
 }
@@ -143,7 +142,7 @@ async fn until_installed(phone: &Phone) -> anyhow::Result<()> {
 }
 
 /// Serves `address` over TLS at [`HTTPS_PORT`], with the relay's test certificate.
-fn start_tls_proxy(address: &str) -> anyhow::Result<OwnedProcess> {
+pub(super) fn start_tls_proxy(address: &str) -> anyhow::Result<OwnedProcess> {
     let options = "reuseaddr,fork,verify=0,cert=cert.pem,key=key.pem";
     let mut command = Command::new("socat");
     command

@@ -1,4 +1,4 @@
-//! Phones that are paired with the computer's `.local` name, or through a server.
+//! Phones that are paired with the computer's `.local` name or HTTPS address, or through a server.
 
 use anyhow::{Context as _, Result, ensure};
 use sealpost_testkit::wait::until_async;
@@ -12,6 +12,7 @@ use serde_json::json;
 
 use super::computer::Computer;
 use super::phone_files::{open_phone, pick, screenshot, until_shown};
+use super::phone_interruptions::{HTTPS_PORT, start_tls_proxy};
 
 /// Scans the code on the screen, confirms both sides, and returns the link.
 async fn pair(computer: &mut Computer, phone: &Phone) -> Result<String> {
@@ -20,8 +21,23 @@ async fn pair(computer: &mut Computer, phone: &Phone) -> Result<String> {
     phone.visit(&link).await?;
     phone.tap("same").await?;
     computer.click("phone-same").await?;
-    phone.tap("group").await?;
+    phone.element("conversation").await?;
     Ok(link)
+}
+
+/// Makes [`SERVER_NAME`] lead to the computer's host, and starts an app that accepts its certificate.
+async fn start_computer_that_trusts_the_server() -> Result<Computer> {
+    replace_file(
+        "/etc/hosts",
+        &format!("127.0.0.1 localhost\n{COMPUTER} {SERVER_NAME}\n"),
+    )?;
+    let mut desktop = Desktop::start(Keychain::Unlocked)?;
+    desktop.join_network();
+    desktop.set_variable(
+        "SSL_CERT_FILE",
+        &certificate_file("cert.pem").to_string_lossy(),
+    );
+    Computer::open(desktop, &[]).await
 }
 
 async fn until_text(phone: &Phone, text: &str) -> Result<()> {
@@ -72,14 +88,13 @@ async fn phone_paired_by_name_goes_on_when_the_address_changes(
             phone.visit(page).await.is_ok() && !phone.seen().await.contains("Error resolving")
         })
         .await;
-        phone.tap("group").await?;
+        phone.element("conversation").await?;
     }
     // Chromium keeps the old address for up to a minute, which is as long as one wait.
     if until_text(&phone, "After").await.is_err() {
         until_text(&phone, "After").await?;
     }
     phone.client().refresh().await?;
-    phone.tap("group").await?;
     phone.type_into("composer", "Still here").await?;
     phone.tap("send").await?;
     laptop.see_text("message-text", "Still here").await?;
@@ -96,18 +111,8 @@ async fn phone_paired_through_a_server_needs_no_route_to_its_computer(
     browser: Browser,
     network: LocalNetwork,
 ) -> Result<()> {
-    replace_file(
-        "/etc/hosts",
-        &format!("127.0.0.1 localhost\n{COMPUTER} {SERVER_NAME}\n"),
-    )?;
     let mut server = HttpsServer::start(|site| site)?;
-    let mut desktop = Desktop::start(Keychain::Unlocked)?;
-    desktop.join_network();
-    desktop.set_variable(
-        "SSL_CERT_FILE",
-        &certificate_file("cert.pem").to_string_lossy(),
-    );
-    let mut laptop = Computer::open(desktop, &[]).await?;
+    let mut laptop = start_computer_that_trusts_the_server().await?;
     let relay = json!({ "kind": "address", "address": server.address()? });
     let args = json!({ "deviceName": "Laptop", "relay": relay });
     let opened = laptop.window.invoke("start_group", args).await?;
@@ -144,5 +149,42 @@ async fn phone_paired_through_a_server_needs_no_route_to_its_computer(
     let saved = phone.downloads().join("film.bin");
     wait_until("the saved file", || saved.exists().then_some(()))?;
     assert_eq!(digest(&saved)?, digest(&film)?);
+    laptop.finish().await
+}
+
+in_each_browser!(
+    #[ignore = "slow"]
+    https_address_is_checked_and_a_phone_pairs_through_it
+);
+async fn https_address_is_checked_and_a_phone_pairs_through_it(
+    browser: Browser,
+    network: LocalNetwork,
+) -> Result<()> {
+    let mut laptop = start_computer_that_trusts_the_server().await?;
+    let (group, _) = laptop.host("Laptop").await?;
+    let address = format!("https://{SERVER_NAME}:{HTTPS_PORT}");
+    laptop.click("phones-open").await?;
+    laptop.scroll_to("phones-https", [700, 300]).await?;
+    laptop.fill("phones-https", &format!("{address}\n")).await?;
+    let read_port = r"/to port \D?(\d+)/.exec(textOf(shown('phones-page')[0]))?.[1]";
+    let port = laptop.until(read_port).await?;
+    let port = port.as_str().context("no port")?;
+    laptop.screenshot("address")?;
+
+    // No front end runs yet.
+    laptop.click("pair-phone").await?;
+    laptop.see("edit-https").await?;
+    assert_eq!(laptop.count("qr-code").await?, 0);
+    laptop.check_fit("unreachable").await?;
+    let _front_end = start_tls_proxy(&format!("127.0.0.1:{port}"))?;
+    laptop.click("new-code").await?;
+    let phone = open_phone(browser, &network, &laptop).await?;
+    let link = pair(&mut laptop, &phone).await?;
+    ensure!(link.starts_with(&format!("{address}/p#")), "{link}");
+
+    laptop = laptop.restart(&[]).await?;
+    laptop.write(&group, "Through the front end").await?;
+    until_text(&phone, "Through the front end").await?;
+    screenshot(&laptop, &phone, "paired").await?;
     laptop.finish().await
 }
