@@ -69,9 +69,7 @@ impl<'a> Phones<'a> {
             .any(|phone| has_front_end || phone.server.is_none());
         self.output.print_all(all.into_iter().map(Report::Phone))?;
         match (phones.failure, phones.door) {
-            (Some(error), PhoneDoor::Failed) => self.output.warn(&error.into(), "plain"),
-            // The stored phones can't be read, so an empty list would mislead.
-            (Some(error), _) => return Err(error.into()),
+            (Some(error), _) => self.output.warn(&error.into(), "plain"),
             (None, PhoneDoor::Off | PhoneDoor::RelayOff) if needs_port => {
                 self.output.note("phones-off", "phones-off", &Value::Null);
             }
@@ -182,6 +180,12 @@ impl<'a> Phones<'a> {
 
     async fn all(self) -> Result<Vec<PhoneReport>, Error> {
         let (state, settings) = (self.api.state().await?, self.settings().await?);
+        // Any failure but the port's means that the phones can't be read, not that there are none.
+        if state.phones.door != PhoneDoor::Failed
+            && let Some(error) = state.phones.failure
+        {
+            return Err(error);
+        }
         let report = |phone| PhoneReport::new(phone, &state.groups, &settings);
         Ok(state.phones.phones.into_iter().map(report).collect())
     }
