@@ -10,6 +10,8 @@ export interface ListRow {
   state: string;
   /** How high it probably is. */
   guessPx: number;
+  /** The ids of the rows that were combined into this one. */
+  mergedIds?: readonly string[];
 }
 
 const SPARE_PX = 700;
@@ -94,7 +96,7 @@ export class RowList<Row extends ListRow> {
     let wanted = element.scrollHeight - element.clientHeight;
     if (this.#anchor !== null) {
       const { id, distance } = this.#anchor;
-      const index = this.#rows.findLastIndex((row) => row.id === id);
+      const index = this.#rows.findLastIndex((row) => row.id === id || row.mergedIds?.includes(id));
       if (index >= 0) wanted = Math.max(0, (this.#offsets[index] ?? 0) - distance);
     }
     if (Math.abs(element.scrollTop - wanted) > 1) element.scrollTop = wanted;

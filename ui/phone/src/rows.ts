@@ -10,6 +10,7 @@ import { isMarked } from "./conversation/authorship";
 import type { MemberLine } from "./conversation/feed";
 import type { ShownMessage } from "./conversation/pending";
 import { lineText } from "./conversation/words";
+import type { Files } from "./files/feed";
 import type { KeptMessage } from "./history";
 import type { ListRow } from "./list";
 import type { Phone } from "./phone";
@@ -22,6 +23,8 @@ export interface ConversationRow extends ListRow, Row {
   own: OwnText | null;
   /** The message that an own text answers, if it is stored. */
   answered: ShownMessage | null;
+  /** All photos of the album that this row stands for. The other fields are those of the first. */
+  album?: ConversationRow[];
 }
 
 /** A line about a member. */
@@ -40,11 +43,15 @@ export function buildConversation(messages: readonly ShownMessage[], texts: read
   return buildRows(views, firstNew, startOfDay).map((row) => {
     const kept = known.get(row.message.id) ?? null;
     const own = waiting.get(row.message.id) ?? null;
-    const files = kept?.files ?? own?.files;
+    const files = filesOf({ kept, own });
     const answered = own?.replyTo === undefined ? null : (messages.find(({ position }) => position === own.replyTo) ?? null);
     const state = JSON.stringify([row.isFirstNew, row.isFirstOfRun, row.dayMs, kept, own?.state, own?.reason, answered?.text]);
     return { ...row, id: row.message.id, state, guessPx: guessHeight(row) + (files === undefined ? 0 : files.image === null ? 80 : 280), kept, own, answered };
   });
+}
+
+export function filesOf({ kept, own }: Pick<ConversationRow, "kept" | "own">): Files | undefined {
+  return kept?.files ?? own?.files;
 }
 
 /** Puts each line above the first message that is later. Lines before a leading gap wait for their messages. */

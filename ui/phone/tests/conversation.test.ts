@@ -243,3 +243,14 @@ describe("the phone", () => {
     await page.getByTestId("declined").waitFor({ state: "detached" });
   });
 });
+
+it.each([
+  ["en-GB", "My devices"],
+  ["de-DE", "Meine Geräte"],
+])("the default title fits a screen of 390 px in %s", async (locale, name) => {
+  const scene = await open({ locale, width: 390 });
+  const groups = [{ id: "home", name, members: 1, unread: 0, last: null, trouble: null }];
+  await scene.desktop.tell({ type: "groups", desktop: "Anna’s laptop", phone: "Pocket", language: "en", groups });
+  const title = scene.page.getByRole("heading", { name });
+  expect(await title.evaluate(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth)).toBe(0);
+});

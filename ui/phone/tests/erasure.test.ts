@@ -57,6 +57,7 @@ it("deletions and edits before the tail reach a phone that was away", async () =
   );
   await talk.revise(1);
   await talk.page.goto(url);
+  await talk.page.getByTestId("back").tap();
   await until(talk, ["messages"]);
   expect(await talk.answerCheck()).toEqual([1, 2, 3, 4]);
   await until(talk, []);
@@ -99,7 +100,7 @@ it("a deletion takes thumbnails and downloads with it, and closes the viewer", a
   } as const;
   await scene.desktop.tell(thumbnail);
   await page.getByTestId("thumbnail").tap();
-  await page.locator("dialog img").waitFor();
+  await page.getByTestId("viewer-image").waitFor();
   expect(await scene.stored()).toEqual(["download", "piece", "thumbnail"]);
   await talk.revise(1);
   await until(talk, []);
@@ -108,6 +109,33 @@ it("a deletion takes thumbnails and downloads with it, and closes the viewer", a
   await talk.post(message(2, "later"));
   await scene.sees("message-text", "later");
   expect(await scene.stored()).toEqual([]);
+});
+
+it("a long message is read and copied whole, is never stored whole, and goes with an edit", async () => {
+  const talk = new Talk(await open());
+  const { page, scene } = talk;
+  const beginning = "Grüße\n".repeat(2000);
+  const answer = async (tag: number, text: string, next: number | null): Promise<void> => {
+    const { position, offset } = await scene.desktop.hearBody("wholeText");
+    await scene.desktop.tell({ type: "textPart", group: "home", position, tag, offset, text, next });
+  };
+  await talk.post(message(1, beginning, { cut: true }));
+  await page.getByTestId("show-all").tap();
+  expect(await page.getByTestId("copy-message").count()).toBe(0);
+  await scene.share(["home"], ["wholeText"]);
+  await answer(0, beginning, 16_000);
+  await answer(0, MARKER, null);
+  await until(talk, ["page"]);
+  await page.getByTestId("copy-message").tap();
+  await page.getByTestId("composer").press("Control+V");
+  expect(await page.getByTestId("composer").inputValue()).toBe(beginning + MARKER);
+  await page.getByTestId("composer").clear();
+
+  talk.messages = [detailed(1, beginning, { edited: true }, { cut: true })];
+  await talk.revise();
+  await until(talk, []);
+  await answer(1, `${beginning}another end`, null);
+  await scene.sees("message-text", "another end");
 });
 
 it("a message and the quote of it expire while the phone is offline", async () => {
@@ -146,7 +174,8 @@ itFull("the page of release 0.1 keeps working, and its store catches up after a 
       contentType: name.endsWith("js") ? "text/javascript" : "text/css",
     });
   });
-  await scene.reload();
+  await page.reload();
+  await page.getByTestId("group").tap();
   await talk.post(message(1, MARKER), message(2, "plain"), detailed(3, "with details", { edited: true }));
   await talk.post(...fillers(4));
   await talk.write("from the old page");

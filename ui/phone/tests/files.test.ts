@@ -116,6 +116,52 @@ describe("sending", () => {
     ]);
   });
 
+  it("takes a pasted image, from the message field and from the button", async () => {
+    const scene = await open();
+    const { page } = scene;
+    await page.getByTestId("composer").evaluate((field) => {
+      const clipboardData = new DataTransfer();
+      clipboardData.items.add(new File(["cat"], "cat.png"));
+      clipboardData.setData("text/plain", "https://example.org/cat");
+      field.dispatchEvent(new ClipboardEvent("paste", { clipboardData }));
+      // Over plain HTTP the browser has no `clipboard`. This one is empty at first.
+      const contents = [[], [{ types: ["image/png"], getType: () => new Blob(["dog"]) }]];
+      Object.assign(navigator, { clipboard: { read: () => contents.shift() } });
+    });
+    await scene.sees("preview-item", "cat.png");
+    for (const test of ["preview-close", "attach", "attach-paste"]) await page.getByTestId(test).click();
+    await scene.sees("paste-note", "no image");
+    for (const test of ["attach-paste", "preview-send"]) await page.getByTestId(test).click();
+    expect(String(await scene.uploaded((await scene.accept(3)).files))).toBe("dog");
+  });
+
+  it("asks to keep the screen on, unless the browser can do that until the end", async () => {
+    const scene = await open();
+    const { page } = scene;
+    const send = async (meanwhile: () => Promise<void>): Promise<void> => {
+      await scene.pick(["film.bin", LARGE]);
+      await page.getByTestId("preview-send").click();
+      await meanwhile();
+      await scene.accept(LARGE.length);
+      await page.getByTestId("file-progress").last().waitFor({ state: "hidden" });
+    };
+    await send(() => scene.sees("file-state", "Keep the screen on"));
+    const locks = await page.evaluateHandle(() => {
+      const locks = { held: 0 };
+      const request = (): Promise<EventTarget> => {
+        locks.held += 1;
+        return Promise.resolve(Object.assign(new EventTarget(), { release: () => (locks.held -= 1) }));
+      };
+      Object.assign(navigator, { wakeLock: { request } });
+      return locks;
+    });
+    await send(async () => {
+      await expect.poll(() => locks.jsonValue()).toEqual({ held: 1 });
+      expect(await page.getByTestId("messages").innerText()).not.toContain("Keep the screen on");
+    });
+    await expect.poll(() => locks.jsonValue()).toEqual({ held: 0 });
+  });
+
   itFull("says that a raw photo may have a location", async () => {
     const scene = await open();
     await scene.pick(["IMG_1.CR3", Buffer.from("\0\0\0\x18ftypcrx ")]);

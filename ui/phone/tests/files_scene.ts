@@ -27,13 +27,20 @@ export class Scene {
     const [desktop, computer] = [new Desktop(relay.base), await Computer.serve(phone.context)];
     const scene = new Scene(phone, await phone.pair(desktop), desktop, computer);
     await scene.share(["home"]);
-    await scene.page.getByTestId("group").click();
+    await scene.page.getByTestId("conversation").waitFor();
     return scene;
   }
 
-  share(ids: string[]): Promise<void> {
+  share(ids: string[], abilities: string[] = []): Promise<void> {
     const groups = ids.map((id) => ({ id, name: "Home", members: 3, unread: 0, last: null, trouble: null }));
-    return this.desktop.tell({ type: "groups", desktop: this.desktop.name, phone: "Pocket", language: "en", groups });
+    return this.desktop.tell({
+      type: "groups",
+      desktop: this.desktop.name,
+      phone: "Pocket",
+      language: "en",
+      groups,
+      abilities,
+    });
   }
 
   /** Adds a file message to the group, or replaces the files of the one that has this transfer. */
@@ -45,6 +52,15 @@ export class Scene {
       this.#files.push({ ...files, position: messages.length });
     } else Object.assign(known, files);
     await this.desktop.tell({ type: "tail", group: "home", from: null, messages, files: this.#files } as FromDesktop);
+  }
+
+  /** Makes the messages of photos that another member sent together, from position 1 on. */
+  async photos(count: number): Promise<Message[]> {
+    const [content, at] = [await this.jpeg(640, 480), Date.now()];
+    return Array.from({ length: count }, (_, index) => {
+      const name = `IMG_${index + 1}.jpg`;
+      return message(index + 1, name, { at, files: this.computer.offer([{ name, content }], { image: [640, 480] }) });
+    });
   }
 
   async pick(...files: [name: string, content: Buffer, type?: string][]): Promise<void> {
@@ -80,7 +96,7 @@ export class Scene {
 
   async reload(): Promise<void> {
     await this.page.reload();
-    await this.page.getByTestId("group").click();
+    await this.page.getByTestId("conversation").waitFor();
   }
 
   /** The kinds of what the phone stores of files. */

@@ -34,6 +34,9 @@ export const KEPT_SLICE_BYTES = 8 * MIB;
 export const MEMORY_BYTES_MAX = IMAGE_BYTES_MAX;
 /** Safari on iOS is reported to end pages that save more than this. */
 export const IOS_DOWNLOAD_BYTES = 200_000_000;
+/** What Chromium passes to the share sheet at once. */
+export const SHARE_FILES_MAX = 10;
+export const SHARE_BYTES_MAX = 50 * MIB;
 
 /** How long a request may show no progress: a little more than the relay allows. */
 export const STALL_MS = 35_000;

@@ -12,6 +12,7 @@ import type { FileStore, RecordKey } from "./store";
 import { Thumbnails } from "./thumbnails";
 import { Turns } from "./turns";
 import { Upload } from "./upload";
+import { ScreenWakeLock } from "./wake_lock";
 
 /** Queues a request for the computer, with the record of its upload; false without a link. */
 type Queue = (request: FileRequest, upload?: UploadRecord) => Promise<boolean>;
@@ -25,6 +26,7 @@ export class Transfers {
   /** Called at every step of a transfer, far more often than the rest of the page changes. */
   readonly listeners = new Set<() => void>();
   readonly thumbnails: Thumbnails;
+  readonly wakeLock: ScreenWakeLock;
   /** By transfer. */
   readonly #uploads = new Map<string, Upload>();
   /** The contents of uploads that are being queued, by transfer. */
@@ -44,6 +46,8 @@ export class Transfers {
     const [uploadTurns, copyTurns] = [new Turns(UPLOADS_AT_ONCE), new Turns(UPLOADS_AT_ONCE)];
     this.#context = { store, routes, random, onchange, uploadTurns, copyTurns };
     this.thumbnails = new Thumbnails(store, onchange);
+    this.wakeLock = new ScreenWakeLock(onchange);
+    this.listeners.add(() => this.wakeLock.set(this.#isMoving));
   }
 
   /** Resumes what an earlier page left unfinished. */
@@ -134,6 +138,12 @@ export class Transfers {
     this.#downloads.delete(inGroup(key[1], key[2]));
     this.#context.onchange();
     await this.#context.store.remove(key);
+  }
+
+  /** Waiting for an absent device can take days, and doesn't count. */
+  get #isMoving(): boolean {
+    const jobs = [...this.#uploads.values(), ...[...this.#downloads.values()].filter(({ isOver }) => !isOver)];
+    return jobs.some(({ state }) => state === "running" || state === "downloading");
   }
 
   async #removeDownloads(finishedLifeMs: number): Promise<void> {

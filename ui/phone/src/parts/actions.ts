@@ -16,6 +16,8 @@ import { sign, type Sign } from "./signs";
 export interface Subject {
   message: KeptMessage;
   author: string;
+  /** What is quoted in place of its text, if it stands for an album. */
+  summary: string | null;
   /** How far it has come, if it is an own message. */
   state: string | null;
   /** Whether it was written on this phone. */
@@ -61,8 +63,13 @@ export function closeStaleSheets(messages: readonly KeptMessage[]): void {
 
 const sheets = new Map<HTMLDialogElement, KeptMessage>();
 
-function openAbout({ message, author }: Subject, name: string, title: string, content: Child): HTMLDialogElement {
-  const dialog = openDialog(name, title, quoteBlock({ ...message, author }), content);
+function openAbout(
+  { message, author, summary }: Subject,
+  name: string,
+  title: string,
+  content: Child,
+): HTMLDialogElement {
+  const dialog = openDialog(name, title, quoteBlock({ ...message, author, text: summary ?? message.text }), content);
   sheets.set(dialog, message);
   dialog.addEventListener("close", () => sheets.delete(dialog));
   return dialog;

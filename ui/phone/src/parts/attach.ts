@@ -3,6 +3,7 @@
 import { formatBytes, t } from "../../../src/text";
 import { bdi, button, type Child, h, iconButton, Part } from "../dom";
 import { type Attachment, prepare } from "../files/attachment";
+import { canReadClipboard, readClipboardImages } from "../files/clipboard";
 import { FILES_MAX, TRANSFER_BYTES_MAX } from "../files/limit";
 import { safeName } from "../files/name";
 import { type Draft, type DraftProblem, draftProblem } from "../files/outgoing";
@@ -40,20 +41,34 @@ export function picker(
   return [h("button", { type: "button", class: "button", test, onclick: () => field.click() }, label), field];
 }
 
-/** Offers camera, gallery and files. `caption` is what the user has typed so far. */
+/** Offers camera, gallery, files and clipboard. `caption` is what the user has typed so far. */
 export function openSources(caption: string, recipient: Recipient): void {
+  const preview = (files: File[]): void => {
+    dialog.close();
+    openPreview(files, caption, recipient);
+  };
   const source = (name: Sign, label: string, input: Record<string, unknown>): Child =>
-    picker([sign(name), label], `attach-${name}`, input, (files) => {
-      dialog.close();
-      openPreview(files, caption, recipient);
-    });
+    picker([sign(name), label], `attach-${name}`, input, preview);
   const dialog = openDialog(
     "sources",
     t("page-attach"),
     source("camera", t("page-attach-camera"), { accept: "image/*", capture: "environment" }),
     source("image", t("page-attach-gallery"), { accept: "image/*,video/*", multiple: true }),
     source("file", t("page-attach-files"), { multiple: true }),
+    canReadClipboard() && pasteButton((files) => dialog.open && preview(files)),
   );
+}
+
+/** Many phone keyboards paste only text into a text field. */
+function pasteButton(onpaste: (files: File[]) => void): Child {
+  const note = h("p", { class: "notes bad", role: "status", test: "paste-note" });
+  const paste = async (): Promise<void> => {
+    const files = await readClipboardImages().catch(() => null);
+    if (files !== null && files.length > 0) onpaste(files);
+    else note.textContent = t(files === null ? "page-attach-paste.refused" : "page-attach-paste.empty");
+  };
+  const props = { type: "button", class: "button", test: "attach-paste", onclick: () => void paste() };
+  return [h("button", props, sign("copy"), t("page-attach-paste")), note];
 }
 
 export function openPreview(files: readonly File[], caption: string, recipient: Recipient): void {

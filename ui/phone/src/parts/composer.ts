@@ -3,6 +3,7 @@
 
 import { t } from "../../../src/text";
 import { h, iconButton, Part } from "../dom";
+import { pastedFiles } from "../files/clipboard";
 import type { Draft } from "../files/outgoing";
 import { TEXT_BYTES_MAX } from "../limit";
 import { openPreview, openSources } from "./attach";
@@ -67,8 +68,10 @@ export function composer(group: string, onsend: (what: string | Draft) => Promis
   const recipient = { send: sendFiles, keepsLocation };
   const attach = iconButton(sign("attach"), t("page-attach"), "attach", () => openSources(field.value, recipient));
   field.onpaste = (event) => {
-    const files = [...(event.clipboardData?.files ?? [])];
-    if (mode === "new" && files.length > 0 && !event.clipboardData?.getData("text/plain")) openPreview(files, field.value, recipient);
+    const files = pastedFiles([...(event.clipboardData?.files ?? [])], event.clipboardData?.getData("text/plain") ?? "");
+    if (mode !== "new" || files.length === 0) return;
+    event.preventDefault();
+    openPreview(files, field.value, recipient);
   };
   field.oninput = update;
   field.onkeydown = (event) => {

@@ -2,6 +2,7 @@
 
 import { t } from "../../../src/text";
 import { bdi, type Child, h, iconButton } from "../dom";
+import type { Wanted } from "../files/download";
 import { sign } from "./signs";
 
 /** `name` is its class and test id. Its close button has the test id `NAME-close`. */
@@ -24,4 +25,16 @@ export function followWhileOpen(dialog: HTMLDialogElement, listeners: Set<() => 
   listeners.add(update);
   dialog.addEventListener("close", () => listeners.delete(update));
   update();
+}
+
+/** Lets `closeStaleDialogs` close `dialog` when the message of one of `files` is gone. */
+export function tieToFiles(dialog: HTMLDialogElement, files: readonly Wanted[]): void {
+  dialog.dataset["transfers"] = files.map(({ access }) => access.transfer).join(" ");
+}
+
+/** Closes the dialogs that show the files of a transfer which is no longer offered. */
+export function closeStaleDialogs(offered: ReadonlySet<string>): void {
+  for (const dialog of document.querySelectorAll<HTMLDialogElement>("dialog[data-transfers]")) {
+    if (dialog.dataset["transfers"]?.split(" ").some((transfer) => !offered.has(transfer))) dialog.close();
+  }
 }

@@ -5,15 +5,19 @@ import { cleanName } from "../../../src/names";
 import { formatDay, formatRecent, formatTime, isoTime, t } from "../../../src/text";
 import { isMarked } from "../conversation/authorship";
 import { type Change, MISSING_QUOTE, NO_DETAILS } from "../conversation/feed";
+import type { WholeTexts } from "../conversation/whole_texts";
 import { bdi, button, type Child, h, iconButton } from "../dom";
 import type { KeptMessage } from "../history";
 import type { Phone } from "../phone";
-import { authorName, type ConversationRow, isFromHere, type LineRow } from "../rows";
+import { authorName, type ConversationRow, filesOf, isFromHere, type LineRow } from "../rows";
 import { desktopName } from "../words";
 import { openActions } from "./actions";
+import { AlbumCard } from "./album";
+import { type FileMessage, mountCard } from "./card";
 import { copyButton } from "./copy";
 import { footnotes, quoteBlock, reactionList } from "./details";
-import { filesCard } from "./files";
+import { FilesCard } from "./files";
+import type { Player } from "./player";
 import { sign } from "./signs";
 import { stateMark, stateOf } from "./state";
 import { messageText } from "./text";
@@ -27,6 +31,10 @@ export interface RowContext {
   isStuck: boolean;
   /** Whether the group still takes messages. */
   isOpen: boolean;
+  player: Player;
+  wholeTexts: WholeTexts;
+  /** The ids of the long messages that the user has expanded. */
+  expanded: Set<string>;
   ongrow: () => void;
   compose: (as: "reply" | "edit", position: number) => void;
 }
@@ -80,35 +88,75 @@ function quote({ kept, own, answered }: ConversationRow, phone: Phone): Child {
   return quoteBlock({ ...quoted, author: original === undefined ? quoted.author : authorName(original, phone) });
 }
 
-function textOf({ message, kept, own }: ConversationRow): string | null {
-  return (kept?.files ?? own?.files)?.caption ?? plainText(message);
+/** The text or caption, and whether that is only its beginning. */
+function textOf(row: ConversationRow, { wholeTexts }: RowContext): { text: string | null; isCut: boolean } {
+  const whole = filesOf(row)?.caption ?? (row.kept && wholeTexts.get(row.kept.position));
+  return { text: whole ?? plainText(row.message), isCut: whole === null && row.kept?.cut === true };
 }
 
-function content(row: ConversationRow, { phone, ongrow }: RowContext): Child {
-  const { message, kept, own } = row;
-  if (kept?.pending === "deletion") return h("p", { class: "unknown", test: "deleting" }, t("page-deleting"));
-  const [files, text, desktop] = [kept?.files ?? own?.files, textOf(row), desktopName(phone.desktop)];
-  const body = text === null ? h("p", { class: "unknown" }, t("message-unknown")) : messageText(text, ongrow);
-  if (files === undefined || phone.transfers === null) return [body, kept?.cut === true && h("p", { class: "unknown", test: "cut" }, t("page-cut", { desktop }))];
-  const origin = { group: kept?.group ?? own?.group ?? "", position: kept?.position ?? null, isOwn: message.own, isFromPhone: message.own && kept?.via !== null };
-  return filesCard(files, origin, { transfers: phone.transfers, desktop }, text !== "" && body);
-}
-
-function footer(row: ConversationRow, { phone, isOpen, isStuck, compose }: RowContext): HTMLElement {
-  const { message, kept } = row;
-  const [text, desktop] = [textOf(row), desktopName(phone.desktop)];
-  const state = stateOf(row, desktop);
-  const mark = state === null ? null : stateMark(state, isStuck);
-  const isQuiet = mark instanceof HTMLButtonElement;
-  const open = (message: KeptMessage): void => {
-    const outdated = phone.upkeep?.record(message.group)?.conversation?.outdated ?? [];
-    const isMine = message.own && isMarked(message.id, phone.mailbox);
-    const change = (change: Change): void => void phone.ask(change);
-    openActions({ message, author: authorName(message, phone), state: state?.words ?? null, isMine, isOpen, desktop, outdated, change, compose: (as) => compose(as, message.position) });
+function content(row: ConversationRow, context: RowContext): Child {
+  const { phone, player, expanded, ongrow } = context;
+  if (row.kept?.pending === "deletion") return h("p", { class: "unknown", test: "deleting" }, t("page-deleting"));
+  const [{ text, isCut }, desktop] = [textOf(row, context), desktopName(phone.desktop)];
+  const expand = (): void => {
+    expanded.add(row.id);
+    ongrow();
   };
-  const more = kept !== null && kept.pending !== "deletion" && iconButton(sign("more", "small"), t("page-actions.open"), "message-actions", () => open(kept));
+  const body = text === null ? h("p", { class: "unknown" }, t("message-unknown")) : messageText(text, expanded.has(row.id), expand);
+  const messages = (row.album ?? [row]).flatMap((one) => fileMessage(one, context) ?? []);
+  const [first] = messages;
+  if (first === undefined || phone.transfers === null) return [body, isCut && h("p", { class: "unknown", test: "cut" }, t("page-cut", { desktop }))];
+  const [source, caption] = [{ transfers: phone.transfers, desktop }, text !== "" && body];
+  return mountCard(messages.length > 1 ? new AlbumCard(messages, source, caption) : new FilesCard(first, source, player, caption));
+}
+
+function fileMessage(row: ConversationRow, context: RowContext): FileMessage | null {
+  const [{ message, kept, own }, files] = [row, filesOf(row)];
+  if (files === undefined) return null;
+  return {
+    files,
+    group: kept?.group ?? own?.group ?? "",
+    position: kept?.position ?? null,
+    isOwn: message.own,
+    isFromPhone: message.own && kept?.via !== null,
+    reactions: kept?.details?.reactions.map(({ emoji }) => emoji) ?? [],
+    openActions: () => openSheet(row, context),
+  };
+}
+
+/** Of an album, a deletion takes all photos, and a reply or reaction goes to the first. */
+function openSheet(row: ConversationRow, { phone, isOpen, compose }: RowContext): void {
+  // A viewer outlives the row that opened it, so the messages are looked up again.
+  const positions = new Set((row.album ?? [row]).map(({ kept }) => kept?.position));
+  const messages = phone.messages.filter(({ position }) => positions.has(position));
+  const [[message], desktop] = [messages, desktopName(phone.desktop)];
+  if (message === undefined) return;
+  const change = (change: Change): void => {
+    for (const { position } of change.type === "react" ? [message] : messages) void phone.ask({ ...change, position });
+  };
+  openActions({
+    message,
+    author: authorName(message, phone),
+    summary: messages.length > 1 ? t("page-album", { count: messages.length }) : null,
+    state: stateOf({ ...row, kept: message }, desktop)?.words ?? null,
+    isMine: messages.every(({ own, id }) => own && isMarked(id, phone.mailbox)),
+    isOpen,
+    desktop,
+    outdated: phone.upkeep?.record(message.group)?.conversation?.outdated ?? [],
+    change,
+    compose: (as) => compose(as, message.position),
+  });
+}
+
+function footer(row: ConversationRow, context: RowContext): HTMLElement {
+  const { message, kept } = row;
+  const { text, isCut } = textOf(row, context);
+  const state = stateOf(row, desktopName(context.phone.desktop));
+  const mark = state === null ? null : stateMark(state, context.isStuck);
+  const isQuiet = mark instanceof HTMLButtonElement;
+  const more = kept !== null && kept.pending !== "deletion" && iconButton(sign("more", "small"), t("page-actions.open"), "message-actions", () => openSheet(row, context));
   // A part of a text on the clipboard would pass for all of it.
-  const copy = text !== null && text !== "" && kept?.cut !== true && copyButton(text);
+  const copy = text !== null && text !== "" && !isCut && copyButton(text);
   const time = h("time", { datetime: isoTime(message.storedAtMs) }, formatTime(message.storedAtMs));
   return h("footer", {}, time, footnotes(kept?.details ?? NO_DETAILS), !isQuiet && mark, h("span", { class: "tools" }, isQuiet && mark, copy, more));
 }

@@ -13,8 +13,14 @@ export interface State {
   tone: "" | "waiting" | "read" | "bad";
 }
 
-/** Null for a message of another device. */
-export function stateOf({ kept, own }: ConversationRow, desktop: string): State | null {
+/** Null for a message of another device. An album has come as far as its slowest photo. */
+export function stateOf({ kept, own, album }: ConversationRow, desktop: string): State | null {
+  if (album !== undefined) {
+    const states = album.map((photo) => stateOf(photo, desktop));
+    return (
+      states.find((state) => state?.tone === "waiting") ?? (states.includes(null) ? null : (states.at(-1) ?? null))
+    );
+  }
   if (own !== null) {
     // "Has it" would be true only of the offer.
     if (own.files !== undefined && own.state === "received") return null;

@@ -5,16 +5,16 @@ import { type Block, formatText, preview, type Span } from "../../../src/formatt
 import { t } from "../../../src/text";
 import { type Child, h } from "../dom";
 
-/** `ongrow` is called after somebody asked for all of a long text. */
-export function messageText(text: string, ongrow: () => void): HTMLElement {
+/** `onexpand` is called after somebody asked for all of a long text. */
+export function messageText(text: string, isExpanded: boolean, onexpand: () => void): HTMLElement {
   const blocks = formatText(text);
-  const beginning = preview(blocks);
+  const beginning = isExpanded ? null : preview(blocks);
   if (beginning === null) return render(blocks);
   const whole = h("button", { type: "button", class: "button quiet", test: "show-all" }, t("message-show-all"));
   const both = h("div", {}, render(beginning), whole);
   whole.onclick = () => {
     both.replaceChildren(render(blocks));
-    ongrow();
+    onexpand();
   };
   return both;
 }

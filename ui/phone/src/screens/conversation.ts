@@ -4,20 +4,23 @@ import { firstNewAfter } from "../../../src/list/rows";
 import { cleanName } from "../../../src/names";
 import { timerText } from "../../../src/conversation/timer";
 import { t } from "../../../src/text";
+import { withAlbums } from "../conversation/albums";
+import { WholeTexts } from "../conversation/whole_texts";
 import { bdi, h, iconButton, Part, type Screen, spoken } from "../dom";
-import type { Group } from "../feed";
+import type { Group, TextPart } from "../feed";
 import { isNews } from "../greeting";
 import { RowList } from "../list";
 import { closeStaleSheets } from "../parts/actions";
-import { updateFilesCards } from "../parts/files";
+import { updateCards } from "../parts/card";
+import { closeDialogs, closeStaleDialogs } from "../parts/dialog";
 import { Foot } from "../parts/foot";
 import { bar, LinkLine } from "../parts/line";
 import { lineRow, messageRow, type RowContext } from "../parts/message";
-import { closeStaleViewers } from "../parts/saving";
+import { Player } from "../parts/player";
 import { sign } from "../parts/signs";
 import { stateOf } from "../parts/state";
 import type { Phone } from "../phone";
-import { buildConversation, type ConversationRow, type LineRow, withLines } from "../rows";
+import { buildConversation, type ConversationRow, isFromHere, type LineRow, withLines } from "../rows";
 import { desktopName, devices } from "../words";
 
 export function conversationScreen(phone: Phone, id: string): Screen {
@@ -47,9 +50,17 @@ class ConversationScreen implements Screen {
   readonly #showTransfers = (): void => {
     this.#frame ||= requestAnimationFrame(() => {
       this.#frame = 0;
-      updateFilesCards(this.element);
+      updateCards(this.element);
       this.#list.refresh();
     });
+  };
+  readonly #player = new Player(this.#showTransfers);
+  readonly #expanded = new Set<string>();
+  readonly #wholeTexts = new WholeTexts((position, offset) => void this.phone.ask({ type: "wholeText", group: this.id, position, offset }));
+  readonly #handleTextPart = (part: TextPart): void => {
+    if (part.group !== this.id) return;
+    this.#wholeTexts.handlePart(part);
+    this.update();
   };
 
   constructor(
@@ -62,12 +73,13 @@ class ConversationScreen implements Screen {
       this.#list.goToEnd();
     });
     phone.transfers?.listeners.add(this.#showTransfers);
+    phone.textListeners.add(this.#handleTextPart);
     this.#list = new RowList(t("messages-label"), (row, place, count) => this.#draw(row, place, count), (row, isAtEnd) => this.#handlePlace(row, isAtEnd));
     this.#jump = iconButton(sign("down"), t("jump-end"), "jump-to-end", () => this.#list.goToEnd());
     this.#jump.classList.add("jump");
     this.#jump.hidden = true;
     const back = iconButton(sign("back"), t("back"), "back", () => phone.back());
-    this.element = h("main", { class: "page talk", test: "conversation" }, bar(this.#line, back, this.#head.element), this.#empty.element, h("div", { class: "frame" }, this.#list.element, this.#jump), this.#foot.element, this.#spoken);
+    this.element = h("main", { class: "page talk", test: "conversation" }, bar(this.#line, back, this.#head.element), this.#empty.element, h("div", { class: "frame" }, this.#list.element, this.#jump), this.#foot.element, this.#spoken, this.#player.dock);
   }
 
   update(): void {
@@ -77,13 +89,15 @@ class ConversationScreen implements Screen {
     const name = cleanName(group?.name ?? "") || t("group-unnamed");
     this.element.setAttribute("aria-label", name);
     const timer = phone.upkeep?.record(id)?.conversation?.timer ?? null;
-    this.#head.show([name, group?.members, phone.desktop, timer], () => [h("h1", { class: "one-line" }, bdi(name)), timer === null ? group !== null && h("p", { class: "count" }, devices(group.members, desktopName(phone.desktop))) : timerNote(timer)]);
+    this.#head.show([name, group?.members, phone.desktop, timer], () => [h("h1", { class: "one-line" }, bdi(name)), timer === null ? group !== null && h("p", { class: "count one-line" }, devices(group.members, desktopName(phone.desktop))) : timerNote(timer)]);
     this.#foot.update(group);
     if (phone.messagesOf === id) this.#showMessages(group);
   }
 
   left(): void {
     this.#list.close();
+    this.#player.stop();
+    this.phone.textListeners.delete(this.#handleTextPart);
     this.phone.transfers?.listeners.delete(this.#showTransfers);
     cancelAnimationFrame(this.#frame);
   }
@@ -93,9 +107,9 @@ class ConversationScreen implements Screen {
     this.#findNew(group);
     this.#speak();
     const texts = phone.texts.filter((text) => text.group === id);
-    const rows = withLines(buildConversation(phone.messages, texts, this.#firstNew), phone.upkeep?.record(id)?.conversation?.lines ?? []);
-    closeStaleSheets(phone.messages);
-    closeStaleViewers((transfer) => [...phone.messages, ...texts].some(({ files }) => files?.transfer === transfer));
+    const lines = phone.upkeep?.record(id)?.conversation?.lines ?? [];
+    const rows = withAlbums(withLines(buildConversation(phone.messages, texts, this.#firstNew), lines), (message) => isFromHere(message, phone));
+    this.#dropStale();
     this.#empty.element.hidden = rows.length > 0;
     this.#list.element.hidden = rows.length === 0;
     const desktop = desktopName(phone.desktop);
@@ -112,12 +126,23 @@ class ConversationScreen implements Screen {
     this.#list.show(stated);
   }
 
+  /** Nothing that is open, playing or in memory may outlast its message. */
+  #dropStale(): void {
+    const { messages, upkeep } = this.phone;
+    const offered = new Set(messages.flatMap(({ files }) => files?.transfer ?? []));
+    closeStaleSheets(messages);
+    closeStaleDialogs(offered);
+    if (this.#player.transfer !== null && !offered.has(this.#player.transfer)) this.#player.stop();
+    this.#wholeTexts.update(messages, upkeep?.generation(this.id) ?? "");
+  }
+
   /** What a row depends on beside its own state. */
   #conditionsOf(row: ConversationRow | LineRow): string {
     if (!("message" in row)) return "";
     const { isReached, isStuck, isOpen } = this.#conditions;
     const gap = row.kept?.afterGap === true && [isReached, this.phone.upkeep?.generation(this.id)];
-    return [isOpen, gap, stateOf(row, "")?.tone === "waiting" && isStuck].join();
+    const cut = row.kept?.cut === true && [isReached, this.phone.can("wholeText"), this.#wholeTexts.get(row.kept.position)?.length];
+    return [isOpen, gap, cut, stateOf(row, "")?.tone === "waiting" && isStuck].join();
   }
 
   /** Tells who can't see it that something has come. */
@@ -152,15 +177,28 @@ class ConversationScreen implements Screen {
     const { kept } = row;
     // What isn't here is asked for when somebody comes near it.
     if (kept?.afterGap === true) this.phone.askOlder(kept.group, kept.position);
-    const context: RowContext = { ...this.#conditions, phone: this.phone, ongrow: () => this.#list.refresh(), compose: (as, position) => this.#foot.aim(as, position) };
+    if (kept !== null && kept.files === undefined && this.#conditions.isReached && this.phone.can("wholeText")) this.#wholeTexts.fetch(kept);
+    const context: RowContext = {
+      ...this.#conditions,
+      phone: this.phone,
+      player: this.#player,
+      wholeTexts: this.#wholeTexts,
+      expanded: this.#expanded,
+      ongrow: () => this.#list.refresh(),
+      compose: (as, position) => {
+        closeDialogs();
+        this.#foot.aim(as, position);
+      },
+    };
     return messageRow(row, place, count, context);
   }
 
   #handlePlace(row: ConversationRow | LineRow, isAtEnd: boolean): void {
+    this.#player.keepInDocument();
     this.#jump.hidden = isAtEnd;
     if (document.visibilityState !== "visible") return;
     const last = this.phone.messages.at(-1)?.position ?? 0;
-    this.phone.markRead(this.id, Math.min("message" in row ? row.message.position : row.after, last));
+    this.phone.markRead(this.id, Math.min("message" in row ? (row.album?.at(-1) ?? row).message.position : row.after, last));
   }
 }
 
