@@ -1,9 +1,11 @@
 // For the build of the page: ties its files to one version, and lists them for the service worker.
+// It also derives the manifest that has the share target.
 
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Plugin } from "vite";
+import { KEPT_BYTES_MAX } from "./src/files/limit";
 import type { Build } from "./src/offline/worker";
 
 const WORKER = "worker.js";
@@ -12,6 +14,12 @@ const REFERRERS: Record<string, string> = {
   "page.js": "index.html",
   "page.css": "index.html",
   "cross.svg": "page.css",
+};
+const SHARE_TARGET = {
+  action: "share",
+  method: "POST",
+  enctype: "multipart/form-data",
+  params: { title: "title", text: "text", url: "url", files: [{ name: "files", accept: ["*/*"] }] },
 };
 const README = `# Generated files
 
@@ -33,6 +41,9 @@ function stamp(folder: string): void {
   };
   const integrity = (name: string): string => `sha256-${createHash("sha256").update(read(name)).digest("base64")}`;
 
+  const manifest = JSON.parse(read("page.webmanifest").toString()) as object;
+  writeFileSync(join(folder, "share.webmanifest"), JSON.stringify({ ...manifest, share_target: SHARE_TARGET }));
+
   const names = readdirSync(folder).sort();
   const version = createHash("sha256").update(names.map(integrity).join()).digest("hex").slice(0, 12);
   const url = (name: string): string =>
@@ -40,7 +51,9 @@ function stamp(folder: string): void {
   for (const [name, referrer] of Object.entries(REFERRERS)) replace(referrer, `/${name}`, `/${url(name)}`);
 
   const files = names.filter((name) => name !== WORKER).map((name) => [url(name), integrity(name)]);
-  replace(WORKER, "__BUILD__", JSON.stringify({ version, files: Object.fromEntries(files) } satisfies Build));
+  // A shared file can't be picked again after a reload, so its upload needs the stored copy.
+  const build: Build = { version, files: Object.fromEntries(files), shareBytesMax: KEPT_BYTES_MAX };
+  replace(WORKER, "__BUILD__", JSON.stringify(build));
   // Written last, because it belongs neither to the version nor to the cache.
   writeFileSync(join(folder, "README.md"), README);
 }

@@ -9,10 +9,12 @@ import { chosenLanguage, keepLanguage } from "./language";
 import { codeField } from "./parts/code_field";
 import { closeDialogs } from "./parts/dialog";
 import { Phone } from "./phone";
+import { withBanner } from "./screens/banner";
 import { conversationScreen } from "./screens/conversation";
 import { deadEnd, farewell } from "./screens/dead_end";
 import { groupsScreen } from "./screens/groups";
 import { pairingScreen } from "./screens/pairing";
+import { refusedShare, ShareScreen } from "./screens/share";
 import { thisPhoneScreen } from "./screens/this_phone";
 import { desktopName, failureKey, forOrigin } from "./words";
 
@@ -38,7 +40,7 @@ export class App {
     this.#speak();
   }
 
-  /** A code that was opened or pasted while the page is. */
+  /** Takes a fragment that was opened or pasted while the page is open. */
   take(fragment: string): void {
     void this.#phone.take(fragment, this.#device);
   }
@@ -82,19 +84,28 @@ export class App {
 
   #choose(): Choice {
     const phone = this.#phone;
-    const { view, place, farewell: by } = phone;
+    const { view, farewell: by } = phone;
+    const { refusal } = phone.shares;
     const isLinked = phone.linkedWith !== null;
     if (phone.stage !== "ready") return { key: phone.stage, make: () => this.#unready() };
+    if (refusal !== null) return { key: `refused ${refusal}`, make: () => refusedShare(phone, refusal) };
     if (phone.codeFault !== null && phone.codeFault !== "missing") return { key: `fault ${phone.codeFault}`, make: () => this.#codeFault(isLinked) };
     if (phone.offered !== null) return { key: "offered", make: () => this.#offered() };
     if (view.mode === "pairing") return { key: `pairing ${view.pairing?.phase} ${view.pairing?.desktop}`, make: () => pairingScreen(phone) };
     if (view.failure !== null) return { key: `failure ${view.failure}`, make: () => this.#failed(isLinked) };
-    if (isLinked && place.is === "group") return { key: `group ${place.group}`, make: () => conversationScreen(phone, place.group) };
-    if (isLinked && place.is === "phone") return { key: "phone", make: () => thisPhoneScreen(phone, this.#language, (language) => this.#changeLanguage(language)) };
-    if (isLinked) return { key: "groups", make: () => groupsScreen(phone) };
+    if (isLinked) return this.#choosePlace();
     if (by !== null) return { key: `farewell ${by}`, make: () => farewell(phone, by) };
     if (phone.isBeginning) return { key: "opening", make: () => this.#unready() };
     return { key: "start", make: () => deadEnd({ sign: "pair", title: t("page-start-title"), about: t("page-start-title.about"), next: t("page-start-title.lost"), more: this.#codeField() }) };
+  }
+
+  #choosePlace(): Choice {
+    const phone = this.#phone;
+    const [place, share] = [phone.place, phone.shares.newest];
+    if (place.is === "group") return { key: `group ${place.group}`, make: () => withBanner(phone, conversationScreen(phone, place.group)) };
+    if (place.is === "phone") return { key: "phone", make: () => thisPhoneScreen(phone, this.#language, (language) => this.#changeLanguage(language)) };
+    if (place.is === "share" && share !== null) return { key: `share ${share.key}`, make: () => new ShareScreen(phone, share) };
+    return { key: "groups", make: () => withBanner(phone, groupsScreen(phone)) };
   }
 
   #codeField(): HTMLElement {
@@ -143,6 +154,8 @@ export class App {
     this.#language = language;
     this.#speak();
     this.#schedule();
+    // The computer words the notifications, so it has to learn of the language.
+    this.#phone.refresh();
   }
 
   #speak(): void {

@@ -27,3 +27,12 @@ export function describeDevice(userAgent: string, touchPoints: number): { name: 
   const find = (list: readonly [RegExp, string][]): string | undefined => list.find(([sign]) => sign.test(seen))?.[1];
   return { name: find(KINDS) ?? "Phone", platform: find(PLATFORMS) ?? "" };
 }
+
+export function isIos(): boolean {
+  return describeDevice(navigator.userAgent, navigator.maxTouchPoints).platform === "iOS";
+}
+
+/** Whether the page was opened from the home screen, without the browser's controls. */
+export function isStandalone(): boolean {
+  return matchMedia("(display-mode: standalone)").matches || ("standalone" in navigator && navigator.standalone === true);
+}

@@ -4,8 +4,9 @@
 
 import { type Checked, type Conversation, type ConversationRequest, type Declined, type Details, readAnswer, readConversation, readDetails } from "./conversation/feed";
 import { type FileRequest, type Files, readFiles } from "./files/feed";
-import { isObject, isText, numberOrNull, textOr } from "./json";
+import { elements, isObject, isText, numberOrNull, textOr } from "./json";
 import { readObject } from "./link/payload";
+import { type NotificationRequest, type NotificationStatus, type PushTested, readOutcome, readStatus } from "./notifications/feed";
 
 export type GroupTrouble = "notConnected" | "needsYou" | "ended" | "other";
 
@@ -18,11 +19,16 @@ export interface Group {
   trouble: GroupTrouble | null;
 }
 
+/** What only some versions of the computer can do. */
+export type Ability = "push" | "wholeText";
+
 export interface Groups {
   desktop: string;
   phone: string;
   language: string;
   groups: Group[];
+  /** Absent if an older computer wrote this, or an older page stored it. */
+  abilities?: string[];
 }
 
 export type DeliveryState = "kept" | "waiting" | "sending" | "onRelay" | "failed" | "other";
@@ -53,6 +59,22 @@ export interface Message {
   details?: Details;
 }
 
+/** A part of a message that was cut. Offsets count UTF-8 bytes. */
+export interface TextPart {
+  type: "textPart";
+  group: string;
+  position: number;
+  tag: number;
+  offset: number;
+  /** Null if the message is gone. */
+  text: string | null;
+  /** Null after the last part. */
+  next: number | null;
+}
+
+/** An answer that the open tabs get, and that is never stored. */
+export type Transient = TextPart | PushTested;
+
 export type FromDesktop =
   | ({ type: "groups" } & Groups)
   | { type: "tail"; group: string; from: number | null; messages: Message[]; conversation?: Conversation }
@@ -61,18 +83,27 @@ export type FromDesktop =
   | { type: "refused"; message: string; code: string }
   | { type: "thumbnail"; group: string; transfer: string; jpeg: string }
   | Declined
-  | Checked;
+  | Checked
+  | NotificationStatus
+  | Transient;
 
 export type FromPhone =
   | { type: "text"; group: string; text: string }
   | { type: "history"; group: string; before: number }
   | { type: "read"; group: string; position: number }
+  | { type: "wholeText"; group: string; position: number; offset: number }
+  | NotificationRequest
   | FileRequest
   | ConversationRequest;
 
 /** The collapse key of a body that is sent as a state; null for any other. */
-export function collapseKey({ type, group }: FromPhone): string | null {
-  return type === "read" || type === "check" ? `${type}:${group}` : null;
+export function collapseKey(body: FromPhone): string | null {
+  if (body.type === "push") return body.type;
+  return body.type === "read" || body.type === "check" || body.type === "seen" ? `${body.type}:${body.group}` : null;
+}
+
+export function isTransient(body: FromDesktop | null): body is Transient {
+  return body?.type === "textPart" || body?.type === "pushTested";
 }
 
 /** Null where this is no body, or one of a type that is not known. */
@@ -81,6 +112,9 @@ export function readBody(body: Uint8Array): FromDesktop | null {
   if (fields === null) return null;
   const { type, group, messages, transfer, jpeg } = fields;
   if (type === "groups") return readGroups(fields);
+  if (type === "notifications") return readStatus(fields);
+  if (type === "pushTested") return { type, outcome: readOutcome(fields["outcome"]) };
+  if (type === "textPart") return readTextPart(fields);
   if (type === "refused") return isText(fields["message"]) ? { type, message: fields["message"], code: String(fields["code"]) } : null;
   if (type === "thumbnail") return isText(group) && isText(transfer) && isText(jpeg) ? { type, group, transfer, jpeg } : null;
   if (!isText(group) || !Array.isArray(messages)) return readAnswer(fields);
@@ -101,7 +135,15 @@ function readGroups(fields: Record<string, unknown>): FromDesktop | null {
     const known = (["notConnected", "needsYou", "ended"] as const).find((word) => word === trouble);
     return [{ id, name, members: numberOrNull(members) ?? 0, unread: numberOrNull(unread) ?? 0, last: numberOrNull(last), trouble: isText(trouble) ? (known ?? "other") : null }];
   });
-  return { type: "groups", desktop: textOr(desktop, ""), phone: textOr(phone, ""), language: textOr(language, "en"), groups: read };
+  const abilities = elements(fields["abilities"]).filter(isText);
+  return { type: "groups", desktop: textOr(desktop, ""), phone: textOr(phone, ""), language: textOr(language, "en"), groups: read, ...(abilities.length === 0 ? {} : { abilities }) };
+}
+
+function readTextPart(fields: Record<string, unknown>): TextPart | null {
+  const { group, tag, text, next } = fields;
+  const [position, offset] = [numberOrNull(fields["position"]), numberOrNull(fields["offset"])];
+  if (!isText(group) || position === null || offset === null) return null;
+  return { type: "textPart", group, position, tag: numberOrNull(tag) ?? 0, offset, text: textOr(text, null), next: numberOrNull(next) };
 }
 
 function readMessage(value: unknown, body: Record<string, unknown>): Message | null {

@@ -10,9 +10,11 @@ import "./screens.css";
 import "./conversation.css";
 import "./details.css";
 import "./files.css";
+import "./media.css";
 
 const root = document.getElementById("app");
 if (root === null) throw new Error("index.html has no #app");
 const app = new App(root);
-void app.start(takeFragment()).then(() => listenForFragment((fragment) => app.take(fragment)));
-installWorker();
+const started = app.start(takeFragment());
+void started.then(() => listenForFragment((fragment) => app.take(fragment)));
+installWorker((fragment) => void started.then(() => app.take(fragment)));

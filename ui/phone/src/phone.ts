@@ -3,13 +3,17 @@
 
 import type { ShownMessage } from "./conversation/pending";
 import { Upkeep } from "./conversation/upkeep";
+import { isEqual } from "./link/bytes";
 import { type CodeFault, parseCode, type PairingCode } from "./link/code";
-import type { FromPhone, Groups } from "./feed";
+import type { Ability, FromPhone, Groups, TextPart, Transient } from "./feed";
 import type { Draft } from "./files/outgoing";
 import { ChunkRoutes } from "./files/routes";
 import { Transfers } from "./files/transfers";
 import { greet } from "./greeting";
+import { Notifications } from "./notifications/notifications";
 import { persistStorage } from "./offline/install";
+import { type Place, readTarget, type Target } from "./place";
+import { Shares } from "./share/shares";
 import { HttpTransport } from "./shell/http";
 import { PhoneClient } from "./shell/client";
 import { isQuotaError } from "./shell/connection";
@@ -19,7 +23,11 @@ import { Tabs, tabStorage } from "./shell/tabs";
 import { EMPTY_VIEW, type PhoneView } from "./shell/view";
 
 export type Stage = "opening" | "ready" | "noStorage" | "full" | "broken";
-export type Place = { is: "groups" } | { is: "group"; group: string } | { is: "phone" };
+
+/** The state of a history entry. `followsList` is set if the entry before it is the list of groups. */
+type Entry = Place & { followsList?: boolean };
+
+const followsList = (): boolean => (history.state as Entry | null)?.followsList === true;
 
 /** Randomness of the system: the one source of it. */
 const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Array(count));
@@ -27,6 +35,8 @@ const random = (count: number): Uint8Array => crypto.getRandomValues(new Uint8Ar
 export class Phone {
   /** Called after everything that changes what is shown; several changes may come as one. */
   onchange: () => void = () => {};
+  /** Called with each answer to `wholeText`, whichever tab asked for it. */
+  readonly textListeners = new Set<(part: TextPart) => void>();
   stage: Stage = "opening";
   view: PhoneView = EMPTY_VIEW;
   place: Place = { is: "groups" };
@@ -53,13 +63,17 @@ export class Phone {
   readonly relay = location.host;
   transfers: Transfers | null = null;
   upkeep: Upkeep | null = null;
+  notifications: Notifications | null = null;
+  readonly shares = new Shares(() => this.onchange());
   /** The link's mailbox, with which this phone marks its messages. */
   mailbox: Uint8Array | null = null;
   #store: PhoneStore | null = null;
   #client: PhoneClient | null = null;
   #asked = new Set<string>();
-  #isReading = false;
+  #reading: Promise<void> | null = null;
   #isStale = false;
+  /** Whether the groups have yet to be shown for the first time. */
+  #isArriving = true;
 
   async open(fragment: string, phone: { name: string; platform: string }): Promise<void> {
     try {
@@ -74,20 +88,27 @@ export class Phone {
     this.#client = client;
     client.onview = (view) => this.#handleView(view);
     client.ondata = () => void this.#read();
+    client.ontransient = (body) => this.#handleTransient(body);
     client.onbroken = (error) => this.#fail(error);
     this.transfers = new Transfers(store.files, new ChunkRoutes(base, () => store.address()), random, (body, upload) => client.queue(body, upload), client.onbroken);
     this.upkeep = new Upkeep(store.conversations, (check) => client.queue(check).then(() => this.transfers?.thumbnails.askAgain(check.group)), client.ondata);
-    if (fragment !== "") await this.take(fragment, phone);
+    this.notifications = new Notifications(this, store.notifications, client.ondata);
+    const target = readTarget(fragment);
+    if (fragment !== "" && target === null) await this.take(fragment, phone);
     tabs.start();
     await this.#read();
     this.#listen(client);
+    await this.#follow(target);
+    this.#openOnlyGroup();
     this.transfers.start().catch(client.onbroken);
     if (this.stage === "opening") this.#update({ stage: "ready" });
   }
 
-  /** Takes the code that a fragment holds. */
+  /** Takes the pairing code or the target that a fragment holds. */
   async take(fragment: string, phone: { name: string; platform: string }): Promise<void> {
     if (this.#store === null) return;
+    const target = readTarget(fragment);
+    if (target !== null) return this.#follow(target);
     const code = parseCode(fragment);
     this.#update({ codeFault: null, offered: null });
     try {
@@ -189,6 +210,11 @@ export class Phone {
     if (known !== undefined && known.unread > 0) void this.#client?.queue({ type: "read", group, position });
   }
 
+  /** Whether the computer has listed an ability. */
+  can(ability: Ability): boolean {
+    return this.groups?.abilities?.includes(ability) === true;
+  }
+
   /** The desktop's name, as it says it itself. */
   get desktop(): string {
     return this.groups?.desktop || this.linkedWith || this.view.pairing?.desktop || "";
@@ -203,16 +229,59 @@ export class Phone {
     return (this.groups?.groups ?? []).reduce((sum, group) => sum + this.unread(group), 0);
   }
 
+  /** Opens a place that the user chose. From there, Back leads to the list of groups. */
   go(place: Place): void {
-    if (place.is !== "groups" && this.place.is === "groups") history.pushState(place, "");
-    else history.replaceState(place, "");
+    if (place.is === "groups" || followsList()) return this.#replace(place);
+    history.replaceState({ is: "groups" } satisfies Entry, "");
+    history.pushState({ ...place, followsList: true } satisfies Entry, "");
     this.#show(place);
   }
 
-  /** As the phone's own button does. */
+  /** Goes to the list of groups. */
   back(): void {
     if (this.place.is === "groups") return;
-    history.back();
+    if (followsList()) history.back();
+    else this.#replace({ is: "groups" });
+  }
+
+  /** Reads the store again. */
+  refresh(): void {
+    void this.#read();
+  }
+
+  /** Adds no history entry, so the phone's Back button leaves a page that opened a place by itself. */
+  #replace(place: Place): void {
+    history.replaceState({ ...place, followsList: followsList() } satisfies Entry, "");
+    this.#show(place);
+  }
+
+  /** Opens the group of a notification, or else a share that waits. */
+  async #follow(target: Target | null): Promise<void> {
+    const isLinked = this.linkedWith !== null;
+    await (isLinked ? this.shares.refresh() : this.shares.erase());
+    if (target?.is === "group") return this.#replace(target);
+    if (target !== null && target.outcome !== "stored") this.shares.setRefusal(target.outcome);
+    else if (target !== null && !isLinked) this.shares.setRefusal("unpaired");
+    if (this.shares.newest !== null) this.#replace({ is: "share" });
+  }
+
+  #openOnlyGroup(): void {
+    if (!this.#isArriving || this.groups === null) return;
+    this.#isArriving = false;
+    const [only, second] = this.groups.groups;
+    if (only !== undefined && second === undefined && this.place.is === "groups") this.#replace({ is: "group", group: only.id });
+  }
+
+  /** Neither the place nor a share carries over to another link. */
+  #handleLinkChange(): void {
+    this.#isArriving = true;
+    this.#replace({ is: "groups" });
+    void this.shares.erase();
+  }
+
+  #handleTransient(body: Transient): void {
+    if (body.type === "textPart") this.textListeners.forEach((listener) => listener(body));
+    else if (this.place.is === "phone") this.notifications?.setNote(body.outcome);
   }
 
   #show(place: Place): void {
@@ -237,6 +306,7 @@ export class Phone {
     const tellVisible = (): void => {
       client.handleVisible(document.visibilityState === "visible");
       this.transfers?.wake();
+      if (this.stage === "ready") void this.shares.refresh();
       void this.#read();
     };
     document.addEventListener("visibilitychange", tellVisible);
@@ -247,6 +317,7 @@ export class Phone {
       this.#update({ isOnline: true });
       client.handleOnline();
       this.transfers?.wake();
+      void this.#read();
     });
     addEventListener("offline", () => this.#update({ isOnline: false }));
   }
@@ -254,17 +325,19 @@ export class Phone {
   /** Reads anew what is stored; what changes meanwhile is read after that. */
   async #read(): Promise<void> {
     this.#isStale = true;
-    if (this.#isReading || this.#store === null) return;
-    this.#isReading = true;
+    if (this.#store !== null) await (this.#reading ??= this.#readWhileStale(this.#store));
+  }
+
+  async #readWhileStale(store: PhoneStore): Promise<void> {
     try {
       while (this.#isStale) {
         this.#isStale = false;
-        await this.#readAll(this.#store);
+        await this.#readAll(store);
       }
     } catch (error) {
       this.#fail(error);
     } finally {
-      this.#isReading = false;
+      this.#reading = null;
     }
   }
 
@@ -278,7 +351,13 @@ export class Phone {
     if (linkedWith !== null) persistStorage();
     if (this.stage === "ready") greet(this.newest, newest);
     void this.transfers?.refresh();
+    const isSameLink = isEqual(address?.mailboxBytes ?? new Uint8Array(), this.mailbox ?? new Uint8Array());
     this.#update({ groups, texts, farewell, linkedWith, newest, mailbox: address?.mailboxBytes ?? null, ...(place === this.place ? { messages, messagesOf: place.is === "group" ? place.group : null } : {}) });
+    if (this.stage === "ready") {
+      if (!isSameLink) this.#handleLinkChange();
+      this.#openOnlyGroup();
+    }
+    await this.notifications?.refresh();
   }
 
   #fail(error: unknown): void {

@@ -7,7 +7,7 @@ import type { Delivery } from "./feed";
 import { UNCONFIRMED_MS } from "./link/limit";
 import type { LinkTrouble } from "./link/step";
 import type { ToldFailure } from "./link/pairing";
-import { isFromServer } from "./offline/install";
+import { isHttps } from "./offline/install";
 import type { PhoneView } from "./shell/view";
 import type { OwnText } from "./shell/delivered";
 
@@ -56,10 +56,10 @@ const reasonKeys: Record<string, string> = {
   tooLarge: "delivery-too-large",
 };
 
-/** `key`, or its message's `.server` variant if there is one and the page came from a server. */
+/** `key`, or its message's `.server` variant if there is one and the page came over HTTPS. */
 export function forOrigin(key: string): string {
   const variant = `${key.split(".")[0]}.server`;
-  return isFromServer && hasText(variant) ? variant : key;
+  return isHttps && hasText(variant) ? variant : key;
 }
 
 export function failureKey(failure: ToldFailure): string {

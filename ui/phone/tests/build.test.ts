@@ -12,7 +12,7 @@ import { sourcesOf, textsOf } from "../texts";
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const PAGE = here("../../../relay/page");
 /** Files take 25 KiB, of which 10 are Ed25519: over plain http, a page has no WebCrypto. */
-const BYTES_MAX = 94 * 1024;
+const BYTES_MAX = 150 * 1024;
 const files = readdirSync(PAGE, { recursive: true, encoding: "utf8" }).sort();
 const read = (name: string): Buffer => readFileSync(join(PAGE, name));
 
@@ -24,7 +24,7 @@ describe("the page in relay/page", () => {
     for (const name of files) expect([name, readFileSync(join(made, name)).equals(read(name))]).toEqual([name, true]);
   });
 
-  it("is at most 94 KiB of gzip, with everything in it", () => {
+  it("is at most 150 KiB of gzip, with everything in it", () => {
     const sizes = files.filter((name) => name !== "README.md").map((name) => gzipSync(read(name), { level: 9 }).length);
     expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThanOrEqual(BYTES_MAX);
   });

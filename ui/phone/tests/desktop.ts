@@ -4,7 +4,7 @@
 import { randomBytes } from "node:crypto";
 import { PATIENCE_MS } from "../../tests/browser";
 import type { Answer, LinkRequest } from "../src/link/answer";
-import type { FromDesktop, FromPhone, Message } from "../src/feed";
+import type { Ability, FromDesktop, FromPhone, Message } from "../src/feed";
 import { fixedFromBase64url, toBase64url, utf8 } from "../src/link/bytes";
 import { seal } from "../src/link/envelope";
 import { deriveKeys } from "../src/link/key";
@@ -138,8 +138,14 @@ export class Desktop {
   }
 
   async tell(body: FromDesktop): Promise<void> {
-    const collapse = body.type === "groups" ? "groups" : body.type === "tail" || body.type === "changed" ? `${body.type}:${body.group}` : undefined;
+    const collapse = body.type === "groups" || body.type === "notifications" ? body.type : body.type === "tail" || body.type === "changed" ? `${body.type}:${body.group}` : undefined;
     await this.link.say(collapse === undefined ? "msg" : "state", body, collapse);
+  }
+
+  /** Shares empty groups whose ids are their names. */
+  tellGroups(names: readonly string[], abilities: Ability[] = []): Promise<void> {
+    const groups = names.map((name) => ({ id: name, name, members: 2, unread: 0, last: null, trouble: null }));
+    return this.tell({ type: "groups", desktop: this.name, phone: "Pocket", language: "en", groups, abilities });
   }
 
   /** The newest twenty of what was written so far. */

@@ -32,7 +32,6 @@ it.each(versions)("the store of %s has its link and messages, and its upload fin
   await blank.close();
 
   const page = await phone.tab();
-  await page.getByTestId("group").click();
   const shown = (name: string): Promise<string[]> => page.getByTestId(name).allInnerTexts();
   await expect
     .poll(() => shown("message-text"))

@@ -6,37 +6,17 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { axeFaults, type AxeScope, bringAxe } from "../../tests/axe";
 import { launch } from "../../tests/browser";
-import { isFullTier, itFull } from "../../tests/tier";
+import { itFull } from "../../tests/tier";
 import { showEverything, Talk } from "./conversation_scene";
 import { Desktop } from "./desktop";
 import { Scene } from "./files_scene";
+import { holds } from "./looks";
 import { message } from "./messages";
 import { BROWSER_OPTIONS, TestPhone } from "./page";
 import { exif, segment, withSegments } from "./photos";
 import { type Relay, startRelay } from "./relay";
 
-interface Look {
-  name: string;
-  axe: AxeScope | null;
-  width: number;
-  height: number;
-  colorScheme: "light" | "dark";
-  forcedColors: "active" | "none";
-}
-
-const LOOKS: Look[] = [
-  { name: "light", axe: "all", width: 390, height: 780, colorScheme: "light", forcedColors: "none" },
-  { name: "dark", axe: "colours", width: 390, height: 780, colorScheme: "dark", forcedColors: "none" },
-  { name: "forced", axe: "colours", width: 390, height: 780, colorScheme: "dark", forcedColors: "active" },
-  { name: "small", axe: "structure", width: 320, height: 568, colorScheme: "light", forcedColors: "none" },
-  { name: "zoom-200", axe: null, width: 195, height: 390, colorScheme: "light", forcedColors: "none" },
-  { name: "wide", axe: null, width: 1024, height: 700, colorScheme: "dark", forcedColors: "none" },
-];
-
-const TOUCH_PX = 44;
-const shots = process.env["SCREENSHOTS"];
 const pictures = process.env["PICTURES"];
 let relay: Relay;
 let browser: Browser;
@@ -49,48 +29,6 @@ afterAll(async () => {
   await browser.close();
   await relay.close();
 });
-
-/** What a look breaks, in words. */
-function faults(page: Page): Promise<string[]> {
-  return page.evaluate((touch) => {
-    const found: string[] = [];
-    if (document.documentElement.scrollWidth > innerWidth) found.push(`the page sticks out by ${document.documentElement.scrollWidth - innerWidth}px`);
-    for (const control of document.querySelectorAll<HTMLElement>("button, textarea, select, summary")) {
-      if (!control.checkVisibility()) continue;
-      const { width, height, left, right } = control.getBoundingClientRect();
-      const what = control.dataset["testid"] ?? control.outerHTML.slice(0, 60);
-      if (width < touch - 0.5 || height < touch - 0.5) found.push(`${what} is ${Math.round(width)} × ${Math.round(height)}`);
-      if (left < -1 || right > innerWidth + 1) found.push(`${what} sticks out`);
-    }
-    for (const part of document.querySelectorAll<HTMLElement>("h1, h2, p, dd, dt, .card, .slip, .told")) {
-      const { left, right } = part.getBoundingClientRect();
-      if (part.checkVisibility() && !part.matches(".visually-hidden, .visually-hidden *") && (left < -1 || right > innerWidth + 1)) found.push(`${part.className} ${part.innerText.slice(0, 30)} sticks out`);
-    }
-    return found;
-  }, TOUCH_PX);
-}
-
-async function holds(page: Page, name: string, isWords = false): Promise<void> {
-  await bringAxe(page);
-  const found: string[] = [];
-  for (const look of LOOKS) {
-    // The gate checks the conversation in every look, and the other screens in the light one.
-    if (!isFullTier && shots === undefined && name !== "conversation" && look.name !== "light") continue;
-    if (isWords && look.name !== "light" && look.name !== "small") continue;
-    await page.emulateMedia({ colorScheme: look.colorScheme, forcedColors: look.forcedColors });
-    await page.setViewportSize({ width: look.width, height: look.height });
-    await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))));
-    if (shots !== undefined) {
-      mkdirSync(shots, { recursive: true });
-      await page.screenshot({ path: join(shots, `${name}-${look.name}.png`) });
-    }
-    const byAxe = look.axe === null ? [] : await axeFaults(page, look.axe);
-    found.push(...[...byAxe, ...(await faults(page))].map((fault) => `${name} ${look.name}: ${fault}`));
-  }
-  await page.emulateMedia({ colorScheme: "light", forcedColors: "none" });
-  await page.setViewportSize({ width: 390, height: 780 });
-  expect(found).toEqual([]);
-}
 
 const LONG = "Überaus-langer-Gruppenname-ohne-jede-Lücke-der-niemals-aufhört-und-weitergeht";
 
@@ -284,7 +222,6 @@ if (pictures !== undefined) describe("the picture for the documents", () => {
     const group = { members: 4, unread: 0, last: 5, trouble: null };
     await desktop.tell({ type: "groups", desktop: "Laptop", phone: "Pocket", language: "en", groups: [{ ...group, id: "home", name: "Family" }] });
     await desktop.tellTail("home");
-    await page.getByTestId("group").first().click();
     await page.getByTestId("composer").fill("Back at six");
     await page.getByTestId("send").click();
     await expect.poll(() => page.locator("main").innerText()).toContain("On relay, waiting for");

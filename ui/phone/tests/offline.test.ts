@@ -4,16 +4,16 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type Browser, chromium, type Page } from "playwright-core";
+import type { Browser, Page } from "playwright-core";
 import { build, type Plugin } from "vite";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { findChromium, launch } from "../../tests/browser";
+import { launch } from "../../tests/browser";
 import { itFull } from "../../tests/tier";
 import { Desktop } from "./desktop";
 import { message } from "./messages";
-import { BROWSER_OPTIONS, HOST, TestPhone } from "./page";
+import { BROWSER_OPTIONS, HOST, installed, sees, TestPhone } from "./page";
 import { type Relay, startRelay } from "./relay";
-import { TlsProxy, TRUST_OPTION } from "./tls_proxy";
+import { TlsProxy } from "./tls_proxy";
 
 let browser: Browser;
 let relay: Relay;
@@ -41,18 +41,6 @@ afterAll(async () => {
   await relay.close();
 });
 
-async function sees(page: Page, test: string, words: string): Promise<void> {
-  const read = async (): Promise<string> => (await page.getByTestId(test).allInnerTexts()).join("\n");
-  await expect.poll(async () => (await read()).replace(/[\u2066-\u2069]/g, "")).toContain(words);
-}
-
-async function installed(page: Page): Promise<Page> {
-  await expect
-    .poll(() => page.evaluate(async () => (await navigator.serviceWorker.getRegistration())?.active?.state))
-    .toBe("activated");
-  return page;
-}
-
 /** The URLs in each cache, without their origin. */
 function cached(page: Page): Promise<string[][]> {
   return page.evaluate(async () => {
@@ -67,6 +55,7 @@ async function paired(): Promise<{ page: Page; desktop: Desktop }> {
   const page = await phone.pair(desktop);
   const groups = [{ id: "home", name: "Home", members: 2, unread: 0, last: 1, trouble: null }];
   await desktop.tell({ type: "groups", desktop: desktop.name, phone: "Pocket", language: "en", groups });
+  await page.getByTestId("back").click();
   desktop.messages.push(message(1, "Before the tunnel"));
   await desktop.tellTail("home");
   await sees(page, "group", "Before the tunnel");
@@ -87,11 +76,9 @@ describe("over HTTPS, the page", () => {
     let page: Page;
     try {
       page = await phone.tab();
-      await page.getByTestId("group").click();
       await sees(page, "message-text", "Before the tunnel");
       await write(page, "From the tunnel");
       await page.reload();
-      await page.getByTestId("group").click();
       await phone.context.setOffline(false);
       await sees(page, "link-line", `No connection to ${HOST}:${proxy.port}. Your messages will wait here`);
     } finally {
@@ -120,7 +107,7 @@ describe("over HTTPS, the page", () => {
     const urls = (await cached(page)).flat().map((url) => url.replace(/\?v=\w+$/, ""));
     expect(urls).toEqual(expected.sort());
     await page.getByTestId("this-phone").click();
-    await sees(page, "phone", "what you write waits on the server");
+    await sees(page, "phone", "what you write waits on this phone or on the group’s server");
     expect(await page.getByTestId("phone").innerText()).not.toContain("this network");
   });
 
@@ -149,20 +136,12 @@ describe("over HTTPS, the page", () => {
   });
 
   itFull("is installable in Chromium, unlike over HTTP", async () => {
-    // The headless shell installs nothing, and neither does a private window.
-    const whole = await chromium.launchPersistentContext("", {
-      executablePath: findChromium(),
-      args: [
-        "--no-sandbox",
-        "--disable-gpu",
-        TRUST_OPTION,
-        `--host-resolver-rules=MAP ${HOST} 127.0.0.1, MAP * ~NOTFOUND`,
-      ],
-    });
+    const { context: whole } = await TestPhone.openWhole(proxy.port);
     try {
       const page = await whole.newPage();
       const errors = async (url: string): Promise<string[]> => {
         await page.goto(url);
+        if (url === phone.url) await page.locator("link[rel=manifest]").waitFor({ state: "attached" });
         const session = await whole.newCDPSession(page);
         return (await session.send("Page.getInstallabilityErrors")).installabilityErrors.map(({ errorId }) => errorId);
       };
@@ -267,11 +246,11 @@ describe("a new version", () => {
     expect(await cached(page)).toEqual([previous, expect.any(Array)]);
     await page.reload();
     expect(await versions(page)).toEqual(["third", "third"]);
-    await sees(page, "group", "Before the tunnel");
+    await sees(page, "message-text", "Before the tunnel");
   });
 });
 
-it("over HTTP the page installs no worker, even where that is allowed", async () => {
+it("over HTTP the page installs no worker and asks for no standalone mode, even where that is allowed", async () => {
   const page = await phone.tab(`http://127.0.0.1:${relay.port}/p`);
   await page.addInitScript(() => {
     navigator.serviceWorker.register = () => Promise.reject((document.body.dataset["worker"] = "registered"));
@@ -279,4 +258,5 @@ it("over HTTP the page installs no worker, even where that is allowed", async ()
   await page.reload();
   await page.getByTestId("dead-end").waitFor();
   expect(await page.evaluate(() => [isSecureContext, document.body.dataset["worker"]])).toEqual([true, undefined]);
+  expect(await page.locator("link[rel=manifest], meta[name$=web-app-capable]").count()).toBe(0);
 });

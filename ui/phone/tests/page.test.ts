@@ -42,13 +42,14 @@ async function share(desktop: Desktop, unread = 0, trouble: null | "ended" = nul
   await desktop.tell({ type: "groups", desktop: desktop.name, phone: "Pocket", language: "en", groups: [{ id: "home", name: "Home", members: 3, unread, last, trouble }] });
 }
 
-/** A phone that is paired and has a group with a few messages. */
+/** A phone that is paired and has a group with a few unread messages. It shows the list of groups. */
 async function paired(locale?: string): Promise<{ phone: TestPhone; desktop: Desktop; page: Page }> {
   const made = await phone(locale);
   const desktop = new Desktop(relay.base);
   const page = await made.pair(desktop);
   desktop.messages.push(message(1, "Milk, eggs, and the good bread."), message(2, "See https://example.org/a?b=1. Soon"));
   await share(desktop, 2);
+  await page.getByTestId("back").click();
   await desktop.tellTail("home");
   await expect.poll(async () => (await page.getByTestId("group").count()) > 0 && (await text(page, "group"))).toContain("Soon");
   return { phone: made, desktop, page };
@@ -264,7 +265,7 @@ describe("pairing", () => {
     await page.getByTestId("dead-end").waitFor();
     await expect.poll(() => text(page, "dead-end")).toContain("already paired with Study");
     await page.getByTestId("keep").click();
-    await page.getByTestId("group").waitFor();
+    await page.getByTestId("conversation").waitFor();
     const again = await made.tab(other.code(made.url));
     await again.getByTestId("replace").click();
     await other.meet();
@@ -453,7 +454,6 @@ describe("the link", () => {
     await page.getByTestId("send").click();
     await expect.poll(() => page.getByTestId("message").count()).toBe(3);
     await page.reload();
-    await page.getByTestId("group").click();
     await expect.poll(() => page.getByTestId("message").count()).toBe(3);
     await expect.poll(() => plain(page.getByTestId("message").last())).toContain("Waiting on this phone");
   });
@@ -471,7 +471,6 @@ describe("the link", () => {
     await page.getByTestId("conversation").waitFor();
     await expect.poll(() => text(page, "messages")).toContain("still here");
     await page.reload();
-    await page.getByTestId("group").click();
     await expect.poll(() => text(page, "messages")).toContain("still here");
   });
 
@@ -484,7 +483,7 @@ describe("the link", () => {
       Object.defineProperty(globalThis, "WebSocket", { value: null });
     });
     await page.reload();
-    await page.getByTestId("group").waitFor();
+    await page.getByTestId("conversation").waitFor();
     await page.route(/\/v1\//, (route) => route.abort());
     const other = new Desktop(relay.base, "Kitchen");
     const second = await made.tab(await other.show(made.url));
@@ -521,7 +520,6 @@ describe("the link", () => {
   itFull("is shared by two tabs: one asks the relay, both show and write", async () => {
     const { phone: made, desktop, page } = await paired();
     const second = await made.tab();
-    await second.getByTestId("group").click();
     await second.getByTestId("composer").fill("from the second tab");
     await second.getByTestId("send").click();
     expect((await desktop.hearBody("text")).text).toBe("from the second tab");
@@ -584,7 +582,6 @@ describe("the link", () => {
     const { phone: made, desktop, page } = await paired();
     await made.context.route(/\/v1\//, (route) => route.fulfill({ status, headers: { "x-relay-error": error }, body: "" }));
     await page.reload();
-    await page.getByTestId("group").click();
     await expect.poll(() => text(page, "link-line")).toContain(words);
     await page.getByTestId("composer").fill("kept through it");
     await page.getByTestId("send").click();
@@ -623,14 +620,14 @@ describe("the link", () => {
     await expect.poll(() => text(page, "link-line")).toContain("16 items that came for this phone");
     desktop.messages.push(message(3, "After the damaged ones."));
     await desktop.tellTail("home");
-    await expect.poll(() => text(page, "group")).toContain("After the damaged ones.");
+    await expect.poll(() => text(page, "messages")).toContain("After the damaged ones.");
     await page.getByTestId("noted").click();
     await expect.poll(() => page.getByTestId("link-line").count()).toBe(0);
     await page.reload();
     // What comes now shows that the line, if there is one, is no more about the connection.
     desktop.messages.push(message(4, "After the reload."));
     await desktop.tellTail("home");
-    await expect.poll(() => text(page, "group")).toContain("After the reload.");
+    await expect.poll(() => text(page, "messages")).toContain("After the reload.");
     await expect.poll(() => page.getByTestId("link-line").count()).toBe(0);
   });
 
@@ -642,7 +639,6 @@ describe("the link", () => {
     });
     const page = await made.tab();
     await page.bringToFront();
-    await page.getByTestId("group").click();
     await page.getByTestId("composer").fill("from next year");
     await page.getByTestId("send").click();
     expect((await desktop.hearBody("text")).text).toBe("from next year");
@@ -659,8 +655,21 @@ describe("the page", () => {
     await page.getByTestId("language").selectOption("en");
     await expect.poll(() => page.locator("h1").innerText()).toBe("This phone");
     await page.reload();
+    await page.getByTestId("back").click();
     await expect.poll(() => page.locator("h1").innerText()).toBe("Groups");
     await expect.poll(() => page.evaluate(() => document.documentElement.lang)).toBe("en");
+  });
+
+  it("opens its only group at once, without an entry that would catch the phone's Back button", async () => {
+    const { phone: made, desktop } = await paired();
+    const page = await made.tab();
+    await page.getByTestId("conversation").waitFor();
+    await page.goBack();
+    expect(page.url()).toBe("about:blank");
+    await page.goto(made.url);
+    await page.getByTestId("back").click();
+    await share(desktop, 0, "ended");
+    await expect.poll(() => text(page, "group")).toContain("no longer write");
   });
 
   itFull("goes back with the phone's own button", async () => {

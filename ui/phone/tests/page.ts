@@ -5,10 +5,12 @@
 import { readFileSync } from "node:fs";
 import { extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { Browser, BrowserContext, Page } from "playwright-core";
-import { PATIENCE_MS, restrict } from "../../tests/browser";
+import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
+import { expect } from "vitest";
+import { findChromium, PATIENCE_MS, restrict } from "../../tests/browser";
 import { Desktop } from "./desktop";
 import type { Relay } from "./relay";
+import { TRUST_OPTION } from "./tls_proxy";
 
 const PAGE = fileURLToPath(new URL("../../../relay/page", import.meta.url));
 /** A name that leads to this machine and is not known to be it. */
@@ -20,7 +22,7 @@ export const BROWSER_OPTIONS = [
 ];
 export const HEADERS = {
   "content-security-policy":
-    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data: blob:; connect-src 'self'; manifest-src 'self'; worker-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data: blob:; media-src blob:; connect-src 'self'; manifest-src 'self'; worker-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
   "referrer-policy": "no-referrer",
   "x-content-type-options": "nosniff",
   "cache-control": "no-cache",
@@ -46,6 +48,20 @@ export interface PhoneLook {
 async function isServed(relay: Relay): Promise<boolean> {
   const served = await fetch(new URL("/p/page.js", relay.base));
   return served.ok && (await served.text()) === readFileSync(join(PAGE, "page.js"), "utf8");
+}
+
+/** Waits until an element with this test id has these words. */
+export async function sees(page: Page, test: string, words: string): Promise<void> {
+  const read = async (): Promise<string> => (await page.getByTestId(test).allInnerTexts()).join("\n");
+  await expect.poll(async () => (await read()).replace(/[\u2066-\u2069]/g, "")).toContain(words);
+}
+
+/** Waits until the service worker is active. */
+export async function installed(page: Page): Promise<Page> {
+  await expect
+    .poll(() => page.evaluate(async () => (await navigator.serviceWorker.getRegistration())?.active?.state))
+    .toBe("activated");
+  return page;
 }
 
 /** A phone: its browser's storage, its tabs, and what went wrong in them. */
@@ -82,6 +98,13 @@ export class TestPhone {
     return phone;
   }
 
+  /** In a browser of its own: neither the headless shell nor a private window installs or notifies. */
+  static async openWhole(tlsPort: number): Promise<TestPhone> {
+    const args = ["--no-sandbox", "--disable-gpu", "--no-proxy-server", TRUST_OPTION, `--host-resolver-rules=MAP ${HOST} 127.0.0.1, MAP * ~NOTFOUND`];
+    const context = await chromium.launchPersistentContext("", { executablePath: findChromium(), args, locale: "en-GB", reducedMotion: "reduce" });
+    return new TestPhone(context, `https://${HOST}:${tlsPort}/p`);
+  }
+
   async tab(address = this.url): Promise<Page> {
     const page = await this.context.newPage();
     page.setDefaultTimeout(PATIENCE_MS);
@@ -97,8 +120,8 @@ export class TestPhone {
   }
 
   /** Through all of a pairing. */
-  async pair(desktop: Desktop): Promise<Page> {
-    const page = await this.tab(await desktop.show(this.url));
+  async pair(desktop: Desktop, url = this.url): Promise<Page> {
+    const page = await this.tab(await desktop.show(url));
     await desktop.meet();
     await page.getByTestId("same").click();
     await desktop.confirm();

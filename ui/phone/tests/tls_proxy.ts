@@ -17,6 +17,8 @@ export const TRUST_OPTION = `--ignore-certificate-errors-spki-list=${createHash(
 export class TlsProxy {
   /** Bodies that replace the relay's, by path. */
   readonly replaced = new Map<string, Buffer>();
+  /** The method and path of each request, such as "GET /p". */
+  readonly requests: string[] = [];
   port = 0;
   readonly #server = createServer({ cert: certificate("cert.pem"), key: certificate("key.pem") });
   readonly #sockets = new Set<Socket>();
@@ -25,6 +27,10 @@ export class TlsProxy {
     this.#server.on("connection", (socket: Socket) => this.#sockets.add(socket));
     this.#server.on("request", (request, response) => {
       const { url: path = "", method, headers } = request;
+      this.requests.push(`${method} ${path}`);
+      // A replaced body is neither compressed nor the one that the relay's ETag names.
+      delete headers["accept-encoding"];
+      delete headers["if-none-match"];
       const outgoing = forward(
         { host: "127.0.0.1", port: relayPort, path, method, headers, agent: false },
         (answer) => {

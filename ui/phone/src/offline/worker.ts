@@ -1,13 +1,18 @@
-// The service worker, which lets the page open without a network (docs/wire/phone.md).
+// The service worker, which lets the page open without a network, shows notifications and receives
+// shares (docs/wire/phone.md).
 //
-// It caches the files of one build and nothing else. Requests to the API pass it untouched. It
-// imports nothing at run time, because it is loaded as a classic script.
+// It caches the files of one build. Requests to the API pass it untouched. It is loaded as a classic
+// script, so it shares only types with the page: a shared module would become a file to import.
+
+import { type Clients, openTab, readPush, type Tab } from "./push";
+import { receiveShare } from "./share_target";
 
 /** What the build fills in. */
 export interface Build {
   version: string;
   /** The Subresource Integrity hash of each file, by its URL relative to this script. */
   files: Record<string, string>;
+  shareBytesMax: number;
 }
 
 // TypeScript's declarations for workers can't be loaded beside those of the DOM.
@@ -21,10 +26,21 @@ interface FetchEvent extends WorkerEvent {
   request: Request;
   respondWith(response: Promise<Response>): void;
 }
+interface PushEvent extends WorkerEvent {
+  data: { text(): string } | null;
+}
+interface NotificationEvent extends WorkerEvent {
+  notification: Notification;
+}
 declare const self: {
+  clients: Clients;
+  registration: ServiceWorkerRegistration;
   addEventListener(type: "install", listener: (event: InstallEvent) => void): void;
   addEventListener(type: "activate", listener: (event: WorkerEvent) => void): void;
   addEventListener(type: "fetch", listener: (event: FetchEvent) => void): void;
+  addEventListener(type: "message", listener: (event: { source: Tab }) => void): void;
+  addEventListener(type: "push", listener: (event: PushEvent) => void): void;
+  addEventListener(type: "notificationclick", listener: (event: NotificationEvent) => void): void;
   skipWaiting(): Promise<void>;
 };
 declare const __BUILD__: Build;
@@ -39,9 +55,21 @@ self.addEventListener("install", (event) => event.waitUntil(install(event)));
 self.addEventListener("activate", (event) => event.waitUntil(deleteOldCaches()));
 self.addEventListener("fetch", (event) => {
   const { method, mode, url } = event.request;
+  const [path] = url.split(/[?#]/);
+  if (method === "POST" && path === `${PAGE}/share`)
+    event.respondWith(receiveShare(event.request, PAGE, BUILD.shareBytesMax));
   if (method !== "GET") return;
-  if (mode === "navigate" && url.split(/[?#]/)[0] === PAGE) event.respondWith(openPage(event));
+  if (mode === "navigate" && path === PAGE) event.respondWith(openPage(event));
   else if (url.startsWith(`${PAGE}/`)) event.respondWith(readFile(event.request));
+});
+self.addEventListener("message", ({ source }) => source.postMessage({ is: "takesShares" }));
+self.addEventListener("push", (event) => {
+  const { title, ...options } = readPush(event.data?.text() ?? "", PAGE);
+  event.waitUntil(self.registration.showNotification(title, options));
+});
+self.addEventListener("notificationclick", (event) => {
+  event.notification.close();
+  event.waitUntil(openTab(self.clients, PAGE, String(event.notification.data ?? "")));
 });
 
 /** Takes over at once, because a phone's tabs are rarely all closed. */

@@ -3,24 +3,26 @@
 import { cleanName } from "../../../src/names";
 import { formatAgo, t } from "../../../src/text";
 import { bdi, button, h, iconButton, Part, type Screen } from "../dom";
-import { isFromServer } from "../offline/install";
+import { isHttps } from "../offline/install";
 import { bar, LinkLine } from "../parts/line";
 import { sign } from "../parts/signs";
 import type { Phone } from "../phone";
 import { desktopName, forOrigin } from "../words";
+import { NotificationCard } from "./notification_card";
 
 const LANGUAGES = [["en", "English"], ["de", "Deutsch"]] as const;
 
 export function thisPhoneScreen(phone: Phone, language: string, onlanguage: (language: string) => void): Screen {
   const line = new LinkLine(phone);
   const facts = new Part(h("dl", { class: "card" }));
+  const notifications = phone.notifications && new NotificationCard(phone, phone.notifications);
   const dialog = h("dialog", { "aria-labelledby": "unpair-title" });
   const unpair = h("button", { type: "button", class: "button wide danger", test: "unpair", onclick: () => dialog.showModal() }, sign("leave"), t("page-unpair"));
   const element = h(
     "main",
     { class: "page", test: "phone" },
     bar(line, iconButton(sign("back"), t("back"), "back", () => phone.back()), h("h1", {}, t("page-phone-title"))),
-    h("div", { class: "scroll" }, h("div", { class: "column" }, facts.element, languages(language, onlanguage), note("page-home-title"), note(isFromServer ? "page-server-title" : "page-network-title"), unpair)),
+    h("div", { class: "scroll" }, h("div", { class: "column" }, notifications?.element ?? null, facts.element, languages(language, onlanguage), note("page-home-title"), note(isHttps ? "page-server-title" : "page-network-title"), unpair)),
     dialog,
   );
   fill(dialog, phone);
@@ -28,9 +30,11 @@ export function thisPhoneScreen(phone: Phone, language: string, onlanguage: (lan
     element,
     update: () => {
       line.update();
+      notifications?.update();
       const words = factsOf(phone);
       facts.show(words, () => words.map(([what, value]) => h("div", {}, h("dt", {}, what), h("dd", {}, bdi(value)))));
     },
+    left: () => phone.notifications?.setNote(null),
   };
 }
 

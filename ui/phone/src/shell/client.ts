@@ -4,7 +4,7 @@
 // Invariants: a step is committed before its effects run and before anything is shown; steps
 // follow each other, never side by side; a tab that doesn't lead only stores and shows.
 
-import type { FromPhone } from "../feed";
+import { type FromPhone, isTransient, readBody, type Transient } from "../feed";
 import type { UploadRecord } from "../files/outgoing";
 import type { PairingCode } from "../link/code";
 import { Erasing } from "../link/erasing";
@@ -37,6 +37,7 @@ export class PhoneClient {
   /** Called after everything that changes what is shown. */
   onview: (view: PhoneView) => void = () => {};
   ondata: () => void = () => {};
+  ontransient: (body: Transient) => void = () => {};
   onbroken: (error: unknown) => void = () => {};
 
   constructor(
@@ -53,6 +54,7 @@ export class PhoneClient {
     tabs.onlead = (leads) => void this.#step(() => (leads ? this.#load() : this.#unload()));
     tabs.onview = (view) => this.#show(view);
     tabs.ondata = () => this.ondata();
+    tabs.ontransient = (body) => this.ontransient(body);
     tabs.onact = (act) => this.#handleAct(act);
   }
 
@@ -199,6 +201,10 @@ export class PhoneClient {
     const { changes, effects } = link.drain();
     if (changes.length > 0) await this.store.commit(changes);
     for (const effect of effects) this.#perform(link, effect);
+    for (const body of changes.map((change) => (change.is === "arrived" ? readBody(change.payload.body) : null)).filter(isTransient)) {
+      this.ontransient(body);
+      this.tabs.tellTransient(body);
+    }
     if (link.isGone) {
       await this.#load();
       return this.#publish(true);

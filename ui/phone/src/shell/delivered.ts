@@ -2,11 +2,12 @@
 
 import { nextExpiry } from "../conversation/revise";
 import { applyChecked, applyRevised, forgetRecord, readRecord, trim, updateRecord } from "../conversation/store";
-import { readBody, type Groups } from "../feed";
+import { isTransient, readBody, type Groups } from "../feed";
 import type { Files } from "../files/feed";
 import { forgetFiles, forgetTransfer, thumbnailKey } from "../files/store";
 import { type Batch, keepBatch, type KeptMessage } from "../history";
 import type { Payload } from "../link/payload";
+import { updateNotifications } from "../notifications/store";
 import { done, range, type Stores } from "./database";
 
 /** A text that was written here and is not yet among the desktop's messages. */
@@ -33,7 +34,8 @@ export async function markText(of: Stores, id: string, state: OwnText["state"], 
 /** What the desktop said becomes what the phone shows, in the transaction that accepts it. */
 export async function deliver(payload: Payload, of: Stores): Promise<void> {
   const body = readBody(payload.body);
-  if (body === null) return;
+  if (body === null || isTransient(body)) return;
+  if (body.type === "notifications") return updateNotifications(of, { status: body });
   if (body.type === "groups") {
     const { type: _, ...groups } = body;
     const before = await done<Groups | undefined>(of("single").get("groups"));

@@ -14,6 +14,7 @@ import { deriveKeys, type LinkKeys } from "../link/key";
 import { encodeObject, type PairingRecord } from "../link/pairing";
 import { readObject } from "../link/payload";
 import type { Erasure, LinkChange, LinkRow, LinkSnapshot, OutboxRow } from "../link/step";
+import { NotificationStore } from "../notifications/store";
 import { Connection, freshFactory } from "./connection";
 import { done, range, STORES, type StoreName, type Stores } from "./database";
 import { deliver, markText, type OwnText } from "./delivered";
@@ -31,6 +32,7 @@ const OF_A_LINK: readonly StoreName[] = ["outbox", "accepted", "messages", "aske
 export class PhoneStore {
   readonly files = new FileStore((names, mode, work) => this.#in(names, mode, work));
   readonly conversations = new ConversationStore((names, mode, work) => this.#in(names, mode, work));
+  readonly notifications = new NotificationStore((names, mode, work) => this.#in(names, mode, work));
   /** Under which name this tab leads. */
   #lead = "";
 

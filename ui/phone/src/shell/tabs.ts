@@ -1,13 +1,14 @@
 // Several tabs of one phone: one of them leads, the others show what it tells and ask it to
 // act. Owns the channel between them and the moments at which the lead changes.
 
+import type { Transient } from "../feed";
 import { Lease, type LeaseBox, RENEW_MS } from "./lease";
 import type { PhoneView } from "./view";
 
 /** What a person does, in whatever tab. */
 export type TabAct = { is: "reload" | "queued" | "retry" | "cancel" | "unpair" | "look" | "read" } | { is: "digits"; isSame: boolean } | { is: "noted"; count: number };
 
-type Word = { is: "act"; act: TabAct } | { is: "view"; view: PhoneView } | { is: "data" } | { is: "wanted" } | { is: "free" };
+type Word = { is: "act"; act: TabAct } | { is: "view"; view: PhoneView } | { is: "data" } | { is: "transient"; body: Transient } | { is: "wanted" } | { is: "free" };
 
 const CHANNEL = "sealpost-phone";
 
@@ -16,6 +17,7 @@ export class Tabs {
   onlead: (leads: boolean) => void = () => {};
   onview: (view: PhoneView) => void = () => {};
   ondata: () => void = () => {};
+  ontransient: (body: Transient) => void = () => {};
   onact: (act: TabAct) => void = () => {};
   readonly #lease: Lease;
   #isOut = false;
@@ -60,9 +62,14 @@ export class Tabs {
     this.#say({ is: "data" });
   }
 
+  tellTransient(body: Transient): void {
+    this.#say({ is: "transient", body });
+  }
+
   #hear(word: Word): void {
     if (word.is === "view" && !this.leads) this.onview(word.view);
     if (word.is === "data") this.ondata();
+    if (word.is === "transient") this.ontransient(word.body);
     if (word.is === "act" && this.leads) this.onact(word.act);
     // A tab in sight is served before one that nobody sees.
     if (word.is === "wanted" && this.leads && document.visibilityState === "hidden") this.#resign();

@@ -1,0 +1,27 @@
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { collapseKey, type FromPhone, readBody } from "../feed";
+import { utf8 } from "../link/bytes";
+
+const path = new URL("../../../../protocol/src/link/feed/notifications/vectors.json", import.meta.url);
+const vectors = JSON.parse(readFileSync(path, "utf8")) as {
+  groups: object;
+  answers: object[];
+  textParts: object[];
+  requests: FromPhone[];
+};
+const read = (body: object): unknown => readBody(utf8(JSON.stringify(body)));
+
+it("reads the computer's vectors", () => {
+  const bodies = [vectors.groups, ...vectors.answers, ...vectors.textParts];
+  expect(bodies.map(read)).toEqual(bodies);
+});
+
+it("takes an unknown outcome for a failure, and ignores a part without an offset", () => {
+  expect(read({ type: "pushTested", outcome: "newer" })).toEqual({ type: "pushTested", outcome: "refused" });
+  expect(read({ type: "textPart", group: "home", position: 1, offset: -1 })).toBeNull();
+});
+
+it("sends subscriptions and seen positions as states", () => {
+  expect(vectors.requests.map(collapseKey)).toEqual(["push", "push", "seen:home", null]);
+});

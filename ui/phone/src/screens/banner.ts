@@ -1,0 +1,53 @@
+// The banner above the groups and a conversation: a share that waits, or the offer of notifications.
+
+import { t } from "../../../src/text";
+import { button, type Child, h, iconButton, Part, type Screen } from "../dom";
+import type { Notifications } from "../notifications/notifications";
+import { sign } from "../parts/signs";
+import type { Phone } from "../phone";
+
+/** `screen`, with the banner at the end of its header. */
+export function withBanner(phone: Phone, screen: Screen): Screen {
+  const banner = new Part(h("div", {}));
+  screen.element.querySelector("header")?.append(banner.element);
+  const update = (): void => {
+    const { shares, notifications } = phone;
+    if (shares.newest !== null) banner.show("share", () => waitingShare(phone));
+    else if (notifications !== null && isOffered(phone, notifications))
+      banner.show("offer", () => offer(phone, notifications));
+    else banner.show(null, () => null);
+    screen.update();
+  };
+  return {
+    element: screen.element,
+    update,
+    left: () => screen.left?.(),
+    ...(screen.shown && { shown: () => screen.shown?.() }),
+  };
+}
+
+function isOffered(phone: Phone, { canTurnOn, state, record }: Notifications): boolean {
+  if (record.isDeclined || record.status?.ntfy === true) return false;
+  return canTurnOn || (state === "needsHomeScreen" && phone.can("push"));
+}
+
+function offer(phone: Phone, notifications: Notifications): HTMLElement {
+  const accept = (): void => {
+    notifications.turnOn();
+    // That screen shows the result, or what is in the way.
+    phone.go({ is: "phone" });
+  };
+  return line("notifications-offer", t("page-notify-offer"), [
+    button("", t("page-notify-offer.accept"), "offer-on", accept),
+    iconButton(sign("close"), t("close"), "offer-dismiss", () => notifications.turnOff()),
+  ]);
+}
+
+function waitingShare(phone: Phone): HTMLElement {
+  const open = button("", t("page-incoming.open"), "share-open", () => phone.go({ is: "share" }));
+  return line("share-waiting", t("page-incoming.waiting"), open);
+}
+
+function line(test: string, text: string, buttons: Child): HTMLElement {
+  return h("div", { class: "told banner", test }, h("p", {}, text), buttons);
+}

@@ -1,0 +1,134 @@
+// What another app shared, and the choice of its group. Any site can post a share, so nothing
+// leaves without a tap.
+
+import { cleanName } from "../../../src/names";
+import { formatBytes, t } from "../../../src/text";
+import { button, fileName, h, iconButton, Part, type Screen } from "../dom";
+import type { Group } from "../feed";
+import { FILES_MAX, KEPT_BYTES_MAX } from "../files/limit";
+import { safeName } from "../files/name";
+import type { Draft } from "../files/outgoing";
+import { TEXT_BYTES_MAX } from "../limit";
+import { utf8 } from "../link/bytes";
+import { openPreview } from "../parts/attach";
+import { closeDialogs } from "../parts/dialog";
+import { bar, LinkLine } from "../parts/line";
+import { sign } from "../parts/signs";
+import type { Phone } from "../phone";
+import type { Refusal, Share } from "../share/shares";
+import { desktopName } from "../words";
+import { deadEnd } from "./dead_end";
+
+const NAMES_SHOWN = 5;
+
+const refusalKeys: Record<Refusal, string> = {
+  empty: "page-incoming-refused.empty",
+  expired: "page-incoming-refused.expired",
+  failed: "page-incoming-refused.failed",
+  noRoom: "page-incoming-refused.room",
+  queueFull: "page-incoming-refused.queue",
+  tooLarge: "page-incoming-refused.large",
+  tooMany: "page-attach-too-many",
+  unpaired: "page-incoming-refused.unpaired",
+};
+
+export function refusedShare(phone: Phone, refusal: Refusal): Screen {
+  const about = t(refusalKeys[refusal], { count: FILES_MAX, size: formatBytes(KEPT_BYTES_MAX) });
+  const more = button("wide", t("page-understood"), "understood", () => phone.shares.setRefusal(null));
+  return deadEnd({ sign: "failed", title: t("page-incoming-refused"), about, more });
+}
+
+export class ShareScreen implements Screen {
+  readonly element: HTMLElement;
+  readonly #line: LinkLine;
+  readonly #text = h("textarea", { class: "input", rows: 4, dir: "auto", test: "share-text" });
+  readonly #choices = new Part(h("div", { class: "column" }));
+  /** The group whose preview was opened last. */
+  #previewed: string | null = null;
+  #isSending = false;
+
+  constructor(
+    private readonly phone: Phone,
+    private readonly share: Share,
+  ) {
+    const { text, files } = share;
+    const label = t(files.length > 0 ? "page-attach-caption" : "composer-label");
+    Object.assign(this.#text, { value: text, placeholder: label, oninput: () => this.update() });
+    this.#text.setAttribute("aria-label", label);
+    this.#line = new LinkLine(phone);
+    const back = iconButton(sign("back"), t("back"), "back", () => phone.back());
+    const parts = [
+      h("p", { class: "hint" }, t("page-incoming.about")),
+      files.length > 0 && fileList(files),
+      this.#text,
+      this.#choices.element,
+      button("wide", t("page-incoming.discard"), "share-discard", () => this.#discard()),
+    ];
+    this.element = h(
+      "main",
+      { class: "page", test: "share" },
+      bar(this.#line, back, h("h1", {}, t("page-incoming"))),
+      h("div", { class: "scroll" }, h("div", { class: "column" }, parts)),
+    );
+  }
+
+  update(): void {
+    this.#line.update();
+    const groups = this.phone.groups?.groups.filter(({ trouble }) => trouble !== "ended") ?? [];
+    if (!groups.some(({ id }) => id === this.#previewed)) closeDialogs();
+    const over = Math.max(0, utf8(this.#text.value).length - TEXT_BYTES_MAX);
+    const isBlocked = over > 0 || (this.share.files.length === 0 && this.#text.value.trim() === "");
+    this.#choices.show([groups.map(({ id, name }) => [id, name]), over, isBlocked], () => [
+      over > 0 && h("p", { class: "trouble", role: "alert" }, t("composer-too-long", { over, max: TEXT_BYTES_MAX })),
+      groups.length === 0 && h("p", {}, t("page-groups-none.about", { desktop: desktopName(this.phone.desktop) })),
+      groups.map((group) => Object.assign(this.#choice(group), { disabled: isBlocked })),
+    ]);
+  }
+
+  #choice({ id, name }: Group): HTMLButtonElement {
+    const hasFiles = this.share.files.length > 0;
+    const label = t(hasFiles ? "page-incoming.preview" : "page-incoming.send", {
+      group: cleanName(name) || t("group-unnamed"),
+    });
+    return button("wide primary", label, "share-group", () =>
+      hasFiles ? this.#preview(id) : void this.#send(id, this.#text.value),
+    );
+  }
+
+  #preview(group: string): void {
+    this.#previewed = group;
+    openPreview(this.share.files, this.#text.value, {
+      keepsLocation: async () => (await this.phone.transfers?.keepsLocation(group)) ?? false,
+      send: (draft) => this.#send(group, draft),
+    });
+  }
+
+  /** The share is removed only once its messages are stored. */
+  async #send(group: string, what: string | Draft): Promise<boolean> {
+    if (this.#isSending) return false;
+    this.#isSending = true;
+    const isStored = await this.phone.write(group, what);
+    this.#isSending = false;
+    if (!isStored) return false;
+    this.phone.go({ is: "group", group });
+    await this.phone.shares.remove(this.share);
+    return true;
+  }
+
+  #discard(): void {
+    this.phone.back();
+    void this.phone.shares.remove(this.share);
+  }
+}
+
+function fileList(files: readonly File[]): HTMLElement {
+  const size = formatBytes(files.reduce((sum, file) => sum + file.size, 0));
+  return h(
+    "section",
+    { class: "card" },
+    h("h2", {}, t("page-file-total", { count: files.length, size })),
+    files.slice(0, NAMES_SHOWN).map(({ name }) => h("p", { class: "hint" }, fileName(safeName(name)))),
+    files.length > NAMES_SHOWN &&
+      h("p", { class: "hint" }, t("page-file-and-more", { count: files.length - NAMES_SHOWN })),
+  );
+}
