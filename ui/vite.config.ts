@@ -8,9 +8,12 @@ const here = (path: string): string => fileURLToPath(new URL(path, import.meta.u
 const tests: Record<string, string[]> = {
   // In Chromium; see ui/tests/browser.ts and ui/phone/tests/page.ts.
   browser: ["tests/**/*.test.ts"],
-  phone: ["phone/tests/**/*.test.ts"],
+  phone: ["phone/tests/*.test.ts"],
+  // The phone page with a real daemon.
+  system: ["phone/tests/system/*.test.ts"],
+  compat: ["phone/tests/system/released_page.ts"],
   screenshots: ["tests/screenshots.ts"],
-  bench: ["phone/tests/bench.ts"],
+  bench: ["phone/tests/bench*.ts"],
   keep: ["phone/tests/keep.ts"],
 };
 
@@ -43,7 +46,7 @@ export default defineConfig(({ command, mode }) => {
       environment: "node",
       env: { TZ: "Europe/Berlin" },
       // What is waited for comes by itself: a limit only says how long a run takes that fails.
-      testTimeout: mode === "bench" || mode === "screenshots" ? 300_000 : 120_000,
+      testTimeout: ["bench", "screenshots", "system", "compat"].includes(mode) ? 300_000 : 120_000,
       hookTimeout: 120_000,
       expect: { poll: { timeout: 60_000 } },
     },

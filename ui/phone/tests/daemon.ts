@@ -1,0 +1,108 @@
+// A real `sealpost daemon` with one group on its own relay, for tests of the page.
+
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, realpathSync, rmSync } from "node:fs";
+import { connect } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import type { Readable } from "node:stream";
+import { promisify } from "node:util";
+import { onTestFinished, vi } from "vitest";
+import type { AppView, MessagePageJson, OpenedGroup, PhonesView } from "../../src/bindings";
+import { PATIENCE_MS } from "../../tests/browser";
+import { built } from "./relay";
+
+export const DEVICE_NAME = "Attic server";
+export const GROUP_NAME = "Allotment";
+
+const CERTIFICATE = realpathSync(new URL("../../../relay/tests/certificate/cert.pem", import.meta.url));
+
+export class Daemon {
+  /** A temporary folder, which also holds the profile. */
+  readonly folder = mkdtempSync(join(tmpdir(), "sealpost-daemon-"));
+  group = "";
+  /** The loopback port on which it serves phones. */
+  port = 0;
+  #socket = "";
+  #stop = (): Promise<unknown> => Promise.resolve();
+  readonly #env: NodeJS.ProcessEnv = {
+    PATH: process.env["PATH"],
+    HOME: this.folder,
+    SEALPOST_DATA_DIR: join(this.folder, "data"),
+    SEALPOST_DISCOVERY: "off",
+    SSL_CERT_FILE: CERTIFICATE,
+  };
+
+  /** Starts a daemon that ends with the current test. Its pairing codes name `host`. */
+  static async start(program = built("sealpost"), host = "127.0.0.1"): Promise<Daemon> {
+    const daemon = new Daemon();
+    daemon.#env["SEALPOST_RELAY_HOST"] = host;
+    onTestFinished(() => daemon.#stop().then(() => rmSync(daemon.folder, { recursive: true })));
+    await promisify(execFile)(program, ["init", "--name", DEVICE_NAME, "--key-store", "file"], { env: daemon.#env });
+    await daemon.restart(program);
+    const relay = { kind: "thisComputer" };
+    daemon.group = (await daemon.call<OpenedGroup>("start_group", { deviceName: DEVICE_NAME, relay })).group;
+    await daemon.call("rename_group", { group: daemon.group, name: GROUP_NAME });
+    await daemon.call("set_phones_on", { on: true });
+    daemon.port = await daemon.#until(({ door, port }) => door === "open" && port);
+    return daemon;
+  }
+
+  /** Stops the daemon, and starts `program` on its profile. */
+  async restart(program = built("sealpost")): Promise<void> {
+    await this.#stop();
+    const child = spawn(program, ["--json", "daemon"], { env: this.#env, stdio: ["ignore", "pipe", "inherit"] });
+    const exited = once(child, "exit");
+    this.#stop = () => (child.kill(), exited);
+    this.#socket = realpathSync((await firstLine<{ socket: string }>(child.stdout)).socket);
+    child.stdout.resume();
+  }
+
+  /** Runs a command on the daemon's profile, and returns its output. */
+  async run(...command: string[]): Promise<string> {
+    return (await promisify(execFile)(built("sealpost"), command, { env: this.#env })).stdout;
+  }
+
+  /** Calls a method of the local API. */
+  async call<Result>(method: string, params: object = {}): Promise<Result> {
+    const socket = connect(this.#socket).end(`${JSON.stringify({ jsonrpc: "2.0", id: 1, method, params })}\n`);
+    const { result, error } = await firstLine<{ result: Result; error?: unknown }>(socket);
+    socket.destroy();
+    if (error !== undefined) throw new Error(`${method}: ${JSON.stringify(error)}`);
+    return result;
+  }
+
+  /** Pairs a phone and returns its id. `scan` has to open the link and confirm the digits. */
+  async pair(scan: (link: string) => Promise<void>): Promise<string> {
+    await this.call("start_phone_pairing");
+    await scan(await this.#until(({ pairing }) => pairing?.link));
+    await this.#until(({ pairing }) => pairing?.digits);
+    await this.call("confirm_phone");
+    return this.#until(({ pairing, phones }) => pairing === null && phones.at(-1)?.id);
+  }
+
+  async send(text: string): Promise<void> {
+    await this.call("send_message", { group: this.group, text });
+  }
+
+  async messages(): Promise<MessagePageJson["messages"]> {
+    return (await this.call<MessagePageJson>("messages", { group: this.group, limit: 100 })).messages;
+  }
+
+  #until<Found>(find: (phones: PhonesView) => Found | false | null | undefined): Promise<Found> {
+    const look = async (): Promise<Found> => {
+      const { phones } = await this.call<AppView>("state");
+      const found = find(phones);
+      if (!found) throw new Error(`timed out with ${JSON.stringify(phones)}`);
+      return found;
+    };
+    return vi.waitFor(look, PATIENCE_MS);
+  }
+}
+
+async function firstLine<Value>(input: Readable): Promise<Value> {
+  for await (const line of createInterface({ input })) return JSON.parse(line) as Value;
+  throw new Error("the daemon didn't answer");
+}
