@@ -639,11 +639,28 @@ impl Pair {
         history: HistoryChoice,
     ) -> Self {
         let phone = App::fresh(data.path(), "phone").await;
-        let phone_group = phone.join(&laptop.link(&laptop_group).await).await;
+        let phone_group = Self::admit(&laptop, &laptop_group, &phone, history).await;
+        Self {
+            laptop,
+            phone,
+            laptop_group,
+            phone_group,
+            _data: data,
+        }
+    }
+
+    /// Lets `phone` into a group of `laptop`, and returns its id of that group.
+    async fn admit(
+        laptop: &App,
+        laptop_group: &str,
+        phone: &App,
+        history: HistoryChoice,
+    ) -> String {
+        let phone_group = phone.join(&laptop.link(laptop_group).await).await;
         let asked = laptop
             .window
             .until("a request", |view| {
-                group_is(view, &laptop_group, |group| {
+                group_is(view, laptop_group, |group| {
                     let pairing = group.pairing.as_ref();
                     pairing.is_some_and(|pairing| !pairing.requests.is_empty())
                 })
@@ -660,7 +677,7 @@ impl Pair {
                 })
             })
             .await;
-        let request = find(&asked, &laptop_group)
+        let request = find(&asked, laptop_group)
             .pairing
             .as_ref()
             .unwrap()
@@ -673,7 +690,7 @@ impl Pair {
         );
         let accepted = AcceptRequest {
             history,
-            group: laptop_group.clone(),
+            group: laptop_group.to_owned(),
             request: request.id,
         };
         laptop
@@ -686,20 +703,14 @@ impl Pair {
             .words_same(in_group(&phone_group))
             .await
             .expect("the words are kept");
-        for (app, group) in [(&laptop, &laptop_group), (&phone, &phone_group)] {
+        for (app, group) in [(laptop, laptop_group), (phone, phone_group.as_str())] {
             app.window
                 .until("the other member", |view| {
                     group_is(view, group, |group| group.members.len() == 1)
                 })
                 .await;
         }
-        Self {
-            laptop,
-            phone,
-            laptop_group,
-            phone_group,
-            _data: data,
-        }
+        phone_group
     }
 }
 

@@ -7,6 +7,8 @@
 //! - The feed never waits for a push service.
 //! - Only messages that were stored since the profile was opened are notified, so a restart
 //!   repeats nothing.
+//! - Only the window and the phone itself cancel a notification. The group's read position doesn't,
+//!   because scripts and other phones move it too.
 //! - A notifier stops when its link ends or the profile is locked.
 
 mod commands;
@@ -53,6 +55,13 @@ impl Notifiers {
         }
     }
 
+    /// Cancels one phone's notifications about the messages up to `position`.
+    pub(super) fn handle_seen(&self, phone: &LinkName, group: &str, position: u64) {
+        if let Some(notifier) = self.get(phone) {
+            notifier.handle_seen(group, position);
+        }
+    }
+
     fn get(&self, phone: &LinkName) -> Option<Arc<Notifier>> {
         self.running
             .get(phone)
@@ -83,6 +92,14 @@ impl Phones {
         stored.clear();
     }
 
+    /// Cancels every phone's notifications about the messages up to `position`.
+    pub(crate) fn handle_read_in_window(&self, group: &str, position: u64) {
+        let state = self.state();
+        for (notifier, _) in state.notifiers.running.values() {
+            notifier.handle_seen(group, position);
+        }
+    }
+
     /// Handles a phone's request; `None` if it has to wait.
     pub(super) async fn act_on_notifications(
         &self,
@@ -101,7 +118,7 @@ impl Phones {
                     .ok()?;
             }
             NotificationRequest::Seen { group, position } if asked.known.contains(&group) => {
-                notifier.update_schedules(|schedule| schedule.handle_seen(&group, position));
+                notifier.handle_seen(&group, position);
             }
             NotificationRequest::TestPush if asked.has_room => notifier.request_test(),
             NotificationRequest::TestPush => return None,

@@ -33,6 +33,12 @@ const CHECK_TIMEOUT_BY_PROXY: Duration = Duration::from_secs(20);
 #[derive(Clone, Default)]
 pub(crate) struct Servers(BTreeMap<RelayUrl, BTreeSet<String>>);
 
+impl FromIterator<(RelayUrl, BTreeSet<String>)> for Servers {
+    fn from_iter<I: IntoIterator<Item = (RelayUrl, BTreeSet<String>)>>(servers: I) -> Self {
+        Self(servers.into_iter().collect())
+    }
+}
+
 impl Servers {
     /// The server of `group`, or any if there is no group.
     fn route_of(&self, group: Option<&str>) -> Option<PhoneRoute> {
@@ -84,7 +90,7 @@ impl Phones {
         let checks = hosts.into_iter();
         let checks = checks.map(|(host, groups)| async { Some((https_url(host).await?, groups)) });
         let found = checks.collect::<JoinSet<_>>().join_all().await;
-        Servers(found.into_iter().flatten().collect())
+        found.into_iter().flatten().collect()
     }
 
     /// The route of a pairing that names none. A phone is paired again through a server only if it

@@ -5,7 +5,7 @@ use serde_json::Value;
 use super::Pick;
 use super::session::WindowSession;
 use super::view::*;
-use crate::api::methods;
+use crate::api::{decode, methods};
 use crate::error::Error;
 use crate::qr_code;
 use crate::session::Session;
@@ -42,6 +42,12 @@ impl WindowSession {
             "quit" => {
                 self.quit().await;
                 Ok(Value::Null)
+            }
+            "mark_read" => {
+                let MarkRead { group, position } = decode(params.clone())?;
+                let result = Session::call(self, method, params).await?;
+                self.client.phones.handle_read_in_window(&group, position);
+                Ok(result)
             }
             _ if WINDOW_METHODS.contains(&method) => self.dispatch(method, params).await,
             _ => Session::call(self, method, params).await,

@@ -1,5 +1,5 @@
-//! Builds a notification from what is stored at the moment of sending. Whatever was deleted, read,
-//! muted or unshared while it waited is therefore left out.
+//! Builds a notification from what is stored at the moment of sending. Whatever was deleted, muted
+//! or unshared while it waited is therefore left out.
 
 use rand_core::OsRng;
 use sealpost_engine::core::history::StoredMessage;
@@ -31,7 +31,7 @@ impl Recipient<'_> {
     /// Returns `None` if no overdue message calls for a notification, or the group can't be read.
     pub(super) async fn notification(&self, due: &Due) -> Option<Notification> {
         let engine = self.phones.groups.engine(&due.group).ok()?;
-        let mut rows = self.unread(&engine, due).await?;
+        let mut rows = self.waiting(&engine, due).await?;
         let positions: Vec<u64> = rows.iter().map(|row| row.position).collect();
         let offers = engine.file_offers(positions.clone()).await.ok()?;
         let details = engine.details(positions).await.ok()?;
@@ -98,16 +98,13 @@ impl Recipient<'_> {
         }
     }
 
-    /// The newest waiting messages that are unread and weren't written on this phone.
-    async fn unread(&self, engine: &Engine, due: &Due) -> Option<Vec<StoredMessage>> {
+    /// The newest waiting messages that weren't written on this phone.
+    async fn waiting(&self, engine: &Engine, due: &Due) -> Option<Vec<StoredMessage>> {
         let limit = due.positions.clone().take(NEW_MESSAGES_MAX).count();
         let rows = engine.messages_before(Some(due.positions.end() + 1), limit);
         let mut rows = rows.await.ok()?;
         rows.retain(|row| due.positions.contains(&row.position) && !self.wrote(row));
-        let mut unread = None;
-        let keep = |rows| unread = Some(rows);
-        self.phones.groups.with_unread(engine, rows, keep).await;
-        unread
+        Some(rows)
     }
 
     fn wrote(&self, row: &StoredMessage) -> bool {

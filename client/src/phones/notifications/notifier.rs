@@ -107,6 +107,10 @@ impl Notifier {
         });
     }
 
+    pub(super) fn handle_seen(&self, group: &str, position: u64) {
+        self.update_schedules(|schedule| schedule.handle_seen(group, position));
+    }
+
     /// Calls `update` for each channel that is on.
     pub(super) fn update_schedules(&self, update: impl Fn(&mut Schedule)) {
         for channel in self.active_channels() {

@@ -1,14 +1,17 @@
 //! Replies, reactions, edits and deletions from and to a phone, and what stays in `links.db`.
 
+use std::collections::BTreeSet;
+
 use rand_core::{OsRng, RngCore as _};
 use sealpost_engine::keys::KeyStore as _;
 use sealpost_protocol::label;
-use sealpost_testkit::sqlcipher;
 use sealpost_testkit::wait::until_some;
+use sealpost_testkit::{TestRelay, sqlcipher};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
 use super::*;
+use crate::phones::PairingRequest;
 
 pub(super) const MARKER: &str = "hunter2-marker";
 
@@ -21,13 +24,8 @@ pub(super) struct Page {
 
 impl Page {
     pub(super) async fn pair(app: &App, group: &str) -> Self {
-        let links = app.controller.client.links.open().await.unwrap();
-        let before = links.known_mailboxes();
         let phone = app.pair_phone("Moto").await;
-        let mut mailboxes = links.known_mailboxes().into_iter().map(|one| one.mailbox);
-        let mailbox = mailboxes.find(|new| {
-            links.of_mailbox(new).is_some() && before.iter().all(|old| old.mailbox != *new)
-        });
+        let mailbox = phone.links.mailbox(&phone.link);
         Self {
             phone,
             group: group.to_owned(),
@@ -189,6 +187,29 @@ async fn phone_replies_reacts_edits_and_deletes_for_everyone() {
         .await;
     page.hear("tail", |tail| newest(tail).is_null()).await;
     assert_eq!(other.messages(there).await.len(), 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn phone_paired_through_a_server_edits_its_own_message() {
+    let server = TestRelay::builder().web(|_| {}).start().await;
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let (url, group) = (server.url(), app.start_group().await);
+    // The app offers only public HTTPS servers by itself.
+    let request = PairingRequest {
+        route: PhoneRoute::Server { url: url.to_text() },
+        servers: std::iter::once((url, BTreeSet::from([group.clone()]))).collect(),
+        instead_of: None,
+    };
+    let phones = &app.controller.client.phones;
+    phones.start_pairing(request).await.unwrap();
+    let page = Page::pair(&app, &group).await;
+    assert!(app.phones().await.phones[0].server.is_some());
+
+    let position = page.write("anser").await;
+    page.ask(json!({ "type": "edit", "position": position, "text": "answer" }))
+        .await;
+    page.tail_ending("answer").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -18,6 +18,15 @@ struct Subscribed {
     data: tempfile::TempDir,
 }
 
+impl Page {
+    /// Waits until the feed has handled everything so far.
+    async fn sync(&self) {
+        self.ask(json!({ "type": "wholeText", "position": 0, "offset": 0 }))
+            .await;
+        self.hear("textPart", |_| true).await;
+    }
+}
+
 impl Subscribed {
     /// Returns `None` if the test has passed in a child process.
     async fn start() -> Option<Self> {
@@ -49,15 +58,7 @@ impl Subscribed {
         self.page
             .ask(json!({ "type": "push", "subscription": subscription }))
             .await;
-        self.sync().await;
-    }
-
-    /// Waits until the feed has handled everything so far.
-    async fn sync(&self) {
-        self.page
-            .ask(json!({ "type": "wholeText", "position": 0, "offset": 0 }))
-            .await;
-        self.page.hear("textPart", |_| true).await;
+        self.page.sync().await;
     }
 
     /// Calls a method about the phone or its first group.
@@ -100,7 +101,7 @@ impl Subscribed {
     }
 
     async fn skip_minute(&self) {
-        self.sync().await;
+        self.page.sync().await;
         self.app.clock.advance(60_000);
         self.app.controller.client.phones.wake_feed();
     }
@@ -121,7 +122,7 @@ impl Subscribed {
 
     /// Notifications are posted in order, so one about the first group would come before this one.
     async fn assert_silent(&self) {
-        self.sync().await;
+        self.page.sync().await;
         self.app.send(&self.other_group, "later").await;
         self.notified_in(&self.other_group).await;
     }
@@ -169,17 +170,24 @@ async fn message_that_is_seen_read_muted_or_unshared_while_it_waits_is_silent() 
         return;
     };
     rig.subscribe("show", json!("text")).await;
-    for case in ["seen", "read", "muted", "muted on the phone", "unshared"] {
+    for case in [
+        "seen",
+        "read",
+        "read in the window",
+        "muted",
+        "muted on the phone",
+        "unshared",
+    ] {
         rig.pause().await;
         let position = rig.send(case).await;
         match case {
-            "seen" => {
+            "seen" | "read" => {
                 _ = rig
                     .page
-                    .ask(json!({ "type": "seen", "position": position }))
+                    .ask(json!({ "type": case, "position": position }))
                     .await
             }
-            "read" => {
+            "read in the window" => {
                 _ = rig
                     .call("mark_read", json!({ "position": position }))
                     .await
@@ -208,6 +216,96 @@ async fn message_that_is_seen_read_muted_or_unshared_while_it_waits_is_silent() 
     rig.app.send(&rig.other_group, "all muted").await;
     rig.skip_minute().await;
     assert!(rig.server.is_idle().await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn message_that_a_script_or_another_phone_has_read_still_notifies() {
+    let Some(rig) = Subscribed::start().await else {
+        return;
+    };
+    let other = Page::pair(&rig.app, &rig.page.group).await;
+    rig.pause().await;
+    let position = rig.send("hello").await;
+    let read = json!({ "group": rig.page.group, "position": position });
+    let api: &crate::Session = &rig.app.controller;
+    api.call("mark_read", read).await.unwrap();
+    for kind in ["seen", "read"] {
+        other
+            .ask(json!({ "type": kind, "position": position }))
+            .await;
+    }
+    other.sync().await;
+    assert_eq!(rig.notified().await, "A message from Laptop");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn another_members_message_notifies_but_passed_on_history_does_not() {
+    let Some(rig) = Subscribed::start().await else {
+        return;
+    };
+    let member = App::fresh(rig.data.path(), "member").await;
+    let there = member.start_group().await;
+    member.send(&there, "old").await;
+    rig.subscribe("show", json!("text")).await;
+    let group = Pair::admit(&member, &there, &rig.app, HistoryChoice::All).await;
+    rig.app
+        .until_messages(&group, "the history", |rows| rows.len() == 1)
+        .await;
+    rig.assert_silent().await;
+    member.send(&there, "new").await;
+    rig.app
+        .until_messages(&group, "the message", |rows| rows.len() == 2)
+        .await;
+    assert_eq!(rig.notified_in(&group).await, "Laptop: new");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn locked_profile_posts_nothing_until_it_is_unlocked() {
+    let Some(rig) = Subscribed::start().await else {
+        return;
+    };
+    let passphrase = rig.app.set_passphrase().await;
+    rig.page.sync().await;
+    rig.pause().await;
+    rig.send("waiting").await;
+    rig.page.sync().await;
+    rig.app.json("lock", json!({})).await;
+    rig.app.clock.advance(60_000);
+    let test = json!({ "phone": rig.phone });
+    rig.app
+        .controller
+        .call("test_phone_notification", test)
+        .await
+        .unwrap_err();
+    assert!(rig.server.is_idle().await);
+
+    rig.app.json("unlock", passphrase).await;
+    rig.page.sync().await;
+    rig.send("unlocked").await;
+    assert_eq!(rig.notified().await, "A message from Laptop");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn push_and_ntfy_use_the_proxy() {
+    let Some(rig) = Subscribed::start().await else {
+        return;
+    };
+    // A loopback address would bypass the proxy, so this uses the name in the certificate.
+    let (proxy, url) = (rig.server.authority(), "https://relay.test/topic");
+    rig.subscribe("endpoint", json!(url)).await;
+    for (method, args) in [
+        ("set_proxy", json!({ "url": format!("http://{proxy}") })),
+        ("set_push_hosts", json!({ "hosts": ["relay.test"] })),
+        ("set_phone_ntfy", json!({ "url": url })),
+    ] {
+        rig.call(method, args).await.unwrap();
+    }
+    let accept = async || {
+        let mut request = rig.server.next_as_proxy_for("relay.test:443").await;
+        request.answer("201 Created").await;
+    };
+    let test = rig.call("test_phone_notification", json!({}));
+    tokio::join!(test, accept(), accept()).0.unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -309,14 +407,14 @@ async fn subscription_survives_a_restart_and_unpairing_erases_it() {
     rig.pause().await;
     rig.send("before the restart").await;
     let rig = rig.restart().await;
-    rig.sync().await;
+    rig.page.sync().await;
     rig.send("after the restart").await;
     assert_eq!(rig.notified().await, "A message from Laptop");
 
     let is_stored = rig.app.marker_in_links();
     assert!(is_stored());
     rig.send("waiting").await;
-    rig.sync().await;
+    rig.page.sync().await;
     rig.call("unpair_phone", json!({})).await.unwrap();
     rig.app.clock.advance(60_000);
     rig.app.controller.client.phones.wake_feed();
@@ -332,7 +430,7 @@ async fn ntfy_gets_no_name_or_text_and_keeps_its_topic_after_a_404() {
     rig.page
         .ask(json!({ "type": "push", "subscription": null }))
         .await;
-    rig.sync().await;
+    rig.page.sync().await;
     let no_topic = rig
         .call("set_phone_ntfy", json!({ "url": rig.server.url("") }))
         .await;

@@ -6,7 +6,9 @@ use sealpost_protocol::web_push;
 use sealpost_testkit::subprocess;
 use sealpost_testkit::wait::within;
 use serde_json::{Value, json};
-use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
+use tokio::io::{
+    AsyncBufRead, AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader,
+};
 use tokio::net::{TcpListener, TcpStream};
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::rustls::ServerConfig;
@@ -72,10 +74,21 @@ impl PushServer {
 
     pub(super) async fn next(&self) -> Request {
         let (stream, _) = within("a request", self.listener.accept()).await.unwrap();
+        self.read_request(stream).await
+    }
+
+    /// Acts as an HTTP proxy that is asked for `target`, and then as the service there.
+    pub(super) async fn next_as_proxy_for(&self, target: &str) -> Request {
+        let (mut stream, _) = within("a tunnel", self.listener.accept()).await.unwrap();
+        let head = read_head(&mut BufReader::new(&mut stream)).await;
+        assert!(head.starts_with(&format!("connect {target} ")), "{head}");
+        stream.write_all(b"HTTP/1.1 200 OK\r\n\r\n").await.unwrap();
+        self.read_request(stream).await
+    }
+
+    async fn read_request(&self, stream: TcpStream) -> Request {
         let mut stream = BufReader::new(self.acceptor.accept(stream).await.unwrap());
-        let mut head = String::new();
-        while stream.read_line(&mut head).await.unwrap() > "\r\n".len() {}
-        head.make_ascii_lowercase();
+        let head = read_head(&mut stream).await;
         let length = head
             .lines()
             .find_map(|line| line.strip_prefix("content-length: "));
@@ -109,6 +122,12 @@ impl Request {
         let payload = web_push::decrypt(&self.body, &secret, &auth).unwrap();
         serde_json::from_slice::<Value>(&payload).unwrap()["notification"].take()
     }
+}
+
+async fn read_head(stream: &mut (impl AsyncBufRead + Unpin + Send)) -> String {
+    let mut head = String::new();
+    while stream.read_line(&mut head).await.unwrap() > "\r\n".len() {}
+    head.to_ascii_lowercase()
 }
 
 fn vector(pointer: &str) -> Value {
