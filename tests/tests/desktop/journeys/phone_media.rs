@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+use fantoccini::Locator;
+use sealpost_testkit::wait::until_async;
 use sealpost_tests::fixtures::device_process::Device;
 use sealpost_tests::fixtures::local_network::LocalNetwork;
 use sealpost_tests::fixtures::phone::{Browser, Phone};
@@ -59,7 +61,17 @@ async fn phone_swipes_through_an_album_plays_audio_and_reads_a_long_message(
     // This is near the limit of a text, and its parts have to end between multi-byte characters.
     let text = format!("{}The end", "Grüße 🌍 ".repeat(4_600));
     laptop.write(&group, &text).await?;
-    phone.tap("show-all").await?;
+    phone.element("show-all").await?;
+    // The rest of the text redraws the row, also between the press and the release.
+    until_async("the expanded text", async || {
+        let button = Locator::Css("[data-testid=show-all]");
+        let Ok(button) = phone.client().find(button).await else {
+            return true;
+        };
+        let _ = button.click().await;
+        false
+    })
+    .await;
     see(&phone, "message-text", &text).await?;
     laptop.finish().await
 }
