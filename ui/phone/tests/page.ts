@@ -5,12 +5,12 @@
 import { readFileSync } from "node:fs";
 import { extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
+import type { Browser, BrowserContext, Page } from "playwright-core";
 import { expect } from "vitest";
-import { findChromium, PATIENCE_MS, restrict } from "../../tests/browser";
+import { PATIENCE_MS, restrict } from "../../tests/browser";
 import { Desktop } from "./desktop";
 import type { Relay } from "./relay";
-import { TRUST_OPTION } from "./tls_proxy";
+import { launchWhole } from "./whole_browser";
 
 const PAGE = fileURLToPath(new URL("../../../relay/page", import.meta.url));
 /** A name that leads to this machine and is not known to be it. */
@@ -98,11 +98,9 @@ export class TestPhone {
     return phone;
   }
 
-  /** In a browser of its own: neither the headless shell nor a private window installs or notifies. */
+  /** In a browser of its own, which can install the page and show notifications. */
   static async openWhole(tlsPort: number): Promise<TestPhone> {
-    const args = ["--no-sandbox", "--disable-gpu", "--no-proxy-server", TRUST_OPTION, `--host-resolver-rules=MAP ${HOST} 127.0.0.1, MAP * ~NOTFOUND`];
-    const context = await chromium.launchPersistentContext("", { executablePath: findChromium(), args, locale: "en-GB", reducedMotion: "reduce" });
-    return new TestPhone(context, `https://${HOST}:${tlsPort}/p`);
+    return new TestPhone(await launchWhole(), `https://${HOST}:${tlsPort}/p`);
   }
 
   async tab(address = this.url): Promise<Page> {
