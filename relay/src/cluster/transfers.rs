@@ -142,13 +142,15 @@ impl ClusterTransfers {
         Ok(())
     }
 
+    fn count_expired(&self, transfers: u64) {
+        let expired = &self.files.counters.expired;
+        expired.fetch_add(transfers, Ordering::Relaxed);
+    }
+
     async fn expire_all(&self) -> Result<(), Rejection> {
         for id in self.change(|records| Ok(records.due()?)).await? {
             let was_live = self.change(move |records| Ok(records.expire(id)?)).await?;
-            self.files
-                .counters
-                .expired
-                .fetch_add(was_live.into(), Ordering::Relaxed);
+            self.count_expired(was_live.into());
         }
         let _collecting = self.collecting.lock().await;
         self.collect().await
@@ -164,9 +166,10 @@ impl Transfers for ClusterTransfers {
         let (id, number) = (request.id, OsRng.next_u64().cast_signed());
         let (life_ms, growing) = (self.files.config.life_ms, request.clone());
         let _admitting = self.admitting.lock().await;
-        let record = self
+        let (record, has_expired) = self
             .change(move |records| records.begin(&request, number, life_ms))
             .await?;
+        self.count_expired(has_expired.into());
         self.collect_later();
         Ok(Box::new(ClusterUpload {
             transfers: self.clone(),

@@ -107,22 +107,19 @@ pub(in crate::cluster) struct Records<'a> {
 }
 
 impl Records<'_> {
-    /// Creates a transfer or resumes it, and makes `upload` the one that may append.
+    /// Creates a transfer or resumes it, and makes `upload` the one that may append. Also returns
+    /// whether that removed a live transfer that had expired.
     pub(super) fn begin(
         &self,
         request: &UploadRequest,
         upload: i64,
         life_ms: u64,
-    ) -> Result<Record, Failure> {
+    ) -> Result<(Record, bool), Failure> {
         // This cluster-wide lock serializes all quota checks, so that the quotas are exact.
         self.transaction.lock("transfers", 0)?;
         let (id, mut found) = (request.id, self.lock(request.id)?);
-        if found
-            .take_if(|found| found.record.is_due(self.now_ms))
-            .is_some()
-        {
-            self.remove(id)?;
-        }
+        let due = found.take_if(|found| found.record.is_due(self.now_ms));
+        let has_expired = due.is_some() && self.expire(id)?;
         let usage = self.usage_without(id)?;
         let existing = found.as_ref().map(|found| &found.record);
         let record = request.admit(existing, usage, self.now_ms, life_ms)?;
@@ -131,7 +128,7 @@ impl Records<'_> {
         }
         self.save(id, &record)?;
         self.set_upload(id, record.chunks, upload)?;
-        Ok(record)
+        Ok((record, has_expired))
     }
 
     /// Records that the first `chunks` chunks are stored, or fails if `upload` has been replaced.

@@ -224,6 +224,19 @@ async fn abandoned_upload_goes_after_a_day_and_the_rest_after_the_lifetime() {
 }
 
 #[tokio::test]
+async fn abandoned_upload_counts_as_expired_when_a_new_one_replaces_it() {
+    let clock = TestClock::frozen_at(NOW_MS);
+    let builder = TestRelay::builder().clock(Arc::clone(&clock));
+    let builder = builder.config(|config| config.reap_interval = Duration::from_hours(1));
+    let relay = builder.start().await;
+    let sample = Sample::new(1, MIB + 500);
+    upload(&relay, sample, 1).await;
+    clock.advance(DAY_MS);
+    upload(&relay, sample, 0).await;
+    until("it is counted", || relay.file_stats().expired == 1).await;
+}
+
+#[tokio::test]
 async fn relay_without_a_set_clock_takes_no_upload() {
     let relay = TestRelay::builder()
         .clock(TestClock::unset_at(0))
