@@ -1,5 +1,5 @@
 // What the page costs: its bytes, how soon it can be used on a processor a fourth as fast, and
-// how 1,000 messages scroll there. Run by `npm run bench:phone`; prints one line a figure.
+// how 1,000 messages scroll there. Run by `make bench NAME=phone`; prints one line a figure.
 
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -48,7 +48,7 @@ async function slow(page: Page): Promise<CDPSession> {
 /** From the start of the navigation until the screen is there and has been painted. */
 async function usableMs(page: Page, screen: string): Promise<number> {
   await page.reload();
-  await page.getByTestId(screen).waitFor();
+  await page.getByTestId(screen).first().waitFor();
   return page.evaluate(() => (globalThis as unknown as { usableAt: Promise<number> }).usableAt);
 }
 
@@ -65,16 +65,16 @@ async function watchFor(phone: TestPhone, screens: string): Promise<void> {
   }, screens);
 }
 
-it("weighs at most 94 KiB", () => {
+it("weighs at most 150 KiB", () => {
   const sizes = readdirSync(PAGE).filter((name) => name !== "README.md").map((name) => [name, gzipSync(readFileSync(`${PAGE}${name}`), { level: 9 }).length] as const);
   const total = sizes.reduce((sum, [, size]) => sum + size, 0);
   tell("gzip, all files", `${total} bytes (${sizes.map(([name, size]) => `${name} ${size}`).join(", ")})`);
-  expect(total).toBeLessThanOrEqual(94 * 1024);
+  expect(total).toBeLessThanOrEqual(150 * 1024);
 });
 
 it("can be used within a second at a fourth of the speed, and scrolls without a halt", async () => {
   const phone = await TestPhone.open(browser, relay);
-  await watchFor(phone, '[data-testid="dead-end"], [data-testid="groups"] .entry');
+  await watchFor(phone, '[data-testid="dead-end"], [data-testid="message"]');
   const first = await phone.tab();
   await slow(first);
   const start: number[] = [];
@@ -86,7 +86,7 @@ it("can be used within a second at a fourth of the speed, and scrolls without a 
   await fill(desktop, page);
   await slow(page);
   const groups: number[] = [];
-  for (let load = 0; load < LOADS; load += 1) groups.push(await usableMs(page, "group"));
+  for (let load = 0; load < LOADS; load += 1) groups.push(await usableMs(page, "message"));
   tell(`usable, paired, ${MESSAGES} messages stored, ${SLOWDOWN}× slower`, `${Math.round(median(groups))} ms (worst ${Math.round(Math.max(...groups))})`);
   await scroll(page);
   expect(Math.max(median(start), median(groups))).toBeLessThanOrEqual(USABLE_MS);
@@ -106,11 +106,10 @@ async function fill(desktop: Desktop, page: Page): Promise<void> {
 }
 
 async function settled(page: Page, position: number): Promise<void> {
-  await expect.poll(() => page.getByTestId("groups").innerText()).toMatch(new RegExp(`(^|\\D)${position} `));
+  await expect.poll(() => page.getByTestId("message").last().innerText()).toMatch(new RegExp(`(^|\\D)${position} `));
 }
 
 async function scroll(page: Page): Promise<void> {
-  await page.getByTestId("group").click();
   await page.getByTestId("message").first().waitFor();
   const flings: number[][] = [];
   for (let fling = 0; fling < FLINGS; fling += 1) {

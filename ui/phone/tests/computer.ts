@@ -3,8 +3,9 @@
 import { randomBytes } from "node:crypto";
 import type { BrowserContext, Route } from "playwright-core";
 import type { Files, FileState, Offer } from "../src/files/feed";
-import { type Access, accessOf, CHUNK_STREAM_BYTES, chunkCount, openChunk, sealChunk } from "../src/files/format";
+import { type Access, accessOf, CHUNK_STREAM_BYTES, chunkCount } from "../src/files/format";
 import { decodeListing, encodeListing } from "../src/files/listing";
+import { openChunk, sealChunk } from "./chunks";
 
 interface Transfer {
   access: Access;

@@ -4,7 +4,8 @@
 // download continues after a reload.
 
 import { isQuotaError } from "../shell/connection";
-import { CHUNK_STREAM_BYTES, type Access, openChunk } from "./format";
+import { digestOf } from "./digest";
+import { type Access, CHUNK_STREAM_BYTES, signedPart, verifyAndDecrypt } from "./format";
 import { Job, type JobContext, type JobState } from "./job";
 import { MEMORY_BYTES_MAX } from "./limit";
 import type { Obstacle } from "./routes";
@@ -89,7 +90,7 @@ export class Download extends Job {
       }
       // The next chunk is on its way while this one is opened.
       if ((index + 1) * CHUNK_STREAM_BYTES < offset + bytes) next = routes.get(access.transfer, index + 1);
-      const stream = openChunk(access, index, outcome.value);
+      const stream = verifyAndDecrypt(access, index, outcome.value, await digestOf(signedPart(outcome.value)));
       if (stream === null) {
         this.show("damaged");
         return null;

@@ -3,13 +3,15 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { openChunk, sealChunk } from "../../tests/chunks";
 import { jpegHeader } from "../../tests/photos";
 import { readBody } from "../feed";
 import { TEXT_BYTES_MAX } from "../limit";
 import { join, toBase64url, toHex, utf8 } from "../link/bytes";
 import type { Attachment } from "./attachment";
 import { readFiles } from "./feed";
-import { accessOf, CHUNK_STREAM_BYTES, chunkCount, openChunk, sealChunk } from "./format";
+import { digestOf } from "./digest";
+import { accessOf, checksumOf, CHUNK_STREAM_BYTES, chunkCount, wasMadeFrom } from "./format";
 import * as limit from "./limit";
 import { decodeListing, encodeListing } from "./listing";
 import { safeName } from "./name";
@@ -53,6 +55,13 @@ describe("chunks", () => {
     expect(openChunk(access, 0, sealChunk(filled(9)(32), access, 0, utf8("forged"), filled(1)))).toBeNull();
     const long = accessOf(seed, 27, 3 * CHUNK_STREAM_BYTES);
     expect(openChunk(long, 1, sealChunk(seed, long, 0, utf8("moved"), filled(1)))).toBeNull();
+  });
+
+  it("are recognised by their checksum, or by the digest that release 0.2 stored", async () => {
+    const [same, other] = [join(listing, utf8("hello")), join(listing, utf8("hellp"))];
+    for (const stored of [checksumOf(0, chunk), await digestOf(same)]) {
+      expect([same, other].map((stream) => wasMadeFrom(access, 0, stream, stored))).toEqual([true, false]);
+    }
   });
 
   it("are counted after padding, beyond 32 bits too", () => {

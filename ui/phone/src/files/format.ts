@@ -4,12 +4,12 @@ import { chacha20poly1305 } from "@noble/ciphers/chacha.js";
 import { ed25519 } from "@noble/curves/ed25519.js";
 import { hmac } from "@noble/hashes/hmac.js";
 import { sha256 } from "@noble/hashes/sha2.js";
-import { fromBase64url, join, toBase64url, utf8 } from "../link/bytes";
+import { fromBase64url, isEqual, join, toBase64url, utf8 } from "../link/bytes";
 import type { Random } from "../link/key";
 import { CHUNK_BYTES } from "./limit";
 
 export const SEED_BYTES = 32;
-const SALT_BYTES = 16;
+export const SALT_BYTES = 16;
 const TAG_BYTES = 16;
 const SIGNATURE_BYTES = 64;
 const OVERHEAD_BYTES = SALT_BYTES + TAG_BYTES + SIGNATURE_BYTES;
@@ -67,36 +67,68 @@ function cipherOf(access: Access, index: number, chunk: Uint8Array): ReturnType<
   return chacha20poly1305(key, ZERO_NONCE, placeOf(access, index));
 }
 
-function signatureInput(access: Access, index: number, chunk: Uint8Array): Uint8Array {
-  return join(label("chunk signature"), placeOf(access, index), sha256(chunk.subarray(0, -SIGNATURE_BYTES)));
+function signatureInput(access: Access, index: number, digest: Uint8Array): Uint8Array {
+  return join(label("chunk signature"), placeOf(access, index), digest);
 }
 
-/** Seals `stream`, the chunk's part of the listing and the contents, and adds the padding. */
-export function sealChunk(
-  seed: Uint8Array,
-  access: Access,
-  index: number,
-  stream: Uint8Array,
-  random: Random,
-): Uint8Array {
+/** The bytes whose SHA-256 is a chunk's `digest`. The caller computes that, which may be asynchronous. */
+export function signedPart(chunk: Uint8Array): Uint8Array {
+  return chunk.subarray(0, -SIGNATURE_BYTES);
+}
+
+/** Pads and encrypts `stream`, the chunk's part of the listing and the contents. The signature stays blank. */
+export function encryptChunk(access: Access, index: number, stream: Uint8Array, salt: Uint8Array): Uint8Array {
   const plain = new Uint8Array(plainBytes(access, index));
   plain.set(stream);
   const chunk = new Uint8Array(plain.length + OVERHEAD_BYTES);
-  chunk.set(random(SALT_BYTES));
+  chunk.set(salt);
   cipherOf(access, index, chunk).encrypt(plain, chunk.subarray(SALT_BYTES, -SIGNATURE_BYTES));
-  const signature = ed25519.sign(signatureInput(access, index, chunk), derive(seed, "signing key"));
-  chunk.set(signature, chunk.length - SIGNATURE_BYTES);
   return chunk;
 }
 
+/** Writes the signature into an encrypted chunk. */
+export function signChunk(
+  seed: Uint8Array,
+  access: Access,
+  index: number,
+  chunk: Uint8Array,
+  digest: Uint8Array,
+): void {
+  const signature = ed25519.sign(signatureInput(access, index, digest), derive(seed, "signing key"));
+  chunk.set(signature, chunk.length - SIGNATURE_BYTES);
+}
+
 /** The chunk's part of the padded stream; null if it is damaged, forged or from another place. */
-export function openChunk(access: Access, index: number, chunk: Uint8Array): Uint8Array | null {
+export function verifyAndDecrypt(
+  access: Access,
+  index: number,
+  chunk: Uint8Array,
+  digest: Uint8Array,
+): Uint8Array | null {
   if (chunk.length !== plainBytes(access, index) + OVERHEAD_BYTES) return null;
   try {
-    const [signature, input] = [chunk.subarray(-SIGNATURE_BYTES), signatureInput(access, index, chunk)];
+    const [signature, input] = [chunk.subarray(-SIGNATURE_BYTES), signatureInput(access, index, digest)];
     if (!ed25519.verify(signature, input, bytesOf(access.signer), { zip215: false })) return null;
     return cipherOf(access, index, chunk).decrypt(chunk.subarray(SALT_BYTES, -SIGNATURE_BYTES));
   } catch {
     return null;
   }
+}
+
+/** Identifies a chunk's contents without a second pass over them. */
+export interface Checksum {
+  index: number;
+  salt: Uint8Array;
+  tag: Uint8Array;
+}
+
+export function checksumOf(index: number, chunk: Uint8Array): Checksum {
+  return { index, salt: chunk.slice(0, SALT_BYTES), tag: signedPart(chunk).slice(-TAG_BYTES) };
+}
+
+/** Whether a chunk was made from `stream`. Release 0.2 stored the stream's SHA-256 instead of a checksum. */
+export function wasMadeFrom(access: Access, index: number, stream: Uint8Array, stored: Checksum | Uint8Array): boolean {
+  if (!("salt" in stored)) return isEqual(sha256(stream), stored);
+  // This repeats the chunk's key, so the result must never leave this function.
+  return isEqual(checksumOf(index, encryptChunk(access, index, stream, stored.salt)).tag, stored.tag);
 }

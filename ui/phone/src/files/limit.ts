@@ -15,8 +15,10 @@ export const THUMBNAIL_BYTES_MAX = 16 * 1024;
 
 /** Files of one message from a phone: their listing has to fit a link's envelope. */
 export const FILES_MAX = 100;
-/** How many uploads move at once. Each holds two chunks in memory. */
+/** How many uploads move at once. */
 export const UPLOADS_AT_ONCE = 3;
+/** How many chunks an upload seals, and holds in memory, beyond the one that it is sending. */
+export const SEALED_AHEAD = 3;
 
 /** The longest side of a thumbnail that is made here. */
 export const THUMBNAIL_SIDE_PX = 480;

@@ -5,7 +5,7 @@ import { STALL_MS } from "./limit";
 import { ChunkRoutes } from "./routes";
 
 const MINUTE_MS = 60_000;
-const CHUNK = new Uint8Array(1);
+const CHUNK = new Blob([new Uint8Array(1)]);
 const OFFLINE = { obstacle: "offline" };
 
 beforeEach(() => {

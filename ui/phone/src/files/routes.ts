@@ -18,6 +18,8 @@ export class ChunkRoutes {
   /** Uploads take turns, so that the browser has connections left for the link. */
   #lastPut: Promise<unknown> = Promise.resolve();
   #putStallMs = STALL_MS;
+  /** The address of the last request that succeeded. Reading it again would wait for the store's writes. */
+  #proven: { transfer: string; address: LinkAddress } | null = null;
 
   constructor(
     private readonly base: URL,
@@ -30,7 +32,7 @@ export class ChunkRoutes {
   }
 
   /** Returns the same as `count`. */
-  put(transfer: string, index: number, chunk: Uint8Array): Promise<Outcome<number>> {
+  put(transfer: string, index: number, chunk: Blob): Promise<Outcome<number>> {
     const put = this.#lastPut.then(() => this.#put(transfer, index, chunk));
     this.#lastPut = put;
     return put;
@@ -45,7 +47,7 @@ export class ChunkRoutes {
     return this.#request("POST", transfer, null, () => null);
   }
 
-  async #put(transfer: string, index: number, chunk: Uint8Array): Promise<Outcome<number>> {
+  async #put(transfer: string, index: number, chunk: Blob): Promise<Outcome<number>> {
     const watchdog = new Watchdog(this.#putStallMs);
     // A browser can't see its bytes leave the buffers on the way, but the relay sees them arrive.
     const probing = setInterval(() => void this.#request("HEAD", transfer, null, () => watchdog.restart()), PROBE_MS);
@@ -59,23 +61,26 @@ export class ChunkRoutes {
   async #request<Value>(
     method: string,
     path: string,
-    body: Uint8Array | null,
+    body: Blob | null,
     read: (response: Response, watchdog: Watchdog) => Value | Promise<Value>,
     watchdog = new Watchdog(STALL_MS),
   ): Promise<Outcome<Value>> {
     try {
-      const address = await this.address();
+      // A new pairing changes the address, so it is reused only within a transfer, until a request fails.
+      const [transfer = ""] = path.split("/");
+      const address = this.#proven?.transfer === transfer ? this.#proven.address : await this.address();
       if (address === null) return { obstacle: "unknown" };
       const response = await fetch(new URL(`transfers/${address.mailbox}/${path}`, this.base), {
         method,
         headers: { authorization: `Bearer ${address.token}` },
-        body: body as Uint8Array<ArrayBuffer> | null,
+        body,
         cache: "no-store",
         credentials: "omit",
         redirect: "error",
         referrerPolicy: "no-referrer",
         signal: watchdog.controller.signal,
       });
+      this.#proven = response.ok ? { transfer, address } : null;
       if (response.ok) return { value: await read(response, watchdog) };
       if (response.status === 409) return { obstacle: readFileState(response.headers.get("x-transfer-state")) };
       return { obstacle: OBSTACLES[response.status] ?? "offline" };

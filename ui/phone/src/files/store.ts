@@ -7,6 +7,7 @@
 
 import { done, type Stores, type Transact } from "../shell/database";
 import type { OwnText } from "../shell/delivered";
+import type { Checksum } from "./format";
 
 const KINDS = ["thumbnail", "upload", "download", "piece", "digest", "location"] as const;
 type Kind = (typeof KINDS)[number];
@@ -95,7 +96,7 @@ export class FileStore {
   }
 
   /** Returns false, and stores nothing, if the record is gone. */
-  putPart(kind: "piece" | "digest", key: RecordKey, index: number, value: Blob | Uint8Array): Promise<boolean> {
+  putPart(kind: "piece" | "digest", key: RecordKey, index: number, value: Blob | Checksum): Promise<boolean> {
     return this.#single("readwrite", async (store) => {
       if ((await done(store.count(key))) === 0) return false;
       await done(store.put(value, [kind, key[1], key[2], index]));
@@ -104,7 +105,10 @@ export class FileStore {
   }
 
   /** In order. A Blob that comes from the database is backed by a file, not by memory. */
-  parts<Value extends Blob | Uint8Array>(kind: "piece" | "digest", [, group, name]: RecordKey): Promise<Value[]> {
+  parts<Value extends Blob | Checksum | Uint8Array>(
+    kind: "piece" | "digest",
+    [, group, name]: RecordKey,
+  ): Promise<Value[]> {
     return this.#single("readonly", (store) => done(store.getAll(below(kind, group, name))));
   }
 

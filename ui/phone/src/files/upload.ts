@@ -1,17 +1,27 @@
 // Uploads one message's files to the computer, chunk by chunk, from wherever the computer has got to.
 //
 // A browser forgets a picked file when the page reloads, so a copy is stored where that is possible.
-// Otherwise the user picks the file again, and digests of the chunks sent so far show that it is
+// Otherwise the user picks the file again, and checksums of the chunks sent so far show that it is
 // the same.
 
-import { sha256 } from "@noble/hashes/sha2.js";
-import { isEqual } from "../link/bytes";
 import { type Attachment, prepare } from "./attachment";
+import { digestOf } from "./digest";
 import { isFinal } from "./feed";
-import { CHUNK_STREAM_BYTES, chunkCount, sealChunk } from "./format";
+import {
+  type Checksum,
+  checksumOf,
+  CHUNK_STREAM_BYTES,
+  chunkCount,
+  encryptChunk,
+  SALT_BYTES,
+  signChunk,
+  signedPart,
+  wasMadeFrom,
+} from "./format";
 import { Job, type JobContext } from "./job";
-import { KEPT_BYTES_MAX, KEPT_SLICE_BYTES } from "./limit";
+import { KEPT_BYTES_MAX, KEPT_SLICE_BYTES, SEALED_AHEAD } from "./limit";
 import { decodeListing } from "./listing";
+import { Lookahead } from "./lookahead";
 import { safeName } from "./name";
 import { contentOf, type UploadRecord } from "./outgoing";
 import type { Outcome } from "./routes";
@@ -63,33 +73,36 @@ export class Upload extends Job {
   async #sendRest(): Promise<Outcome<number>> {
     const { files } = this.record;
     let outcome = await this.context.routes.count(files.transfer);
-    let next: { index: number; chunk: Uint8Array | null } | null = null;
+    const content = this.#content;
+    const sealed = content && new Lookahead((index) => this.#seal(content, index), SEALED_AHEAD, chunkCount(files));
     while ("value" in outcome && outcome.value < chunkCount(files) && !this.isStopped) {
       const index = outcome.value;
       this.doneBytes = Math.min(files.contentBytes, index * CHUNK_STREAM_BYTES);
-      const chunk = next?.index === index ? next.chunk : await this.#seal(index);
-      if (chunk === null) break;
+      if (sealed === null) break;
+      const chunk = await sealed.take(index);
+      if (chunk === null) {
+        // A browser refuses to read a file that was changed or deleted after it was picked.
+        this.#content = this.#isFromCopy ? null : await this.#readCopy();
+        break;
+      }
       this.advance(this.doneBytes);
-      const put = this.context.routes.put(files.transfer, index, chunk);
-      // The next chunk is sealed while this one is on its way.
-      next = index + 1 < chunkCount(files) ? { index: index + 1, chunk: await this.#seal(index + 1) } : null;
-      outcome = await put;
+      outcome = await this.context.routes.put(files.transfer, index, chunk);
       if ("value" in outcome && outcome.value === index) return { obstacle: "failed" };
     }
     return outcome;
   }
 
   /** Null if the file can't be read. */
-  async #seal(index: number): Promise<Uint8Array | null> {
-    if (this.#content === null) return null;
-    const stream = await this.#read(this.#content, index).catch(() => null);
-    if (stream === null) {
-      // A browser refuses to read a file that was changed or deleted after it was picked.
-      this.#content = this.#isFromCopy ? null : await this.#readCopy();
-      return null;
-    }
-    await this.context.store.putPart("digest", this.key, index, sha256(stream));
-    return sealChunk(this.record.seed, this.record.files, index, stream, this.context.random);
+  async #seal(content: Blob, index: number): Promise<Blob | null> {
+    const stream = await this.#read(content, index).catch(() => null);
+    if (stream === null) return null;
+    const { seed, files } = this.record;
+    const chunk = encryptChunk(files, index, stream, this.context.random(SALT_BYTES));
+    const storing = this.context.store.putPart("digest", this.key, index, checksumOf(index, chunk));
+    const [digest] = await Promise.all([digestOf(signedPart(chunk)), storing]);
+    signChunk(seed, files, index, chunk, digest);
+    // Chromium sends a Blob faster than an array.
+    return new Blob([chunk as Uint8Array<ArrayBuffer>]);
   }
 
   async #read(content: Blob, index: number): Promise<Uint8Array> {
@@ -134,8 +147,11 @@ export class Upload extends Job {
       attachments.push(await prepare(file));
     }
     const content = contentOf(attachments, keepsLocation);
-    for (const [index, digest] of (await this.context.store.parts<Uint8Array>("digest", this.key)).entries()) {
-      if (!isEqual(sha256(await this.#read(content, index)), digest)) return null;
+    const checksums = await this.context.store.parts<Checksum | Uint8Array>("digest", this.key);
+    for (const [place, checksum] of checksums.entries()) {
+      // Chunks are sealed concurrently, so a reload can leave a gap among the last checksums.
+      const index = "index" in checksum ? checksum.index : place;
+      if (!wasMadeFrom(files, index, await this.#read(content, index), checksum)) return null;
     }
     return content;
   }
