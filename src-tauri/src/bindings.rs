@@ -41,7 +41,6 @@ fn export_types(directory: &Path) {
     export!(config; view::NewAccessToken, view::RelayUserName, view::RelayUsers);
     export!(config; view::SetProxy, view::SetRelayInterface, view::SetRelayOutside);
     export!(config; view::Accepted, view::AcceptRequest, view::EditMessage, view::React);
-    export!(config; view::PhoneSettingsView, view::SetPhoneAddress, view::SetPhoneNtfy, view::SetPushHosts);
     export!(config; view::MessageText, view::SendMessage, view::SentMessage);
     export!(config; view::Mute, view::MuteGroup, view::SetDeviceName, view::SetReceipts, view::SetTimer);
     export!(config;
@@ -71,8 +70,6 @@ fn export_types(directory: &Path) {
         view::MessageIn,
         view::MessagePage,
         view::MessagesChanged,
-        view::NotePassedOver,
-        view::OfPhone,
         view::OpenedGroup,
         view::OpenLink,
         view::Passphrase,
@@ -87,7 +84,6 @@ fn export_types(directory: &Path) {
         view::RelayTestStarted,
         view::RelayTestView,
         view::RenameGroup,
-        view::RenamePhone,
         view::RestoredBackup,
         view::RetryMessage,
         view::SavedFile,
@@ -95,14 +91,11 @@ fn export_types(directory: &Path) {
         view::Search,
         view::SearchPage,
         view::SetGroupRelay,
-        view::SetPhoneSharing,
-        view::SetPhonesOn,
         view::SetRelayPorts,
         view::SetRelayRunning,
         view::SetSettings,
         view::Showing,
         view::StartGroup,
-        view::StartPhonePairing,
         view::SupportBundle,
         view::TestRelay,
     );
@@ -119,6 +112,23 @@ fn export_code_types(directory: &Path) {
         view::StartCode,
         view::TakeCode,
         view::TakenInvitation,
+    );
+}
+
+/// The same for phones.
+fn export_phone_types(directory: &Path) {
+    let config = config(directory);
+    export!(config;
+        view::NotePassedOver,
+        view::OfPhone,
+        view::PhoneSettingsView,
+        view::RenamePhone,
+        view::SetPhoneAddress,
+        view::SetPhoneNtfy,
+        view::SetPhoneSharing,
+        view::SetPhonesOn,
+        view::SetPushHosts,
+        view::StartPhonePairing,
     );
 }
 
@@ -231,6 +241,7 @@ fn bindings_are_those_of_the_view() {
     let fresh = tempfile::tempdir().expect("a temporary directory");
     export_types(fresh.path());
     export_code_types(fresh.path());
+    export_phone_types(fresh.path());
     export_relay_types(fresh.path());
     export_file_types(fresh.path());
     export_names(fresh.path());

@@ -51,7 +51,7 @@ export function farewell(phone: Phone, by: "here" | "there"): Screen {
   const left = phone.texts.filter(({ state }) => state !== "received");
   const more = [
     left.length > 0 && h("h2", {}, t("page-farewell-texts")),
-    left.map(({ text }) => h("div", { class: "card", test: "left-text" }, messageText(text, () => {}))),
+    left.map(({ text }) => h("div", { class: "card", test: "left-text" }, messageText(text, false, () => {}))),
     button("wide", t("page-understood"), "understood", () => void phone.dismiss()),
   ];
   return deadEnd({ sign: "leave", title: t(key), about: t(`${key}.about`), next: t("page-scan-again"), more });
