@@ -3,6 +3,7 @@
 
 import { indexAt, offsetsOf, spanBetween } from "../../src/list/offsets";
 import { h } from "./dom";
+import { TapGuard } from "./tap_guard";
 
 export interface ListRow {
   id: string;
@@ -20,6 +21,7 @@ const NEAR_END_PX = 40;
 export class RowList<Row extends ListRow> {
   readonly element: HTMLElement;
   readonly #list: HTMLElement;
+  readonly #tapGuard: TapGuard;
   #rows: readonly Row[] = [];
   #offsets = offsetsOf(0, () => 0);
   readonly #heights = new Map<string, number>();
@@ -38,13 +40,16 @@ export class RowList<Row extends ListRow> {
     this.#list = h("ol", {});
     this.element = h("div", { class: "scroller", tabindex: "0", role: "region", "aria-label": label, test: "messages", onscroll: () => this.#handleScroll() }, this.#list);
     this.#observer.observe(this.element);
+    this.#tapGuard = new TapGuard(this.element);
   }
 
   show(rows: readonly Row[]): void {
-    this.#followScroll();
-    this.#rows = rows;
-    if (rows.length === 0) this.#clear();
-    this.#settle();
+    this.#tapGuard.run(() => {
+      this.#followScroll();
+      this.#rows = rows;
+      if (rows.length === 0) this.#clear();
+      this.#settle();
+    });
   }
 
   goToEnd(): void {
