@@ -5,7 +5,6 @@ import { ed25519 } from "@noble/curves/ed25519.js";
 import { hmac } from "@noble/hashes/hmac.js";
 import { sha256 } from "@noble/hashes/sha2.js";
 import { fromBase64url, isEqual, join, toBase64url, utf8 } from "../link/bytes";
-import type { Random } from "../link/key";
 import { CHUNK_BYTES } from "./limit";
 
 export const SEED_BYTES = 32;
