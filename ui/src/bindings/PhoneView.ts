@@ -50,7 +50,7 @@ passedOverAtMs: number | null,
  */
 addressGone: string | null, 
 /**
- * The host of the server that it was paired through.
+ * The host of the server or front end that it was paired through.
  */
 server: string | null, 
 /**

@@ -14,7 +14,8 @@ insteadOf: string | null,
  */
 group: string | null, 
 /**
- * Where the code leads. By default that is the group's relay if it pairs phones over HTTPS
- * (without a group, any group's), and otherwise this computer's address.
+ * Where the code leads. By default that is this computer's HTTPS address, or else the group's
+ * relay if it pairs phones over HTTPS (without a group, any group's), or else this computer's
+ * IP address.
  */
 route: PhoneRoute | null, };
