@@ -506,6 +506,7 @@ describe("the link", () => {
   itFull("that one tab can't store is led by another one", async () => {
     const { phone: made, desktop, page } = await paired();
     const second = await made.tab();
+    await second.getByTestId("back").click();
     await page.evaluate(() => {
       IDBObjectStore.prototype.put = () => {
         throw new DOMException("full", "QuotaExceededError");
@@ -632,7 +633,9 @@ describe("the link", () => {
   });
 
   itFull("says by how much the phone's clock is off, and works all the same", async () => {
-    const { phone: made, desktop } = await paired();
+    const { phone: made, desktop, page: earlier } = await paired();
+    // It would keep the right time, but the tabs of a real phone share one clock.
+    await earlier.close();
     await made.context.addInitScript(() => {
       const { now } = Date;
       Date.now = () => now() + 366 * 86_400_000;
