@@ -62,7 +62,7 @@ async fn phone_swipes_through_an_album_plays_audio_and_reads_a_long_message(
     let text = format!("{}The end", "Grüße 🌍 ".repeat(4_600));
     laptop.write(&group, &text).await?;
     phone.element("show-all").await?;
-    // The rest of the text redraws the row, also between the press and the release.
+    // The rest of the text redraws the row, which makes the driver's reference to the button stale.
     until_async("the expanded text", async || {
         let button = Locator::Css("[data-testid=show-all]");
         let Ok(button) = phone.client().find(button).await else {
