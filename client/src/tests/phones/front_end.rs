@@ -152,7 +152,8 @@ async fn address_and_port_can_be_set_before_the_first_pairing() {
     assert_ne!(drawn, 0);
 
     let set_port = |port| app.controller.set_phone_port(SetPhonePort::new(port));
-    let taken = TcpListener::bind("127.0.0.1:0").unwrap();
+    // On Windows, a port is taken only for the same address.
+    let taken = TcpListener::bind(app.controller.client.relay.listen_address(0)).unwrap();
     let port = taken.local_addr().unwrap().port();
     for refused in [0, port] {
         let error = set_port(refused).await.unwrap_err();
