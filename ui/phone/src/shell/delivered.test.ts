@@ -5,7 +5,7 @@ import type { Stores } from "./database";
 import { deliver } from "./delivered";
 
 vi.mock("../files/store");
-vi.mock("../feed", () => ({ readBody: (body: unknown) => body }));
+vi.mock("../feed", async (original) => ({ ...(await original<object>()), readBody: (body: unknown) => body }));
 vi.mock("./database", () => ({ done: (result: unknown) => Promise.resolve(result) }));
 
 it("forgets the files of a passed-on offer when its author's own copy replaces it", async () => {
