@@ -105,10 +105,6 @@ fn commands(heading: &str) -> Vec<String> {
 /// Starts a laptop on the network's other host, with a group on its own relay.
 fn start_laptop() -> Result<Daemon> {
     shell("ip -netns phone route replace default via 192.168.77.1")?;
-    // A new interface takes a second to report its carrier. Until then, the laptop has no address.
-    wait_until("the laptop's network", || {
-        shell("ip -netns phone link | grep -q 'state UP'").ok()
-    })?;
     let mut laptop = Device::new("laptop", "Laptop")?;
     laptop.move_to("phone");
     Daemon::found_group(laptop, "Laptop")
