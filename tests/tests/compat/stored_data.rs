@@ -33,7 +33,7 @@ const LISTINGS: [&[&str]; 8] = [
 const VERSIONS: [&str; 4] = [
     "group 1: version 15",
     "relay store: version 6",
-    "links.db: version 2",
+    "links.db: version 3",
     "wormholes.db: version 1",
 ];
 
