@@ -300,7 +300,7 @@ api! {
         /// Reports a recent admission that could be lost if this device left the group now.
         leaving_warning(args: InGroup) -> LeavingWarning = this.client.groups.leaving_warning(args).await;
         /// Opens an invitation, unless one is open. The group's state then has it, and the requests to join.
-        start_pairing(args: InGroup) -> () = this.client.groups.start_pairing(&args.group).await;
+        start_pairing(args: InGroup) -> () = this.client.start_pairing(&args.group).await;
         /// Closes the open invitation.
         cancel_pairing(args: InGroup) -> () = this.client.groups.cancel_pairing(args).await;
         /// Parses an invitation and returns its relay, without connecting.

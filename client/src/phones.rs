@@ -185,8 +185,7 @@ impl Phones {
             return state.settings.phones.is_empty().then(Vec::new);
         };
         let phones = links.list().into_iter().filter(|info| {
-            let is_paired = !matches!(info.state, LinkState::Pairing(_) | LinkState::Ended(_));
-            is_paired && state.sharing(&info.name).shows(group)
+            notifications::is_linked(info) && state.sharing(&info.name).shows(group)
         });
         Some(phones.map(|info| info.peer_name).collect())
     }

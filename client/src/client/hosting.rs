@@ -80,6 +80,7 @@ impl Client {
     /// a phone may be about to use it. A local route starts the embedded relay if needed, but fails
     /// if the relay has users and was switched off deliberately.
     pub(crate) async fn start_phone_pairing(&self, args: StartPhonePairing) -> Result<(), Error> {
+        self.refresh_addresses().await;
         let servers = self.phones.servers().await;
         let _lifecycle = self.context.lifecycle.lock().await;
         let shown = self.phones.shown_route();

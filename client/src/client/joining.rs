@@ -32,6 +32,12 @@ impl Client {
         .await
     }
 
+    /// Opens an invitation. The network may have come up since the last periodic address check.
+    pub(crate) async fn start_pairing(&self, group: &str) -> Result<(), Error> {
+        self.refresh_addresses().await;
+        self.groups.start_pairing(group).await
+    }
+
     pub(crate) async fn create_group(&self, args: CreateGroup) -> Result<OpenedGroup, Error> {
         let relay = read_address(&args.address)?;
         let name = name::clean(&args.name).ok_or(EngineError::GroupNameEmpty)?;

@@ -174,6 +174,6 @@ impl Phones {
     }
 }
 
-fn is_linked(phone: &LinkInfo) -> bool {
+pub(super) fn is_linked(phone: &LinkInfo) -> bool {
     !matches!(phone.state, LinkState::Pairing(_) | LinkState::Ended(_))
 }

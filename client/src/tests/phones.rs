@@ -634,7 +634,6 @@ async fn a_port_that_is_taken_and_an_address_that_is_gone_have_a_way_out() {
     app.controller.cancel_phone_pairing().await.unwrap();
     // Without a network there is no code.
     network.lock().unwrap().clear();
-    app.controller.client.refresh_addresses().await;
     let args = StartPhonePairing::default();
     let refused = app.controller.start_phone_pairing(args).await;
     assert_eq!(refused, Err(ErrorCode::PhonesNeedNetwork.into()));

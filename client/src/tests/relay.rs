@@ -248,6 +248,19 @@ fn move_without_following(app: &App, network: &Mutex<Vec<String>>, to: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn invitation_names_an_address_that_has_just_appeared() {
+    let data = tempfile::tempdir().unwrap();
+    let network = Arc::new(Mutex::new(vec!["127.0.0.1".to_owned()]));
+    let keychain = Arc::new(MemoryStore::new());
+    let app = App::start_in_network(data.path(), "default", &keychain, &network).await;
+    let group = app.start_group().await;
+    network.lock().unwrap()[0] = "127.0.0.2".to_owned();
+    app.controller.client.start_pairing(&group).await.unwrap();
+    let relay = app.controller.client.groups.invitation_relay(&group);
+    assert_eq!(relay.unwrap().host(), "127.0.0.2");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_group_that_could_not_follow_at_once_does_so_in_the_next_round() {
     let data = tempfile::tempdir().unwrap();
     let network = Arc::new(Mutex::new(vec!["127.0.0.1".to_owned()]));
