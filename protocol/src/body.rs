@@ -42,7 +42,7 @@ pub enum BodyKind {
         /// The name with the highest version wins.
         version: u64,
     },
-    /// A join refusal, or a member's statement about itself.
+    /// A message for the receiving program, such as a member's statement about itself.
     Control(ControlMessage),
     /// A receipt, or a request for one.
     Receipt(ReceiptMessage),

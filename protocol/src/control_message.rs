@@ -20,6 +20,7 @@ use crate::limit::{APP_MESSAGE_ID_BYTES, DEVICE_INFO_PHONES_MAX, END_TO_END_VERS
 use crate::name::DeviceName;
 use crate::relay_statement::{RelayStatement, WireStatement};
 use crate::token::PairingSecret;
+use crate::wrapper::{Encapsulation, Prekey, PrekeyId};
 
 /// A message that the receiving device processes without showing it in the conversation.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,6 +36,8 @@ pub enum ControlMessage {
     Copies(CopyControl),
     /// States the sender's own relay and its decisions about the group's servers.
     Relays(RelayStatement),
+    /// Precedes a split [wrapper](crate::wrapper), which has no room for its encapsulation.
+    Encapsulation(Encapsulation),
 }
 
 impl ControlMessage {
@@ -72,6 +75,9 @@ impl ControlMessage {
             WireKind::Announcement(wire) => wire.decoded().map(Self::Announcement),
             WireKind::Copies(wire) => wire.decoded().map(Self::Copies),
             WireKind::Relays(wire) => Some(Self::Relays(wire.decoded())),
+            WireKind::Encapsulation(bytes) => {
+                Encapsulation::from_bytes(&bytes).map(Self::Encapsulation)
+            }
         }
     }
 
@@ -82,6 +88,7 @@ impl ControlMessage {
             Self::Announcement(announcement) => WireKind::Announcement(announcement.into()),
             Self::Copies(message) => WireKind::Copies(message.into()),
             Self::Relays(statement) => WireKind::Relays(statement.into()),
+            Self::Encapsulation(encapsulation) => WireKind::Encapsulation(encapsulation.to_bytes()),
             Self::JoinRefusal(refusal) => WireKind::JoinRefusal(WireJoinRefusal {
                 reason: refusal.reason.number(),
                 invitation: refusal.invitation.to_vec(),
@@ -234,10 +241,16 @@ pub struct MemberAnnouncement {
     pub name: DeviceName,
     /// A private relay's key and the group's token for it, if the member holds the access token.
     pub member_token: Option<(NoisePublic, MemberToken)>,
+    /// The prekey to which the recipient should wrap its messages for the member.
+    pub prekey: Option<Prekey>,
+    /// The recipient's prekey to which the member wraps its own messages.
+    pub uses: Option<PrekeyId>,
+    /// Whether the member asks the recipient to repeat its own announcement.
+    pub wants_answer: bool,
 }
 
 impl MemberAnnouncement {
-    /// An announcement with the capabilities of this build and no token.
+    /// An announcement with the capabilities of this build, no token and no prekey.
     #[must_use]
     pub const fn new(noise: NoisePublic, name: DeviceName) -> Self {
         Self {
@@ -245,6 +258,9 @@ impl MemberAnnouncement {
             noise,
             name,
             member_token: None,
+            prekey: None,
+            uses: None,
+            wants_answer: false,
         }
     }
 }
@@ -299,7 +315,7 @@ struct WireMessage {
     text: Option<Vec<u8>>,
     #[prost(string, optional, tag = "3")]
     group_name: Option<String>,
-    #[prost(oneof = "WireKind", tags = "10, 11, 12, 24, 25")]
+    #[prost(oneof = "WireKind", tags = "10, 11, 12, 24, 25, 26")]
     kind: Option<WireKind>,
 }
 
@@ -315,6 +331,8 @@ enum WireKind {
     Copies(WireCopyControl),
     #[prost(message, tag = "25")]
     Relays(WireStatement),
+    #[prost(bytes, tag = "26")]
+    Encapsulation(Vec<u8>),
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -331,6 +349,12 @@ struct WireAnnouncement {
     relay: Vec<u8>,
     #[prost(bytes = "vec", tag = "6")]
     member_token: Vec<u8>,
+    #[prost(bytes = "vec", optional, tag = "7")]
+    prekey: Option<Vec<u8>>,
+    #[prost(bytes = "vec", optional, tag = "8")]
+    uses: Option<Vec<u8>>,
+    #[prost(bool, tag = "9")]
+    wants_answer: bool,
 }
 
 impl From<&MemberAnnouncement> for WireAnnouncement {
@@ -345,6 +369,9 @@ impl From<&MemberAnnouncement> for WireAnnouncement {
             name: announcement.name.as_str().to_owned(),
             relay,
             member_token,
+            prekey: (announcement.prekey.as_ref()).map(|prekey| prekey.as_bytes().to_vec()),
+            uses: announcement.uses.map(|id| id.as_bytes().to_vec()),
+            wants_answer: announcement.wants_answer,
         }
     }
 }
@@ -355,6 +382,7 @@ impl WireAnnouncement {
         let noise = NoisePublic::from_bytes(self.noise.try_into().ok()?);
         let relay = self.relay.try_into().ok().map(NoisePublic::from_bytes);
         let token = self.member_token.try_into().ok();
+        let uses = self.uses.and_then(|id| id.try_into().ok());
         Some(MemberAnnouncement {
             capabilities: Capabilities {
                 features: self.features,
@@ -363,6 +391,9 @@ impl WireAnnouncement {
             noise: Some(noise).filter(|key| !key.is_low_order())?,
             name: DeviceName::of_phone(&self.name)?,
             member_token: relay.zip(token.map(MemberToken::from_bytes)),
+            prekey: self.prekey.as_deref().and_then(Prekey::from_bytes),
+            uses: uses.map(PrekeyId::from_bytes),
+            wants_answer: self.wants_answer,
         })
     }
 }

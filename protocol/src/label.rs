@@ -15,6 +15,12 @@ pub const ADDRESSED_ENCRYPTION: &[u8] = b"trueseal-sync addressed encryption v1\
 /// Prefixes the associated data of an envelope's ciphertext.
 pub const ENVELOPE_AAD: &[u8] = b"trueseal-sync envelope aad v1\0";
 
+/// Prefixes a prekey in the hash that is its id.
+pub const PREKEY_ID: &[u8] = b"sealpost prekey id v1\0";
+
+/// Prefixes the recipient's and the author's keys in a wrapper's HPKE info.
+pub const WRAPPER: &[u8] = b"sealpost wrapper v1\0";
+
 /// Prefixes the author's key and the sequence number, which are hashed into a message id.
 pub const MESSAGE_ID: &[u8] = b"trueseal-message-id-v1\0";
 
@@ -81,6 +87,24 @@ pub const LINK_KEY_A_TO_B: &[u8] = b"key a2b\0";
 
 /// Prefixes the link id in the HKDF info that derives the key for messages from device B to A.
 pub const LINK_KEY_B_TO_A: &[u8] = b"key b2a\0";
+
+/// Prefixes the link id in the HKDF info that derives the first seed of the chain from A to B.
+pub const LINK_SEED_A_TO_B: &[u8] = b"seed a2b\0";
+
+/// Prefixes the link id in the HKDF info that derives the first seed of the chain from B to A.
+pub const LINK_SEED_B_TO_A: &[u8] = b"seed b2a\0";
+
+/// The HKDF info that derives the first secret of a block of link epochs from its seed.
+pub const LINK_EPOCH_FIRST: &[u8] = b"epoch first\0";
+
+/// The HKDF info that derives the seed of the next block of link epochs.
+pub const LINK_EPOCH_SEED: &[u8] = b"epoch seed\0";
+
+/// The HKDF info that derives the secret of the next link epoch within a block.
+pub const LINK_EPOCH_NEXT: &[u8] = b"epoch next\0";
+
+/// The HKDF info that derives a link epoch's envelope key from its secret.
+pub const LINK_EPOCH_KEY: &[u8] = b"epoch key\0";
 
 /// Prefixes the associated data of a link's envelope.
 pub const LINK_ENVELOPE: &[u8] = b"paired-mailbox/1 envelope\0";
@@ -162,6 +186,8 @@ mod tests {
             ENVELOPE_SIGNATURE,
             ADDRESSED_ENCRYPTION,
             ENVELOPE_AAD,
+            PREKEY_ID,
+            WRAPPER,
             MESSAGE_ID,
             PAIRING_TOKEN,
             PAIR_PROOF,
@@ -183,6 +209,12 @@ mod tests {
             LINK_TOKEN,
             LINK_KEY_A_TO_B,
             LINK_KEY_B_TO_A,
+            LINK_SEED_A_TO_B,
+            LINK_SEED_B_TO_A,
+            LINK_EPOCH_FIRST,
+            LINK_EPOCH_SEED,
+            LINK_EPOCH_NEXT,
+            LINK_EPOCH_KEY,
             LINK_ENVELOPE,
             LINK_COMMITMENT,
             LINK_ROTATION,

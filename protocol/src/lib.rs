@@ -97,3 +97,4 @@ pub mod transfer;
 pub mod version;
 pub mod web_push;
 pub mod wormhole;
+pub mod wrapper;

@@ -66,6 +66,15 @@ pub const HASH_BYTES: usize = 32;
 /// Bytes of an Ed25519 signature.
 pub const SIGNATURE_BYTES: usize = 64;
 
+/// The size of a public prekey: an ML-KEM-768 key, followed by an X25519 key.
+pub const PREKEY_BYTES: usize = 1_216;
+
+/// The size of the X-Wing ciphertext that carries a wrapper's key.
+pub const KEM_CIPHERTEXT_BYTES: usize = 1_120;
+
+/// The size of the hint that names a wrapper's prekey.
+pub const WRAPPER_HINT_BYTES: usize = 16;
+
 /// The maximum number of parent hashes in an envelope. The field is reserved and always sent empty.
 pub const PARENTS_MAX: usize = 8;
 
@@ -146,8 +155,17 @@ pub const HISTORY_NOTICE_MESSAGES_MAX: usize = 1_000;
 /// The maximum number of earlier messages that are shared with a newly admitted device.
 pub const HISTORY_MESSAGES_MAX: u32 = 1_000_000;
 
-/// The version of a link's envelopes that this build writes and reads.
+/// The version of a link's envelopes in epoch 0.
 pub const LINK_ENVELOPE_VERSION: u8 = 1;
+
+/// The version of a link's envelopes after epoch 0.
+pub const LINK_EPOCH_ENVELOPE_VERSION: u8 = 2;
+
+/// The number of link epochs that derive from one seed.
+pub const LINK_EPOCH_BLOCK: u32 = 1_024;
+
+/// The most epochs that a link's key moves forward at once.
+pub const LINK_EPOCH_JUMP_MAX: u32 = 1 << 20;
 
 /// Bytes of a link's id, of a mailbox's id and of a payload's id.
 pub const LINK_ID_BYTES: usize = 16;

@@ -20,11 +20,15 @@ const TOKEN_VECTORS: &str = include_str!("../vectors/tokens.json");
 /// The vectors of file transfers, which the pages show under `/files`.
 const FILE_VECTORS: &str = include_str!("../vectors/files.json");
 
+/// The wrapper's vector, which its page shows under `/wrapper`.
+const WRAPPER_VECTORS: &str = include_str!("../vectors/wrapper.json");
+
 fn vectors() -> Value {
     let mut vectors: Value = serde_json::from_str(VECTORS).unwrap();
     vectors["link"] = serde_json::from_str(LINK_VECTORS).unwrap();
     vectors["tokens"] = serde_json::from_str(TOKEN_VECTORS).unwrap();
     vectors["files"] = serde_json::from_str(FILE_VECTORS).unwrap();
+    vectors["wrapper"] = serde_json::from_str(WRAPPER_VECTORS).unwrap();
     vectors
 }
 
