@@ -46,6 +46,7 @@ pub mod wormhole;
 
 pub use self::actor::BoxFuture;
 pub use self::actor::subscription::Subscription;
+pub use self::core::prekeys::Protection;
 pub use self::db::encrypted::settle_cipher;
 pub use self::doctor::test_relay;
 pub use self::group::{Engine, OpenError, OpenOptions, Versions, versions};

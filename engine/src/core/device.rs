@@ -59,6 +59,7 @@ mod file_notices;
 mod joining;
 mod members;
 mod naming;
+mod prekeys;
 mod pushing;
 mod receipts;
 mod receiving;
@@ -68,6 +69,7 @@ mod routing;
 mod sending;
 #[cfg(test)]
 mod tests;
+mod wrapping;
 
 /// The state machine of one group on one device.
 pub struct Device {
@@ -111,6 +113,8 @@ pub struct Device {
     is_closing: bool,
     registration_rejection: Option<Rejection>,
     relays: relays::Relays,
+    prekeys: prekeys::PrekeyState,
+    splits: wrapping::Splits,
     /// The author of each `Sync` that a session leaves unacknowledged until an admission arrives.
     deferred: BTreeMap<SessionId, Vec<SigningPublic>>,
     /// Whether a session was up with no blobs waiting when the membership timer last ran.
@@ -238,6 +242,8 @@ impl Device {
             is_closing: false,
             registration_rejection: None,
             relays: relays::Relays::new(now_ms),
+            prekeys: prekeys::PrekeyState::default(),
+            splits: BTreeMap::new(),
             deferred: BTreeMap::new(),
             was_drained: false,
             wants_leave: snapshot.wants_leave,
@@ -251,6 +257,7 @@ impl Device {
             step: Step::default(),
         };
         device.restore_marks();
+        device.load_prekeys();
         device.reported_progress = device.pairing.join_record().map(|_| device.join_progress());
         device.update_sources();
         device.request_join_words();
@@ -269,6 +276,7 @@ impl Device {
         self.runs = std::mem::take(&mut last.runs);
         self.receiving = last.receiving;
         self.take_over_relays(last);
+        self.prekeys.is_enabled |= last.prekeys.is_enabled;
         self.invitation_relay = last.invitation_relay;
         self.step
             .effects
@@ -307,7 +315,8 @@ impl Device {
 
     /// Queues a blob that the relay delivered, to be processed when the machine is drained.
     pub fn handle_deliver(&mut self, session: SessionId, blob: u64, envelope: Vec<u8>) {
-        let outcome = inbox::read(&envelope, &self.secrets.noise);
+        let unwrapped = self.keyring().and_then(|keyring| keyring.open(&envelope));
+        let outcome = unwrapped.unwrap_or_else(|| inbox::read(&envelope, &self.secrets.noise));
         self.handle_decrypted(session, blob, envelope, outcome);
     }
 
@@ -359,6 +368,9 @@ impl Device {
         self.update_version_support(outcome);
         if push == PushId::UNTRACKED {
             self.untracked_pushes = self.untracked_pushes.saturating_sub(1);
+        }
+        if self.continues_split(push, outcome) {
+            return self.outbox.handle_skipped(push);
         }
         let has_join_request = |device: &Self| {
             device.phase == Phase::PendingJoin && device.outbox.pair_in_flight().is_some()
@@ -444,7 +456,9 @@ impl Device {
         self.check_absence(now_ms);
         self.process_blobs(now_ms, lookup);
         self.fire_membership_timer(now_ms, rng);
+        self.sync_prekeys(now_ms, rng);
         self.announce(now_ms, rng);
+        self.release_offers(now_ms, lookup);
         self.share_relays(now_ms);
         self.route_copies(now_ms);
         self.withdraw_obsolete_copies();
@@ -455,6 +469,10 @@ impl Device {
         self.push_ready(now_ms, rng, lookup);
         self.push_copy_controls(now_ms, rng);
         self.push_receipts(now_ms, rng);
+        if self.rotate_prekeys(now_ms, rng) {
+            self.announce(now_ms, rng);
+            self.push_ready(now_ms, rng, lookup);
+        }
         self.push_marker(now_ms, rng);
         self.push_refusals(now_ms, rng);
         self.choose_invitation_relay();
@@ -463,6 +481,8 @@ impl Device {
             self.emit(Event::MessageChanged { id });
         }
         self.outbox.save_marks(&mut self.step);
+        self.save_prekeys();
+        self.forget_finished_splits();
         self.outbox.end_step();
         self.inbox.forget_recorded();
         self.pairing.note_drained();
@@ -491,6 +511,7 @@ impl Device {
             self.runs.next_wakeup(),
             self.connections.next_wakeup(),
             self.next_receipt_ms(),
+            self.prekeys.next_rotation_ms,
             self.needs_withdrawal.then_some(0),
             Some(self.next_sweep_ms),
         ]

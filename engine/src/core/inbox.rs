@@ -23,6 +23,7 @@ use sealpost_protocol::envelope::{OpenedEnvelope, Received};
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::limit::{HANDLER_ATTEMPTS_MAX, REPLAY_WINDOW_MS};
 use sealpost_protocol::message_id::MessageId;
+use sealpost_protocol::wrapper::PrekeyId;
 
 use super::catch_up::RelaySlot;
 use super::issue::{DeliveryIssue, HandlerError, Unreadable};
@@ -73,12 +74,12 @@ struct Running {
 
 /// The result of decrypting and checking a blob, before any membership check.
 pub(crate) enum ReadOutcome {
-    /// The envelope has a newer protocol version than this device supports.
+    /// The envelope has a newer protocol version than this device supports, or is still wrapped.
     Newer { version: u32 },
     /// The envelope is malformed, has expired or has an outdated version.
     Unusable(Unreadable),
-    /// The envelope was decrypted and has a valid signature.
-    Opened(OpenedEnvelope),
+    /// The envelope was decrypted and has a valid signature. The id is that of its wrapper's prekey.
+    Opened(OpenedEnvelope, Option<PrekeyId>),
 }
 
 /// A message whose handler has succeeded or has failed its last attempt.
@@ -98,7 +99,9 @@ pub(crate) fn read(envelope: &[u8], secret: &NoiseSecret) -> ReadOutcome {
         Err(_) => malformed,
         Ok(Received::Newer { version }) => ReadOutcome::Newer { version },
         Ok(Received::Older) => ReadOutcome::Unusable(Unreadable::SenderOutdated),
-        Ok(Received::Current(sealed)) => sealed.open(secret).map_or(malformed, ReadOutcome::Opened),
+        Ok(Received::Current(sealed)) => sealed
+            .open(secret)
+            .map_or(malformed, |opened| ReadOutcome::Opened(opened, None)),
     }
 }
 
@@ -106,7 +109,7 @@ impl ReadOutcome {
     /// Rejects an envelope that is older than the Replay Window.
     pub(super) fn check_age(self, now_ms: u64) -> Self {
         match self {
-            Self::Opened(opened)
+            Self::Opened(opened, _)
                 if opened.timestamp_ms < now_ms.saturating_sub(REPLAY_WINDOW_MS) =>
             {
                 Self::Unusable(Unreadable::Expired)
@@ -188,7 +191,7 @@ impl Inbox {
         };
         let (id, session) = (running.message.id, self.sessions.get(&running.relay));
         let is_match = |blob: &Blob| match &blob.outcome {
-            ReadOutcome::Opened(opened) => {
+            ReadOutcome::Opened(opened, _) => {
                 session == Some(&blob.at.session) && opened.message_id() == id
             }
             _ => false,

@@ -106,6 +106,6 @@ pub(super) struct SoleRelay {
 }
 
 /// Reads a stored relay key.
-pub(super) fn relay_key(bytes: &[u8]) -> Option<NoisePublic> {
+pub(crate) fn relay_key(bytes: &[u8]) -> Option<NoisePublic> {
     bytes.try_into().ok().map(NoisePublic::from_bytes)
 }

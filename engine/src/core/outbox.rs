@@ -181,6 +181,16 @@ impl Outbox {
         }
     }
 
+    /// Keeps a message from raising `SendFailed` if it expires.
+    pub(super) fn mute_expiry(&mut self, sequence: u64, step: &mut Step) {
+        if let Some(queued) = self.messages.get_mut(&sequence) {
+            let failure = SendFailure::Expired;
+            queued.reported.insert(failure);
+            step.changes
+                .push(Change::OutboxFailureReported { sequence, failure });
+        }
+    }
+
     /// Fails expired `Sync` copies, except those in flight. Returns `false` if the per-step removal
     /// limit left some for the next step.
     pub(super) fn expire(&mut self, now_ms: u64, step: &mut Step) -> bool {

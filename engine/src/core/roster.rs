@@ -17,6 +17,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::conversation::Conversation;
 use super::marks::Marks;
+use super::prekeys::Prekeys;
 use super::relay_list::RelayList;
 use super::step::{Change, Step};
 
@@ -40,6 +41,8 @@ pub struct Roster {
     pub marks: BTreeMap<NoisePublic, Marks>,
     /// What the members have said about the group's relays.
     pub relays: RelayList,
+    /// The prekeys that this device has exchanged with each member.
+    pub prekeys: Prekeys,
 }
 
 /// The key and name that this device trusts for a member, even if a later manifest differs.
@@ -52,7 +55,7 @@ pub struct Pin {
     pub listed: Member,
     /// The member's latest announcement, with its sequence number.
     pub announcement: Option<(u64, MemberAnnouncement)>,
-    /// SHA-256 of the last announcement that was queued for the member.
+    /// SHA-256 of the last announcement that was queued for the member, without its prekey fields.
     pub sent: Option<[u8; 32]>,
 }
 

@@ -118,6 +118,7 @@ impl Rows {
                 conversation: Conversation::NEW,
                 marks: BTreeMap::new(),
                 relays: RelayList::NEW,
+                prekeys: BTreeMap::new(),
             },
             member_changes: Vec::new(),
             counted: BTreeMap::new(),
@@ -272,6 +273,7 @@ impl Rows {
             }
             Change::MemberChangeNoted(change) => self.member_changes.push(change),
             Change::AccessTokenSaved(access) => self.roster.access = Some(access),
+            Change::PrekeysSaved { prekeys, .. } => self.roster.prekeys = prekeys,
             Change::RelayListSaved(list) => self.roster.relays = list,
             Change::ConversationSaved(options) => self.roster.conversation.options = options,
             Change::ActionStored(action) => self.act(&action),
@@ -385,6 +387,7 @@ impl Rows {
         self.held.clear();
         self.membership = None;
         self.roster.pins.clear();
+        self.roster.prekeys.clear();
         self.roster.relays = RelayList::NEW;
         self.roster.conversation.wipe();
         self.counted.clear();

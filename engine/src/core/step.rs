@@ -29,6 +29,7 @@ use super::issue::{DeliveryIssue, SendFailure};
 use super::marks::Marks;
 use super::membership::{Attribution, MembershipChange, MembershipSnapshot};
 use super::message::{AppMessageId, DeliveryState, Message, NewMessage};
+use super::prekeys::Prekeys;
 use super::receipts::Peer;
 use super::relay_list::RelayList;
 use super::roster::{MemberChange, Pin};
@@ -255,6 +256,13 @@ pub enum Change {
     RelayListSaved(RelayList),
     /// Saves which relays hold a recipient's unconfirmed copies, or deletes that record if `None`.
     MarksSaved(NoisePublic, Option<Box<Marks>>),
+    /// Saves the prekeys for all members, replacing the earlier ones.
+    PrekeysSaved {
+        /// The prekeys.
+        prekeys: Prekeys,
+        /// Whether a secret is gone. The store must then leave no trace of it.
+        has_erased: bool,
+    },
 }
 
 redacted_debug!(
@@ -266,7 +274,7 @@ redacted_debug!(
     PinSaved, PinRemoved, MemberChangeNoted, AccessTokenSaved, ConversationSaved, ActionStored,
     HistoryOffered, Confirmed, PeerSaved, HistoryNoticeStored, HistoryNoticeSent,
     MissedActionQueued, TimerDeferred, FileNoticeSent, FileNoticeReceived, RelayListSaved,
-    MarksSaved
+    MarksSaved, PrekeysSaved
 );
 
 /// An action that the shell performs after the step's changes have been committed.

@@ -38,6 +38,7 @@ use crate::os::clock::Clock;
 mod catch_up;
 mod conversation;
 mod device_info;
+mod forward_secrecy;
 mod junk;
 mod offers;
 mod own_delivery;

@@ -27,6 +27,7 @@ mod marks;
 mod membership;
 pub(crate) mod offers;
 mod passed_on;
+mod prekeys;
 mod receipts;
 mod relay_list;
 mod reset;

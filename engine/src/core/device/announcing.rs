@@ -91,7 +91,7 @@ impl Device {
     pub(super) fn receive_announcement(
         &mut self,
         opened: &OpenedEnvelope,
-        stated: MemberAnnouncement,
+        mut stated: MemberAnnouncement,
         now_ms: u64,
     ) {
         let (from, sequence) = (opened.author, opened.sequence);
@@ -100,9 +100,11 @@ impl Device {
         }
         // If receipts were off until now, record that before the announcement switches them on.
         self.note_receipts_off(&from);
-        let is_first = self
-            .pin(&from)
-            .is_some_and(|pin| pin.announcement.is_none());
+        let is_first = !self.has_announced(&from);
+        let (offer, status) = (
+            stated.prekey.take(),
+            std::mem::take(&mut stated.prekey_status),
+        );
         let was_old = !self.follows_relays(&from, now_ms);
         if is_first || was_old {
             self.repeat_statement(from, now_ms);
@@ -112,11 +114,12 @@ impl Device {
         }
         // An upgraded member's queue stays on one relay until a copy is confirmed there. Repeating
         // the announcement provides that copy while the relay still works.
-        if was_old
-            && self.follows_relays(&from, now_ms)
-            && let Some(pin) = self.roster.as_mut().and_then(|of| of.pins.get_mut(&from))
-        {
-            pin.sent = None;
+        if was_old && self.follows_relays(&from, now_ms) {
+            self.announce_again(&from);
+        }
+        // A prekey counts even if the announcement seems outdated, as it may after a restore.
+        if let Some(offer) = offer {
+            self.receive_prekey(from, offer, status);
         }
         // A member that is new, or just upgraded from 0.1, lacks the disappearing-message timer.
         if let Some(member) = self.member(&from).filter(|_| is_first) {
@@ -137,30 +140,73 @@ impl Device {
         if self.options().receipts == Receipts::Off {
             stated.capabilities.features &= !Capabilities::RECEIPTS;
         }
-        let message = ControlMessage::Announcement(stated);
-        let digest = Some(Sha256::digest(message.encode_with_id([0; _])).into());
+        if self.prekeys.is_enabled {
+            stated.capabilities.features |= Capabilities::PREKEYS;
+        }
+        let common = ControlMessage::Announcement(stated.clone());
+        let digest = Some(Sha256::digest(common.encode_with_id([0; _])).into());
         let members = self.members().into_iter().map(|member| member.keys);
         let lacks_it =
             |to: &DeviceKeys| self.pin(&to.signing).is_some_and(|pin| pin.sent != digest);
         let recipients: Vec<DeviceKeys> = members.filter(lacks_it).collect();
-        let (false, Ok(sequence)) = (recipients.is_empty(), self.next_sequence(now_ms)) else {
+        if recipients.is_empty() || self.next_sequence(now_ms).is_err() {
             return;
-        };
-        self.take_sequence(sequence);
-        let kind = OutboxKind::Sync { sent_at_ms: now_ms };
-        self.queue(sequence, kind, None, message.encode(rng), &recipients);
+        }
+        if !self.prekeys.is_enabled {
+            let kind = OutboxKind::Sync { sent_at_ms: now_ms };
+            self.queue_control(kind, None, common.encode(rng), &recipients, now_ms);
+        }
         for to in recipients {
-            if let Some(pin) = self
-                .roster
-                .as_mut()
-                .and_then(|of| of.pins.get_mut(&to.signing))
-            {
+            self.announce_prekey(stated.clone(), to, now_ms, rng);
+            if let Some(pin) = self.pin_mut(&to.signing) {
                 pin.sent = digest;
-                self.step
-                    .changes
-                    .push(Change::PinSaved(Box::new(pin.clone())));
+                let change = Change::PinSaved(Box::new(pin.clone()));
+                self.step.changes.push(change);
             }
         }
+    }
+
+    /// Makes the next drain queue an announcement for the member, even if it is unchanged.
+    pub(super) fn announce_again(&mut self, member: &SigningPublic) {
+        if let Some(pin) = self.pin_mut(member) {
+            pin.sent = None;
+            self.may_announce = true;
+        }
+    }
+
+    pub(super) fn has_announced(&self, member: &SigningPublic) -> bool {
+        self.pin(member)
+            .is_some_and(|pin| pin.announcement.is_some())
+    }
+
+    /// Queues the announcement for one member, if there is a prekey for it to add.
+    fn announce_prekey(
+        &mut self,
+        mut stated: MemberAnnouncement,
+        to: DeviceKeys,
+        now_ms: u64,
+        rng: &mut impl CryptoRngCore,
+    ) {
+        let Some(exchange) = self.exchange(&to.signing) else {
+            return;
+        };
+        (stated.prekey, stated.prekey_status) = (Some(exchange.offer()), exchange.status());
+        let body = ControlMessage::Announcement(stated).encode(rng);
+        self.queue_control(
+            OutboxKind::Sync { sent_at_ms: now_ms },
+            None,
+            body,
+            &[to],
+            now_ms,
+        );
+        let sequence = self.last_sequence;
+        self.change_exchange(&to.signing, |exchange, _| exchange.announcement = sequence);
+        // Nothing is lost if it expires, because the member's next query has it repeated.
+        self.outbox.mute_expiry(sequence, &mut self.step);
+    }
+
+    fn pin_mut(&mut self, member: &SigningPublic) -> Option<&mut Pin> {
+        self.roster.as_mut()?.pins.get_mut(member)
     }
 
     fn update_pins(&mut self, now_ms: u64, change: impl FnOnce(&mut Update<'_>)) -> bool {

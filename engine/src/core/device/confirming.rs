@@ -9,6 +9,7 @@ use sealpost_protocol::key::{NoisePublic, SigningPublic};
 use sealpost_protocol::message_id::MessageId;
 
 use super::Device;
+use crate::core::prekeys::Exchange;
 use crate::core::relay_list::RelayRole;
 use crate::core::step::{Lookup, LookupError};
 use crate::core::timing::HELD_ANSWERS_MAX;
@@ -33,11 +34,17 @@ impl Device {
             return;
         };
         match message {
-            CopyControl::Query(sequences) => {
+            CopyControl::Query(sequences, status) => {
                 // A query that goes unanswered is repeated.
                 if self.owed_answers.get(from).map_or(0, Vec::len) < HELD_ANSWERS_MAX
                     && let Ok(message) = self.answer(from, sequences, lookup)
                 {
+                    if let (Some(status), CopyControl::Answer { missing, .. }) = (status, &message)
+                    {
+                        self.react_to(from, |exchange, activity| {
+                            exchange.handle_query(status, !missing.is_empty(), activity)
+                        });
+                    }
                     self.owed_answers
                         .entry(*from)
                         .or_default()
@@ -65,6 +72,7 @@ impl Device {
                 self.owed_answers.insert(member, answers);
                 continue;
             }
+            self.change_exchange(&member, |_, activity| activity.opened_ms = None);
             for OwedAnswer { relay, message } in answers {
                 if self
                     .relay_route(relay)
@@ -81,8 +89,12 @@ impl Device {
             .map(|to| to.noise)
             .collect();
         for query in self.outbox.take_queries(&reachable, now_ms) {
-            let body = ControlMessage::Copies(CopyControl::Query(query.sequences)).encode(rng);
-            self.push_untracked_on(query.relay, query.recipient, &body, now_ms, rng);
+            let status = self
+                .exchange(&query.recipient.signing)
+                .map(Exchange::status);
+            let body =
+                ControlMessage::Copies(CopyControl::Query(query.sequences, status)).encode(rng);
+            self.push_untracked_on(query.relay, query.recipient.noise, &body, now_ms, rng);
         }
     }
 

@@ -199,8 +199,10 @@ impl Device {
         self.change_peer(&member.keys.signing, |peer| {
             peer.outgoing.handle_history(counter)
         });
-        let kind = OutboxKind::Sync { sent_at_ms: now_ms };
-        self.queue_control(kind, None, body.clone(), &[member.keys], now_ms);
+        if !self.hold_offer(&member.keys.signing, counter) {
+            let kind = OutboxKind::Sync { sent_at_ms: now_ms };
+            self.queue_control(kind, None, body.clone(), &[member.keys], now_ms);
+        }
         self.step
             .changes
             .push(Change::HistoryOffered(Box::new(HiddenMessage {

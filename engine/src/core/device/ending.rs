@@ -111,9 +111,12 @@ impl Device {
         self.membership = None;
         if let Some(roster) = &mut self.roster {
             roster.pins.clear();
+            roster.prekeys.clear();
             roster.conversation.wipe();
         }
         self.forget_relays();
+        self.load_prekeys();
+        self.splits.clear();
         self.changed_peers.clear();
         self.registration_rejection = None;
         self.buffered.clear();

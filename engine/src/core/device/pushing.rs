@@ -64,17 +64,7 @@ impl Device {
         now_ms: u64,
         rng: &mut impl CryptoRngCore,
     ) -> Option<u64> {
-        let sequence = self.next_sequence(now_ms).ok()?;
-        self.take_sequence(sequence);
-        let sealing = Sealing {
-            author: &self.secrets.signing,
-            recipient: &recipient,
-            sequence,
-            timestamp_ms: now_ms,
-            tag: MessageTag::Sync,
-            body,
-        };
-        let envelope = seal(&sealing, rng).ok()?;
+        let (sequence, envelope) = self.seal_untracked(recipient, body, now_ms, rng)?;
         self.untracked_pushes = self.untracked_pushes.saturating_add(1);
         self.emit_pushes(
             relay,
@@ -85,6 +75,27 @@ impl Device {
             }],
         );
         Some(sequence)
+    }
+
+    /// Seals a `Sync` under a new sequence number, and returns that with the envelope.
+    pub(super) fn seal_untracked(
+        &mut self,
+        recipient: NoisePublic,
+        body: &[u8],
+        now_ms: u64,
+        rng: &mut impl CryptoRngCore,
+    ) -> Option<(u64, Vec<u8>)> {
+        let sequence = self.next_sequence(now_ms).ok()?;
+        self.take_sequence(sequence);
+        let sealing = Sealing {
+            author: &self.secrets.signing,
+            recipient: &recipient,
+            sequence,
+            timestamp_ms: now_ms,
+            tag: MessageTag::Sync,
+            body,
+        };
+        Some((sequence, seal(&sealing, rng).ok()?))
     }
 
     /// Pushes a copy and those that fit behind it, postpones it if its body can't be read, or fails
@@ -106,17 +117,30 @@ impl Device {
                 return self.outbox.give_up(&copy, failure, now_ms, &mut self.step);
             }
         };
-        let (is_held, mut bytes) = (self.holds_copies(&copy.recipient), envelope.len());
-        let mut pushes = vec![self.start_push(&copy, envelope)];
-        // A copy that can't be sealed ends the batch, and is dealt with when it is first.
-        while pushes.len() < BATCH_COPIES_MAX
+        let (is_split, mut wrapping) = (self.needs_split(&copy, &envelope), None);
+        let blob = match is_split {
+            true => self.wrap_split(&copy, &envelope, now_ms, rng),
+            false => self.wrap_whole(&copy, envelope, &mut wrapping, rng),
+        };
+        let Some(blob) = blob else {
+            return self
+                .outbox
+                .give_up(&copy, SendFailure::Malformed, now_ms, &mut self.step);
+        };
+        let (is_held, mut bytes) = (self.holds_copies(&copy.recipient), blob.len());
+        let mut pushes = vec![self.start_push(&copy, blob)];
+        // A copy that can't be sealed or is split ends the batch, and is dealt with when it is first.
+        while !is_split
+            && pushes.len() < BATCH_COPIES_MAX
             && bytes < BATCH_BYTES_MAX
             && let Some(next) = self.outbox.follower(&copy, is_held)
             && let Ok(envelope) = self.seal_copy(&next, now_ms, rng, lookup)
-            && bytes + envelope.len() <= BATCH_BYTES_MAX
+            && !self.needs_split(&next, &envelope)
+            && let Some(blob) = self.wrap_whole(&next, envelope, &mut wrapping, rng)
+            && bytes + blob.len() <= BATCH_BYTES_MAX
         {
-            bytes += envelope.len();
-            pushes.push(self.start_push(&next, envelope));
+            bytes += blob.len();
+            pushes.push(self.start_push(&next, blob));
             copy = next;
         }
         self.emit_pushes(copy.relay, pushes);

@@ -82,6 +82,7 @@ impl Device {
                 let _ = self.take_receipt(from, receipt, now_ms, lookup);
             }
             ReceiptMessage::Request(request) => {
+                self.check_prekeys_without_queries(from, now_ms);
                 self.change_peer(from, |peer| {
                     peer.incoming.handle_request(request, now_ms);
                     peer.outgoing.handle_activity();
@@ -143,6 +144,12 @@ impl Device {
         now_ms: u64,
         lookup: &impl Lookup,
     ) -> Result<Option<u64>, LookupError> {
+        if self
+            .exchange(&to.signing)
+            .is_some_and(|of| of.held_offer == Some(counter))
+        {
+            return Ok(None);
+        }
         let member = to.signing.member_id();
         let peer = self.conversation().and_then(|of| of.peers.get(&to.signing));
         let is_entitled = |message: &Resendable| {
@@ -243,7 +250,7 @@ impl Device {
     }
 
     /// Returns the members to which receipts and receipt requests can be pushed right now.
-    fn reachable(&self) -> Vec<DeviceKeys> {
+    pub(super) fn reachable(&self) -> Vec<DeviceKeys> {
         if self.phase != Phase::Member || self.connection != Connection::Connected {
             return Vec::new();
         }

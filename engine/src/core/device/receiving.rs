@@ -9,6 +9,7 @@ use sealpost_protocol::key::MemberId;
 use sealpost_protocol::manifest::SignedManifest;
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::pair::PairBody;
+use sealpost_protocol::wrapper::Wrapper;
 use sha2::{Digest, Sha256};
 
 use super::Device;
@@ -50,7 +51,25 @@ impl Device {
     }
 
     fn process_blob(&mut self, blob: Blob, now_ms: u64, lookup: &impl Lookup) {
-        let opened = match blob.outcome.check_age(now_ms) {
+        let outcome = match (blob.outcome, self.keyring()) {
+            // The session may have lacked a new prekey, or the first part of a split wrapper.
+            (outcome @ ReadOutcome::Newer { .. }, Some(keyring)) => {
+                keyring.open(&blob.envelope).unwrap_or(outcome)
+            }
+            (outcome, _) => outcome,
+        };
+        if let ReadOutcome::Opened(opened, Some(prekey)) = &outcome {
+            self.change_exchange(&opened.author, |exchange, activity| {
+                exchange.handle_opened(*prekey, activity, now_ms)
+            });
+        }
+        let opened = match outcome.check_age(now_ms) {
+            ReadOutcome::Newer { .. }
+                if self.prekeys.is_enabled && Wrapper::parse(&blob.envelope).is_some() =>
+            {
+                self.release_held(&blob.envelope);
+                return self.drop_wrapper(blob.at, now_ms);
+            }
             ReadOutcome::Newer { version } => {
                 let digest = digest_of(&blob.envelope);
                 self.held
@@ -63,7 +82,7 @@ impl Device {
                 reject(blob.at, issue, now_ms, &mut self.step);
                 return;
             }
-            ReadOutcome::Opened(opened) => opened,
+            ReadOutcome::Opened(opened, _) => opened,
         };
         self.release_held(&blob.envelope);
         if let Some(relay) = self.relay_of(blob.at.session) {
@@ -74,6 +93,15 @@ impl Device {
             MessageTag::Sync => self.receive_sync(blob.at, opened, now_ms, lookup),
             MessageTag::Revoke => self.receive_revoke(blob.at, &opened, now_ms),
             MessageTag::GroupManifest => self.receive_manifest(blob.at, &opened, now_ms, lookup),
+        }
+    }
+
+    /// Drops a wrapper that no prekey opens. It is junk, a stale copy, or a copy that its author has
+    /// kept and will wrap again. So it is worth an issue only if this device's copies aren't kept.
+    fn drop_wrapper(&mut self, at: BlobRef, now_ms: u64) {
+        match self.uses_several_relays() {
+            true => acknowledge(at, &mut self.step),
+            false => reject(at, MALFORMED, now_ms, &mut self.step),
         }
     }
 
@@ -135,6 +163,15 @@ impl Device {
             return;
         }
         let body = Body::decode(&opened.body);
+        if self.prekeys.is_enabled
+            && let BodyKind::Control(ControlMessage::Encapsulation(first_part)) = body.kind
+        {
+            let relay = self.relay_of(at.session);
+            self.change_exchange(&opened.author, |exchange, _| {
+                exchange.handle_encapsulation(relay, first_part)
+            });
+            return acknowledge(at, &mut self.step);
+        }
         // A member's visible message is compared with the stored one, to detect a reused id.
         let is_compared = !body.kind.is_hidden() && self.member(&opened.author).is_some();
         if (!is_compared && self.skips_repeat(at, &opened, lookup))

@@ -168,11 +168,8 @@ impl Device {
     }
 
     fn recipient(&self, keys: DeviceKeys, now_ms: u64) -> Recipient {
-        let has_announced = self
-            .pin(&keys.signing)
-            .is_some_and(|pin| pin.announcement.is_some());
         let support = match self.follows_relays(&keys.signing, now_ms) {
-            true if has_announced => Support::Announced,
+            true if self.has_announced(&keys.signing) => Support::Announced,
             true => Support::Assumed,
             false => Support::Missing,
         };

@@ -27,6 +27,8 @@ pub(super) struct InFlight {
     pub(super) copy: Ready,
     /// The Message ID of a waiting `Sync`. It is kept here because the copy may be withdrawn.
     pub(super) message: Option<MessageId>,
+    /// Whether the copy was wrapped to a prekey that has been replaced since. It then gets no mark.
+    pub(super) is_outdated: bool,
 }
 
 impl Outbox {
@@ -113,6 +115,7 @@ impl Outbox {
             InFlight {
                 copy: copy.clone(),
                 message,
+                is_outdated: false,
             },
         );
         self.changed.extend(message);
@@ -296,7 +299,7 @@ impl Outbox {
             }
         } else if lane.is_final {
             self.remove_copy(&recipient, sequence, state, step);
-        } else {
+        } else if !flight.is_outdated {
             queue.copies.advance(&mut lane.stored, sequence);
             lane.queries.unlisted = lane.queries.unlisted.saturating_add(1);
         }

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use sealpost_protocol::key::NoisePublic;
+use sealpost_protocol::key::{DeviceKeys, NoisePublic};
 use sealpost_protocol::limit::QUERY_SEQUENCES_MAX;
 
 use super::Outbox;
@@ -17,7 +17,7 @@ use crate::core::timing;
 
 /// A query that is due.
 pub(in crate::core) struct Query {
-    pub(in crate::core) recipient: NoisePublic,
+    pub(in crate::core) recipient: DeviceKeys,
     pub(in crate::core) relay: Option<NoisePublic>,
     pub(in crate::core) sequences: Vec<u64>,
 }
@@ -46,7 +46,7 @@ impl Outbox {
                 let is_last_chance = topology.stage == Stage::Closing && lane.pushing.is_empty();
                 let due = lane.take_query(&queue.copies, is_last_chance, now_ms);
                 queries.extend(due.map(|sequences| Query {
-                    recipient: *recipient,
+                    recipient: queue.recipient,
                     relay: *relay,
                     sequences,
                 }));

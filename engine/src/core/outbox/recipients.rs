@@ -3,6 +3,7 @@
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 
+use super::pushing::InFlight;
 use super::queue::Queue;
 use super::{Outbox, Ready};
 use crate::core::marks::Cursor;
@@ -23,6 +24,30 @@ impl Outbox {
 
     pub(in crate::core) fn has_waiting_for(&self, recipient: &NoisePublic) -> bool {
         self.queues.get(recipient).is_some_and(Queue::has_waiting)
+    }
+
+    /// Whether this copy is in the outbox, and its recipient hasn't confirmed it.
+    pub(in crate::core) fn is_unconfirmed(&self, recipient: &NoisePublic, sequence: u64) -> bool {
+        let queue = self.queues.get(recipient);
+        queue.is_some_and(|of| of.copies.contains(sequence) && !of.confirmed.contains(&sequence))
+    }
+
+    /// Pushes the recipient's unconfirmed `Sync` copies again, because its prekey has changed. If it
+    /// has lost the old one, later copies would otherwise overtake them. They stay *On relay*.
+    pub(in crate::core) fn push_again(&mut self, recipient: &NoisePublic) {
+        let Some(queue) = self.queues.get_mut(recipient) else {
+            return;
+        };
+        for lane in queue.lanes.values_mut() {
+            (lane.stored.sync, lane.queries.losses) = (0, 0);
+        }
+        for InFlight {
+            copy, is_outdated, ..
+        } in self.in_flight.values_mut()
+        {
+            *is_outdated |=
+                copy.recipient.noise == *recipient && queue.copies.sync.contains(&copy.sequence);
+        }
     }
 
     /// Returns the relay that gets the recipient's copies first.

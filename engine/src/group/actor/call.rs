@@ -18,6 +18,7 @@ use crate::core::error::{EngineError, StorageFault};
 use crate::core::event::Event;
 use crate::core::finding::RelayPlaces;
 use crate::core::issue::{DeliveryIssue, HandlerError};
+use crate::core::keyring::Keyring;
 use crate::core::message::Message;
 use crate::core::relay_access::RelayState;
 use crate::core::relay_list::{GroupRelays, RelayRoute};
@@ -150,6 +151,10 @@ impl Shared {
 
     pub(super) fn handler(&self) -> Option<MessageHandler> {
         lock(&self.handler).clone()
+    }
+
+    pub(super) fn keyring(&self) -> Option<Arc<Keyring>> {
+        lock(&self.view).keyring.clone()
     }
 
     pub(super) fn set_view(&self, view: View) {

@@ -39,7 +39,15 @@ pub(super) struct Spawner {
 impl Spawner {
     pub(super) fn reporter(&self, relay: RelaySlot) -> Reporter {
         let (shared, generation) = (Arc::clone(&self.shared), self.generation);
-        Arc::new(move |report| {
+        Arc::new(move |mut report| {
+            // This runs in the session's task, beside the actor, like the rest of the decryption.
+            if let Report::Delivered {
+                envelope, outcome, ..
+            } = &mut report
+                && let Some(unwrapped) = shared.keyring().and_then(|keyring| keyring.open(envelope))
+            {
+                *outcome = unwrapped;
+            }
             shared.input(Input::Session {
                 generation,
                 relay,

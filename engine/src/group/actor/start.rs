@@ -32,6 +32,8 @@ pub(crate) enum Mode {
     OnDemand,
     /// As [`Self::OnDemand`], with all relays of the group.
     SeveralRelays,
+    /// As [`Self::SeveralRelays`], with prekeys.
+    ForwardSecrecy,
 }
 
 /// Opens the group on a thread of its own and returns its handle.
@@ -43,12 +45,14 @@ pub(crate) async fn start(options: OpenOptions, mode: Mode) -> Result<ActorHandl
         let device = &mut actor.group.device;
         device.handle_receiving(match mode {
             Mode::Plain => Receiving::WithHandler,
-            Mode::OnDemand | Mode::SeveralRelays => Receiving::OnDemand,
+            Mode::OnDemand | Mode::SeveralRelays | Mode::ForwardSecrecy => Receiving::OnDemand,
         });
-        if matches!(mode, Mode::SeveralRelays) {
-            device.enable_several_relays();
-            actor.publish_view();
+        match mode {
+            Mode::Plain | Mode::OnDemand => {}
+            Mode::SeveralRelays => device.enable_several_relays(),
+            Mode::ForwardSecrecy => device.enable_prekeys(),
         }
+        actor.publish_view();
         Ok((Arc::clone(&actor.shared), move || actor.run()))
     })
     .await

@@ -1,5 +1,7 @@
 //! A snapshot of a group's state that can be read without waiting for the actor.
 
+use std::sync::Arc;
+
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::manifest::ManifestHash;
@@ -10,6 +12,7 @@ use crate::core::error::StorageFault;
 use crate::core::event::{Member, PairingState};
 use crate::core::finding::RelayPlaces;
 use crate::core::history::{Delivery, StoredMessage};
+use crate::core::keyring::Keyring;
 use crate::core::message::DeliveryState;
 use crate::core::relay_list::RelayRoute;
 use crate::core::status::{ConnectFailure, Connection, Status};
@@ -39,6 +42,7 @@ pub(crate) struct View {
     /// How many times the run marker that this device sends to its own inbox has come back.
     pub(crate) own_returns: u64,
     pub(crate) options: Options,
+    pub(super) keyring: Option<Arc<Keyring>>,
 }
 
 impl View {
@@ -69,6 +73,7 @@ impl View {
             max_payload_bytes: device.max_payload_bytes(),
             own_returns: device.own_returns(),
             options: device.options(),
+            keyring: device.keyring().cloned(),
         }
     }
 }

@@ -35,7 +35,7 @@ pub(crate) struct Applied {
     /// The messages that were confirmed, edited, reacted to or deleted.
     pub(crate) changed: Vec<MessageId>,
     pub(crate) events: Vec<ConversationEvent>,
-    /// Whether a text was deleted. The WAL still has copies of it and must be truncated.
+    /// Whether a text or key was deleted. The WAL still has copies of it and must be truncated.
     pub(super) has_erased: bool,
 }
 
@@ -214,7 +214,17 @@ fn write(
         Change::FileNoticeReceived(notice) => {
             file_notices::store_received(transaction, notice, now_ms, applied)
         }
-        Change::GroupWiped => wipe::wipe(transaction),
+        Change::PrekeysSaved {
+            prekeys,
+            has_erased,
+        } => {
+            applied.has_erased |= has_erased;
+            super::prekeys::save(transaction, prekeys)
+        }
+        Change::GroupWiped => {
+            applied.has_erased = true;
+            wipe::wipe(transaction)
+        }
         Change::IdentityReplaced(_) => match identity {
             Some(id) => run("UPDATE device SET identity = ?1", &[id.as_bytes()]),
             // Refuse to switch to an identity whose keys weren't saved in the key store.

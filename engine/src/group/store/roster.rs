@@ -88,6 +88,7 @@ impl Store {
             conversation: self.conversation()?,
             marks: super::marks::read(&self.connection)?,
             relays: self.relay_list()?,
+            prekeys: super::prekeys::read(&self.connection)?,
         })
     }
 

@@ -13,6 +13,10 @@ impl Store {
         self.now_ms = now_ms;
     }
 
+    pub(crate) const fn time(&self) -> u64 {
+        self.now_ms
+    }
+
     /// Returns an SQL table expression for the unexpired messages. It embeds the latest expiry that
     /// has passed instead of the current time, so the SQL rarely changes and statements stay
     /// cached.

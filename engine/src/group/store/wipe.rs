@@ -27,6 +27,7 @@ pub(super) fn wipe(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
          DELETE FROM device_info;
          DELETE FROM pin;
          DELETE FROM peer;
+         DELETE FROM prekeys;
          DELETE FROM outbox_marks;
          DELETE FROM counted;
          DELETE FROM passed_to;

@@ -23,7 +23,7 @@ fn compose(rig: &mut Rig) {
     rig.device.handle_compose(body, None, rig.now_ms).unwrap();
 }
 
-fn offer() -> FileOffer {
+pub(super) fn offer() -> FileOffer {
     let entry = Entry {
         parent: None,
         name: "history".to_owned(),

@@ -1,6 +1,7 @@
 //! Delivery over several relays: keeping, spreading and confirming copies.
 
 mod network;
+mod wrapped;
 
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::limit::OUTBOX_LIFE_MS;

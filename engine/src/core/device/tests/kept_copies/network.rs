@@ -41,6 +41,9 @@ pub(super) struct Network {
     /// How many of the devices use several relays.
     pub(super) up_to_date: usize,
     pub(super) sent: Vec<Vec<u8>>,
+    /// Every blob that a relay has stored.
+    pub(super) recorded: Vec<Vec<u8>>,
+    pub(super) blob_bytes_max: usize,
 }
 
 pub(super) fn key(relay: usize) -> NoisePublic {
@@ -64,6 +67,8 @@ impl Network {
             blobs_per_tick: usize::MAX,
             up_to_date,
             sent: Vec::new(),
+            recorded: Vec::new(),
+            blob_bytes_max: usize::MAX,
         };
         network.restart(0);
         network.restart(1);
@@ -98,10 +103,11 @@ impl Network {
 
     /// Sends a message from the first device.
     pub(super) fn send(&mut self) -> MessageId {
-        let (rig, body) = (
-            &mut self.rigs[0],
-            format!("message {}", self.sent.len()).into_bytes(),
-        );
+        self.send_body(format!("message {}", self.sent.len()).into_bytes())
+    }
+
+    pub(super) fn send_body(&mut self, body: Vec<u8>) -> MessageId {
+        let rig = &mut self.rigs[0];
         self.sent.push(body.clone());
         rig.device.handle_send(body, rig.now_ms).unwrap()
     }
@@ -179,20 +185,26 @@ impl Network {
             relay.batches.push(pushes.len());
         }
         let rig = &mut self.rigs[from];
-        for (place, push) in pushes.into_iter().enumerate() {
+        let mut has_refused = false;
+        for push in pushes {
             let outcome = match relay.behaviour {
                 Behaviour::Silent => return,
-                Behaviour::Refuses(_) if place > 0 => {
+                _ if has_refused => {
                     rig.device.handle_push_skipped(push.id);
                     continue;
                 }
                 Behaviour::Refuses(refusal) => PushOutcome::Refused(refusal),
+                _ if push.envelope.len() > self.blob_bytes_max => {
+                    PushOutcome::Refused(Refusal::TooLarge)
+                }
                 Behaviour::Discards => PushOutcome::Stored,
                 Behaviour::Works | Behaviour::Withholds => {
+                    self.recorded.push(push.envelope.clone());
                     relay.inboxes[1 - from].push_back(push.envelope);
                     PushOutcome::Stored
                 }
             };
+            has_refused = outcome != PushOutcome::Stored;
             rig.device
                 .handle_push_outcome(push.id, outcome, rig.now_ms, &mut rig.rng);
         }

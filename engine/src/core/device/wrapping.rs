@@ -1,0 +1,144 @@
+//! Wraps the outbox's copies to their recipients' prekeys.
+//!
+//! A wrapper that is too large for its relay is *split*. Its encapsulation is pushed first, in a
+//! message of its own, and the rest follows after the `Ack`. To the outbox, both are attempts to
+//! push the same copy, so nothing else on that lane comes between them.
+
+use std::collections::BTreeMap;
+
+use rand_core::CryptoRngCore;
+use sealpost_protocol::control_message::ControlMessage;
+use sealpost_protocol::frame::Refusal;
+use sealpost_protocol::key::NoisePublic;
+use sealpost_protocol::limit::{BODY_BYTES_MAX, ENVELOPE_OVERHEAD_BYTES_MAX};
+use sealpost_protocol::wrapper::{Prekey, WHOLE_OVERHEAD_BYTES_MAX, Wrapping};
+
+use super::Device;
+use crate::core::outbox::Ready;
+use crate::core::step::{OutboxKind, PushId, PushOutcome};
+
+/// The largest envelope whose whole wrapper fits a relay with the default limit.
+const WHOLE_ENVELOPE_BYTES_MAX: usize =
+    BODY_BYTES_MAX + ENVELOPE_OVERHEAD_BYTES_MAX - WHOLE_OVERHEAD_BYTES_MAX;
+
+/// The last split copy of each lane, by recipient and relay.
+pub(super) type Splits = BTreeMap<(NoisePublic, Option<NoisePublic>), (Ready, Split)>;
+
+pub(super) enum Split {
+    /// The copy's next push is a new encapsulation.
+    Needed,
+    /// The encapsulation is in flight. The value is the rest, unless the prekey has changed since.
+    Started(Option<Vec<u8>>),
+    /// The relay has the encapsulation, and gets this rest next.
+    Continued(Vec<u8>),
+}
+
+impl Device {
+    /// Whether the copy, which is sealed in `envelope`, takes two pushes.
+    pub(super) fn needs_split(&self, copy: &Ready, envelope: &[u8]) -> bool {
+        (envelope.len() > WHOLE_ENVELOPE_BYTES_MAX || self.split_of(copy).is_some())
+            && self.prekey_for(copy).is_some()
+    }
+
+    /// Returns the blob for a copy that takes one push. The copies of a batch share `wrapping`.
+    pub(super) fn wrap_whole(
+        &self,
+        copy: &Ready,
+        envelope: Vec<u8>,
+        wrapping: &mut Option<Wrapping>,
+        rng: &mut impl CryptoRngCore,
+    ) -> Option<Vec<u8>> {
+        if self.prekey_for(copy).is_none() {
+            return Some(envelope);
+        }
+        if wrapping.is_none() {
+            *wrapping = self.new_wrapping(copy, rng);
+        }
+        Some(wrapping.as_mut()?.wrap(&envelope).ok()?.whole())
+    }
+
+    /// Returns the next blob for a copy that takes two pushes.
+    pub(super) fn wrap_split(
+        &mut self,
+        copy: &Ready,
+        envelope: &[u8],
+        now_ms: u64,
+        rng: &mut impl CryptoRngCore,
+    ) -> Option<Vec<u8>> {
+        if let Some(Split::Continued(rest)) = self.split_of(copy) {
+            return Some(rest.clone());
+        }
+        let (encapsulation, rest) = self.new_wrapping(copy, rng)?.wrap(envelope).ok()?.split();
+        let body = ControlMessage::Encapsulation(encapsulation).encode(rng);
+        let (_, first_part) = self.seal_untracked(copy.recipient.noise, &body, now_ms, rng)?;
+        self.set_split(copy, Split::Started(Some(rest)));
+        Some(first_part)
+    }
+
+    /// Applies a push's outcome to its split. Returns `true` if the copy just needs another push,
+    /// and `false` if the outcome is the copy's own.
+    pub(super) fn continues_split(&mut self, push: PushId, outcome: PushOutcome) -> bool {
+        let Some(copy) = self.outbox.copy_of(push) else {
+            return false;
+        };
+        let (next, continues) = match (self.split_of(&copy), outcome) {
+            (None, PushOutcome::Refused(Refusal::TooLarge)) if self.prekey_for(&copy).is_some() => {
+                (Split::Needed, true)
+            }
+            (Some(Split::Started(rest)), PushOutcome::Stored) => {
+                (rest.clone().map_or(Split::Needed, Split::Continued), true)
+            }
+            // After a refusal, only the rest is retried, or first parts would fill the inbox.
+            (None, _) | (Some(Split::Continued(_)), PushOutcome::Refused(_)) => return false,
+            (Some(_), _) => (Split::Needed, false),
+        };
+        self.set_split(&copy, next);
+        continues
+    }
+
+    /// Discards what was wrapped for a recipient whose prekey has changed.
+    pub(super) fn restart_splits(&mut self, recipient: &NoisePublic) {
+        let splits = self.splits.values_mut();
+        for (_, split) in splits.filter(|(copy, _)| copy.recipient.noise == *recipient) {
+            *split = match split {
+                Split::Started(_) => Split::Started(None),
+                Split::Needed | Split::Continued(_) => Split::Needed,
+            };
+        }
+    }
+
+    pub(super) fn forget_finished_splits(&mut self) {
+        let is_open = |copy: &Ready, split: &Split| {
+            self.outbox.contains(copy) || matches!(split, Split::Started(_))
+        };
+        self.splits.retain(|_, (copy, split)| is_open(copy, split));
+    }
+
+    /// Returns the prekey to wrap a copy to. Announcements stay bare so that they can replace a lost
+    /// prekey, and lists of relays so that they can accompany a removal.
+    fn prekey_for(&self, copy: &Ready) -> Option<&Prekey> {
+        let (_, prekey) = self.exchange(&copy.recipient.signing)?.theirs.as_ref()?;
+        let body = self.bodies.get(&copy.sequence);
+        let stays_bare = !matches!(copy.kind, OutboxKind::Sync { .. })
+            || matches!(
+                body.and_then(|body| ControlMessage::decode(body)),
+                Some(ControlMessage::Announcement(_) | ControlMessage::Relays(_))
+            );
+        (!stays_bare).then_some(prekey)
+    }
+
+    fn new_wrapping(&self, copy: &Ready, rng: &mut impl CryptoRngCore) -> Option<Wrapping> {
+        let prekey = self.prekey_for(copy)?;
+        Wrapping::new(prekey, &copy.recipient.noise, &self.keys.signing, rng).ok()
+    }
+
+    fn split_of(&self, copy: &Ready) -> Option<&Split> {
+        let (of, split) = self.splits.get(&(copy.recipient.noise, copy.relay))?;
+        (of == copy).then_some(split)
+    }
+
+    fn set_split(&mut self, copy: &Ready, split: Split) {
+        let lane = (copy.recipient.noise, copy.relay);
+        self.splits.insert(lane, (copy.clone(), split));
+    }
+}
