@@ -7,7 +7,6 @@ import type { Answer, LinkRequest } from "../src/link/answer";
 import type { Ability, FromDesktop, FromPhone, Message } from "../src/feed";
 import { fixedFromBase64url, toBase64url, utf8 } from "../src/link/bytes";
 import { seal } from "../src/link/envelope";
-import { deriveKeys } from "../src/link/key";
 import { Link } from "../src/link/link";
 import { newLinkRow } from "../src/link/pairing";
 import { type Kind, type Payload, readObject } from "../src/link/payload";
@@ -188,9 +187,8 @@ export class Desktop {
     const head = await ask({ is: "head", direction: "a2b" });
     // Far enough above for what is being written just now.
     const first = ((head.is === "ok" && head.state.last) || 0) + 100;
-    const own = deriveKeys(row.linkKey, row.linkId);
-    const moved = seal(own, "a2b", first + 1_000, utf8("moved"), random);
-    const foreign = seal(deriveKeys(random(32), random(16)), "a2b", first + 1, utf8("foreign"), random);
+    const moved = seal(row.keys, "a2b", first + 1_000, utf8("moved"), random);
+    const foreign = seal({ ...row.keys, mailboxBytes: random(16) }, "a2b", first + 1, utf8("foreign"), random);
     const damaged = Array.from({ length: count - 2 }, (_, index) => new Uint8Array(306).fill(1, 0, 1 + index));
     for (const [index, bytes] of [moved, foreign, ...damaged].entries()) {
       if (bytes === null) throw new Error("nothing was sealed");

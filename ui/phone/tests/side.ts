@@ -2,8 +2,9 @@
 
 import type { Answer, LinkRequest } from "../src/link/answer";
 import { fromUtf8, utf8 } from "../src/link/bytes";
+import { chainAt } from "../src/link/chain";
 import { seal } from "../src/link/envelope";
-import { deriveKeys, type Direction, type Random, type Role, writes } from "../src/link/key";
+import { deriveKeys, type Direction, type LinkKeys, type Random, type Role, writes } from "../src/link/key";
 import { Link } from "../src/link/link";
 import { newLinkRow } from "../src/link/pairing";
 import { encodePayload, newPayloadId } from "../src/link/payload";
@@ -61,6 +62,12 @@ export class Side {
   restart(): void {
     this.link = this.load();
     this.run();
+  }
+
+  /** Starts again from an earlier copy of the store. */
+  restore(copy: LinkSnapshot): void {
+    this.durable = structuredClone(copy);
+    this.restart();
   }
 
   send(text: string, collapse?: string): string {
@@ -162,6 +169,13 @@ export function settle(...sides: Side[]): void {
 
 export const keys = deriveKeys(LINK_KEY, LINK_ID);
 
+/** The keys with both chains in `epoch`. */
+export function keysAt(epoch: number, from = keys): LinkKeys {
+  const [a2b, b2a] = [chainAt(from.chains.a2b, epoch), chainAt(from.chains.b2a, epoch)];
+  if (a2b === null || b2a === null) throw new Error(`epoch ${epoch} is out of reach`);
+  return { ...from, chains: { a2b, b2a } };
+}
+
 /** Both sides of a fresh link. */
 export function pair(): { door: Door; a: Side; b: Side } {
   const door = new Door();
@@ -173,7 +187,8 @@ export function pair(): { door: Door; a: Side; b: Side } {
 }
 
 /** An envelope of the other side, by its sequence and text. */
-export function envelope(sequence: number, text: string, direction: Direction = "a2b", id = newPayloadId(seeded(sequence + 77))): Uint8Array {
-  const payload = encodePayload({ kind: "msg", id, ack: null, tsMs: 0, collapse: null, body: utf8(text) });
-  return seal(keys, direction, sequence, payload ?? new Uint8Array(), seeded(sequence)) ?? new Uint8Array();
+export function envelope(sequence: number, text: string, direction: Direction = "a2b", under = keys): Uint8Array {
+  const id = newPayloadId(seeded(sequence + 77));
+  const payload = encodePayload({ kind: "msg", id, ack: null, tsMs: 0, collapse: null, readEpoch: null, body: utf8(text) });
+  return seal(under, direction, sequence, payload ?? new Uint8Array(), seeded(sequence)) ?? new Uint8Array();
 }

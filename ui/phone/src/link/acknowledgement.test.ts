@@ -20,6 +20,9 @@ describe("acknowledgement and resync (7.2)", () => {
 
   it("counts although it came before the answer to what it acknowledges", () => {
     const { a, b } = pair();
+    // Agreeing on epochs would drop the unanswered envelope.
+    a.send("first");
+    settle(a, b);
     b.network = (request, perform) => {
       const answer = perform();
       return request.is === "put" ? { is: "noAnswer" } : answer;
@@ -167,7 +170,7 @@ describe("acknowledgement and resync (7.2)", () => {
     a.send("x");
     settle(a, b);
     const replay = (sequence: number): void => {
-      door.slots(keys.mailbox, "a2b").set(sequence, envelope(sequence, `old ${sequence}`));
+      door.slots(keys.mailbox, "a2b").set(sequence, envelope(sequence, `old ${sequence}`, "a2b", a.link.row.keys));
       const mailbox = door.mailboxes.get(keys.mailbox);
       if (mailbox) mailbox.createdMs += 1;
       b.fetch();

@@ -29,7 +29,7 @@ const sha256 = async (bytes: Uint8Array): Promise<string> => toHex(new Uint8Arra
 
 describe("the vectors", () => {
   it("of the derivation are met", () => {
-    expect([keys.mailbox, keys.token, toHex(keys.envelope.a2b), toHex(keys.envelope.b2a)]).toEqual([vectors.mailbox_id, vectors.token_b64url, vectors.key_a2b, vectors.key_b2a]);
+    expect([keys.mailbox, keys.token, toHex(keys.chains.a2b.secret), toHex(keys.chains.b2a.secret)]).toEqual([vectors.mailbox_id, vectors.token_b64url, vectors.key_a2b, vectors.key_b2a]);
     expect([toHex(LINK_KEY), toHex(LINK_ID)]).toEqual([vectors.link_key, vectors.link_id]);
   });
 
@@ -39,7 +39,7 @@ describe("the vectors", () => {
       const sealed = seal(keys, vector.direction, vector.sequence, utf8(vector.plaintext_utf8), () => fromHex(vector.nonce)) ?? new Uint8Array();
       expect([sealed.length, await sha256(sealed)]).toEqual([vector.length, vector.envelope_sha256]);
       if (vector.envelope !== undefined) expect(toHex(sealed)).toBe(vector.envelope);
-      expect(open(keys, vector.direction, vector.sequence, null, sealed)).toEqual({ is: "ok", sequence: vector.sequence, payload: utf8(vector.plaintext_utf8) });
+      expect(open(keys, vector.direction, vector.sequence, null, sealed)).toEqual({ is: "ok", sequence: vector.sequence, payload: utf8(vector.plaintext_utf8), chain: keys.chains[vector.direction] });
     }
   });
 
@@ -96,10 +96,10 @@ describe("an envelope", () => {
     const opened = (length: number, ...marks: [number, number][]): ReturnType<typeof open> => {
       const padded = new Uint8Array(length);
       for (const [at, byte] of marks) padded[at] = byte;
-      return open(keys, "b2a", 7, null, join(head, nonce, xchacha20poly1305(keys.envelope.b2a, nonce, authenticated).encrypt(padded)));
+      return open(keys, "b2a", 7, null, join(head, nonce, xchacha20poly1305(keys.chains.b2a.secret, nonce, authenticated).encrypt(padded)));
     };
-    expect(opened(256, [10, 0x80])).toEqual({ is: "ok", sequence: 7, payload: new Uint8Array(10) });
-    expect(opened(512, [3, 0x80])).toEqual({ is: "ok", sequence: 7, payload: new Uint8Array(3) });
+    expect(opened(256, [10, 0x80])).toEqual({ is: "ok", chain: keys.chains.b2a, sequence: 7, payload: new Uint8Array(10) });
+    expect(opened(512, [3, 0x80])).toEqual({ is: "ok", chain: keys.chains.b2a, sequence: 7, payload: new Uint8Array(3) });
     for (const [length, ...marks] of [[256], [256, [10, 1]], [256, [10, 0x80], [255, 1]], [256, [10, 0x80], [11, 0x40]]] as [number, ...[number, number][]][]) {
       expect(opened(length, ...marks)).toEqual({ is: "malformed" });
     }
@@ -119,13 +119,18 @@ describe("an envelope", () => {
 });
 
 describe("a payload", () => {
-  const payload: Payload = { kind: "msg", id: "p6enp6enp6enp6enp6enpw", ack: { seq: 17, createdMs: 1_795_000_000_000 }, tsMs: 1_795_000_001_234, collapse: "tail:home", body: utf8("hello") };
+  const payload: Payload = { kind: "msg", id: "p6enp6enp6enp6enp6enpw", ack: { seq: 17, createdMs: 1_795_000_000_000 }, tsMs: 1_795_000_001_234, collapse: "tail:home", readEpoch: null, body: utf8("hello") };
 
   it("has the bytes of the specification", () => {
     const bytes = encodePayload(payload) ?? new Uint8Array();
     const header = '{"t":"msg","id":"p6enp6enp6enp6enp6enpw","ack":{"seq":17,"in":1795000000000},"ts":1795000001234,"k":"tail:home"}';
     expect(Buffer.from(bytes).toString("latin1")).toBe(`\0p${header}hello`);
     expect(decodePayload(bytes)).toEqual(payload);
+  });
+
+  it("has a read epoch only if that is an integer of 32 bits", () => {
+    const read = (value: unknown): unknown => decodePayload(encodePayload({ ...payload, readEpoch: value as number }) ?? new Uint8Array())?.readEpoch;
+    expect([0, 2 ** 32 - 1, 2 ** 32, -1, 1.5, "1"].map(read)).toEqual([0, 2 ** 32 - 1, null, null, null, null]);
   });
 
   it("of a kind that is not known is read, and what is none is not", () => {

@@ -1,9 +1,10 @@
-// The keys of a link and what is derived from them (3). Owns no storage; what is derived is
-// never stored. Nothing here is ever shown, logged or put into an address.
+// The keys of a link and what is derived from them (3). What is derived is stored in place of
+// the link key. Nothing here is ever shown, logged or put into an address.
 
 import { expand, extract } from "@noble/hashes/hkdf.js";
 import { sha256 } from "@noble/hashes/sha2.js";
 import { join, toBase64url, toHex, utf8 } from "./bytes";
+import type { Chain } from "./chain";
 import * as label from "./label";
 
 /** Fills with randomness of the system; an argument everywhere else. */
@@ -17,25 +18,30 @@ export const LINK_KEY_BYTES = 32;
 export const LINK_ID_BYTES = 16;
 const ZERO = Uint8Array.of(0);
 
-export interface LinkKeys {
+/** What names and unlocks a link's mailbox. It never changes, and opens no envelope. */
+export interface MailboxAccess {
   /** 32 lower-case hexadecimal digits. */
   readonly mailbox: string;
   readonly mailboxBytes: Uint8Array;
   /** The bearer token, as it is sent. */
   readonly token: string;
-  readonly envelope: Readonly<Record<Direction, Uint8Array>>;
+}
+
+export interface LinkKeys extends MailboxAccess {
+  readonly chains: Readonly<Record<Direction, Chain>>;
 }
 
 export function deriveKeys(linkKey: Uint8Array, linkId: Uint8Array): LinkKeys {
   const root = extract(sha256, linkKey, utf8(label.SALT));
   const derive = (name: string, length: number): Uint8Array =>
     expand(sha256, root, join(utf8(name), ZERO, Uint8Array.of(linkId.length), linkId), length);
+  const chain = (key: string, seed: string): Chain => ({ epoch: 0, secret: derive(key, LINK_KEY_BYTES), seed: derive(seed, LINK_KEY_BYTES) });
   const mailboxBytes = derive(label.MAILBOX_ID, LINK_ID_BYTES);
   return {
     mailbox: toHex(mailboxBytes),
     mailboxBytes,
     token: toBase64url(derive(label.TOKEN, LINK_KEY_BYTES)),
-    envelope: { a2b: derive(label.KEY_A_TO_B, LINK_KEY_BYTES), b2a: derive(label.KEY_B_TO_A, LINK_KEY_BYTES) },
+    chains: { a2b: chain(label.KEY_A_TO_B, label.SEED_A_TO_B), b2a: chain(label.KEY_B_TO_A, label.SEED_B_TO_A) },
   };
 }
 
@@ -51,6 +57,8 @@ export function reads(role: Role): Direction {
 
 /** Leaves nothing of a key in memory. */
 export function wipe(keys: LinkKeys): void {
-  keys.envelope.a2b.fill(0);
-  keys.envelope.b2a.fill(0);
+  for (const { secret, seed } of Object.values(keys.chains)) {
+    secret.fill(0);
+    seed.fill(0);
+  }
 }

@@ -7,6 +7,13 @@ export const TOKEN = "token";
 /** The two directions' keys (3). */
 export const KEY_A_TO_B = "key a2b";
 export const KEY_B_TO_A = "key b2a";
+/** The seeds of the two directions' chains, and a chain's steps; see docs/wire/link-keys.md. */
+export const SEED_A_TO_B = "seed a2b";
+export const SEED_B_TO_A = "seed b2a";
+export const EPOCH_FIRST = "epoch first";
+export const EPOCH_SEED = "epoch seed";
+export const EPOCH_NEXT = "epoch next";
+export const EPOCH_KEY = "epoch key";
 /** What begins the authenticated header of an envelope (7.0). */
 export const ENVELOPE = "paired-mailbox/1 envelope";
 /** What begins B's commitment (8.3). */

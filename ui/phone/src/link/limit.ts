@@ -24,6 +24,14 @@ export const SEQUENCE_MAX = Number.MAX_SAFE_INTEGER;
 export const TRUSTED_SEQUENCE_MAX = 2 ** 52;
 /** The newest accepted ids that a reader knows again (7.1). */
 export const ACCEPTED_IDS_MAX = 4_096;
+/** The highest epoch of a chain. */
+export const EPOCH_MAX = 2 ** 32 - 1;
+/** How many epochs a chain skips in one step. */
+export const EPOCH_BLOCK = 1_024;
+/** How far a chain moves at once, which bounds the work for a forged envelope. */
+export const EPOCH_JUMP_MAX = 2 ** 20;
+/** After so many acknowledged rows, the write epoch moves even if the outbox isn't empty. */
+export const EPOCH_ROWS_MAX = 256;
 
 /** How long a request may take (2). */
 export const REQUEST_MS = 30 * SECOND_MS;

@@ -73,7 +73,7 @@ describe("unpairing (6.7)", () => {
     const forgotten = changes.find((change) => change.is === "forgotten");
     expect(forgotten).toMatchObject({ by: "here", erasure: { mailbox: keys.mailbox, token: keys.token, bye: { direction: "b2a", sequence: 2 } } });
     expect(effects).toContainEqual({ is: "tell", event: { is: "unpaired", by: "here" } });
-    expect(b.link.row.linkKey.every((byte) => byte === 0)).toBe(true);
+    expect(Object.values(b.link.row.keys.chains).flatMap(({ secret, seed }) => [...secret, ...seed]).every((byte) => byte === 0)).toBe(true);
     b.link.handleOnline(b.nowMs);
     expect(b.link.drain()).toEqual({ changes: [], effects: [] });
   });

@@ -6,6 +6,7 @@
 // what it does; a stopped link asks nothing more.
 
 import type { Answer, LinkRequest, WatchEvent } from "./answer";
+import { Epochs } from "./epochs";
 import { Judgement } from "./judgement";
 import { type Direction, type Random, reads, writes } from "./key";
 import * as limit from "./limit";
@@ -20,6 +21,7 @@ import { Watching } from "./watching";
 export class Link {
   readonly #memory: LinkMemory;
   readonly #sending: Sending;
+  readonly #epochs: Epochs;
   readonly #receiving: Receiving;
   readonly #watching: Watching;
   readonly #patience: Patience;
@@ -34,7 +36,8 @@ export class Link {
   constructor(snapshot: LinkSnapshot, random: Random) {
     this.#memory = new LinkMemory(snapshot, random);
     this.#sending = new Sending(this.#memory);
-    this.#receiving = new Receiving(this.#memory, this.#sending);
+    this.#epochs = new Epochs(this.#memory, this.#sending);
+    this.#receiving = new Receiving(this.#memory, this.#sending, this.#epochs);
     this.#watching = new Watching(this.#memory);
     this.#patience = new Patience(this.#memory);
     this.#judgement = new Judgement(this.#memory, this.#sending, this.#receiving, this.#patience);
@@ -191,6 +194,7 @@ export class Link {
   #advance(nowMs: number): void {
     if (this.isGone || this.#isStopped) return;
     this.#sending.expire(nowMs);
+    this.#epochs.advance(nowMs);
     if (this.#underWay === null && nowMs >= this.#patience.retryAtMs) {
       const request = this.#next(nowMs);
       if (request !== null) {

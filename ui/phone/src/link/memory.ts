@@ -1,13 +1,12 @@
 // The state of one link that its parts share: what is durable, what this process knows, and
 // the step that is being made. Owns no rule of its own.
 
-import { deriveKeys, type LinkKeys, type Random, wipe } from "./key";
+import { type LinkKeys, type Random, wipe } from "./key";
 import { ACCEPTED_IDS_MAX } from "./limit";
 import type { Ack, Kind } from "./payload";
 import type { Erasure, FailureReason, LinkChange, LinkEffect, LinkEvent, LinkRow, LinkSnapshot, LinkStep, LinkTrouble, OutboxRow } from "./step";
 
 export class LinkMemory {
-  readonly keys: LinkKeys;
   row: LinkRow;
   /** In the order in which the rows go out. */
   readonly outbox: Map<string, OutboxRow>;
@@ -23,6 +22,8 @@ export class LinkMemory {
   /** Process only: what the other side has last acknowledged. It may come before the answer
    *  to the very request that it acknowledges. */
   acknowledged: Ack | null = null;
+  /** Process only: how many rows were acknowledged in the current write epoch. */
+  acknowledgedInEpoch = 0;
   isConnected = false;
   trouble: LinkTrouble | null = null;
   isGone = false;
@@ -32,12 +33,15 @@ export class LinkMemory {
     readonly random: Random,
   ) {
     this.row = snapshot.row;
-    this.keys = deriveKeys(snapshot.row.linkKey, snapshot.row.linkId);
     const rows = inOrder(snapshot.outbox);
     this.outbox = new Map(rows.map((row) => [row.id, row]));
     this.#accepted = new Map(snapshot.accepted.map(({ id, order }) => [id, order]));
     this.#acceptedOrder = snapshot.accepted.at(-1)?.order ?? 0;
     this.#lastOrder = rows.at(-1)?.order ?? 0;
+  }
+
+  get keys(): LinkKeys {
+    return this.row.keys;
   }
 
   /** Changes fields of the link's row. */
@@ -69,6 +73,7 @@ export class LinkMemory {
 
   dropRow(id: string, why: "received" | "replaced" | FailureReason): void {
     if (!this.outbox.delete(id)) return;
+    if (why === "received") this.acknowledgedInEpoch += 1;
     this.change({ is: "outboxGone", id, why });
     this.tell(why === "received" || why === "replaced" ? { is: why, id } : { is: "failed", id, reason: why });
   }
@@ -89,7 +94,6 @@ export class LinkMemory {
     const mayBeLeft = by === "here" || this.hasMadeMailbox;
     this.change({ is: "forgotten", erasure: mayBeLeft ? { mailbox, token, sinceMs: nowMs, bye } : null, by });
     this.tell({ is: "unpaired", by });
-    this.row.linkKey.fill(0);
     wipe(this.keys);
   }
 

@@ -80,6 +80,7 @@ function play(seed: number, faults: Faults): { promised: string[][]; given: stri
   }
   settle(...sides);
   const left = sides.flatMap(({ durable, role, slots }) => [...durable.outbox.map(({ id }) => `${role} ${id}`), ...slots.call(sides[role === "a" ? 0 : 1]).map((slot) => `${role} ${slot}`)]);
+  for (const side of sides) expect(side.durable.row).toMatchObject({ epochs: "agreed", isWriteKeyUsed: false });
   return { promised, given: sides.map(({ delivered }) => delivered), left };
 }
 

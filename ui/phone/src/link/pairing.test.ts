@@ -31,7 +31,7 @@ class Desktop {
 
   say(kind: Kind, body: object): void {
     this.said += 1;
-    const payload = encodePayload({ kind, id: newPayloadId(seeded(100 + this.said)), ack: null, tsMs: 0, collapse: null, body: utf8(JSON.stringify(body)) });
+    const payload = encodePayload({ kind, id: newPayloadId(seeded(100 + this.said)), ack: null, tsMs: 0, collapse: null, readEpoch: null, body: utf8(JSON.stringify(body)) });
     this.door.handle(address, { is: "put", direction: "a2b", sequence: this.said, bytes: seal(keys, "a2b", this.said, payload ?? new Uint8Array(), seeded(200 + this.said)) ?? new Uint8Array() }, 2);
   }
 
@@ -42,6 +42,7 @@ class Desktop {
     this.read = slot;
     const opened = open(keys, "b2a", slot, null, bytes);
     const payload = opened.is === "ok" ? decodePayload(opened.payload) : null;
+    expect(payload?.readEpoch ?? null).toBeNull();
     return payload === null ? null : { kind: payload.kind, id: payload.id, fields: readObject(payload.body) ?? {} };
   }
 
@@ -130,7 +131,7 @@ describe("pairing", () => {
     if (reloading) phone.reload();
     desktop.welcome();
     const step = phone.run();
-    expect(step).toMatchObject({ is: "paired", row: { linkKey: desktop.rotation?.linkKey, linkId: desktop.rotation?.linkId, peerName: "Desk", role: "b" }, first: { kind: "state" } });
+    expect(step).toMatchObject({ is: "paired", row: { keys: desktop.rotation && deriveKeys(desktop.rotation.linkKey, desktop.rotation.linkId), peerName: "Desk", role: "b" }, first: { kind: "state" } });
   });
 
   it("waits for the tap, even when the desktop was quicker", () => {

@@ -14,6 +14,7 @@ import { Link } from "./link";
 import { newPayloadId, type Payload, readObject } from "./payload";
 import { CONFIRM_BYTES, commitment, isConfirmed, newExchange, PUBLIC_BYTES, rotate, type ExchangeSecret, type Rotation } from "./rotation";
 import type { Erasure, LinkEffect, LinkRow, LinkSnapshot, LinkStatus, OutboxRow } from "./step";
+import { currentRow, type StoredRow } from "./stored_row";
 
 /** Why a pairing came to nothing. */
 export type PairingFailure = "expired" | "ended" | "cancelled" | "different" | "otherDevice" | "forged" | "wrongToken" | "refused";
@@ -38,7 +39,7 @@ export interface PairingRecord {
   /** The desktop has confirmed, and proved it. */
   isWelcome: boolean;
   begunMs: number;
-  link: LinkSnapshot;
+  link: Omit<LinkSnapshot, "row"> & { row: StoredRow };
 }
 
 /** Where a pairing stands after a step; `record` is committed before the effects run. */
@@ -62,7 +63,7 @@ export class LinkPairing {
     private readonly random: Random,
   ) {
     this.#record = record;
-    this.#link = new Link(record.link, random);
+    this.#link = new Link({ ...record.link, row: currentRow(record.link.row, "off") }, random);
     this.#rotation = this.#rotate();
   }
 
@@ -70,7 +71,7 @@ export class LinkPairing {
   static begin(code: PairingCode, phone: { name: string; platform: string }, random: Random, nowMs: number): LinkPairing {
     const { linkKey, linkId, desktop } = code;
     const exchange = newExchange(random);
-    const row: LinkRow = { ...newLinkRow(linkKey, linkId, desktop), established: false };
+    const row: LinkRow = { ...newLinkRow(linkKey, linkId, desktop), epochs: "off", established: false };
     const hello = { ...phone, versions: [1], commit_b: toBase64url(commitment(exchange.public)) };
     const pairing = new LinkPairing(
       { linkKey, linkId, exchange, helloId: newPayloadId(random), publicA: null, isMatched: false, desktop, isWelcome: false, begunMs: nowMs, link: { row, outbox: [], accepted: [] } },
@@ -172,8 +173,7 @@ export class LinkPairing {
       // What the other side has erased, or never made, needs no erase. And where another device
       // used the code, A has to read this one's greeting first: it erases then.
       const isThere = this.#failure !== "wrongToken" && this.#failure !== "otherDevice" && !this.#link.isGone && !this.#link.status().lost;
-      const keys = deriveKeys(this.#record.linkKey, this.#record.linkId);
-      const erasure = isThere ? { mailbox: keys.mailbox, token: keys.token, sinceMs: nowMs, bye: null } : null;
+      const erasure = isThere ? { ...this.address, sinceMs: nowMs, bye: null } : null;
       return { is: "failed", why: this.#failure, erasure };
     }
     if (this.#rotation !== null && this.#record.isMatched && this.#record.isWelcome) return this.#paired(this.#rotation, nowMs);
@@ -239,8 +239,9 @@ export class LinkPairing {
 /** The row of a link that was just joined. */
 export function newLinkRow(linkKey: Uint8Array, linkId: Uint8Array, peerName: string): LinkRow {
   return {
-    linkKey: linkKey.slice(),
-    linkId: linkId.slice(),
+    keys: deriveKeys(linkKey, linkId),
+    epochs: "offered",
+    isWriteKeyUsed: false,
     role: "b",
     peerName,
     established: true,

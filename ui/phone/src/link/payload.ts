@@ -2,6 +2,7 @@
 // A kind that this version doesn't know is read all the same; what it says is ignored.
 
 import { fixedFromBase64url, fromUtf8, join, toBase64url, utf8 } from "./bytes";
+import { isEpoch } from "./chain";
 import { isSequence } from "./envelope";
 import type { Random } from "./key";
 import { HEADER_BYTES_MAX, PAYLOAD_BYTES_MAX } from "./limit";
@@ -25,6 +26,8 @@ export interface Payload {
   /** For display only: no clock is trusted. */
   tsMs: number;
   collapse: string | null;
+  /** The epoch that the sender reads; null if its keys don't move. */
+  readEpoch: number | null;
   body: Uint8Array;
 }
 
@@ -34,7 +37,7 @@ export function newPayloadId(random: Random): string {
 
 /** Null where it is too long for an envelope. */
 export function encodePayload(payload: Payload): Uint8Array | null {
-  const { kind, id, ack, tsMs, collapse, body } = payload;
+  const { kind, id, ack, tsMs, collapse, readEpoch, body } = payload;
   const header = utf8(
     JSON.stringify({
       t: kind,
@@ -42,6 +45,7 @@ export function encodePayload(payload: Payload): Uint8Array | null {
       ...(ack === null ? {} : { ack: { seq: ack.seq, in: ack.createdMs } }),
       ts: tsMs,
       ...(collapse === null ? {} : { k: collapse }),
+      ...(readEpoch === null ? {} : { e: readEpoch }),
     }),
   );
   if (header.length > HEADER_BYTES_MAX) return null;
@@ -57,7 +61,7 @@ export function decodePayload(bytes: Uint8Array): Payload | null {
   if (bodyAt > bytes.length || bodyAt > 2 + HEADER_BYTES_MAX) return null;
   const header = readObject(bytes.subarray(2, bodyAt));
   if (header === null || typeof header["t"] !== "string") return null;
-  const { t, id, ack, ts, k } = header;
+  const { t, id, ack, ts, k, e } = header;
   if (fixedFromBase64url(id, PAYLOAD_ID_BYTES) === null) return null;
   return {
     kind: KINDS.find((kind) => kind === t) ?? "unknown",
@@ -65,6 +69,7 @@ export function decodePayload(bytes: Uint8Array): Payload | null {
     ack: readAck(ack),
     tsMs: typeof ts === "number" && Number.isFinite(ts) ? ts : 0,
     collapse: typeof k === "string" ? k : null,
+    readEpoch: isEpoch(e) ? e : null,
     body: bytes.slice(bodyAt),
   };
 }

@@ -53,7 +53,7 @@ describe("receiving (6.4)", () => {
 
   it("says that the other one is newer until something comes that can be read again", () => {
     const { a, b, door } = pair();
-    door.slots(keys.mailbox, "a2b").set(1, Uint8Array.from(envelope(1, "newer"), (byte, index) => (index === 0 ? 2 : byte)));
+    door.slots(keys.mailbox, "a2b").set(1, Uint8Array.from(envelope(1, "newer"), (byte, index) => (index === 0 ? 3 : byte)));
     const mailbox = door.mailboxes.get(keys.mailbox);
     if (mailbox) mailbox.directions.a2b.last = 1;
     b.fetch();
@@ -72,7 +72,7 @@ describe("receiving (6.4)", () => {
     slots.set(2, envelope(9, "moved"));
     slots.set(3, envelope(3, "reflected", "b2a"));
     slots.set(4, new Uint8Array(306));
-    slots.set(5_000, Uint8Array.from(envelope(5_000, "newer"), (byte, index) => (index === 0 ? 2 : byte)));
+    slots.set(5_000, Uint8Array.from(envelope(5_000, "newer"), (byte, index) => (index === 0 ? 3 : byte)));
     const mailbox = door.mailboxes.get(keys.mailbox);
     if (mailbox) mailbox.directions.a2b.last = 5_000;
     b.fetch();
@@ -106,7 +106,7 @@ describe("receiving (6.4)", () => {
     door.mailboxes.clear();
     // A writer without a floor, as another program may be.
     door.make({ mailbox: keys.mailbox, token: keys.token }, 77);
-    door.handle({ mailbox: keys.mailbox, token: keys.token }, { is: "put", direction: "a2b", sequence: 1, bytes: envelope(1, "low") }, 77);
+    door.handle({ mailbox: keys.mailbox, token: keys.token }, { is: "put", direction: "a2b", sequence: 1, bytes: envelope(1, "low", "a2b", a.link.row.keys) }, 77);
     b.fetch();
     expect(door.slots(keys.mailbox, "a2b").size).toBe(0);
     // Authentic and not known: the other side is asked for all that was not acknowledged.

@@ -4,6 +4,7 @@
 
 import type { LinkRequest, SlotState, StoredEnvelope } from "./answer";
 import { open } from "./envelope";
+import type { Epochs } from "./epochs";
 import { reads } from "./key";
 import type { LinkMemory } from "./memory";
 import { decodePayload, type Payload } from "./payload";
@@ -29,6 +30,7 @@ export class Receiving {
   constructor(
     private readonly memory: LinkMemory,
     private readonly sending: Sending,
+    private readonly epochs: Epochs,
   ) {}
 
   /** Something may wait on the relay. */
@@ -110,20 +112,20 @@ export class Receiving {
   #open(slot: number, bytes: Uint8Array, createdMs: number, nowMs: number): void {
     const { memory } = this;
     const opened = open(memory.keys, reads(memory.row.role), slot, memory.row.lastReceived, bytes);
+    if (opened.is === "erased") return this.epochs.handleErased(nowMs);
+    if (opened.is === "version") memory.set({ newerPeer: true });
+    if (!("payload" in opened)) return this.#skip(opened.is, slot, createdMs);
+    const payload = decodePayload(opened.payload);
+    this.epochs.handleOpened(opened.chain, payload?.readEpoch ?? null, nowMs);
     if (opened.is === "ok") {
       memory.set({ lastReceived: opened.sequence, receivedIn: createdMs, lastContactMs: nowMs, unconfirmedSinceMs: null, newerPeer: false });
       this.sending.unblock();
       this.sending.release();
-      const payload = decodePayload(opened.payload);
       if (payload === null) this.#skip("malformed", slot, createdMs);
       else this.#take(payload, nowMs);
-    } else if (opened.is === "stale") {
-      const payload = decodePayload(opened.payload);
+    } else {
       const isNews = payload !== null && (payload.kind === "msg" || payload.kind === "state") && !memory.isAccepted(payload.id);
       if (isNews) this.sending.owesResync();
-    } else {
-      if (opened.is === "version") memory.set({ newerPeer: true });
-      this.#skip(opened.is, slot, createdMs);
     }
   }
 

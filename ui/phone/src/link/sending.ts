@@ -4,7 +4,7 @@
 
 import type { Answer, LinkRequest, SlotState } from "./answer";
 import { seal } from "./envelope";
-import { writes } from "./key";
+import { reads, writes } from "./key";
 import * as limit from "./limit";
 import type { LinkMemory } from "./memory";
 import { type Ack, encodePayload, type Kind, newPayloadId, type Payload } from "./payload";
@@ -84,6 +84,12 @@ export class Sending {
   /** Retries at once what waits because of a number. */
   release(): void {
     this.#heldUntilMs = 0;
+  }
+
+  /** The other side has to hear of this side's epochs. A pending envelope may have older ones. */
+  owesEpochs(nowMs: number): void {
+    this.#pending = null;
+    this.owesAck(nowMs);
   }
 
   /** Something was accepted that the other side waits to hear of. */
@@ -233,16 +239,18 @@ export class Sending {
       return null;
     }
     this.memory.set({ floor: sequence });
+    if (row !== null) this.memory.set({ isWriteKeyUsed: true });
     this.#pending = { row: id, kind, sequence, bytes, acks: this.memory.row.lastReceived };
     return this.#pending;
   }
 
   #sealPayload(kind: Kind, id: string, collapse: string | null, body: Uint8Array, sequence: number, tsMs: number): Uint8Array | null {
-    const { lastReceived, receivedIn, role } = this.memory.row;
+    const { lastReceived, receivedIn, role, keys, epochs } = this.memory.row;
     const ack = lastReceived === null || receivedIn === null ? null : { seq: lastReceived, createdMs: receivedIn };
-    const payload: Payload = { kind, id, ack, tsMs, collapse, body };
+    const readEpoch = epochs === "off" ? null : keys.chains[reads(role)].epoch;
+    const payload: Payload = { kind, id, ack, tsMs, collapse, readEpoch, body };
     const bytes = encodePayload(payload);
-    return bytes === null ? null : seal(this.memory.keys, writes(role), sequence, bytes, this.memory.random);
+    return bytes === null ? null : seal(keys, writes(role), sequence, bytes, this.memory.random);
   }
 
   #stored(pending: Pending, state: SlotState, nowMs: number): Outcome {

@@ -5,13 +5,16 @@
 // effects run.
 
 import type { LinkRequest } from "./answer";
-import type { Direction, Role } from "./key";
+import type { Direction, LinkKeys, Role } from "./key";
 import type { Kind, Payload } from "./payload";
 
 /** What is kept of a link until it is unpaired. */
 export interface LinkRow {
-  linkKey: Uint8Array;
-  linkId: Uint8Array;
+  keys: LinkKeys;
+  /** The keys move once the other device has agreed. Those of a pairing code never do. */
+  epochs: "off" | "offered" | "agreed";
+  /** Whether a message was sealed in the current write epoch. */
+  isWriteKeyUsed: boolean;
   role: Role;
   /** What the other device calls itself. */
   peerName: string;
@@ -28,7 +31,7 @@ export interface LinkRow {
   lost: boolean;
   lastContactMs: number | null;
   resyncAtMs: number | null;
-  /** Something was accepted that no stored envelope has acknowledged yet. */
+  /** No stored envelope has told the other device of an accepted message or an epoch yet. */
   owesAck: boolean;
   /** The other device writes envelopes of a newer version. */
   newerPeer: boolean;

@@ -10,10 +10,11 @@ import type { UploadRecord } from "../files/outgoing";
 import { FileStore, thumbnailKey } from "../files/store";
 import type { KeptMessage } from "../history";
 import { isEqual } from "../link/bytes";
-import { deriveKeys, type LinkKeys } from "../link/key";
+import type { MailboxAccess } from "../link/key";
 import { encodeObject, type PairingRecord } from "../link/pairing";
 import { readObject } from "../link/payload";
 import type { Erasure, LinkChange, LinkRow, LinkSnapshot, OutboxRow } from "../link/step";
+import { currentRow, type StoredRow } from "../link/stored_row";
 import { NotificationStore } from "../notifications/store";
 import { Connection, freshFactory } from "./connection";
 import { done, range, STORES, type StoreName, type Stores } from "./database";
@@ -47,20 +48,23 @@ export class PhoneStore {
 
   snapshot(): Promise<LinkSnapshot | null> {
     return this.#in(["single", "outbox", "accepted"], "readonly", async (of) => {
-      const row = await done<LinkRow | undefined>(of("single").get("link"));
-      if (row === undefined) return null;
+      const row = await readLink(of);
+      if (row === null) return null;
       return { row, outbox: await done(of("outbox").getAll()), accepted: await done(of("accepted").getAll()) };
     });
   }
 
   /** Whether there is a link, and with whom. */
   async linkedWith(): Promise<string | null> {
-    return (await this.#single<LinkRow>("link"))?.peerName ?? null;
+    return (await this.#single<StoredRow>("link"))?.peerName ?? null;
   }
 
-  async address(): Promise<LinkKeys | null> {
-    const row = await this.#single<LinkRow>("link");
-    return row === null ? null : deriveKeys(row.linkKey, row.linkId);
+  /** Leaves out the chains, because a caller may hold the result after they have moved. */
+  async address(): Promise<MailboxAccess | null> {
+    const row = await this.#in(["single"], "readonly", readLink);
+    if (row === null) return null;
+    const { mailbox, mailboxBytes, token } = row.keys;
+    return { mailbox, mailboxBytes, token };
   }
 
   pairing(): Promise<PairingRecord | null> {
@@ -160,9 +164,9 @@ export class PhoneStore {
   /** Takes something for the desktop, from any tab; null where there is no link any more. */
   queue(body: FromPhone, randomId: string, nowMs: number, upload?: UploadRecord): Promise<OutboxRow | null> {
     return this.#in(["single", "outbox", "texts", "asked"], "readwrite", async (of) => {
-      const link = await done<LinkRow | undefined>(of("single").get("link"));
-      if (link === undefined) return null;
-      const id = marked(randomId, deriveKeys(link.linkKey, link.linkId).mailboxBytes);
+      const link = await readLink(of);
+      if (link === null) return null;
+      const id = marked(randomId, link.keys.mailboxBytes);
       const rows = await done<OutboxRow[]>(of("outbox").getAll());
       if (body.type === "history" && (await isAsked(body, rows, of))) return null;
       const collapse = collapseKey(body);
@@ -214,6 +218,11 @@ async function openDatabase(factory: IDBFactory): Promise<IDBDatabase> {
     for (const name of STORES) database.createObjectStore(name, { keyPath: keyPaths[name] });
   };
   return done(opening);
+}
+
+async function readLink(of: Stores): Promise<LinkRow | null> {
+  const stored = await done<StoredRow | undefined>(of("single").get("link"));
+  return stored === undefined ? null : currentRow(stored, "offered");
 }
 
 async function addText(of: Stores, text: Omit<OwnText, "order" | "state" | "reason">): Promise<void> {

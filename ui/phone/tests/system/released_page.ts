@@ -3,10 +3,12 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { Page } from "playwright-core";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
+import { launch } from "../../../tests/browser";
 import { Daemon } from "../daemon";
-import { installed } from "../page";
+import { BROWSER_OPTIONS, installed } from "../page";
 import { openChromium, pair } from "./chromium";
+import { exchangeTexts, freeze, moveKeys, storedLink } from "./link";
 import { startFrontEnd } from "./servers";
 
 const RELEASE = process.env["SEALPOST_COMPAT_RELEASE"];
@@ -15,16 +17,6 @@ const PAGE = join(RELEASE, "source/relay/page");
 
 /** Release 0.1 has neither a daemon nor a service worker. */
 const isFirstRelease = basename(RELEASE) === "0.1.0";
-
-async function exchangeTexts(daemon: Daemon, page: Page, when: string): Promise<string[]> {
-  const [question, answer] = [`Question ${when}`, `Answer ${when}`];
-  await daemon.send(question);
-  await page.getByTestId("message-text").getByText(question).waitFor();
-  await page.getByTestId("composer").fill(answer);
-  await page.getByTestId("send").click();
-  await expect.poll(async () => (await daemon.messages()).at(-1)).toMatchObject({ text: answer });
-  return [question, answer];
-}
 
 /** Reloads the page, and returns the URL of its script, which names the build. */
 async function reload(page: Page): Promise<string | null> {
@@ -69,9 +61,41 @@ it(`a phone paired with ${basename(RELEASE)} goes on with its old page and after
   proxy.replaced.clear();
   if (!isFirstRelease) await untilWorkerIsReplaced(page);
   expect(await reload(page)).not.toBe(oldScript);
-  texts.push(...(await exchangeTexts(daemon, page, "on the new page")));
+  texts.push(...(await moveKeys(daemon, page, "on the new page")));
   await expect.poll(() => page.getByTestId("message-text").allInnerTexts()).toEqual(texts);
   // The computer has told the old page what it can do, and the new page has to know that too.
   await page.getByTestId("notifications-offer").waitFor();
   expect(errors).toEqual([]);
+});
+
+it(`a tab of ${basename(RELEASE)} stops before it prunes what only the current page opens`, async () => {
+  const [daemon, browser] = [await Daemon.start(), await launch(BROWSER_OPTIONS)];
+  onTestFinished(() => browser.close());
+  const context = await browser.newContext();
+  const [old, current] = [await context.newPage(), await context.newPage()];
+  await old.route(/\/p(\/|$)/, (route) => {
+    const name = new URL(route.request().url()).pathname.slice("/p/".length);
+    return route.fulfill({ path: join(PAGE, name || "index.html") });
+  });
+  await pair(daemon, old);
+  await old.getByTestId("group").click();
+  const texts = await exchangeTexts(daemon, old, "on the old page");
+  const wake = await freeze(old);
+  await current.goto(old.url());
+  texts.push(...(await moveKeys(daemon, current, "on the new page")));
+  await current.goto("about:blank");
+  await daemon.send("Waiting");
+
+  const methods: string[] = [];
+  old.on("request", (request) => request.url().includes("/v1/") && methods.push(request.method()));
+  await wake();
+  await old.getByTestId("dead-end").waitFor();
+  expect(methods.splice(0)).not.toContain("DELETE");
+  await old.reload();
+  await old.getByTestId("dead-end").waitFor();
+  expect(methods).toEqual([]);
+
+  await current.goto(old.url());
+  await expect.poll(() => current.getByTestId("message-text").allInnerTexts()).toEqual([...texts, "Waiting"]);
+  expect((await storedLink(current)).skipped).toBeUndefined();
 });
