@@ -757,6 +757,28 @@ member-phone-manage = Verwalten
 member-no-presence = Sealpost zeigt hier nicht, ob ein Gerät online ist. Mitglieder können es trotzdem erkennen, und wer ein Relay der Gruppe betreibt, sieht es.
 member-remove = Aus der Gruppe entfernen
 member-removed = { $name } wurde entfernt.
+protection-about = Nachrichten sind immer Ende-zu-Ende-verschlüsselt. Mit Zusatzschutz (Forward Secrecy) werden alte Schlüssel gelöscht: Ein später gestohlener Schlüssel öffnet nicht, was jemand unterwegs mitgeschnitten hat. Für die auf einem Gerät gespeicherten Nachrichten gilt das nicht.
+protection-on = Zusatzschutz ist an
+    .why = Das gilt zwischen diesem Computer und dem Gerät. Ganz abgedeckt ist eine Nachricht nur, wenn jedes Gerät, das sie bekommt, den Zusatzschutz hat.
+protection-waiting = Noch kein Zusatzschutz: wartet auf Schlüssel
+    .why = { $device ->
+        [phone] Er beginnt, wenn du auf dem Handy die aktuelle Sealpost-Seite öffnest. Falls nicht, lade die Seite neu.
+       *[computer] Er beginnt von selbst, sobald beide Computer Schlüssel ausgetauscht haben. Läuft dort Sealpost 0.1, ist zuerst ein Update nötig.
+    }
+protection-too-old = Kein Zusatzschutz: Update nötig
+    .why = { $device ->
+        [phone] Das Handy hat eine ältere Sealpost-Seite. Lade sie neu. Wurde es über einen Server gekoppelt, aktualisiere zuerst den Server.
+       *[computer] Auf dem Computer läuft eine ältere Version von Sealpost. Nach dem Update beginnt der Zusatzschutz von selbst.
+    }
+protection-unconfirmed = Zusatzschutz verzögert: neuer Schlüssel seit { $date } unbestätigt
+    .why = Dieser Computer behält einen alten Schlüssel, bis das Gerät den neuen bestätigt. Dessen letzte Nachrichten sind deshalb noch nicht abgedeckt. Öffne dort Sealpost.
+protection-off = Zusatzschutz ist aus
+    .why = Dieser Computer nutzt ihn mit dem Gerät nicht.
+protection-unknown = Zusatzschutz: hier nicht bekannt
+    .why = { $device ->
+        [phone] Das weiß nur der Computer, mit dem das Handy gekoppelt ist.
+       *[computer] Dieser Computer kann es gerade nicht feststellen.
+    }
 pending-title = Die letzte Änderung der Mitglieder wartet noch
 pending-about = Für diese Geräte hat das Relay sie noch nicht angenommen; sie benutzen vielleicht noch die alte Mitgliederliste. Lass Sealpost geöffnet.
 pending-unnamed = Unbekanntes Gerät

@@ -753,6 +753,28 @@ member-phone-manage = Manage
 member-no-presence = Sealpost doesn’t show here whether a device is online. Members can still tell, and so can anyone who runs one of the group’s relays.
 member-remove = Remove from the group
 member-removed = { $name } was removed.
+protection-about = Messages are always end-to-end encrypted. With extra protection (forward secrecy), old keys are erased, so a key that is stolen later can’t open what someone recorded on the way. It doesn’t cover the messages stored on a device.
+protection-on = Extra protection is on
+    .why = This applies between this computer and that device. A message is fully covered only if every device that gets it has extra protection.
+protection-waiting = No extra protection yet: waiting for keys
+    .why = { $device ->
+        [phone] It starts when you open the current Sealpost page on the phone. If it doesn’t, reload the page.
+       *[computer] It starts by itself once both computers have exchanged keys. If that one runs Sealpost 0.1, it needs an update first.
+    }
+protection-too-old = No extra protection: needs an update
+    .why = { $device ->
+        [phone] The phone has an older Sealpost page. Reload it. If the phone was paired through a server, update that server first.
+       *[computer] That computer runs an older version of Sealpost. Extra protection starts by itself after the update.
+    }
+protection-unconfirmed = Extra protection delayed: new key unconfirmed since { $date }
+    .why = This computer keeps an old key until that device confirms the new one, so its latest messages aren’t covered yet. Open Sealpost there.
+protection-off = Extra protection is off
+    .why = This computer doesn’t use it with that device.
+protection-unknown = Extra protection: not known here
+    .why = { $device ->
+        [phone] Only the computer that the phone is paired with can tell.
+       *[computer] This computer can’t tell at the moment.
+    }
 pending-title = The latest change of members is still waiting
 pending-about = The relay hasn’t taken it for these devices yet, so they may still use the old list of members. Keep Sealpost open.
 pending-unnamed = Unknown device

@@ -128,7 +128,7 @@ pub(crate) enum Command {
     Tail(Tail),
     /// Print stored messages and end.
     Messages(Messages),
-    /// Print the members of the group, or who came and went.
+    /// Print the group's members and whether each has forward secrecy, or who came and went.
     Members(Members),
     /// Print a code for each other member, to compare with that device at any time.
     Compare(InGroup),

@@ -7,6 +7,7 @@ mod diagnosis;
 mod files;
 mod messages;
 mod phones;
+mod protection;
 mod relays;
 
 use sealpost_client::ErrorArgument;
@@ -26,6 +27,7 @@ pub(crate) use self::files::{
 use self::messages::MessageReport;
 pub(crate) use self::messages::ReceiptReport;
 pub(crate) use self::phones::{PhoneReport, SharingReport};
+pub(crate) use self::protection::ProtectionReport;
 pub(crate) use self::relays::RelayList;
 use crate::arguments::Lifetime;
 use crate::output::to_json;
@@ -108,6 +110,8 @@ pub(crate) enum Report {
         relay_key: String,
         #[serde(skip_serializing_if = "std::ops::Not::not")]
         manifest_waiting: bool,
+        #[serde(flatten)]
+        protection: ProtectionReport,
         #[serde(skip)]
         shows_key: bool,
     },
@@ -259,6 +263,9 @@ pub(crate) enum Report {
         name: String,
         messages: u32,
         uploaded: bool,
+        /// Whether their key is held back until the new member announces itself.
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        pending: bool,
     },
     Transfer(Box<TransferReport>),
     /// A top-level file or folder; `already` if an earlier run saved it.

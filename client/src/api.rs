@@ -295,6 +295,8 @@ api! {
         membership_history(args: ReadHistory) -> HistoryPage = this.client.groups.membership_history(args).await;
         /// Returns the verification code that this device and a member should both show.
         compare_code(args: MemberIn) -> CompareCode = this.client.groups.compare_code(&args);
+        /// Returns whether each other member, and each own phone that sees the group, has forward secrecy with this computer.
+        protection(args: InGroup) -> Vec<DeviceProtection> = this.client.protection(&args.group).await;
         /// Reports which relays a member's removal would drop, and whom that would cut off.
         removal_preview(args: MemberIn) -> RemovalPreview = this.client.removal_preview(&args).await;
         /// Reports a recent admission that could be lost if this device left the group now.

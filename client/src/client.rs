@@ -37,7 +37,7 @@ use crate::phones::Phones;
 use crate::relay::EmbeddedRelay;
 use crate::rpc::{Acquired, Server, acquire};
 use crate::settings::{PREFERENCES, stored_groups};
-use crate::view::KeychainTrouble;
+use crate::view::{DeviceProtection, KeychainTrouble};
 use crate::wormholes::WormholeStore;
 
 /// How long [`Client::close`] waits for the lifecycle lock before it proceeds without it.
@@ -140,6 +140,14 @@ impl Client {
         self.stop_relay().await;
         self.groups.save_ends().await;
         self.context.access().profile = None;
+    }
+
+    /// Returns the protection of a group's other members, and of the own phones that see it.
+    pub(crate) async fn protection(&self, group: &str) -> Result<Vec<DeviceProtection>, Error> {
+        let engine = self.groups.engine(group)?;
+        self.groups.read_protection(group, &engine).await;
+        let phones = self.phones.load_protection(group).await?;
+        Ok([self.groups.protection(group), phones].concat())
     }
 
     fn hold(&self, profile: Profile) -> Arc<Profile> {

@@ -21,6 +21,7 @@ mod messages;
 mod opening;
 mod pairing;
 mod preferences;
+mod protection;
 mod receiving;
 mod rejoin;
 mod relay_state;
@@ -51,7 +52,8 @@ use crate::context::{Context, lock};
 use crate::error::{Error, ErrorCode};
 use crate::settings::GROUPS_ON_RELAY_HERE;
 use crate::view::{
-    DroppedAdmissionView, HistoryTransfer, PairingClosed, StaleRequestView, StatusReason,
+    DeviceProtection, DroppedAdmissionView, HistoryTransfer, PairingClosed, StaleRequestView,
+    StatusReason,
 };
 
 pub(crate) use self::access::Grant;
@@ -153,6 +155,8 @@ struct GroupState {
     is_receiving: bool,
     /// The features that each member has announced.
     features: BTreeMap<MemberId, u64>,
+    /// Whether each other member has forward secrecy with this device.
+    protection: Vec<DeviceProtection>,
     /// Incremented whenever the membership history may have changed, so that the UI can reload it.
     history_revision: u32,
     /// The transfer of chat history to a new member that this device is sending or receiving.

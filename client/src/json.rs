@@ -27,9 +27,9 @@ use crate::session::Session;
 use crate::settings::{AUTO_SAVE_DECLINED_GROUPS, KEEP_LOCATION_GROUPS};
 use crate::timeline::Content;
 use crate::view::{
-    AppView, AutoSaveView, ClipboardSender, FileDownload, GroupRelaysView, GroupView, MessagePage,
-    MessageView, Provenance, Quote, ReadDownloads, ReadProvenance, SearchHit, SearchPage,
-    StandInOffer,
+    AppView, AutoSaveView, ClipboardSender, DeviceProtection, FileDownload, GroupRelaysView,
+    GroupView, MessagePage, MessageView, Provenance, Quote, ReadDownloads, ReadProvenance,
+    SearchHit, SearchPage, StandInOffer,
 };
 
 /// Where the added fields of one call are read from.
@@ -92,12 +92,18 @@ pub(crate) struct GroupJson {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[ts(optional)]
     stand_in_offer: Option<StandInOffer>,
+    /// Which members have forward secrecy with this computer, and then which of `me.phones`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    protection: Option<Vec<DeviceProtection>>,
 }
 
 impl GroupJson {
     fn new(session: &Session, group: GroupView) -> Self {
         let groups = &session.client.groups;
         let from_phones = groups.unread_from_phones(&group.id);
+        let mut protection = groups.protection(&group.id);
+        protection.extend(session.client.phones.protection(&group.id));
         Self {
             unread_from_phones: Some(from_phones.count).filter(|count| *count > 0),
             first_unread_from_phones: from_phones.first,
@@ -113,6 +119,7 @@ impl GroupJson {
             inbox_overdue: groups.is_inbox_overdue(&group.id).then_some(true),
             relays: session.client.group_relays(&group.id).ok(),
             stand_in_offer: session.client.group_stand_in_offer(&group.id),
+            protection: Some(protection).filter(|all| !all.is_empty()),
             group,
         }
     }

@@ -23,6 +23,7 @@ mod passed_on;
 mod passphrase;
 mod phone_port;
 mod phones;
+mod protection;
 mod relay;
 mod relays;
 mod rpc;

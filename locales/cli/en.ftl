@@ -221,6 +221,7 @@ note-relay-not-asked = Only what had arrived before is printed. { $has_cause ->
         [yes] { $cause }
        *[no] The relay did not answer in time.
     }
+note-protection-unknown = Which devices have forward secrecy can't be shown. { $cause }
 note-retrying = { $cause } Sealpost will try again.
 note-waiting = Stored, and waiting for the relay: { $cause }
 note-wormhole-unread = { $count } earlier messages are unread; `sealpost wormhole keep tail` prints them.
@@ -334,6 +335,25 @@ report-member = { $name }  { $id }{ $is_me ->
     }{ $shows_key ->
         [yes] {"\u000A    "}relay key: { $relay_key }
        *[no] {""}
+    }{ $has_protection ->
+        [yes] {"\u000A    "}{ member-protection }
+       *[no] {""}
+    }{ $has_phones ->
+        [yes] { $phones }
+       *[no] {""}
+    }
+member-protection = { $protection ->
+        [protected] encrypted, with forward secrecy
+        [waiting] encrypted, without forward secrecy until both devices have fetched each other's keys (version 0.1 needs an update)
+        [tooOld] encrypted, without forward secrecy until Sealpost is updated on that device
+        [unconfirmed] encrypted, but an old key can't be erased: the new one has been unconfirmed since { $unconfirmed_at_ms }
+        [off] encrypted, without forward secrecy: the app or daemon on this computer is an older version, so restart it
+       *[unknown] encrypted; whether with forward secrecy isn't known here
+    }
+report-member-phones = {"\u000A    "}phone { $name }: { $protection ->
+        [waiting] encrypted, without forward secrecy until the current page is opened on the phone
+        [tooOld] encrypted, without forward secrecy until the phone has loaded the current page
+       *[other] { member-protection }
     }
 report-member-change = { $seen_at_ms }  { $what ->
         [renamed] { $other_name } is now called { $name }
@@ -509,7 +529,10 @@ report-device-renamed = This device is now called { $name }{ change-told }
 report-history-sent = { $messages ->
         [0] There are no earlier messages to pass on.
        *[other] { $uploaded ->
-            [yes] The earlier messages ({ $messages }) are on the relay. { $name } gets them when it next receives.
+            [yes] The earlier messages ({ $messages }) are on the relay. { $has_pending ->
+                [yes] Their key stays here until { $name } has answered. Keep `sealpost tail` or `sealpost daemon` running on both devices. Version 0.1 needs an update first.
+               *[no] { $name } gets them when it next receives.
+            }
            *[no] The earlier messages ({ $messages }) aren't on the relay yet. They go out while `sealpost tail` or `sealpost daemon` runs.
         }
     }

@@ -273,3 +273,20 @@ describe("the search", () => {
     await at(page, "search-nothing").waitFor();
   });
 });
+
+describe("forward secrecy", () => {
+  it("is shown for each other device, explained, and follows a change", async () => {
+    const page = await open();
+    await openGroup(page, "family");
+    await at(page, "show-members").click();
+    const states = (): Promise<(string | null)[]> => at(page, "protection").evaluateAll((all) => all.map((line) => line.getAttribute("data-state")));
+    await expect.poll(states).toEqual(["protected", "protected", "unknown", "waiting", "unconfirmed", "tooOld"]);
+    await at(page, "member").last().locator("button").click();
+    await at(page, "protection-detail").getByText("older version of Sealpost").waitFor();
+    await page.evaluate(() => {
+      const { sampleApp } = globalThis as unknown as { sampleApp: SampleApp };
+      sampleApp.change("family", { protection: [{ member: "long", phone: null, state: "protected", sinceMs: null }] });
+    });
+    await at(page, "protection-detail").getByText("Extra protection is on").waitFor();
+  });
+});

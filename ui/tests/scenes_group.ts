@@ -89,6 +89,8 @@ export const groupScenes: Record<string, Scene> = {
   "members-32-all": { address: "", tall: 2_800, isVariant: true, go: after(group("full"), press("show-members")) },
   "members-32": { address: "", go: after(group("full"), press("show-members")) },
   "member": { address: "", gate: "light", go: after(press("show-members"), async (page) => at(page, "member").nth(1).locator("button").click(), press("compare"), async (page) => at(page, "compare-code").waitFor()) },
+  "member-protection": { address: "", tall: 1_200, go: after(group("family"), press("show-members"), async (page) => at(page, "member").nth(1).locator("button").click()) },
+  "member-protection-german": { address: "?lang=de", tall: 1_200, isVariant: true, go: after(group("family"), press("show-members"), async (page) => at(page, "member").nth(3).locator("button").click()) },
   "member-this-device": { address: "", go: after(press("show-members"), async (page) => at(page, "member").first().locator("button").click()) },
   "member-remove": { address: "", go: after(press("show-members"), async (page) => at(page, "member").nth(1).locator("button").click(), press("remove-member")) },
   "membership-history": { address: "", go: after(group("family"), press("show-members", "show-history"), async (page) => at(page, "membership-history").locator("li").first().waitFor()) },

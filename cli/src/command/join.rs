@@ -192,10 +192,7 @@ async fn wait(
         let view = group.view().await?;
         match (view.status, &view.join) {
             (GroupStatus::Member, join) if join.as_ref().is_none_or(|join| join.confirmed) => {
-                return output.print(Report::Joined {
-                    group: view.id,
-                    members: view.members.len(),
-                });
+                return print_joined(group, &view, &mut end).await;
             }
             (GroupStatus::Member | GroupStatus::PendingJoin, Some(join)) => {
                 if let Some(report) = new_progress(group, join, &mut printed).await? {
@@ -231,6 +228,23 @@ async fn wait(
             () = &mut end => return Err(stays_pending()),
         }
     }
+}
+
+/// Reports the join once the relay has this device's announcement. The members need its prekeys
+/// before they can write with forward secrecy or pass a history on.
+async fn print_joined(
+    group: &OpenGroup<'_>,
+    view: &view::GroupView,
+    end: impl Future<Output = ()>,
+) -> Result<(), Failure> {
+    tokio::select! {
+        _ = group.flush() => {}
+        () = end => {}
+    }
+    group.output.print(Report::Joined {
+        group: group.id.clone(),
+        members: view.members.len(),
+    })
 }
 
 /// Prints the four words, and whether the relay has the request.

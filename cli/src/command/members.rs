@@ -1,6 +1,8 @@
 //! `members`, `compare` and `remove`: the devices of a group.
 
-use sealpost_client::view::{self, CohesionView, GroupStatus, GroupView, ManifestView, MemberView};
+use sealpost_client::view::{
+    self, CohesionView, GroupStatus, GroupView, ManifestView, MemberView, ProtectionState,
+};
 use sealpost_client::{Error, ErrorCode};
 use serde_json::json;
 
@@ -9,20 +11,42 @@ use crate::failure::{Exit, Failure};
 use crate::invocation::{Invocation, pick};
 use crate::open_group::{OpenGroup, or_default_if_unknown};
 use crate::question::Question;
-use crate::report::Report;
+use crate::report::{ProtectionReport, Report};
 
 pub(super) async fn run(cli: &Invocation, args: &Members) -> Result<(), Failure> {
     let group = cli.group(args.group.group.as_ref()).await?;
     if args.history {
         return history(&group, args).await;
     }
-    let view = group.view().await?;
-    cli.output.print_all(
-        sorted(&view)
-            .into_iter()
-            .map(|member| report(&view, member, args.keys))
-            .chain(membership(&view)),
-    )
+    let mut view = group.view().await?;
+    let devices = match group.api.protection(group.args()).await {
+        Ok(devices) => Ok(devices),
+        // An app or daemon without this method has no forward secrecy either.
+        Err(error) if error.is_unknown_method() => {
+            view.me.phones = own_phones(&group).await?;
+            Err(ProtectionState::Off)
+        }
+        // Neither a damaged store of phones nor a newer daemon's new state may hide the members.
+        Err(error) => {
+            cli.output.warn(&error.into(), "protection-unknown");
+            Err(ProtectionState::Unknown)
+        }
+    };
+    let reports = sorted(&view).into_iter().map(|member| {
+        let protection = match &devices {
+            Ok(devices) => ProtectionReport::new(member, devices),
+            Err(state) => ProtectionReport::uniform(member, *state),
+        };
+        report(&view, member, protection, args.keys)
+    });
+    cli.output.print_all(reports.chain(membership(&view)))
+}
+
+/// The names of this computer's phones that see the group. Only the whole state has them.
+async fn own_phones(group: &OpenGroup<'_>) -> Result<Vec<String>, Error> {
+    let mut groups = group.api.state().await?.groups.into_iter();
+    let view = groups.find(|view| view.id == group.id);
+    Ok(view.map(|view| view.me.phones).unwrap_or_default())
 }
 
 /// Prints the codes that show whether two members hold each other's real keys.
@@ -50,7 +74,8 @@ pub(super) async fn remove(cli: &Invocation, args: &Remove) -> Result<(), Failur
         Err(0) => return Err(Error::new(ErrorCode::MemberUnknown).into()),
         Err(_) => return Err(Failure::new("member-ambiguous", Exit::Input)),
     };
-    cli.output.print(report(&view, &member, false))?;
+    cli.output
+        .print(report(&view, &member, ProtectionReport::default(), false))?;
     warn_of_dropped_relays(&group, &member, args).await?;
     Question::new("remove")
         .confirm(args.confirmed.yes, &mut None, cli.output)
@@ -156,7 +181,12 @@ fn sorted(view: &GroupView) -> Vec<&MemberView> {
     all
 }
 
-fn report(view: &GroupView, member: &MemberView, shows_key: bool) -> Report {
+fn report(
+    view: &GroupView,
+    member: &MemberView,
+    protection: ProtectionReport,
+    shows_key: bool,
+) -> Report {
     let mut waiting = view.waiting.iter();
     Report::Member {
         id: member.id.clone(),
@@ -164,6 +194,7 @@ fn report(view: &GroupView, member: &MemberView, shows_key: bool) -> Report {
         is_me: member.is_me,
         relay_key: member.relay_key.clone(),
         manifest_waiting: waiting.any(|to| to.member == member.id && to.has_manifest),
+        protection,
         shows_key,
     }
 }

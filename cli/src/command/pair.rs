@@ -4,19 +4,21 @@
 //! whenever this command ends.
 
 use std::collections::BTreeSet;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, SystemTime};
 
 use sealpost_client::event::Event;
 use sealpost_client::rpc::socket_path;
-use sealpost_client::view::{self, GroupStatus, GroupView, JoinRequestView, PairingClosed};
+use sealpost_client::view::{
+    self, GroupStatus, GroupView, JoinRequestView, MemberView, PairingClosed,
+};
 use sealpost_client::{Error, ErrorCode};
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 use super::hand_over::HandOver;
 use crate::arguments::{History, Pair};
 use crate::failure::{Exit, Failure};
 use crate::interrupt::interrupted;
-use crate::invocation::{Invocation, POLL_INTERVAL, pause};
+use crate::invocation::{Invocation, POLL_INTERVAL, pause, poll_until};
 use crate::open_group::{OpenGroup, check_connection, check_not_ended, track_connection};
 use crate::open_invitation::{OpenInvitation, withdraw};
 use crate::progress::Progress;
@@ -27,6 +29,10 @@ const ACCEPT: Question = Question::new("accept");
 
 /// How long the upload of a history may stand still before it is left to a later command.
 const UPLOAD_STALL: Duration = Duration::from_secs(30);
+
+/// How long after its admission a device may take to announce itself, before the offer of its
+/// history is left to a later command. Release 0.1 never announces itself.
+const ANNOUNCEMENT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// An invitation while this command shows it.
 struct Invitation<'a> {
@@ -201,7 +207,9 @@ impl Invitation<'_> {
                 History::All => view::HistoryChoice::All,
             },
         };
+        let earlier = self.group.view().await?.members;
         let accepted = self.group.api.accept_request(args).await?;
+        let deadline = Instant::now() + ANNOUNCEMENT_TIMEOUT;
         self.print_accepted(request.name.clone()).await?;
         if let Some(error) = accepted.history_error {
             let failure = Failure::from(error);
@@ -213,11 +221,36 @@ impl Invitation<'_> {
             return Ok(());
         }
         let (messages, uploaded) = (accepted.history_messages, self.upload_history().await?);
+        let is_held = || self.is_offer_held(&earlier);
+        let pending = if messages > 0 && uploaded {
+            tokio::select! {
+                held = poll_until(self.group.api, deadline, is_held, |held| !held) => held?,
+                () = interrupted() => true,
+            }
+        } else {
+            messages > 0 && is_held().await?
+        };
+        let uploaded = uploaded && (pending || self.group.flush().await);
         self.group.output.print(Report::HistorySent {
             name: request.name,
             messages,
             uploaded,
+            pending,
         })
+    }
+
+    /// Whether the engine holds a history's offer back, because the member that isn't among the
+    /// `earlier` ones hasn't announced itself. The offer has the key to the whole history.
+    async fn is_offer_held(&self, earlier: &[MemberView]) -> Result<bool, Error> {
+        let mut members = self.group.view().await?.members;
+        members.retain(|one| earlier.iter().all(|known| known.id != one.id));
+        // Every release that announces itself also applies changes.
+        if members.iter().all(|one| one.applies_changes) {
+            return Ok(false);
+        }
+        // An app or daemon without forward secrecy sends the offer at once.
+        let protection = self.group.api.protection(self.group.args()).await;
+        Ok(!protection.is_err_and(|error| error.is_unknown_method()))
     }
 
     /// Shows the upload's progress for as long as it advances. Returns whether it is complete.
@@ -258,7 +291,7 @@ impl Invitation<'_> {
             Some(view::HistoryKind::HistoryFailed) => {
                 Err(Failure::new("history-not-sent", Exit::Relay))
             }
-            _ => Ok(self.group.flush().await),
+            _ => Ok(true),
         }
     }
 

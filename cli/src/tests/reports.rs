@@ -3,15 +3,16 @@
 use std::collections::BTreeSet;
 
 use sealpost_client::view::{
-    CohesionView, DroppedReason, GroupRelaysView, GroupStatus, IssueView, MessageView,
-    RelayTestState, RelayTestStep, RelayTestStepName, SpentCode,
+    CohesionView, DeviceProtection, DroppedReason, GroupRelaysView, GroupStatus, IssueView,
+    MemberView, MessageView, ProtectionState, RelayTestState, RelayTestStep, RelayTestStepName,
+    SpentCode,
 };
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use crate::command::leave::destroy_limits;
 use crate::output::to_json;
-use crate::report::{DiagnosisReport, PhoneReport, Report, StatusReport};
+use crate::report::{DiagnosisReport, PhoneReport, ProtectionReport, Report, StatusReport};
 
 const AT_MS: u64 = 1_790_812_800_000;
 
@@ -547,4 +548,69 @@ fn phone_has_a_safe_name_and_says_what_is_wrong() {
         ]
     );
     assert!(!to_json(&report).contains("secret"));
+}
+
+/// The report of the member `id`, which has the phone "Pixel".
+fn member(is_me: bool, protection: impl Fn(&MemberView) -> ProtectionReport) -> Report {
+    let base = json!({
+        "id": "id", "name": "Anna", "fingerprint": "", "relayKey": "key", "phones": ["Pixel"],
+        "receivesFiles": true, "appliesChanges": true,
+    });
+    let member: MemberView = view(base, &json!({ "isMe": is_me }));
+    Report::Member {
+        protection: protection(&member),
+        id: member.id,
+        name: member.name,
+        is_me,
+        relay_key: member.relay_key,
+        manifest_waiting: false,
+        shows_key: false,
+    }
+}
+
+/// The same report, if the API gives `state` for that member and for an own phone "Pixel".
+fn member_in_state(is_me: bool, state: &str) -> Report {
+    let state = json!({ "state": state, "sinceMs": (state == "unconfirmed").then_some(AT_MS) });
+    let devices: [DeviceProtection; 2] =
+        [json!({ "member": "id" }), json!({ "phone": "Pixel" })].map(|base| view(base, &state));
+    member(is_me, |member| ProtectionReport::new(member, &devices))
+}
+
+#[test]
+fn each_state_of_protection_has_its_own_text_for_members_and_phones() {
+    let states = [
+        "protected",
+        "waiting",
+        "tooOld",
+        "unconfirmed",
+        "off",
+        "unknown",
+    ];
+    for is_me in [false, true] {
+        let texts = states.map(|state| text(&member_in_state(is_me, state)));
+        assert!(texts[3].contains("since 2026-10-01"), "{texts:?}");
+        assert_eq!(BTreeSet::from(texts).len(), states.len());
+    }
+    assert_eq!(
+        text(&member_in_state(true, "protected")),
+        "Anna  id  (this device)\n    phone Pixel: encrypted, with forward secrecy"
+    );
+}
+
+#[test]
+fn protection_of_another_members_phone_is_unknown() {
+    assert_eq!(
+        to_json(&member_in_state(false, "unconfirmed")),
+        r#"{"type":"member","id":"id","name":"Anna","is_me":false,"relay_key":"key","protection":"unconfirmed","unconfirmed_at_ms":1790812800000,"phones":[{"name":"Pixel","protection":"unknown"}]}"#
+    );
+}
+
+#[test]
+fn older_daemon_gives_no_protection_to_members_or_own_phones() {
+    let off = |member: &MemberView| ProtectionReport::uniform(member, ProtectionState::Off);
+    let [me, other] = [true, false].map(|is_me| json!(member(is_me, off)));
+    assert_eq!(me["protection"], Value::Null);
+    assert_eq!(me["phones"][0]["protection"], "off");
+    assert_eq!(other["protection"], "off");
+    assert_eq!(other["phones"][0]["protection"], "unknown");
 }

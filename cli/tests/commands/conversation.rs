@@ -264,6 +264,7 @@ fn a_new_device_gets_the_history_once_without_deleted_messages() {
         (&sent["messages"], &sent["uploaded"]),
         (&json!(2), &json!(true))
     );
+    assert_eq!(sent["pending"], Value::Null);
     assert!(inviting.child.wait().unwrap().success());
     pair.send("host", &["new"]);
 
@@ -336,4 +337,44 @@ fn a_backup_keeps_edits_replies_reactions_timers_and_receipts() {
     assert_eq!(restored, pair.succeed("host", &["messages"]));
     assert!(restored[0]["deliveries"][0]["delivered_at_ms"].is_u64());
     assert!(restored[1]["disappears_at_ms"].is_u64());
+}
+
+#[test]
+fn history_for_a_silent_joiner_stays_pending_and_arrives_once_it_answers() {
+    let pair = Pair::new();
+    pair.send("host", &["earlier"]);
+    pair.succeed("third", &["init", "--key-store", "file", "--name", "Cleo"]);
+    let mut inviting = pair.start("host", &["pair", "--accept", "--history", "all"]);
+    let link = inviting.wait_for_type("invitation")["link"].clone();
+    pair.succeed(
+        "third",
+        &["join", link.as_str().unwrap(), "--yes", "--no-wait"],
+    );
+    assert_eq!(inviting.wait_for_type("accepted")["delivered"], true);
+    let sent = inviting.wait_for_type("history_sent");
+    assert_eq!([&sent["uploaded"], &sent["pending"]], [true, true]);
+    assert!(inviting.child.wait().unwrap().success());
+    let members = pair.succeed("host", &["members"]);
+    let cleo = members.iter().find(|one| one["name"] == "Cleo").unwrap();
+    assert_eq!(cleo["protection"], "waiting");
+
+    pair.succeed("third", &["join", "--yes"]);
+    let _host = pair.start("host", &["tail"]);
+    let mut tail = pair.start("third", &["tail"]);
+    assert_eq!(tail.wait_for_type("message")["text"], "earlier");
+}
+
+#[test]
+fn members_shows_protection_after_short_commands_alone() {
+    let pair = Pair::new();
+    for profile in ["host", "guest", "host", "guest"] {
+        pair.send(profile, &["hello"]);
+    }
+    for profile in ["host", "guest"] {
+        let members = pair.succeed(profile, &["members"]);
+        let other = members.iter().find(|one| one["is_me"] == false).unwrap();
+        assert_eq!(other["protection"], "protected");
+        let text = pair.text(profile, &["members"]);
+        assert_eq!(text.matches("encrypted, with forward secrecy").count(), 1);
+    }
 }

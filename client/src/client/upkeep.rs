@@ -83,6 +83,9 @@ async fn tick(this: Weak<Client>) {
         if slept || tick == 0 {
             client.refresh_addresses().await;
             client.groups.poll();
+            for (group, engine) in client.groups.engines() {
+                client.groups.read_protection(&group, &engine).await;
+            }
         }
         drop(client);
         sleep(TICK).await;

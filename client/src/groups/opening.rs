@@ -138,7 +138,7 @@ impl Groups {
         relay: Option<RelayAddress>,
     ) -> Result<(), OpenError> {
         let (id, (profile, keys)) = (namespace.as_str().to_owned(), unlocked);
-        let engine = Engine::open_with_several_relays(OpenOptions {
+        let engine = Engine::open_with_forward_secrecy(OpenOptions {
             directory: profile.directory().to_owned(),
             namespace,
             profile_id: profile.id(),

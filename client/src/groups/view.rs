@@ -104,6 +104,7 @@ impl Groups {
         self.load_details(id, engine).await;
         self.count_issues(id, engine).await;
         self.read_capabilities(id, engine).await;
+        self.read_protection(id, engine).await;
         let history = self.history_transfer(id).await;
         self.with(id, |group| group.history_transfer = history);
         if self.set_flag(id, |group| &mut group.members_are_current) {

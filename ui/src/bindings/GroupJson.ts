@@ -4,6 +4,7 @@ import type { AutoSaveView } from "./AutoSaveView";
 import type { ClipboardSender } from "./ClipboardSender";
 import type { CohesionView } from "./CohesionView";
 import type { ConnectionView } from "./ConnectionView";
+import type { DeviceProtection } from "./DeviceProtection";
 import type { DroppedAdmissionView } from "./DroppedAdmissionView";
 import type { GroupRelaysView } from "./GroupRelaysView";
 import type { GroupStatus } from "./GroupStatus";
@@ -63,6 +64,7 @@ relays?: GroupRelaysView,
  * Set while the user should be asked whether this computer stands in for the group's host.
  */
 standInOffer?: StandInOffer, 
+protection?: Array<DeviceProtection>, 
 /**
  * The group's id in this app: its namespace.
  */

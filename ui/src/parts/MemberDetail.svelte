@@ -15,6 +15,7 @@
   import DeviceName from "./DeviceName.svelte";
   import ErrorText from "./ErrorText.svelte";
   import Icon from "./Icon.svelte";
+  import ProtectionDetail from "./ProtectionDetail.svelte";
   import RemoveMember from "./RemoveMember.svelte";
 
   interface Props {
@@ -81,6 +82,7 @@
       <button type="button" class="button danger wide" onclick={askToRemove} data-testid="remove-member"><Icon name="close" />{t("member-remove")}</button>
     </div>
   {/if}
+  <ProtectionDetail {group} {member} />
   <p class="hint">{t("member-no-presence")}</p>
 </div>
 {#if removal !== null}<RemoveMember {group} {member} preview={removal} {onremoved} onclose={() => (removal = null)} />{/if}

@@ -8,6 +8,7 @@
   import { useDesk } from "../desk";
   import { canPair, deviceCount, memberCount, MEMBERS_MAX } from "../groups";
   import { cleanName } from "../names";
+  import { memberProtection, phoneProtection } from "../protection";
   import { formatAgo, t } from "../text";
   import Avatar from "./Avatar.svelte";
   import GroupOptions from "./conversation/GroupOptions.svelte";
@@ -18,6 +19,7 @@
   import MembershipHistory from "./MembershipHistory.svelte";
   import Panel from "./Panel.svelte";
   import PendingChange from "./PendingChange.svelte";
+  import ProtectionLine from "./ProtectionLine.svelte";
 
   interface Props {
     group: GroupView;
@@ -77,12 +79,14 @@
       <ul data-testid="members">
         {#each members as member (member.id)}
           {@const name = cleanName(member.name)}
+          {@const protection = memberProtection(group, member)}
           <li data-testid="member" data-member={member.id}>
             <button type="button" class="bare" onclick={() => open(member.id)}>
               <Avatar id={member.id} {name} shape="member" />
               <span class="words">
                 <span class="name"><bdi title={name}>{name}</bdi>{#if member.id === group.me.id}<span class="tag">{t("this-device")}</span>{/if}</span>
                 {#if member.id !== group.me.id}<span class="hint">{lineOf(member)}</span>{/if}
+                {#if protection !== null}<ProtectionLine {protection} />{/if}
               </span>
               <span class="forward"><Icon name="forward" size="small" /></span>
             </button>
@@ -91,7 +95,11 @@
                 {#each member.phones as phone, index (index)}
                   <li data-testid="member-phone">
                     <Icon name="phone" />
-                    <span class="words"><bdi>{cleanName(phone)}</bdi><span class="hint">{t("member-phone", { computer: name })}</span></span>
+                    <span class="words">
+                      <bdi>{cleanName(phone)}</bdi>
+                      <span class="hint">{t("member-phone", { computer: name })}</span>
+                      <ProtectionLine protection={phoneProtection(group, member, index)} />
+                    </span>
                     {#if member.id === group.me.id}<button type="button" class="link" onclick={() => desk.go({ at: "phones" })}>{t("member-phone-manage")}</button>{/if}
                   </li>
                 {/each}

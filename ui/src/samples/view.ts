@@ -15,6 +15,7 @@ import type { SettingsView } from "../bindings/SettingsView";
 import { noCodes, sampleCodes } from "./codes";
 import { noPhones, samplePhones } from "./phone_commands";
 import { samplePhoneSettings } from "./phone_settings";
+import { sampleProtection } from "./protection";
 import { sampleReach } from "./reach";
 import { sampleRelays } from "./relays";
 
@@ -249,6 +250,7 @@ export function sceneView(scene: string, language: string): AppView {
   if (name === "dropped") view.groups.forEach((one) => (one.droppedAdmission = { name: "Pixel 9", reason: detail === "removed" ? "removed" : "groupFull" }));
   if (name === "chat") view.groups = [chatGroup(), ...view.groups];
   if (name === "join" || name === "join-wait") view.groups.unshift(joiningGroup(name === "join-wait", detail));
+  view.groups.forEach((one) => Object.assign(one, { protection: sampleProtection(one) }));
   return view;
 }
 

@@ -1,0 +1,68 @@
+//! Which of a group's devices have forward secrecy with this one.
+
+use sealpost_engine::Protection;
+use serde::{Deserialize, Serialize};
+use ts_rs::TS;
+
+/// Whether the messages between this computer and another device have forward secrecy.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct DeviceProtection {
+    /// The other member's id; null for a phone.
+    pub member: Option<String>,
+    /// The name of this computer's phone; null for a member.
+    pub phone: Option<String>,
+    /// Whether they have it, or why not.
+    pub state: ProtectionState,
+    /// Since when the new key has been waiting, in the state `unconfirmed`.
+    pub since_ms: Option<u64>,
+}
+
+impl DeviceProtection {
+    pub(crate) fn of_member(id: String, protection: Protection) -> Self {
+        Self::new(Some(id), None, Some(protection))
+    }
+
+    pub(crate) fn of_phone(name: String, protection: Option<Protection>) -> Self {
+        Self::new(None, Some(name), protection)
+    }
+
+    fn new(member: Option<String>, phone: Option<String>, protection: Option<Protection>) -> Self {
+        let (state, since_ms) = match protection {
+            Some(Protection::Protected) => (ProtectionState::Protected, None),
+            Some(Protection::Waiting) => (ProtectionState::Waiting, None),
+            Some(Protection::TooOld) => (ProtectionState::TooOld, None),
+            Some(Protection::Unconfirmed { since_ms }) => {
+                (ProtectionState::Unconfirmed, Some(since_ms))
+            }
+            Some(Protection::Off) => (ProtectionState::Off, None),
+            _ => (ProtectionState::Unknown, None),
+        };
+        Self {
+            member,
+            phone,
+            state,
+            since_ms,
+        }
+    }
+}
+
+/// Whether messages have forward secrecy. They are end-to-end encrypted in every state.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub enum ProtectionState {
+    /// Both devices replace their keys, and erase the old ones.
+    Protected,
+    /// The devices haven't exchanged keys yet. A member on release 0.1 never does.
+    Waiting,
+    /// The other device runs a version without forward secrecy.
+    TooOld,
+    /// The other device hasn't confirmed a new key, so the old one can't be erased.
+    Unconfirmed,
+    /// The program on this computer doesn't use forward secrecy.
+    Off,
+    /// This computer can't tell.
+    Unknown,
+}
