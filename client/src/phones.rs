@@ -20,6 +20,7 @@ mod front_end;
 mod notifications;
 mod pairing;
 mod port;
+mod protection;
 mod routes;
 mod transport;
 mod view;

@@ -9,6 +9,7 @@
 //! The format is described in `docs/wire/link.md`. Its name, `paired-mailbox/1`, is an input to the
 //! key derivation and so never changes.
 
+mod chain;
 pub mod code;
 pub mod envelope;
 pub mod feed;

@@ -3,6 +3,7 @@
 mod conversation;
 mod files;
 mod front_end;
+mod keys;
 mod notifications;
 mod test_phone;
 

@@ -9,6 +9,7 @@
 //! | a link's state machine: inputs, claiming the mailbox, ending | `machine` |
 //! | sending and acknowledging; the queue of outgoing messages | `sending`, `outbox` |
 //! | receiving and pruning; deduplication | `receiving`, `accepted` |
+//! | moving the keys forward | `epochs` |
 //! | jumps of the system clock | `clock` |
 //! | subscriptions to changes in the mailbox | `watching` |
 //! | retries and backoff | `retry` |
@@ -19,6 +20,7 @@
 mod accepted;
 mod clock;
 mod condition;
+mod epochs;
 mod erasure;
 mod machine;
 mod name;
@@ -40,6 +42,6 @@ pub use machine::{Link, QueueError};
 pub use name::LinkName;
 pub use step::{
     Answer, ArrivedRow, Done, EraseRow, Farewell, LinkChange, LinkEffect, LinkEvent, LinkRequest,
-    LinkRow, LinkSnapshot, LinkStep, NewLink, OutboxRow, PageEnvelope, Refused, RefusedError,
-    RelayHeaders, RequestId, RowFailure, RowKind, Stored, WatchClose, WatchEvent,
+    LinkRow, LinkSnapshot, LinkStep, LinkTables, NewLink, OutboxRow, PageEnvelope, Refused,
+    RefusedError, RelayHeaders, RequestId, RowFailure, RowKind, Stored, WatchClose, WatchEvent,
 };

@@ -54,7 +54,7 @@ const TIMER_MIN: Duration = Duration::from_millis(5);
 
 /// How many links there may be: as many as the relay inside the app has mailboxes for, less
 /// those that a pairing takes besides.
-const LINKS_MAX: usize = 24;
+pub(super) const LINKS_MAX: usize = 24;
 
 /// The owner of the links.
 pub(super) struct Actor {

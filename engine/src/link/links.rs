@@ -21,6 +21,7 @@ use super::event::LinksEvents;
 use super::info::{Arrived, LinkContent, LinkInfo, LinkPlace, LinkState, PairingStarted, SentRow};
 use super::store;
 use super::transport::{LinkAddress, LinkTransport};
+use crate::Protection;
 use crate::core::link::LinkName;
 use crate::core::profile_id::ProfileId;
 use crate::core::relay_url::RelayUrl;
@@ -115,6 +116,25 @@ impl Links {
     #[must_use]
     pub fn mailbox(&self, name: &LinkName) -> Option<MailboxId> {
         Some(self.actor.view().paired.get(name)?.mailbox)
+    }
+
+    /// Whether a paired link erases its old keys (`docs/wire/link-keys.md`), or why not.
+    #[must_use]
+    pub fn protection(&self, name: &LinkName) -> Option<Protection> {
+        self.actor.view().protection.get(name).copied()
+    }
+
+    /// Offers to move a link's keys forward, as the page for phones does. One side's offer is
+    /// enough. It lasts until the links close, and for good once the other device has answered.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::set_app_data`].
+    pub async fn announce_epochs(&self, name: &LinkName) -> Result<(), LinksError> {
+        let name = name.clone();
+        self.actor
+            .call(move |actor| actor.announce_epochs(&name))
+            .await
     }
 
     /// The paired link that has `mailbox`.

@@ -8,6 +8,7 @@
 //! - [`LinkStore::apply`] writes all changes of a step in one transaction.
 //! - A database from a newer version is refused and left unmodified.
 //! - A wrong key or a damaged file is an error, and never resets the database.
+//! - A replaced key stays in neither the file nor its WAL.
 //! - An ended link leaves only its unhandled messages and the task of erasing its mailbox.
 
 mod apply;
@@ -27,10 +28,11 @@ pub(super) use self::apply::{EndRecord, Of};
 pub(super) use self::read::LinkRecord;
 
 /// Script *n* leads from version *n* to *n* + 1.
-const MIGRATIONS: [&str; 3] = [
+const MIGRATIONS: [&str; 4] = [
     include_str!("store/schema_1.sql"),
     include_str!("store/schema_2.sql"),
     include_str!("store/schema_3.sql"),
+    include_str!("store/schema_4.sql"),
 ];
 
 /// Where the database of the links is.
@@ -47,7 +49,13 @@ impl LinkStore {
     /// Opens the store at `path`, or makes it.
     pub(super) fn open(path: &Path, key: &[u8; 32]) -> Result<Self, OpenFault> {
         let connection = encrypted::open_migrated(path, key, &MIGRATIONS)?;
-        Ok(Self { connection })
+        let has_chains: bool = connection.value("SELECT EXISTS (SELECT 1 FROM chains)", [])?;
+        let store = Self { connection };
+        if has_chains {
+            // The last process may have ended between replacing a key and erasing its traces.
+            store.erase_traces();
+        }
+        Ok(store)
     }
 
     /// `secure_delete` misses the WAL, and copies that SQLite leaves when it moves a row.

@@ -4,10 +4,10 @@
 //! is stateless: the caller passes in the next and the last accepted sequence numbers.
 //!
 //! ```text
-//!  0  u8   version = 1
+//!  0  u8   version: 1 in epoch 0, and 2 afterwards
 //!  1  u8   flags = 0
 //!  2  u64  sequence, 1 … 2^53-1
-//! 10  24   nonce, random, new for every seal
+//! 10  24   nonce, random, new for every seal; in version 2 it starts with the epoch (u32)
 //! 34  ..   XChaCha20-Poly1305 of the padded payload, then the tag
 //! ```
 //!
@@ -27,8 +27,9 @@ use super::key::{Direction, LinkKeys};
 use crate::field_reader::FieldReader;
 use crate::label;
 use crate::limit::{
-    LINK_ENVELOPE_BYTES_MAX, LINK_ENVELOPE_BYTES_MIN, LINK_ENVELOPE_VERSION, LINK_PADDING_BYTES,
-    LINK_PAYLOAD_BYTES_MAX, LINK_SEQUENCE_MAX, TAG_BYTES,
+    LINK_ENVELOPE_BYTES_MAX, LINK_ENVELOPE_BYTES_MIN, LINK_ENVELOPE_VERSION,
+    LINK_EPOCH_ENVELOPE_VERSION, LINK_PADDING_BYTES, LINK_PAYLOAD_BYTES_MAX, LINK_SEQUENCE_MAX,
+    TAG_BYTES,
 };
 
 const HEADER_BYTES: usize = 10;
@@ -102,7 +103,7 @@ impl fmt::Debug for OpenError {
     }
 }
 
-/// Seals a payload under its number, with a nonce of its own.
+/// Seals a payload under its number in the keys' epoch, with a nonce of its own.
 ///
 /// # Errors
 ///
@@ -132,9 +133,16 @@ fn seal_with(
     direction: Direction,
     sequence: u64,
     payload: &[u8],
-    nonce: [u8; NONCE_BYTES],
+    mut nonce: [u8; NONCE_BYTES],
 ) -> Result<Vec<u8>, SealError> {
-    let header = header(sequence);
+    let header = match keys.epoch(direction) {
+        0 => header(LINK_ENVELOPE_VERSION, sequence),
+        epoch => {
+            let (front, _) = nonce.split_at_mut(size_of::<u32>());
+            front.copy_from_slice(&epoch.to_be_bytes());
+            header(LINK_EPOCH_ENVELOPE_VERSION, sequence)
+        }
+    };
     let sealed = Sealed {
         msg: &padded(payload),
         aad: &associated_data(keys, direction, &header),
@@ -148,7 +156,7 @@ fn seal_with(
 }
 
 /// Opens what was found in a slot, given the number that was accepted last (`None`: nothing
-/// yet). Every number above it is accepted: gaps are normal.
+/// yet). Every number above it is accepted: gaps are normal. It reads only version 1.
 ///
 /// # Errors
 ///
@@ -161,9 +169,43 @@ pub fn open(
     after: Option<u64>,
     bytes: &[u8],
 ) -> Result<OpenedLinkEnvelope, OpenError> {
-    let parts = Parts::read(bytes)?;
-    if parts.sequence != slot {
-        return Err(OpenError::SlotMismatch);
+    let parts = Parts::read(bytes, slot, LINK_ENVELOPE_VERSION)?;
+    open_parts(keys, direction, after, &parts)
+}
+
+/// Like [`open`], for an envelope of the keys' epoch or a later one.
+///
+/// # Errors
+///
+/// As [`open`]. An epoch that is erased or out of reach gives [`OpenError::Forged`].
+pub fn open_forward(
+    keys: &LinkKeys,
+    direction: Direction,
+    slot: u64,
+    after: Option<u64>,
+    bytes: &[u8],
+) -> Result<OpenedLinkEnvelope, OpenError> {
+    let parts = Parts::read(bytes, slot, LINK_EPOCH_ENVELOPE_VERSION)?;
+    let mut keys = keys.clone();
+    keys.advance(direction, parts.epoch);
+    open_parts(&keys, direction, after, &parts)
+}
+
+/// The epoch that a well-formed envelope in its own slot names. It isn't authenticated.
+#[must_use]
+pub fn epoch(slot: u64, bytes: &[u8]) -> Option<u32> {
+    let parts = Parts::read(bytes, slot, LINK_EPOCH_ENVELOPE_VERSION).ok()?;
+    Some(parts.epoch)
+}
+
+fn open_parts(
+    keys: &LinkKeys,
+    direction: Direction,
+    after: Option<u64>,
+    parts: &Parts<'_>,
+) -> Result<OpenedLinkEnvelope, OpenError> {
+    if parts.epoch != keys.epoch(direction) {
+        return Err(OpenError::Forged);
     }
     let sealed = Sealed {
         msg: parts.ciphertext,
@@ -186,11 +228,12 @@ struct Parts<'a> {
     header: [u8; HEADER_BYTES],
     sequence: u64,
     nonce: [u8; NONCE_BYTES],
+    epoch: u32,
     ciphertext: &'a [u8],
 }
 
 impl<'a> Parts<'a> {
-    fn read(bytes: &'a [u8]) -> Result<Self, OpenError> {
+    fn read(bytes: &'a [u8], slot: u64, version_max: u8) -> Result<Self, OpenError> {
         let is_length = (LINK_ENVELOPE_BYTES_MIN..=LINK_ENVELOPE_BYTES_MAX).contains(&bytes.len())
             && bytes
                 .len()
@@ -207,16 +250,25 @@ impl<'a> Parts<'a> {
         else {
             return Err(OpenError::Malformed);
         };
-        if version != LINK_ENVELOPE_VERSION {
+        if !(LINK_ENVELOPE_VERSION..=version_max).contains(&version) {
             return Err(OpenError::Version(version));
         }
         if flags != 0 || !is_sequence(sequence) {
             return Err(OpenError::Malformed);
         }
+        let epoch = match (version, FieldReader::new(&nonce).u32()) {
+            (LINK_ENVELOPE_VERSION, _) => 0,
+            (_, Some(epoch @ 1..)) => epoch,
+            _ => return Err(OpenError::Malformed),
+        };
+        if sequence != slot {
+            return Err(OpenError::SlotMismatch);
+        }
         Ok(Self {
             header,
             sequence,
             nonce,
+            epoch,
             ciphertext: fields.rest(),
         })
     }
@@ -226,16 +278,16 @@ const fn is_sequence(sequence: u64) -> bool {
     sequence > 0 && sequence <= LINK_SEQUENCE_MAX
 }
 
-fn header(sequence: u64) -> [u8; HEADER_BYTES] {
+fn header(version: u8, sequence: u64) -> [u8; HEADER_BYTES] {
     let mut header = [0; HEADER_BYTES];
     let (front, number) = header.split_at_mut(2);
-    front.copy_from_slice(&[LINK_ENVELOPE_VERSION, 0]);
+    front.copy_from_slice(&[version, 0]);
     number.copy_from_slice(&sequence.to_be_bytes());
     header
 }
 
 fn cipher(keys: &LinkKeys, direction: Direction) -> XChaCha20Poly1305 {
-    XChaCha20Poly1305::new(keys.envelope_key(direction).into())
+    XChaCha20Poly1305::new((&*keys.envelope_key(direction)).into())
 }
 
 fn associated_data(keys: &LinkKeys, direction: Direction, header: &[u8; HEADER_BYTES]) -> Vec<u8> {

@@ -1,14 +1,16 @@
 //! The secret key and id that two linked devices share, and the values derived from them.
 //!
-//! The mailbox id, the token and the two envelope keys are derived (`docs/wire/link.md`), so they
-//! don't need to be stored. Each direction has its own key, so an envelope that the relay reflects
-//! to its sender fails to decrypt. Secrets are zeroized on drop and redacted in `Debug` output.
+//! The mailbox id, the token and two chains of envelope keys are derived (`docs/wire/link.md`).
+//! Each direction has its own chain, so an envelope that the relay reflects to its sender fails to
+//! decrypt. Secrets are zeroized on drop and redacted in `Debug` output.
 
 use hkdf::Hkdf;
 use rand_core::{CryptoRng, RngCore};
 use sha2::{Digest as _, Sha256};
 use zeroize::Zeroizing;
 
+use super::chain::{Chain, Secret};
+use crate::field_reader::FieldReader;
 use crate::limit::{HASH_BYTES, KEY_BYTES, LINK_ID_BYTES};
 use crate::secret::secret_bytes;
 use crate::{base64url, label};
@@ -187,32 +189,70 @@ impl Role {
     }
 }
 
-/// Everything that follows from a link's key and id.
+/// Everything that follows from a link's key and id, except the keys of past epochs.
 #[derive(Clone)]
 pub struct LinkKeys {
     mailbox: MailboxId,
     token: LinkToken,
-    a_to_b: Zeroizing<[u8; KEY_BYTES]>,
-    b_to_a: Zeroizing<[u8; KEY_BYTES]>,
+    a_to_b: Chain,
+    b_to_a: Chain,
 }
 
 impl LinkKeys {
-    /// Derives them.
+    /// Derives them, in epoch 0.
     #[must_use]
     pub fn derive(key: &LinkKey, id: &LinkId) -> Self {
         let hkdf = Hkdf::<Sha256>::new(Some(label::LINK_SALT), key.as_bytes());
         let mut mailbox = [0; LINK_ID_BYTES];
         expand(&hkdf, label::LINK_MAILBOX_ID, id, &mut mailbox);
-        let [mut token, mut a_to_b, mut b_to_a] =
-            [0; 3].map(|_: u8| Zeroizing::new([0; KEY_BYTES]));
-        expand(&hkdf, label::LINK_TOKEN, id, token.as_mut_slice());
-        expand(&hkdf, label::LINK_KEY_A_TO_B, id, a_to_b.as_mut_slice());
-        expand(&hkdf, label::LINK_KEY_B_TO_A, id, b_to_a.as_mut_slice());
+        let secret = |label: &[u8]| {
+            let mut secret = Secret::default();
+            expand(&hkdf, label, id, secret.as_mut_slice());
+            secret
+        };
+        let chain = |key, seed| Chain::new(secret(key), secret(seed));
         Self {
             mailbox: MailboxId(mailbox),
-            token: LinkToken(*token),
-            a_to_b,
-            b_to_a,
+            token: LinkToken(*secret(label::LINK_TOKEN)),
+            a_to_b: chain(label::LINK_KEY_A_TO_B, label::LINK_SEED_A_TO_B),
+            b_to_a: chain(label::LINK_KEY_B_TO_A, label::LINK_SEED_B_TO_A),
+        }
+    }
+
+    /// Reads stored keys. Returns `None` unless `chains` has the length of [`Self::chains`].
+    #[must_use]
+    pub fn restore(mailbox: MailboxId, token: LinkToken, chains: &[u8]) -> Option<Self> {
+        let mut fields = FieldReader::new(chains);
+        let keys = Self {
+            mailbox,
+            token,
+            a_to_b: Chain::read(&mut fields)?,
+            b_to_a: Chain::read(&mut fields)?,
+        };
+        fields.is_empty().then_some(keys)
+    }
+
+    /// The epochs and secrets of both directions as 136 bytes, for storing them.
+    #[must_use]
+    pub fn chains(&self) -> Zeroizing<Vec<u8>> {
+        let mut bytes = Zeroizing::new(Vec::with_capacity(Chain::BYTES.saturating_mul(2)));
+        self.a_to_b.write(&mut bytes);
+        self.b_to_a.write(&mut bytes);
+        bytes
+    }
+
+    /// The epoch in which these keys seal, which is also the earliest that they open.
+    #[must_use]
+    pub const fn epoch(&self, direction: Direction) -> u32 {
+        self.chain(direction).epoch()
+    }
+
+    /// Moves a direction to `epoch` and erases its earlier keys. Returns `false` and does nothing
+    /// unless that is from 1 to [`crate::limit::LINK_EPOCH_JUMP_MAX`] epochs ahead.
+    pub fn advance(&mut self, direction: Direction, epoch: u32) -> bool {
+        match direction {
+            Direction::AToB => self.a_to_b.advance(epoch),
+            Direction::BToA => self.b_to_a.advance(epoch),
         }
     }
 
@@ -228,7 +268,11 @@ impl LinkKeys {
         &self.token
     }
 
-    pub(super) fn envelope_key(&self, direction: Direction) -> &[u8; KEY_BYTES] {
+    pub(super) fn envelope_key(&self, direction: Direction) -> Secret {
+        self.chain(direction).envelope_key()
+    }
+
+    const fn chain(&self, direction: Direction) -> &Chain {
         match direction {
             Direction::AToB => &self.a_to_b,
             Direction::BToA => &self.b_to_a,

@@ -161,6 +161,9 @@ struct WireHeader {
     ts: u64,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     k: Option<String>,
+    /// A value of another shape is ignored, as it is by releases that don't know the field.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    e: Option<serde_json::Value>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -177,7 +180,16 @@ impl Payload {
     ///
     /// It doesn't fit an envelope.
     pub fn encode(&self) -> Result<Vec<u8>, PayloadError> {
-        let header = self.header.encode()?;
+        self.encode_with_epoch(None)
+    }
+
+    /// Like [`Self::encode`], and announces the epoch that the sender reads.
+    ///
+    /// # Errors
+    ///
+    /// It doesn't fit an envelope.
+    pub fn encode_with_epoch(&self, epoch: Option<u32>) -> Result<Vec<u8>, PayloadError> {
+        let header = self.header.encode(epoch)?;
         let length = u16::try_from(header.len()).map_err(|_| PayloadError::HeaderTooLong)?;
         let payload = [&length.to_be_bytes()[..], &header, &self.body].concat();
         if payload.len() > LINK_PAYLOAD_BYTES_MAX {
@@ -193,6 +205,15 @@ impl Payload {
     ///
     /// The bytes are no payload.
     pub fn decode(bytes: &[u8]) -> Result<Self, PayloadError> {
+        Self::decode_with_epoch(bytes).map(|(payload, _)| payload)
+    }
+
+    /// Reads a payload, and the epoch that its sender reads if it announces one.
+    ///
+    /// # Errors
+    ///
+    /// The bytes are no payload.
+    pub fn decode_with_epoch(bytes: &[u8]) -> Result<(Self, Option<u32>), PayloadError> {
         let mut fields = FieldReader::new(bytes);
         let length = fields.array().map(u16::from_be_bytes).map(usize::from);
         let length = length.ok_or(PayloadError::Truncated)?;
@@ -200,15 +221,14 @@ impl Payload {
             return Err(PayloadError::HeaderTooLong);
         }
         let header = fields.bytes(length).ok_or(PayloadError::Truncated)?;
-        Ok(Self {
-            header: Header::decode(header)?,
-            body: fields.rest().to_vec(),
-        })
+        let (header, epoch) = Header::decode(header)?;
+        let body = fields.rest().to_vec();
+        Ok((Self { header, body }, epoch))
     }
 }
 
 impl Header {
-    fn encode(&self) -> Result<Vec<u8>, PayloadError> {
+    fn encode(&self, epoch: Option<u32>) -> Result<Vec<u8>, PayloadError> {
         let wire = WireHeader {
             t: self.kind.as_str().to_owned(),
             id: self.id.to_text(),
@@ -218,6 +238,7 @@ impl Header {
             }),
             ts: self.ts_ms,
             k: self.collapse.clone(),
+            e: epoch.map(Into::into),
         };
         let header = serde_json::to_vec(&wire).map_err(|_| PayloadError::Header)?;
         let is_short = header.len() <= LINK_HEADER_BYTES_MAX && is_collapse_short(&wire.k);
@@ -226,12 +247,13 @@ impl Header {
             .ok_or(PayloadError::HeaderTooLong)
     }
 
-    fn decode(bytes: &[u8]) -> Result<Self, PayloadError> {
+    fn decode(bytes: &[u8]) -> Result<(Self, Option<u32>), PayloadError> {
         let wire: WireHeader = serde_json::from_slice(bytes).map_err(|_| PayloadError::Header)?;
         if !is_collapse_short(&wire.k) {
             return Err(PayloadError::HeaderTooLong);
         }
-        Ok(Self {
+        let epoch = wire.e.and_then(|epoch| u32::try_from(epoch.as_u64()?).ok());
+        let header = Self {
             kind: Kind::parse(&wire.t),
             id: PayloadId::parse(&wire.id).ok_or(PayloadError::Header)?,
             ack: wire
@@ -243,7 +265,8 @@ impl Header {
                 }),
             ts_ms: wire.ts,
             collapse: wire.k,
-        })
+        };
+        Ok((header, epoch))
     }
 }
 
@@ -320,6 +343,24 @@ mod tests {
             Payload::decode(&with_header(header)).unwrap().header.ack,
             None
         );
+    }
+
+    #[test]
+    fn an_epoch_is_read_back_and_an_invalid_one_is_absent() {
+        for epoch in [None, Some(0), Some(u32::MAX)] {
+            let bytes = payload().encode_with_epoch(epoch).unwrap();
+            assert_eq!(Payload::decode_with_epoch(&bytes), Ok((payload(), epoch)));
+        }
+        for (text, epoch) in [
+            ("7", Some(7)),
+            ("-1", None),
+            ("4294967296", None),
+            ("[]", None),
+        ] {
+            let header = format!(r#"{{"t":"ack","id":"p6enp6enp6enp6enp6enpw","e":{text}}}"#);
+            let decoded = Payload::decode_with_epoch(&with_header(&header));
+            assert_eq!(decoded.unwrap().1, epoch);
+        }
     }
 
     #[test]

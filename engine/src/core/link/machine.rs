@@ -14,13 +14,14 @@ use sealpost_protocol::link::payload::PayloadId;
 use super::accepted::AcceptedIds;
 use super::clock::ClockJump;
 use super::condition::{LinkCondition, LinkError, RowProgress};
+use super::epochs::{Agreement, Epochs};
 use super::outbox::LinkOutbox;
 use super::receiving::Fetch;
 use super::retry::{Retry, Verdict};
 use super::sending::{Owed, Sending};
 use super::step::{
     Answer, Done, EraseRow, Farewell, LinkChange, LinkEffect, LinkEvent, LinkRequest, LinkRow,
-    LinkSnapshot, LinkStep, RequestId, RowFailure, RowKind,
+    LinkSnapshot, LinkStep, LinkTables, RequestId, RowFailure, RowKind,
 };
 use super::timing;
 use super::watching::Watch;
@@ -29,6 +30,7 @@ use super::watching::Watch;
 pub struct Link {
     pub(super) role: Role,
     pub(super) keys: LinkKeys,
+    pub(super) epochs: Epochs,
     pub(super) row: LinkRow,
     pub(super) outbox: LinkOutbox,
     pub(super) accepted: AcceptedIds,
@@ -109,19 +111,38 @@ impl Link {
     #[must_use]
     pub fn restore(snapshot: LinkSnapshot, now_ms: u64) -> Self {
         let keys = LinkKeys::derive(&snapshot.key, &snapshot.id);
-        let row = snapshot.row;
-        let is_alone = snapshot.role == Role::A && row.last_contact_ms.is_none();
+        let tables = LinkTables::new(
+            snapshot.role,
+            snapshot.row,
+            snapshot.outbox,
+            snapshot.accepted,
+        );
+        Self::new(keys, tables, now_ms)
+    }
+
+    /// Like [`Link::restore`], for a link whose keys came from [`Link::drain_keys`].
+    #[must_use]
+    pub fn resume(keys: LinkKeys, tables: LinkTables, now_ms: u64) -> Self {
+        let mut link = Self::new(keys, tables, now_ms);
+        link.epochs.agreement = Agreement::Agreed;
+        link
+    }
+
+    fn new(keys: LinkKeys, tables: LinkTables, now_ms: u64) -> Self {
+        let row = tables.row;
+        let is_alone = tables.role == Role::A && row.last_contact_ms.is_none();
         let mut owed = Owed::default();
         // Whether the last acknowledgement got out isn't known any more.
         owed.ack_at_ms = row
             .last_received
             .map(|_| now_ms.saturating_add(timing::ACK_DELAY_MS));
         Self {
-            role: snapshot.role,
+            role: tables.role,
             keys,
+            epochs: Epochs::default(),
             row,
-            outbox: LinkOutbox::restore(snapshot.outbox),
-            accepted: AcceptedIds::restore(snapshot.accepted),
+            outbox: LinkOutbox::restore(tables.outbox),
+            accepted: AcceptedIds::restore(tables.accepted),
             sending: Sending::default(),
             owed,
             fetch: None,
@@ -559,6 +580,7 @@ impl Link {
         if self.is_over {
             return;
         }
+        self.advance_epoch();
         self.pump_watches(now_ms);
         let waits = self.retry.until(now_ms).is_some();
         if self.asked.is_some() || self.is_stopped() || waits {
@@ -659,7 +681,7 @@ impl Link {
         })
     }
 
-    /// What follows from the link's key: its mailbox, and the token for it.
+    /// The link's mailbox, the token for it, and the keys of the current epochs.
     #[must_use]
     pub const fn keys(&self) -> &LinkKeys {
         &self.keys

@@ -123,7 +123,12 @@ impl Link {
 
     fn take_envelope(&mut self, found: &PageEnvelope, created_ms: Option<u64>, now_ms: u64) {
         let (direction, after) = (self.role.reads(), self.row.last_received);
-        match envelope::open(
+        let epoch = envelope::epoch(found.sequence, &found.envelope);
+        if epoch.is_some_and(|epoch| epoch < self.read_epoch()) {
+            self.answer_erased();
+            return;
+        }
+        match envelope::open_forward(
             &self.keys,
             direction,
             found.sequence,
@@ -141,12 +146,12 @@ impl Link {
                 self.is_condition_changed |= std::mem::take(&mut self.is_peer_newer);
                 self.is_row_changed = true;
                 self.unblock();
-                match Payload::decode(&opened.payload) {
-                    Ok(payload) => self.accept(payload, now_ms),
-                    Err(_) => self.pass_over(found.sequence, created_ms, now_ms),
+                match self.read_payload(&opened.payload, epoch) {
+                    Some(payload) => self.accept(payload, now_ms),
+                    None => self.pass_over(found.sequence, created_ms, now_ms),
                 }
             }
-            Err(OpenError::Stale { payload, .. }) => self.note_stale(&payload),
+            Err(OpenError::Stale { payload, .. }) => self.note_stale(&payload, epoch),
             Err(error) => {
                 if matches!(error, OpenError::Version(_)) && !self.is_peer_newer {
                     self.is_peer_newer = true;
@@ -155,6 +160,15 @@ impl Link {
                 self.pass_over(found.sequence, created_ms, now_ms);
             }
         }
+    }
+
+    /// Decodes the payload of an authentic envelope, and applies the epochs that both name.
+    fn read_payload(&mut self, bytes: &[u8], sealed_in: Option<u32>) -> Option<Payload> {
+        let (payload, peer_reads) = Payload::decode_with_epoch(bytes).ok()?;
+        if let Some((sealed_in, peer_reads)) = sealed_in.zip(peer_reads) {
+            self.take_epochs(sealed_in, peer_reads);
+        }
+        Some(payload)
     }
 
     /// Counts an envelope that can't be accepted as a delivery issue. The count is only shown to
@@ -196,8 +210,8 @@ impl Link {
 
     /// Authentic, but not above what was accepted. One with a message that never came says
     /// that the other device counts too low, and must send it again.
-    fn note_stale(&mut self, payload: &[u8]) {
-        let Ok(payload) = Payload::decode(payload) else {
+    fn note_stale(&mut self, payload: &[u8], epoch: Option<u32>) {
+        let Some(payload) = self.read_payload(payload, epoch) else {
             return;
         };
         let is_for_app = matches!(payload.header.kind, Kind::Msg | Kind::State);
@@ -262,7 +276,10 @@ impl Link {
             return;
         }
         self.sending.acknowledged = Some(ack);
+        let before = self.outbox.len();
         self.outbox.acknowledge(ack, &mut self.step);
+        let removed = before.saturating_sub(self.outbox.len());
+        self.epochs.acknowledged = self.epochs.acknowledged.saturating_add(removed);
     }
 
     fn end_pages(&mut self, mut fetch: Fetch, headers: RelayHeaders, last: u64) {

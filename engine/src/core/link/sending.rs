@@ -96,10 +96,10 @@ impl Link {
             return false;
         }
         let owner = self.next_owner(now_ms);
-        if self.wants_head && !self.outbox.is_empty() {
+        let must_look = self.must_look();
+        if must_look || (self.wants_head && !self.outbox.is_empty()) {
             self.sending.known = None;
         }
-        let must_look = self.wants_head && self.outbox.has_stored();
         if owner.is_none() && !must_look {
             // Whatever is known now is old when there is something to send again.
             self.sending.known = None;
@@ -120,6 +120,12 @@ impl Link {
             return false;
         }
         self.put(owner, known, now_ms, rng)
+    }
+
+    /// Whether the relay may have lost a row, or the envelope that tells of the current epochs.
+    fn must_look(&self) -> bool {
+        let has_told_epochs = self.has_epochs() && self.sending.ack_stored.is_some();
+        self.wants_head && (has_told_epochs || self.outbox.has_stored())
     }
 
     fn is_held_back(&self, now_ms: u64) -> bool {
@@ -201,9 +207,7 @@ impl Link {
             Owner::Ack => (plain_header(Kind::Ack, ack, now_ms, rng), Vec::new()),
             Owner::Resync => (plain_header(Kind::Resync, ack, now_ms, rng), Vec::new()),
         };
-        let payload = Payload { header, body }.encode().ok()?;
-        let direction = self.role.writes();
-        let envelope = envelope::seal(&self.keys, direction, sequence, &payload, rng).ok()?;
+        let envelope = self.seal(&Payload { header, body }, sequence, rng)?;
         Some(Pending {
             owner,
             sequence,
@@ -222,10 +226,18 @@ impl Link {
         let sequence = last.max(self.row.floor).saturating_add(1);
         let header = plain_header(Kind::Bye, self.current_ack(), now_ms, rng);
         let body = Vec::new();
-        let payload = Payload { header, body }.encode().ok()?;
-        let direction = self.role.writes();
-        let sealed = envelope::seal(&self.keys, direction, sequence, &payload, rng).ok()?;
+        let sealed = self.seal(&Payload { header, body }, sequence, rng)?;
         Some((sequence, sealed))
+    }
+
+    fn seal(
+        &self,
+        payload: &Payload,
+        sequence: u64,
+        rng: &mut impl CryptoRngCore,
+    ) -> Option<Vec<u8>> {
+        let payload = payload.encode_with_epoch(self.announced_epoch()).ok()?;
+        envelope::seal(&self.keys, self.role.writes(), sequence, &payload, rng).ok()
     }
 
     fn current_ack(&self) -> Option<Ack> {
@@ -391,7 +403,7 @@ impl Link {
         let row = self.outbox.next_unsent().map(|_| now_ms);
         let resync = self.owed.needs_resync;
         let resync = resync.then(|| self.owed.resync_at_ms().unwrap_or(now_ms));
-        let looks = (self.wants_head && self.outbox.has_stored()).then_some(now_ms);
+        let looks = self.must_look().then_some(now_ms);
         let due = [row, resync, looks, self.owed.ack_at_ms]
             .into_iter()
             .flatten();

@@ -6,6 +6,7 @@
 //! sequence floor that it needs is durable.
 //!
 //! Rules for the shell:
+//! - Commit the result of [`super::Link::drain_keys`] in the same transaction.
 //! - If a commit fails, drop the machine and the step's effects, close its watches, and build
 //!   a new one by [`super::Link::restore`]. Answers to requests of the old one are dropped.
 //! - Every [`LinkEffect::Request`] gets exactly one [`Answer`]. A request that takes longer
@@ -514,3 +515,31 @@ pub struct LinkSnapshot {
 }
 
 redacted_debug!(LinkSnapshot);
+
+/// What the store holds of a link besides its keys; see [`super::Link::resume`].
+pub struct LinkTables {
+    pub(crate) role: Role,
+    pub(crate) row: LinkRow,
+    pub(crate) outbox: Vec<OutboxRow>,
+    pub(crate) accepted: Vec<PayloadId>,
+}
+
+impl LinkTables {
+    /// Takes the values that [`LinkSnapshot`] has under the same names.
+    #[must_use]
+    pub const fn new(
+        role: Role,
+        row: LinkRow,
+        outbox: Vec<OutboxRow>,
+        accepted: Vec<PayloadId>,
+    ) -> Self {
+        Self {
+            role,
+            row,
+            outbox,
+            accepted,
+        }
+    }
+}
+
+redacted_debug!(LinkTables);

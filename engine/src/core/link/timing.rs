@@ -76,6 +76,9 @@ pub const RESYNC_INTERVAL_MS: u64 = 10 * MINUTE_MS;
 /// How many answers in a row that can't be read make a relay one that misbehaves.
 pub const UNREADABLE_MAX: u32 = 5;
 
+/// After this many acknowledged rows, the write key moves even if the outbox isn't empty.
+pub const EPOCH_ROWS_MAX: usize = 256;
+
 /// How many accepted ids are kept.
 pub const ACCEPTED_IDS_MAX: usize = 4_096;
 

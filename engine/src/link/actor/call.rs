@@ -7,6 +7,7 @@ use std::sync::{Arc, Mutex};
 use tokio::sync::oneshot;
 
 use super::Actor;
+use crate::Protection;
 use crate::actor::{ActorRef, Control};
 use crate::core::link::{Answer, LinkName, RequestId, WatchEvent};
 use crate::link::error::LinksError;
@@ -55,6 +56,7 @@ pub(in crate::link) struct View {
     pub(in crate::link) here: Vec<LinkAddress>,
     /// The mailboxes of the paired links, wherever they are.
     pub(in crate::link) paired: BTreeMap<LinkName, LinkAddress>,
+    pub(in crate::link) protection: BTreeMap<LinkName, Protection>,
     pub(in crate::link) erasing: usize,
 }
 

@@ -236,6 +236,11 @@ impl Actor {
         self.commit(name)
     }
 
+    pub(in crate::link) fn announce_epochs(&mut self, name: &LinkName) -> Result<()> {
+        self.entry(name)?.working()?.announce_epochs();
+        Ok(())
+    }
+
     /// Rewrites the file.
     pub(in crate::link) fn vacuum(&mut self) -> Result<()> {
         Ok(self.store.vacuum()?)

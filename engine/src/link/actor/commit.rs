@@ -12,7 +12,7 @@ use crate::actor::Backoff;
 use crate::core::error::StorageFault;
 use crate::core::link::pairing::{HELLO_BODY, HELLO_KEY, LinkPairing};
 use crate::core::link::{
-    Link, LinkChange, LinkEffect, LinkEvent, LinkName, LinkStep, RowFailure, RowKind,
+    LinkChange, LinkEffect, LinkEvent, LinkName, LinkStep, RowFailure, RowKind,
 };
 use crate::link::error::LinksError;
 use crate::link::event::LinksEvent;
@@ -39,10 +39,9 @@ impl Actor {
     /// Puts what is stored of a link on the thread.
     pub(super) fn enter(&mut self, record: LinkRecord) -> Result<LinkName, StorageFault> {
         let now_ms = self.now_ms;
-        let snapshot = self.store.snapshot(&record)?;
+        let link = self.store.machine(&record, now_ms)?;
         let arrived = self.store.arrived_count(record.position)?;
-        let machine = snapshot.map_or(Machine::Ended(LinkEnd::ByPeer), |snapshot| {
-            let mut link = Link::restore(snapshot, now_ms);
+        let machine = link.map_or(Machine::Ended(LinkEnd::ByPeer), |mut link| {
             link.set_unhandled(arrived, now_ms, &mut OsRng);
             Machine::Link(Box::new(link))
         });
@@ -98,11 +97,13 @@ impl Actor {
         let Some(link) = entry.machine.link() else {
             return Ok(());
         };
-        let mut step = link.drain();
+        let (mut step, keys) = (link.drain(), link.drain_keys());
         step.changes.retain(|change| !is_first_state(change));
         let end = end_of(&step);
         let failures = failures_of(&step);
-        let applied = self.store.apply(&entry.of, &step.changes, &failures, end);
+        let applied =
+            self.store
+                .apply_with_keys(&entry.of, &step.changes, keys.as_ref(), &failures, end);
         if let Err(fault) = applied {
             self.fall(name, fault);
             return Err(fault.into());
@@ -281,7 +282,11 @@ impl Actor {
         let pairing = self.pairings.values().flat_map(PairingEntry::here);
         let paired = self.links.iter();
         let paired = paired.filter_map(|(name, entry)| Some((name.clone(), entry.address()?)));
+        let protection = self.links.iter();
+        let protection =
+            protection.filter_map(|(name, entry)| Some((name.clone(), entry.protection()?)));
         let view = View {
+            protection: protection.collect(),
             paired: paired.collect(),
             here: here.chain(pairing).collect(),
             erasing: self.erasing.len(),

@@ -3,6 +3,7 @@
 use sealpost_protocol::link::key::{LinkKeys, Role};
 
 use super::traffic::Traffic;
+use crate::Protection;
 use crate::core::error::StorageFault;
 use crate::core::link::{Link, LinkCondition, LinkError};
 use crate::core::relay_url::RelayUrl;
@@ -79,6 +80,14 @@ impl Entry {
     pub(super) fn address(&self) -> Option<LinkAddress> {
         match &self.machine {
             Machine::Link(link) => Some(address(link.keys())),
+            _ => None,
+        }
+    }
+
+    /// Whether its keys move forward, unless the link has ended.
+    pub(super) fn protection(&self) -> Option<Protection> {
+        match &self.machine {
+            Machine::Link(link) => Some(link.protection()),
             _ => None,
         }
     }

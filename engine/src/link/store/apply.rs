@@ -1,7 +1,7 @@
 //! Writes the changes of one step.
 
 use rusqlite::{Transaction, params};
-use sealpost_protocol::link::key::Role;
+use sealpost_protocol::link::key::{LinkKeys, Role};
 use sealpost_protocol::link::payload::PayloadId;
 
 use super::LinkStore;
@@ -45,7 +45,19 @@ impl LinkStore {
         failures: &[(PayloadId, RowFailure)],
         end: EndRecord,
     ) -> Result<Option<i64>, StorageFault> {
-        if changes.is_empty() && failures.is_empty() {
+        self.apply_with_keys(of, changes, None, failures, end)
+    }
+
+    /// Like [`Self::apply`], and replaces the link's keys in the same transaction.
+    pub(in crate::link) fn apply_with_keys(
+        &mut self,
+        of: &Of,
+        changes: &[LinkChange],
+        keys: Option<&LinkKeys>,
+        failures: &[(PayloadId, RowFailure)],
+        end: EndRecord,
+    ) -> Result<Option<i64>, StorageFault> {
+        if changes.is_empty() && keys.is_none() && failures.is_empty() {
             return Ok(of.position);
         }
         let transaction = begin(&mut self.connection)?;
@@ -61,10 +73,13 @@ impl LinkStore {
         for change in changes {
             writing.write(change)?;
         }
+        let had_link_key = keys.map_or(Ok(false), |keys| writing.replace_keys(keys))?;
         let position = writing.position;
         transaction.commit().map_err(fault)?;
-        if changes.contains(&LinkChange::Forgotten) {
+        if had_link_key || changes.contains(&LinkChange::Forgotten) {
             self.erase_traces();
+        } else if keys.is_some() {
+            self.connection.truncate_wal();
         }
         Ok(position)
     }
@@ -130,6 +145,18 @@ impl Writing<'_> {
                 row.passed_over_ms.map(integer),
             ],
         )
+    }
+
+    /// Returns whether the keys have replaced the link key.
+    fn replace_keys(&self, keys: &LinkKeys) -> Result<bool, StorageFault> {
+        let sql = "INSERT INTO chains (link, value) VALUES (?1, ?2)
+                   ON CONFLICT (link) DO UPDATE SET value = ?2";
+        self.run(sql, params![self.position, keys.chains().as_slice()])?;
+        let sql = "UPDATE link SET key = NULL, id = NULL, mailbox = ?2, token = ?3
+                   WHERE position = ?1 AND key IS NOT NULL";
+        let (mailbox, token) = (keys.mailbox(), keys.token());
+        let with = (self.position, mailbox.as_bytes(), token.as_bytes());
+        Ok(self.transaction.run(sql, with)? > 0)
     }
 
     fn add(&self, row: &OutboxRow) -> Result<(), StorageFault> {
@@ -219,7 +246,9 @@ impl Writing<'_> {
         }
         for sql in [
             "UPDATE link SET key = NULL, id = NULL, last_received = NULL, received_in = NULL,
-                 floor = 0, passed_over = 0, passed_over_ms = NULL WHERE position = ?1",
+                 floor = 0, passed_over = 0, passed_over_ms = NULL, mailbox = NULL, token = NULL
+             WHERE position = ?1",
+            "DELETE FROM chains WHERE link = ?1",
             "DELETE FROM outbox WHERE link = ?1",
             "DELETE FROM failed WHERE link = ?1",
             "DELETE FROM accepted WHERE link = ?1",

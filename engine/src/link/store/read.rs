@@ -1,13 +1,17 @@
 //! The store's queries, and the few writes that don't come from a state machine.
 
 use rusqlite::{Row, params};
-use sealpost_protocol::link::key::{Direction, LinkId, LinkKey, LinkToken, MailboxId, Role};
+use sealpost_protocol::link::key::{
+    Direction, LinkId, LinkKey, LinkKeys, LinkToken, MailboxId, Role,
+};
 use sealpost_protocol::link::payload::PayloadId;
+use zeroize::Zeroizing;
 
 use super::LinkStore;
 use crate::core::error::StorageFault;
 use crate::core::link::{
-    EraseRow, Farewell, LinkName, LinkRow, LinkSnapshot, OutboxRow, RowFailure, RowKind, Stored,
+    EraseRow, Farewell, Link, LinkName, LinkRow, LinkSnapshot, LinkTables, OutboxRow, RowFailure,
+    RowKind, Stored,
 };
 use crate::db::{Queries as _, fault, integer, number};
 use crate::link::info::{Arrived, LinkContent, LinkProgress, SentRow};
@@ -24,7 +28,7 @@ pub(in crate::link) struct LinkRecord {
     pub(in crate::link) peer_name: String,
     pub(in crate::link) made_at_ms: u64,
     pub(in crate::link) row: LinkRow,
-    /// Gone once the link is over.
+    /// Gone once the link is over, or its keys move forward.
     pub(in crate::link) secret: Option<(LinkKey, LinkId)>,
 }
 
@@ -49,17 +53,39 @@ impl LinkStore {
         )
     }
 
-    /// What the machine of a link is built from; `None` where it is over.
-    pub(in crate::link) fn snapshot(&self, link: &LinkRecord) -> Read<Option<LinkSnapshot>> {
+    /// Builds the machine of a link; `None` if the link is over.
+    pub(in crate::link) fn machine(&self, link: &LinkRecord, now_ms: u64) -> Read<Option<Link>> {
+        let Some(keys) = self.keys(link.position)? else {
+            let snapshot = self.snapshot(link)?;
+            return Ok(snapshot.map(|snapshot| Link::restore(snapshot, now_ms)));
+        };
+        let (outbox, accepted) = (self.outbox(link.position)?, self.accepted(link.position)?);
+        let tables = LinkTables::new(link.role, link.row, outbox, accepted);
+        Ok(Some(Link::resume(keys, tables, now_ms)))
+    }
+
+    /// The keys that have replaced the link key.
+    fn keys(&self, link: i64) -> Read<Option<LinkKeys>> {
+        let sql = "SELECT mailbox, token, value FROM link JOIN chains ON chains.link = position
+                   WHERE position = ?1";
+        let found = self.connection.first(sql, [link], |row| {
+            let mailbox = MailboxId::from_bytes(row.get(0)?);
+            let token = LinkToken::from_bytes(row.get(1)?);
+            let chains: Zeroizing<Vec<u8>> = Zeroizing::new(row.get(2)?);
+            Ok(LinkKeys::restore(mailbox, token, &chains))
+        })?;
+        found
+            .map(|keys| keys.ok_or(StorageFault::Damaged))
+            .transpose()
+    }
+
+    /// What the machine of a link is built from, while it has its link key.
+    pub(super) fn snapshot(&self, link: &LinkRecord) -> Read<Option<LinkSnapshot>> {
         let Some((key, id)) = link.secret.clone() else {
             return Ok(None);
         };
         let outbox = self.outbox(link.position)?;
-        let accepted = self.connection.all(
-            "SELECT id FROM accepted WHERE link = ?1 ORDER BY position",
-            [link.position],
-            |row| Ok(PayloadId::from_bytes(row.get(0).map_err(fault)?)),
-        )?;
+        let accepted = self.accepted(link.position)?;
         Ok(Some(LinkSnapshot {
             key,
             id,
@@ -68,6 +94,14 @@ impl LinkStore {
             outbox,
             accepted,
         }))
+    }
+
+    fn accepted(&self, link: i64) -> Read<Vec<PayloadId>> {
+        self.connection.all(
+            "SELECT id FROM accepted WHERE link = ?1 ORDER BY position",
+            [link],
+            |row| Ok(PayloadId::from_bytes(row.get(0).map_err(fault)?)),
+        )
     }
 
     fn outbox(&self, link: i64) -> Read<Vec<OutboxRow>> {

@@ -4,7 +4,9 @@ use std::fs;
 
 use rand_chacha::ChaCha20Rng;
 use rand_core::SeedableRng;
-use sealpost_protocol::link::key::{Direction, LinkId, LinkKey, LinkToken, MailboxId, Role};
+use sealpost_protocol::link::key::{
+    Direction, LinkId, LinkKey, LinkKeys, LinkToken, MailboxId, Role,
+};
 use sealpost_protocol::link::payload::PayloadId;
 use sealpost_testkit::sqlcipher;
 
@@ -16,6 +18,7 @@ use crate::core::link::{
     RowKind, Stored,
 };
 use crate::db::Queries as _;
+use crate::link::actor::LINKS_MAX;
 use crate::link::info::{LinkContent, LinkProgress};
 
 const KEY: [u8; 32] = [7; 32];
@@ -370,4 +373,83 @@ fn a_step_that_can_not_be_written_whole_is_not_written_at_all() {
 fn the_store_uses_full_fsync() {
     let folder = Folder::new();
     encrypted::assert_full_fsync(&folder.open().connection);
+}
+
+const LINK_KEY_TEXT: &str = "easily recognised";
+
+/// Stores chains that repeat `marker`, which has 8 bytes.
+fn replace_keys(store: &mut LinkStore, link: &Of, marker: &str) {
+    let (mailbox, token) = (
+        MailboxId::from_bytes([4; 16]),
+        LinkToken::from_bytes([5; 32]),
+    );
+    let keys = LinkKeys::restore(mailbox, token, marker.repeat(17).as_bytes()).unwrap();
+    store
+        .apply_with_keys(link, &[], Some(&keys), &[], EndRecord::Nothing)
+        .unwrap();
+}
+
+#[test]
+fn a_link_of_version_3_trades_its_key_for_chains() {
+    let folder = Folder::new();
+    let opened = encrypted::open_migrated(&path(folder.folder.path()), &KEY, &MIGRATIONS[..3]);
+    let connection = opened.unwrap();
+    let added =
+        LinkStore { connection }.apply(&of(None, 1), &[new_link()], &[], EndRecord::Nothing);
+    let link = of(added.unwrap(), 1);
+    let mut store = folder.open();
+    assert!(folder.has_trace_of(LINK_KEY_TEXT));
+    replace_keys(&mut store, &link, "chain-01");
+    assert!(!folder.has_trace_of(LINK_KEY_TEXT));
+    drop(store);
+    let mut store = folder.open();
+    let machine = |store: &LinkStore| store.machine(&store.links().unwrap()[0], 0).unwrap();
+    let resumed = machine(&store).unwrap();
+    assert_eq!(*resumed.keys().chains(), b"chain-01".repeat(17));
+    assert_eq!(resumed.keys().token().as_bytes(), &[5; 32]);
+    assert_eq!(resumed.outbox().count(), 1);
+    store
+        .apply(&link, &[LinkChange::Forgotten], &[], EndRecord::WhatArrived)
+        .unwrap();
+    assert!(machine(&store).is_none() && !folder.has_trace_of("chain-01"));
+}
+
+#[test]
+fn replaced_chains_leave_no_trace_with_the_most_links() {
+    let folder = Folder::new();
+    let mut store = folder.open();
+    let mut links = Vec::new();
+    for seed in (0..).take(LINKS_MAX) {
+        let added = store.apply(&of(None, seed), &[new_link()], &[], EndRecord::Nothing);
+        links.push(of(added.unwrap(), seed));
+    }
+    let mut previous = LINK_KEY_TEXT;
+    for marker in ["chain-01", "chain-02", "chain-03"] {
+        for link in &links {
+            replace_keys(&mut store, link, marker);
+        }
+        assert!(folder.has_trace_of(marker) && !folder.has_trace_of(previous));
+        previous = marker;
+    }
+}
+
+#[test]
+fn opening_erases_the_chains_that_a_crash_left_behind() {
+    let (folder, crashed) = (Folder::new(), Folder::new());
+    let (mut store, link) = with_link(&folder);
+    replace_keys(&mut store, &link, "chain-01");
+    store
+        .connection
+        .write("UPDATE chains SET value = zeroblob(136)", [])
+        .unwrap();
+    for name in ["links.db", "links.db-wal"] {
+        fs::copy(
+            folder.folder.path().join(name),
+            crashed.folder.path().join(name),
+        )
+        .unwrap();
+    }
+    assert!(crashed.has_trace_of("chain-01"));
+    let _store = crashed.open();
+    assert!(!crashed.has_trace_of("chain-01"));
 }

@@ -18,7 +18,7 @@ fn opened(bytes: &[u8]) -> Result<OpenedLinkEnvelope, OpenError> {
 /// Seals any padded plaintext, as no honest device does.
 fn sealed_as_is(padded: &[u8]) -> Vec<u8> {
     let (keys, nonce) = (vectors::keys(), [9; NONCE_BYTES]);
-    let header = header(AT);
+    let header = header(LINK_ENVELOPE_VERSION, AT);
     let sealed = Sealed {
         msg: padded,
         aad: &associated_data(&keys, Direction::AToB, &header),
@@ -253,5 +253,45 @@ proptest! {
     #[test]
     fn what_strangers_write_is_never_accepted(bytes in prop::collection::vec(any::<u8>(), 0..900)) {
         prop_assert!(opened(&bytes).is_err());
+    }
+}
+
+fn keys_in(epoch: u32) -> LinkKeys {
+    let mut keys = vectors::keys();
+    keys.advance(Direction::AToB, epoch);
+    keys
+}
+
+#[test]
+fn the_vector_of_a_later_epoch_is_met() {
+    let mut nonce = Given::from_bytes(vectors::bytes("/envelopes/0/nonce"));
+    let bytes = seal(&keys_in(2), Direction::AToB, 1, b"hello", &mut nonce).unwrap();
+    let hash = <sha2::Sha256 as sha2::Digest>::digest(&bytes);
+    assert_eq!(hash.as_slice(), vectors::bytes("/epochs/envelope_sha256"));
+    assert_eq!((epoch(1, &bytes), epoch(2, &bytes)), (Some(2), None));
+}
+
+#[test]
+fn keys_open_their_own_epoch_and_later_ones_only() {
+    for written in 0..4 {
+        let bytes = seal(&keys_in(written), Direction::AToB, AT, b"", &mut OsRng).unwrap();
+        for read in 0..4 {
+            let opened = open_forward(&keys_in(read), Direction::AToB, AT, None, &bytes);
+            assert_eq!(opened.err(), (written < read).then_some(OpenError::Forged));
+        }
+    }
+}
+
+#[test]
+fn a_changed_epoch_is_refused() {
+    let mut bytes = seal(&keys_in(2), Direction::AToB, AT, b"", &mut OsRng).unwrap();
+    for (named, error) in [
+        (0, OpenError::Malformed),
+        (3, OpenError::Forged),
+        (u32::MAX, OpenError::Forged),
+    ] {
+        bytes[HEADER_BYTES..][..4].copy_from_slice(&named.to_be_bytes());
+        let opened = open_forward(&keys_in(2), Direction::AToB, AT, None, &bytes);
+        assert_eq!(opened, Err(error));
     }
 }

@@ -170,7 +170,7 @@ fn an_envelope_of_another_version_is_said_counted_and_pruned() {
     let mut rig = Rig::new();
     rig.b.crash();
     let mut newer = sealed(&mut rig, 1, Kind::Msg, 1);
-    newer[0] = 2;
+    newer[0] = 3;
     rig.plant(Direction::AToB, 1, newer);
     rig.start(Role::B);
     rig.run();

@@ -42,6 +42,8 @@ pub(super) fn refused(status: u16, code: &str) -> Answer {
 /// One device.
 pub(super) struct Device {
     pub(super) snapshot: LinkSnapshot,
+    /// The stored keys that have replaced the snapshot's link key.
+    pub(super) keys: Option<LinkKeys>,
     pub(super) link: Option<Link>,
     pub(super) arrived: Vec<ArrivedRow>,
     pub(super) erase: Vec<EraseRow>,
@@ -84,6 +86,7 @@ impl Device {
         };
         Self {
             snapshot,
+            keys: None,
             link: None,
             arrived: Vec::new(),
             erase: Vec::new(),
@@ -144,10 +147,11 @@ impl Device {
     /// Commits the machine's pending changes and runs its effects.
     pub(super) fn run_step(&mut self) {
         let Some(link) = &mut self.link else { return };
-        let step = link.drain();
+        let (step, keys) = (link.drain(), link.drain_keys());
         if step.is_empty() || self.ends_here() {
             return;
         }
+        self.keys = keys.or(self.keys.take());
         for change in step.changes {
             self.commit(change);
         }
@@ -243,7 +247,14 @@ impl Rig {
     /// The process starts, from what is stored.
     pub(super) fn start(&mut self, role: Role) {
         let now_ms = self.now_ms;
-        let mut link = Link::restore(self.device(role).snapshot.clone(), now_ms);
+        let stored = self.device(role).snapshot.clone();
+        let mut link = match self.device(role).keys.clone() {
+            Some(keys) => {
+                let tables = LinkTables::new(role, stored.row, stored.outbox, stored.accepted);
+                Link::resume(keys, tables, now_ms)
+            }
+            None => Link::restore(stored, now_ms),
+        };
         link.start(now_ms, &mut self.rng);
         let device = self.device(role);
         device.link = Some(link);
