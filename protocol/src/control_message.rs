@@ -20,7 +20,7 @@ use crate::limit::{APP_MESSAGE_ID_BYTES, DEVICE_INFO_PHONES_MAX, END_TO_END_VERS
 use crate::name::DeviceName;
 use crate::relay_statement::{RelayStatement, WireStatement};
 use crate::token::PairingSecret;
-use crate::wrapper::{Encapsulation, Prekey, PrekeyId};
+use crate::wrapper::{Encapsulation, Prekey, PrekeyStatus, WirePrekeyStatus};
 
 /// A message that the receiving device processes without showing it in the conversation.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -241,12 +241,10 @@ pub struct MemberAnnouncement {
     pub name: DeviceName,
     /// A private relay's key and the group's token for it, if the member holds the access token.
     pub member_token: Option<(NoisePublic, MemberToken)>,
-    /// The prekey to which the recipient should wrap its messages for the member.
-    pub prekey: Option<Prekey>,
-    /// The recipient's prekey to which the member wraps its own messages.
-    pub uses: Option<PrekeyId>,
-    /// Whether the member asks the recipient to repeat its own announcement.
-    pub wants_answer: bool,
+    /// The member's prekey for the recipient, after its generation.
+    pub prekey: Option<(u64, Prekey)>,
+    /// The member's view of its exchange of prekeys with the recipient.
+    pub prekey_status: PrekeyStatus,
 }
 
 impl MemberAnnouncement {
@@ -259,8 +257,7 @@ impl MemberAnnouncement {
             name,
             member_token: None,
             prekey: None,
-            uses: None,
-            wants_answer: false,
+            prekey_status: PrekeyStatus::new(None, false),
         }
     }
 }
@@ -295,6 +292,9 @@ impl Capabilities {
     /// The member uses [all relays of its group](crate::relay_statement). A program has to switch
     /// that on, so it isn't part of [`Self::HERE`].
     pub const SEVERAL_RELAYS: u64 = 1 << 5;
+
+    /// The member uses [prekeys](crate::wrapper). A program has to switch that on too.
+    pub const PREKEYS: u64 = 1 << 6;
 
     /// The capabilities of this build.
     pub const HERE: Self = Self {
@@ -349,12 +349,12 @@ struct WireAnnouncement {
     relay: Vec<u8>,
     #[prost(bytes = "vec", tag = "6")]
     member_token: Vec<u8>,
-    #[prost(bytes = "vec", optional, tag = "7")]
-    prekey: Option<Vec<u8>>,
-    #[prost(bytes = "vec", optional, tag = "8")]
-    uses: Option<Vec<u8>>,
-    #[prost(bool, tag = "9")]
-    wants_answer: bool,
+    #[prost(bytes = "vec", tag = "7")]
+    prekey: Vec<u8>,
+    #[prost(uint64, tag = "8")]
+    prekey_generation: u64,
+    #[prost(message, optional, tag = "9")]
+    prekey_status: Option<WirePrekeyStatus>,
 }
 
 impl From<&MemberAnnouncement> for WireAnnouncement {
@@ -362,6 +362,10 @@ impl From<&MemberAnnouncement> for WireAnnouncement {
         let token = announcement.member_token.as_ref();
         let token = token.map(|(relay, token)| (relay.as_bytes().into(), token.as_bytes().into()));
         let (relay, member_token) = token.unwrap_or_default();
+        let prekey = announcement.prekey.as_ref();
+        let prekey = prekey.map(|(generation, key)| (*generation, key.as_bytes().to_vec()));
+        let (prekey_generation, prekey) = prekey.unwrap_or_default();
+        let status = announcement.prekey_status;
         Self {
             features: announcement.capabilities.features,
             end_to_end_version: announcement.capabilities.end_to_end_version,
@@ -369,9 +373,9 @@ impl From<&MemberAnnouncement> for WireAnnouncement {
             name: announcement.name.as_str().to_owned(),
             relay,
             member_token,
-            prekey: (announcement.prekey.as_ref()).map(|prekey| prekey.as_bytes().to_vec()),
-            uses: announcement.uses.map(|id| id.as_bytes().to_vec()),
-            wants_answer: announcement.wants_answer,
+            prekey,
+            prekey_generation,
+            prekey_status: (status != PrekeyStatus::default()).then(|| status.into()),
         }
     }
 }
@@ -382,7 +386,8 @@ impl WireAnnouncement {
         let noise = NoisePublic::from_bytes(self.noise.try_into().ok()?);
         let relay = self.relay.try_into().ok().map(NoisePublic::from_bytes);
         let token = self.member_token.try_into().ok();
-        let uses = self.uses.and_then(|id| id.try_into().ok());
+        let prekey = Prekey::from_bytes(&self.prekey);
+        let status = self.prekey_status.unwrap_or_default();
         Some(MemberAnnouncement {
             capabilities: Capabilities {
                 features: self.features,
@@ -391,9 +396,8 @@ impl WireAnnouncement {
             noise: Some(noise).filter(|key| !key.is_low_order())?,
             name: DeviceName::of_phone(&self.name)?,
             member_token: relay.zip(token.map(MemberToken::from_bytes)),
-            prekey: self.prekey.as_deref().and_then(Prekey::from_bytes),
-            uses: uses.map(PrekeyId::from_bytes),
-            wants_answer: self.wants_answer,
+            prekey: prekey.map(|key| (self.prekey_generation, key)),
+            prekey_status: status.decoded(),
         })
     }
 }

@@ -3,6 +3,7 @@
 //! `docs/wire/several-relays.md` has the bytes and the rules.
 
 use crate::limit::QUERY_SEQUENCES_MAX;
+use crate::wrapper::{PrekeyStatus, WirePrekeyStatus};
 
 const KIND_QUERY: u32 = 1;
 const KIND_ANSWER: u32 = 2;
@@ -11,8 +12,9 @@ const KIND_ANSWER: u32 = 2;
 #[derive(Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum CopyControl {
-    /// Asks about copies that the relay which carries this message has stored ahead of it.
-    Query(Vec<u64>),
+    /// Asks about copies that the relay which carries this message has stored ahead of it. A
+    /// sender that uses prekeys adds its status.
+    Query(Vec<u64>, Option<PrekeyStatus>),
     /// Divides the numbers of one query. It travels through the same relay.
     Answer {
         /// The copies that the recipient has committed.
@@ -32,18 +34,21 @@ pub(crate) struct WireCopyControl {
     sequences: Vec<u64>,
     #[prost(uint64, repeated, tag = "3")]
     missing: Vec<u64>,
+    #[prost(message, optional, tag = "4")]
+    prekey_status: Option<WirePrekeyStatus>,
 }
 
 impl From<&CopyControl> for WireCopyControl {
     fn from(message: &CopyControl) -> Self {
-        let (kind, sequences, missing) = match message.clone() {
-            CopyControl::Query(sequences) => (KIND_QUERY, sequences, Vec::new()),
-            CopyControl::Answer { handled, missing } => (KIND_ANSWER, handled, missing),
+        let (kind, sequences, missing, status) = match message.clone() {
+            CopyControl::Query(sequences, status) => (KIND_QUERY, sequences, Vec::new(), status),
+            CopyControl::Answer { handled, missing } => (KIND_ANSWER, handled, missing, None),
         };
         Self {
             kind,
             sequences,
             missing,
+            prekey_status: status.map(Into::into),
         }
     }
 }
@@ -52,9 +57,10 @@ impl WireCopyControl {
     /// Returns `None` for an unknown kind or too many numbers.
     pub(crate) fn decoded(self) -> Option<CopyControl> {
         let count = self.sequences.len().saturating_add(self.missing.len());
+        let status = self.prekey_status.map(WirePrekeyStatus::decoded);
         match self.kind {
             _ if count > QUERY_SEQUENCES_MAX => None,
-            KIND_QUERY => Some(CopyControl::Query(self.sequences)),
+            KIND_QUERY => Some(CopyControl::Query(self.sequences, status)),
             KIND_ANSWER => Some(CopyControl::Answer {
                 handled: self.sequences,
                 missing: self.missing,
@@ -78,8 +84,16 @@ mod tests {
         };
         for (message, field) in [
             (
-                CopyControl::Query(vec![5, 6]),
+                CopyControl::Query(vec![5, 6], None),
                 &b"\xc2\x01\x06\x08\x01\x12\x02\x05\x06"[..],
+            ),
+            (
+                CopyControl::Query(vec![5], Some(PrekeyStatus::default())),
+                b"\xc2\x01\x07\x08\x01\x12\x01\x05\x22\x00",
+            ),
+            (
+                CopyControl::Query(vec![5], Some(PrekeyStatus::new(None, true))),
+                b"\xc2\x01\x09\x08\x01\x12\x01\x05\x22\x02\x18\x01",
             ),
             (answer, b"\xc2\x01\x08\x08\x02\x12\x01\x05\x1a\x01\x06"),
         ] {
@@ -96,6 +110,7 @@ mod tests {
                 kind,
                 sequences: vec![1; QUERY_SEQUENCES_MAX],
                 missing: vec![2; missing],
+                prekey_status: None,
             };
             assert_eq!(wire.decoded().is_some(), is_valid);
         }

@@ -69,8 +69,11 @@ pub const SIGNATURE_BYTES: usize = 64;
 /// The size of a public prekey: an ML-KEM-768 key, followed by an X25519 key.
 pub const PREKEY_BYTES: usize = 1_216;
 
-/// The size of the X-Wing ciphertext that carries a wrapper's key.
+/// The size of an X-Wing ciphertext, which RFC 9180 calls `enc`.
 pub const KEM_CIPHERTEXT_BYTES: usize = 1_120;
+
+/// The size of a sealed content key: the X-Wing ciphertext, the encrypted key and its tag.
+pub const SEALED_KEY_BYTES: usize = KEM_CIPHERTEXT_BYTES + KEY_BYTES + TAG_BYTES;
 
 /// The size of the hint that names a wrapper's prekey.
 pub const WRAPPER_HINT_BYTES: usize = 16;

@@ -1,6 +1,6 @@
 //! The wrapper: an [envelope](crate::envelope) encrypted again, to a key that its recipient erases.
 //!
-//! The encryption is HPKE (RFC 9180) in base mode with X-Wing, HKDF-SHA256 and ChaCha20-Poly1305.
+//! HPKE (RFC 9180) with X-Wing seals a random content key, which encrypts the envelopes of a batch.
 //! `docs/wire/wrapper.md` has the bytes. The engine decides when a [`Prekey`] is replaced.
 //!
 //! A wrapper doesn't authenticate its author. The caller must open the envelope inside, and check
@@ -8,41 +8,57 @@
 
 mod encapsulation;
 mod prekey;
+mod status;
 mod suite;
 
+use chacha20poly1305::aead::{Aead as _, KeyInit as _};
+use chacha20poly1305::{ChaCha20Poly1305, Key};
 use prost::{decode_length_delimiter, encode_length_delimiter, length_delimiter_len};
 use rand_core::{CryptoRng, RngCore};
 use thiserror::Error;
 use zeroize::Zeroizing;
 
+use self::suite::ContentKey;
 use crate::key::{NoisePublic, SigningPublic};
 use crate::label;
-use crate::limit::{ENVELOPE_BYTES_MAX, KEM_CIPHERTEXT_BYTES, TAG_BYTES, WRAPPER_HINT_BYTES};
+use crate::limit::{ENVELOPE_BYTES_MAX, SEALED_KEY_BYTES, TAG_BYTES, WRAPPER_HINT_BYTES};
 
 pub use encapsulation::{Encapsulation, Hint};
 pub use prekey::{Prekey, PrekeyId, PrekeySecret};
+pub use status::PrekeyStatus;
+pub(crate) use status::WirePrekeyStatus;
 
 /// Protobuf field 7 with the version 21328, and then the key and length of field 10, the hint.
 const PREFIX: &[u8] = &[0x38, 0xd0, 0xa6, 0x01, 0x52, 0x10];
 
-/// The key and length of protobuf field 11, the KEM ciphertext.
-const ENC_HEADER: &[u8] = &[0x5a, 0xe0, 0x08];
+/// The key and length of protobuf field 11, the sealed content key.
+const SEALED_KEY_HEADER: &[u8] = &[0x5a, 0x90, 0x09];
 
-/// The key of protobuf field 12, the encrypted envelope.
-const CIPHERTEXT_KEY: &[u8] = &[0x62];
+/// The key and length of protobuf field 12, the nonce.
+const NONCE_HEADER: &[u8] = &[0x62, 0x0c];
+
+const NONCE_BYTES: usize = 12;
+
+/// The key of protobuf field 13, the encrypted envelope.
+const CIPHERTEXT_KEY: &[u8] = &[0x6a];
 
 /// The size of the varint that holds the length of the largest encrypted envelope.
 const LENGTH_BYTES_MAX: usize = 3;
 
 /// The maximum size that [`Wrapped::split`] adds to an envelope.
-pub const SPLIT_OVERHEAD_BYTES_MAX: usize =
-    PREFIX.len() + WRAPPER_HINT_BYTES + CIPHERTEXT_KEY.len() + LENGTH_BYTES_MAX + TAG_BYTES;
+pub const SPLIT_OVERHEAD_BYTES_MAX: usize = PREFIX.len()
+    + WRAPPER_HINT_BYTES
+    + NONCE_HEADER.len()
+    + NONCE_BYTES
+    + CIPHERTEXT_KEY.len()
+    + LENGTH_BYTES_MAX
+    + TAG_BYTES;
 
 /// The maximum size that [`Wrapped::whole`] adds to an envelope.
 pub const WHOLE_OVERHEAD_BYTES_MAX: usize =
-    SPLIT_OVERHEAD_BYTES_MAX + ENC_HEADER.len() + KEM_CIPHERTEXT_BYTES;
+    SPLIT_OVERHEAD_BYTES_MAX + SEALED_KEY_HEADER.len() + SEALED_KEY_BYTES;
 
-/// Encrypts an encoded envelope from `author` to `recipient`, under that recipient's `prekey`.
+/// Encrypts a single envelope from `author` to `recipient`, under that recipient's `prekey`.
 ///
 /// # Errors
 ///
@@ -54,21 +70,71 @@ pub fn wrap(
     author: &SigningPublic,
     rng: &mut (impl RngCore + CryptoRng),
 ) -> Result<Wrapped, WrapperError> {
-    if envelope.len() > ENVELOPE_BYTES_MAX - SPLIT_OVERHEAD_BYTES_MAX {
-        return Err(WrapperError::TooLarge);
+    Wrapping::new(prekey, recipient, author, rng)?.wrap(envelope)
+}
+
+/// A content key for a batch of envelopes, which then share the cost of one encapsulation.
+///
+/// A relay can tell that their wrappers belong together. The key opens all of them, so drop it
+/// after the batch, which zeroizes it. It isn't `Clone`, because a copy would repeat nonces.
+pub struct Wrapping {
+    encapsulation: Encapsulation,
+    content_key: ContentKey,
+    count: u32,
+}
+
+redacted_debug!(Wrapping);
+
+impl Wrapping {
+    /// Generates a content key for envelopes from `author`, and seals it to the recipient's prekey.
+    ///
+    /// # Errors
+    ///
+    /// Passes on a failure of the HPKE library, which no valid prekey causes.
+    pub fn new(
+        prekey: &Prekey,
+        recipient: &NoisePublic,
+        author: &SigningPublic,
+        rng: &mut (impl RngCore + CryptoRng),
+    ) -> Result<Self, WrapperError> {
+        let mut content_key = ContentKey::default();
+        rng.fill_bytes(content_key.as_mut_slice());
+        let sealed = suite::seal(prekey.key(), &info(recipient, author), &content_key, rng)
+            .ok_or(WrapperError::Encryption)?;
+        Ok(Self {
+            encapsulation: Encapsulation::for_prekey(&prekey.id(), &sealed),
+            content_key,
+            count: 0,
+        })
     }
-    let (enc, ciphertext) = suite::seal(prekey.key(), &info(recipient, author), envelope, rng)
-        .map_err(|_| WrapperError::TooLarge)?;
-    Ok(Wrapped {
-        encapsulation: Encapsulation::for_prekey(&prekey.id(), &enc),
-        ciphertext,
-    })
+
+    /// Encrypts an encoded envelope with the next nonce.
+    ///
+    /// # Errors
+    ///
+    /// Fails if not even a split wrapper would fit in a frame, or after `u32::MAX` envelopes.
+    pub fn wrap(&mut self, envelope: &[u8]) -> Result<Wrapped, WrapperError> {
+        if envelope.len() > ENVELOPE_BYTES_MAX - SPLIT_OVERHEAD_BYTES_MAX {
+            return Err(WrapperError::TooLarge);
+        }
+        let [_, _, _, _, nonce @ ..] = u128::from(self.count).to_be_bytes();
+        self.count = self.count.checked_add(1).ok_or(WrapperError::Encryption)?;
+        let ciphertext = cipher(&self.content_key)
+            .encrypt(&nonce.into(), envelope)
+            .map_err(|_| WrapperError::Encryption)?;
+        Ok(Wrapped {
+            encapsulation: self.encapsulation.clone(),
+            nonce,
+            ciphertext,
+        })
+    }
 }
 
 /// An encrypted envelope that can be encoded in either of the wrapper's two forms.
 #[derive(Clone)]
 pub struct Wrapped {
     encapsulation: Encapsulation,
+    nonce: [u8; NONCE_BYTES],
     ciphertext: Vec<u8>,
 }
 
@@ -78,7 +144,7 @@ impl Wrapped {
     /// Encodes a blob that contains its encapsulation.
     #[must_use]
     pub fn whole(&self) -> Vec<u8> {
-        self.encode(&[ENC_HEADER, self.encapsulation.enc()].concat())
+        self.encode(&[SEALED_KEY_HEADER, self.encapsulation.sealed_key()].concat())
     }
 
     /// Encodes a smaller blob, and returns the encapsulation that must reach the recipient first.
@@ -88,9 +154,17 @@ impl Wrapped {
         (self.encapsulation, blob)
     }
 
-    fn encode(&self, enc_field: &[u8]) -> Vec<u8> {
+    fn encode(&self, key_field: &[u8]) -> Vec<u8> {
         let hint = self.encapsulation.hint();
-        let mut blob = [PREFIX, hint.as_bytes(), enc_field, CIPHERTEXT_KEY].concat();
+        let mut blob = [
+            PREFIX,
+            hint.as_bytes(),
+            key_field,
+            NONCE_HEADER,
+            &self.nonce,
+            CIPHERTEXT_KEY,
+        ]
+        .concat();
         let written = encode_length_delimiter(self.ciphertext.len(), &mut blob);
         debug_assert!(written.is_ok(), "a vector grows as needed");
         blob.extend_from_slice(&self.ciphertext);
@@ -103,6 +177,7 @@ impl Wrapped {
 pub struct Wrapper<'a> {
     hint: Hint,
     encapsulation: Option<Encapsulation>,
+    nonce: [u8; NONCE_BYTES],
     ciphertext: &'a [u8],
 }
 
@@ -119,13 +194,14 @@ impl<'a> Wrapper<'a> {
     pub fn parse(blob: &'a [u8]) -> Option<Self> {
         let (hint, rest) = blob.strip_prefix(PREFIX)?.split_first_chunk()?;
         let hint = Hint::from_bytes(*hint);
-        let (encapsulation, rest) = match rest.strip_prefix(ENC_HEADER) {
+        let (encapsulation, rest) = match rest.strip_prefix(SEALED_KEY_HEADER) {
             Some(field) => {
-                let (enc, rest) = field.split_first_chunk()?;
-                (Some(Encapsulation::new(hint, enc)), rest)
+                let (sealed_key, rest) = field.split_first_chunk()?;
+                (Some(Encapsulation::new(hint, sealed_key)), rest)
             }
             None => (None, rest),
         };
+        let (&nonce, rest) = rest.strip_prefix(NONCE_HEADER)?.split_first_chunk()?;
         let field = rest.strip_prefix(CIPHERTEXT_KEY)?;
         let mut ciphertext = field;
         let length = decode_length_delimiter(&mut ciphertext).ok()?;
@@ -133,6 +209,7 @@ impl<'a> Wrapper<'a> {
         (is_shortest && ciphertext.len() == length).then_some(Self {
             hint,
             encapsulation,
+            nonce,
             ciphertext,
         })
     }
@@ -155,6 +232,7 @@ impl<'a> Wrapper<'a> {
         (encapsulation.hint() == self.hint).then(|| Self {
             hint: self.hint,
             encapsulation: Some(encapsulation.clone()),
+            nonce: self.nonce,
             ciphertext: self.ciphertext,
         })
     }
@@ -180,8 +258,11 @@ impl<'a> Wrapper<'a> {
         if !encapsulation.is_for(&secret.public().id()) {
             return Err(WrapperError::OtherPrekey);
         }
-        let info = info(recipient, author);
-        suite::open(secret.key(), encapsulation.enc(), &info, self.ciphertext)
+        let content_key = secret
+            .open(info(recipient, author), encapsulation.sealed_key())
+            .ok_or(WrapperError::Decryption)?;
+        cipher(&content_key)
+            .decrypt(&self.nonce.into(), self.ciphertext)
             .map(Zeroizing::new)
             .map_err(|_| WrapperError::Decryption)
     }
@@ -194,6 +275,9 @@ pub enum WrapperError {
     /// The wrapper wouldn't fit in a frame.
     #[error("an envelope is too large to be wrapped")]
     TooLarge,
+    /// A cipher reported an error, or the content key has run out of nonces.
+    #[error("an envelope can't be encrypted to its prekey")]
+    Encryption,
     /// The wrapper hasn't been [joined](Wrapper::joined) with its encapsulation.
     #[error("a split wrapper lacks its encapsulation")]
     Split,
@@ -203,6 +287,10 @@ pub enum WrapperError {
     /// The ciphertext failed authentication.
     #[error("a wrapper can't be decrypted")]
     Decryption,
+}
+
+fn cipher(key: &ContentKey) -> ChaCha20Poly1305 {
+    ChaCha20Poly1305::new(Key::from_slice(key.as_slice()))
 }
 
 fn info(recipient: &NoisePublic, author: &SigningPublic) -> Vec<u8> {

@@ -12,6 +12,7 @@ import sys
 
 from cryptography.hazmat.primitives import hpke
 from cryptography.hazmat.primitives.asymmetric import mlkem, x25519
+from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
 
 SUITE = hpke.Suite(hpke.KEM.MLKEM768_X25519, hpke.KDF.HKDF_SHA256, hpke.AEAD.CHACHA20_POLY1305)
 
@@ -49,14 +50,15 @@ def open_wrapper(
 ) -> bytes:
     fields = read_fields(blob)
     if encapsulation:
-        assert list(fields) == [10, 12] and encapsulation[:16] == fields[10]
-        enc = encapsulation[16:]
+        assert list(fields) == [10, 12, 13] and encapsulation[:16] == fields[10]
+        sealed = encapsulation[16:]
     else:
-        assert list(fields) == [10, 11, 12]
-        enc = fields[11]
+        assert list(fields) == [10, 11, 12, 13]
+        sealed = fields[11]
     key, prekey_id = expand(seed)
-    assert fields[10] == hmac.digest(prekey_id, hashlib.sha256(enc).digest(), "sha256")[:16]
-    return SUITE.decrypt(enc + fields[12], key, b"sealpost wrapper v1\0" + recipient + author)
+    assert fields[10] == hmac.digest(prekey_id, hashlib.sha256(sealed).digest(), "sha256")[:16]
+    content_key = SUITE.decrypt(sealed, key, b"sealpost wrapper v1\0" + recipient + author)
+    return ChaCha20Poly1305(content_key).decrypt(fields[12], fields[13], None)
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-//! The part of a wrapper that names its prekey and carries its encryption key.
+//! The part of a wrapper that names its prekey and carries its content key.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use sha2::{Digest as _, Sha256};
 use subtle::ConstantTimeEq as _;
 
 use super::PrekeyId;
-use super::suite::Enc;
+use super::suite::SealedKey;
 use crate::access;
 use crate::limit::{HASH_BYTES, WRAPPER_HINT_BYTES};
 
@@ -17,54 +17,54 @@ pub struct Hint([u8; WRAPPER_HINT_BYTES]);
 opaque_bytes!(Hint, WRAPPER_HINT_BYTES);
 
 impl Hint {
-    fn derive(prekey: &PrekeyId, enc_hash: &[u8; HASH_BYTES]) -> Self {
-        let mac = access::derive(prekey.as_bytes(), &[enc_hash]);
+    fn derive(prekey: &PrekeyId, hash: &[u8; HASH_BYTES]) -> Self {
+        let mac = access::derive(prekey.as_bytes(), &[hash]);
         let mut hint = [0; WRAPPER_HINT_BYTES];
         hint.iter_mut().zip(mac).for_each(|(to, from)| *to = from);
         Self(hint)
     }
 }
 
-/// A wrapper's hint and KEM ciphertext. Neither is secret.
+/// A wrapper's hint and sealed content key. Neither is secret.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Encapsulation {
     hint: Hint,
     /// Computed once, because a recipient tries the hint against all of its prekeys.
-    enc_hash: [u8; HASH_BYTES],
-    enc: Arc<Enc>,
+    hash: [u8; HASH_BYTES],
+    sealed_key: Arc<SealedKey>,
 }
 
 redacted_debug!(Encapsulation);
 
 impl Encapsulation {
-    pub(super) fn new(hint: Hint, enc: &Enc) -> Self {
+    pub(super) fn new(hint: Hint, sealed_key: &SealedKey) -> Self {
         Self {
             hint,
-            enc_hash: Sha256::digest(enc).into(),
-            enc: Arc::new(*enc),
+            hash: Sha256::digest(sealed_key).into(),
+            sealed_key: Arc::new(*sealed_key),
         }
     }
 
-    pub(super) fn for_prekey(prekey: &PrekeyId, enc: &Enc) -> Self {
-        let enc_hash = Sha256::digest(enc).into();
+    pub(super) fn for_prekey(prekey: &PrekeyId, sealed_key: &SealedKey) -> Self {
+        let hash = Sha256::digest(sealed_key).into();
         Self {
-            hint: Hint::derive(prekey, &enc_hash),
-            enc_hash,
-            enc: Arc::new(*enc),
+            hint: Hint::derive(prekey, &hash),
+            hash,
+            sealed_key: Arc::new(*sealed_key),
         }
     }
 
     /// Decodes the output of [`Self::to_bytes`]. Returns `None` for any other length.
     #[must_use]
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
-        let (hint, enc) = bytes.split_first_chunk()?;
-        Some(Self::new(Hint(*hint), enc.try_into().ok()?))
+        let (hint, sealed_key) = bytes.split_first_chunk()?;
+        Some(Self::new(Hint(*hint), sealed_key.try_into().ok()?))
     }
 
-    /// Encodes the hint, followed by the KEM ciphertext.
+    /// Encodes the hint, followed by the sealed content key.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
-        [self.hint.0.as_slice(), self.enc()].concat()
+        [self.hint.0.as_slice(), self.sealed_key()].concat()
     }
 
     /// Returns the hint, which the split wrapper repeats.
@@ -76,11 +76,11 @@ impl Encapsulation {
     /// Whether the hint names this prekey.
     #[must_use]
     pub fn is_for(&self, prekey: &PrekeyId) -> bool {
-        let expected = Hint::derive(prekey, &self.enc_hash);
+        let expected = Hint::derive(prekey, &self.hash);
         expected.0.as_slice().ct_eq(&self.hint.0).into()
     }
 
-    pub(super) fn enc(&self) -> &Enc {
-        &self.enc
+    pub(super) fn sealed_key(&self) -> &SealedKey {
+        &self.sealed_key
     }
 }

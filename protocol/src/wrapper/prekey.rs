@@ -1,6 +1,6 @@
 //! Prekeys: the X-Wing key pairs to which wrappers are encrypted.
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use hpke::kem::XWing;
 use hpke::{Deserializable as _, Kem as _, Serializable as _};
@@ -8,7 +8,7 @@ use rand_core::{CryptoRng, RngCore};
 use sha2::{Digest as _, Sha256};
 use zeroize::Zeroizing;
 
-use super::suite::{PrivateKey, PublicKey};
+use super::suite::{self, ContentKey, PrivateKey, PublicKey, SealedKey};
 use crate::key::NoisePublic;
 use crate::label;
 use crate::limit::{HASH_BYTES, KEY_BYTES, PREKEY_BYTES};
@@ -71,10 +71,20 @@ impl Prekey {
 ///
 /// Its clones share one allocation, which never moves and is zeroized when the last one is dropped.
 /// Secrets are compared in constant time.
-#[derive(Clone, PartialEq, Eq)]
-pub struct PrekeySecret {
-    key: Arc<PrivateKey>,
+#[derive(Clone)]
+pub struct PrekeySecret(Arc<Shared>);
+
+struct Shared {
+    key: PrivateKey,
     public: Prekey,
+    /// Lets a batch cost one decapsulation. It is kept here so that it can't outlive the key.
+    last_opened: Mutex<Option<OpenedKey>>,
+}
+
+struct OpenedKey {
+    info: Vec<u8>,
+    sealed: SealedKey,
+    content_key: ContentKey,
 }
 
 redacted_debug!(PrekeySecret);
@@ -95,26 +105,53 @@ impl PrekeySecret {
         expect(clippy::expect_used, reason = "only a wrong length can fail")
     )]
     pub fn from_bytes(seed: &[u8; KEY_BYTES]) -> Self {
-        let key = Arc::new(PrivateKey::from_bytes(seed).expect("any 32 bytes are an X-Wing seed"));
+        let key = PrivateKey::from_bytes(seed).expect("any 32 bytes are an X-Wing seed");
         let public = Prekey::new(XWing::sk_to_pk(&key));
-        Self { key, public }
+        Self(Arc::new(Shared {
+            key,
+            public,
+            last_opened: Mutex::new(None),
+        }))
     }
 
     /// Returns the seed, for storing it.
     #[must_use]
     pub fn to_bytes(&self) -> Zeroizing<[u8; KEY_BYTES]> {
         let mut seed = Zeroizing::new([0; KEY_BYTES]);
-        self.key.write_exact(seed.as_mut_slice());
+        self.0.key.write_exact(seed.as_mut_slice());
         seed
     }
 
     /// Returns the public key.
     #[must_use]
-    pub const fn public(&self) -> &Prekey {
-        &self.public
+    pub fn public(&self) -> &Prekey {
+        &self.0.public
     }
 
-    pub(super) fn key(&self) -> &PrivateKey {
-        &self.key
+    /// Decrypts a content key, or repeats the last result if the inputs are the same.
+    pub(super) fn open(&self, info: Vec<u8>, sealed: &SealedKey) -> Option<ContentKey> {
+        let last = self.0.last_opened.lock();
+        let mut last = last.unwrap_or_else(PoisonError::into_inner);
+        if let Some(last) = &*last
+            && last.info == info
+            && last.sealed == *sealed
+        {
+            return Some(last.content_key.clone());
+        }
+        let content_key = suite::open(&self.0.key, &info, sealed)?;
+        *last = Some(OpenedKey {
+            info,
+            sealed: *sealed,
+            content_key: content_key.clone(),
+        });
+        Some(content_key)
     }
 }
+
+impl PartialEq for PrekeySecret {
+    fn eq(&self, other: &Self) -> bool {
+        self.0.key == other.0.key
+    }
+}
+
+impl Eq for PrekeySecret {}

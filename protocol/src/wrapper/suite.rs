@@ -9,54 +9,55 @@ use hpke::aead::ChaCha20Poly1305;
 use hpke::kdf::HkdfSha256;
 use hpke::kem::XWing;
 use hpke::rand_core::{TryCryptoRng, TryRng};
-use hpke::{Deserializable as _, HpkeError, Kem, OpModeR, OpModeS, Serializable as _};
+use hpke::{Deserializable as _, Kem, OpModeR, OpModeS, Serializable as _};
 use rand_core::CryptoRngCore;
+use zeroize::Zeroizing;
 
-use crate::limit::KEM_CIPHERTEXT_BYTES;
+use crate::limit::{KEM_CIPHERTEXT_BYTES, KEY_BYTES, SEALED_KEY_BYTES};
 
 pub(super) type PublicKey = <XWing as Kem>::PublicKey;
 pub(super) type PrivateKey = <XWing as Kem>::PrivateKey;
 
-/// The KEM ciphertext, which RFC 9180 calls `enc`.
-pub(super) type Enc = [u8; KEM_CIPHERTEXT_BYTES];
+/// The key that encrypts the envelopes of one batch.
+pub(super) type ContentKey = Zeroizing<[u8; KEY_BYTES]>;
+
+/// HPKE's `enc`, followed by the encrypted content key.
+pub(super) type SealedKey = [u8; SEALED_KEY_BYTES];
 
 /// Computes `SealBase` of RFC 9180 with empty associated data.
 pub(super) fn seal(
     key: &PublicKey,
     info: &[u8],
-    plaintext: &[u8],
+    content_key: &ContentKey,
     rng: &mut dyn CryptoRngCore,
-) -> Result<(Enc, Vec<u8>), HpkeError> {
-    let (encapped, ciphertext) =
-        hpke::single_shot_seal_with_rng::<ChaCha20Poly1305, HkdfSha256, XWing>(
-            &OpModeS::Base,
-            key,
-            info,
-            plaintext,
-            &[],
-            &mut RngAdapter(rng),
-        )?;
-    let mut enc = [0; KEM_CIPHERTEXT_BYTES];
-    encapped.write_exact(&mut enc);
-    Ok((enc, ciphertext))
+) -> Option<SealedKey> {
+    let (enc, ciphertext) = hpke::single_shot_seal_with_rng::<ChaCha20Poly1305, HkdfSha256, XWing>(
+        &OpModeS::Base,
+        key,
+        info,
+        content_key.as_slice(),
+        &[],
+        &mut RngAdapter(rng),
+    )
+    .ok()?;
+    let sealed = [enc.to_bytes().as_slice(), &ciphertext].concat();
+    sealed.try_into().ok()
 }
 
 /// Computes `OpenBase` of RFC 9180 with empty associated data.
-pub(super) fn open(
-    key: &PrivateKey,
-    enc: &Enc,
-    info: &[u8],
-    ciphertext: &[u8],
-) -> Result<Vec<u8>, HpkeError> {
-    let encapped = <XWing as Kem>::EncappedKey::from_bytes(enc)?;
-    hpke::single_shot_open::<ChaCha20Poly1305, HkdfSha256, XWing>(
+pub(super) fn open(key: &PrivateKey, info: &[u8], sealed: &SealedKey) -> Option<ContentKey> {
+    let (enc, ciphertext) = sealed.split_at(KEM_CIPHERTEXT_BYTES);
+    let enc = <XWing as Kem>::EncappedKey::from_bytes(enc).ok()?;
+    let opened = hpke::single_shot_open::<ChaCha20Poly1305, HkdfSha256, XWing>(
         &OpModeR::Base,
         key,
-        &encapped,
+        &enc,
         info,
         ciphertext,
         &[],
-    )
+    );
+    let opened = Zeroizing::new(opened.ok()?);
+    opened.as_slice().try_into().ok().map(Zeroizing::new)
 }
 
 /// Presents the caller's RNG through the newer `rand_core` that `hpke` uses.

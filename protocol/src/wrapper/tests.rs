@@ -44,9 +44,13 @@ impl Keys {
         seal(&sealing, &mut OsRng).unwrap()
     }
 
-    fn wrap(&self, envelope: &[u8]) -> Result<Wrapped, WrapperError> {
+    fn wrapping(&self) -> Wrapping {
         let prekey = self.secret.public();
-        wrap(envelope, prekey, &self.recipient, &self.author, &mut OsRng)
+        Wrapping::new(prekey, &self.recipient, &self.author, &mut OsRng).unwrap()
+    }
+
+    fn wrap(&self, envelope: &[u8]) -> Result<Wrapped, WrapperError> {
+        self.wrapping().wrap(envelope)
     }
 
     fn open(&self, wrapper: &Wrapper<'_>) -> Result<Vec<u8>, WrapperError> {
@@ -66,6 +70,7 @@ fn documented_wrapper_opens_and_encodes_to_the_same_bytes() {
         Ok(vectors::bytes("/envelope/envelope"))
     );
     let wrapped = Wrapped {
+        nonce: wrapper.nonce,
         ciphertext: wrapper.ciphertext.to_vec(),
         encapsulation: wrapper.encapsulation.unwrap(),
     };
@@ -89,6 +94,29 @@ fn both_forms_round_trip_with_every_size_of_length_field() {
 }
 
 #[test]
+fn batches_share_an_encapsulation_but_no_nonce_and_open_in_any_order() {
+    let keys = Keys::new();
+    let [one, other] = [(); 2].map(|()| {
+        let mut wrapping = keys.wrapping();
+        [(); 2].map(|()| wrapping.wrap(b"same").unwrap())
+    });
+    assert_eq!(one[0].encapsulation, one[1].encapsulation);
+    assert_eq!(one[1].nonce, [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1]);
+    assert_ne!(one[0].ciphertext, one[1].ciphertext);
+    assert_ne!(one[0].ciphertext, other[0].ciphertext);
+    for blob in [&one[1], &other[0], &other[1], &one[0]].map(Wrapped::whole) {
+        assert_eq!(keys.open(&Wrapper::parse(&blob).unwrap()).unwrap(), b"same");
+    }
+}
+
+#[test]
+fn nonces_never_start_over() {
+    let mut wrapping = Keys::new().wrapping();
+    wrapping.count = u32::MAX;
+    assert_eq!(wrapping.wrap(b"").err(), Some(WrapperError::Encryption));
+}
+
+#[test]
 fn split_wrapper_opens_only_with_its_own_encapsulation() {
     let keys = Keys::new();
     let [(own, blob), (other, _)] = [(); 2].map(|()| keys.wrap(b"same").unwrap().split());
@@ -97,7 +125,7 @@ fn split_wrapper_opens_only_with_its_own_encapsulation() {
     assert!(wrapper.is_split() && !wrapper.is_for(&keys.secret.public().id()));
     assert_eq!(keys.open(&wrapper), Err(WrapperError::Split));
     assert!(wrapper.joined(&other).is_none());
-    let mixed = wrapper.joined(&Encapsulation::new(own.hint(), other.enc()));
+    let mixed = wrapper.joined(&Encapsulation::new(own.hint(), other.sealed_key()));
     assert_eq!(keys.open(&mixed.unwrap()), Err(WrapperError::OtherPrekey));
 }
 
@@ -105,26 +133,21 @@ fn split_wrapper_opens_only_with_its_own_encapsulation() {
 fn wrapper_is_bound_to_its_prekey_recipient_and_author() {
     let blob = vector("blob");
     let mut wrapper = Wrapper::parse(&blob).unwrap();
-    let stranger = vectors::device("a").keys().noise;
-    let keys = Keys {
-        recipient: stranger,
-        ..Keys::new()
-    };
-    assert_eq!(keys.open(&wrapper), Err(WrapperError::Decryption));
-    let keys = Keys {
-        author: vectors::device("b").keys().signing,
-        ..Keys::new()
-    };
-    assert_eq!(keys.open(&wrapper), Err(WrapperError::Decryption));
-    let keys = Keys {
-        secret: PrekeySecret::generate(&mut OsRng),
-        ..Keys::new()
-    };
+    let mut keys = Keys::new();
+    let [a, b] = ["a", "b"].map(|name| vectors::device(name).keys());
+    // The other cases must not find the content key that this caches.
+    assert!(keys.open(&wrapper).is_ok());
+    for other in [a, b] {
+        let opened = wrapper.open(&keys.secret, &other.noise, &other.signing);
+        assert_eq!(opened.err(), Some(WrapperError::Decryption));
+    }
+    keys.secret = PrekeySecret::generate(&mut OsRng);
     assert_eq!(keys.open(&wrapper), Err(WrapperError::OtherPrekey));
 
     // The encryption keeps another prekey out even if the hint names it.
     let encapsulation = wrapper.encapsulation.as_mut().unwrap();
-    *encapsulation = Encapsulation::for_prekey(&keys.secret.public().id(), encapsulation.enc());
+    *encapsulation =
+        Encapsulation::for_prekey(&keys.secret.public().id(), encapsulation.sealed_key());
     assert_eq!(keys.open(&wrapper), Err(WrapperError::Decryption));
 }
 
@@ -143,13 +166,20 @@ fn no_changed_or_truncated_wrapper_opens() {
 #[test]
 fn only_the_exact_encoding_is_a_wrapper() {
     for (field, is_wrapper) in [
-        (&b"\x62\x02ab"[..], true),
-        (b"\x62\x02abc", false),
-        (b"\x62\x82\x00ab", false),
-        (b"\x62\x82\x00a", false),
-        (b"\x62\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01", false),
+        (&b"\x6a\x02ab"[..], true),
+        (b"\x6a\x02abc", false),
+        (b"\x6a\x82\x00ab", false),
+        (b"\x6a\x82\x00a", false),
+        (b"\x6a\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01", false),
     ] {
-        let blob = [PREFIX, &[0; WRAPPER_HINT_BYTES], field].concat();
+        let blob = [
+            PREFIX,
+            &[0; WRAPPER_HINT_BYTES],
+            NONCE_HEADER,
+            &[0; NONCE_BYTES],
+            field,
+        ]
+        .concat();
         assert_eq!(Wrapper::parse(&blob).is_some(), is_wrapper, "{field:?}");
     }
     assert!(Wrapper::parse(&vectors::bytes("/envelope/envelope")).is_none());
@@ -179,12 +209,12 @@ fn largest_body_of_any_relay_fits_when_split() {
 #[test]
 fn sizes_are_as_documented() {
     let keys = Keys::new();
-    let envelope = keys.seal(&vec![0; 60_531]);
+    let envelope = keys.seal(&vec![0; 60_469]);
     let whole = keys.wrap(&envelope).unwrap().whole();
     assert_eq!(whole.len(), BODY_BYTES_MAX + RELAY_ALLOWANCE_BYTES);
     assert_eq!(whole.len(), envelope.len() + WHOLE_OVERHEAD_BYTES_MAX);
 
-    let mut largest = vec![0; ENVELOPE_BYTES_MAX - 42];
+    let mut largest = vec![0; ENVELOPE_BYTES_MAX - 56];
     assert_eq!(
         keys.wrap(&largest).unwrap().split().1.len(),
         ENVELOPE_BYTES_MAX
@@ -218,13 +248,14 @@ fn malformed_and_weak_prekeys_are_rejected() {
 
 #[test]
 fn encapsulation_message_has_the_documented_bytes() {
-    let (hint, enc) = ([1; WRAPPER_HINT_BYTES], [2; KEM_CIPHERTEXT_BYTES]);
+    let (hint, sealed_key) = ([1; WRAPPER_HINT_BYTES], [2; SEALED_KEY_BYTES]);
     let header = [&[0x0a, 0x10][..], &[0xab; 16], &[0x1a, 0x00, 0xd2, 0x01]].concat();
-    let bytes = [&header[..], &[0xf0, 0x08], &hint, &enc].concat();
-    let message = ControlMessage::Encapsulation(Encapsulation::new(Hint::from_bytes(hint), &enc));
+    let bytes = [&header[..], &[0xa0, 0x09], &hint, &sealed_key].concat();
+    let message =
+        ControlMessage::Encapsulation(Encapsulation::new(Hint::from_bytes(hint), &sealed_key));
     assert_eq!(message.encode_with_id([0xab; 16]), bytes);
     assert_eq!(ControlMessage::decode(&bytes), Some(message));
-    let short = [&header[..], &[0xef, 0x08], &hint, &enc[1..]].concat();
+    let short = [&header[..], &[0x9f, 0x09], &hint, &sealed_key[1..]].concat();
     assert_eq!(ControlMessage::decode(&short), None);
 }
 
@@ -236,17 +267,16 @@ fn announcement_appends_its_prekey_fields_and_survives_an_invalid_prekey() {
     let plain = ControlMessage::Announcement(announcement.clone()).encode(&mut OsRng);
     assert!(plain.ends_with(announcement.name.as_str().as_bytes()));
 
-    announcement.prekey = Some(prekey.clone());
-    announcement.uses = Some(PrekeyId::from_bytes([5; 32]));
-    announcement.wants_answer = true;
+    announcement.prekey = Some((2, prekey.clone()));
+    announcement.prekey_status = PrekeyStatus::new(Some((3, PrekeyId::from_bytes([5; 32]))), true);
     let message = ControlMessage::Announcement(announcement.clone());
     let mut bytes = message.encode(&mut OsRng);
     let fields = [
         &[0x3a, 0xc0, 0x09][..],
         prekey.as_bytes(),
-        &[0x42, 0x20],
+        &[0x40, 0x02, 0x4a, 0x26, 0x08, 0x03, 0x12, 0x20],
         &[5; 32],
-        &[0x48, 0x01],
+        &[0x18, 0x01],
     ]
     .concat();
     assert!(bytes.ends_with(&fields));

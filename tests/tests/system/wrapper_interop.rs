@@ -8,8 +8,8 @@ use hpke::{Deserializable, Kem as _};
 use rand_core::{CryptoRng, OsRng, RngCore, impls};
 use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets};
-use sealpost_protocol::limit::{BODY_BYTES_MAX, WRAPPER_HINT_BYTES};
-use sealpost_protocol::wrapper::{Prekey, PrekeySecret, Wrapper, wrap};
+use sealpost_protocol::limit::{BODY_BYTES_MAX, KEY_BYTES, WRAPPER_HINT_BYTES};
+use sealpost_protocol::wrapper::{Prekey, PrekeySecret, Wrapper, Wrapping, wrap};
 use sealpost_testkit::skip;
 use sealpost_tests::fixtures::program::workspace_folder;
 use serde_json::{Value, json};
@@ -36,9 +36,11 @@ fn published_x_wing_vectors_match() {
         assert_eq!(pk, secret.public().as_bytes());
 
         let prekey = Prekey::from_bytes(&pk).unwrap();
-        let wrapped = wrap(b"hello", &prekey, &noise, &signing, &mut Replay(&eseed)).unwrap();
+        // The content key is drawn before the randomness of the encapsulation.
+        let random = [&[0; KEY_BYTES][..], &eseed].concat();
+        let wrapped = wrap(b"hello", &prekey, &noise, &signing, &mut Replay(&random)).unwrap();
         let blob = wrapped.whole();
-        assert_eq!(ct, wrapped.split().0.to_bytes()[WRAPPER_HINT_BYTES..]);
+        assert!(wrapped.split().0.to_bytes()[WRAPPER_HINT_BYTES..].starts_with(&ct));
         let opened = Wrapper::parse(&blob)
             .unwrap()
             .open(&secret, &noise, &signing);
@@ -61,6 +63,7 @@ fn python_opens_whole_and_split_wrappers() {
     let author = device.keys().signing;
     let recipient = DeviceSecrets::generate(&mut OsRng).keys().noise;
     let secret = PrekeySecret::generate(&mut OsRng);
+    let mut wrapping = Wrapping::new(secret.public(), &recipient, &author, &mut OsRng).unwrap();
     for body in [b"hello".to_vec(), vec![b'x'; BODY_BYTES_MAX]] {
         let sealing = Sealing {
             author: &device.signing,
@@ -71,7 +74,7 @@ fn python_opens_whole_and_split_wrappers() {
             body: &body,
         };
         let envelope = seal(&sealing, &mut OsRng).unwrap();
-        let wrapped = wrap(&envelope, secret.public(), &recipient, &author, &mut OsRng).unwrap();
+        let wrapped = wrapping.wrap(&envelope).unwrap();
         let mut inputs = json!({
             "seed": hex::encode(secret.to_bytes()),
             "recipient": hex::encode(recipient.as_bytes()),
