@@ -4,9 +4,13 @@
 use sealpost_protocol::access::MemberToken;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::control_message::{ControlMessage, DeviceInfo, MemberAnnouncement};
+use sealpost_protocol::copy_control::CopyControl;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::NAME_BYTES_MAX;
 use sealpost_protocol::name::DeviceName;
+use sealpost_protocol::wrapper::PrekeyStatus;
+
+use crate::wrapper::{GENUINE, SECRET};
 
 /// What is decoded survives its own encoding and hides no text. An announcement has a usable key
 /// and name.
@@ -50,5 +54,15 @@ pub(crate) fn seeds() -> Vec<Vec<u8>> {
             .first()
             .map(|first| [&encode(first), &b"\x12\x02hi"[..]].concat()),
     );
+    let status = PrekeyStatus::new(Some((1, SECRET.public().id())), true);
+    let query = CopyControl::Query(vec![5, 6], Some(status));
+    seeds.push(encode(&ControlMessage::Copies(query)));
+    if let Some(ControlMessage::Announcement(mut announcement)) = messages.into_iter().next() {
+        announcement.prekey = Some((2, SECRET.public().clone()));
+        announcement.prekey_status = status;
+        seeds.push(encode(&ControlMessage::Announcement(announcement)));
+    }
+    let (encapsulation, _) = GENUINE.clone().split();
+    seeds.push(encode(&ControlMessage::Encapsulation(encapsulation)));
     seeds
 }

@@ -33,6 +33,7 @@ mod transit;
 mod web_request;
 mod wormhole;
 mod wormhole_client;
+mod wrapper;
 
 /// One thing that takes bytes from outside.
 pub struct Target {
@@ -45,7 +46,7 @@ pub struct Target {
 }
 
 /// All targets.
-pub const TARGETS: [Target; 25] = [
+pub const TARGETS: [Target; 26] = [
     Target {
         name: "announcement",
         run: announcement::run,
@@ -170,6 +171,11 @@ pub const TARGETS: [Target; 25] = [
         name: "notification",
         run: notification::run,
         seeds: notification::seeds,
+    },
+    Target {
+        name: "wrapper",
+        run: wrapper::run,
+        seeds: wrapper::seeds,
     },
 ];
 

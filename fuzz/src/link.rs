@@ -1,11 +1,11 @@
 //! The untrusted input of a link: envelopes from a mailbox, payloads and pairing messages from the
-//! other device, and a scanned pairing code (`docs/wire/link.md`).
+//! other device, and a scanned pairing code (`docs/wire/link.md`, `docs/wire/link-keys.md`).
 
 use rand_chacha::ChaCha12Rng;
 use rand_core::SeedableRng as _;
-use sealpost_protocol::limit::LINK_PAYLOAD_BYTES_MAX;
+use sealpost_protocol::limit::{LINK_ENVELOPE_VERSION, LINK_EPOCH_BLOCK, LINK_PAYLOAD_BYTES_MAX};
 use sealpost_protocol::link::code::PairingCode;
-use sealpost_protocol::link::envelope::{open, seal};
+use sealpost_protocol::link::envelope::{epoch, open, open_forward, seal};
 use sealpost_protocol::link::feed::{FromDesktop, FromPhone};
 use sealpost_protocol::link::key::{Direction, LinkId, LinkKey, LinkKeys};
 use sealpost_protocol::link::pairing::{Challenge, Hello, Reveal, Welcome};
@@ -26,6 +26,10 @@ pub(crate) fn run(bytes: &[u8]) {
         .and_then(|field| field.try_into().ok())
         .map_or(SEQUENCE, u64::from_be_bytes);
     assert!(open(&keys, Direction::AToB, slot, None, bytes).is_err());
+    assert!(open_forward(&keys, Direction::AToB, slot, None, bytes).is_err());
+    if let Some(epoch) = epoch(slot, bytes) {
+        assert_eq!(epoch == 0, bytes.starts_with(&[LINK_ENVELOPE_VERSION]));
+    }
 
     let mut rng = ChaCha12Rng::seed_from_u64(1);
     let sealed = seal(&keys, Direction::BToA, SEQUENCE, bytes, &mut rng);
@@ -35,6 +39,7 @@ pub(crate) fn run(bytes: &[u8]) {
         assert!(opened.is_ok_and(|opened| opened.payload == bytes));
     }
 
+    read_chains(&keys, bytes);
     read_payload(bytes);
     read_bodies(bytes);
     if let Ok(code) = std::str::from_utf8(bytes).map(PairingCode::parse) {
@@ -43,16 +48,26 @@ pub(crate) fn run(bytes: &[u8]) {
     }
 }
 
+/// Stored keys have one encoding, and can move forward from every epoch but the last.
+fn read_chains(keys: &LinkKeys, bytes: &[u8]) {
+    let Some(mut restored) = LinkKeys::restore(keys.mailbox(), keys.token().clone(), bytes) else {
+        return;
+    };
+    assert_eq!(*restored.chains(), bytes);
+    let next = restored.epoch(Direction::AToB).wrapping_add(1);
+    assert_eq!(restored.advance(Direction::AToB, next), next != 0);
+}
+
 fn read_payload(bytes: &[u8]) {
-    let Ok(payload) = Payload::decode(bytes) else {
+    let Ok((payload, epoch)) = Payload::decode_with_epoch(bytes) else {
         return;
     };
     // A kind that isn't known has no word of its own; a longer way to write a header that was
     // read may not fit any more. The rest is read as it was written.
     if payload.header.kind != Kind::Unknown
-        && let Ok(written) = payload.encode()
+        && let Ok(written) = payload.encode_with_epoch(epoch)
     {
-        assert_eq!(Payload::decode(&written), Ok(payload));
+        assert_eq!(Payload::decode_with_epoch(&written), Ok((payload, epoch)));
     }
 }
 
@@ -80,8 +95,7 @@ fn read_bodies(bytes: &[u8]) {
 pub(crate) fn seeds() -> Vec<Vec<u8>> {
     let header =
         br#"{"t":"msg","id":"p6enp6enp6enp6enp6enpw","ack":{"seq":17,"in":1},"ts":2,"k":"k"}"#;
-    let length = u16::try_from(header.len()).unwrap_or(0).to_be_bytes();
-    let payload = [&length[..], header, b"body"].concat();
+    let payload = with_header(header);
     let mut rng = ChaCha12Rng::seed_from_u64(2);
     let other = LinkKeys::derive(&LinkKey::from_bytes([3; 32]), &LinkId::from_bytes([2; 16]));
     let foreign = seal(&other, Direction::AToB, SEQUENCE, &payload, &mut rng).unwrap_or_default();
@@ -99,5 +113,20 @@ pub(crate) fn seeds() -> Vec<Vec<u8>> {
     ];
     let mut seeds = vec![payload, foreign, code.into_bytes()];
     seeds.extend(bodies.map(String::into_bytes));
+    seeds.extend(epoch_seeds(other));
     seeds
+}
+
+/// A payload that announces an epoch, its envelope in a later epoch, and the keys as stored.
+fn epoch_seeds(mut keys: LinkKeys) -> [Vec<u8>; 3] {
+    let payload = with_header(br#"{"t":"ack","id":"p6enp6enp6enp6enp6enpw","e":3}"#);
+    keys.advance(Direction::AToB, LINK_EPOCH_BLOCK + 1);
+    let mut rng = ChaCha12Rng::seed_from_u64(3);
+    let sealed = seal(&keys, Direction::AToB, SEQUENCE, &payload, &mut rng).unwrap_or_default();
+    [payload, sealed, keys.chains().to_vec()]
+}
+
+fn with_header(header: &[u8]) -> Vec<u8> {
+    let length = u16::try_from(header.len()).unwrap_or(0).to_be_bytes();
+    [&length[..], header, b"body"].concat()
 }

@@ -153,6 +153,11 @@ fn notifications_are_replayed() {
 }
 
 #[test]
+fn wrappers_are_replayed() {
+    replay("wrapper");
+}
+
+#[test]
 fn corpora_belong_to_targets_and_are_small() {
     let mut bytes = 0;
     for folder in std::fs::read_dir(corpora()).unwrap() {
