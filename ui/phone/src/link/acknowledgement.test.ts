@@ -212,6 +212,7 @@ describe("a crash at every line (6.6)", () => {
       a.fetch();
       say(a, "a2");
       settle(a, b);
+      if (victim === b) a.fetch(); // A start in the last round leaves an acknowledgement to collect.
       expect([a.durable.outbox, b.durable.outbox, a.slots(), b.slots()]).toEqual([[], [], [], []]);
       return { lines: victim.lines, got: [a.delivered, b.delivered] };
     };

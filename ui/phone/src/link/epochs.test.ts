@@ -47,6 +47,9 @@ function talk(a: Side, b: Side, ...texts: string[]): void {
 }
 
 function expectSettled(...sides: Side[]): void {
+  for (const side of sides) side.crashIn = Number.POSITIVE_INFINITY;
+  // A start in the last round leaves an acknowledgement to collect.
+  for (const side of sides) side.fetch();
   for (const side of sides) {
     expect([side.durable.outbox, side.slots(), side.failed, side.link.status().skipped]).toEqual([[], [], [], 0]);
   }
@@ -144,7 +147,7 @@ describe("an existing pairing", () => {
     restartWith(a, { epochs: "off" });
     talk(a, b, "one");
     const { row } = b.durable;
-    expect(currentRow(released(row), "offered")).toEqual({ ...row, isWriteKeyUsed: false, owesAck: true });
+    expect(currentRow(released(row), "offered")).toEqual({ ...row, isWriteKeyUsed: false });
   });
 
   it("upgrades while it is idle", () => {
@@ -179,13 +182,13 @@ describe("after a restore", () => {
     }
   });
 
-  it("a reader erases its old key as soon as it has written anything", () => {
+  it("a reader erases its old key without waiting for a message", () => {
     const { a, b, puts } = recorded();
     talk(a, b, "one");
     const copy = structuredClone(b.durable);
     a.send("two");
     settle(a, b);
-    b.restore({ ...copy, row: { ...copy.row, owesAck: true } });
+    b.restore(copy);
     expect(exposed(puts, b)).toEqual(["two"]);
     settle(a, b);
     expect(exposed(puts, b)).toEqual([]);

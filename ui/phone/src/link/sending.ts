@@ -48,8 +48,10 @@ export class Sending {
   #jumped = "";
 
   constructor(private readonly memory: LinkMemory) {
-    // A process that ended in between owes it still.
-    if (memory.row.owesAck) this.#ackDueMs = 0;
+    // A process that ended in between owes it still. Each start also repeats the epochs: this side
+    // or the relay may have been restored, or the other side updated.
+    const { owesAck, epochs, lastReceived } = memory.row;
+    if (owesAck || (epochs !== "off" && lastReceived !== null)) this.#ackDueMs = 0;
   }
 
   /** The mailbox may be another one than before: asks again, and seals again. */

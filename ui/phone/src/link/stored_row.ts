@@ -16,10 +16,9 @@ export interface FixedKeyRow extends Omit<LinkRow, "keys" | "epochs" | "isWriteK
 
 export type StoredRow = LinkRow | FixedKeyRow;
 
-/** Converts an older row. An offer owes an acknowledgement, which carries it on an idle link. */
+/** Converts an older row, which then starts in the state `epochs`. */
 export function currentRow(stored: StoredRow, epochs: "off" | "offered"): LinkRow {
   if ("keys" in stored) return stored;
   const { linkKey, linkId, ...rest } = stored;
-  const owesAck = rest.owesAck || epochs === "offered";
-  return { ...rest, keys: deriveKeys(linkKey, linkId), epochs, isWriteKeyUsed: false, owesAck };
+  return { ...rest, keys: deriveKeys(linkKey, linkId), epochs, isWriteKeyUsed: false };
 }
