@@ -20,6 +20,16 @@ const FRAME_HEADER_BYTES: usize = 24;
 /// If the file can't be read, or `key` isn't its raw key.
 #[must_use]
 pub fn contains(database: &Path, key: &[u8; 32], needle: &str) -> bool {
+    String::from_utf8_lossy(&pages(database, key)).contains(needle)
+}
+
+/// Returns the decrypted pages of the database, followed by those of its WAL.
+///
+/// # Panics
+///
+/// If the file can't be read, or `key` isn't its raw key.
+#[must_use]
+pub fn pages(database: &Path, key: &[u8; 32]) -> Vec<u8> {
     let file = fs::read(database).expect("the database can be read");
     let mut wal = database.as_os_str().to_owned();
     wal.push("-wal");
@@ -42,7 +52,7 @@ pub fn contains(database: &Path, key: &[u8; 32], needle: &str) -> bool {
         .collect();
     let text = String::from_utf8_lossy(&plain);
     assert!(text.contains("CREATE TABLE"), "the key is wrong");
-    text.contains(needle)
+    plain
 }
 
 fn decrypt(key: &[u8; 32], page: &[u8], is_first: bool) -> Vec<u8> {

@@ -13,7 +13,7 @@
 //! | a desktop | [`desktop`], [`session_bus`], [`secret_service`] |
 //! | the app's window and a phone's browser | [`driver`], [`phone`], [`page`] |
 //! | isolated networks | [`local_network`], [`home_network`], [`home_faults`], [`internet`] |
-//! | observing traffic | [`home_traffic`], [`counting_proxy`] |
+//! | observing traffic | [`home_traffic`], [`counting_proxy`], [`relay_store`], [`stolen_profile`] |
 //! | a slow line | [`throttling_proxy`] |
 //! | test data | [`file_tree`], [`photo`], [`kept_data`] |
 //! | workloads | [`conversation`], [`soak`], [`flood`] |
@@ -49,11 +49,13 @@ pub mod process;
 pub mod program;
 pub mod relay_process;
 pub mod relay_session;
+pub mod relay_store;
 pub mod reverse_proxy;
 pub mod secret_service;
 pub mod session_bus;
 pub mod soak;
 pub mod stepped_clock;
+pub mod stolen_profile;
 pub mod stream_account;
 pub mod terminal;
 pub mod throttling_proxy;

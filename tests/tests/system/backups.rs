@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
 use anyhow::{Context as _, ensure};
-use sealpost_tests::fixtures::device_process::{Device, RunningCommand, admit, pair};
+use sealpost_tests::fixtures::device_process::{Device, admit, pair};
 use sealpost_tests::fixtures::file_tree::{digest, write_random};
 use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
 use sealpost_tests::fixtures::relay_process::{FILES_ON, RelayProcess};
@@ -67,12 +67,6 @@ fn device(name: &str) -> anyhow::Result<Device> {
     Ok(device)
 }
 
-fn daemon(device: &Device) -> anyhow::Result<RunningCommand> {
-    let mut daemon = device.start(&["daemon"])?;
-    daemon.wait_for("daemon_running")?;
-    Ok(daemon)
-}
-
 /// Saves the file at `position` into a new folder, and compares it with `original`.
 fn check_file(device: &Device, position: &str, original: &Path) -> anyhow::Result<()> {
     let folder = tempfile::tempdir()?;
@@ -119,7 +113,7 @@ fn restored_group_continues_with_its_files_and_without_deleted_messages() -> any
     assert_eq!(has(&scene.host, "deleted"), Some(true));
     join_with_history(&scene.host, &new, &[])?;
     new.run_well(&["send", "--group", "Home", "back again"])?;
-    let _daemon = daemon(&new)?;
+    let _daemon = new.start_daemon()?;
     wait_until("the history", || {
         has(&new, "after the backup")?.then_some(())
     })?;
@@ -153,7 +147,7 @@ fn backup_passes_through_a_pipe_with_and_without_daemons() -> anyhow::Result<()>
     for (has_daemons, source) in [(false, "-"), (true, "/dev/stdin")] {
         let new = device("New")?;
         let _daemons = match has_daemons {
-            true => vec![daemon(&scene.old)?, daemon(&new)?],
+            true => vec![scene.old.start_daemon()?, new.start_daemon()?],
             false => Vec::new(),
         };
         let (backup, restore) = scene.pipe(&new, source)?;
@@ -170,7 +164,7 @@ fn backup_passes_through_a_pipe_with_and_without_daemons() -> anyhow::Result<()>
 fn broken_pipes_fail_and_leave_the_daemons_usable() -> anyhow::Result<()> {
     // The photo is larger than all buffers between the two jobs.
     let (scene, mut new) = (Scene::new(12 << 20)?, device("New")?);
-    let _daemons = [daemon(&scene.old)?, daemon(&new)?];
+    let _daemons = [scene.old.start_daemon()?, new.start_daemon()?];
     let check_refused = |restore: Output, code: &str| {
         let has_code = String::from_utf8_lossy(&restore.stderr).contains(code);
         assert!(has_code && !restore.status.success(), "{restore:?}");
