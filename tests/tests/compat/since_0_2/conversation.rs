@@ -43,9 +43,12 @@ fn history_and_changes(author: Version) {
         .unwrap();
     let earlier = send(&anna, &["before Ben"]);
     admit_with_history(&anna, &ben);
+    // A current author offers the history once Ben has announced himself, which may follow `join`.
+    let mut offering = anna.start(&["tail"]).unwrap();
     let mut tail = ben.start(&["tail"]).unwrap();
     let mut next = |kind| tail.wait_for(kind).unwrap();
     assert_eq!(next("message")["passed_on_by"], "Anna");
+    offering.terminate().unwrap();
 
     let question = send(&anna, &["question", "--delivered"]);
     assert_eq!(next("message")["text"], "question");

@@ -14,6 +14,8 @@ fn new_commands_pipe_and_save_through_an_old_daemon() {
     let relay = RelayProcess::start_with(&FILES_ON).unwrap();
     let [(anna, _first), (ben, _second)] = ["Anna", "Ben"].map(|name| New.served_device(name, Old));
     pair(&anna, &ben, "Home", &relay.address().unwrap()).unwrap();
+    let members = anna.run_well(&["members"]).unwrap();
+    assert!(members.iter().any(|member| member["protection"] == "off"));
     let input = anna.folder().join("input");
     write_random(&input, 3 << 20).unwrap();
     let content = fs::read(&input).unwrap();
