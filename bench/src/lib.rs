@@ -6,10 +6,16 @@
 pub mod cpu;
 pub mod delay;
 mod figures;
+#[cfg(feature = "system")]
+pub mod group;
 pub mod idle;
 mod knobs;
 pub mod link;
 pub mod open_relay;
 pub mod queue;
 pub mod session;
+#[cfg(feature = "system")]
+pub mod source;
+#[cfg(feature = "system")]
+pub mod timing;
 pub mod wormhole;

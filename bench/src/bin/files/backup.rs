@@ -9,14 +9,15 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
+use sealpost_bench::group::{Group, RUN_TIMEOUT, finish};
+use sealpost_bench::source::Source;
 use sealpost_tests::fixtures::device_process::{Device, RunningCommand};
 use sealpost_tests::fixtures::process::OwnedProcess;
 use sealpost_tests::fixtures::terminal::say;
 use tempfile::NamedTempFile;
 
+use crate::MIB;
 use crate::large::{GROWTH_MIB_MAX, memory_mib};
-use crate::sealpost::{Group, finish};
-use crate::{MIB, RUN_TIMEOUT, Source};
 
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(10);
 

@@ -7,12 +7,12 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
+use sealpost_bench::group::{Group, RUN_TIMEOUT, finish};
+use sealpost_bench::source::Source;
+use sealpost_bench::timing::{median, quantile, timed};
 use sealpost_testkit::wait::TIMEOUT;
 use sealpost_tests::fixtures::device_process::{Device, RunningCommand};
 use sealpost_tests::fixtures::terminal::say;
-
-use crate::sealpost::{Group, finish};
-use crate::{RUN_TIMEOUT, Source, median, quantile, timed};
 
 pub(crate) const GROWTH_MIB_MAX: f64 = 64.0;
 const MEDIAN_MS_MAX: f64 = 100.0;

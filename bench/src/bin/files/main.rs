@@ -12,23 +12,19 @@ mod backup;
 mod large;
 mod peers;
 mod pipes;
-mod sealpost;
 
-use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::path::PathBuf;
 
 use anyhow::{Context as _, bail, ensure};
 use sealpost_bench::delay;
-use sealpost_tests::fixtures::file_tree::{digest, write_random};
+use sealpost_bench::group::{Build, Group, Setup};
+use sealpost_bench::source::Source;
+use sealpost_bench::timing::{median, summary};
 use sealpost_tests::fixtures::terminal::say;
 
 use peers::Peers;
-use sealpost::{Group, Setup};
 
 const MIB: u64 = 1 << 20;
-
-/// A run that takes longer has failed.
-const RUN_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// A variant that is this many times slower than its tool's best isn't repeated.
 const HOPELESS: f64 = 2.0;
@@ -78,47 +74,6 @@ fn options() -> anyhow::Result<Options> {
     Ok(options)
 }
 
-/// What is sent.
-struct Source {
-    path: PathBuf,
-    bytes: u64,
-    digest: [u8; 32],
-}
-
-impl Source {
-    const NAME: &str = "data";
-
-    fn file(folder: &Path, bytes: u64) -> anyhow::Result<Self> {
-        write_random(&folder.join(Self::NAME), bytes)?;
-        Self::of(folder, bytes)
-    }
-
-    fn folder(folder: &Path, files: u64) -> anyhow::Result<Self> {
-        for number in 0..files {
-            let name = format!("{}/{:03}/{number:05}.bin", Self::NAME, number / 100);
-            write_random(&folder.join(name), 4_096)?;
-        }
-        Self::of(folder, files * 4_096)
-    }
-
-    fn of(folder: &Path, bytes: u64) -> anyhow::Result<Self> {
-        let path = folder.join(Self::NAME);
-        let digest = digest(&path)?;
-        Ok(Self {
-            path,
-            bytes,
-            digest,
-        })
-    }
-
-    /// Checks the copy in `folder`.
-    fn verify(&self, folder: &Path) -> anyhow::Result<()> {
-        let copy = digest(&folder.join(Self::NAME)).context("nothing arrived")?;
-        ensure!(copy == self.digest, "what arrived is not what was sent");
-        Ok(())
-    }
-}
-
 /// One way to move a source into a folder.
 struct Variant {
     tool: Tool,
@@ -150,8 +105,12 @@ impl Variant {
 
     fn run(&self, peers: &Peers, source: &Source, is_delayed: bool) -> anyhow::Result<f64> {
         let setup = Setup {
-            is_release: self.tool == Tool::Release,
+            build: match self.tool {
+                Tool::Release => Build::Release,
+                _ => Build::Current,
+            },
             is_delayed,
+            ..Setup::default()
         };
         let target = tempfile::tempdir()?;
         let seconds = match self.tool {
@@ -294,10 +253,10 @@ fn compare_with_release(own: f64, release: f64) -> Option<&'static str> {
 fn five_recipients(source: &Source, rounds: u64) -> anyhow::Result<Vec<&'static str>> {
     let (mut own, mut release, mut uploaded) = (Vec::new(), Vec::new(), 0);
     for _ in 0..rounds {
-        for (is_release, seconds) in [(false, &mut own), (true, &mut release)] {
+        for (build, seconds) in [(Build::Current, &mut own), (Build::Release, &mut release)] {
             let setup = Setup {
-                is_release,
-                is_delayed: false,
+                build,
+                ..Setup::default()
             };
             let (group, folder) = (Group::with(5, setup)?, tempfile::tempdir()?);
             let targets = ["1", "2", "3", "4", "5"].map(|name| folder.path().join(name));
@@ -305,7 +264,7 @@ fn five_recipients(source: &Source, rounds: u64) -> anyhow::Result<Vec<&'static 
             targets
                 .iter()
                 .try_for_each(|target| source.verify(target))?;
-            if !is_release {
+            if build == Build::Current {
                 uploaded = group.uploaded_bytes()?.max(uploaded);
             }
         }
@@ -331,29 +290,6 @@ fn best_of(variants: &[Variant], tool: Tool) -> f64 {
 }
 
 fn times(seconds: &[f64], bytes: u64) -> String {
-    let (runs, median) = (seconds.len(), median(seconds));
-    let (least, most) = (quantile(seconds, 0.0), quantile(seconds, 1.0));
-    let speed = bytes as f64 / MIB as f64 / median;
-    format!("{median:6.2} s ({least:.2} to {most:.2}, n = {runs}) {speed:5.0} MiB/s")
-}
-
-fn median(values: &[f64]) -> f64 {
-    quantile(values, 0.5)
-}
-
-/// Infinite if there are no values.
-fn quantile(values: &[f64], share: f64) -> f64 {
-    let mut sorted = values.to_vec();
-    sorted.sort_by(f64::total_cmp);
-    let rank = sorted.len().saturating_sub(1) as f64 * share;
-    let at = |rank: f64| sorted.get(rank as usize).copied().unwrap_or(f64::INFINITY);
-    at(rank.floor()).midpoint(at(rank.ceil()))
-}
-
-/// Times `work` on a disk that has nothing left to write.
-fn timed(work: impl FnOnce() -> anyhow::Result<()>) -> anyhow::Result<f64> {
-    rustix::fs::syncfs(std::fs::File::open(std::env::temp_dir())?)?;
-    let start = std::time::Instant::now();
-    work()?;
-    Ok(start.elapsed().as_secs_f64())
+    let speed = bytes as f64 / MIB as f64 / median(seconds);
+    format!("{} {speed:5.0} MiB/s", summary(seconds))
 }

@@ -8,12 +8,14 @@ use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
+use sealpost_bench::delay;
+use sealpost_bench::group::RUN_TIMEOUT;
+use sealpost_bench::source::Source;
+use sealpost_bench::timing::timed;
 use sealpost_testkit::wait::TIMEOUT;
 use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
 use sealpost_tests::fixtures::terminal::say;
 use tempfile::TempDir;
-
-use crate::{RUN_TIMEOUT, Source, delay, timed};
 
 /// The croc relay behind the delaying proxy. Given 127.0.0.1, croc would listen on all addresses.
 const DELAYED_CROC_HOST: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 3);

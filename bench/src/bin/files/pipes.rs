@@ -5,11 +5,13 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use anyhow::{Context as _, ensure};
+use sealpost_bench::group::{Group, RUN_TIMEOUT, finish};
+use sealpost_bench::source::Source;
+use sealpost_bench::timing::{median, timed};
 use sealpost_tests::fixtures::process::OwnedProcess;
 use sealpost_tests::fixtures::terminal::say;
 
-use crate::sealpost::{Group, finish};
-use crate::{RUN_TIMEOUT, Source, median, timed, times};
+use crate::times;
 
 const RATIO_MAX: f64 = 2.0;
 

@@ -19,7 +19,7 @@ use sealpost_tests::fixtures::internet::Internet;
 use sealpost_tests::fixtures::terminal::say;
 use serde_json::json;
 
-use self::member::{Member, TEXT_BYTES};
+use self::member::Member;
 
 const MEMBERS: u8 = 4;
 const TEXTS: u32 = 40;
@@ -83,7 +83,7 @@ fn measure_idle(members: &[Member], hosts: usize, time: Duration) -> anyhow::Res
 fn measure_copies(members: &[Member]) -> anyhow::Result<()> {
     members.iter().try_for_each(Member::start_counting_blobs)?;
     for (number, member) in (0..TEXTS).zip(members.iter().cycle()) {
-        let text = format!("{number:x<TEXT_BYTES$}");
+        let text = format!("text {number}");
         let message = json!({ "group": member.daemon.first_group()?, "text": text });
         member.daemon.call("send_message", &message)?;
         sleep(TEXT_INTERVAL);

@@ -3,16 +3,14 @@
 use std::collections::BTreeMap;
 
 use anyhow::Context as _;
-use rusqlite::{Connection, OpenFlags};
 use sealpost_bench::cpu;
+use sealpost_protocol::wrapper::Wrapper;
 use sealpost_tests::fixtures::daemon::Daemon;
 use sealpost_tests::fixtures::device_process::Device;
 use sealpost_tests::fixtures::internet::Internet;
 use sealpost_tests::fixtures::local_network::shell;
+use sealpost_tests::fixtures::relay_store::RelayStore;
 use serde_json::Value;
-
-/// The size that tells a text from a control message. Its blob is still too small for the spool.
-pub(crate) const TEXT_BYTES: usize = 1_500;
 
 pub(crate) struct Member {
     pub(crate) name: String,
@@ -65,33 +63,24 @@ impl Member {
         })
     }
 
-    /// An embedded relay serves no metrics, so a trigger in its store records each blob's size.
+    /// An embedded relay serves no metrics, so its store records the blobs.
     pub(crate) fn start_counting_blobs(&self) -> anyhow::Result<()> {
-        Ok(self.store()?.execute_batch(
-            "CREATE TABLE counted (bytes INTEGER NOT NULL);
-            CREATE TRIGGER counting AFTER INSERT ON blobs
-            BEGIN INSERT INTO counted VALUES (length(new.envelope)); END",
-        )?)
+        self.store()?.start_recording()
     }
 
+    /// Texts are wrapped, and control messages are bare.
     pub(crate) fn blobs(&self) -> anyhow::Result<Blobs> {
-        let query =
-            "SELECT count(*) FILTER (WHERE bytes > ?1), count(*) FILTER (WHERE bytes <= ?1),
-            coalesce(sum(bytes) FILTER (WHERE bytes <= ?1), 0) FROM counted";
-        let blobs = self
-            .store()?
-            .query_row(query, [u32::try_from(TEXT_BYTES)?], |row| {
-                Ok(Blobs {
-                    copies: row.get(0)?,
-                    control: row.get(1)?,
-                    control_bytes: row.get(2)?,
-                })
-            });
-        Ok(blobs?)
+        let recorded = self.store()?.recorded()?.into_iter();
+        let (copies, control): (Vec<_>, Vec<_>) =
+            recorded.partition(|blob| Wrapper::parse(blob).is_some());
+        Ok(Blobs {
+            copies: copies.len().try_into()?,
+            control: control.len().try_into()?,
+            control_bytes: control.concat().len().try_into()?,
+        })
     }
 
-    fn store(&self) -> rusqlite::Result<Connection> {
-        let path = self.daemon.device.data().join("cli/relay/inbox.db");
-        Connection::open_with_flags(path, OpenFlags::SQLITE_OPEN_READ_WRITE)
+    fn store(&self) -> anyhow::Result<RelayStore> {
+        RelayStore::open(&self.daemon.device.data().join("cli/relay"))
     }
 }

@@ -3,44 +3,94 @@
 use std::io::{Read as _, Write as _};
 use std::net::{Ipv4Addr, TcpStream};
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use sealpost_tests::fixtures::device_process::{Device, RunningCommand, admit};
+use sealpost_tests::fixtures::program::Program;
 use sealpost_tests::fixtures::relay_process::{FILES_ON, RelayProcess};
 
-use crate::{RUN_TIMEOUT, Source, delay, timed};
+use crate::delay;
+use crate::source::Source;
+use crate::timing::timed;
+
+/// A run that takes longer has failed.
+pub const RUN_TIMEOUT: Duration = Duration::from_secs(300);
+
+/// A build of the command line and the relay.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub enum Build<'a> {
+    /// This checkout.
+    #[default]
+    Current,
+    /// Release 0.2, which `scripts/bench` puts beside the benchmark.
+    Release,
+    /// The programs in a folder, given by its absolute path.
+    Folder(&'a Path),
+}
+
+impl Build<'_> {
+    fn path(self, program: Program) -> anyhow::Result<PathBuf> {
+        let name = program.file_name();
+        let path = match self {
+            Self::Current => program.built()?,
+            Self::Release => std::env::current_exe()?.with_file_name(format!("{name}-0.2")),
+            Self::Folder(folder) => folder.join(name),
+        };
+        ensure!(
+            path.exists(),
+            "{} is missing; run the benchmark with `make bench`",
+            path.display()
+        );
+        Ok(path)
+    }
+}
 
 /// Which programs run, and how they reach their relay.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct Setup {
-    /// Whether the programs are those of release 0.2.
-    pub(crate) is_release: bool,
-    pub(crate) is_delayed: bool,
+pub struct Setup<'a> {
+    /// The programs.
+    pub build: Build<'a>,
+    /// Further variables for the relay.
+    pub relay_settings: &'a [(&'a str, &'a str)],
+    /// Whether the relay is [a long round trip](delay::ROUND_TRIP) away.
+    pub is_delayed: bool,
 }
 
-pub(crate) struct Group {
-    pub(crate) relay: RelayProcess,
-    pub(crate) sender: Device,
-    pub(crate) recipients: Vec<Device>,
+/// Paired devices and their running relay.
+pub struct Group {
+    /// The relay, which stores files.
+    pub relay: RelayProcess,
+    /// The founder.
+    pub sender: Device,
+    /// The other members.
+    pub recipients: Vec<Device>,
 }
 
 impl Group {
-    pub(crate) fn new(recipients: usize) -> anyhow::Result<Self> {
+    /// Creates a group with the current programs.
+    ///
+    /// # Errors
+    ///
+    /// A program fails.
+    pub fn new(recipients: usize) -> anyhow::Result<Self> {
         Self::with(recipients, Setup::default())
     }
 
-    pub(crate) fn with(recipients: usize, setup: Setup) -> anyhow::Result<Self> {
+    /// Creates a group as `setup` describes it.
+    ///
+    /// # Errors
+    ///
+    /// A program is missing or fails.
+    pub fn with(recipients: usize, setup: Setup<'_>) -> anyhow::Result<Self> {
         let mut relay = RelayProcess::stopped(&FILES_ON)?;
-        if setup.is_release {
-            relay.use_program(&released("sealpost-relay")?);
-        }
+        relay.configure(setup.relay_settings);
+        relay.use_program(&setup.build.path(Program::Relay)?);
         relay.use_default_log();
         relay.resume()?;
         let device = |number| {
             let mut device = Device::bare("cli")?;
-            if setup.is_release {
-                device.use_program(&released("sealpost")?);
-            }
+            device.use_program(&setup.build.path(Program::Client)?);
             let name = format!("Device {number}");
             device.run_well(&["init", "--name", &name, "--key-store", "file"])?;
             device.use_default_log();
@@ -68,7 +118,11 @@ impl Group {
     }
 
     /// Sends `source` to all recipients, which save it in `targets`. Returns the seconds.
-    pub(crate) fn transfer(&self, source: &Source, targets: &[&Path]) -> anyhow::Result<f64> {
+    ///
+    /// # Errors
+    ///
+    /// A command fails.
+    pub fn transfer(&self, source: &Source, targets: &[&Path]) -> anyhow::Result<f64> {
         timed(|| {
             let mut commands = vec![self.send(source)?];
             for (recipient, target) in self.recipients.iter().zip(targets) {
@@ -79,13 +133,22 @@ impl Group {
         })
     }
 
-    pub(crate) fn send(&self, source: &Source) -> anyhow::Result<RunningCommand> {
+    /// Starts to send `source`.
+    ///
+    /// # Errors
+    ///
+    /// The command can't be started.
+    pub fn send(&self, source: &Source) -> anyhow::Result<RunningCommand> {
         self.sender
             .start(&["send", "--file", &source.path.to_string_lossy()])
     }
 
     /// The bytes of chunks that the relay has received.
-    pub(crate) fn uploaded_bytes(&self) -> anyhow::Result<u64> {
+    ///
+    /// # Errors
+    ///
+    /// The relay's metrics can't be read.
+    pub fn uploaded_bytes(&self) -> anyhow::Result<u64> {
         let health = (Ipv4Addr::LOCALHOST, self.relay.ports()[2]);
         let mut stream = TcpStream::connect(health)?;
         stream.write_all(b"GET /metrics HTTP/1.1\r\nHost: relay\r\nConnection: close\r\n\r\n")?;
@@ -95,16 +158,6 @@ impl Group {
         let value = page.lines().find_map(|line| line.strip_prefix(name));
         Ok(value.context("the relay doesn't count chunks")?.parse()?)
     }
-}
-
-/// A program of release 0.2, which `scripts/bench` puts beside this one.
-fn released(program: &str) -> anyhow::Result<PathBuf> {
-    let path = std::env::current_exe()?.with_file_name(format!("{program}-0.2"));
-    ensure!(
-        path.exists(),
-        "{program}-0.2 is missing; run `make bench NAME=files`"
-    );
-    Ok(path)
 }
 
 /// Puts the delaying proxy in front of a relay, and returns the address that leads through it.
@@ -120,7 +173,12 @@ fn delayed_address(relay: &RelayProcess) -> anyhow::Result<String> {
     Ok(String::from_utf8(output.stdout)?.trim().to_owned())
 }
 
-pub(crate) fn finish(command: &mut RunningCommand) -> anyhow::Result<()> {
+/// Waits until a command has exited.
+///
+/// # Errors
+///
+/// It fails or hangs.
+pub fn finish(command: &mut RunningCommand) -> anyhow::Result<()> {
     while command.next(RUN_TIMEOUT)?.is_some() {}
     ensure!(command.wait()?.success(), "{:?}", command.error()?);
     Ok(())
