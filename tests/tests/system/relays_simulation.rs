@@ -7,14 +7,24 @@ use sealpost_tests::simulations::relays::{Mutation, run, run_logged, run_mutated
 fn texts_arrive_once_and_in_order_whichever_relays_fail() {
     let histories = by_tier(3, 24);
     let (mut deliveries, mut batches) = (0, 0);
+    let (mut rotations, mut splits, mut locked) = (0, 0, 0);
     for seed in 0..histories {
         let history = run(seed);
         assert_eq!(history.violation, None, "make sim ONLY=relays SEED={seed}");
         deliveries += history.deliveries;
         batches += history.batches;
+        rotations += history.rotations;
+        splits += history.splits;
+        locked += history.locked;
     }
     assert!(deliveries > 50 * histories, "{deliveries} deliveries");
     assert!(batches > histories, "{batches} batches");
+    assert!(rotations > 4 * histories, "{rotations} rotations");
+    assert!(splits > histories, "{splits} split wrappers");
+    assert!(
+        locked > 50 * histories,
+        "{locked} wrappers to erased prekeys"
+    );
 }
 
 /// Asserts that the mutation causes the violation in one of the first histories.
@@ -33,6 +43,21 @@ fn the_judge_fails_when_unconfirmed_copies_may_be_skipped() {
 #[ignore = "slow"]
 fn the_judge_fails_when_a_dropped_relay_is_used() {
     assert_found(Mutation::UsesDroppedRelay, "a dropped relay gets");
+}
+
+#[test]
+fn the_judge_fails_when_prekeys_are_not_erased() {
+    assert_found(Mutation::NeverErases, "a replaced prekey isn't erased");
+}
+
+#[test]
+fn the_judge_fails_when_prekeys_are_not_rotated() {
+    assert_found(Mutation::NeverRotates, "a thief isn't shut out");
+}
+
+#[test]
+fn the_judge_fails_when_a_known_prekey_is_not_used() {
+    assert_found(Mutation::ForgetsPrekeys, "a text leaves unwrapped");
 }
 
 #[test]

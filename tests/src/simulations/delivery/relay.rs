@@ -101,6 +101,14 @@ impl Relay {
         Ok(())
     }
 
+    /// Stores the last `count` accepted pushes again, as far as there is room.
+    pub(crate) fn repeat_last(&mut self, count: usize, now_ms: u64) {
+        let first = self.arrivals.len().saturating_sub(count);
+        for (recipient, envelope) in self.arrivals.split_off(first) {
+            let _ = self.push(recipient, &envelope, now_ms);
+        }
+    }
+
     /// Replaces the delivery tokens of an inbox.
     pub(super) fn set_delivery_tokens(
         &self,

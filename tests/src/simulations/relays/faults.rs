@@ -42,7 +42,7 @@ impl World {
     /// Starts every device and ends every fault, but cuts off the relays that aren't `reachable`.
     pub(super) fn stop_faults(&mut self, reachable: &[usize]) -> Verdict {
         self.note(|_| format!("* the faults stop, with the relays {reachable:?} reachable"));
-        self.crash_percent = 0;
+        (self.crash_percent, self.announcement_loss_percent) = (0, 0);
         for relay in &mut self.relays {
             relay.refusal_percent = 0;
         }
@@ -72,16 +72,21 @@ impl World {
     fn stop(&mut self, index: usize) -> Verdict {
         if self.hits(50) {
             self.note(|_| format!("* d{index} closes"));
-            self.nodes[index].device.handle_closing(self.now_ms);
+            let now_ms = self.clock_ms(index);
+            self.nodes[index].device.handle_closing(now_ms);
             self.drive(index)?;
             let grace_ms = self.delay_ms(CLOSING_MS_MAX);
             self.run_for(grace_ms)?;
         }
+        self.kill(index)
+    }
+
+    pub(super) fn kill(&mut self, index: usize) -> Verdict {
         self.note(|_| format!("* d{index} stops"));
         let node = &mut self.nodes[index];
         node.close_connections();
         (node.is_running, node.wakeup_ms) = (false, None);
-        Ok(())
+        self.apply_reach()
     }
 
     /// Lets every session notice what has changed, and drains every device.

@@ -4,6 +4,7 @@
 //! - A device shows each text once, and each author's texts in the order of writing.
 //! - A dropped relay gets only manifests and the list that accompanies a removal.
 //! - A batch has one recipient, and goes only to a relay that supports batches.
+//! - No delivery issue is raised without a cause.
 //!
 //! Once the faults have stopped:
 //! - Two members that share a reliable relay have all of each other's texts.
@@ -11,31 +12,32 @@
 //! - The members agree on who they are and on their relays, if any two share one.
 //! - Kept copies are deleted, and then nothing is pushed any more.
 //!
-//! [`exceptions`] has the cases that the product doesn't promise.
+//! [`secrecy`] has the rules for stolen stores, and [`exceptions`] the cases that the product doesn't
+//! promise.
 
 mod exceptions;
+mod secrecy;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sealpost_engine::core::issue::DeliveryIssue;
 use sealpost_engine::core::message::NewMessage;
 use sealpost_engine::core::relay_list::{GroupRelay, ListedState, RelayRole};
 use sealpost_engine::core::step::{Change, Push};
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::envelope::MessageTag;
-use sealpost_protocol::limit::BATCH_COPIES_MAX;
+use sealpost_protocol::limit::{BATCH_COPIES_MAX, BODY_BYTES_LIMIT_MIN};
 use sealpost_protocol::message_id::MessageId;
 
+pub(super) use self::secrecy::Theft;
 use super::network::Path;
-use super::relay::LONG_TEXT_BYTES;
 use super::world::World;
 
 /// The error describes the rule that was broken.
 pub(super) type Verdict<T = ()> = Result<T, String>;
 
 /// A sender and a recipient.
-type Pair = (usize, usize);
+pub(super) type Pair = (usize, usize);
 
 /// What the devices have committed and pushed.
 #[derive(Default)]
@@ -52,6 +54,7 @@ pub(super) struct Account {
     ended: BTreeSet<usize>,
     /// Whether any of those was dropped.
     has_dropped: bool,
+    restored: BTreeSet<usize>,
 }
 
 struct Text {
@@ -90,18 +93,17 @@ impl World {
                     self.account.has_dropped |= route.role == RelayRole::Dropped;
                 }
             }
-            Change::IssueAdded {
-                issue: issue @ (DeliveryIssue::DeviceCopied | DeliveryIssue::IdReused { .. }),
-                ..
-            } => return Err(format!("d{node} raises {} wrongly", issue.code())),
+            Change::IssueAdded { issue, .. } if !self.has_cause(node, issue) => {
+                return Err(format!("d{node} raises {} wrongly", issue.code()));
+            }
             _ => {}
         }
         Ok(())
     }
 
     fn record_text(&mut self, author: usize, row: &NewMessage) {
-        let device = &self.nodes[author].device;
-        let keeps = |to: &usize| device.follows_relays(&self.nodes[*to].keys.signing, self.now_ms);
+        let (device, now_ms) = (&self.nodes[author].device, self.clock_ms(author));
+        let keeps = |to: &usize| device.follows_relays(&self.nodes[*to].keys.signing, now_ms);
         let is_promised = |to: &usize| !self.may_be_lost((author, *to));
         let all = row.recipients.iter().map(|to| self.node_of(to.keys.noise));
         let text = Text {
@@ -110,7 +112,7 @@ impl World {
             written_ms: self.now_ms,
             recipients: all.clone().filter(is_promised).collect(),
             unkept: all.filter(|to| !keeps(to)).collect(),
-            is_long: row.body.len() > LONG_TEXT_BYTES,
+            is_long: row.body.len() > BODY_BYTES_LIMIT_MIN,
         };
         self.account.texts.insert(number_of(row), text);
     }
@@ -134,6 +136,11 @@ impl World {
         self.account
             .last_push_ms
             .insert((path.node, to), self.now_ms);
+        let first = self.wiretap.blobs.len();
+        for push in pushes {
+            self.record_blob((path.node, to), &push.envelope);
+        }
+        self.judge_wrapping(first)?;
         if self.is_dropped(path)
             && let Some(push) = pushes.iter().find(|push| !self.is_of_removal(push))
         {

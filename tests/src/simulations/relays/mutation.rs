@@ -1,9 +1,11 @@
 //! Deliberate faults in the devices' behaviour, which show that the judge can fail.
 
-use sealpost_engine::core::step::Push;
+use sealpost_engine::core::prekeys::Exchange;
+use sealpost_engine::core::step::{Change, Push};
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::envelope::OpenedEnvelope;
 
+use super::judge::Verdict;
 use super::network::Path;
 use super::world::World;
 
@@ -14,6 +16,12 @@ pub enum Mutation {
     SkipsUnconfirmedCopies,
     /// Everything is pushed to a dropped relay, once there is one.
     UsesDroppedRelay,
+    /// The store keeps a replaced prekey after the member has confirmed the new one.
+    NeverErases,
+    /// The founders keep their first prekeys.
+    NeverRotates,
+    /// The founders forget each other's prekeys.
+    ForgetsPrekeys,
 }
 
 impl World {
@@ -24,7 +32,7 @@ impl World {
                 let copy = (self.open(push).message_id(), push.recipient);
                 self.acknowledged.contains(&copy)
             }
-            Some(Mutation::UsesDroppedRelay) | None => false,
+            _ => false,
         }
     }
 
@@ -47,7 +55,43 @@ impl World {
         paths.find(|other| self.is_dropped(*other)).unwrap_or(path)
     }
 
+    /// Alters the founders' prekeys, and restarts the devices with them.
+    pub(super) fn mutate_stores(&mut self) -> Verdict {
+        let alter: fn(&mut Exchange) = match self.mutation {
+            // The last generation has no successor.
+            Some(Mutation::NeverRotates) => |exchange| exchange.current.generation = u64::MAX,
+            Some(Mutation::ForgetsPrekeys) => |exchange| exchange.theirs = None,
+            _ => return Ok(()),
+        };
+        for node in 0..self.nodes.len() {
+            self.nodes[node]
+                .rows
+                .roster
+                .prekeys
+                .values_mut()
+                .for_each(alter);
+            self.start(node);
+        }
+        self.apply_reach()
+    }
+
+    /// Alters the changes that a device is about to commit.
+    pub(super) fn mutate_changes(&self, node: usize, changes: &mut [Change]) {
+        let stored = &self.nodes[node].rows.roster.prekeys;
+        for change in changes {
+            if let (Some(Mutation::NeverErases), Change::PrekeysSaved { prekeys, .. }) =
+                (self.mutation, change)
+            {
+                for (member, exchange) in prekeys.iter_mut().filter(|(_, of)| of.previous.is_none())
+                {
+                    exchange.previous = stored.get(member).and_then(|of| of.previous.clone());
+                }
+            }
+        }
+    }
+
     pub(super) fn open(&self, push: &Push) -> OpenedEnvelope {
-        self.nodes[self.node_of(push.recipient)].open(&push.envelope)
+        let opened = self.read(self.node_of(push.recipient), &push.envelope);
+        opened.expect("devices push no junk")
     }
 }

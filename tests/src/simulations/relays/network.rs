@@ -329,7 +329,7 @@ impl World {
         if self.hits(self.relays[path.relay].refusal_percent) {
             return Err(Rejection::Unavailable);
         }
-        if !self.mutation_skips(push) {
+        if !self.mutation_skips(push) && !self.loses(push) {
             self.relays[path.relay].store(push, self.now_ms)?;
             self.note_acknowledged(push);
         }
@@ -337,7 +337,8 @@ impl World {
     }
 
     pub(super) fn report(&mut self, node: usize, reports: Vec<(PushId, Report)>) {
-        let (device, now_ms, rng) = (&mut self.nodes[node].device, self.now_ms, &mut self.rng);
+        let now_ms = self.clock_ms(node);
+        let (device, rng) = (&mut self.nodes[node].device, &mut self.rng);
         for (push, report) in reports {
             match report {
                 Report::Stored => {

@@ -7,6 +7,7 @@ use sealpost_engine::core::catch_up::Receiving;
 use sealpost_engine::core::device::{Device, Settings};
 use sealpost_engine::core::rows::Rows;
 use sealpost_engine::core::run_marker::RunMarker;
+use sealpost_engine::core::status::Phase;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::envelope::{OpenedEnvelope, Received};
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, NoiseSecret};
@@ -39,6 +40,11 @@ pub(super) struct Node {
     /// Counts the times that its shell has closed all connections.
     pub(super) run: u64,
     pub(super) wakeup_ms: Option<u64>,
+    /// How far its clock is ahead.
+    pub(super) clock_error_ms: i64,
+    pub(super) backup: Option<Rows>,
+    /// How many prekeys the wiretap had when the backup was last restored.
+    pub(super) prekeys_before_restore: usize,
     markers: BTreeSet<RunMarker>,
     secret: NoiseSecret,
 }
@@ -67,6 +73,9 @@ impl Node {
             stands_in: false,
             run: 0,
             wakeup_ms: None,
+            clock_error_ms: 0,
+            backup: None,
+            prekeys_before_restore: 0,
             markers: BTreeSet::new(),
             secret,
         }
@@ -74,6 +83,10 @@ impl Node {
 
     pub(super) fn is_current(&self) -> bool {
         self.release == Release::Current
+    }
+
+    pub(super) fn can_act(&self) -> bool {
+        self.is_running && self.rows.phase == Phase::Member
     }
 
     /// Rebuilds the machine from the store, and returns the previous one.
@@ -85,7 +98,7 @@ impl Node {
     ) -> Device {
         let mut device = restore(&self.rows, self.release, now_ms);
         if self.is_current() {
-            device.enable_several_relays();
+            device.enable_prekeys();
         }
         device.handle_home(Some(home));
         device.handle_handler_set(true);
@@ -109,12 +122,12 @@ impl Node {
         membership.is_some_and(|known| known.tombs.contains_key(&other.keys.signing))
     }
 
-    /// Opens an envelope that is addressed to this device.
-    pub(super) fn open(&self, envelope: &[u8]) -> OpenedEnvelope {
+    /// Opens a blob with this device's lasting key.
+    pub(super) fn open(&self, envelope: &[u8]) -> Option<OpenedEnvelope> {
         let Ok(Received::Current(sealed)) = Received::decode(envelope) else {
-            panic!("devices push only valid envelopes");
+            return None;
         };
-        sealed.open(&self.secret).expect("it is for this device")
+        sealed.open(&self.secret).ok()
     }
 }
 

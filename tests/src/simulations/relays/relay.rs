@@ -7,17 +7,15 @@ use sealpost_engine::core::step::Push;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
+use sealpost_protocol::limit::{BODY_BYTES_LIMIT_MIN, BODY_BYTES_MAX};
 
 use crate::simulations::delivery::relay::{Relay as Inboxes, RelayPlan};
-
-/// The size of a text that only a relay with [`Quirk::SmallBodies`] refuses.
-pub(super) const LONG_TEXT_BYTES: usize = 6_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Quirk {
     /// Refuses pushes temporarily once a few dozen blobs wait.
     SmallInboxes,
-    /// Refuses long texts permanently.
+    /// Has the lowest limit on bodies, and refuses longer texts permanently.
     SmallBodies,
     /// Acknowledges every push and stores none.
     Discards,
@@ -48,9 +46,10 @@ impl Relay {
             None => format!("relay{number}.example.org"),
         };
         let mut plan = RelayPlan::default();
+        plan.body_bytes_max = BODY_BYTES_MAX;
         match quirk {
             Some(Quirk::SmallInboxes) => plan.inbox_blobs_max = 40,
-            Some(Quirk::SmallBodies) => plan.body_bytes_max = LONG_TEXT_BYTES / 2,
+            Some(Quirk::SmallBodies) => plan.body_bytes_max = BODY_BYTES_LIMIT_MIN,
             Some(Quirk::Discards) | None => {}
         }
         Self {

@@ -18,25 +18,27 @@ impl World {
     pub(super) fn drive(&mut self, node: usize) -> Verdict {
         if self.nodes[node].is_running {
             while self.step(node)? || self.follow_routes(node) {}
-            self.nodes[node].wakeup_ms = self.nodes[node].device.next_wakeup();
+            let node = &mut self.nodes[node];
+            let due_ms = node.device.next_wakeup();
+            node.wakeup_ms = due_ms.map(|at_ms| at_ms.saturating_add_signed(-node.clock_error_ms));
         }
         Ok(())
     }
 
     /// Starts a device's program, or replaces the running one.
     pub(super) fn start(&mut self, index: usize) {
-        let node = &mut self.nodes[index];
+        let (now_ms, node) = (self.clock_ms(index), &mut self.nodes[index]);
         node.is_running = true;
-        node.rebuild(&self.relays[node.home].address, self.now_ms, &mut self.rng);
+        node.rebuild(&self.relays[node.home].address, now_ms, &mut self.rng);
         self.report_hosting(index);
     }
 
     /// Reports the position of the user's switch, as the client does after each start and change.
     pub(super) fn report_hosting(&mut self, index: usize) {
         if let Some(own) = self.relays.iter().find(|relay| relay.host == Some(index)) {
-            let node = &mut self.nodes[index];
+            let (now_ms, node) = (self.clock_ms(index), &mut self.nodes[index]);
             let hosting = node.stands_in.then(|| own.hosting());
-            node.device.handle_hosting(hosting, self.now_ms);
+            node.device.handle_hosting(hosting, now_ms);
         }
     }
 
@@ -46,8 +48,8 @@ impl World {
         if self.history.steps > STEPS_MAX {
             return Err(format!("d{index} never becomes idle"));
         }
-        let node = &mut self.nodes[index];
-        let mut step = node.device.drain(self.now_ms, &mut self.rng, &node.rows);
+        let (now_ms, node) = (self.clock_ms(index), &mut self.nodes[index]);
+        let mut step = node.device.drain(now_ms, &mut self.rng, &node.rows);
         let fails = !step.is_empty() && self.hits(self.crash_percent);
         if fails && self.hits(50) {
             self.lose_step(index);
@@ -57,7 +59,9 @@ impl World {
             self.note_change(index, change);
             self.judge_change(index, change)?;
         }
+        self.mutate_changes(index, &mut step.changes);
         self.nodes[index].rows.write(step.changes);
+        self.record_prekeys(index);
         if fails {
             let done = self.below(step.effects.len() + step.batches.len() + 1);
             step.effects.truncate(done);
@@ -83,18 +87,18 @@ impl World {
             return self.start(index);
         }
         self.note(|_| format!("d{index} fails to commit"));
-        let node = &mut self.nodes[index];
-        let mut last = node.rebuild(&self.relays[node.home].address, self.now_ms, &mut self.rng);
+        let (now_ms, node) = (self.clock_ms(index), &mut self.nodes[index]);
+        let mut last = node.rebuild(&self.relays[node.home].address, now_ms, &mut self.rng);
         node.device.take_over(&mut last);
         self.report_hosting(index);
     }
 
     /// Returns whether the device got another input.
     fn run_effect(&mut self, node: usize, effect: Effect) -> Verdict<bool> {
-        let device = &mut self.nodes[node].device;
+        let (now_ms, device) = (self.clock_ms(node), &mut self.nodes[node].device);
         match effect {
             Effect::StartHandler { run, .. } => {
-                device.handle_handler_outcome(run, Ok(()), self.now_ms);
+                device.handle_handler_outcome(run, Ok(()), now_ms);
                 return Ok(true);
             }
             Effect::ComputeWords(request) => {

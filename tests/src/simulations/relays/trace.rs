@@ -1,7 +1,8 @@
 //! The readable trace of a history.
 //!
 //! `d1` is a device and `r2` a relay. `d1>d0 #500` is the copy for `d0` of the message that `d1`
-//! queued about 500 ms after the start. A `*` marks an action of a user, or a fault.
+//! queued about 500 ms after the start. A `*` marks an action of a user, or a fault. `k3` is
+//! a prekey.
 
 use sealpost_engine::core::step::Change;
 use sealpost_protocol::body::{Body, BodyKind};
@@ -11,6 +12,7 @@ use sealpost_protocol::envelope::MessageTag;
 use sealpost_protocol::manifest::SignedManifest;
 
 use super::judge::number_of;
+use super::wiretap::Wiretap;
 use super::world::{START_MS, World};
 
 impl World {
@@ -69,26 +71,35 @@ impl World {
 
     /// Describes an envelope for the device `to`.
     pub(super) fn describe(&self, to: usize, envelope: &[u8]) -> String {
-        let opened = self.nodes[to].open(envelope);
+        let Some(opened) = self.read(to, envelope) else {
+            return "junk".to_owned();
+        };
         let from = (self.nodes.iter()).position(|node| node.keys.signing == opened.author);
         let from = from.expect("the author is a device");
         let what = match opened.tag {
             MessageTag::Sync if from == to => "run marker".to_owned(),
-            MessageTag::Sync => describe_body(&Body::decode(&opened.body)),
+            MessageTag::Sync => describe_body(&Body::decode(&opened.body), &self.wiretap),
             MessageTag::GroupManifest => {
                 let manifest = SignedManifest::decode(&opened.body).expect("it is valid");
                 format!("manifest {}", manifest.version())
             }
             tag => format!("{tag:?}"),
         };
-        format!("d{from}>d{to} #{} {what}", opened.sequence - START_MS)
+        let prekey = self.wiretap.prekey_of(envelope);
+        let under = prekey
+            .map(|place| format!(" under k{place}"))
+            .unwrap_or_default();
+        format!(
+            "d{from}>d{to} #{} {what}{under}",
+            opened.sequence - START_MS
+        )
     }
 }
 
-fn describe_body(body: &Body) -> String {
+fn describe_body(body: &Body, wiretap: &Wiretap) -> String {
     match &body.kind {
         BodyKind::Text(_) => format!("text {}", body.id.map_or(0, u128::from_be_bytes)),
-        BodyKind::Control(ControlMessage::Copies(CopyControl::Query(sequences))) => {
+        BodyKind::Control(ControlMessage::Copies(CopyControl::Query(sequences, _))) => {
             format!("query {:?}", shorten(sequences))
         }
         BodyKind::Control(ControlMessage::Copies(CopyControl::Answer { handled, missing })) => {
@@ -98,7 +109,17 @@ fn describe_body(body: &Body) -> String {
                 shorten(missing)
             )
         }
-        BodyKind::Control(ControlMessage::Announcement(_)) => "announcement".to_owned(),
+        BodyKind::Control(ControlMessage::Announcement(stated)) => {
+            let name = |id| wiretap.place_of(id).map(|place| format!("k{place}"));
+            let offer = stated
+                .prekey
+                .as_ref()
+                .and_then(|(_, prekey)| name(prekey.id()));
+            let uses = stated.prekey_status.uses.and_then(|(_, id)| name(id));
+            let [offer, uses] = [offer, uses].map(|name| name.unwrap_or_else(|| "none".to_owned()));
+            format!("announcement of {offer}, using {uses}")
+        }
+        BodyKind::Control(ControlMessage::Encapsulation(_)) => "encapsulation".to_owned(),
         BodyKind::Control(ControlMessage::Relays(_)) => "list".to_owned(),
         BodyKind::Receipt(_) => "receipt or request".to_owned(),
         _ => "control message".to_owned(),

@@ -8,15 +8,19 @@ use sealpost_engine::core::event::JoinRequestId;
 use sealpost_engine::core::relay_list::{AddedServers, RelayRole};
 use sealpost_engine::core::status::{Connection, Phase};
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
+use sealpost_protocol::limit::{BODY_BYTES_LIMIT_MIN, TEXT_BYTES_MAX};
 
 use super::judge::Verdict;
 use super::network::Route;
 use super::node::{Node, Release};
-use super::relay::{LONG_TEXT_BYTES, Quirk, Relay};
+use super::relay::{Quirk, Relay};
 use super::world::World;
 
 const DEVICES_MAX: usize = 5;
 const LATENCY_MS_MAX: u64 = 80;
+
+/// The size of a text that fits the lowest limit of a relay, while its whole wrapper doesn't.
+const MEDIUM_TEXT_BYTES: usize = BODY_BYTES_LIMIT_MIN - 100;
 
 /// Enough time for a pairing or a change of the list while there are no faults.
 const SETUP_MS: u64 = 10_000;
@@ -50,7 +54,9 @@ impl World {
                 self.drive(node)?;
             }
         }
-        self.run_for(SETUP_MS)
+        self.run_for(SETUP_MS)?;
+        (0..founders).for_each(|node| self.back_up(node));
+        Ok(())
     }
 
     fn add_relay(&mut self, founders: usize) {
@@ -89,13 +95,13 @@ impl World {
 
     /// Lets one user act. A removed device takes part until it learns of its removal.
     pub(super) fn act_as_user(&mut self) -> Verdict {
-        let can_act = |node: &Node| node.is_running && node.rows.phase == Phase::Member;
-        let able = (0..self.nodes.len()).filter(|node| can_act(&self.nodes[*node]));
+        let able = (0..self.nodes.len()).filter(|node| self.nodes[*node].can_act());
         let Some(node) = self.pick(able.collect()) else {
             return Ok(());
         };
         let relay = self.below(self.relays.len());
         match (self.below(40), self.nodes[node].is_current()) {
+            (0..11, _) if self.has_mishaps => self.write(node),
             (0 | 1, _) => self.invite(node)?,
             (2, _) => self.remove(node),
             (3..11, true) => self.change_list(node, relay),
@@ -113,7 +119,7 @@ impl World {
 
     pub(super) fn let_all_write(&mut self) -> Verdict {
         for node in self.members() {
-            if self.nodes[node].rows.phase == Phase::Member {
+            if self.nodes[node].can_act() {
                 self.write(node);
                 self.drive(node)?;
             }
@@ -123,14 +129,18 @@ impl World {
 
     /// Writes a text whose id is a number that grows with each text.
     fn write(&mut self, node: usize) {
-        let length = if self.hits(4) { LONG_TEXT_BYTES } else { 1 };
+        let length = match self.below(100) {
+            0..3 => TEXT_BYTES_MAX,
+            3..6 => MEDIUM_TEXT_BYTES,
+            _ => 1,
+        };
         let message = AppMessage {
             id: u128::from(self.next_id()).to_be_bytes(),
             kind: AppMessageKind::Text("a".repeat(length)),
             via: None,
         };
-        let device = &mut self.nodes[node].device;
-        let written = device.handle_compose(message.encode(), None, self.now_ms);
+        let (now_ms, device) = (self.clock_ms(node), &mut self.nodes[node].device);
+        let written = device.handle_compose(message.encode(), None, now_ms);
         written.expect("a member can write");
     }
 
@@ -189,14 +199,14 @@ impl World {
 
     pub(super) fn accept(&mut self, node: usize, request: JoinRequestId) {
         if self.members().contains(&node) {
-            let device = &mut self.nodes[node].device;
-            let result = device.handle_accept(request, self.now_ms, &mut self.rng);
+            let (now_ms, device) = (self.clock_ms(node), &mut self.nodes[node].device);
+            let result = device.handle_accept(request, now_ms, &mut self.rng);
             self.note(|_| format!("* d{node} accepts the request: {result:?}"));
         }
     }
 
     /// Removes another member, unless the dialog warns that no relay would be left.
-    fn remove(&mut self, node: usize) {
+    pub(super) fn remove(&mut self, node: usize) {
         let mut members = self.members();
         let has_joined = |member: &usize| self.nodes[*member].rows.phase == Phase::Member;
         if members.len() < 3 || self.view_of(node) != members || !members.iter().all(has_joined) {
@@ -206,9 +216,9 @@ impl World {
         let target = members[self.below(members.len())];
         let id = self.nodes[target].keys.signing.member_id();
         let servers = [AddedServers::Drop, AddedServers::Keep][self.below(2)];
-        let device = &mut self.nodes[node].device;
+        let (now_ms, device) = (self.clock_ms(node), &mut self.nodes[node].device);
         if !device.removal_impact(&id, servers).leaves_no_relay {
-            let result = device.handle_remove_with(&id, servers, self.now_ms);
+            let result = device.handle_remove_with(&id, servers, now_ms);
             self.note(|_| format!("* d{node} removes d{target}, servers {servers:?}: {result:?}"));
         }
     }

@@ -13,6 +13,7 @@ use super::judge::{Account, Verdict};
 use super::network::{Path, Report};
 use super::node::Node;
 use super::relay::Relay;
+use super::wiretap::Wiretap;
 use super::{History, Mutation};
 
 pub(super) const START_MS: u64 = 1_790_812_800_000;
@@ -33,6 +34,15 @@ pub(super) enum Event {
     Accepted(JoinRequestId),
 }
 
+/// What follows once a group has recovered. Weeks take more steps than all the rest, so they are rare.
+#[derive(Clone, Copy)]
+pub(super) enum Ending {
+    Plain,
+    IdleWeeks,
+    Absence,
+    Removal,
+}
+
 struct Scheduled {
     node: usize,
     /// The device's [`Node::run`] when the event was scheduled.
@@ -47,10 +57,15 @@ pub(super) struct World {
     pub(super) now_ms: u64,
     /// How many of the steps end in a crash or a failed commit.
     pub(super) crash_percent: usize,
+    /// How many of the announcements the relays acknowledge and lose.
+    pub(super) announcement_loss_percent: usize,
     pub(super) account: Account,
     pub(super) history: History,
-    /// Whether the history ends with six idle weeks, which take more steps than all the rest.
-    pub(super) has_idle_weeks: bool,
+    pub(super) wiretap: Wiretap,
+    /// Whether mishaps take the place of changes to the members and the relays, which a restored
+    /// store would forget.
+    pub(super) has_mishaps: bool,
+    pub(super) ending: Ending,
     pub(super) is_logged: bool,
     pub(super) mutation: Option<Mutation>,
     /// The texts that some relay has acknowledged, with their recipients. Only a mutation uses it.
@@ -68,9 +83,17 @@ impl World {
             rng: ChaCha8Rng::seed_from_u64(seed),
             now_ms: START_MS,
             crash_percent: 0,
+            announcement_loss_percent: 0,
             account: Account::default(),
             history: History::default(),
-            has_idle_weeks: seed % 4 == 3,
+            wiretap: Wiretap::default(),
+            has_mishaps: seed.is_multiple_of(2),
+            ending: match seed % 8 {
+                2 => Ending::Removal,
+                3 | 7 => Ending::IdleWeeks,
+                4 => Ending::Absence,
+                _ => Ending::Plain,
+            },
             is_logged: false,
             mutation: None,
             acknowledged: BTreeSet::new(),
@@ -95,8 +118,7 @@ impl World {
         while let Some((at_ms, woken)) = self.next_due().filter(|(at_ms, _)| *at_ms <= end_ms) {
             self.now_ms = self.now_ms.max(at_ms);
             if let Some(node) = woken {
-                let device = &mut self.nodes[node].device;
-                device.handle_wakeup(self.now_ms, &mut self.rng);
+                self.wake(node);
                 self.drive(node)?;
             } else if let Some((_, scheduled)) = self.events.pop_first() {
                 self.dispatch(scheduled)?;
@@ -104,6 +126,17 @@ impl World {
         }
         self.now_ms = end_ms;
         Ok(())
+    }
+
+    /// The time on a device's own clock.
+    pub(super) fn clock_ms(&self, node: usize) -> u64 {
+        self.now_ms
+            .saturating_add_signed(self.nodes[node].clock_error_ms)
+    }
+
+    pub(super) fn wake(&mut self, node: usize) {
+        let now_ms = self.clock_ms(node);
+        self.nodes[node].device.handle_wakeup(now_ms, &mut self.rng);
     }
 
     /// The time of the next event or timer, and for a timer its device.

@@ -1,18 +1,58 @@
 //! Where the judge's rules don't apply. `docs/wire/several-relays.md` and
 //! `docs/wire/relay-list.md` state each of these limits.
 
-use sealpost_engine::core::issue::SendFailure;
+use std::collections::BTreeSet;
+
+use sealpost_engine::core::issue::{DeliveryIssue, SendFailure};
 use sealpost_engine::core::message::DeliveryState;
 use sealpost_engine::core::status::Phase;
 use sealpost_protocol::limit::OUTBOX_LIFE_MS;
 
-use super::{Pair, Text};
+use super::{Pair, Text, number_of};
 use crate::simulations::relays::node::Release;
-use crate::simulations::relays::world::World;
+use crate::simulations::relays::world::{Ending, World};
 
 impl World {
     pub(super) fn is_owed(&self, text: &Text, to: usize) -> bool {
         text.recipients.contains(&to) && !self.was_too_large(text, to)
+    }
+
+    /// Whether something in the history explains the issue. Junk and lost prekeys explain none.
+    pub(super) fn has_cause(&self, node: usize, issue: &DeliveryIssue) -> bool {
+        match issue {
+            // A join request can be repeated, and a message can overtake its author's admission.
+            DeliveryIssue::Unauthorized => true,
+            // The run that the backup doesn't know may have left a marker on a relay.
+            DeliveryIssue::DeviceCopied => self.account.restored.contains(&node),
+            DeliveryIssue::AwayTooLong { .. } => {
+                matches!(self.ending, Ending::Absence | Ending::IdleWeeks)
+            }
+            DeliveryIssue::SendFailed { failure, .. } => match failure {
+                SendFailure::TooLarge => {
+                    let mut texts = self.account.texts.values();
+                    texts.any(|text| text.is_long && Some(&text.id) == issue.message())
+                }
+                // Changes of the members and the relays can leave a recipient out of reach.
+                SendFailure::Expired => !self.has_mishaps,
+                SendFailure::Malformed => false,
+            },
+            _ => false,
+        }
+    }
+
+    /// Ends the promise for the texts that a restored device wrote or showed after its backup.
+    pub(in crate::simulations::relays) fn excuse_restore(&mut self, node: usize) {
+        self.account.restored.insert(node);
+        let kept: BTreeSet<u128> = self.nodes[node].rows.rows.values().map(number_of).collect();
+        let texts = self.account.texts.iter_mut();
+        for (number, text) in texts.filter(|(number, _)| !kept.contains(number)) {
+            let shown = self.account.shown.get_mut(&(text.author, node));
+            if text.author == node {
+                text.recipients.clear();
+            } else if shown.is_some_and(|shown| shown.remove(number)) {
+                text.recipients.retain(|to| *to != node);
+            }
+        }
     }
 
     /// Whether the author of a long text was told that it has failed.
