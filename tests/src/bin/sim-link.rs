@@ -2,14 +2,15 @@
 //!
 //! `--histories N` sets the number of histories per combination, `--first N` the first seed. The
 //! engine is compared with a naive baseline client. Fails if the engine loses a message, leaves a
-//! slot occupied or delivers twice, unless devices were restored from older copies.
+//! slot occupied or delivers twice, unless devices were restored from older copies. Always fails
+//! if a copy of a device's keys opens a past message of a phone's link.
 
 use std::process::ExitCode;
 use std::time::Instant;
 
 use anyhow::{Context as _, bail};
 use sealpost_tests::fixtures::terminal::say;
-use sealpost_tests::simulations::link::{Row, Rules, run_many};
+use sealpost_tests::simulations::link::{Account, Row, Rules, run_many};
 
 fn main() -> ExitCode {
     match simulate() {
@@ -35,7 +36,11 @@ fn simulate() -> anyhow::Result<bool> {
     }
     let mut is_kept = true;
     for row in Row::ALL {
-        for (rules, label) in [(Rules::Product, "engine"), (Rules::Seed, "baseline")] {
+        for (rules, label) in [
+            (Rules::Product, "fixed keys"),
+            (Rules::MovingKeys, "moving keys"),
+            (Rules::Seed, "baseline"),
+        ] {
             let begun = Instant::now();
             let account = run_many(row, rules, first, histories);
             let seconds = begun.elapsed().as_secs();
@@ -44,9 +49,18 @@ fn simulate() -> anyhow::Result<bool> {
                 row.name(),
                 account.line()
             ));
-            let may_lose = rules == Rules::Seed || row == Row::ClientsRestored;
-            is_kept &= may_lose || (account.broken.is_empty() && account.sum.repeated == 0);
+            is_kept &= rules == Rules::Seed || passes(row, &account);
         }
     }
     Ok(is_kept)
+}
+
+fn passes(row: Row, account: &Account) -> bool {
+    let sum = &account.sum;
+    let is_delivered = match row {
+        Row::ClientsRestored => true,
+        Row::OneClientRestored => sum.lost == sum.set_back && sum.repeated == 0,
+        _ => account.broken.is_empty() && sum.repeated == 0,
+    };
+    is_delivered && sum.unreadable == 0 && !sum.secrecy.is_broken()
 }

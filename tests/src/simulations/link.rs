@@ -5,6 +5,10 @@
 //! vanishes, and the relay and the devices are restored from older copies. Then the faults stop:
 //! everything queued must have arrived exactly once, and no slot may stay occupied.
 //!
+//! A phone's link ([`Rules::MovingKeys`]) also moves its keys forward. All its envelopes are
+//! recorded, and copies of a device's keys are tried on them at random moments and at the end. A
+//! [`Mutation`] shows that this check can fail.
+//!
 //! A naive baseline client ([`Rules::Seed`]) runs through the same faults, to show that they are
 //! severe enough to lose messages.
 //!
@@ -14,11 +18,15 @@ mod account;
 mod device;
 mod line;
 mod literal;
+mod mutation;
+mod program;
+mod recording;
 mod store;
 mod world;
 
-pub use account::{Account, History};
+pub use account::{Account, History, Secrecy};
 pub use line::SeededRng;
+pub use mutation::Mutation;
 use world::World;
 
 /// Which events a history has besides lost requests, lost answers and crashes.
@@ -34,16 +42,19 @@ pub enum Row {
     Both,
     /// Both, and a device is set back to an older copy of itself.
     ClientsRestored,
+    /// Always the same device is set back, and the relay loses nothing.
+    OneClientRestored,
 }
 
 impl Row {
     /// Every combination of faults.
-    pub const ALL: [Self; 5] = [
+    pub const ALL: [Self; 6] = [
         Self::Plain,
         Self::Vanishing,
         Self::RelayRestored,
         Self::Both,
         Self::ClientsRestored,
+        Self::OneClientRestored,
     ];
 
     /// What the row is called.
@@ -55,27 +66,36 @@ impl Row {
             Self::RelayRestored => "relay restored",
             Self::Both => "both",
             Self::ClientsRestored => "both, and clients restored",
+            Self::OneClientRestored => "one client restored",
         }
     }
 
     const fn vanishes(self) -> bool {
-        !matches!(self, Self::Plain | Self::RelayRestored)
+        matches!(self, Self::Vanishing | Self::Both | Self::ClientsRestored)
     }
 
     const fn restores_relay(self) -> bool {
-        !matches!(self, Self::Plain | Self::Vanishing)
+        matches!(
+            self,
+            Self::RelayRestored | Self::Both | Self::ClientsRestored
+        )
     }
 
     const fn restores_clients(self) -> bool {
-        matches!(self, Self::ClientsRestored)
+        matches!(self, Self::ClientsRestored | Self::OneClientRestored)
     }
 }
 
 /// The rules that both devices follow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rules {
-    /// The engine's machine.
+    /// The engine's machine at both ends, as between two shells. The keys are fixed.
     Product,
+    /// The engine's machine as a computer and its phone. Either may begin as an old release, which
+    /// is updated in mid-conversation.
+    MovingKeys,
+    /// [`Rules::MovingKeys`] with a deliberate fault.
+    Mutated(Mutation),
     /// The naive baseline: a client that doesn't recover from a lost or restored mailbox.
     Seed,
 }
@@ -85,6 +105,8 @@ pub enum Rules {
 pub fn run(row: Row, rules: Rules, seed: u64) -> History {
     match rules {
         Rules::Product => World::new(row, seed).run(),
+        Rules::MovingKeys => World::with_phone(row, seed, None).run(),
+        Rules::Mutated(mutation) => World::with_phone(row, seed, Some(mutation)).run(),
         Rules::Seed => literal::run(row, seed),
     }
 }

@@ -22,6 +22,10 @@ pub struct History {
     pub reordered: u64,
     /// Rows that a device reported as failed.
     pub failed: u64,
+    /// Envelopes that a device reported as unreadable, though all are authentic.
+    pub unreadable: u64,
+    /// What copies of the devices' keys opened.
+    pub secrecy: Secrecy,
     /// Crashes of devices.
     pub crashes: u64,
     /// Requests.
@@ -41,7 +45,43 @@ impl History {
             || self.waiting > 0
             || self.reordered > 0
             || self.failed > 0
+            || self.unreadable > 0
+            || self.secrecy.is_broken()
             || !self.is_settled
+    }
+}
+
+/// The results of trying copied keys on the recorded envelopes.
+#[derive(Clone, Debug, Default)]
+pub struct Secrecy {
+    /// Envelopes whose payload names an epoch.
+    pub announcing: u64,
+    /// How often a device began to write under a later epoch.
+    pub moves: u64,
+    /// Attempts on envelopes of an epoch that the device had left.
+    pub erased: u64,
+    /// Those of them that succeeded.
+    pub erased_opened: u64,
+    /// Messages that opened because the device hadn't left their epoch in time.
+    pub overdue_opened: u64,
+    /// Envelopes that opened with a key that was rightly still there.
+    pub current_opened: u64,
+}
+
+impl Secrecy {
+    /// Whether a copy opened something that it must not.
+    #[must_use]
+    pub const fn is_broken(&self) -> bool {
+        self.erased_opened > 0 || self.overdue_opened > 0
+    }
+
+    const fn add(&mut self, other: &Self) {
+        self.announcing += other.announcing;
+        self.moves += other.moves;
+        self.erased += other.erased;
+        self.erased_opened += other.erased_opened;
+        self.overdue_opened += other.overdue_opened;
+        self.current_opened += other.current_opened;
     }
 }
 
@@ -69,6 +109,8 @@ impl Account {
         sum.repeated += history.repeated;
         sum.reordered += history.reordered;
         sum.failed += history.failed;
+        sum.unreadable += history.unreadable;
+        sum.secrecy.add(&history.secrecy);
         sum.crashes += history.crashes;
         sum.requests += history.requests;
         if history.is_broken() {
@@ -82,7 +124,8 @@ impl Account {
         let sum = &self.sum;
         let mut line = format!(
             "{} histories, {} sent, {} lost ({} with a device that was set back), {} stuck, \
-             {} waiting, {} repeated, {} out of order, {} failed; {} crashes, {} requests",
+             {} waiting, {} repeated, {} out of order, {} failed, {} unreadable; \
+             {} crashes, {} requests",
             self.histories,
             sum.sent,
             sum.lost,
@@ -92,9 +135,22 @@ impl Account {
             sum.repeated,
             sum.reordered,
             sum.failed,
+            sum.unreadable,
             sum.crashes,
             sum.requests
         );
+        let secrecy = &sum.secrecy;
+        if secrecy.announcing > 0 {
+            let _ = write!(
+                line,
+                "; keys moved {} times, copies opened {} of {} erased, {} overdue, {} current",
+                secrecy.moves,
+                secrecy.erased_opened,
+                secrecy.erased,
+                secrecy.overdue_opened,
+                secrecy.current_opened
+            );
+        }
         if !self.broken.is_empty() {
             let first: Vec<_> = self.broken.iter().take(10).collect();
             let _ = write!(line, "; broken seeds {first:?}");

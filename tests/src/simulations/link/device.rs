@@ -6,10 +6,12 @@ use sealpost_engine::core::link::{
     Answer, Link, LinkEffect, LinkEvent, LinkRequest, LinkStep, RequestId, RowKind, WatchClose,
     WatchEvent,
 };
-use sealpost_protocol::link::key::Direction;
+use sealpost_protocol::link::key::{Direction, LinkKeys};
 use sealpost_protocol::link::payload::PayloadId;
 
 use super::line::SeededRng;
+use super::mutation::Mutation;
+use super::program::Program;
 use super::store::ModelStore;
 
 /// A crash at one of the points of a step, in per mille.
@@ -28,6 +30,8 @@ pub(super) enum Input {
 /// One device.
 pub(super) struct Device {
     pub(super) store: ModelStore,
+    pub(super) program: Program,
+    pub(super) mutation: Option<Mutation>,
     /// `None`: it crashed and hasn't started again.
     pub(super) link: Option<Link>,
     /// The request that is on its way.
@@ -44,6 +48,8 @@ impl Device {
     pub(super) fn new(store: ModelStore, is_watching: bool) -> Self {
         Self {
             store,
+            program: Program::Engine,
+            mutation: None,
             link: None,
             request: None,
             inbox: VecDeque::new(),
@@ -56,7 +62,10 @@ impl Device {
 
     /// Starts the process.
     pub(super) fn start(&mut self, now_ms: u64, rng: &mut SeededRng) {
-        let mut link = Link::restore(self.store.snapshot(), now_ms);
+        let mut link = self.store.load(now_ms);
+        if self.program == Program::Page {
+            link.announce_epochs();
+        }
         link.set_visible(self.is_watching, now_ms, &mut rng.0);
         link.start(now_ms, &mut rng.0);
         self.link = Some(link);
@@ -71,6 +80,26 @@ impl Device {
         self.request = None;
         self.inbox.clear();
         self.watches.clear();
+    }
+
+    /// Replaces an old release by the current one, which ends the process.
+    pub(super) fn update(&mut self) {
+        if self.program == Program::Old {
+            self.program = Program::current(self.store.role);
+            self.crash();
+        }
+    }
+
+    pub(super) fn ignores_epochs(&self) -> bool {
+        self.program == Program::Old || self.mutation == Some(Mutation::NeverAdvances)
+    }
+
+    /// Every key on the disk and in memory.
+    pub(super) fn all_keys(&self) -> Vec<LinkKeys> {
+        let mut keys = self.store.all_keys();
+        keys.extend(self.link.as_ref().map(|link| link.keys().clone()));
+        keys.dedup_by_key(|keys| keys.chains());
+        keys
     }
 
     /// Gives the machine one input and carries out what it asks.
@@ -103,6 +132,7 @@ impl Device {
     fn settle(&mut self, rng: &mut SeededRng, may_crash: bool) {
         let Some(link) = &mut self.link else { return };
         let LinkStep { changes, effects } = link.drain();
+        let keys = link.drain_keys();
         let points = effects.len() as u64 + 2;
         let crash_at = (may_crash && rng.happens(CRASH_PER_MILLE)).then(|| rng.below(points));
         if crash_at == Some(0) {
@@ -110,6 +140,9 @@ impl Device {
             return;
         }
         self.store.commit(&changes);
+        if let Some(keys) = keys {
+            self.store.commit_keys(keys, self.mutation);
+        }
         for (point, effect) in effects.into_iter().enumerate() {
             if crash_at == Some(point as u64 + 1) {
                 self.crash();

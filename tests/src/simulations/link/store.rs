@@ -2,16 +2,22 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sealpost_engine::core::link::{LinkChange, LinkRow, LinkSnapshot, OutboxRow, RowKind};
-use sealpost_protocol::link::key::{LinkId, LinkKey, Role};
+use sealpost_engine::core::link::{
+    Link, LinkChange, LinkRow, LinkSnapshot, LinkTables, OutboxRow, RowKind,
+};
+use sealpost_protocol::link::key::{Direction, LinkId, LinkKey, LinkKeys, Role};
 use sealpost_protocol::link::payload::PayloadId;
+
+use super::mutation::Mutation;
+use super::recording::renumbered;
 
 /// The tables of one link, and what the app made of them.
 #[derive(Clone)]
 pub(super) struct ModelStore {
-    key: LinkKey,
-    id: LinkId,
-    role: Role,
+    keys: StoredKeys,
+    /// What a [`Mutation`] has failed to erase.
+    leftover: Option<LinkKeys>,
+    pub(super) role: Role,
     row: LinkRow,
     outbox: BTreeMap<PayloadId, OutboxRow>,
     accepted: Vec<PayloadId>,
@@ -28,8 +34,8 @@ pub(super) struct ModelStore {
 impl ModelStore {
     pub(super) fn new(key: LinkKey, id: LinkId, role: Role) -> Self {
         Self {
-            key,
-            id,
+            keys: StoredKeys::Fixed(key, id),
+            leftover: None,
             role,
             row: LinkRow {
                 is_established: true,
@@ -88,18 +94,71 @@ impl ModelStore {
         }
     }
 
-    pub(super) fn snapshot(&self) -> LinkSnapshot {
-        LinkSnapshot {
-            key: self.key.clone(),
-            id: self.id,
-            role: self.role,
-            row: self.row,
-            outbox: self.outbox.values().cloned().collect(),
-            accepted: self.accepted.clone(),
+    /// Replaces the link key or the previous chains.
+    pub(super) fn commit_keys(&mut self, keys: LinkKeys, mutation: Option<Mutation>) {
+        let epochs = Direction::ALL.map(|direction| keys.epoch(direction));
+        let replaced = std::mem::replace(&mut self.keys, StoredKeys::Moving(keys));
+        match (mutation, &replaced) {
+            (Some(Mutation::KeepsLinkKey), StoredKeys::Fixed(..))
+            | (Some(Mutation::KeepsOldChains), StoredKeys::Moving(_)) => {
+                self.leftover = Some(replaced.derive());
+            }
+            (Some(Mutation::KeepsOldSecrets), StoredKeys::Moving(old)) => {
+                self.leftover = Some(renumbered(old, epochs));
+            }
+            _ => {}
         }
+    }
+
+    /// Builds the machine, as a starting process does.
+    pub(super) fn load(&self, now_ms: u64) -> Link {
+        let (role, row) = (self.role, self.row);
+        let outbox: Vec<_> = self.outbox.values().cloned().collect();
+        let accepted = self.accepted.clone();
+        match self.keys.clone() {
+            StoredKeys::Fixed(key, id) => {
+                let snapshot = LinkSnapshot {
+                    key,
+                    id,
+                    role,
+                    row,
+                    outbox,
+                    accepted,
+                };
+                Link::restore(snapshot, now_ms)
+            }
+            StoredKeys::Moving(keys) => {
+                Link::resume(keys, LinkTables::new(role, row, outbox, accepted), now_ms)
+            }
+        }
+    }
+
+    pub(super) fn all_keys(&self) -> Vec<LinkKeys> {
+        let mut keys = vec![self.keys.derive()];
+        keys.extend(self.leftover.clone());
+        keys
+    }
+
+    pub(super) const fn unreadable(&self) -> u64 {
+        self.row.passed_over
     }
 
     pub(super) fn waiting(&self) -> usize {
         self.outbox.len()
+    }
+}
+
+#[derive(Clone)]
+enum StoredKeys {
+    Fixed(LinkKey, LinkId),
+    Moving(LinkKeys),
+}
+
+impl StoredKeys {
+    fn derive(&self) -> LinkKeys {
+        match self {
+            Self::Fixed(key, id) => LinkKeys::derive(key, id),
+            Self::Moving(keys) => keys.clone(),
+        }
     }
 }

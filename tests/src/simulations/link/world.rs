@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use sealpost_engine::core::link::timing::{ACK_ROOM_MS, BACKOFF_MAX_MS};
 use sealpost_engine::core::link::{Answer, LinkRequest, RowKind, WatchClose, WatchEvent};
 use sealpost_protocol::link::key::{Direction, LinkId, LinkKey, LinkKeys, Role};
 use sealpost_protocol::link::payload::PayloadId;
@@ -10,6 +11,9 @@ use super::Row;
 use super::account::History;
 use super::device::{Device, Input};
 use super::line::{ModelRelay, SeededRng};
+use super::mutation::Mutation;
+use super::program::{Program, hide_epochs};
+use super::recording::Recording;
 use super::store::ModelStore;
 
 /// Steps of a history while things go wrong.
@@ -22,8 +26,15 @@ const QUIET_STEPS: u32 = 60_000;
 /// slowest rule is the daily claim.
 const QUIET_MS: u64 = 49 * 60 * 60 * 1_000;
 
+/// A link is idle after this long without a PUT: longer than an owed acknowledgement can wait.
+const IDLE_MS: u64 = ACK_ROOM_MS + BACKOFF_MAX_MS;
+
 /// Requests, and as many answers, that get lost, in per mille.
 const LOSS_PER_MILLE: u64 = 100;
+
+/// The chances that an idle device queues something, in a conversation and in its pauses.
+const BUSY_PER_MILLE: u64 = 500;
+const CALM_PER_MILLE: u64 = 50;
 
 /// Copies of itself that the relay, and each device, has: the newest ones.
 const COPIES: usize = 4;
@@ -47,6 +58,13 @@ pub(super) struct World {
     set_back: BTreeSet<PayloadId>,
     history: History,
     is_quiet: bool,
+    has_phone: bool,
+    queue_per_mille: u64,
+    /// The device that [`Row::OneClientRestored`] sets back.
+    restored: usize,
+    recording: Recording,
+    /// The time of the last PUT, or of the end of the faults if that is later.
+    silent_since_ms: u64,
 }
 
 impl World {
@@ -69,11 +87,34 @@ impl World {
             set_back: BTreeSet::new(),
             history: History::default(),
             is_quiet: false,
+            has_phone: false,
+            queue_per_mille: BUSY_PER_MILLE,
+            restored: usize::from(seed.is_multiple_of(2)),
+            recording: Recording::default(),
+            silent_since_ms: 0,
         }
     }
 
+    /// A computer and its phone, each of which may begin as an old release.
+    pub(super) fn with_phone(row: Row, seed: u64, mutation: Option<Mutation>) -> Self {
+        let mut world = Self::new(row, seed);
+        world.has_phone = true;
+        for device in &mut world.devices {
+            device.mutation = mutation;
+            device.program = if world.rng.happens(300) {
+                Program::Old
+            } else {
+                Program::current(device.store.role)
+            };
+        }
+        world
+    }
+
     pub(super) fn run(mut self) -> History {
-        for _ in 0..STEPS {
+        for step in 0..STEPS {
+            if self.has_phone {
+                self.exercise_keys(step);
+            }
             self.go_wrong();
             self.step();
         }
@@ -83,7 +124,14 @@ impl World {
                 self.devices[at].start(self.now_ms, &mut self.rng);
             }
             self.give(at, Input::Look(true));
+            if self.has_phone && self.row.restores_clients() {
+                // What a restored reader has forgotten is acknowledged only with the next message.
+                let id = PayloadId::generate(&mut self.rng.0);
+                self.give(at, Input::Queue(RowKind::Msg, id));
+                self.note_queued(at);
+            }
         }
+        self.silent_since_ms = self.now_ms;
         let end_ms = self.now_ms + QUIET_MS;
         let mut steps = 0;
         while self.now_ms < end_ms && steps < QUIET_STEPS && !self.is_settled() {
@@ -93,12 +141,33 @@ impl World {
         self.judge()
     }
 
-    /// Nothing waits, nothing is stored, nothing is on its way.
+    /// Updates old releases, copies a device's keys, and varies the traffic, because keys move in its
+    /// pauses.
+    fn exercise_keys(&mut self, step: u32) {
+        for device in &mut self.devices {
+            if self.rng.happens(3) || step == STEPS / 2 {
+                device.update();
+            }
+            if self.rng.happens(2) {
+                self.recording.try_copy_of(device, false);
+            }
+        }
+        if self.rng.happens(10) {
+            self.queue_per_mille = if self.rng.happens(400) {
+                BUSY_PER_MILLE
+            } else {
+                CALM_PER_MILLE
+            };
+        }
+    }
+
+    /// Nothing waits, nothing is stored, nothing is on its way, and the devices have stopped writing.
     fn is_settled(&self) -> bool {
         let is_idle = |device: &Device| {
             device.store.waiting() == 0 && device.request.is_none() && device.inbox.is_empty()
         };
-        self.relay.slots() == 0 && self.devices.iter().all(is_idle)
+        let is_silent = self.now_ms >= self.silent_since_ms + IDLE_MS;
+        is_silent && self.relay.slots() == 0 && self.devices.iter().all(is_idle)
     }
 
     /// One of the two devices does one thing.
@@ -111,7 +180,7 @@ impl World {
         } else if let Some(input) = self.devices[at].inbox.pop_front() {
             self.give(at, input);
         } else if let Some((id, request)) = self.devices[at].request.take() {
-            let answer = self.send(&request);
+            let answer = self.send_from(at, &request);
             self.devices[at].inbox.push_back(Input::Answer(id, answer));
         } else {
             self.pass_time(at);
@@ -122,6 +191,27 @@ impl World {
     fn give(&mut self, at: usize, input: Input) {
         let may_crash = !self.is_quiet;
         self.devices[at].take(input, self.now_ms, &mut self.rng, may_crash);
+    }
+
+    /// Records a device's request, and returns the answer as its program understands it.
+    fn send_from(&mut self, at: usize, request: &LinkRequest) -> Answer {
+        let role = self.devices[at].store.role;
+        if let LinkRequest::Put {
+            sequence, envelope, ..
+        } = request
+        {
+            self.recording.record(&self.keys, role, *sequence, envelope);
+            self.silent_since_ms = self.now_ms;
+        }
+        let mut answer = self.send(request);
+        if let Answer::Done(done) = &mut answer
+            && self.devices[at].ignores_epochs()
+        {
+            for found in &mut done.envelopes {
+                hide_epochs(found, &self.keys, role.reads(), &mut self.rng);
+            }
+        }
+        answer
     }
 
     /// A request over the line; watchers hear of what it changed.
@@ -160,7 +250,7 @@ impl World {
 
     /// Nothing to do: a message is queued, or time goes by until somebody has something to do.
     fn pass_time(&mut self, at: usize) {
-        if !self.is_quiet && self.rng.happens(500) {
+        if !self.is_quiet && self.rng.happens(self.queue_per_mille) {
             let id = PayloadId::generate(&mut self.rng.0);
             let kind = if self.rng.happens(250) {
                 let key = self.rng.below(KEYS);
@@ -271,7 +361,11 @@ impl World {
 
     /// A device is set back: what it queued or got since then is gone with it.
     fn restore_client(&mut self) {
-        let at = usize::from(self.rng.happens(500));
+        let at = if self.row == Row::OneClientRestored {
+            self.restored
+        } else {
+            usize::from(self.rng.happens(500))
+        };
         if self.device_copies[at].is_empty() {
             return;
         }
@@ -284,6 +378,7 @@ impl World {
         };
         let gone = held(&device.store);
         self.set_back.extend(gone.difference(&held(&copy)));
+        self.recording.note_restored(copy.role);
         device.store = copy;
     }
 
@@ -303,6 +398,10 @@ impl World {
             let device = &self.devices[at];
             self.history.crashes += device.crashes;
             self.history.failed += device.failed;
+            self.history.unreadable += device.store.unreadable();
+            if self.has_phone {
+                self.recording.try_copy_of(device, true);
+            }
             self.history.waiting += device.store.waiting() as u64;
             let reader = &self.devices[1 - at].store;
             let arrived: BTreeSet<_> = reader.arrived.iter().copied().collect();
@@ -319,6 +418,7 @@ impl World {
                 self.history.reordered += out_of_order(&self.queued[at], &reader.arrived);
             }
         }
+        self.history.secrecy = self.recording.secrecy;
         self.history
     }
 }
