@@ -256,13 +256,18 @@ impl Device {
             bodies: BTreeMap::new(),
             step: Step::default(),
         };
-        device.restore_marks();
-        device.load_prekeys();
-        device.reported_progress = device.pairing.join_record().map(|_| device.join_progress());
-        device.update_sources();
-        device.request_join_words();
-        device.run_membership_effects(None, now_ms);
+        device.resume(now_ms);
         Ok(device)
+    }
+
+    /// Derives the state in memory from the restored rows.
+    fn resume(&mut self, now_ms: u64) {
+        self.restore_marks();
+        self.load_prekeys();
+        self.reported_progress = self.pairing.join_record().map(|_| self.join_progress());
+        self.update_sources();
+        self.request_join_words();
+        self.run_membership_effects(None, now_ms);
     }
 
     /// Moves in-memory state over from `last`, the machine that this one replaces. An open pairing

@@ -172,7 +172,7 @@ impl Queue {
         let has_chance = |lane: &Lane, sequence| {
             let has_refused = lane.refused.is_some_and(|(refused, _)| refused == sequence);
             let is_candidate = lane.is_up && (self.sole.is_none() || lane.reach == Cursor::END);
-            (is_candidate && !has_refused)
+            ((is_candidate || self.copies.covers(lane.outdated, sequence)) && !has_refused)
                 || lane.pushing.contains(&sequence)
                 || self.copies.covers(lane.stored, sequence)
         };

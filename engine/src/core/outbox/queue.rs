@@ -192,6 +192,8 @@ fn range(set: &BTreeSet<u64>, after: u64, through: u64) -> impl DoubleEndedItera
 pub(super) struct Lane {
     /// The copies that the relay has acknowledged.
     pub(super) stored: Cursor,
+    /// The copies that the relay took under an earlier prekey, and so would probably take again.
+    pub(super) outdated: Cursor,
     /// The copies that the relay should get now.
     pub(super) reach: Cursor,
     /// For a dropped relay, the sequence number of the removal that dropped it.

@@ -39,6 +39,7 @@ impl Outbox {
             return;
         };
         for lane in queue.lanes.values_mut() {
+            lane.outdated = lane.outdated.max(lane.stored);
             (lane.stored.sync, lane.queries.losses) = (0, 0);
         }
         for InFlight {
