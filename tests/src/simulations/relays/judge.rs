@@ -12,8 +12,8 @@
 //! - The members agree on who they are and on their relays, if any two share one.
 //! - Kept copies are deleted, and then nothing is pushed any more.
 //!
-//! [`secrecy`] has the rules for stolen stores, and [`exceptions`] the cases that the product doesn't
-//! promise.
+//! [`secrecy`] has the rules for stolen stores, and [`exceptions`] the cases that the product
+//! doesn't promise.
 
 mod exceptions;
 mod secrecy;

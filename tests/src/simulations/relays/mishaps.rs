@@ -1,5 +1,5 @@
-//! The faults that put prekeys out of step: restored stores, wrong clocks, lost announcements, stale
-//! copies and junk.
+//! The faults that put prekeys out of step: restored stores, wrong clocks, lost announcements,
+//! stale copies and junk.
 
 use sealpost_engine::core::step::Push;
 use sealpost_protocol::control_message::ControlMessage;
@@ -60,6 +60,8 @@ impl World {
         self.note(|_| format!("* d{index} is restored"));
         let node = &mut self.nodes[index];
         (node.rows, node.clock_error_ms) = (backup, 0);
+        // This rules out repeated numbers if the clock is set back before the next message.
+        node.rows.sequence = self.now_ms;
         node.prekeys_before_restore = self.wiretap.prekeys.len();
         self.excuse_restore(index);
         self.start(index);
@@ -82,7 +84,7 @@ impl World {
             )
     }
 
-    /// Gives each up-to-date member a whole and a split wrapper to an unknown prekey, on each relay.
+    /// Pushes a whole and a split wrapper with an unknown prekey to each up-to-date device.
     pub(super) fn push_junk(&mut self) {
         self.note(|_| "* a stranger pushes junk".to_owned());
         let unknown = PrekeySecret::generate(&mut self.rng);

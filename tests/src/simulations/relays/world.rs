@@ -34,7 +34,7 @@ pub(super) enum Event {
     Accepted(JoinRequestId),
 }
 
-/// What follows once a group has recovered. Weeks take more steps than all the rest, so they are rare.
+/// What follows once a group has recovered. Weeks take more steps than all the rest.
 #[derive(Clone, Copy)]
 pub(super) enum Ending {
     Plain,

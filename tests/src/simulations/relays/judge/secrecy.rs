@@ -1,11 +1,11 @@
 //! The rules of forward secrecy, for a thief who has all traffic and a copy of one device's store.
 //!
 //! - No text leaves unwrapped once its sender has handled an announcement with a prekey.
-//! - A store opens nothing under a prekey whose successor was confirmed, or whose member was removed.
+//! - A store opens nothing under a prekey whose successor is confirmed or whose member is removed.
 //! - After a quiet day, a store opens no earlier wrapper from a member that it can reach.
 //! - A store from before that day opens none of that member's later texts.
 //!
-//! What should be erased is derived from the traffic, not from the device's own view of its prekeys.
+//! What should be erased is derived from the traffic, not from the device's own state.
 
 use sealpost_engine::Protection;
 use sealpost_engine::core::prekeys::Exchange;
@@ -84,9 +84,11 @@ impl World {
     pub(super) fn judge_wrapping(&self, first: usize) -> Verdict {
         for blob in &self.wiretap.blobs[first..] {
             let (from, to) = blob.pair;
+            // An old release ignores a prekey. One with a confirmation follows the upgrade.
+            let counts = |confirms: Option<usize>| confirms.is_some() || self.was_never_old(from);
             if blob.content == Content::Text
                 && blob.prekey.is_none()
-                && self.handled_announcements((to, from)).next().is_some()
+                && self.handled_announcements((to, from)).any(counts)
             {
                 return Err(format!("d{from}>d{to}: a text leaves unwrapped"));
             }
