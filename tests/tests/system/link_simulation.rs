@@ -13,13 +13,23 @@ const HISTORIES: Histories = Histories {
     full: 400,
 };
 
+/// Trying the keys makes these histories slower.
+const MOVING_KEYS_HISTORIES: Histories = Histories {
+    gate: 10,
+    full: 200,
+};
+
 /// The first seed: the same histories in every run, so that a red test says something new.
 const FIRST_SEED: u64 = 1;
 
 const ENGINE_RULES: [Rules; 2] = [Rules::Product, Rules::MovingKeys];
 
 fn account(row: Row, rules: Rules) -> Account {
-    let histories = HISTORIES.count("SEALPOST_LINK_HISTORIES");
+    let histories = match rules {
+        Rules::MovingKeys => MOVING_KEYS_HISTORIES,
+        _ => HISTORIES,
+    };
+    let histories = histories.count("SEALPOST_LINK_HISTORIES");
     let first = number_from("SEALPOST_LINK_FIRST").unwrap_or(FIRST_SEED);
     let account = run_many(row, rules, first, histories);
     assert_secrecy(rules, &account);

@@ -32,10 +32,6 @@ const IDLE_MS: u64 = ACK_ROOM_MS + BACKOFF_MAX_MS;
 /// Requests, and as many answers, that get lost, in per mille.
 const LOSS_PER_MILLE: u64 = 100;
 
-/// The chances that an idle device queues something, in a conversation and in its pauses.
-const BUSY_PER_MILLE: u64 = 500;
-const CALM_PER_MILLE: u64 = 50;
-
 /// Copies of itself that the relay, and each device, has: the newest ones.
 const COPIES: usize = 4;
 
@@ -59,7 +55,9 @@ pub(super) struct World {
     history: History,
     is_quiet: bool,
     has_phone: bool,
-    queue_per_mille: u64,
+    /// Whether the devices mostly wait for an acknowledgement before they queue more. Keys move in
+    /// those pauses.
+    is_calm: bool,
     /// The device that [`Row::OneClientRestored`] sets back.
     restored: usize,
     recording: Recording,
@@ -88,7 +86,7 @@ impl World {
             history: History::default(),
             is_quiet: false,
             has_phone: false,
-            queue_per_mille: BUSY_PER_MILLE,
+            is_calm: false,
             restored: usize::from(seed.is_multiple_of(2)),
             recording: Recording::default(),
             silent_since_ms: 0,
@@ -99,6 +97,7 @@ impl World {
     pub(super) fn with_phone(row: Row, seed: u64, mutation: Option<Mutation>) -> Self {
         let mut world = Self::new(row, seed);
         world.has_phone = true;
+        world.is_calm = !seed.is_multiple_of(5);
         for device in &mut world.devices {
             device.mutation = mutation;
             device.program = if world.rng.happens(300) {
@@ -141,23 +140,15 @@ impl World {
         self.judge()
     }
 
-    /// Updates old releases, copies a device's keys, and varies the traffic, because keys move in its
-    /// pauses.
+    /// Now and then, updates an old release or copies a device's keys.
     fn exercise_keys(&mut self, step: u32) {
         for device in &mut self.devices {
-            if self.rng.happens(3) || step == STEPS / 2 {
+            if self.rng.happens(5) || step == STEPS / 2 {
                 device.update();
             }
             if self.rng.happens(2) {
                 self.recording.try_copy_of(device, false);
             }
-        }
-        if self.rng.happens(10) {
-            self.queue_per_mille = if self.rng.happens(400) {
-                BUSY_PER_MILLE
-            } else {
-                CALM_PER_MILLE
-            };
         }
     }
 
@@ -166,7 +157,7 @@ impl World {
         let is_idle = |device: &Device| {
             device.store.waiting() == 0 && device.request.is_none() && device.inbox.is_empty()
         };
-        let is_silent = self.now_ms >= self.silent_since_ms + IDLE_MS;
+        let is_silent = !self.has_phone || self.now_ms >= self.silent_since_ms + IDLE_MS;
         is_silent && self.relay.slots() == 0 && self.devices.iter().all(is_idle)
     }
 
@@ -250,7 +241,13 @@ impl World {
 
     /// Nothing to do: a message is queued, or time goes by until somebody has something to do.
     fn pass_time(&mut self, at: usize) {
-        if !self.is_quiet && self.rng.happens(self.queue_per_mille) {
+        let per_mille = match self.devices[at].store.waiting() {
+            _ if !self.is_calm => 500,
+            0 => 200,
+            1 => 30,
+            _ => 5,
+        };
+        if !self.is_quiet && self.rng.happens(per_mille) {
             let id = PayloadId::generate(&mut self.rng.0);
             let kind = if self.rng.happens(250) {
                 let key = self.rng.below(KEYS);
@@ -313,7 +310,7 @@ impl World {
         }
         if self.rng.happens(10) {
             // The phone goes into a pocket, or comes out of it.
-            let is_watching = self.rng.happens(500);
+            let is_watching = self.rng.happens(if self.is_calm { 850 } else { 500 });
             self.give(1, Input::Look(is_watching));
         }
         if self.row.vanishes() && self.rng.happens(6) {
