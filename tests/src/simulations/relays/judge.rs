@@ -28,6 +28,7 @@ use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::envelope::MessageTag;
 use sealpost_protocol::limit::{BATCH_COPIES_MAX, BODY_BYTES_LIMIT_MIN};
 use sealpost_protocol::message_id::MessageId;
+use sealpost_protocol::wrapper::WHOLE_OVERHEAD_BYTES_MAX;
 
 pub(super) use self::secrecy::Theft;
 use super::network::Path;
@@ -65,7 +66,10 @@ struct Text {
     recipients: Vec<usize>,
     /// The recipients for which its author keeps no copy, because one of them is old.
     unkept: Vec<usize>,
+    /// The recipients whose restore may have let later texts pass it.
+    overtaken: Vec<usize>,
     is_long: bool,
+    may_be_split: bool,
 }
 
 pub(super) fn number_of(row: &NewMessage) -> u128 {
@@ -112,7 +116,9 @@ impl World {
             written_ms: self.now_ms,
             recipients: all.clone().filter(is_promised).collect(),
             unkept: all.filter(|to| !keeps(to)).collect(),
+            overtaken: Vec::new(),
             is_long: row.body.len() > BODY_BYTES_LIMIT_MIN,
+            may_be_split: row.body.len() + WHOLE_OVERHEAD_BYTES_MAX > BODY_BYTES_LIMIT_MIN,
         };
         self.account.texts.insert(number_of(row), text);
     }

@@ -1,5 +1,5 @@
-//! Where the judge's rules don't apply. `docs/wire/several-relays.md` and
-//! `docs/wire/relay-list.md` state each of these limits.
+//! Where the judge's rules don't apply. `docs/wire/several-relays.md`, `docs/wire/relay-list.md`
+//! and `docs/wire/prekeys.md` state each of these limits.
 
 use std::collections::BTreeSet;
 
@@ -51,6 +51,10 @@ impl World {
                 text.recipients.clear();
             } else if shown.is_some_and(|shown| shown.remove(number)) {
                 text.recipients.retain(|to| *to != node);
+            } else if text.may_be_split || self.account.restored.contains(&text.author) {
+                // The backup may lack the first part of a split wrapper. It may also bring back an
+                // erased prekey that a restored author uses, after some wrappers were dropped.
+                text.overtaken.push(node);
             }
         }
     }
@@ -81,6 +85,7 @@ impl World {
     pub(super) fn may_be_late(&self, text: &Text, to: usize) -> bool {
         let mut homes = self.upgraded_homes((text.author, to));
         !self.is_owed(text, to)
+            || text.overtaken.contains(&to)
             || self.now_ms >= text.written_ms + OUTBOX_LIFE_MS
             || (text.unkept.contains(&to) && homes.any(|home| self.account.ended.contains(&home)))
     }
