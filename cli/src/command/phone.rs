@@ -2,9 +2,9 @@
 
 mod pairing;
 
+use sealpost_client::Error;
 use sealpost_client::rpc::Connection;
 use sealpost_client::view::{self, PhoneDoor, PhoneSettingsView, PhoneSharingView};
-use sealpost_client::{Error, ErrorCode};
 use serde_json::Value;
 
 use crate::arguments::{Phone, PhoneAddress, PhoneNotify, PhoneShare, PhoneUnpair, PushHosts};
@@ -48,9 +48,7 @@ impl<'a> Phones<'a> {
         // This call fails if only a command holds the profile.
         let is_old = match api.phone_settings().await {
             Ok(_) => false,
-            Err(error) if error.code == ErrorCode::InvalidRequest && error.reason == "method" => {
-                true
-            }
+            Err(error) if error.is_unknown_method() => true,
             Err(error) => return Err(error.into()),
         };
         Ok(Self {

@@ -228,8 +228,8 @@ fn what_is_readable_of_a_damaged_group_is_printed_and_the_group_stays_as_it_is()
     assert_eq!(texts(&whole.said).len(), 12);
     let good = fs::read(&database).unwrap();
     let (mut least, mut rounds, mut unreadable) = (12, 0, 0);
-    // Each fourth page: one of them has a message on it, or leads to some.
-    for page in (8..good.len() / 4_096).step_by(4) {
+    // The pages of the history and the outbox alternate, so an odd step hits some message.
+    for page in (8..good.len() / 4_096).step_by(5) {
         let mut bytes = good.clone();
         bytes[page * 4_096 + 100..][..64].fill(0xa5);
         fs::write(&database, &bytes).unwrap();

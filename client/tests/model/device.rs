@@ -9,16 +9,19 @@ use sealpost_client::{Error, Mode, Setup, profile};
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::discovery::Discovery;
 use sealpost_engine::keys::{GroupKeys, KeyFileStore, KeyItemName, KeyStore as _};
-use sealpost_engine::profile::Profile;
+use sealpost_engine::profile::{Profile, database_path};
 use sealpost_protocol::key::DeviceSecrets;
 use sealpost_testkit::TestClock;
 use sealpost_testkit::wait::until_async;
 use tempfile::TempDir;
 
+use crate::prekeys::RecordedPrekeys;
+
 pub(crate) struct Device {
     pub(crate) group: String,
     /// Its keys in the group. The test keeps them after a removal, as a dishonest member would.
     secrets: Option<DeviceSecrets>,
+    pub(crate) prekeys: Option<RecordedPrekeys>,
     connection: Option<Connection>,
     setup: Setup,
     folder: TempDir,
@@ -38,6 +41,7 @@ impl Device {
         let mut device = Self {
             group: String::new(),
             secrets: None,
+            prekeys: None,
             connection: None,
             setup,
             folder,
@@ -50,11 +54,14 @@ impl Device {
     pub(crate) async fn enter(&mut self, group: String) {
         self.stop().await;
         let profile = Profile::open(&self.setup.data_dir, &self.setup.profile).unwrap();
-        let name = KeyItemName::group(&profile.id(), &Namespace::parse(&group).unwrap());
+        let namespace = Namespace::parse(&group).unwrap();
+        let name = KeyItemName::group(&profile.id(), &namespace);
         let item = KeyFileStore::open(&profile.key_file_path())
             .unwrap()
             .load(&name);
         let keys = GroupKeys::decode(&item.unwrap().unwrap(), &profile.id()).unwrap();
+        let database = database_path(profile.directory(), &namespace);
+        self.prekeys = Some(RecordedPrekeys::start(database, *keys.database_key()));
         (self.group, self.secrets) = (group, Some(keys.identities()[0].secrets.clone()));
     }
 

@@ -12,6 +12,7 @@
 mod device;
 mod fetching;
 mod model;
+mod prekeys;
 mod reading;
 mod relay;
 mod steps;

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use rusqlite::Connection;
-use sealpost_protocol::envelope::{Received, SealedEnvelope};
 use sealpost_protocol::transfer::TransferId;
 use sealpost_testkit::{TestClock, TestRelay};
 
@@ -40,21 +39,15 @@ impl RecordingRelay {
         }
     }
 
-    /// The envelopes that were pushed since the last call.
-    pub(crate) fn take_envelopes(&mut self) -> Vec<SealedEnvelope> {
+    /// The blobs that were pushed since the last call.
+    pub(crate) fn take_blobs(&mut self) -> Vec<Vec<u8>> {
         let store = Connection::open(self.relay.store_path()).unwrap();
         let sql = "SELECT envelope FROM recorded WHERE id > ?1";
         let mut query = store.prepare(sql).unwrap();
         let blobs = query.query_map([self.taken], |row| row.get::<_, Vec<u8>>(0));
-        let mut envelopes = Vec::new();
-        for blob in blobs.unwrap() {
-            let Ok(Received::Current(envelope)) = Received::decode(&blob.unwrap()) else {
-                panic!("a client pushed something that is no envelope");
-            };
-            envelopes.push(envelope);
-            self.taken += 1;
-        }
-        envelopes
+        let blobs = Vec::from_iter(blobs.unwrap().map(Result::unwrap));
+        self.taken += u32::try_from(blobs.len()).unwrap();
+        blobs
     }
 
     pub(crate) const fn is_up(&self) -> bool {

@@ -10,8 +10,9 @@ use sealpost_client::Mode;
 use sealpost_client::view::CreateGroup;
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::conversation::FileNoticeKind;
-use sealpost_protocol::envelope::OpenedEnvelope;
+use sealpost_protocol::envelope::{OpenedEnvelope, Received};
 use sealpost_protocol::transfer::{FileOffer, TransferId};
+use sealpost_protocol::wrapper::Wrapper;
 use sealpost_testkit::TestClock;
 use sealpost_testkit::wait::{TIMEOUT, until};
 
@@ -157,9 +158,29 @@ impl World {
         }
     }
 
+    fn open_wrapper(&mut self, wrapper: &Wrapper<'_>) -> Vec<u8> {
+        // A reload can miss pages that a checkpoint is moving, so it gets a second chance.
+        let opened = [false, true, true].into_iter().find_map(|reloads| {
+            self.devices.iter_mut().find_map(|device| {
+                let (recipient, prekeys) =
+                    (device.secrets().keys().noise, device.prekeys.as_mut()?);
+                if reloads {
+                    prekeys.reload();
+                }
+                prekeys.open(wrapper, &recipient)
+            })
+        });
+        opened.expect("every wrapper is for one of the devices")
+    }
+
     /// Opens every new envelope with its recipient's key.
     pub(crate) fn check_sealed(&mut self) {
-        for envelope in self.relay.take_envelopes() {
+        for blob in self.relay.take_blobs() {
+            let unwrapped = Wrapper::parse(&blob).map(|wrapper| self.open_wrapper(&wrapper));
+            let Ok(Received::Current(envelope)) = Received::decode(&unwrapped.unwrap_or(blob))
+            else {
+                panic!("a client pushed something that is no envelope");
+            };
             let mut devices = self.devices.iter().enumerate();
             let opened = devices
                 .find_map(|(to, device)| Some((to, envelope.open(&device.secrets().noise).ok()?)));

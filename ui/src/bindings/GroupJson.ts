@@ -64,6 +64,9 @@ relays?: GroupRelaysView,
  * Set while the user should be asked whether this computer stands in for the group's host.
  */
 standInOffer?: StandInOffer, 
+/**
+ * Which members have forward secrecy with this computer, and then which of `me.phones`.
+ */
 protection?: Array<DeviceProtection>, 
 /**
  * The group's id in this app: its namespace.

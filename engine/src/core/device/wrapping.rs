@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use rand_core::CryptoRngCore;
+use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::key::NoisePublic;
@@ -121,8 +122,10 @@ impl Device {
         let body = self.bodies.get(&copy.sequence);
         let stays_bare = !matches!(copy.kind, OutboxKind::Sync { .. })
             || matches!(
-                body.and_then(|body| ControlMessage::decode(body)),
-                Some(ControlMessage::Announcement(_) | ControlMessage::Relays(_))
+                body.map(|body| Body::decode(body).kind),
+                Some(BodyKind::Control(
+                    ControlMessage::Announcement(_) | ControlMessage::Relays(_)
+                ))
             );
         (!stays_bare).then_some(prekey)
     }

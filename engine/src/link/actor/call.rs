@@ -7,9 +7,9 @@ use std::sync::{Arc, Mutex};
 use tokio::sync::oneshot;
 
 use super::Actor;
-use crate::Protection;
 use crate::actor::{ActorRef, Control};
 use crate::core::link::{Answer, LinkName, RequestId, WatchEvent};
+use crate::core::prekeys::Protection;
 use crate::link::error::LinksError;
 use crate::link::event::{LinksEvents, Listeners};
 use crate::link::info::LinkInfo;

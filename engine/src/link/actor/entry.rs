@@ -3,9 +3,9 @@
 use sealpost_protocol::link::key::{LinkKeys, Role};
 
 use super::traffic::Traffic;
-use crate::Protection;
 use crate::core::error::StorageFault;
 use crate::core::link::{Link, LinkCondition, LinkError};
+use crate::core::prekeys::Protection;
 use crate::core::relay_url::RelayUrl;
 use crate::link::error::LinksError;
 use crate::link::info::{LinkEnd, LinkInfo, LinkPlace, LinkState, LinkTrouble};

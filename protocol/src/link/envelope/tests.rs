@@ -104,7 +104,7 @@ fn another_direction_mailbox_or_slot_is_refused() {
 fn a_mailbox_is_bound_even_under_one_key() {
     // Two directions under one key: what the associated data alone keeps apart.
     let bytes = sealed(b"hello");
-    let parts = Parts::read(&bytes).unwrap();
+    let parts = Parts::read(&bytes, AT, LINK_ENVELOPE_VERSION).unwrap();
     let keys = vectors::keys();
     let aad = associated_data(&keys, Direction::BToA, &parts.header);
     let sealed = Sealed {

@@ -124,7 +124,9 @@ fn expired_announcement_is_repeated_after_the_next_message() {
     ));
     super::set_all(&mut network, Behaviour::Works);
     network.restart(1);
-    assert!(network.rigs[1].store.entries.is_empty());
+    let store = &network.rigs[1].store;
+    let (_, exchange) = store.roster.prekeys.first_key_value().unwrap();
+    assert!(!store.bodies.contains_key(&exchange.announcement));
     network.send();
     network.run(10);
     assert_done(&mut network);
