@@ -19,6 +19,12 @@ const MOVING_KEYS_HISTORIES: Histories = Histories {
     full: 200,
 };
 
+/// A bound of one in a thousand messages needs several thousand of them.
+const RESTORED_HISTORIES: Histories = Histories {
+    gate: 100,
+    full: 400,
+};
+
 /// The first seed: the same histories in every run, so that a red test says something new.
 const FIRST_SEED: u64 = 1;
 
@@ -26,6 +32,7 @@ const ENGINE_RULES: [Rules; 2] = [Rules::Product, Rules::MovingKeys];
 
 fn account(row: Row, rules: Rules) -> Account {
     let histories = match rules {
+        Rules::MovingKeys if row == Row::ClientsRestored => RESTORED_HISTORIES,
         Rules::MovingKeys => MOVING_KEYS_HISTORIES,
         _ => HISTORIES,
     };
