@@ -132,7 +132,7 @@ export function filesInEveryState(group: GroupView, nowMs: number): FileMessage[
     transfer: { state: "failed", failure: { code, args: { kind } } },
   });
   return messages(group, nowMs, [
-    { items: video, own: true, transfer: { state: "uploading", bytesPerSecond: 11.5 * MB } },
+    { items: video, own: true, transfer: { state: "uploading", isReadable: true, bytesPerSecond: 11.5 * MB } },
     { items: video, transfer: { state: "downloading", bytesPerSecond: 48 * MB } },
     { items: [item("IMG_2042.jpg", 3 * MB)], image: [400, 120], transfer: { state: "downloading" } },
     { items: video, transfer: { state: "paused" } },
