@@ -20,7 +20,7 @@
   import Passphrase from "./screens/Passphrase.svelte";
   import Start from "./screens/Start.svelte";
   import Starting from "./screens/Starting.svelte";
-  import Texts from "./screens/Texts.svelte";
+  import ByCode from "./screens/ByCode.svelte";
 
   interface Props {
     desk: Desk;
@@ -126,8 +126,8 @@
       {#if desk.trouble}<div class="trouble"><ErrorText error={desk.trouble} onclose={() => (desk.trouble = null)} closeId="close-trouble" /></div>{/if}
       {#if desk.place.at === "join"}
         <JoinForm group={desk.place.group} invitation={desk.place.invitation ?? ""} />
-      {:else if desk.place.at === "texts"}
-        <Texts />
+      {:else if desk.place.at === "byCode"}
+        <ByCode />
       {:else if desk.place.at === "about"}
         <About />
       {:else}

@@ -20,7 +20,7 @@ export type Place =
   | { at: "issues" }
   | { at: "phones" }
   /** Handing a text to anyone. */
-  | { at: "texts" }
+  | { at: "byCode" }
   | { at: "settings" }
   | { at: "about" };
 

@@ -17,7 +17,7 @@ import { GroupMessages } from "./messages.svelte";
 import { OwnPhones } from "./own_phones";
 import { type PairTab, type Panel, type Place, showsCodeOf, TIGHT } from "./place";
 import { Presence } from "./presence";
-import { Reception } from "./reception.svelte";
+import { Reception } from "./by_code/reception.svelte";
 import { MessageSearch } from "./search.svelte";
 import { Suspension } from "./suspension";
 
@@ -137,7 +137,7 @@ export class Desk {
     this.trouble = null;
     this.groupAction = null;
     if (left.at === "pair" && !showsCodeOf(place, left.group)) this.#closeCodes(left.group, left.tab);
-    if (left.at === "texts" && place.at !== "texts") this.reception.forget();
+    if (left.at === "byCode" && place.at !== "byCode") this.reception.forget();
     if ("group" in place && place.group !== null) this.#lastGroup = place.group;
     if (left.at === "group" && (place.at !== "group" || place.group !== left.group)) this.#messages.get(left.group)?.trim();
     this.place = place;

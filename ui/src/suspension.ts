@@ -30,7 +30,7 @@ interface Saved {
 }
 
 /** The pages whose forms or running steps would be lost. */
-const BUSY_PLACES: readonly Place["at"][] = ["pair", "join", "texts"];
+const BUSY_PLACES: readonly Place["at"][] = ["pair", "join", "byCode"];
 
 export class Suspension {
   readonly #desk: Desk;

@@ -27,7 +27,7 @@
   import Search from "./Search.svelte";
   import Settings from "./Settings.svelte";
   import Start from "./Start.svelte";
-  import Texts from "./Texts.svelte";
+  import ByCode from "./ByCode.svelte";
 
   const desk = useDesk();
   const isTight = new MediaQuery(TIGHT);
@@ -85,8 +85,8 @@
       <Issues {isCovered} />
     {:else if place.at === "phones"}
       <Phones />
-    {:else if place.at === "texts"}
-      <Texts />
+    {:else if place.at === "byCode"}
+      <ByCode />
     {:else if place.at === "search"}
       <Search />
     {:else if place.at === "settings"}

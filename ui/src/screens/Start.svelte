@@ -106,7 +106,7 @@
     </div>
     <div class="row back">
       <span class="hint">{t("texts-way")}</span>
-      <button type="button" class="button quiet" onclick={() => desk.go({ at: "texts" })} data-testid="texts-way">{t("texts-title")}</button>
+      <button type="button" class="button quiet" onclick={() => desk.go({ at: "byCode" })} data-testid="texts-way">{t("texts-title")}</button>
     </div>
     {#if isFirst}
       <div class="row back">

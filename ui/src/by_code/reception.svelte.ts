@@ -1,9 +1,9 @@
 // The text that a code stood for. It stays as long as its page does: neither a look at the
 // other tab nor another language loses what its sender was told has arrived.
 
-import type { Api } from "./api";
-import type { AppError } from "./bindings/AppError";
-import type { TakeCode } from "./bindings/TakeCode";
+import type { Api } from "../api";
+import type { AppError } from "../bindings/AppError";
+import type { TakeCode } from "../bindings/TakeCode";
 
 const CANCELLED: AppError = { code: "code-cancelled", args: {} };
 

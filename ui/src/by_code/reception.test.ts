@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { makeApi } from "./api";
+import { makeApi } from "../api";
 import { Reception } from "./reception.svelte";
 
 const ARGS = { code: "7-velvet-cottage-abbey", relay: "relay.example.org" };

@@ -10,9 +10,9 @@
   import { t } from "../../text";
   import CopyButton from "../CopyButton.svelte";
   import ErrorText from "../ErrorText.svelte";
-  import CodeProgress from "./CodeProgress.svelte";
-  import CodeRelay from "./CodeRelay.svelte";
-  import CodeWords from "./CodeWords.svelte";
+  import CodeProgress from "../codes/CodeProgress.svelte";
+  import CodeRelay from "../codes/CodeRelay.svelte";
+  import CodeWords from "../codes/CodeWords.svelte";
 
   const desk = useDesk();
   const { reception } = desk;

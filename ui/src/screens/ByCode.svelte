@@ -6,8 +6,8 @@
   import { isStrayTyping } from "../text_input";
   import PageHead from "../parts/PageHead.svelte";
   import Tabs from "../parts/Tabs.svelte";
-  import ReceiveText from "../parts/codes/ReceiveText.svelte";
-  import SendText from "../parts/codes/SendText.svelte";
+  import Receive from "../parts/by_code/Receive.svelte";
+  import Send from "../parts/by_code/Send.svelte";
 
   type Tab = "send" | "receive";
   const desk = useDesk();
@@ -36,6 +36,6 @@
   <PageHead title={t("texts-title")} onback={() => desk.back()} />
   <p class="hint">{t("texts-about")}</p>
   <Tabs {tabs} chosen={tab} label={t("texts-title")} onchoose={(id) => (tab = id)}>
-    {#if tab === "send"}<SendText />{:else}<ReceiveText />{/if}
+    {#if tab === "send"}<Send />{:else}<Receive />{/if}
   </Tabs>
 </main>

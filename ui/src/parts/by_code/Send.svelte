@@ -11,8 +11,8 @@
   import ErrorText from "../ErrorText.svelte";
   import Icon from "../Icon.svelte";
   import Waiting from "../Waiting.svelte";
-  import CodeRelay from "./CodeRelay.svelte";
-  import SpokenCode from "./SpokenCode.svelte";
+  import CodeRelay from "../codes/CodeRelay.svelte";
+  import SpokenCode from "../codes/SpokenCode.svelte";
 
   /** More than a relay accepts in one wormhole message. */
   const TEXT_BYTES_MAX = 512 * 1024;
