@@ -10,6 +10,7 @@
 
 mod asking;
 pub(crate) mod backup;
+pub mod by_code;
 mod changes;
 mod cleanup;
 mod commands;
@@ -26,6 +27,7 @@ mod job;
 mod locating;
 mod notices;
 mod parallel;
+mod payload;
 mod placing;
 mod probe;
 mod reading;
@@ -64,6 +66,7 @@ pub use self::finished_saves::FinishedSave;
 pub use self::folder::Destination;
 use self::handle::Transfer;
 pub use self::history::HistoryStatus;
+pub use self::payload::{remove_abandoned_saves, unpack_in_memory};
 use self::requests::RequestTasks;
 pub use self::sending::{Outgoing, SendOptions, Sent};
 use self::slots::Slots;

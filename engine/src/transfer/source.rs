@@ -21,8 +21,9 @@ use cap_std::ambient_authority;
 use cap_std::fs::Dir;
 use sealpost_protocol::transfer::{Entry, Listing};
 
-use self::findings::Findings;
+pub(super) use self::findings::Findings;
 use self::scan::Scan;
+pub(super) use self::spool::BLOCK_BYTES as SPOOL_BLOCK_BYTES;
 pub use self::spool::Spool;
 use super::changes::Changes;
 

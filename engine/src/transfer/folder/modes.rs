@@ -9,7 +9,7 @@ use sealpost_protocol::transfer::{Entry, FileAttributes};
 use super::Dir;
 
 /// The sender's attributes, and how far a save applies them.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Modes {
     pub(crate) attributes: FileAttributes,
     /// Whether the user asked for this save. Only then does it create symlinks and executable files.

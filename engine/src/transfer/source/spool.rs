@@ -14,7 +14,7 @@ use crate::os::mutex::lock;
 
 /// The size of the plaintext in one sealed block. Chunks don't align with blocks, so one block is
 /// decrypted twice for each chunk. Smaller blocks would need more memory for their keys.
-pub(super) const BLOCK_BYTES: usize = 128 * 1024;
+pub(crate) const BLOCK_BYTES: usize = 128 * 1024;
 const SEALED_BLOCK_BYTES: usize = BLOCK_BYTES + TAG_BYTES;
 
 /// An encrypted temporary file without a name. Its keys are only in memory, so nothing readable
@@ -77,7 +77,7 @@ impl Spool {
     }
 
     /// Fills `buffer` from a range that lies within the spool.
-    pub(super) fn read_at(&self, mut offset: u64, mut buffer: &mut [u8]) -> io::Result<()> {
+    pub(crate) fn read_at(&self, mut offset: u64, mut buffer: &mut [u8]) -> io::Result<()> {
         let mut opened = Vec::new();
         while !buffer.is_empty() {
             let index = (offset / BLOCK_BYTES as u64) as usize;
