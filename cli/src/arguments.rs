@@ -157,7 +157,7 @@ pub(crate) enum Command {
     /// Pair with another device by a code, and talk to it outside any group.
     #[command(subcommand)]
     Link(Link),
-    /// Hand a text over by a code, to or from any magic-wormhole client.
+    /// Exchange a text or files by a code with any Magic Wormhole client.
     #[command(subcommand)]
     Wormhole(WormholeCommand),
     /// Run a relay in this process, choose who may use it, or test one.

@@ -26,7 +26,8 @@ pub(crate) fn above_bars<T>(print: impl FnOnce() -> T) -> T {
 #[derive(PartialEq, Serialize)]
 #[serde(tag = "type", rename = "transfer_progress")]
 struct ProgressEvent {
-    position: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    position: Option<u64>,
     state: TransferState,
     wait: Option<TransferWait>,
     done_bytes: u64,
@@ -37,13 +38,18 @@ struct ProgressEvent {
 /// Shows one transfer. Dropping it removes its bar.
 pub(crate) struct Progress {
     output: Output,
-    position: u64,
+    position: Option<u64>,
     bar: Option<ProgressBar>,
     last: Option<ProgressEvent>,
 }
 
 impl Progress {
     pub(crate) const fn new(output: Output, position: u64) -> Self {
+        Self::at(output, Some(position))
+    }
+
+    /// A transfer outside a group has no position.
+    pub(crate) const fn at(output: Output, position: Option<u64>) -> Self {
         Self {
             output,
             position,

@@ -12,10 +12,10 @@ mod relays;
 
 use sealpost_client::ErrorArgument;
 use sealpost_client::view::{
-    AllowedGroup, CohesionView, ConnectReason, DroppedReason, GroupStatus, HistoryEntry, IssueView,
-    JUNK_CODE, LinkArrived, LinkBody, LinkSent, LinkSummary, MessageView, OutsideState, OwnGroups,
-    ReceiptChoice, RelayChangeView, RelayRejection, RelayTestState, RelayTestStepName, SpentCode,
-    StatusReason, WaitingView, WormholeMessage, WormholeSummary,
+    AllowedGroup, CohesionView, ConnectReason, DroppedReason, FileItem, GroupStatus, HistoryEntry,
+    IssueView, JUNK_CODE, LinkArrived, LinkBody, LinkSent, LinkSummary, MessageView, OutsideState,
+    OwnGroups, ReceiptChoice, RelayChangeView, RelayRejection, RelayTestState, RelayTestStepName,
+    SpentCode, StatusReason, WaitingView, WormholeMessage, WormholeSummary,
 };
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -484,6 +484,17 @@ pub(crate) enum Report {
     WormholeText {
         text: String,
     },
+    WormholeOffer {
+        #[serde(flatten)]
+        item: FileItem,
+        file_count: u64,
+    },
+    WormholeConnected {
+        direct: bool,
+    },
+    WormholeSaved {
+        path: String,
+    },
     WormholeReceived,
     CodeUsed,
     /// The invitation behind a code that was used up by a join that failed.
@@ -640,6 +651,7 @@ impl Report {
     fn text_fields(&self) -> Value {
         match self {
             Self::BackupFiles { bytes, .. } => json!({ "size": size_text(*bytes) }),
+            Self::WormholeOffer { item, .. } => json!({ "size": size_text(item.bytes) }),
             Self::BackupMissing { names, .. } => json!({ "names": names.join(", ") }),
             Self::Phone(phone) | Self::PhonePaired(phone) => phone.sharing.text_fields(),
             Self::PhoneDigits { sharing, .. } => sharing.text_fields(),

@@ -4,6 +4,7 @@
 //! window and for JSON-RPC (`docs/api.md`), and a row of `docs/api/methods.md` (`make bindings`).
 
 use sealpost_engine::transfer::SendOptions;
+use sealpost_engine::transfer::by_code::Exchange;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -313,6 +314,10 @@ api! {
         words_same(args: InGroup) -> () = this.client.groups.words_same(args).await;
         /// Checks a partly typed short code and suggests words. With `any`, codes of other programs are accepted too.
         read_code(args: ReadCode) -> CodeReading = Ok(this.client.codes.read_code(&args.text, args.any));
+        /// Reads a `wormhole-transfer:` link, without connecting.
+        read_code_link(args: ReadInvitation) -> Option<CodeLink> = crate::read_code_link(&args.text);
+        /// Returns the offers and the progress of [files by code](../api.md#files-by-code).
+        code_details() -> CodeDetails = Ok(this.client.codes.details());
 
         /// Returns the address and QR code of a group's relay, or of the embedded relay if `group` is absent.
         relay_code(args: RelayOf) -> RelayCode = this.client.relay_code(args.group.as_deref());
@@ -437,13 +442,19 @@ api! {
         cancel_taking() -> () = Ok(this.client.codes.drop_code(Which::Taken));
         /// Offers a one-time text under a short code. The code appears under `codes` in `state`.
         send_text(args: SendText) -> () = this.client.codes.send_text(args).await;
-        /// Cancels `send_text`.
+        /// Does the same as `send_text`, for files and folders.
+        send_by_code(args: SendByCode) -> () = this.client.codes.send_paths(args).await;
+        /// Cancels `send_text` or `send_by_code`.
         cancel_text() -> () = Ok(this.client.codes.drop_code(Which::TextGiven));
         /// Exchanges a short code for its text.
         receive_text(args: TakeCode) -> ReceivedText = this.client.codes.receive_text(args).await;
-        /// Confirms to the sender that the text from `receive_text` has arrived.
+        /// Exchanges a short code for its text, or for an offer of files.
+        receive_by_code(args: TakeCode) -> ReceivedByCode = this.client.codes.receive(&args, Exchange::receive).await;
+        /// Accepts that offer, and starts to save it.
+        accept_by_code(args: AcceptByCode) -> () = this.client.codes.accept(args.folder.into());
+        /// Confirms to the sender that the received text has arrived.
         text_shown() -> () = this.client.codes.text_shown().await;
-        /// Cancels `receive_text`, or discards the text that it received.
+        /// Stops receiving, declines an offer, or discards a received text.
         cancel_receiving() -> () = Ok(this.client.codes.drop_code(Which::TextTaken));
         /// Dismisses the notice that a code was lost when the program last stopped.
         dismiss_lost_code() -> () = this.client.codes.dismiss_lost_code();

@@ -200,7 +200,7 @@ impl Client {
 
     async fn close_stores(&self) {
         self.codes.end_stale_invitation();
-        self.codes.lose_codes();
+        self.codes.lose_codes().await;
         self.phones.detach().await;
         self.links.close().await;
         self.wormholes.close().await;

@@ -1,4 +1,4 @@
-//! Short wormhole codes that a user dictates or types to transfer an invitation or a text.
+//! Short wormhole codes that a user dictates or types to transfer an invitation, a text or files.
 //!
 //! This module tracks the running exchanges and their relays, and the engine implements the
 //! protocol ([`sealpost_engine::core::hand_over`]). Codes are never stored. If the program exits
@@ -8,9 +8,12 @@
 //! - An invitation's code is cancelled when the invitation closes, for any reason.
 //! - A result that arrives after the user stopped waiting is discarded, and doesn't affect any
 //!   exchange that was started since.
-//! - Sending a text and receiving a text are independent of each other.
+//! - Sending and receiving are independent of each other.
+//! - A new exchange replaces a text in its direction, but never unfinished files.
 
+mod files;
 mod invitation;
+mod link;
 mod text;
 mod view;
 
@@ -18,15 +21,15 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
 
-use sealpost_engine::core::hand_over::{Contents, HandOverEnd, Parcel, Stage};
+use sealpost_engine::clock::Clock;
+use sealpost_engine::core::hand_over::{Parcel, Stage};
 use sealpost_engine::core::wormhole::timing::CODE_LIFE_MS;
-use sealpost_engine::link::RelayUrl;
-use sealpost_engine::wormhole::{Courier, Standing};
-use sealpost_protocol::wormhole::WormholeCode;
+use sealpost_engine::transfer::by_code::{Exchange, FileStage, Server, Status};
 use tokio::sync::watch;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 use zeroize::Zeroizing;
 
+pub use self::link::read_code_link;
 use crate::context::{Context, lock};
 use crate::error::{Error, ErrorCode};
 use crate::groups::Groups;
@@ -36,6 +39,9 @@ use crate::view::LostCode;
 
 /// How long it is waited until the other side could be told.
 const CONFIRM_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// How long locking or exiting waits for a cancelled transfer to remove its partial files.
+const CLEANUP_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(crate) struct Codes {
     context: Arc<Context>,
@@ -54,19 +60,20 @@ struct State {
 /// Where a code is good.
 struct Place {
     /// Where this device goes.
-    url: RelayUrl,
+    server: Server,
     /// What the other device is told.
-    told: RelayUrl,
+    told: Server,
     /// Whether it is the relay on this computer.
     is_here: bool,
 }
 
 impl Place {
     /// A relay that both devices reach at the same URL, unlike the embedded one.
-    fn remote(url: RelayUrl) -> Self {
+    fn remote(server: impl Into<Server>) -> Self {
+        let server = server.into();
         Self {
-            told: url.clone(),
-            url,
+            told: server.clone(),
+            server,
             is_here: false,
         }
     }
@@ -75,13 +82,15 @@ impl Place {
 /// Something that is handed over. Gives it up when dropped.
 struct HandedOver {
     window: Option<OfWindow>,
-    courier: Courier,
-    standing: watch::Receiver<Standing>,
-    told: RelayUrl,
+    exchange: Exchange,
+    status: watch::Receiver<Status>,
+    told: Server,
     is_here: bool,
     expires_at_ms: u64,
     /// Why the app itself ended it.
     failure: Option<Error>,
+    /// Whether [`Codes::take_outcome`] has returned its end.
+    is_outcome_taken: bool,
     /// Whoever waits for it notices when it is dropped.
     hold: watch::Sender<()>,
 }
@@ -92,23 +101,17 @@ struct OfWindow {
     invitation: Zeroizing<String>,
 }
 
-/// What a person took, for as long as they wait for it.
-struct Taken {
-    parcel: Parcel,
-    waited_for: WaitedFor,
-}
-
 /// Tells a hand-over from any that has come in its place.
 #[derive(Clone)]
 struct WaitedFor {
-    standing: watch::Receiver<Standing>,
+    status: watch::Receiver<Status>,
     held: watch::Receiver<()>,
 }
 
 impl WaitedFor {
     fn of(one: &HandedOver) -> Self {
         Self {
-            standing: one.standing.clone(),
+            status: one.status.clone(),
             held: one.hold.subscribe(),
         }
     }
@@ -117,16 +120,20 @@ impl WaitedFor {
 impl HandedOver {
     /// Whether its end is still open.
     fn goes_on(&self) -> bool {
-        self.failure.is_none() && self.standing.borrow().end().is_none()
+        self.failure.is_none() && self.status.borrow().standing.end().is_none()
+    }
+
+    fn has_files(&self) -> bool {
+        self.status.borrow().files.is_some()
     }
 
     /// Whether it is this one that somebody waits for.
     fn is(&self, waited_for: &WaitedFor) -> bool {
-        self.standing.same_channel(&waited_for.standing)
+        self.status.same_channel(&waited_for.status)
     }
 }
 
-/// Which of them.
+/// The exchanges that can run at once. The first two carry an invitation, the others a text or files.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Which {
     Given,
@@ -173,8 +180,8 @@ impl Codes {
         let own = self.relay.loopback();
         let address = self.relay.address().ok_or(ErrorCode::RelayAddressInvalid)?;
         Ok(Place {
-            url: web_url(&own.to_string(), port)?,
-            told: web_url(address.host(), port)?,
+            server: web_url(&own.to_string(), port)?.into(),
+            told: web_url(address.host(), port)?.into(),
             is_here: true,
         })
     }
@@ -190,20 +197,26 @@ impl Codes {
         place: Place,
         window: Option<OfWindow>,
         until_ms: u64,
-        begin: impl FnOnce(RelayUrl, u64) -> Courier,
+        begin: impl FnOnce(Server, Option<u64>, Arc<dyn Clock>) -> Exchange,
     ) -> WaitedFor {
-        let Place { url, told, is_here } = place;
-        let courier = begin(url, until_ms.saturating_sub(self.context.now_ms()));
-        let standing = courier.watch();
+        let Place {
+            server,
+            told,
+            is_here,
+        } = place;
+        let life_ms = until_ms.saturating_sub(self.context.now_ms());
+        let exchange = begin(server, Some(life_ms), Arc::clone(&self.context.setup.clock));
+        let status = exchange.watch();
         let hold = watch::Sender::new(());
         let one = HandedOver {
             window,
-            courier,
-            standing,
+            exchange,
+            status,
             told,
             is_here,
             expires_at_ms: until_ms,
             failure: None,
+            is_outcome_taken: false,
             hold,
         };
         let waited_for = WaitedFor::of(&one);
@@ -212,59 +225,39 @@ impl Codes {
         state.codes.insert(which, one);
         drop(state);
         self.note_begun();
-        tokio::spawn(follow(self.this.clone(), waited_for.standing.clone()));
+        tokio::spawn(follow(self.this.clone(), waited_for.status.clone()));
         self.context.changed();
         waited_for
     }
 
-    /// What a person gives.
-    fn give(
-        &self,
-        which: Which,
-        place: Place,
-        window: Option<OfWindow>,
-        until_ms: u64,
-        parcel: Parcel,
-    ) {
-        let clock = Arc::clone(&self.context.setup.clock);
-        self.hand_over(which, place, window, until_ms, |url, life_ms| {
-            Courier::give(parcel, url, Some(life_ms), clock)
-        });
+    /// When a code that is made or typed now expires.
+    fn expiry_ms(&self) -> u64 {
+        self.context.now_ms().saturating_add(CODE_LIFE_MS)
     }
 
-    /// What a person takes: waits until it is here, or why it isn't.
-    async fn take(
-        &self,
-        which: Which,
-        place: Place,
-        code: WormholeCode,
-        contents: Contents,
-    ) -> Result<Taken, Error> {
-        let clock = Arc::clone(&self.context.setup.clock);
-        let until_ms = self.context.now_ms().saturating_add(CODE_LIFE_MS);
-        let mut waited_for = self.hand_over(which, place, None, until_ms, |url, life_ms| {
-            Courier::take(contents, code, url, Some(life_ms), clock)
-        });
-        let over =
-            |standing: &Standing| standing.stage == Stage::Arrived || standing.end().is_some();
-        let seen = match waited_for.standing.wait_for(over).await {
+    /// Waits for what the other side gives. Returns `None` for an offer of files.
+    async fn arrival(&self, which: Which, waited_for: &WaitedFor) -> Result<Option<Parcel>, Error> {
+        let is_settled = |status: &Status| {
+            status.files.is_some()
+                || matches!(status.standing.stage, Stage::Arrived | Stage::Over(_))
+        };
+        let seen = match waited_for.status.clone().wait_for(is_settled).await {
             Ok(seen) => seen.clone(),
-            // Whoever looked after it has gone: the app is closing.
+            // The exchange's task has ended, because the app is closing.
             Err(_) => return Err(ErrorCode::CodeCancelled.into()),
         };
-        if let Some(failure) = seen.relay_failure() {
-            return Err(failure.into());
-        }
-        match (seen.end(), seen.arrived) {
+        match Error::of_exchange(&seen) {
+            Some(error) if error.code == ErrorCode::CodeExpired => {
+                Err(error.with_word("kind", "typed"))
+            }
+            Some(error) => Err(error),
             // It may have been given up in the same moment.
-            (None, Some(_)) if self.state().held(which, &waited_for).is_none() => {
+            None if seen.standing.end().is_some()
+                || self.state().held(which, waited_for).is_none() =>
+            {
                 Err(ErrorCode::CodeCancelled.into())
             }
-            (None, Some(parcel)) => Ok(Taken { parcel, waited_for }),
-            (Some(HandOverEnd::TimedOut), _) => {
-                Err(Error::new(ErrorCode::CodeExpired).with_word("kind", "typed"))
-            }
-            (end, _) => Err(Error::from(end.unwrap_or(HandOverEnd::Damaged))),
+            None => Ok(seen.standing.arrived),
         }
     }
 
@@ -275,11 +268,11 @@ impl Codes {
     /// `code-cancelled` if it was given up meanwhile, or before.
     async fn confirm_taken(&self, which: Which, waited_for: &WaitedFor) -> Result<(), Error> {
         match self.state().held(which, waited_for) {
-            Some(one) => one.courier.keep(),
+            Some(one) => one.exchange.keep(),
             None => return Err(ErrorCode::CodeCancelled.into()),
         }
-        let WaitedFor { standing, held } = &mut waited_for.clone();
-        let told = async { while standing.changed().await.is_ok() {} };
+        let WaitedFor { status, held } = &mut waited_for.clone();
+        let told = async { while status.changed().await.is_ok() {} };
         let given_up = async { while held.changed().await.is_ok() {} };
         tokio::select! {
             () = told => {}
@@ -315,7 +308,7 @@ impl Codes {
         for one in self.state().codes.values_mut() {
             if one.is_here && one.goes_on() {
                 one.failure = Some(ErrorCode::CodeDoorClosed.into());
-                one.courier.cancel();
+                one.exchange.cancel();
                 is_news = true;
             }
         }
@@ -326,12 +319,18 @@ impl Codes {
     }
 
     /// Everything is closed: what goes on is gone, and that is said later.
-    pub(crate) fn lose_codes(&self) {
-        let mut state = self.state();
-        state.lost = state.begun();
-        let codes = std::mem::take(&mut state.codes);
-        drop(state);
-        drop(codes);
+    pub(crate) async fn lose_codes(&self) {
+        let mut codes = {
+            let mut state = self.state();
+            state.lost = state.begun();
+            std::mem::take(&mut state.codes)
+        };
+        codes.values().for_each(|one| one.exchange.cancel());
+        codes.retain(|_, one| one.has_files());
+        for one in codes.into_values() {
+            // The cleanup continues in the background for as long as the process runs.
+            let _ = timeout(CLEANUP_TIMEOUT, one.exchange.close()).await;
+        }
     }
 
     /// What an earlier run had begun is said, once.
@@ -353,10 +352,10 @@ impl Codes {
         Ok(())
     }
 
-    fn still_has(&self, standing: &watch::Receiver<Standing>) -> bool {
+    fn still_has(&self, status: &watch::Receiver<Status>) -> bool {
         let state = self.state();
         let mut all = state.codes.values();
-        all.any(|one| one.standing.same_channel(standing))
+        all.any(|one| one.status.same_channel(status))
     }
 
     /// Keeps whether something is going on, for a program that is ended in the middle.
@@ -371,15 +370,15 @@ impl Codes {
 }
 
 /// Tells the window whenever a hand-over moves.
-async fn follow(codes: Weak<Codes>, mut standing: watch::Receiver<Standing>) {
+async fn follow(codes: Weak<Codes>, mut status: watch::Receiver<Status>) {
     loop {
-        let changed = standing.changed().await;
+        let changed = status.changed().await;
         let Some(codes) = codes.upgrade() else { return };
         codes.context.changed();
-        let is_over = changed.is_err() || standing.borrow_and_update().end().is_some();
+        let is_over = changed.is_err() || status.borrow_and_update().standing.end().is_some();
         if is_over {
             // What was lost with everything else stays noted.
-            if codes.still_has(&standing) {
+            if codes.still_has(&status) {
                 codes.note_begun();
             }
             return;
@@ -387,7 +386,13 @@ async fn follow(codes: Weak<Codes>, mut standing: watch::Receiver<Standing>) {
     }
 }
 
+/// Whether files were offered, and the recipient can still accept them.
+fn is_offer_open(status: &Status) -> bool {
+    let files = status.files.as_ref();
+    files.is_some_and(|files| files.stage == FileStage::Offered)
+}
+
 /// Reads name or address of a relay.
 fn read_place(typed: &str) -> Result<Place, Error> {
-    Ok(Place::remote(RelayUrl::read_typed(typed)?))
+    Ok(Place::remote(Server::read_typed(typed)?))
 }

@@ -5,6 +5,7 @@
 //! carries a key, a name, an address or a text, and a path only in [`Error::path`], which is never
 //! logged.
 
+mod by_code;
 mod files;
 mod groups;
 mod links;

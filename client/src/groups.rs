@@ -57,7 +57,7 @@ use crate::view::{
 };
 
 pub(crate) use self::access::Grant;
-pub(crate) use self::files::count_file_messages;
+pub(crate) use self::files::{absolute, count_file_messages};
 pub(crate) use self::hosting::OwnRelay;
 pub(crate) use self::messages::message_at;
 pub(crate) use self::pairing::DrawnCode;

@@ -27,9 +27,9 @@ use crate::session::Session;
 use crate::settings::{AUTO_SAVE_DECLINED_GROUPS, KEEP_LOCATION_GROUPS};
 use crate::timeline::Content;
 use crate::view::{
-    AppView, AutoSaveView, ClipboardSender, DeviceProtection, FileDownload, GroupRelaysView,
-    GroupView, MessagePage, MessageView, Provenance, Quote, ReadDownloads, ReadProvenance,
-    SearchHit, SearchPage, StandInOffer,
+    AppView, AutoSaveView, ClipboardSender, CodeDetails, DeviceProtection, FileDownload,
+    GroupRelaysView, GroupView, MessagePage, MessageView, Provenance, Quote, ReadDownloads,
+    ReadProvenance, SearchHit, SearchPage, StandInOffer,
 };
 
 /// Where the added fields of one call are read from.
@@ -191,7 +191,7 @@ pub fn export_bindings(config: &Config) -> Result<(), ExportError> {
 }
 
 /// The JSON of the whole state, in which each group is a [`GroupJson`]. While the app or a daemon
-/// has the profile open, it also has `phoneSettings`.
+/// has the profile open, it also has `phoneSettings`. It has `codeDetails` unless they are empty.
 pub(crate) fn app_view(session: &Session, mut view: AppView) -> Result<Value, Error> {
     let groups = std::mem::take(&mut view.groups).into_iter();
     let groups = Vec::from_iter(groups.map(|group| GroupJson::new(session, group)));
@@ -199,6 +199,10 @@ pub(crate) fn app_view(session: &Session, mut view: AppView) -> Result<Value, Er
     json["groups"] = encode(groups)?;
     if let Ok(settings) = session.client.phones.settings_view() {
         json["phoneSettings"] = encode(settings)?;
+    }
+    let details = session.client.codes.details();
+    if details != CodeDetails::default() {
+        json["codeDetails"] = encode(details)?;
     }
     Ok(json)
 }

@@ -50,6 +50,7 @@ pub use sealpost_engine::core::timing::PAIRING_WINDOW_MS;
 pub use sealpost_engine::net::authority;
 pub use sealpost_engine::{settle_cipher, utc};
 
+pub use self::codes::read_code_link;
 pub use self::context::{Mode, Setup};
 pub use self::error::{Error, ErrorArgument, ErrorCode};
 pub use self::groups::read_address;

@@ -12,6 +12,7 @@
 mod access;
 mod arguments;
 mod backup;
+mod code_files;
 mod codes;
 mod conversation;
 mod file_changes;
@@ -38,6 +39,7 @@ use crate::error::Error;
 pub use access::*;
 pub use arguments::*;
 pub use backup::*;
+pub use code_files::*;
 pub use codes::*;
 pub use conversation::*;
 pub use file_changes::*;

@@ -7,6 +7,7 @@
 mod attachments;
 mod attention;
 mod auto_lock;
+mod by_code;
 mod clipboard;
 mod commands;
 mod emission;

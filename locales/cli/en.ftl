@@ -112,11 +112,24 @@ bar-label = { $state ->
         [downloading] Downloading
         [saving] Saving
        *[waiting] Waiting
-    } { $position }
+    }{ $has_position ->
+        [yes] {" "}{ $position }
+       *[no] {""}
+    }
 bar-figures = { $progress }{ $has_speed ->
         [yes] , { $speed }/s, { $left } left
        *[no] {""}
     }
+receive-instructions =
+    On the other computer, run one of these:
+    {"  "}sealpost wormhole receive { $code } --relay { $relay }
+    {"  "}wormhole { $has_url ->
+        [yes] --relay-url { $url } receive
+       *[no] receive
+    } { $code }
+usage-code-stream = Files that travel by a code need a path, not `-`.
+usage-relay-needed = Both sides need the same server. Name a relay with `--relay URL`, or use `--relay public` for the Magic Wormhole project's servers, which other clients use by default.
+usage-transit = `--transit` needs a host and a port, as in relay.example.org:4001.
 usage-caption-is-file = { $path } is a file, but would become the caption, because `--file` takes one path. Use `--files` to send several files, or `--caption` if you meant this caption.
 usage-backup-terminal = With `-`, a backup needs a pipe or a redirected file, not a terminal.
 usage-input-twice = The input can be read only once, but `-` is given twice.
@@ -136,10 +149,12 @@ question-code-relay = { $relays_count ->
 question-code-relay-relays = {"  "}{ $number }  { $name }, { $web }{"\u000A"}
 question-destroy = Destroy this group for everybody?
 question-digits = Does the other device show the same six digits?
+question-files = Accept and save it?
 question-forget = Stop notifying the others? Those who don't know yet will keep listing this device.
 question-forget-destroying = Stop notifying the others that the group has ended? Those who don't know yet will keep using it.
 question-leave = Leave this group? Only another member can admit this device again.
 question-leave_soon = A device was admitted only minutes ago. If another member leaves now too, the devices that the two admitted never learn of each other. It is safer to wait ten minutes. Leave anyway? Only another member can admit this device again.
+question-public_servers = This link uses the Magic Wormhole project's public servers. They see your IP address and may see the size, but not the contents. Connect to them?
 question-phone-digits = Does the phone show the same six digits?
 question-relay = Connect to this relay?
 question-remove = Remove this device from the group? It keeps what it has, and gets nothing more.
@@ -172,6 +187,7 @@ note-files-skipped = { $count ->
         [one] 1 link or file was
        *[other] { $count } links or files were
     } left out.
+note-link-server = Connecting to the link's server, { $relay }.
 note-file-differs = { $path }: { $kind ->
         [linkOutside] left out, because the link is absolute or may lead outside the folder.
         [linkOverflow] left out, because the message has no room for more links.
@@ -863,8 +879,22 @@ report-code-corrected =
 report-wormhole-confirmed =
     .status = The other side is connected.
 report-wormhole-text = { $text }
+report-wormhole-offer =
+    .status = { $is_folder ->
+            [yes] Folder ({ $size }, { $file_count ->
+                    [1] 1 file
+                   *[other] { $file_count } files
+                })
+           *[no] File ({ $size })
+        }: { $name }
+report-wormhole-connected =
+    .status = { $direct ->
+            [yes] The connection is direct.
+           *[no] The connection goes through a transit relay.
+        }
+report-wormhole-saved = { $path }
 report-wormhole-received =
-    .status = The other side has the text.
+    .status = The other side has received it.
 report-code-used =
     .status = The code was used: the other device has the invitation.
 report-code-invitation =
@@ -1482,6 +1512,17 @@ error-code-expired = The code is no longer valid.
            *[no] It has expired or was already used, or its number is wrong.
         }
     .action = Start again with a new code.
+error-wormhole-no-text =
+    .action = Ask for a new code, and pass `--to DIR` to receive files. `--accept` skips the question.
+error-files-not-accepted = The files were declined, and nothing was saved.
+    .why = { $answered ->
+            [no] The input has ended, or has none of the offered answers.
+           *[yes] The answer was no.
+        }
+    .action = If you want them, ask for a new code, and answer yes or pass --accept.
+error-public-not-chosen = The link wasn't used, and no server was contacted.
+    .why = It leads to the Magic Wormhole project's public servers, and you haven't agreed to use them.
+    .action = Pass `--relay public` to agree, or `--relay URL` if the sender uses another server. The link is still valid.
 error-wormhole-cancelled =
     .why = This command was interrupted.
 

@@ -105,13 +105,16 @@ fn export_types(directory: &Path) {
 fn export_code_types(directory: &Path) {
     let config = config(directory);
     export!(config;
+        view::CodeDetails,
+        view::CodeLink,
         view::CodeReading,
         view::ReadCode,
-        view::ReceivedText,
+        view::ReceivedByCode,
         view::SendText,
         view::StartCode,
         view::TakeCode,
         view::TakenInvitation,
+        window::view::SendAttachmentsByCode,
     );
 }
 
@@ -319,9 +322,11 @@ fn the_window_is_allowed_every_command_and_no_other() {
 #[test]
 fn the_window_may_not_name_a_path() {
     for command in [
+        "accept_by_code",
         "read_backup",
         "reply_with_files",
         "save_file",
+        "send_by_code",
         "send_files",
         "send_readable_files",
         "set_auto_save",

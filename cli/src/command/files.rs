@@ -1,7 +1,7 @@
 //! `files`: lists a group's transfers, and pauses, resumes or cancels one.
 
 pub(super) mod auto_save;
-mod changes;
+pub(super) mod changes;
 mod follow;
 pub(super) mod save;
 pub(super) mod save_all;

@@ -1,4 +1,4 @@
-//! `wormhole`: texts to and from any Magic Wormhole client, and wormholes that last.
+//! `wormhole`: texts and files to and from any Magic Wormhole client, and wormholes that last.
 
 mod keep;
 

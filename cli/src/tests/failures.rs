@@ -12,6 +12,7 @@ use sealpost_engine::core::link::pairing::PairingFailure;
 use sealpost_engine::core::status::ConnectFailure;
 use sealpost_engine::doctor::Cause;
 use sealpost_engine::link::{LinkEnd, LinkFailure, LinkTrouble, LinksError};
+use sealpost_engine::transfer::by_code::FileFailure;
 use sealpost_protocol::invitation::Invitation;
 use sealpost_protocol::link::code::CodeError;
 
@@ -165,6 +166,14 @@ fn what_is_wrong_with_a_file_has_a_code_of_its_own() {
         Full,
     ];
     assert_distinct(errors.map(|error| of(error).code).into());
+}
+
+#[test]
+fn each_failure_of_files_by_code_has_its_own_code_and_sentences() {
+    let failures = Vec::from_iter(FileFailure::ALL.iter().copied().map(of));
+    assert!(failures.iter().all(|failure| failure.exit != Exit::Other));
+    assert_distinct(failures.iter().map(Failure::what).collect());
+    assert_distinct(failures.into_iter().map(|failure| failure.code).collect());
 }
 
 fn cause(code: &str) -> RelayTestCause {

@@ -614,3 +614,23 @@ fn older_daemon_gives_no_protection_to_members_or_own_phones() {
     assert_eq!(other["protection"], "off");
     assert_eq!(other["phones"][0]["protection"], "unknown");
 }
+
+#[test]
+fn offer_shows_its_size_before_a_name_that_stays_text() {
+    for (is_folder, start) in [
+        (false, "File (2.0 KiB)"),
+        (true, "Folder (2.0 KiB, 3 files)"),
+    ] {
+        let item = sealpost_client::view::FileItem {
+            name: "a\u{1b}[2J\n\u{202e}b".to_owned(),
+            bytes: 2_048,
+            is_folder,
+        };
+        let offer = Report::WormholeOffer {
+            item,
+            file_count: 3,
+        };
+        let expected = start.to_owned() + r": a\u{1b}[2J\u{a}\u{202e}b";
+        assert_eq!(offer.to_text(), (None, Some(expected)));
+    }
+}

@@ -20,4 +20,5 @@ mod scripts;
 mod standing;
 mod true_reason;
 mod wormhole;
+mod wormhole_files;
 mod wormhole_keep;

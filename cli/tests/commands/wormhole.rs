@@ -49,7 +49,7 @@ fn show_code(folder: &Path, options: &[&str]) -> (Running, String, Running) {
     (relay, url, pair)
 }
 
-fn code(running: &mut Running) -> String {
+pub(crate) fn code(running: &mut Running) -> String {
     let code = running.wait_for_type("wormhole_code")["code"].clone();
     code.as_str().unwrap().to_owned()
 }

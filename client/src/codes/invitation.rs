@@ -1,17 +1,17 @@
 //! Sends and receives a group invitation through a short code.
 
 use sealpost_engine::core::hand_over::{Contents, Parcel};
-use sealpost_engine::core::wormhole::timing::CODE_LIFE_MS;
 use sealpost_engine::discovery::FoundRelay;
 use sealpost_engine::link::RelayUrl;
 use sealpost_engine::net;
+use sealpost_engine::transfer::by_code::{Exchange, Server};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::invitation::Invitation;
 use sealpost_protocol::wormhole::WormholeCode;
 use sealpost_protocol::wormhole::code::{self, CodeError};
 use zeroize::Zeroizing;
 
-use super::{Codes, OfWindow, Place, Taken, Which, read_place};
+use super::{Codes, OfWindow, Place, Which, read_place};
 use crate::error::{Error, ErrorCode};
 use crate::view::{CodeReading, StartCode, TakeCode, TakenInvitation};
 
@@ -46,14 +46,16 @@ impl Codes {
                 .map(Place::remote)
                 .ok_or(ErrorCode::RelayAddressInvalid)?,
         };
-        let longest_ms = self.context.now_ms().saturating_add(CODE_LIFE_MS);
-        let until_ms = window.closes_at_ms().min(longest_ms);
+        let until_ms = window.closes_at_ms().min(self.expiry_ms());
         let parcel = Parcel::Invitation(link.clone());
+        let begin = |server: Server, life_ms, clock| {
+            Exchange::give(parcel, server.mailbox().clone(), life_ms, clock)
+        };
         let of = OfWindow {
             group: args.group,
             invitation: link,
         };
-        self.give(Which::Given, place, Some(of), until_ms, parcel);
+        self.hand_over(Which::Given, place, Some(of), until_ms, begin);
         // It may have closed meanwhile, and said so before there was a code to end.
         if self.end_stale_invitation() {
             return Err(ErrorCode::PairingClosed.into());
@@ -80,9 +82,14 @@ impl Codes {
     pub(crate) async fn take_code(&self, args: TakeCode) -> Result<TakenInvitation, Error> {
         let typed = WormholeCode::read_typed(&args.code)?;
         let place = read_place(&args.relay)?;
-        let host = place.url.host().to_owned();
-        let taken = self.take(Which::Taken, place, typed.code, Contents::Invitation);
-        let Taken { parcel, waited_for } = taken.await?;
+        let url = place.server.mailbox().clone();
+        let host = url.host().to_owned();
+        let begin = |_, life_ms, clock| {
+            Exchange::take(Contents::Invitation, typed.code, url, life_ms, clock)
+        };
+        let waited_for = self.hand_over(Which::Taken, place, None, self.expiry_ms(), begin);
+        let parcel = self.arrival(Which::Taken, &waited_for).await?;
+        let parcel = parcel.ok_or(ErrorCode::CodeUnusable)?;
         self.confirm_taken(Which::Taken, &waited_for).await?;
         if !self.drop_code_if(Which::Taken, |taken| taken.is(&waited_for)) {
             return Err(ErrorCode::CodeCancelled.into());

@@ -1,23 +1,26 @@
 //! Sends and receives a text through a short code. The peer may be any Magic Wormhole client.
 //!
-//! The text is never stored. A received text is acknowledged only after it has been shown.
+//! The text is never stored. A received text is acknowledged only after it has been shown. Files
+//! start in the same way, through [`Codes::offer`] and [`Codes::receive`].
 
+use std::sync::Arc;
+
+use sealpost_engine::clock::Clock;
 use sealpost_engine::core::hand_over::{Contents, Parcel};
-use sealpost_engine::core::wormhole::timing::CODE_LIFE_MS;
+use sealpost_engine::transfer::by_code::{Exchange, Server};
 use sealpost_protocol::wormhole::WormholeCode;
 use zeroize::Zeroizing;
 
-use super::{Codes, Taken, WaitedFor, Which, read_place};
+use super::{Codes, WaitedFor, Which, read_place};
 use crate::error::{Error, ErrorCode};
-use crate::view::{ReceivedText, SendText, TakeCode};
+use crate::view::{ReceivedByCode, ReceivedText, SendText, TakeCode};
 
 impl Codes {
     /// Makes a code for a text.
     ///
     /// # Errors
     ///
-    /// `message-empty`, `code-text-too-large`, `code-relay-invalid`, `code-door-closed`, and what
-    /// keeps the relay's web port from opening.
+    /// `message-empty`, `code-text-too-large`, and those of [`Self::offer`].
     pub(crate) async fn send_text(&self, args: SendText) -> Result<(), Error> {
         if args.text.is_empty() {
             return Err(ErrorCode::MessageEmpty.into());
@@ -26,30 +29,83 @@ impl Codes {
         if parcel.is_too_large() {
             return Err(ErrorCode::CodeTextTooLarge.into());
         }
-        let _lifecycle = self.context.lifecycle.lock().await;
-        let place = match &args.relay {
-            Some(typed) => read_place(typed)?,
-            None => self.code_place_here()?,
+        let begin = |server: Server, life_ms, clock| {
+            Exchange::give(parcel, server.mailbox().clone(), life_ms, clock)
         };
-
-        let until_ms = self.context.now_ms().saturating_add(CODE_LIFE_MS);
-        self.give(Which::TextGiven, place, None, until_ms, parcel);
-        Ok(())
+        self.offer(args.relay.as_deref(), begin).await
     }
 
-    /// Takes the text that a code stands for. The other side is told once it is shown:
-    /// [`Self::text_shown`].
+    /// Starts to send at `relay`, or else at the relay on this computer.
     ///
     /// # Errors
     ///
-    /// `code-invalid`, `code-relay-invalid`, and each way in which it can come to nothing.
+    /// `code-relay-invalid`, `code-door-closed`, what keeps the relay's web port from opening, and
+    /// those of [`Self::check_ready`].
+    pub(super) async fn offer(
+        &self,
+        relay: Option<&str>,
+        begin: impl FnOnce(Server, Option<u64>, Arc<dyn Clock>) -> Exchange,
+    ) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        self.check_ready(Which::TextGiven)?;
+        let place = match relay {
+            Some(typed) => read_place(typed)?,
+            None => self.code_place_here()?,
+        };
+        self.hand_over(Which::TextGiven, place, None, self.expiry_ms(), begin);
+        Ok(())
+    }
+
+    /// Like [`Self::receive`], but refuses files.
     pub(crate) async fn receive_text(&self, args: TakeCode) -> Result<ReceivedText, Error> {
+        let begin = |code, server: Server, life_ms, clock| {
+            Exchange::take(
+                Contents::Text,
+                code,
+                server.mailbox().clone(),
+                life_ms,
+                clock,
+            )
+        };
+        let text = self.receive(&args, begin).await?.text.take();
+        let text = text.ok_or(ErrorCode::CodeNotAText)?;
+        Ok(ReceivedText { text })
+    }
+
+    /// Waits for what a code stands for. The other side gets its answer from [`Self::text_shown`]
+    /// or [`Self::accept`].
+    ///
+    /// # Errors
+    ///
+    /// `code-invalid`, `code-relay-invalid`, those of [`Self::check_ready`], and the exchange's own.
+    pub(crate) async fn receive(
+        &self,
+        args: &TakeCode,
+        begin: impl FnOnce(WormholeCode, Server, Option<u64>, Arc<dyn Clock>) -> Exchange,
+    ) -> Result<ReceivedByCode, Error> {
         let code = WormholeCode::read_any(&args.code)?.code;
         let place = read_place(&args.relay)?;
-        let taken = self.take(Which::TextTaken, place, code, Contents::Text);
-        let Taken { parcel, .. } = taken.await?;
-        let text = parcel.text().to_owned();
-        Ok(ReceivedText { text })
+        let waited_for = {
+            let _lifecycle = self.context.lifecycle.lock().await;
+            self.check_ready(Which::TextTaken)?;
+            let begin = |server, life_ms, clock| begin(code, server, life_ms, clock);
+            self.hand_over(Which::TextTaken, place, None, self.expiry_ms(), begin)
+        };
+        let parcel = self.arrival(Which::TextTaken, &waited_for).await?;
+        let text = parcel.map(|parcel| parcel.text().to_owned());
+        Ok(ReceivedByCode { text })
+    }
+
+    /// Fails while the app is locked, or has unfinished files in this direction. The caller holds
+    /// the lifecycle lock.
+    fn check_ready(&self, which: Which) -> Result<(), Error> {
+        self.context.opened_data()?;
+        match self.state().codes.get(&which) {
+            Some(one) if one.has_files() && one.goes_on() => {
+                Err(Error::new(ErrorCode::NotAvailable).with_reason("codeBusy"))
+            }
+            _ => Ok(()),
+        }
     }
 
     /// The text is on the screen: the other side is told.

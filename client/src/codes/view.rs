@@ -5,11 +5,16 @@ use std::collections::BTreeSet;
 use sealpost_engine::core::hand_over::{HandOverEnd, Stage};
 use sealpost_engine::discovery::FoundRelay;
 use sealpost_engine::net;
+use sealpost_engine::transfer::by_code::{FileStage, Status};
 
-use super::{Codes, HandedOver, Which};
+use super::{Codes, HandedOver, Which, is_offer_open, link};
 use crate::error::Error;
 use crate::groups::relays::is_home_dropped;
-use crate::view::{CodeRelayKind, CodeRelayView, CodeStep, CodeView, CodesView};
+use crate::view::{
+    CodeDetails, CodeFiles, CodeRelayKind, CodeRelayView, CodeStep, CodeView, CodesView, FileItem,
+    TransferState, TransferView,
+};
+use crate::{passive_file, qr_code};
 
 impl Codes {
     /// The codes, and where one may be valid; `found` are the relays on the local network.
@@ -25,6 +30,23 @@ impl Codes {
             text_taken: view(Which::TextTaken),
             lost: state.lost,
             relays,
+        }
+    }
+
+    pub(crate) fn details(&self) -> CodeDetails {
+        let state = self.state();
+        let [given, taken] =
+            [Which::TextGiven, Which::TextTaken].map(|which| state.codes.get(&which));
+        let link = given.and_then(|one| {
+            let standing = one.exchange.status().standing;
+            let code = standing.code.filter(|_| standing.stage == Stage::Waiting)?;
+            Some(link::write(code, &one.told))
+        });
+        CodeDetails {
+            qr_svg: link.as_deref().and_then(qr_code::draw),
+            link,
+            given: given.and_then(|one| CodeFiles::of(&one.status.borrow(), true)),
+            taken: taken.and_then(|one| CodeFiles::of(&one.status.borrow(), false)),
         }
     }
 
@@ -62,33 +84,73 @@ impl Codes {
     }
 }
 
+impl CodeFiles {
+    /// Describes the files of an exchange, if it has any. `gives` says whether this side sends them.
+    pub fn of(status: &Status, gives: bool) -> Option<Self> {
+        let files = status.files.as_ref()?;
+        let failure = Error::of_exchange(status);
+        let state = match files.stage {
+            _ if failure.is_some() => TransferState::Failed,
+            _ if status.standing.end().is_some() => TransferState::Done,
+            FileStage::Offered => TransferState::Offered,
+            _ if gives => TransferState::Uploading,
+            FileStage::Finishing => TransferState::Saving,
+            _ => TransferState::Downloading,
+        };
+        Some(Self {
+            item: FileItem {
+                name: files.name.clone(),
+                bytes: files.bytes,
+                is_folder: files.is_folder,
+            },
+            file_count: files.files,
+            transfer: TransferView {
+                state,
+                wait: None,
+                failure,
+                done_bytes: files.done_bytes,
+                total_bytes: files.total_bytes,
+                bytes_per_second: files.bytes_per_second,
+                is_kept: false,
+                is_readable: false,
+                saved: Vec::from_iter(files.saved.iter().map(|path| path.display().to_string())),
+                saving_to: None,
+            },
+            is_direct: files.is_relayed.map(|is_relayed| !is_relayed),
+            is_openable: !files.is_folder && passive_file::has_passive_name(&files.name),
+            changes: files.changes.clone().into(),
+        })
+    }
+}
+
 fn code_view(which: Which, one: &HandedOver) -> CodeView {
-    let standing = one.standing.borrow().clone();
+    let status = one.exchange.status();
+    let standing = &status.standing;
     let step = match standing.stage {
         _ if one.failure.is_some() => CodeStep::Over,
         Stage::Reaching => CodeStep::Reaching,
         Stage::Waiting => CodeStep::Waiting,
         Stage::Met => CodeStep::Met,
+        Stage::Passing if which == Which::TextTaken && is_offer_open(&status) => CodeStep::Arrived,
         Stage::Passing => CodeStep::Passing,
         Stage::Arrived => CodeStep::Arrived,
         Stage::Over(HandOverEnd::Done) => CodeStep::Done,
         Stage::Over(_) => CodeStep::Over,
     };
     let failure = match standing.stage {
-        Stage::Over(HandOverEnd::Done) => None,
-        Stage::Over(end) if standing.relay_failure().is_none() => Some(Error::from(end)),
-        _ => (standing.trouble).map(|trouble| Error::from(trouble).at_web_port(&one.told)),
+        Stage::Over(_) if standing.relay_failure().is_none() => Error::of_exchange(&status),
+        _ => (standing.trouble).map(|trouble| Error::from(trouble).at_web_port(one.told.mailbox())),
     };
     // A code that is spent is of no use to anybody.
     let is_good = !matches!(step, CodeStep::Over | CodeStep::Done);
-    let code = standing.code.filter(|_| is_good);
+    let code = standing.code.as_ref().filter(|_| is_good);
     CodeView {
         group: one.window.as_ref().map(|window| window.group.clone()),
         gives: matches!(which, Which::Given | Which::TextGiven),
         step,
         code: code.map(|code| code.to_text().to_string()),
         relay: one.told.to_spoken(),
-        server: one.told.to_server(),
+        server: one.told.mailbox().to_server(),
         since_ms: standing.since_ms,
         expires_at_ms: one.expires_at_ms,
         failure: one.failure.clone().or(failure),

@@ -229,7 +229,7 @@ pub(super) async fn discard_saves(engine: &Engine, transfers: &Transfers) {
 }
 
 /// Rejects relative paths, because an API caller may have a different working directory.
-pub(super) fn absolute(path: impl Into<PathBuf>) -> Result<PathBuf, Error> {
+pub(crate) fn absolute(path: impl Into<PathBuf>) -> Result<PathBuf, Error> {
     Some(path.into())
         .filter(|path| path.is_absolute())
         .ok_or_else(|| Error::new(ErrorCode::InvalidRequest).with_reason("path"))

@@ -2,6 +2,7 @@
 
 mod auto_save;
 mod backups;
+mod by_code;
 mod clipboard;
 mod deletion;
 mod forwarding;

@@ -13,16 +13,20 @@ use crate::view::*;
 
 /// The commands that count as using the app, for the automatic lock. What the window
 /// does by itself when a message arrives doesn't count.
-const USES: [&str; 11] = [
+const USES: [&str; 15] = [
+    "accept_to_downloads",
+    "accept_to_folder",
     "attach_dropped",
     "delete_message",
     "forward_messages",
     "open_file",
+    "receive_by_code",
     "reply_with_attachments",
     "retry_message",
     "save_draft",
     "search",
     "send_attachments",
+    "send_attachments_by_code",
     "send_message",
     "view_image",
 ];
@@ -159,6 +163,17 @@ methods! {
     save_to_downloads(args: MessageIn) -> () = this.save_in_downloads(&args).await;
     /// Shows a message's saved files in the file manager.
     show_in_folder(args: MessageIn) -> () = this.show_saved(&args).await;
+
+    /// Offers attachments under a short code. They stay attached, for another attempt.
+    send_attachments_by_code(args: SendAttachmentsByCode) -> () = this.send_held_by_code(args).await;
+    /// Accepts the offer of `receive_by_code` into the downloads folder.
+    accept_to_downloads() -> () = this.accept_in_downloads().await;
+    /// Accepts it into a folder that the user chooses.
+    accept_to_folder() -> SavedFile = this.accept_where_chosen().await;
+    /// Opens the accepted file if it is of a passive type.
+    open_accepted() -> OpenedFile = this.open_accepted_file().await;
+    /// Shows the accepted file or folder in the file manager.
+    show_accepted() -> () = this.show_accepted_file().await;
 
     /// Writes a backup where the user chooses.
     back_up(args: Passphrase) -> BackedUp = Ok(this.save_backup(&args.passphrase, false).await?.backup);

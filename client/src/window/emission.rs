@@ -120,6 +120,8 @@ impl WindowSession {
             .sum::<u64>();
         self.window.update_tray(tray);
         self.announce_folder_trouble(&view);
+        self.announce_code_outcomes(&view);
+        self.clean_up_lost_code(&view);
         self.lead_to_handed(&view);
         if let Ok(json) = crate::json::app_view(self, view.clone())
             && last.as_ref() != Some(&json)

@@ -1,8 +1,8 @@
 //! What the window does with the files of a message: view, save, open, copy, and show in the file
 //! manager.
 //!
-//! Invariant: another program gets a received file only from [`WindowSession::open_saved`], and only
-//! if [`passive_file`] accepts what is on the disk at that moment.
+//! Invariant: another program gets a received file only from [`WindowSession::open_if_passive`], and
+//! only if [`passive_file`] accepts what is on the disk at that moment.
 
 use std::path::{Path, PathBuf};
 
@@ -50,7 +50,7 @@ impl WindowSession {
         Ok(transfers.read(args.position, 0..bytes).await?)
     }
 
-    /// Saves a message's file and opens it. Anything but one passive file is shown in its folder.
+    /// Saves a message's file and opens it.
     ///
     /// # Errors
     ///
@@ -63,7 +63,11 @@ impl WindowSession {
         }
         let saved = self.ensure_saved(args).await;
         self.state().opening.remove(&key);
-        let saved = saved?;
+        self.open_if_passive(saved?).await
+    }
+
+    /// Opens one passive file. Anything else is shown in its folder.
+    pub(super) async fn open_if_passive(&self, saved: Vec<PathBuf>) -> Result<OpenedFile, Error> {
         self.on_desktop(move |window| match saved.as_slice() {
             [] => Ok(OpenedFile::default()),
             [only] if passive_file::is_passive(only) => {

@@ -74,6 +74,8 @@ pub(super) struct State {
     pub(super) shown_actions: BTreeMap<String, Action>,
     /// The groups whose trouble with automatic saving was announced.
     pub(super) announced_folders: BTreeSet<String>,
+    /// Whether the partial files of a lost code were removed from the downloads folder.
+    pub(super) has_cleaned_downloads: bool,
     /// The messages whose files are being saved in order to open them.
     pub(super) opening: BTreeSet<(String, u64)>,
     /// When the keys last became available. What was written earlier is a backlog.

@@ -202,3 +202,16 @@ pub struct PageState {
     /// Only the page knows its form.
     pub json: String,
 }
+
+/// The arguments of `send_attachments_by_code`.
+#[derive(Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct SendAttachmentsByCode {
+    /// The attachments. Several arrive as one folder.
+    pub ids: Vec<u32>,
+    /// Whether photos keep their location data.
+    pub keep_location: bool,
+    /// The name or address of a relay, `public`, or null for the relay on this computer.
+    pub relay: Option<String>,
+}

@@ -1,12 +1,13 @@
 //! Leaves unreadable files out by choice, and names what a send or a save changed or left out.
 
 use sealpost_client::ErrorCode;
-use sealpost_client::view::{SendFiles, SendReadableFiles, SentFiles};
+use sealpost_client::view::{FileChanges, SendFiles, SendReadableFiles, SentFiles};
 use serde_json::{Value, json};
 
 use crate::arguments::Send;
 use crate::failure::Failure;
 use crate::open_group::OpenGroup;
+use crate::output::Output;
 
 /// Queues `files` for `send --skip-unreadable`.
 pub(super) async fn send_readable(
@@ -32,8 +33,13 @@ pub(super) async fn note(group: &OpenGroup<'_>, position: u64) -> Result<(), Fai
         }
         Err(error) => return Err(error.into()),
     };
-    let note = |id: &str, fields: Value| group.output.note(id, id, &fields);
-    for change in changes.named {
+    print(&changes, group.output);
+    Ok(())
+}
+
+pub(in crate::command) fn print(changes: &FileChanges, output: Output) {
+    let note = |id: &str, fields: Value| output.note(id, id, &fields);
+    for change in &changes.named {
         let fields = json!({ "path": change.path, "kind": change.kind, "name": change.new_name });
         note("file-differs", fields);
     }
@@ -43,5 +49,4 @@ pub(super) async fn note(group: &OpenGroup<'_>, position: u64) -> Result<(), Fai
     if changes.is_truncated {
         note("folder-made-private", Value::Null);
     }
-    Ok(())
 }

@@ -140,7 +140,7 @@ fn is_caption_second_match(args: &Send) -> bool {
 
 /// The path as another process finds it. That has another working folder, and its own
 /// `/dev/stdin` and `/dev/fd`.
-fn resolve(path: &Path) -> Result<PathBuf, Failure> {
+pub(in crate::command) fn resolve(path: &Path) -> Result<PathBuf, Failure> {
     let unusable = |kind: &str| {
         let error = Error::new(ErrorCode::FileSourceUnusable).with_word("kind", kind);
         Failure::from(error.with_reason(kind)).with("path", path.to_string_lossy())

@@ -62,7 +62,7 @@ async fn passive_file_is_downloaded_saved_once_and_opened() {
 
 /// Passes on a file system without extended attributes.
 #[cfg(target_os = "linux")]
-fn assert_has_download_mark(path: &Path) {
+pub(super) fn assert_has_download_mark(path: &Path) {
     use rustix::fs::{XattrFlags, getxattr, setxattr};
     if setxattr(path, "user.probe", b"1", XattrFlags::empty()).is_ok() {
         getxattr(path, "user.xdg.origin.url", &mut [0_u8; 256]).unwrap();

@@ -1,4 +1,4 @@
-//! Turns attachments into messages.
+//! Turns attachments into messages, or into an offer under a short code.
 
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use crate::error::{Error, ErrorCode, write_error};
 use crate::groups::Groups;
 use crate::photo::{self, Locations};
 use crate::window::WindowSession;
-use crate::window::view::{SendAttachments, SentAttachments};
+use crate::window::view::{SendAttachments, SendAttachmentsByCode, SentAttachments};
 
 /// The attachments of one message, with their ids.
 type Batch = Vec<(u32, Held)>;
@@ -53,6 +53,30 @@ impl WindowSession {
             outcome.sent.extend(ids);
         }
         Ok(outcome)
+    }
+
+    /// # Errors
+    ///
+    /// `attachment-unknown`, and those of `send_by_code`.
+    pub(in crate::window) async fn send_held_by_code(
+        &self,
+        args: SendAttachmentsByCode,
+    ) -> Result<(), Error> {
+        let held = |id: &u32| self.state().attachments.get(*id);
+        let sources: Vec<Held> = args.ids.iter().map(held).collect::<Result<_, _>>()?;
+        let skips_unreadable = sources.iter().any(|held| held.skips_unreadable);
+        let (groups, keep_location) = (Arc::clone(&self.client.groups), args.keep_location);
+        let items = blocking(move || -> Result<Vec<Item>, Error> {
+            let item = |source: Source| source.into_item(&groups, keep_location, skips_unreadable);
+            sources
+                .into_iter()
+                .map(Held::into_source)
+                .map(item)
+                .collect()
+        });
+        let (items, relay) = (items.await??, args.relay.as_deref());
+        let codes = &self.client.codes;
+        codes.send_items(items, skips_unreadable, relay).await
     }
 
     async fn send_batch(

@@ -1,0 +1,107 @@
+//! The files of a hand-over: listing them, answering their offer, and printing their progress.
+
+use std::io::{self, IsTerminal as _};
+use std::path::{Path, PathBuf};
+
+use sealpost_client::view::{CodeFiles, TransferState};
+use sealpost_client::{Error, ErrorCode};
+use sealpost_engine::transfer::by_code::Payload;
+use sealpost_engine::transfer::{Destination, Item};
+
+use super::{HandOver, usage};
+use crate::arguments::{WormholeReceive, WormholeSend, is_stream};
+use crate::command::files::{changes, send::resolve};
+use crate::failure::{Exit, Failure};
+use crate::input::Lines;
+use crate::output::Output;
+use crate::question::{Prompt, Question};
+use crate::report::Report;
+
+const ACCEPT: Question = Question::new("files");
+
+/// Lists the files to send. Blocks.
+pub(super) fn scan(args: &WormholeSend) -> Result<Payload, Failure> {
+    let item = |path: &PathBuf| resolve(not_a_stream(path)?).map(Item::unpatched);
+    let items = args.file.iter().map(item).collect::<Result<_, _>>()?;
+    Ok(Payload::scan(items, args.skip_unreadable).map_err(Error::from)?)
+}
+
+/// Whether an offer of files is considered at all. A script that expects a text is never asked,
+/// because its input might answer by accident.
+pub(super) fn are_wanted(args: &WormholeReceive, output: Output) -> bool {
+    let is_interactive = !output.json && io::stdin().is_terminal() && io::stdout().is_terminal();
+    args.to.is_some() || args.accept || is_interactive
+}
+
+/// Where files are saved. Call it before the code is tried, since that works only once.
+pub(super) fn destination(args: &WormholeReceive) -> Result<Destination, Failure> {
+    let unusable =
+        |error: io::Error| Failure::from(Error::new(ErrorCode::FileNotSaved)).with_system(&error);
+    let folder = not_a_stream(args.to.as_deref().unwrap_or(Path::new(".")))?;
+    let folder = std::path::absolute(folder).map_err(unusable)?;
+    if folder.ancestors().any(Path::is_file) {
+        return Err(unusable(io::ErrorKind::NotADirectory.into()));
+    }
+    Ok(Destination {
+        folder,
+        name: None,
+        replace: false,
+    })
+}
+
+fn not_a_stream(path: &Path) -> Result<&Path, Failure> {
+    match is_stream(path) {
+        true => Err(usage("usage-code-stream")),
+        false => Ok(path),
+    }
+}
+
+impl HandOver {
+    /// Asks whether to accept the offer, for as long as it is open. Anything but yes is a failure,
+    /// and closing the hand-over then declines the offer.
+    pub(super) async fn ask(&mut self, lines: &mut Option<Lines>) -> Result<(), Failure> {
+        let mut prompt = Prompt::new(ACCEPT, self.output);
+        prompt.show()?;
+        let output = self.output;
+        let answer = tokio::select! {
+            answer = ACCEPT.answer(lines, output) => answer,
+            ended = self.finish() => return ended,
+        };
+        if answer.is_ok() {
+            prompt.answered();
+        }
+        if answer == Ok(true) {
+            return Ok(());
+        }
+        Err(Failure::new("files-not-accepted", Exit::Refused).with("answered", answer.is_ok()))
+    }
+
+    /// Prints what has changed since the last call.
+    pub(super) fn print_files(&mut self, files: &CodeFiles) -> Result<(), Failure> {
+        let before = self.printed_files.replace(files.clone());
+        let before = before.as_ref();
+        if before.is_none() {
+            self.output.print(Report::WormholeOffer {
+                item: files.item.clone(),
+                file_count: files.file_count,
+            })?;
+        }
+        if let Some(direct) = files.is_direct
+            && before.is_none_or(|before| before.is_direct.is_none())
+        {
+            self.output.print(Report::WormholeConnected { direct })?;
+        }
+        if files.is_direct.is_some() && files.transfer.state != TransferState::Failed {
+            self.progress.show(&files.transfer);
+        }
+        if before.is_none_or(|before| before.changes != files.changes) {
+            changes::print(&files.changes, self.output);
+        }
+        if let Some(path) = files.transfer.saved.first().cloned()
+            && before.is_none_or(|before| before.transfer.saved.is_empty())
+        {
+            self.output.print(Report::WormholeSaved { path })?;
+        }
+        Ok(())
+    }
+}
