@@ -263,13 +263,14 @@ impl Relay {
 
     /// Opens the transit port of [`Options::transit`] until the relay stops, and returns its
     /// number; `None` if it is off. This is a separate step because [`StartError`] can't name
-    /// another port.
+    /// another port. The mailbox server announces the port to its clients.
     ///
     /// # Errors
     ///
     /// Fails if the port can't be opened.
     pub fn open_transit(&self) -> io::Result<Option<u16>> {
-        self.transit.open(&self.stop)
+        let port = self.transit.open(&self.stop)?;
+        Ok(port.inspect(|port| self.wormholes.announce_transit(*port)))
     }
 
     fn serve_web(

@@ -21,6 +21,9 @@ const DELETES: &str = "message-delete-v1";
 /// What a server says that knows numbers of messages.
 const NUMBERS: &str = "message-seqnum-v1";
 
+/// The key of the welcome under which a Sealpost relay announces its transit relay's port.
+pub const TRANSIT_PORT: &str = "transit-port";
+
 /// What this program calls itself in `bind`.
 const CLIENT: &str = "sealpost";
 
@@ -343,6 +346,14 @@ impl ServerFrame {
         };
         frame.ok_or(FrameError::Part)
     }
+}
+
+/// The port of the transit relay on the server's host, if `text` is a welcome that announces one.
+#[must_use]
+pub fn transit_port(text: &str) -> Option<u16> {
+    let frame: Value = serde_json::from_str(text).ok()?;
+    let port = frame.get("welcome")?.get(TRANSIT_PORT)?.as_u64()?;
+    port.try_into().ok().filter(|port| *port != 0)
 }
 
 fn field<'a>(fields: &'a Map<String, Value>, name: &str) -> Option<&'a str> {

@@ -8,7 +8,7 @@ mod incoming;
 mod session;
 
 use std::net::IpAddr;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use axum::RequestPartsExt as _;
@@ -49,11 +49,21 @@ const REAL_PORT: HeaderName = HeaderName::from_static("x-real-port");
 pub(crate) struct Wormholes {
     store: Arc<dyn WormholeStore>,
     clock: Arc<dyn Clock>,
+    transit_port: Arc<OnceLock<u16>>,
 }
 
 impl Wormholes {
     pub(crate) fn new(store: Arc<dyn WormholeStore>, clock: Arc<dyn Clock>) -> Self {
-        Self { store, clock }
+        Self {
+            store,
+            clock,
+            transit_port: Arc::default(),
+        }
+    }
+
+    /// Names the transit relay's port in every later welcome.
+    pub(crate) fn announce_transit(&self, port: u16) {
+        self.transit_port.get_or_init(|| port);
     }
 
     /// What is stored, and how many connections have a mailbox open.
@@ -142,7 +152,10 @@ async fn connect(
     };
     let session = Session::new(wormholes.clone(), config, (caller, endpoint.stopping()));
     let session = Box::new(session);
-    let welcome = config.welcome.text(Some(address), endpoint.now_ms());
+    let transit_port = wormholes.transit_port.get().copied();
+    let welcome = config
+        .welcome
+        .text_with_transit(Some(address), transit_port, endpoint.now_ms());
     asked.deadline.watch();
     let served = endpoint.count_watch();
     let upgrade = upgrade

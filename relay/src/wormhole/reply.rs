@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
+use sealpost_protocol::wormhole::frame::TRANSIT_PORT;
 use serde_json::{Value, json};
 
 use super::{ABILITIES, MailboxName, Message, Nameplate, Seqnum, Side};
@@ -30,7 +31,20 @@ pub struct Address {
 impl Welcome {
     /// The first frame of a connection.
     pub fn text(&self, address: Option<Address>, now_ms: u64) -> String {
+        self.text_with_transit(address, None, now_ms)
+    }
+
+    /// The first frame of a connection, which also announces the transit relay's port.
+    pub(crate) fn text_with_transit(
+        &self,
+        address: Option<Address>,
+        transit_port: Option<u16>,
+        now_ms: u64,
+    ) -> String {
         let mut welcome = json!({ "mailbox-abilities": ABILITIES });
+        if let Some(port) = transit_port {
+            welcome[TRANSIT_PORT] = port.into();
+        }
         let texts = [
             ("motd", &self.motd),
             ("current_cli_version", &self.current_cli_version),

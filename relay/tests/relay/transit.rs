@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use sealpost_protocol::key::NoiseSecret;
-use sealpost_relay::{Options, Relay, StartError, SystemClock, TransitConfig};
+use sealpost_relay::{Options, Relay, StartError, SystemClock, TransitConfig, WebConfig};
 use sealpost_testkit::loopback_config;
 use sealpost_testkit::wait::{until_async, within};
 use tempfile::TempDir;
@@ -14,6 +14,7 @@ use tokio::net::TcpStream;
 
 use crate::peer::raw_client::{connect, read_to_end};
 use crate::wire::program::{Running, run_command};
+use crate::wormhole::person::Person;
 
 struct Transit {
     relay: Relay,
@@ -96,6 +97,20 @@ async fn expect(stream: &mut TcpStream, expected: &[u8]) {
 
 async fn rest(mut stream: TcpStream) -> Vec<u8> {
     read_to_end(&mut stream).await
+}
+
+#[tokio::test]
+async fn welcome_announces_the_transit_port_once_it_is_open() {
+    let loopback = ([127, 0, 0, 1], 0).into();
+    let (relay, _folder) = start_relay(|config| config.listen = Some(loopback))
+        .await
+        .unwrap();
+    let web = WebConfig::bundled(loopback, Vec::new());
+    let mailbox = relay.open_wormhole_port(web).unwrap();
+    let welcome = async || Person::connect(mailbox).await.welcomed().await;
+    assert_eq!(welcome().await.get("transit-port"), None);
+    let port = relay.open_transit().unwrap().unwrap();
+    assert_eq!(welcome().await["transit-port"], port);
 }
 
 #[tokio::test]

@@ -164,3 +164,14 @@ fn nothing_is_printed() {
     let claim = ClientFrame::Claim(Nameplate::parse("4711").unwrap());
     assert_eq!(format!("{claim:?}"), "claim");
 }
+
+#[test]
+fn welcome_announces_only_a_valid_transit_port() {
+    let read = |port: Value| {
+        transit_port(&json!({"type": "welcome", "welcome": {"transit-port": port}}).to_string())
+    };
+    assert_eq!(read(json!(4001)), Some(4001));
+    for port in [json!(0), json!(69_537), json!("4001"), Value::Null] {
+        assert_eq!(read(port), None);
+    }
+}

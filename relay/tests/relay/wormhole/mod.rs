@@ -8,5 +8,5 @@ mod killed;
 mod life;
 mod limits;
 mod order;
-mod person;
+pub(crate) mod person;
 mod proxy;
