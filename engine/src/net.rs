@@ -3,7 +3,7 @@
 //! Every connection to a relay starts in this module, so that none bypasses the proxy. The proxy is
 //! one setting for the whole process. Hosts and addresses are never logged.
 //!
-//! - `dial`, `tls` and `web` open TCP and TLS connections.
+//! - `dial`, `tls` and `web` open TCP and TLS connections; `listener` accepts those of a wormhole.
 //! - `proxy` holds the proxy setting, `tunnel` connects through the proxy, and `revocable` ends a
 //!   connection when the setting changes.
 //! - `http`, `websocket` and `text_socket` are the clients for a relay's web port.
@@ -19,6 +19,7 @@ pub(crate) mod dial;
 mod failure;
 mod front_end;
 pub(crate) mod http;
+pub(crate) mod listener;
 pub(crate) mod monitor;
 mod path;
 mod posting;

@@ -33,7 +33,9 @@ mod transit;
 mod web_request;
 mod wormhole;
 mod wormhole_client;
+mod wormhole_files;
 mod wrapper;
+mod zip;
 
 /// One thing that takes bytes from outside.
 pub struct Target {
@@ -46,7 +48,7 @@ pub struct Target {
 }
 
 /// All targets.
-pub const TARGETS: [Target; 26] = [
+pub const TARGETS: [Target; 28] = [
     Target {
         name: "announcement",
         run: announcement::run,
@@ -176,6 +178,16 @@ pub const TARGETS: [Target; 26] = [
         name: "wrapper",
         run: wrapper::run,
         seeds: wrapper::seeds,
+    },
+    Target {
+        name: "wormhole_files",
+        run: wormhole_files::run,
+        seeds: wormhole_files::seeds,
+    },
+    Target {
+        name: "zip",
+        run: zip::run,
+        seeds: zip::seeds,
     },
 ];
 

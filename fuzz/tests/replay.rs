@@ -158,6 +158,16 @@ fn wrappers_are_replayed() {
 }
 
 #[test]
+fn wormhole_file_messages_are_replayed() {
+    replay("wormhole_files");
+}
+
+#[test]
+fn zip_archives_are_replayed() {
+    replay("zip");
+}
+
+#[test]
 fn corpora_belong_to_targets_and_are_small() {
     let mut bytes = 0;
     for folder in std::fs::read_dir(corpora()).unwrap() {

@@ -56,14 +56,7 @@ impl RelayAddress {
         if public_key.is_low_order() {
             return Err(AddressError::WeakKey);
         }
-        let bare = host
-            .strip_prefix('[')
-            .and_then(|rest| rest.strip_suffix(']'));
-        let host = match bare {
-            Some(bare) => ipv6_host(bare)?,
-            None if host.contains(':') => ipv6_host(host)?,
-            None => named_host(host)?,
-        };
+        let host = any_host(host)?;
         if receive_port == 0 {
             return Err(AddressError::ReceivePort);
         }
@@ -302,6 +295,18 @@ fn push_port(query: &str) -> Result<u16, AddressError> {
         return Err(AddressError::Query);
     }
     port(digits).ok_or(AddressError::PushPort)
+}
+
+/// A DNS name or an IP address, in its canonical form without brackets.
+pub(crate) fn any_host(host: &str) -> Result<String, AddressError> {
+    let bare = host
+        .strip_prefix('[')
+        .and_then(|rest| rest.strip_suffix(']'));
+    match bare {
+        Some(bare) => ipv6_host(bare),
+        None if host.contains(':') => ipv6_host(host),
+        None => named_host(host),
+    }
 }
 
 /// An IPv6 address; one that only maps an IPv4 address is that.

@@ -192,6 +192,14 @@ pub const fn is_public(address: IpAddr) -> bool {
     !(is_reserved || is_local(address) || is_shared(address))
 }
 
+/// Whether an address leads to one computer across routers, on the internet or in a private
+/// network. Loopback, link-local, multicast and reserved addresses don't.
+#[must_use]
+pub const fn is_routable(address: IpAddr) -> bool {
+    let is_private = is_local(address) && !address.is_loopback() && !is_link_local(address);
+    is_public(address) || is_shared(address) || is_private
+}
+
 /// Host-only adapters give this computer the first address of their network. Windows names them
 /// like real ones, such as "Ethernet 2".
 const fn looks_like_gateway(address: IpAddr) -> bool {

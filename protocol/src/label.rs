@@ -2,8 +2,8 @@
 //!
 //! A label precedes whatever is hashed, signed, keyed or authenticated, so that bytes made for one
 //! purpose never verify for another. Each ends in a zero byte that its text can't contain, which
-//! makes the set prefix-free; the exceptions are [`LINK_SALT`], a salt, and [`WORMHOLE_PHASE`],
-//! which Magic Wormhole defines. A label is never reused or changed; a new meaning gets a new text.
+//! makes the set prefix-free; the exceptions are [`LINK_SALT`], a salt, and the labels
+//! that Magic Wormhole defines. A label is never reused or changed; a new meaning gets a new text.
 //! The pages in `docs/wire/` show where each is used.
 
 /// Prefixes the input to an envelope's signature.
@@ -133,6 +133,24 @@ pub const LINK_WELCOME: &[u8] = b"paired-mailbox/1 welcome\0";
 /// Prefixes the side and phase in the HKDF info that derives a wormhole message's key. Magic
 /// Wormhole defines this label, so it has no trailing zero byte.
 pub const WORMHOLE_PHASE: &[u8] = b"wormhole:phase:";
+
+/// Magic Wormhole's HKDF info for a file transfer's transit key.
+pub const WORMHOLE_TRANSIT: &[u8] = b"lothar.com/wormhole/text-or-file-xfer/transit-key";
+
+/// Magic Wormhole's HKDF info for the sender's transit handshake.
+pub const TRANSIT_SENDER: &[u8] = b"transit_sender";
+
+/// Magic Wormhole's HKDF info for the recipient's transit handshake.
+pub const TRANSIT_RECEIVER: &[u8] = b"transit_receiver";
+
+/// Magic Wormhole's HKDF info for the token by which a transit relay pairs two connections.
+pub const TRANSIT_RELAY_TOKEN: &[u8] = b"transit_relay_token";
+
+/// Magic Wormhole's HKDF info for the key of the sender's records.
+pub const TRANSIT_SENDER_RECORDS: &[u8] = b"transit_record_sender_key";
+
+/// Magic Wormhole's HKDF info for the key of the recipient's records.
+pub const TRANSIT_RECEIVER_RECORDS: &[u8] = b"transit_record_receiver_key";
 
 /// The HKDF info that derives the mailbox id of a lasting (persistent) wormhole.
 pub const WORMHOLE_MAILBOX: &[u8] = b"sealpost wormhole mailbox v1\0";

@@ -230,6 +230,18 @@ pub const WORMHOLE_NONCE_BYTES: usize = 24;
 /// The number of words in a wormhole code, whether it pairs two devices or transfers a text.
 pub const WORMHOLE_CODE_WORDS: usize = 3;
 
+/// The maximum size of the name in a wormhole's offer of a file or a folder.
+pub const WORMHOLE_OFFER_NAME_BYTES_MAX: usize = 4_096;
+
+/// The maximum number of direct hints that are read. wormhole-rs sends two for each address.
+pub const TRANSIT_DIRECT_HINTS_MAX: usize = 32;
+
+/// The maximum number of transit relay endpoints that are read from the other side's hints.
+pub const TRANSIT_RELAY_HINTS_MAX: usize = 4;
+
+/// The maximum plaintext of a received transit record. Other clients send 16 KiB.
+pub const TRANSIT_RECORD_BYTES_MAX: usize = 1 << 20;
+
 /// The size of an encrypted chunk of a file transfer. Only the last chunk may be shorter.
 pub const CHUNK_BYTES: usize = 1 << 20;
 

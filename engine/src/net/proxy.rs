@@ -214,6 +214,12 @@ pub(super) fn for_host(host: &str) -> (Option<Result<Proxy, InvalidProxy>>, Canc
     (proxy, state.revoked.clone())
 }
 
+/// If no proxy is set, returns a token that is cancelled when the proxy setting changes.
+pub(super) fn while_unset() -> Option<CancellationToken> {
+    let state = lock(&STATE);
+    state.rule.is_none().then(|| state.revoked.clone())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

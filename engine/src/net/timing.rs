@@ -96,6 +96,33 @@ pub(crate) const POST_RETRY_AFTER_MAX_MS: u64 = 24 * 60 * 60 * 1_000;
 /// How long to wait when sending a WebSocket close frame, or for the server's.
 pub(crate) const WEBSOCKET_CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 
+/// How long the two sides of a wormhole try to connect for a file transfer, as in other clients.
+pub(crate) const TRANSIT_CONNECT_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// The head start of direct connections over transit relays.
+pub(crate) const TRANSIT_RELAY_DELAY: Duration = Duration::from_secs(2);
+
+/// How long an incoming transit connection may take for its handshake.
+pub(crate) const TRANSIT_HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// How many incoming transit connections each listener serves at once.
+pub(crate) const TRANSIT_HANDSHAKES_MAX: usize = 4;
+
+/// The delay after a failed `accept`, which would otherwise spin without free file descriptors.
+pub(crate) const TRANSIT_ACCEPT_RETRY: Duration = Duration::from_millis(100);
+
+/// How long reading or writing one transit record may take.
+pub(crate) const TRANSIT_IDLE_TIMEOUT: Duration = Duration::from_secs(120);
+
+/// How long the sender waits for the acknowledgement, before which the recipient unpacks and syncs.
+pub(crate) const TRANSIT_ACK_TIMEOUT: Duration = Duration::from_secs(30 * 60);
+
+/// How long the sender of an empty file waits for the acknowledgement before it sends a record.
+pub(crate) const TRANSIT_EMPTY_DELAY: Duration = Duration::from_secs(2);
+
+/// How long the recipient waits for the sender to close after the acknowledgement.
+pub(crate) const TRANSIT_LINGER: Duration = Duration::from_secs(1);
+
 /// The timeouts and intervals of relay sessions. They are fields so that tests can shorten them.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Timing {

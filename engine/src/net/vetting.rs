@@ -7,6 +7,7 @@
 use std::net::IpAddr;
 
 use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::interface::is_routable;
 use tokio::time::timeout;
 
 use super::dial::look_up;
@@ -21,6 +22,8 @@ use crate::core::status::{ConnectFailure, Connection};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Scope {
     Any,
+    /// Public and private addresses, but no loopback or link-local ones.
+    Routable,
     /// Public addresses that are in none of this computer's present networks, tunnels included.
     Public,
 }
@@ -34,7 +37,7 @@ impl Scope {
         }
     }
 
-    pub(super) const fn of_url(url: &RelayUrl) -> Self {
+    pub(crate) const fn of_url(url: &RelayUrl) -> Self {
         if url.is_public_only() {
             Self::Public
         } else {
@@ -42,8 +45,12 @@ impl Scope {
         }
     }
 
-    pub(super) fn allows(self, ip: IpAddr) -> bool {
-        self == Self::Any || is_outside(ip, &own_networks(|_| true))
+    pub(crate) fn allows(self, ip: IpAddr) -> bool {
+        match self {
+            Self::Any => true,
+            Self::Routable => is_routable(ip),
+            Self::Public => is_outside(ip, &own_networks(|_| true)),
+        }
     }
 
     /// Whether `host` is known to be in scope without resolving it, which is a proxy's job.

@@ -1,4 +1,4 @@
-//! The client side of the Magic Wormhole mailbox protocol: its frames, codes and keys.
+//! The client side of Magic Wormhole: its frames, codes, keys and file transfers.
 //!
 //! This module defines the bytes exchanged with the mailbox server and the peer
 //! (`docs/wire/wormhole.md`). The state machines that use them are in the engine.
@@ -8,11 +8,15 @@
 pub mod application;
 pub mod body;
 pub mod code;
+pub mod files;
 pub mod frame;
+pub mod hints;
 pub mod key;
 pub mod lasting;
 pub mod phase;
 pub mod side;
+pub mod transit;
+pub mod uri;
 
 pub use application::Application;
 pub use code::{Nameplate, WormholeCode};
