@@ -22,6 +22,7 @@
 //! | detecting a long time offline, or a copied profile | `absence`, [`run_marker`] |
 //! | links with a phone or computer; the data that a phone sees | [`link`]; [`phone_feed`] |
 //! | Magic Wormhole; sending an invitation or a text with it | [`wormhole`]; [`hand_over`] |
+//! | offering and accepting files by a short code | `file_exchange` |
 //! | scheduling connection attempts; reacting to network changes | `dialling`; `uplink` |
 //! | finding a relay that has moved; relays announced by mDNS | [`finding`]; [`neighbourhood`] |
 //! | the likely cause of a failed relay test | [`diagnosis`] |
@@ -43,6 +44,7 @@ pub(crate) mod dialling;
 pub(crate) mod edit;
 pub mod error;
 pub mod event;
+pub(crate) mod file_exchange;
 pub mod finding;
 pub(crate) mod folding;
 pub mod group_name;

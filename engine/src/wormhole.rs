@@ -5,24 +5,29 @@
 //! - A [`Meeting`] is an in-memory wormhole. Its caller stores or shows the data that it receives.
 //! - A [`Courier`] transfers a single item, following [`crate::core::hand_over`].
 //! - [`Wormholes`] are a profile's lasting wormholes, which are stored and share one actor thread.
+//! - `transit` is the connection that carries files, which a [`Server`] helps to set up.
 //!
 //! Codes, nameplates, side ids, addresses and texts are never logged.
 
 mod actor;
-mod courier;
+pub(crate) mod courier;
 mod error;
 mod event;
 mod info;
 mod meeting;
 mod name;
+mod server;
 mod socket;
 mod store;
+pub(crate) mod transit;
 mod wormholes;
 
 pub use courier::{Courier, Standing};
 pub use error::{WormholesError, WormholesOpenError};
 pub use event::{WormholesEvent, WormholesEvents};
 pub use info::{WormholeArrived, WormholeInfo, WormholeState, WormholesTrouble};
+pub(crate) use meeting::nap;
 pub use meeting::{Meeting, MeetingEvent};
 pub use name::WormholeName;
+pub use server::Server;
 pub use wormholes::{Wormholes, WormholesOptions};

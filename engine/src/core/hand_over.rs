@@ -178,6 +178,22 @@ impl HandOverEnd {
         Self::RefusedByRelay,
     ];
 
+    /// The outcome of a hand-over whose wormhole has ended first.
+    pub(super) const fn of(end: WormholeEnd, has_peer: bool) -> Self {
+        match end {
+            WormholeEnd::TimedOut if has_peer => Self::Silent,
+            WormholeEnd::TimedOut => Self::TimedOut,
+            WormholeEnd::WrongCode => Self::WrongCode,
+            WormholeEnd::Crowded => Self::Crowded,
+            WormholeEnd::Unwelcome => Self::Unwelcome,
+            WormholeEnd::Refused => Self::RefusedByRelay,
+            WormholeEnd::TooLarge => Self::TooLarge,
+            WormholeEnd::Done | WormholeEnd::Cancelled => Self::Cancelled,
+            // What isn't understood, and what only happens to wormholes that last.
+            _ => Self::Damaged,
+        }
+    }
+
     /// A stable name for each kind.
     #[must_use]
     pub const fn code(self) -> &'static str {
@@ -408,20 +424,7 @@ impl HandOver {
     }
 
     const fn end_of(&self, end: WormholeEnd) -> HandOverEnd {
-        match end {
-            WormholeEnd::TimedOut => match self.stage {
-                Stage::Met | Stage::Passing => HandOverEnd::Silent,
-                _ => HandOverEnd::TimedOut,
-            },
-            WormholeEnd::WrongCode => HandOverEnd::WrongCode,
-            WormholeEnd::Crowded => HandOverEnd::Crowded,
-            WormholeEnd::Unwelcome => HandOverEnd::Unwelcome,
-            WormholeEnd::Refused => HandOverEnd::RefusedByRelay,
-            WormholeEnd::TooLarge => HandOverEnd::TooLarge,
-            WormholeEnd::Done | WormholeEnd::Cancelled => HandOverEnd::Cancelled,
-            // What isn't understood, and what only happens to wormholes that last.
-            _ => HandOverEnd::Damaged,
-        }
+        HandOverEnd::of(end, matches!(self.stage, Stage::Met | Stage::Passing))
     }
 }
 

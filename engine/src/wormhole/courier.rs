@@ -1,21 +1,16 @@
 //! Transfers one item by a short code, running [`HandOver`] over a [`Meeting`] in the background.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use sealpost_protocol::wormhole::WormholeCode;
 use tokio::sync::{mpsc, watch};
-use tokio::time::sleep;
 
-use super::meeting::{Meeting, MeetingEvent};
+use super::meeting::{Meeting, MeetingEvent, nap};
 use crate::core::hand_over::{Action, Contents, HandOver, HandOverEnd, Parcel, Role, Stage};
 use crate::core::relay_url::RelayUrl;
 use crate::core::wormhole::{Start, WormholeEvent};
 use crate::net::LinkFailure;
 use crate::os::clock::Clock;
-
-/// Longer than this the task never sleeps without looking at the clock.
-const NAP_MAX_MS: u64 = 60_000;
 
 /// How a hand-over stands. Prints nothing of what is handed over, and no code.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,14 +48,9 @@ impl Standing {
     }
 }
 
-enum Call {
-    Keep,
-    Cancel,
-}
-
 /// A handle of a hand-over. Dropping it gives the hand-over up.
 pub struct Courier {
-    calls: mpsc::UnboundedSender<Call>,
+    calls: mpsc::UnboundedSender<Input>,
     standing: watch::Receiver<Standing>,
     task: tokio::task::JoinHandle<()>,
 }
@@ -75,7 +65,8 @@ impl Courier {
         life_ms: Option<u64>,
         clock: Arc<dyn Clock>,
     ) -> Self {
-        Self::begin(Role::Gives(parcel), Start::Allocate, url, life_ms, clock)
+        let role = Role::Gives(parcel);
+        Self::spawn(Course::begin(role, Start::Allocate, url, life_ms, clock))
     }
 
     /// Takes what a code stands for. Needs a tokio runtime.
@@ -88,40 +79,14 @@ impl Courier {
         clock: Arc<dyn Clock>,
     ) -> Self {
         let role = Role::Takes(contents);
-        Self::begin(role, Start::Code(code), url, life_ms, clock)
+        Self::spawn(Course::begin(role, Start::Code(code), url, life_ms, clock))
     }
 
-    fn begin(
-        role: Role,
-        start: Start,
-        url: RelayUrl,
-        life_ms: Option<u64>,
-        clock: Arc<dyn Clock>,
-    ) -> Self {
-        let now_ms = clock.now_ms();
+    fn spawn(course: Course) -> Self {
         let (calls, inbox) = mpsc::unbounded_channel();
-        let code = match &start {
-            Start::Code(code) => Some(code.clone()),
-            Start::Allocate | Start::Seed(_) => None,
-        };
-        let (standing_sender, standing) = watch::channel(Standing {
-            stage: Stage::Reaching,
-            since_ms: now_ms,
-            code,
-            trouble: None,
-            arrived: None,
-        });
-        let app = role.contents().application();
-        let deadline_ms = life_ms.map(|life_ms| now_ms.saturating_add(life_ms));
-        let course = Course {
-            hand_over: HandOver::new(role, deadline_ms),
-            meeting: Some(Meeting::begin(url, app, start, life_ms, Arc::clone(&clock))),
-            clock,
-            standing_sender,
-        };
         Self {
             calls,
-            standing,
+            standing: course.standing_sender.subscribe(),
             task: tokio::spawn(course.run(inbox)),
         }
     }
@@ -147,12 +112,12 @@ impl Courier {
 
     /// Confirms to the sender that the received parcel is safely stored.
     pub fn keep(&self) {
-        let _ = self.calls.send(Call::Keep);
+        let _ = self.calls.send(Input::Keep);
     }
 
     /// Gives the hand-over up, if it isn't over.
     pub fn cancel(&self) {
-        let _ = self.calls.send(Call::Cancel);
+        let _ = self.calls.send(Input::Cancel);
     }
 
     /// Gives the hand-over up, if it isn't over, and waits a while until the mailbox is left.
@@ -162,68 +127,108 @@ impl Courier {
     }
 }
 
-/// The task of a hand-over.
-struct Course {
+/// Connects a [`HandOver`] to its [`Meeting`].
+pub(crate) struct Course {
     hand_over: HandOver,
-    meeting: Option<Meeting>,
-    clock: Arc<dyn Clock>,
+    pub(crate) meeting: Meeting,
+    pub(crate) clock: Arc<dyn Clock>,
     standing_sender: watch::Sender<Standing>,
 }
 
-/// What woke the task.
-enum Woken {
-    Called(Option<Call>),
-    Happened(Option<MeetingEvent>),
-    Late,
+/// A call, event or timer for a [`Course`].
+pub(crate) enum Input {
+    Keep,
+    Cancel,
+    Event(MeetingEvent),
+    Timer,
 }
 
 impl Course {
-    async fn run(mut self, mut calls: mpsc::UnboundedReceiver<Call>) {
-        while let Some(meeting) = &mut self.meeting {
-            let timer = self.hand_over.next_timer();
-            let left_ms = timer.map(|at_ms| at_ms.saturating_sub(self.clock.now_ms()));
-            let nap = Duration::from_millis(left_ms.unwrap_or(NAP_MAX_MS).min(NAP_MAX_MS));
-            let woken = tokio::select! {
-                call = calls.recv() => Woken::Called(call),
-                event = meeting.next() => Woken::Happened(event),
-                () = sleep(nap) => Woken::Late,
-            };
-            let was_reaching = self.hand_over.stage() == Stage::Reaching;
-            let actions = self.wake(woken);
-            // The time can run out before the first attempt to connect has failed.
-            if was_reaching && self.hand_over.stage() == Stage::Over(HandOverEnd::TimedOut) {
-                self.standing_sender.send_if_modified(|standing| {
-                    standing.trouble.get_or_insert(LinkFailure::NoAnswer);
-                    false
-                });
-            }
-            self.run_effects(actions).await;
-            self.emit();
-            if matches!(self.hand_over.stage(), Stage::Over(_))
-                && let Some(meeting) = self.meeting.take()
-            {
-                // It has left already, or is about to and is not waited for by anybody.
-                meeting.wait().await;
-            }
+    pub(crate) fn begin(
+        role: Role,
+        start: Start,
+        url: RelayUrl,
+        life_ms: Option<u64>,
+        clock: Arc<dyn Clock>,
+    ) -> Self {
+        let now_ms = clock.now_ms();
+        let code = match &start {
+            Start::Code(code) => Some(code.clone()),
+            Start::Allocate | Start::Seed(_) => None,
+        };
+        let standing_sender = watch::Sender::new(Standing {
+            stage: Stage::Reaching,
+            since_ms: now_ms,
+            code,
+            trouble: None,
+            arrived: None,
+        });
+        let app = role.contents().application();
+        let deadline_ms = life_ms.map(|life_ms| now_ms.saturating_add(life_ms));
+        Self {
+            hand_over: HandOver::new(role, deadline_ms),
+            meeting: Meeting::begin(url, app, start, life_ms, Arc::clone(&clock)),
+            clock,
+            standing_sender,
         }
     }
 
-    fn wake(&mut self, woken: Woken) -> Vec<Action> {
-        match woken {
-            Woken::Called(Some(Call::Keep)) => self.hand_over.keep(),
-            // Nobody is interested any more.
-            Woken::Called(Some(Call::Cancel) | None) => self.hand_over.cancel(),
-            Woken::Happened(Some(MeetingEvent::Reached)) => {
+    async fn run(mut self, mut calls: mpsc::UnboundedReceiver<Input>) {
+        while !matches!(self.stage(), Stage::Over(_)) {
+            let input = tokio::select! {
+                call = calls.recv() => call.unwrap_or(Input::Cancel),
+                input = self.next_input() => input,
+            };
+            self.handle(input).await;
+        }
+        self.meeting.wait().await;
+    }
+
+    pub(crate) const fn stage(&self) -> Stage {
+        self.hand_over.stage()
+    }
+
+    pub(crate) fn standing(&self) -> Standing {
+        self.standing_sender.borrow().clone()
+    }
+
+    /// Waits for the next event or timer. Cancel safe.
+    pub(crate) async fn next_input(&mut self) -> Input {
+        tokio::select! {
+            event = self.meeting.next() => event.map_or(Input::Cancel, Input::Event),
+            () = nap(self.hand_over.next_timer(), self.clock.now_ms()) => Input::Timer,
+        }
+    }
+
+    pub(crate) async fn handle(&mut self, input: Input) {
+        let was_reaching = self.stage() == Stage::Reaching;
+        let actions = self.wake(input);
+        // The time can run out before the first attempt to connect has failed.
+        if was_reaching && self.stage() == Stage::Over(HandOverEnd::TimedOut) {
+            self.standing_sender.send_if_modified(|standing| {
+                standing.trouble.get_or_insert(LinkFailure::NoAnswer);
+                false
+            });
+        }
+        self.run_effects(actions).await;
+        self.emit();
+    }
+
+    fn wake(&mut self, input: Input) -> Vec<Action> {
+        match input {
+            Input::Keep => self.hand_over.keep(),
+            Input::Cancel => self.hand_over.cancel(),
+            Input::Event(MeetingEvent::Reached) => {
                 self.hand_over.handle_connection(true, self.clock.now_ms());
                 self.note_trouble(None);
                 Vec::new()
             }
-            Woken::Happened(Some(MeetingEvent::Unreached(failure))) => {
+            Input::Event(MeetingEvent::Unreached(failure)) => {
                 self.hand_over.handle_connection(false, self.clock.now_ms());
                 self.note_trouble(Some(failure));
                 Vec::new()
             }
-            Woken::Happened(Some(MeetingEvent::Said(event))) => {
+            Input::Event(MeetingEvent::Said(event)) => {
                 if let WormholeEvent::Code(code) = &event {
                     self.standing_sender.send_if_modified(|standing| {
                         standing.code = Some(code.clone());
@@ -232,8 +237,7 @@ impl Course {
                 }
                 self.hand_over.handle_event(&event)
             }
-            Woken::Happened(None) => self.hand_over.cancel(),
-            Woken::Late => self.hand_over.handle_timer(self.clock.now_ms()),
+            Input::Timer => self.hand_over.handle_timer(self.clock.now_ms()),
         }
     }
 
@@ -248,16 +252,13 @@ impl Course {
     async fn run_effects(&mut self, actions: Vec<Action>) {
         let mut actions = std::collections::VecDeque::from(actions);
         while let Some(action) = actions.pop_front() {
-            let Some(meeting) = &self.meeting else {
-                return;
-            };
             match action {
                 Action::Say(message) => {
-                    if let Err(error) = meeting.send(message).await {
+                    if let Err(error) = self.meeting.send(message).await {
                         actions = self.hand_over.handle_send_error(error).into();
                     }
                 }
-                Action::Leave(end) => meeting.leave(end),
+                Action::Leave(end) => self.meeting.leave(end),
             }
         }
     }

@@ -1,11 +1,12 @@
 //! An in-memory wormhole, which stays open for as long as the application needs it.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use futures_util::future::OptionFuture;
 use rand_core::OsRng;
-use sealpost_protocol::wormhole::Application;
+use sealpost_protocol::wormhole::transit::TransitKey;
+use sealpost_protocol::wormhole::{Application, frame};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::sleep;
 use zeroize::Zeroizing;
@@ -25,6 +26,19 @@ const LEAVE_MAX: Duration = Duration::from_secs(5);
 
 /// Longer than this the task never sleeps without looking at the clock.
 const NAP_MAX_MS: u64 = 60_000;
+
+/// Sleeps until `timer_ms`. It may return early, because the clock can jump meanwhile.
+pub(crate) async fn nap(timer_ms: Option<u64>, now_ms: u64) {
+    let nap_ms = timer_ms.map_or(NAP_MAX_MS, |at_ms| at_ms.saturating_sub(now_ms));
+    sleep(Duration::from_millis(nap_ms.min(NAP_MAX_MS))).await;
+}
+
+/// What a transit connection needs from its wormhole.
+pub(crate) struct TransitSetup {
+    pub(crate) key: TransitKey,
+    /// The port of the transit relay that the mailbox server has announced.
+    pub(crate) relay_port: Option<u16>,
+}
 
 /// What happens at a meeting.
 #[derive(Debug, PartialEq, Eq)]
@@ -46,6 +60,7 @@ enum Call {
 pub struct Meeting {
     calls: mpsc::UnboundedSender<Call>,
     events: mpsc::UnboundedReceiver<MeetingEvent>,
+    transit: Arc<OnceLock<TransitSetup>>,
     task: tokio::task::JoinHandle<()>,
 }
 
@@ -72,11 +87,15 @@ impl Meeting {
             opening: None,
             outbox,
             frames: 0,
+            transit_port: None,
+            transit: Arc::default(),
         };
+        let transit = Arc::clone(&host.transit);
         let task = tokio::spawn(host.run(inbox));
         Self {
             calls,
             events,
+            transit,
             task,
         }
     }
@@ -84,6 +103,11 @@ impl Meeting {
     /// What happens next; nothing once the mailbox is left.
     pub async fn next(&mut self) -> Option<MeetingEvent> {
         self.events.recv().await
+    }
+
+    /// Returns `None` until the peer has proved that it has the same code.
+    pub(crate) fn transit(&self) -> Option<&TransitSetup> {
+        self.transit.get()
     }
 
     /// Sends a message; its place, from 0.
@@ -106,13 +130,13 @@ impl Meeting {
     }
 
     /// Begins to leave the mailbox, behind what was sent if all is said.
-    pub(super) fn leave(&self, end: WormholeEnd) {
+    pub(crate) fn leave(&self, end: WormholeEnd) {
         let _ = self.calls.send(Call::Close(end));
     }
 
     /// Waits a while until the mailbox is left, and gives that up then: the server forgets the
     /// mailbox anyhow.
-    pub(super) async fn wait(mut self) {
+    pub(crate) async fn wait(mut self) {
         if tokio::time::timeout(LEAVE_MAX, &mut self.task)
             .await
             .is_err()
@@ -130,6 +154,8 @@ struct Host {
     opening: Option<BoxFuture<Result<Socket, LinkFailure>>>,
     outbox: mpsc::UnboundedSender<MeetingEvent>,
     frames: u64,
+    transit_port: Option<u16>,
+    transit: Arc<OnceLock<TransitSetup>>,
 }
 
 /// What woke the task.
@@ -146,14 +172,14 @@ impl Host {
         self.machine.handle_timer(self.clock.now_ms(), &mut OsRng);
         self.run_effects().await;
         while !self.machine.is_over() {
-            let nap = self.nap();
+            let timer = nap(self.machine.next_timer(), self.clock.now_ms());
             let opening = OptionFuture::from(self.opening.as_mut());
             let hearing = OptionFuture::from(self.socket.as_mut().map(Socket::next));
             let woken = tokio::select! {
                 call = calls.recv(), if is_held => Woken::Called(call),
                 Some(opened) = opening => Woken::Opened(Box::new(opened)),
                 Some(heard) = hearing => Woken::Heard(heard),
-                () = sleep(nap) => Woken::Late,
+                () = timer => Woken::Late,
             };
             is_held &= !matches!(woken, Woken::Called(None));
             self.wake(woken);
@@ -162,13 +188,6 @@ impl Host {
         if let Some(socket) = self.socket.take() {
             socket.close().await;
         }
-    }
-
-    fn nap(&self) -> Duration {
-        let now_ms = self.clock.now_ms();
-        let timer = self.machine.next_timer();
-        let nap_ms = timer.map_or(NAP_MAX_MS, |at_ms| at_ms.saturating_sub(now_ms));
-        Duration::from_millis(nap_ms.min(NAP_MAX_MS))
     }
 
     fn wake(&mut self, woken: Woken) {
@@ -187,6 +206,10 @@ impl Host {
             }
             Woken::Opened(opened) => self.take_socket(*opened, now_ms),
             Woken::Heard(Incoming::Text(text)) => {
+                // Nothing is sent before the welcome.
+                if self.frames == 0 {
+                    self.transit_port = frame::transit_port(&text);
+                }
                 self.machine.handle_frame(&text, now_ms, &mut OsRng);
             }
             Woken::Heard(end) => self.lose(&end),
@@ -246,6 +269,13 @@ impl Host {
                     }
                 }
                 WormholeEffect::Tell(event) => {
+                    if let (WormholeEvent::Confirmed, Some(key)) = (&event, &self.machine.row().key)
+                    {
+                        self.transit.get_or_init(|| TransitSetup {
+                            key: TransitKey::of(key),
+                            relay_port: self.transit_port,
+                        });
+                    }
                     let _ = self.outbox.send(MeetingEvent::Said(event));
                 }
             }

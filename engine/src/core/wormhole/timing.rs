@@ -52,3 +52,9 @@ pub const CODE_LIFE_MS: u64 = 10 * 60 * SECOND_MS;
 
 /// How long a relay that was reached may take to replay the first message of an invitation's giver.
 pub(crate) const GIVER_TIMEOUT_MS: u64 = 8 * SECOND_MS;
+
+/// How long an offer of files waits for the recipient's decision.
+pub(crate) const OFFER_LIFE_MS: u64 = 10 * 60 * SECOND_MS;
+
+/// How long a side whose transit connection has failed waits for the peer to give a reason.
+pub(crate) const REASON_TIMEOUT_MS: u64 = 5 * SECOND_MS;

@@ -1,5 +1,6 @@
 //! Three sides on one code, each a meeting, at a real relay: refused on all.
 
+mod files;
 mod hand_over;
 
 use std::sync::Arc;

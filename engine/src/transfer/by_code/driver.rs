@@ -1,0 +1,201 @@
+//! The task of an exchange. It runs the hand-over, and then [`FileExchange`] if files are offered.
+
+use std::sync::Arc;
+
+use sealpost_protocol::wormhole::body::Transfer;
+use sealpost_protocol::wormhole::files::FileMessage;
+use tokio::sync::{mpsc, watch};
+use tokio::task::JoinSet;
+use tokio_util::sync::CancellationToken;
+
+use super::job::{Content, Job, failure_of};
+use super::status::{FileStatus, Status};
+use crate::core::file_exchange::{Action, FileExchange, FileFailure, State};
+use crate::core::hand_over::Stage;
+use crate::core::wormhole::WormholeEnd;
+use crate::net::vetting::Scope;
+use crate::transfer::payload::{Payload, PayloadWriter, check_limits};
+use crate::transfer::{Changes, Destination, blocking, joined};
+use crate::wormhole::courier::{Course, Input};
+use crate::wormhole::transit::Transit;
+use crate::wormhole::{MeetingEvent, Server, nap};
+
+pub(super) enum Call {
+    Keep,
+    Accept(Destination),
+    Decline,
+    Cancel,
+}
+
+type Calls = mpsc::UnboundedReceiver<Call>;
+
+pub(super) async fn run(
+    mut course: Course,
+    mut files: Option<Files>,
+    mut calls: Calls,
+    status: watch::Sender<Status>,
+) {
+    while !matches!(course.stage(), Stage::Over(_)) {
+        let input = tokio::select! {
+            call = calls.recv() => match call {
+                Some(Call::Keep) => Input::Keep,
+                Some(Call::Cancel) | None => Input::Cancel,
+                Some(Call::Accept(_) | Call::Decline) => continue,
+            },
+            input = course.next_input() => input,
+        };
+        if let Some(files) = files.take_if(|files| files.takes_over(&course, &input)) {
+            files.run(&mut course, calls, &status).await;
+            break;
+        }
+        course.handle(input).await;
+        let standing = course.standing();
+        status.send_if_modified(|status| {
+            let is_changed = status.standing != standing;
+            if let Some(end) = standing.end() {
+                status.set_outcome(Ok(end), standing.since_ms);
+            }
+            status.standing = standing;
+            is_changed
+        });
+    }
+    course.meeting.wait().await;
+}
+
+/// The shell of a [`FileExchange`].
+pub(super) struct Files {
+    machine: FileExchange,
+    server: Server,
+    /// The content and the listener, until the job takes them.
+    content: Option<Content>,
+    transit: Option<Transit>,
+    job: JoinSet<Result<(), FileFailure>>,
+    stop: CancellationToken,
+}
+
+impl Files {
+    /// Creates the sender's side, or without a payload the recipient's.
+    pub(super) fn new(server: Server, payload: Option<Payload>) -> Self {
+        let offer = payload.as_ref().map(|payload| payload.offer().clone());
+        Self {
+            machine: offer.map_or_else(FileExchange::recipient, FileExchange::sender),
+            server,
+            content: payload.map(|payload| Content::Outgoing(Box::new(payload))),
+            transit: None,
+            job: JoinSet::new(),
+            stop: CancellationToken::new(),
+        }
+    }
+
+    pub(super) fn outgoing_status(&self) -> Option<FileStatus> {
+        let Some(Content::Outgoing(payload)) = &self.content else {
+            return None;
+        };
+        let changes = payload.changes().clone();
+        Some(FileStatus::offered(payload.offer(), changes))
+    }
+
+    /// Shows an input of the hand-over to the machine, unless a text has already arrived.
+    fn takes_over(&mut self, course: &Course, input: &Input) -> bool {
+        if let Input::Event(MeetingEvent::Said(event)) = input
+            && course.stage() != Stage::Arrived
+        {
+            self.machine.handle_event(event, course.clock.now_ms());
+        }
+        self.machine.state() != State::Watching
+    }
+
+    async fn run(mut self, course: &mut Course, mut calls: Calls, status: &watch::Sender<Status>) {
+        // A runtime that shuts down waits for the job's blocking thread.
+        let _stop_on_drop = self.stop.clone().drop_guard();
+        let clock = Arc::clone(&course.clock);
+        status.send_modify(|status| self.present_offer(status, clock.now_ms()));
+        let mut has_handle = true;
+        loop {
+            for action in self.machine.drain() {
+                self.perform(action, course, status).await;
+            }
+            if let State::Ended(outcome) = self.machine.state() {
+                // Only this end makes the wormhole deliver a final `error` before it leaves.
+                course.meeting.leave(WormholeEnd::Done);
+                return status.send_modify(|status| status.set_outcome(outcome, clock.now_ms()));
+            }
+            tokio::select! {
+                call = calls.recv(), if has_handle => {
+                    has_handle = call.is_some();
+                    self.handle_call(call.unwrap_or(Call::Cancel)).await;
+                }
+                Some(event) = course.meeting.next() => {
+                    if let MeetingEvent::Said(event) = event {
+                        self.machine.handle_event(&event, clock.now_ms());
+                    }
+                }
+                Some(ended) = self.job.join_next() => {
+                    let result = joined(std::future::ready(ended)).await;
+                    self.machine.handle_job_end(result, clock.now_ms());
+                }
+                () = nap(self.machine.next_timer(), clock.now_ms()) => {
+                    self.machine.handle_timer(clock.now_ms());
+                }
+            }
+        }
+    }
+
+    /// Reports the offer. One that exceeds the limits is refused without asking the user.
+    fn present_offer(&mut self, status: &mut Status, now_ms: u64) {
+        status.standing.stage = Stage::Passing;
+        status.standing.since_ms = now_ms;
+        if let Some(offer) = self.machine.open_offer() {
+            status.files = Some(FileStatus::offered(offer, Changes::default()));
+            if let Err(failure) = check_limits(offer).map_err(failure_of) {
+                self.machine.refuse(failure);
+                status.set_outcome(Err(failure), now_ms);
+            }
+        }
+    }
+
+    async fn handle_call(&mut self, call: Call) {
+        match (call, self.machine.open_offer().cloned()) {
+            (Call::Accept(destination), Some(offer)) => {
+                let bytes = offer.stream_bytes;
+                match blocking(move || PayloadWriter::create(&offer, destination)).await {
+                    Ok(writer) => {
+                        self.content = Some(Content::Incoming(Box::new(writer), bytes));
+                        self.machine.accept();
+                    }
+                    Err(error) => self.machine.refuse(failure_of(error)),
+                }
+            }
+            (Call::Decline, _) => self.machine.refuse(FileFailure::Declined),
+            (Call::Cancel, _) => self.machine.cancel(),
+            (Call::Accept(_) | Call::Keep, _) => {}
+        }
+    }
+
+    async fn perform(&mut self, action: Action, course: &Course, status: &watch::Sender<Status>) {
+        let message = match action {
+            Action::Listen(role) => {
+                let setup = course
+                    .meeting
+                    .transit()
+                    .expect("offers follow the key exchange");
+                let transit = self.transit.insert(self.server.open_transit(role, setup));
+                FileMessage::Transit(transit.hints()).encode()
+            }
+            Action::Send(message) => message.encode(),
+            Action::SendError(reason) => Transfer::Refused(reason.to_owned()).encode(),
+            Action::Start(hints) => {
+                let parts = self.transit.take().zip(self.content.take());
+                let (transit, content) = parts.expect("the job starts once, after `Listen`");
+                let job = Job::new(status.clone(), Arc::clone(&course.clock), self.stop.clone());
+                let scope = Scope::of_url(self.server.mailbox());
+                let connecting = async move { transit.connect(&hints, scope).await };
+                self.job.spawn(job.run(connecting, content));
+                return;
+            }
+            Action::Stop => return self.stop.cancel(),
+        };
+        // This fails only if the wormhole has ended, which an event reports.
+        let _ = course.meeting.send(message).await;
+    }
+}
