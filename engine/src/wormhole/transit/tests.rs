@@ -87,8 +87,8 @@ async fn relay_carries_a_transfer_only_without_a_direct_connection() {
     let relay = Relay::start_with(config, options, secret, Arc::new(SystemClock));
     let relay = relay.await.unwrap();
     let endpoint = Endpoint::new("127.0.0.1", relay.open_transit().unwrap().unwrap());
-    for (addresses, length) in [(&[][..], 0), (&[], 300_000), (&[LOOPBACK], 1)] {
-        let sender = Transit::open(Role::Sender, key(), endpoint.clone(), addresses);
+    for (addresses, length) in [(vec![], 0), (vec![], 300_000), (vec![LOOPBACK], 1)] {
+        let sender = Transit::open(Role::Sender, key(), endpoint.clone(), &addresses);
         let receiver = Transit::open(Role::Receiver, key(), None, &[LOOPBACK]);
         assert_eq!(
             transfer(sender, receiver, length).await,
@@ -142,7 +142,7 @@ async fn silent_and_wrong_callers_are_bounded_and_never_chosen() {
     write(&mut receiver, &key().handshake(Role::Receiver))
         .await
         .unwrap();
-    expect(&mut receiver, &[&greeting, CHOSEN].concat())
+    expect(&mut receiver, &[greeting.as_slice(), CHOSEN].concat())
         .await
         .unwrap();
     racing.await.unwrap().unwrap();
