@@ -96,11 +96,13 @@
                   <li data-testid="member-phone">
                     <Icon name="phone" />
                     <span class="words">
-                      <bdi>{cleanName(phone)}</bdi>
+                      <span class="row phone">
+                        <bdi>{cleanName(phone)}</bdi>
+                        {#if member.id === group.me.id}<button type="button" class="link" onclick={() => desk.go({ at: "phones" })}>{t("member-phone-manage")}</button>{/if}
+                      </span>
                       <span class="hint">{t("member-phone", { computer: name })}</span>
                       <ProtectionLine protection={phoneProtection(group, member, index)} />
                     </span>
-                    {#if member.id === group.me.id}<button type="button" class="link" onclick={() => desk.go({ at: "phones" })}>{t("member-phone-manage")}</button>{/if}
                   </li>
                 {/each}
               </ul>
@@ -147,6 +149,11 @@
     padding: 0.25rem 0.5rem 0.375rem;
     border: 0;
     border-inline-start: 2px solid var(--line);
+  }
+
+  .phone {
+    justify-content: space-between;
+    row-gap: 0;
   }
 
   .words {

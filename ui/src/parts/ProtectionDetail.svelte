@@ -22,9 +22,16 @@
     {/if}
     {#each member.phones as phone, index (index)}
       {@const protection = phoneProtection(group, member, index)}
-      <h4><bdi>{cleanName(phone)}</bdi> · {protectionLabel(protection)}</h4>
+      <h4><bdi>{cleanName(phone)}</bdi><br />{protectionLabel(protection)}</h4>
       <p class="hint">{protectionReason(protection, "phone")}</p>
     {/each}
-    <p class="hint">{t("protection-about")}</p>
+    <p class="hint about">{t("protection-about")}</p>
   </section>
 {/if}
+
+<style>
+  .about {
+    padding-top: 0.75rem;
+    border-top: 1px solid var(--line);
+  }
+</style>
