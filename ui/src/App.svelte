@@ -12,7 +12,9 @@
   import ContextMenu from "./parts/ContextMenu.svelte";
   import ErrorText from "./parts/ErrorText.svelte";
   import ShortcutSheet from "./parts/ShortcutSheet.svelte";
+  import DropOverlay from "./parts/files/DropOverlay.svelte";
   import About from "./screens/About.svelte";
+  import ByCode from "./screens/ByCode.svelte";
   import Failed from "./screens/Failed.svelte";
   import Home from "./screens/Home.svelte";
   import JoinForm from "./screens/JoinForm.svelte";
@@ -20,7 +22,6 @@
   import Passphrase from "./screens/Passphrase.svelte";
   import Start from "./screens/Start.svelte";
   import Starting from "./screens/Starting.svelte";
-  import ByCode from "./screens/ByCode.svelte";
 
   interface Props {
     desk: Desk;
@@ -77,7 +78,7 @@
 
   /** One step towards the conversation, or the first screen. */
   function goBack(): void {
-    if (screen !== "ready" && screen !== "firstStart") return;
+    if (!desk.isOpen) return;
     if (desk.isListShown) desk.isListShown = false;
     else if (desk.panel === null && desk.place.at !== "group") desk.back();
     else desk.closePanel();
@@ -134,6 +135,7 @@
         <Start />
       {/if}
     </div>
+    {#if desk.files.isDraggedOver}<DropOverlay />{/if}
   {/if}
 {#if desk.isSheetShown}<ShortcutSheet onclose={() => (desk.isSheetShown = false)} />{/if}
 {/key}

@@ -6,12 +6,20 @@ import type { CodeView } from "./bindings/CodeView";
 import type { LostCode } from "./bindings/LostCode";
 import { t } from "./text";
 
+/** A relay that can be chosen for a code. */
+export interface RelayOption {
+  relay: string;
+  title: string;
+  hint: string;
+  testid: string;
+}
+
 /** After how long without news it is said what may be wrong. */
 const PATIENCE_MS = 15_000;
 
 const givenKeys: Partial<Record<CodeStep, string>> = { reaching: "spoken-reaching", met: "spoken-met", passing: "spoken-passing", done: "spoken-done" };
 const takenKeys: Partial<Record<CodeStep, string>> = { reaching: "enter-reaching", waiting: "enter-waiting", met: "enter-met", passing: "enter-passing", arrived: "enter-arrived", done: "enter-arrived" };
-const textKeys: Partial<Record<CodeStep, string>> = { passing: "texts-passing", done: "texts-done" };
+const textKeys: Partial<Record<CodeStep, string>> = { passing: "by-code-passing", done: "by-code-done" };
 const lostKeys: Record<LostCode, string> = { given: "lost-given", taken: "lost-taken", text: "lost-text" };
 
 /** What is going on, in one sentence; nothing where the code itself says it. */
@@ -21,9 +29,9 @@ export function stepSentence({ gives, step, group }: CodeView): string | null {
   return key === undefined ? null : t(key);
 }
 
-/** The same for a text that is received. */
+/** The same for a text or an offer of files that is received. */
 export function receivingSentence(code: CodeView): string | null {
-  return code.step === "passing" ? t("texts-receiving") : stepSentence(code);
+  return ["passing", "arrived"].includes(code.step) ? t("by-code-receiving") : stepSentence(code);
 }
 
 /** What may be wrong, once nothing has happened for a while. */

@@ -1,6 +1,15 @@
-// The commands for typed codes, which carry an invitation or a one-time text.
+// The commands for typed codes, which carry an invitation, a text or files.
 
-import type { CodeReading, ReceivedText, TakeCode, TakenInvitation } from "./bindings";
+import type {
+  CodeLink,
+  CodeReading,
+  OpenedFile,
+  ReceivedByCode,
+  SavedFile,
+  SendAttachmentsByCode,
+  TakeCode,
+  TakenInvitation,
+} from "./bindings";
 import type { CommandName } from "./bindings/names";
 
 export interface CodesApi {
@@ -9,7 +18,13 @@ export interface CodesApi {
   takeCode(args: TakeCode): Promise<TakenInvitation>;
   cancelTaking(): Promise<void>;
   sendText(text: string, relay: string | null): Promise<void>;
-  receiveText(args: TakeCode): Promise<ReceivedText>;
+  receiveByCode(args: TakeCode): Promise<ReceivedByCode>;
+  readCodeLink(text: string): Promise<CodeLink | null>;
+  sendAttachmentsByCode(args: SendAttachmentsByCode): Promise<void>;
+  acceptToDownloads(): Promise<void>;
+  acceptToFolder(): Promise<SavedFile>;
+  openAccepted(): Promise<OpenedFile>;
+  showAccepted(): Promise<void>;
   textShown(): Promise<void>;
   cancelText(): Promise<void>;
   cancelReceiving(): Promise<void>;
@@ -23,7 +38,13 @@ export function makeCodesApi(call: <Answer>(command: CommandName, args?: object)
     takeCode: (args) => call("take_code", args),
     cancelTaking: () => call("cancel_taking"),
     sendText: (text, relay) => call("send_text", { text, relay }),
-    receiveText: (args) => call("receive_text", args),
+    receiveByCode: (args) => call("receive_by_code", args),
+    readCodeLink: (text) => call("read_code_link", { text }),
+    sendAttachmentsByCode: (args) => call("send_attachments_by_code", args),
+    acceptToDownloads: () => call("accept_to_downloads"),
+    acceptToFolder: () => call("accept_to_folder"),
+    openAccepted: () => call("open_accepted"),
+    showAccepted: () => call("show_accepted"),
     textShown: () => call("text_shown"),
     cancelText: () => call("cancel_text"),
     cancelReceiving: () => call("cancel_receiving"),

@@ -5,6 +5,7 @@ export const TIGHT = "max-width: 66rem";
 /** Where the list of groups has no room beside the place either. */
 export const NARROW = "max-width: 44rem";
 
+export type CodeTab = "send" | "receive";
 export type PairTab = "phone" | "computer";
 export type Panel = "files" | "members" | "relay";
 
@@ -19,7 +20,7 @@ export type Place =
   | { at: "search" }
   | { at: "issues" }
   | { at: "phones" }
-  /** Handing a text to anyone. */
+  /** Sending to anybody, or receiving, with a code. */
   | { at: "byCode" }
   | { at: "settings" }
   | { at: "about" };

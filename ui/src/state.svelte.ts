@@ -6,6 +6,9 @@ import { tick, untrack } from "svelte";
 import { SvelteMap } from "svelte/reactivity";
 import { type Api, asAppError } from "./api";
 import type { AppError, AppView, FileDrag, GroupView, MessagesChanged, RelayTestView, StandInOffer } from "./bindings";
+import { Parcel } from "./by_code/parcel.svelte";
+import { Reception } from "./by_code/reception.svelte";
+import { codeDetails } from "./by_code/status";
 import { Composing } from "./conversation/composing.svelte";
 import { arrive } from "./destination";
 import { Drafts } from "./drafts";
@@ -15,9 +18,8 @@ import { Issues } from "./issues.svelte";
 import { hasJustPaired } from "./joining";
 import { GroupMessages } from "./messages.svelte";
 import { OwnPhones } from "./own_phones";
-import { type PairTab, type Panel, type Place, showsCodeOf, TIGHT } from "./place";
+import { type CodeTab, type PairTab, type Panel, type Place, showsCodeOf, TIGHT } from "./place";
 import { Presence } from "./presence";
-import { Reception } from "./by_code/reception.svelte";
 import { MessageSearch } from "./search.svelte";
 import { Suspension } from "./suspension";
 
@@ -38,8 +40,8 @@ export class Desk {
   codeClosed = $state(false);
   /** The device's name as typed on the first screen. */
   typedName = $state<string | null>(null);
-  /** A text that was typed for whoever gets the code, until it is handed over. */
-  textToHand = $state("");
+  /** The open tab of the page for sending and receiving with a code. */
+  codeTab = $state<CodeTab>("send");
   /** Whether the sheet of shortcuts is open. */
   isSheetShown = $state(false);
   /** Whether the app was locked while it was open: then the keychain itself may be well. */
@@ -69,6 +71,7 @@ export class Desk {
   readonly refusedHistories = new SvelteMap<string, { name: string; error: AppError }>();
   /** By group that is being joined: the offer to stand in, and the position of its switch. */
   readonly standInOffers = new SvelteMap<string, StandInOffer & { on: boolean }>();
+  readonly parcel: Parcel;
   readonly reception: Reception;
   readonly ownPhones: OwnPhones;
   readonly presence: Presence;
@@ -86,6 +89,7 @@ export class Desk {
     this.search = new MessageSearch(api);
     this.drafts = new Drafts(api);
     this.composing = new Composing(api);
+    this.parcel = new Parcel(this);
     this.reception = new Reception(api);
     this.ownPhones = new OwnPhones(api);
     this.presence = new Presence(api);
@@ -113,6 +117,11 @@ export class Desk {
     if (early.view !== undefined) this.handleView(early.view);
   }
 
+  /** Whether the profile is open, with or without a group. */
+  get isOpen(): boolean {
+    return this.view?.screen === "ready" || this.view?.screen === "firstStart";
+  }
+
   /** The name this device goes by, or will. */
   get deviceName(): string {
     if (this.typedName !== null) return this.typedName;
@@ -138,6 +147,7 @@ export class Desk {
     this.groupAction = null;
     if (left.at === "pair" && !showsCodeOf(place, left.group)) this.#closeCodes(left.group, left.tab);
     if (left.at === "byCode" && place.at !== "byCode") this.reception.forget();
+    if (left.at !== "byCode" && place.at === "byCode") this.codeTab = codeDetails(this.view).taken === null ? "send" : "receive";
     if ("group" in place && place.group !== null) this.#lastGroup = place.group;
     if (left.at === "group" && (place.at !== "group" || place.group !== left.group)) this.#messages.get(left.group)?.trim();
     this.place = place;
@@ -239,8 +249,10 @@ export class Desk {
       else this.#handlePaired(this.place.group);
     }
     this.#keepPlaceValid(before, view);
+    if (view.codes.textGiven?.step === "done" && before?.codes.textGiven?.step !== "done") this.parcel.handleDelivered();
     // Whoever stands at a locked app, or unlocks it, need not be whoever a text was for.
-    if (view.screen !== "ready" && view.screen !== "firstStart") {
+    if (!this.isOpen) {
+      this.parcel.dropFiles();
       this.reception.forget();
       if (before?.screen !== view.screen) this.spoken = "";
     }

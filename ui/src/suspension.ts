@@ -63,10 +63,10 @@ export class Suspension {
 
   /** Lets the app free this page, unless something would be lost. */
   async suspend(): Promise<void> {
-    const { api, drafts, files, composing, place, panel } = this.#desk;
+    const { api, drafts, files, composing, parcel, place, panel } = this.#desk;
     const hasQuestion =
       document.querySelector("dialog[open]:not([data-testid=attachments], [data-testid=viewer])") !== null;
-    if (hasQuestion || BUSY_PLACES.includes(place.at) || files.outgoing?.isSending) return;
+    if (hasQuestion || BUSY_PLACES.includes(place.at) || files.outgoing?.isSending || !parcel.isEmpty) return;
     drafts.flush();
     const saved: Saved = {
       place: place.at === "group" ? { at: "group", group: place.group } : place,

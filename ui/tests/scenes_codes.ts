@@ -1,8 +1,9 @@
-// Codes that are read out and typed: shown, entered, and a text for anyone.
+// Codes that are read out and typed: shown, entered, and files or a text for anybody.
 
 import type { Page } from "playwright-core";
 import type { CodeView } from "../src/bindings/CodeView";
 import { at, sample } from "./fixture";
+import { come } from "./other_side";
 import { addComputer, after, joinForm, press, type Scene } from "./scene";
 
 const shown = after(addComputer, async (page) => at(page, "spoken-code").waitFor());
@@ -31,6 +32,14 @@ const receive = after(after(texts, press("tab-receive-text")), async (page) => {
   await at(page, "text-code-input").pressSequentially("7 velvet cottage abbey");
   await at(page, "code-relay").fill("192.168.178.24");
 });
+const sendFolder = after(texts, press("code-pick-folder"), async (page) => at(page, "attachment-size").waitFor(), press("text-get-code"));
+export const offered = after(receive, press("receive-text"), async (page) => {
+  await at(page, "code-progress").waitFor();
+  await sample(page, (app) => (app.byCode.offered = "Scans of the rental agreement, signed by both parties.pdf"));
+  await come(page);
+  await at(page, "offer-accept").waitFor();
+});
+const accepted = after(offered, press("offer-accept"), async (page) => at(page, "file-cancel").waitFor());
 const tall = 1_500;
 const failure = { code: "code-relay-unreached", args: { kind: "refused" } } as const;
 
@@ -70,6 +79,15 @@ export const codeScenes: Record<string, Scene> = {
   "typed-waiting-long": { address: "", isVariant: true, go: after(connecting, change("taken", { sinceMs: 1000 })) },
   "typed-arrived": { address: "", isVariant: true, go: after(connecting, change("taken", { step: "done" })) },
   "typed-unreached": { address: "", isVariant: true, go: after(connecting, change("taken", { step: "reaching", failure })) },
+  "by-code-first": { address: "?scene=first", go: press("texts-way") },
+  "by-code-files": { address: "?lang=de", go: after(texts, press("code-pick-files")) },
+  "by-code-shown": { address: "", gate: "light", go: sendFolder },
+  "by-code-public": { address: "?lang=de", go: after(texts, press("code-pick-files", "code-relay-public", "text-get-code")) },
+  "by-code-sending": { address: "", go: after(sendFolder, (page) => sample(page, (app) => app.byCode.move("given", 310_000_000))) },
+  "by-code-failed": { address: "", isVariant: true, go: after(sendFolder, (page) => sample(page, (app) => app.byCode.fail("given", { code: "code-wrong", args: {} }))) },
+  "by-code-link": { address: "", go: after(receive, async (page) => at(page, "text-code-input").fill("wormhole-transfer:4-purple-sausages"), press("link-public")) },
+  "by-code-offer": { address: "?lang=de", go: offered },
+  "by-code-saved": { address: "", go: after(accepted, (page) => sample(page, (app) => app.byCode.finish("taken"))) },
   "texts-send": { address: "", go: texts },
   "texts-send-german": { address: "?lang=de", go: texts },
   "texts-code": { address: "", go: send },

@@ -5,6 +5,7 @@
 //! Screenshots are kept in `target/journeys/`.
 
 mod backup;
+mod by_code;
 mod clipboard;
 mod computer;
 mod conversation;

@@ -239,3 +239,8 @@ export type * from "./TransferWait";
 export type * from "./VersionsView";
 export type * from "./WaitingView";
 export type * from "./names";
+export type * from "./CodeDetails";
+export type * from "./CodeFiles";
+export type * from "./CodeLink";
+export type * from "./ReceivedByCode";
+export type * from "./SendAttachmentsByCode";

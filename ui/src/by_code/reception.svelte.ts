@@ -19,11 +19,11 @@ export class Reception {
     this.#api = api;
   }
 
-  /** Waits for what a code stands for. Whoever has shown it tells so. */
+  /** Waits for a text, which the caller shows before `tell`, or for an offer of files, which is in the app's view. */
   async receive(args: TakeCode): Promise<void> {
     const turn = ++this.#turn;
     this.#isTelling = false;
-    const { text } = await this.#api.receiveText(args);
+    const { text } = await this.#api.receiveByCode(args);
     if (turn !== this.#turn) throw CANCELLED;
     this.text = text;
   }

@@ -20,7 +20,7 @@ function begin(): { reception: Reception; asked: string[]; answer: (command: str
 async function arrive(): Promise<ReturnType<typeof begin> & { telling: Promise<void> }> {
   const begun = begin();
   const receiving = begun.reception.receive(ARGS);
-  begun.answer("receive_text");
+  begun.answer("receive_by_code");
   await receiving;
   return { ...begun, telling: begun.reception.tell() };
 }
@@ -30,10 +30,10 @@ describe("what is received", () => {
     const { reception, asked, answer, telling } = await arrive();
     reception.forget();
     expect(reception.text).toBeNull();
-    expect(asked).toEqual(["receive_text", "text_shown"]);
+    expect(asked).toEqual(["receive_by_code", "text_shown"]);
     answer("text_shown");
     await telling;
-    expect(asked).toEqual(["receive_text", "text_shown", "cancel_receiving"]);
+    expect(asked).toEqual(["receive_by_code", "text_shown", "cancel_receiving"]);
   });
 
   it("takes nothing along that was begun while its sender was told", async () => {
@@ -42,8 +42,8 @@ describe("what is received", () => {
     const second = reception.receive(ARGS);
     answer("text_shown");
     await telling;
-    expect(asked).toEqual(["receive_text", "text_shown", "receive_text"]);
-    answer("receive_text");
+    expect(asked).toEqual(["receive_by_code", "text_shown", "receive_by_code"]);
+    answer("receive_by_code");
     await second;
     expect(reception.text).toBe("Hello");
   });
@@ -52,9 +52,9 @@ describe("what is received", () => {
     const { reception, asked, answer } = begin();
     const receiving = reception.receive(ARGS);
     reception.giveUp();
-    answer("receive_text");
+    answer("receive_by_code");
     await expect(receiving).rejects.toEqual({ code: "code-cancelled", args: {} });
     expect(reception.text).toBeNull();
-    expect(asked).toEqual(["receive_text", "cancel_receiving"]);
+    expect(asked).toEqual(["receive_by_code", "cancel_receiving"]);
   });
 });

@@ -2,6 +2,7 @@
 
 import type { AppError } from "../bindings/AppError";
 import type { MessageIn } from "../bindings/MessageIn";
+import type { OpenedFile } from "../bindings/OpenedFile";
 import type { FilesApi } from "./api";
 import type { Action } from "./status";
 
@@ -17,7 +18,12 @@ interface Control {
 export const SAVING_ACTIONS: readonly Action[] = ["open", "download", "save", "saveAs"];
 
 export const controls: Record<Action, Control> = {
-  open: { label: "transfer-open", icon: "open", testid: "file-launch", run: open },
+  open: {
+    label: "transfer-open",
+    icon: "open",
+    testid: "file-launch",
+    run: (api, at) => api.open(at).then(checkOpened),
+  },
   fetch: { label: "transfer-download", icon: "download", testid: "file-download", run: (api, at) => api.fetch(at) },
   download: {
     label: "transfer-download",
@@ -34,7 +40,8 @@ export const controls: Record<Action, Control> = {
   cancel: { label: "cancel", icon: "close", testid: "file-cancel", run: (api, at) => api.cancelDownload(at) },
 };
 
-async function open(api: FilesApi, at: MessageIn): Promise<void> {
+/** Throws if the app refused to open a file because it could run code. */
+export function checkOpened({ isRefused }: OpenedFile): void {
   const refusal: AppError = { code: "file-manager-unavailable", args: {}, reason: "notPassive" };
-  if ((await api.open(at)).isRefused) throw refusal;
+  if (isRefused) throw refusal;
 }

@@ -67,6 +67,11 @@ export class Files {
     return group === undefined ? null : { group: group.id, hasChoice: open === undefined };
   }
 
+  /** Whether attachments would go to the page for sending with a code. */
+  get isForCode(): boolean {
+    return this.#desk.isOpen && this.#desk.place.at === "byCode" && this.outgoing === null;
+  }
+
   handleMessages(change: MessagesChanged): void {
     void this.statuses.handleMessages(change);
     if (this.list?.group === change.group) void this.list.handleChanged(change.from);
@@ -77,10 +82,9 @@ export class Files {
   handleDrag(drag: FileDrag): void {
     const desk = this.#desk;
     const { at } = desk.place;
-    const isOpen = ["ready", "firstStart"].includes(desk.view?.screen ?? "");
-    const isInvitation = (at === "join" || at === "start") && isOpen && this.outgoing === null;
+    const isInvitation = (at === "join" || at === "start") && desk.isOpen && this.outgoing === null;
     desk.fileDrag = isInvitation ? drag : "left";
-    this.isDraggedOver = drag === "entered" && !isInvitation && this.target !== null;
+    this.isDraggedOver = drag === "entered" && !isInvitation && (this.isForCode || this.target !== null);
     if (drag !== "dropped") return;
     if (!isInvitation) void this.#takeDropped();
     else if (at === "start") desk.go({ at: "join", group: null, invitation: "" });
@@ -89,6 +93,7 @@ export class Files {
   /** A dropped link goes behind what is being written. */
   async #takeDropped(): Promise<void> {
     const { target } = this;
+    if (this.isForCode) return this.#desk.parcel.take(this.#api.attachDropped);
     const link = await this.attach(this.#api.attachDropped, target);
     if (link === null || target === null) return;
     const after = (text: string): string => (text === "" || /\s$/.test(text) ? text + link : `${text} ${link}`);
@@ -97,11 +102,19 @@ export class Files {
     document.getElementById("composer")?.focus();
   }
 
-  /** Opens the preview for the tray, with a choice of group. A copied text becomes its message. */
+  /**
+   * Opens the preview for the tray, with a choice of group. A copied text becomes its message.
+   * Without a group, it is sent with a code.
+   */
   async handleTray(source: "sendClipboard" | "sendFile", suggested: string | null): Promise<void> {
     const group = this.groups.find(({ id }) => id === suggested) ?? this.groups[0];
     const target = group === undefined ? null : { group: group.id, hasChoice: true };
-    const text = await this.attach(source === "sendFile" ? this.#api.attachFiles : this.#api.attachClipboard, target);
+    const ask = source === "sendFile" ? this.#api.attachFiles : this.#api.attachClipboard;
+    if (target === null && this.#desk.isOpen) {
+      this.#desk.go({ at: "byCode" });
+      return this.#desk.parcel.take(ask);
+    }
+    const text = await this.attach(ask, target);
     if (text === null || target === null) return;
     if (charactersOver(text, group?.maxBodyBytes ?? 0) > 0) await this.attach(() => this.#api.attachText(text), target);
     else this.#open(target).caption = text;
@@ -125,6 +138,11 @@ export class Files {
       if (closings === this.#closings) this.#report(asAppError(thrown));
     }
     return null;
+  }
+
+  /** Like `attach`, but the page for sending with a code takes the attachments itself. */
+  attachHere(ask: () => Promise<Attached>): Promise<string | null> {
+    return this.isForCode ? this.#desk.parcel.attach(ask) : this.attach(ask);
   }
 
   /** Offers a draft that is too long for a message as a file. It stays the draft until that is sent. */
@@ -151,7 +169,7 @@ export class Files {
         if (asAppError(thrown).code === "clipboard-empty") return { attachments: [], text: null };
         throw thrown;
       });
-    void this.attach(ask).then((text) => {
+    void this.attachHere(ask).then((text) => {
       if (text === null) return;
       field.setRangeText(text, field.selectionStart, field.selectionEnd, "end");
       field.dispatchEvent(new Event("input", { bubbles: true }));
@@ -212,7 +230,7 @@ export class Files {
     this.viewing = null;
     this.isDraggedOver = false;
     this.saving.answer?.(false);
-    if (outgoing?.isSending === false) outgoing.remove(outgoing.rows.map(({ id }) => id));
+    if (outgoing?.isSending === false) outgoing.remove(outgoing.ids);
   }
 
   async #sendText(outgoing: Outgoing): Promise<void> {

@@ -114,7 +114,7 @@ export function amountOf({ doneBytes, totalBytes }: TransferView): string {
 }
 
 /** The speed and the time left, once they are known. */
-function pace({ bytesPerSecond, doneBytes, totalBytes }: TransferView): string[] {
+export function pace({ bytesPerSecond, doneBytes, totalBytes }: TransferView): string[] {
   if (!bytesPerSecond) return [];
   const leftMs = Math.max(1000, ((totalBytes - doneBytes) / bytesPerSecond) * 1000);
   return [t("transfer-speed", { size: formatBytes(bytesPerSecond) }), t("transfer-left", { time: formatSpan(leftMs) })];

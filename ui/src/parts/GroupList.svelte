@@ -7,6 +7,7 @@
   import Icon from "./Icon.svelte";
   import RelayLine from "./RelayLine.svelte";
   import Seal from "./Seal.svelte";
+  import CodeTransfers from "./by_code/CodeTransfers.svelte";
 
   const desk = useDesk();
   const groups = $derived(desk.view?.groups ?? []);
@@ -42,6 +43,7 @@
       <li><GroupEntry {group} isChosen={group.id === chosen} /></li>
     {/each}
   </ul>
+  <div><CodeTransfers /></div>
   <footer>
     <RelayLine />
     <span class="tools">
@@ -59,7 +61,7 @@
 <style>
   nav {
     display: grid;
-    grid-template: auto 1fr auto / minmax(0, 1fr);
+    grid-template: auto 1fr auto auto / minmax(0, 1fr);
     min-height: 0;
     height: 100%;
     background: var(--desk);

@@ -13,6 +13,7 @@ import type { RelayChangeView } from "../bindings/RelayChangeView";
 import type { RelayRejection } from "../bindings/RelayRejection";
 import type { RelayTestStepName } from "../bindings/RelayTestStepName";
 import type { RelayTestView } from "../bindings/RelayTestView";
+import type { ViewWithCodeDetails } from "../by_code/status";
 import { plainText } from "../content";
 import type { ViewWithPhoneSettings } from "../phone_settings";
 import { chatMessages, quoteOf } from "./conversation";
@@ -21,10 +22,11 @@ import { sampleIssues } from "./lists";
 import { keptMessages, messagesInEveryState, sampleMessages, unchanged } from "./messages";
 import { member, otherWords, sceneView } from "./view";
 
+type SampleView = ViewWithPhoneSettings & ViewWithCodeDetails;
 export type Args = Record<string, unknown>;
 
 export class SampleState {
-  view: ViewWithPhoneSettings;
+  view: SampleView;
   readonly messages = new Map<string, MessageView[]>();
   /** By group: what happened since the window was opened, newest first. */
   readonly events = new Map<string, HistoryEntry[]>();
@@ -90,7 +92,7 @@ export class SampleState {
     this.emit("view", this.view);
   }
 
-  set(change: Partial<ViewWithPhoneSettings>): void {
+  set(change: Partial<SampleView>): void {
     this.view = { ...this.view, ...change };
     this.tell();
   }

@@ -9,6 +9,7 @@ import { accessCommands } from "./access_commands";
 import { reachCommands } from "./reach";
 import { type Args, SampleState } from "./app";
 import { appCommands } from "./app_commands";
+import { SampleByCode } from "./by_code";
 import { codeCommands } from "./code_commands";
 import { conversationCommands } from "./conversation_commands";
 import { desktopCommands } from "./desktop_commands";
@@ -38,11 +39,12 @@ export class SampleApp extends SampleState implements Channel {
   readonly codeText = LINK;
   readonly codeModules = CODE_MODULES;
   readonly files = new SampleFiles(this);
+  readonly byCode = new SampleByCode(this, this.files.attached);
   readonly #commands: Record<CommandName, (args: Args) => unknown>;
 
   constructor(scene: string, language: string, size: number) {
     super(scene, language, size);
-    this.#commands = { ...pairingCommands(this), ...messageCommands(this), ...conversationCommands(this), ...groupCommands(this), ...phoneCommands(this), ...phoneSettingsCommands(this), ...codeCommands(this), ...accessCommands(this), ...reachCommands(this), ...relayCommands(this), ...appCommands(this), ...desktopCommands(this, this.files.attached), ...this.files.commands() };
+    this.#commands = { ...pairingCommands(this), ...messageCommands(this), ...conversationCommands(this), ...groupCommands(this), ...phoneCommands(this), ...phoneSettingsCommands(this), ...codeCommands(this, this.byCode), ...this.byCode.commands(), ...accessCommands(this), ...reachCommands(this), ...relayCommands(this), ...appCommands(this), ...desktopCommands(this, this.files.attached), ...this.files.commands() };
   }
 
   async call(command: CommandName, args: object): Promise<unknown> {

@@ -4,13 +4,14 @@
 import type { CodesView } from "../bindings/CodesView";
 import type { CodeReading } from "../bindings/CodeReading";
 import { type Args, refusal, type SampleState } from "./app";
+import type { SampleByCode } from "./by_code";
 import { code } from "./codes";
 import { LINK } from "./pairing_commands";
 
 const WORDS = ["abbey", "cabin", "cottage", "couple", "vehicle", "velvet", "venture", "verdict"];
 const TEXT = "The key is under the third pot.\nBring the <b>ladder</b>, please.";
 
-export function codeCommands(app: SampleState) {
+export function codeCommands(app: SampleState, byCode: SampleByCode) {
   const change = (to: Partial<CodesView>): void => app.set({ codes: { ...app.view.codes, ...to } });
   /** What waits for the other side, and how it is told. */
   let settle: ((outcome: "here" | "cancelled") => void) | null = null;
@@ -38,9 +39,11 @@ export function codeCommands(app: SampleState) {
       return { invitation: LINK, isSameRelay: relay !== "elsewhere" };
     },
     cancel_taking: () => cancel("taken"),
-    send_text: () => change({ lost: null, textGiven: code() }),
-    receive_text: async ({ relay }: Args) => {
-      await wait("textTaken", relay);
+    send_text: (args: Args) => byCode.give(args, null),
+    receive_by_code: async (args: Args) => {
+      byCode.calls.push(["receive", args]);
+      await wait("textTaken", args["relay"]);
+      if (byCode.offer()) return { text: null };
       const { textTaken } = app.view.codes;
       change({ textTaken: textTaken && { ...textTaken, step: "arrived" } });
       return { text: TEXT };
@@ -49,8 +52,11 @@ export function codeCommands(app: SampleState) {
       const { textTaken } = app.view.codes;
       change({ textTaken: textTaken && { ...textTaken, step: "done" } });
     },
-    cancel_text: () => change({ textGiven: null }),
-    cancel_receiving: () => cancel("textTaken"),
+    cancel_text: () => byCode.end("given"),
+    cancel_receiving: () => {
+      byCode.end("taken");
+      cancel("textTaken");
+    },
     dismiss_lost_code: () => change({ lost: null }),
   };
 }

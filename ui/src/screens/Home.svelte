@@ -19,6 +19,7 @@
   import SendPreview from "../parts/files/SendPreview.svelte";
   import About from "./About.svelte";
   import AddDevice from "./AddDevice.svelte";
+  import ByCode from "./ByCode.svelte";
   import Conversation from "./Conversation.svelte";
   import Issues from "./Issues.svelte";
   import Join from "./Join.svelte";
@@ -27,7 +28,6 @@
   import Search from "./Search.svelte";
   import Settings from "./Settings.svelte";
   import Start from "./Start.svelte";
-  import ByCode from "./ByCode.svelte";
 
   const desk = useDesk();
   const isTight = new MediaQuery(TIGHT);

@@ -105,8 +105,8 @@
       </section>
     </div>
     <div class="row back">
-      <span class="hint">{t("texts-way")}</span>
-      <button type="button" class="button quiet" onclick={() => desk.go({ at: "byCode" })} data-testid="texts-way">{t("texts-title")}</button>
+      <span class="hint">{t("by-code-way")}</span>
+      <button type="button" class="button quiet" onclick={() => desk.go({ at: "byCode" })} data-testid="texts-way">{t("by-code-title")}</button>
     </div>
     {#if isFirst}
       <div class="row back">

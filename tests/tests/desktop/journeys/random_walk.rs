@@ -13,11 +13,12 @@ use super::input::{LEFT_BUTTON, Point, RIGHT_BUTTON, WHEEL_DOWN, WHEEL_UP};
 
 /// Defines `targets()`, the places that may be clicked, and `fault()`, a broken rule or null.
 ///
-/// The walk stays away from what ends the app or its conversation for good, and from what opens
-/// another program's window.
+/// The walk stays away from what ends the app or its conversation for good, from what opens
+/// another program's window, and from Magic Wormhole's public servers.
 const RULES: &str = r#"
     const avoided = ["quit", "lock-now", "confirm-go", "start-group", "passphrase-submit", "open-image", "save-code",
-        "choose-backup", "export-choose-place", "bundle-save"].map((id) => `[data-testid="${id}"]`).join() + ", select, a";
+        "choose-backup", "export-choose-place", "bundle-save", "code-pick-files", "code-pick-folder",
+        "code-relay-public", "link-public"].map((id) => `[data-testid="${id}"]`).join() + ", select, a";
     window.targets = () => shown("[data-testid=message-text], [data-testid=connection], button, input, textarea, summary")
         .filter((one) => !one.disabled && !one.matches(avoided) && isOnScreen(one)).flatMap((one) => {
             const box = one.getBoundingClientRect();

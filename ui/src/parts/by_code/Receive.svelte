@@ -1,9 +1,11 @@
-<!-- The text that a code stands for. It is told that it has arrived once it is shown. What has
-     arrived stays with the desk, as what is typed on the other tab does. -->
+<!-- The receiving side: takes a code or a link, and shows the text or the offer that it stands for.
+     A text is acknowledged only once it is shown. -->
 <script lang="ts">
   import { onDestroy, tick } from "svelte";
-  import type { AppError } from "../../bindings/AppError";
-  import type { CodeReading } from "../../bindings/CodeReading";
+  import type { AppError, CodeLink, CodeReading, TakeCode } from "../../bindings";
+  import { catchFocus } from "../../by_code/focus";
+  import { publicOption } from "../../by_code/relays";
+  import { codeDetails } from "../../by_code/status";
   import { unlessCancelled, withWord } from "../../codes";
   import { useDesk } from "../../desk";
   import { attempt } from "../../state.svelte";
@@ -13,21 +15,29 @@
   import CodeProgress from "../codes/CodeProgress.svelte";
   import CodeRelay from "../codes/CodeRelay.svelte";
   import CodeWords from "../codes/CodeWords.svelte";
+  import ReceivedFiles from "./ReceivedFiles.svelte";
 
   const desk = useDesk();
   const { reception } = desk;
   let typed = $state("");
   let relay = $state("");
   let reading = $state.raw<CodeReading | null>(null);
+  let link = $state.raw<CodeLink | null>(null);
+  let allowsPublic = $state(false);
   let failure = $state.raw<AppError | null>(null);
   let busy = $state(false);
   let field: HTMLInputElement | undefined = $state();
   let words: CodeWords | undefined = $state();
   let heading: HTMLElement | undefined = $state();
   let turns = 0;
-  const going = $derived(busy ? (desk.view?.codes.textTaken ?? null) : null);
+  const taken = $derived(desk.view?.codes.textTaken ?? null);
+  const files = $derived(codeDetails(desk.view).taken);
+  const going = $derived(busy ? taken : null);
   const count = $derived(Math.max(0, typed.trim().split(/[\s-]+/).length - 1));
-  const isComplete = $derived(reading?.code != null && relay.trim() !== "");
+  const request = $derived.by((): TakeCode | null => {
+    if (link !== null) return link.isPublic && !allowsPublic ? null : { code: link.code, relay: link.relay };
+    return reading?.code != null && relay.trim() !== "" ? { code: typed, relay: relay.trim() } : null;
+  });
 
   // Nobody waits any more for what the code stands for.
   onDestroy(() => {
@@ -36,12 +46,14 @@
 
   async function read(): Promise<void> {
     const turn = ++turns;
-    failure = null;
-    let answer: CodeReading | null = null;
-    await attempt(async () => {
-      answer = await desk.api.readCode(typed, true);
+    const refused = await attempt(async () => {
+      const asLink = await desk.api.readCodeLink(typed);
+      const asCode = asLink === null ? await desk.api.readCode(typed, true) : null;
+      if (turn === turns) [link, reading] = [asLink, asCode];
     });
-    if (turn === turns) reading = answer;
+    if (turn !== turns) return;
+    failure = refused;
+    if (refused !== null) [link, reading] = [null, null];
   }
 
   function choose(word: string): void {
@@ -56,13 +68,14 @@
 
   async function receive(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    if (busy || !isComplete) return;
+    const args = request;
+    if (busy || args === null) return;
     busy = true;
     failure = null;
-    failure = unlessCancelled(await attempt(() => reception.receive({ code: typed, relay: relay.trim() })));
+    failure = unlessCancelled(await attempt(() => reception.receive(args)));
     busy = false;
     await tick();
-    if (reception.text === null) return;
+    if (reception.text === null) return catchFocus(field);
     heading?.focus();
     failure = await attempt(() => reception.tell());
   }
@@ -70,41 +83,81 @@
   function again(): void {
     typed = "";
     reading = null;
+    link = null;
     failure = null;
-    reception.forget();
+    if (files === null) reception.forget();
+    else reception.giveUp();
   }
 </script>
 
 {#if reception.text !== null}
   <section class="card stack" aria-labelledby="received-title">
-    <h2 id="received-title" tabindex="-1" bind:this={heading}>{t("texts-arrived")}</h2>
+    <h2 id="received-title" tabindex="-1" bind:this={heading}>{t("by-code-arrived")}</h2>
     <p class="text" dir="auto" data-testid="received-text">{reception.text}</p>
     {#if failure}<ErrorText error={failure} />{/if}
     <div class="row">
-      <CopyButton text={reception.text} label={t("texts-copy")} testid="copy-received" />
-      <button type="button" class="button" onclick={again} data-testid="text-again">{t("texts-again")}</button>
+      <CopyButton text={reception.text} label={t("by-code-copy")} testid="copy-received" />
+      <button type="button" class="button" onclick={again} data-testid="text-again">{t("by-code-again")}</button>
     </div>
   </section>
+{:else if taken !== null && files !== null}
+  <ReceivedFiles code={taken} {files} onend={again} />
 {:else}
   <form class="stack" onsubmit={receive}>
     <label class="field">
-      <span>{t("texts-code")}</span>
-      <input class="input mono" bind:value={typed} bind:this={field} oninput={read} onkeydown={handleKey} readonly={going !== null} spellcheck="false" autocapitalize="off" autocomplete="off"
-        aria-describedby="texts-code-hint" data-testid="text-code-input" />
+      <span>{t("enter-label")}</span>
+      <input
+        class="input mono"
+        bind:value={typed}
+        bind:this={field}
+        oninput={read}
+        onkeydown={handleKey}
+        readonly={going !== null}
+        spellcheck="false"
+        autocapitalize="off"
+        autocomplete="off"
+        aria-describedby="texts-code-hint"
+        data-first
+        data-testid="text-code-input"
+        {@attach catchFocus}
+      />
     </label>
-    <p class="hint" id="texts-code-hint">{t("texts-code-hint")}</p>
+    <p class="hint" id="texts-code-hint">{t("by-code-code-hint")}</p>
     {#if going !== null}
       <CodeProgress code={going} isText ongiveup={() => reception.giveUp()} />
     {:else}
-      {#if reading?.isCode}<CodeWords bind:this={words} {reading} {count} onchoose={choose} onleave={() => field?.focus()} />{/if}
-      <CodeRelay bind:relay />
+      {#if reading?.isCode}<CodeWords
+          bind:this={words}
+          {reading}
+          {count}
+          onchoose={choose}
+          onleave={() => field?.focus()}
+        />{/if}
+      {#if link === null}
+        <CodeRelay bind:relay further={[publicOption()]} />
+      {:else if link.isPublic}
+        <label class="check">
+          <input type="checkbox" bind:checked={allowsPublic} data-testid="link-public" />
+          <span>{t("by-code-public.link")} <span class="hint">{t("by-code-public.about")}</span></span>
+        </label>
+      {:else}
+        <p class="notice" role="status" data-testid="link-relay">{t("by-code-link-relay", { relay: link.relay })}</p>
+      {/if}
       {#if failure}<ErrorText error={failure} />{/if}
-      <div><button type="submit" class="button primary" disabled={busy || !isComplete} data-testid="receive-text">{t("texts-receive-button")}</button></div>
+      <div>
+        <button type="submit" class="button primary" disabled={busy || request === null} data-testid="receive-text">
+          {t("by-code-receive-button")}
+        </button>
+      </div>
     {/if}
   </form>
 {/if}
 
 <style>
+  .check .hint {
+    display: block;
+  }
+
   .text {
     max-height: 60vh;
     position: relative;

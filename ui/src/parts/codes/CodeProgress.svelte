@@ -11,7 +11,7 @@
 
   interface Props {
     code: CodeView;
-    /** Whether it stands for a text. */
+    /** Whether it stands for a text or files, and not for an invitation. */
     isText?: boolean;
     ongiveup: () => void;
   }

@@ -3,6 +3,7 @@
 <script lang="ts">
   import { onMount, untrack } from "svelte";
   import type { CodeRelayView } from "../../bindings/CodeRelayView";
+  import type { RelayOption } from "../../codes";
   import { useDesk } from "../../desk";
   import { cleanName } from "../../names";
   import { t } from "../../text";
@@ -10,29 +11,34 @@
   interface Props {
     /** What is typed or chosen. */
     relay: string;
-    /** What else may be chosen, as the value `""`. */
-    here?: string | null;
+    /** Options above the known relays. The first of all these is preselected. */
+    preferred?: RelayOption[];
+    /** Options below them, which are never preselected. */
+    further?: RelayOption[];
+    /** Stands below the field for another address. */
+    addressHint?: string;
     /** Whether the code comes from a computer that invites this one. */
     isForJoining?: boolean;
   }
-  let { relay = $bindable(), here = null, isForJoining = false }: Props = $props();
+  let { relay = $bindable(), preferred = [], further = [], addressHint = t("enter-relay-hint"), isForJoining = false }: Props = $props();
 
   const name = $props.id();
   const desk = useDesk();
   const known = $derived(desk.view?.codes.relays ?? []);
+  const usual = $derived([...preferred, ...known.map((one) => ({ relay: one.relay, ...describe(one), testid: "code-relay-known" }))]);
+  const options = $derived([...usual, ...further]);
   const isLooking = $derived(isForJoining && known.length === 0 && desk.view?.network.state === "looking");
   /** What was typed or chosen before stays, when this comes back. */
   const before = untrack(() => relay);
-  const wasKnown = untrack(() => known.some((one) => one.relay === before));
+  const wasKnown = untrack(() => options.some((one) => one.relay === before));
   let typed = $state(wasKnown ? "" : before);
   let chosen = $state<string | null>(before === "" ? null : wasKnown ? before : "other");
-  const hasChoice = $derived(known.length > 0 || here !== null);
+  const hasChoice = $derived(options.length > 0);
   /** What is chosen now: nothing was touched yet, or what was is gone. */
   const now = $derived.by(() => {
     // What is being typed isn't taken away by a relay that is found meanwhile.
     if (!hasChoice || chosen === "other" || (chosen === null && typed !== "")) return "other";
-    if (chosen !== null && (chosen === "here" || known.some((one) => one.relay === chosen))) return chosen;
-    return here === null ? (known[0]?.relay ?? "other") : "here";
+    return (options.find((one) => one.relay === chosen) ?? usual[0])?.relay ?? "other";
   });
 
   /** The address appears only where the name doesn't tell two apart. */
@@ -48,21 +54,17 @@
   });
 
   $effect(() => {
-    relay = now === "other" ? typed : now === "here" ? "" : now;
+    relay = now === "other" ? typed : now;
   });
 </script>
 
 {#if hasChoice}
   <fieldset data-testid="code-relays">
     <legend>{isForJoining ? t("enter-computer") : t("enter-relay")}</legend>
-    {#if here !== null}
-      <label><input type="radio" {name} checked={now === "here"} onchange={() => (chosen = "here")} data-testid="code-relay-here" /><span>{here}</span></label>
-    {/if}
-    {#each known as one (one.relay)}
-      {@const { title, hint } = describe(one)}
+    {#each options as one (one.testid + one.relay)}
       <label>
-        <input type="radio" {name} checked={now === one.relay} onchange={() => (chosen = one.relay)} data-testid="code-relay-known" />
-        <span><bdi class="title">{title}</bdi> <bdi class="hint">{hint}</bdi></span>
+        <input type="radio" {name} checked={now === one.relay} onchange={() => (chosen = one.relay)} data-testid={one.testid} />
+        <span><bdi class="title">{one.title}</bdi> <bdi class="hint">{one.hint}</bdi></span>
       </label>
     {/each}
     <label><input type="radio" {name} checked={now === "other"} onchange={() => (chosen = "other")} data-testid="code-relay-other" /><span>{t("enter-relay-other")}</span></label>
@@ -72,7 +74,7 @@
   <label class="field">
     <span class:visually-hidden={hasChoice}>{isForJoining ? t("enter-computer-label") : t("enter-relay-label")}</span>
     <input class="input mono" bind:value={typed} spellcheck="false" autocomplete="off" autocapitalize="off" data-testid="code-relay" />
-    <span class="hint">{isLooking ? t("enter-computer-looking") : t("enter-relay-hint")}</span>
+    <span class="hint">{isLooking ? t("enter-computer-looking") : addressHint}</span>
   </label>
 {/if}
 

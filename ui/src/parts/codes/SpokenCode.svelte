@@ -13,8 +13,10 @@
     instruction: string;
     /** The name under which the other device finds the relay nearby, if it does. */
     computer?: string;
+    /** Replaces the sentence that names the relay. */
+    where?: string | null;
   }
-  const { code, instruction, computer = "" }: Props = $props();
+  const { code, instruction, computer = "", where = null }: Props = $props();
 
   const desk = useDesk();
   const parts = $derived(codeParts(code.code ?? ""));
@@ -33,7 +35,7 @@
   <p class="code" translate="no" role="group" aria-label={t("spoken-label")} data-testid="spoken-code" data-code={code.code}>
     {#each parts as part, index (index)}<span>{part}{index < parts.length - 1 ? "-" : ""}</span>{/each}
   </p>
-  <p class="relay" data-testid="spoken-relay">{computer === "" ? t("spoken-relay", { relay: code.relay }) : t("spoken-computer", { computer, relay: code.relay })}</p>
+  <p class="relay" data-testid="spoken-relay">{where ?? (computer === "" ? t("spoken-relay", { relay: code.relay }) : t("spoken-computer", { computer, relay: code.relay }))}</p>
   <Countdown untilMs={code.expiresAtMs} />
   <div class="row"><CopyButton text={code.code ?? ""} label={t("copy")} testid="copy-spoken" small /><span class="hint">{t("spoken-one-guess")}</span></div>
 </div>

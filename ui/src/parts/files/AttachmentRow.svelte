@@ -1,7 +1,7 @@
 <!-- One file or folder in the preview: what it is, what is wrong with it, and the way to take it out. -->
 <script lang="ts">
   import { sizeLine } from "../../files/offer";
-  import type { Row } from "../../files/outgoing.svelte";
+  import type { Row } from "../../files/attachments.svelte";
   import { cleanName } from "../../names";
   import { errorText, t } from "../../text";
   import Icon from "../Icon.svelte";

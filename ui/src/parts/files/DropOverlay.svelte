@@ -6,7 +6,7 @@
   import Icon from "../Icon.svelte";
 
   const desk = useDesk();
-  const target = $derived(desk.files.target);
+  const target = $derived(desk.files.isForCode ? null : desk.files.target);
   const group = $derived(target === null || target.hasChoice ? null : desk.group(target.group));
 </script>
 

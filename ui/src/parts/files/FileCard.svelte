@@ -8,7 +8,7 @@
   import { useDesk } from "../../desk";
   import { controls } from "../../files/actions";
   import { type FileMessage, offerSize, offerTitle, onlyItem } from "../../files/offer";
-  import { type Action, actionsOf, amountOf, isRunning, isUnfinished, sentenceOf } from "../../files/status";
+  import { type Action, actionsOf, isRunning, isUnfinished, sentenceOf } from "../../files/status";
   import { cleanName } from "../../names";
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
@@ -16,9 +16,8 @@
   import ErrorText from "../ErrorText.svelte";
   import Icon from "../Icon.svelte";
   import ChangeList from "./ChangeList.svelte";
-  import FileIcon from "./FileIcon.svelte";
+  import FileHead from "./FileHead.svelte";
   import FileItems from "./FileItems.svelte";
-  import FileName from "./FileName.svelte";
 
   interface Props {
     group: string;
@@ -105,30 +104,9 @@
 {/snippet}
 
 <div class="file" bind:this={card} tabindex="-1" data-testid="file-card" data-state={phase}>
-  <div class="head">
-    {#if lead}
-      {@render lead()}
-    {:else if message.thumbnail === null}
-      <FileIcon icon={item === null ? "copy" : item.isFolder ? "folder" : "file"} />
-    {/if}
-    <div class="words">
-      <span class="title">
-        {#if item === null}{name}{:else}<FileName name={item.name} isFolder={item.isFolder} />{/if}
-      </span>
-      <span class="fact" data-testid="file-size">
-        {isUnfinished(transfer) ? amountOf(transfer) : offerSize(message)}
-      </span>
-    </div>
+  <FileHead {name} {item} size={offerSize(message)} {transfer} {lead} hasIcon={message.thumbnail === null}>
     {#if hasIcons}<div class="icons">{@render buttons()}</div>{/if}
-    {#if isUnfinished(transfer)}
-      <progress
-        class:held={!isRunning(transfer)}
-        aria-label={name}
-        max={Math.max(1, transfer.totalBytes)}
-        value={transfer.doneBytes}
-      ></progress>
-    {/if}
-  </div>
+  </FileHead>
   {#if item === null}<FileItems items={message.items} count={message.itemCount} />{/if}
   {#if sentence !== null}
     <p class="fact {phase}" title={transfer.saved[0]} data-testid="file-state">
@@ -159,30 +137,6 @@
     display: grid;
     grid-template-columns: minmax(0, 1fr);
     gap: 0.375rem;
-  }
-
-  .head {
-    position: relative;
-    display: flex;
-    align-items: center;
-    gap: 0.625rem;
-    padding-bottom: 0.625rem;
-  }
-
-  .head + :global(*) {
-    margin-top: -0.1875rem;
-  }
-
-  .words {
-    display: grid;
-    flex: 1;
-    grid-template-columns: minmax(0, 1fr);
-    min-width: 0;
-    line-height: 1.35;
-  }
-
-  .title {
-    font-weight: 600;
   }
 
   .fact {
@@ -226,39 +180,5 @@
     flex-wrap: wrap;
     gap: 0.375rem;
     margin-bottom: 0.25rem;
-  }
-
-  progress {
-    position: absolute;
-    inset: auto 0 0;
-    width: 100%;
-    height: 0.25rem;
-    overflow: hidden;
-    border: 0;
-    border-radius: 0.125rem;
-    background: var(--accent-line);
-    color: var(--accent);
-    appearance: none;
-  }
-
-  progress.held {
-    color: var(--edge);
-  }
-
-  progress::-webkit-progress-bar {
-    background: none;
-  }
-
-  progress::-webkit-progress-value {
-    background: currentColor;
-  }
-
-  @media (forced-colors: active) {
-    progress {
-      outline: 1px solid CanvasText;
-      background: Canvas;
-      color: Highlight;
-      forced-color-adjust: none;
-    }
   }
 </style>

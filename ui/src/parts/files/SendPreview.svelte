@@ -7,7 +7,8 @@
   import { useDesk } from "../../desk";
   import { DRAFT_BYTES_MAX } from "../../drafts";
   import { sizeLine } from "../../files/offer";
-  import type { Outgoing, Row } from "../../files/outgoing.svelte";
+  import type { Row } from "../../files/attachments.svelte";
+  import type { Outgoing } from "../../files/outgoing.svelte";
   import { groupName } from "../../groups";
   import { cleanName } from "../../names";
   import { attempt } from "../../state.svelte";
@@ -19,6 +20,7 @@
   import Excerpt from "../conversation/Excerpt.svelte";
   import Choice from "../settings/Choice.svelte";
   import AttachmentRow from "./AttachmentRow.svelte";
+  import KeepLocation from "./KeepLocation.svelte";
 
   interface Props {
     outgoing: Outgoing;
@@ -37,7 +39,6 @@
   const hasRows = $derived(rows.length > 0);
   const group = $derived(files.groups.find(({ id }) => id === outgoing.group));
   const outdated = $derived(group?.members.filter((member) => !member.receivesFiles) ?? []);
-  const located = $derived(rows.reduce((all, { preview }) => all + (preview?.locatedPhotos ?? 0), 0));
   const total = $derived.by(() => {
     if (rows.length < 2 || rows.some(({ preview }) => preview === null)) return null;
     const sum = (key: "bytes" | "files"): number => rows.reduce((all, { preview }) => all + (preview?.[key] ?? 0), 0);
@@ -150,17 +151,7 @@
       {#if total !== null}<span class="hint total" data-testid="attachments-total">{total}</span>{/if}
     </div>
   {/if}
-  {#if located > 0}
-    <label class="check">
-      <input type="checkbox" bind:checked={outgoing.keepLocation} disabled={isSending} data-testid="keep-location" />
-      <span>
-        {t("attach-keep-location")}
-        <span class="hint">
-          {t(outgoing.keepLocation ? "attach-location-shared" : "attach-location-removed", { count: located })}
-        </span>
-      </span>
-    </label>
-  {/if}
+  <KeepLocation attachments={outgoing} sharedKey="attach-location-shared" />
   {#if hasRows && refusal === null && outdated.length > 0}
     {@const names = formatList(outdated.map(({ name }) => cleanName(name)))}
     <div class="caution" data-testid="attach-outdated">
@@ -224,10 +215,6 @@
 
   .total {
     margin-inline-start: auto;
-  }
-
-  .check .hint {
-    display: block;
   }
 
   textarea {
