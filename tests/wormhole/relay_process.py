@@ -15,14 +15,16 @@ class Relay:
     """Starts `SEALPOST_RELAY_PROGRAM`. Settings are those of the section `wormhole`.
 
     With `transit`, a dictionary of that section's settings, it is a transit relay too.
+    Clients reach it at the address `host`.
     """
 
-    def __init__(self, transit=None, **settings):
+    def __init__(self, transit=None, host="127.0.0.1", transit_port=None, **settings):
+        self.host = host
         self.folder = tempfile.mkdtemp(prefix="sealpost-wormhole-")
         self.database = os.path.join(self.folder, "inbox.db")
         self.port = free_port()
         self.health_port = free_port()
-        self.transit_port = free_port()
+        self.transit_port = transit_port or free_port()
         self.transit = transit
         self.settings = settings
         self.process = None
@@ -40,7 +42,7 @@ class Relay:
         for _ in range(6000):
             try:
                 # The port is open before the store is.
-                urllib.request.urlopen(f"http://127.0.0.1:{self.port}/", timeout=10).close()
+                urllib.request.urlopen(f"http://{self.host}:{self.port}/", timeout=10).close()
                 return
             except OSError:
                 if self.process.poll() is not None:
@@ -55,7 +57,7 @@ class Relay:
             'listen_receive = "127.0.0.1:0"',
             'listen_push = "127.0.0.1:0"',
             f'listen_health = "127.0.0.1:{self.health_port}"',
-            f'listen_web = "127.0.0.1:{self.port}"',
+            f'listen_web = "{self.host}:{self.port}"',
             "[web]",
             "max_connections = 20000",
             "max_connections_per_address = 20000",
@@ -68,13 +70,13 @@ class Relay:
         ]
         lines += [f'{name} = "{value}"' for name, value in self.settings.items()]
         if self.transit is not None:
-            lines += ["[transit]", f'listen = "127.0.0.1:{self.transit_port}"']
+            lines += ["[transit]", f'listen = "{self.host}:{self.transit_port}"']
             lines += [f'{name} = "{value}"' for name, value in self.transit.items()]
         return "\n".join(lines) + "\n"
 
     @property
     def url(self):
-        return f"ws://127.0.0.1:{self.port}/v1"
+        return f"ws://{self.host}:{self.port}/v1"
 
     def openings(self):
         """How many connections have a mailbox open, as the relay counts them."""
