@@ -31,7 +31,7 @@ use std::sync::{Arc, Mutex, MutexGuard, Weak};
 
 use pairing::{Pairing, SwitchedOn};
 use sealpost_engine::core::phone_feed::Sharing;
-use sealpost_engine::link::{LinkName, LinkState, Links};
+use sealpost_engine::link::{LinkInfo, LinkName, LinkState, Links};
 use sealpost_engine::profile::Profile;
 use sealpost_protocol::message_id::MessageId;
 use tokio::sync::Notify;
@@ -121,6 +121,18 @@ impl State {
     }
 }
 
+/// Returns the paired phones that see a group.
+fn phones_in(
+    group: &str,
+    links: &Links,
+    settings: &PhonesSettings,
+) -> impl Iterator<Item = LinkInfo> {
+    links.list().into_iter().filter(move |info| {
+        let phone = settings.phones.get(info.name.as_str());
+        notifications::is_linked(info) && phone.is_some_and(|phone| phone.sharing.shows(group))
+    })
+}
+
 impl Listener for Phones {
     fn handle(&self, event: &Event) {
         match event {
@@ -185,9 +197,7 @@ impl Phones {
         let Some(links) = &state.links else {
             return state.settings.phones.is_empty().then(Vec::new);
         };
-        let phones = links.list().into_iter().filter(|info| {
-            notifications::is_linked(info) && state.sharing(&info.name).shows(group)
-        });
+        let phones = phones_in(group, links, &state.settings);
         Some(phones.map(|info| info.peer_name).collect())
     }
 

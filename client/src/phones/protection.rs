@@ -1,9 +1,8 @@
 //! Reports which of this computer's phones have forward secrecy on their links.
 
-use sealpost_engine::link::{LinkInfo, Links};
+use sealpost_engine::link::Links;
 
-use super::Phones;
-use super::notifications::is_linked;
+use super::{Phones, phones_in};
 use crate::error::Error;
 use crate::settings::{PHONES, PhonesSettings};
 use crate::view::DeviceProtection;
@@ -34,12 +33,7 @@ impl Phones {
 }
 
 fn protection_in(group: &str, links: &Links, settings: &PhonesSettings) -> Vec<DeviceProtection> {
-    let sees_group = |info: &LinkInfo| {
-        let phone = settings.phones.get(info.name.as_str());
-        is_linked(info) && phone.is_some_and(|phone| phone.sharing.shows(group))
-    };
-    let phones = links.list().into_iter().filter(sees_group);
-    phones
+    phones_in(group, links, settings)
         .map(|info| DeviceProtection::of_phone(info.peer_name, links.protection(&info.name)))
         .collect()
 }

@@ -49,11 +49,11 @@ impl Device {
         wrapping: &mut Option<Wrapping>,
         rng: &mut impl CryptoRngCore,
     ) -> Option<Vec<u8>> {
-        if self.prekey_for(copy).is_none() {
+        let Some(prekey) = self.prekey_for(copy) else {
             return Some(envelope);
-        }
+        };
         if wrapping.is_none() {
-            *wrapping = self.new_wrapping(copy, rng);
+            *wrapping = self.new_wrapping(copy, prekey, rng);
         }
         Some(wrapping.as_mut()?.wrap(&envelope).ok()?.whole())
     }
@@ -69,7 +69,8 @@ impl Device {
         if let Some(Split::Continued(rest)) = self.split_of(copy) {
             return Some(rest.clone());
         }
-        let (encapsulation, rest) = self.new_wrapping(copy, rng)?.wrap(envelope).ok()?.split();
+        let mut wrapping = self.new_wrapping(copy, self.prekey_for(copy)?, rng)?;
+        let (encapsulation, rest) = wrapping.wrap(envelope).ok()?.split();
         let body = ControlMessage::Encapsulation(encapsulation).encode(rng);
         let (_, first_part) = self.seal_untracked(copy.recipient.noise, &body, now_ms, rng)?;
         self.set_split(copy, Split::Started(Some(rest)));
@@ -130,8 +131,12 @@ impl Device {
         (!stays_bare).then_some(prekey)
     }
 
-    fn new_wrapping(&self, copy: &Ready, rng: &mut impl CryptoRngCore) -> Option<Wrapping> {
-        let prekey = self.prekey_for(copy)?;
+    fn new_wrapping(
+        &self,
+        copy: &Ready,
+        prekey: &Prekey,
+        rng: &mut impl CryptoRngCore,
+    ) -> Option<Wrapping> {
         Wrapping::new(prekey, &copy.recipient.noise, &self.keys.signing, rng).ok()
     }
 
