@@ -6,8 +6,8 @@
 //!
 //! An exchange finishes only once, so it allows one guess at the code. Keys are zeroized on drop.
 
-use crypto_secretbox::aead::{Aead as _, KeyInit as _};
-use crypto_secretbox::{Key, Nonce, XSalsa20Poly1305};
+use dryoc::classic::crypto_secretbox::{crypto_secretbox_easy, crypto_secretbox_open_easy};
+use dryoc::constants::CRYPTO_SECRETBOX_MACBYTES as MAC_BYTES;
 use hkdf::Hkdf;
 use rand_chacha::ChaCha20Rng;
 use rand_core::{CryptoRng, RngCore, SeedableRng as _};
@@ -120,13 +120,13 @@ impl WormholeKey {
         plaintext: &[u8],
         nonce: [u8; WORMHOLE_NONCE_BYTES],
     ) -> Vec<u8> {
-        let sealed = self
-            .cipher(own, phase)
-            .encrypt(Nonce::from_slice(&nonce), plaintext);
-        debug_assert!(sealed.is_ok(), "memory takes every length");
-        let mut body = nonce.to_vec();
-        body.extend(sealed.unwrap_or_default());
-        body
+        let (key, mut sealed) = (
+            self.phase_key(own, phase),
+            vec![0; plaintext.len().saturating_add(MAC_BYTES)],
+        );
+        let result = crypto_secretbox_easy(&mut sealed, plaintext, &nonce, &key.0);
+        debug_assert!(result.is_ok(), "the buffer has the right length");
+        [nonce.as_slice(), &sealed].concat()
     }
 
     /// Opens a message of the peer.
@@ -140,18 +140,13 @@ impl WormholeKey {
         phase: &Phase,
         body: &[u8],
     ) -> Result<Zeroizing<Vec<u8>>, UnsealError> {
-        let (nonce, sealed) = body
-            .split_at_checked(WORMHOLE_NONCE_BYTES)
-            .ok_or(UnsealError)?;
-        self.cipher(peer, phase)
-            .decrypt(Nonce::from_slice(nonce), sealed)
-            .map(Zeroizing::new)
-            .map_err(|_| UnsealError)
-    }
-
-    fn cipher(&self, side: &Side, phase: &Phase) -> XSalsa20Poly1305 {
-        let key = self.phase_key(side, phase);
-        XSalsa20Poly1305::new(Key::from_slice(&key.0))
+        let (nonce, sealed) = body.split_first_chunk().ok_or(UnsealError)?;
+        let length = sealed.len().checked_sub(MAC_BYTES).ok_or(UnsealError)?;
+        let mut plaintext = Zeroizing::new(vec![0; length]);
+        let key = self.phase_key(peer, phase);
+        crypto_secretbox_open_easy(&mut plaintext, sealed, nonce, &key.0)
+            .map_err(|_| UnsealError)?;
+        Ok(plaintext)
     }
 
     fn phase_key(&self, side: &Side, phase: &Phase) -> Self {

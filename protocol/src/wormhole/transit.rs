@@ -1,8 +1,5 @@
 //! Magic Wormhole's transit protocol: the handshakes and encrypted records of the connection that
 //! carries files (`docs/wire/wormhole-files.md`).
-//!
-//! Records use the secretbox of `dryoc`, whose vectorised Salsa20 is several times faster than that
-//! of `crypto_secretbox`. A test compares the output of the two.
 
 use bytes::{Buf as _, BytesMut};
 use dryoc::classic::crypto_secretbox::{crypto_secretbox_easy, crypto_secretbox_open_easy};
