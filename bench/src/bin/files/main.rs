@@ -9,6 +9,7 @@
 //! `scripts/bench-files` provides the peers and a network with nothing but loopback.
 
 mod backup;
+mod by_code;
 mod large;
 mod peers;
 mod pipes;
@@ -22,7 +23,7 @@ use sealpost_bench::source::Source;
 use sealpost_bench::timing::{median, summary};
 use sealpost_tests::fixtures::terminal::say;
 
-use peers::Peers;
+use peers::{Peers, Route};
 
 const MIB: u64 = 1 << 20;
 
@@ -32,8 +33,16 @@ const HOPELESS: f64 = 2.0;
 /// How many times as long as release 0.2 a transfer may take.
 const RELEASE_RATIO_MAX: f64 = 1.1;
 
-const CASES: [&str; 7] = [
-    "file", "folder", "group", "pipes", "latency", "large", "backup",
+const CASES: [&str; 9] = [
+    "file",
+    "folder",
+    "group",
+    "pipes",
+    "latency",
+    "large",
+    "backup",
+    "code",
+    "code-large",
 ];
 
 /// croc's variants for a single file.
@@ -118,7 +127,7 @@ impl Variant {
                 Group::with(1, setup)?.transfer(source, &[target.path()])
             }
             Tool::Croc => peers.croc(self.flags, is_delayed, source, target.path()),
-            Tool::Wormhole => peers.wormhole(source, target.path()),
+            Tool::Wormhole => peers.wormhole(Route::Relayed, source, target.path()),
             Tool::SyncedCopies => peers::synced_copies(source, target.path()),
         }?;
         source.verify(target.path())?;
@@ -173,6 +182,8 @@ fn main() -> anyhow::Result<()> {
                 ));
             }
             "backup" => misses.extend(backup::measure(&file(options.large_mib)?)?),
+            "code" => misses.extend(by_code::compare(&peers, &file(file_mib)?, rounds)?),
+            "code-large" => misses.extend(by_code::measure_memory(&file(options.large_mib)?)?),
             _ => {
                 say(&format!(
                     "\nTexts and memory during a file of {} MiB",

@@ -21,6 +21,13 @@ use tempfile::TempDir;
 const DELAYED_CROC_HOST: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 3);
 const DELAYED_CROC_PORTS: [u16; 5] = [9_109, 9_110, 9_111, 9_112, 9_113];
 
+/// How two Magic Wormhole clients connect.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Route {
+    Direct,
+    Relayed,
+}
+
 /// The peers' relays, on their usual ports: the network is the benchmark's own.
 pub(crate) struct Peers {
     relays: Vec<Peer>,
@@ -141,13 +148,21 @@ impl Peers {
     }
 
     /// `--no-listen` on both sides makes them use the relay at once.
-    pub(crate) fn wormhole(&self, source: &Source, target: &Path) -> anyhow::Result<f64> {
+    pub(crate) fn wormhole(
+        &self,
+        route: Route,
+        source: &Source,
+        target: &Path,
+    ) -> anyhow::Result<f64> {
         const WORMHOLE: &str =
             "wormhole --relay-url ws://127.0.0.1:4000/v1 --transit-helper tcp:127.0.0.1:4001";
         let code = format!("{}-bench-files", self.next_number());
-        let send = format!("{WORMHOLE} send --no-listen --hide-progress --no-qr --code {code}");
-        let receive =
-            format!("{WORMHOLE} receive --no-listen --hide-progress --accept-file {code}");
+        let listen = match route {
+            Route::Direct => "--listen",
+            Route::Relayed => "--no-listen",
+        };
+        let send = format!("{WORMHOLE} send {listen} --hide-progress --no-qr --code {code}");
+        let receive = format!("{WORMHOLE} receive {listen} --hide-progress --accept-file {code}");
         timed(|| {
             let sender = self.spawn(command(&send, self.home.path()).arg(&source.path))?;
             let recipient = self.spawn(&mut command(&receive, target))?;
