@@ -11,7 +11,8 @@ from pathlib import Path
 ROUTER = "10.77.0.1"
 TRANSIT_PORT = 4001
 PROXY_PORT = 1080
-TIMEOUT = 60
+# In seconds. Sealpost itself looks for a route for one minute.
+TIMEOUT = 90
 
 Command = Sequence[str | Path]
 

@@ -88,7 +88,7 @@ def test_killed_recipient_leaves_only_what_the_next_one_removes(
     receiving.kill()
     network.resume()
     assert error_of(sending) == "transit-broken"
-    assert [name[0] for name in os.listdir(target)] == ["."]
+    assert {name.split("-")[0] for name in os.listdir(target)} == {".sealpost"}
     transfer(left, right, source, target)
 
 
@@ -137,4 +137,4 @@ def test_full_disk_reaches_python(left, python, source, target, shrink_disk):
     shrink_disk()
     sending, receiving = start_transfer(python, left, source, target)
     assert error_of(receiving) == "save-disk-full"
-    assert "disk" in sending.fails().splitlines()[-1]
+    assert "disk full" in sending.fails()
