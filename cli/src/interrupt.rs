@@ -21,6 +21,23 @@ pub(crate) fn interrupted() -> impl Future<Output = ()> + Unpin {
     Box::pin(signal())
 }
 
+/// Waits until the terminal is closed. Without one it doesn't listen, which would undo `nohup`.
+/// On Windows, [`interrupted`] covers this.
+pub(crate) async fn terminal_closed() {
+    #[cfg(unix)]
+    {
+        use std::io::IsTerminal as _;
+        use tokio::signal::unix::{self, SignalKind};
+        if std::io::stderr().is_terminal()
+            && let Ok(mut hangup) = unix::signal(SignalKind::hangup())
+        {
+            hangup.recv().await;
+            return;
+        }
+    }
+    std::future::pending::<()>().await;
+}
+
 /// The end of a command that prints until it is stopped: a signal, or a closed output.
 pub(crate) fn end_of_following() -> impl Future<Output = Result<(), Failure>> + Unpin {
     let signal = interrupted();

@@ -4,7 +4,6 @@
 //! window and for JSON-RPC (`docs/api.md`), and a row of `docs/api/methods.md` (`make bindings`).
 
 use sealpost_engine::transfer::SendOptions;
-use sealpost_engine::transfer::by_code::Exchange;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -27,6 +26,7 @@ macro_rules! methods {
         #[allow(clippy::unused_async, clippy::unit_arg, reason = "all commands have one signature")]
         impl $target {
             $($(#[$doc])* pub async fn $name(&self $(, $arg: $args)?) -> Result<$result, Error> {
+                #[allow(unused_variables, reason = "some commands need no state")]
                 let $this = self;
                 $body
             })*
@@ -449,7 +449,7 @@ api! {
         /// Exchanges a short code for its text.
         receive_text(args: TakeCode) -> ReceivedText = this.client.codes.receive_text(args).await;
         /// Exchanges a short code for its text, or for an offer of files.
-        receive_by_code(args: TakeCode) -> ReceivedByCode = this.client.codes.receive(&args, Exchange::receive).await;
+        receive_by_code(args: TakeCode) -> ReceivedByCode = this.client.codes.receive_any(args).await;
         /// Accepts that offer, and starts to save it.
         accept_by_code(args: AcceptByCode) -> () = this.client.codes.accept(args.folder.into());
         /// Confirms to the sender that the received text has arrived.

@@ -10,6 +10,7 @@
 //!   exchange that was started since.
 //! - Sending and receiving are independent of each other.
 //! - A new exchange replaces a text in its direction, but never unfinished files.
+//! - Accepted files need no key of the profile, so they outlast a lock. Nothing shows them meanwhile.
 
 mod files;
 mod invitation;
@@ -30,7 +31,7 @@ use tokio::time::{sleep, timeout};
 use zeroize::Zeroizing;
 
 pub use self::link::read_code_link;
-use crate::context::{Context, lock};
+use crate::context::{self, Context, lock};
 use crate::error::{Error, ErrorCode};
 use crate::groups::Groups;
 use crate::relay::{EmbeddedRelay, web_url};
@@ -127,6 +128,11 @@ impl HandedOver {
         self.status.borrow().files.is_some()
     }
 
+    /// Whether its files were accepted and are unfinished. They no longer need the code's relay.
+    fn is_transferring(&self) -> bool {
+        self.has_files() && self.goes_on() && !is_offer_open(&self.status.borrow())
+    }
+
     /// Whether it is this one that somebody waits for.
     fn is(&self, waited_for: &WaitedFor) -> bool {
         self.status.same_channel(&waited_for.status)
@@ -146,6 +152,11 @@ impl State {
     /// The hand-over that somebody waits for, unless it was given up or replaced.
     fn held(&self, which: Which, waited_for: &WaitedFor) -> Option<&HandedOver> {
         self.codes.get(&which).filter(|one| one.is(waited_for))
+    }
+
+    fn visible(&self, which: Which, is_locked: bool) -> Option<&HandedOver> {
+        let one = self.codes.get(&which);
+        one.filter(|one| !(is_locked && one.has_files()))
     }
 
     fn begun(&self) -> Option<LostCode> {
@@ -188,6 +199,10 @@ impl Codes {
 
     fn state(&self) -> MutexGuard<'_, State> {
         lock(&self.state)
+    }
+
+    fn is_locked(&self) -> bool {
+        self.context.opened_data().is_err()
     }
 
     /// Begins to hand something over in the stead of what was before, and looks after it.
@@ -306,7 +321,7 @@ impl Codes {
     pub(crate) fn end_codes_here(&self) {
         let mut is_news = false;
         for one in self.state().codes.values_mut() {
-            if one.is_here && one.goes_on() {
+            if one.is_here && one.goes_on() && !one.is_transferring() {
                 one.failure = Some(ErrorCode::CodeDoorClosed.into());
                 one.exchange.cancel();
                 is_news = true;
@@ -318,12 +333,17 @@ impl Codes {
         }
     }
 
-    /// Everything is closed: what goes on is gone, and that is said later.
+    /// Cancels the exchanges, to be reported as lost. Only an exit also cancels accepted files.
     pub(crate) async fn lose_codes(&self) {
+        let is_exiting = matches!(self.context.stage(), context::Stage::Closed);
         let mut codes = {
             let mut state = self.state();
+            let (kept, lost) = std::mem::take(&mut state.codes)
+                .into_iter()
+                .partition(|(_, one)| one.is_transferring() && !is_exiting);
+            state.codes = lost;
             state.lost = state.begun();
-            std::mem::take(&mut state.codes)
+            std::mem::replace(&mut state.codes, kept)
         };
         codes.values().for_each(|one| one.exchange.cancel());
         codes.retain(|_, one| one.has_files());
@@ -338,7 +358,9 @@ impl Codes {
         let Some(profile) = self.context.profile() else {
             return;
         };
-        if let Some(lost) = CODE_BEGUN.get(&profile) {
+        // Files that have outlasted a lock are noted as begun, but aren't lost.
+        let has_files = self.state().codes.values().any(HandedOver::has_files);
+        if !has_files && let Some(lost) = CODE_BEGUN.get(&profile) {
             let _ = CODE_BEGUN.set(&profile, &None);
             self.state().lost = Some(lost);
         }

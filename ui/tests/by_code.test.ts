@@ -146,6 +146,8 @@ describe("receiving files", () => {
     await settled(page);
     expect(await calls(page)).toEqual([]);
     await press("link-public", "receive-text")(page);
-    await expect.poll(() => calls(page)).toEqual([["receive", { code: "4-purple-sausages", relay: "public" }]]);
+    await expect
+      .poll(() => calls(page))
+      .toEqual([["receive", { code: "wormhole-transfer:4-purple-sausages", relay: "public" }]]);
   });
 });

@@ -23,7 +23,7 @@ use zeroize::Zeroizing;
 use crate::arguments::{AtServer, Join, WormholeReceive, WormholeSend};
 use crate::failure::{Exit, Failure};
 use crate::input::{self, Lines};
-use crate::interrupt::interrupted;
+use crate::interrupt::{interrupted, terminal_closed};
 use crate::invocation::Invocation;
 use crate::output::{Output, print_status};
 use crate::progress::Progress;
@@ -45,6 +45,7 @@ pub(super) struct HandOver {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Role {
     Inviter,
+    Joiner,
     Sender,
     Recipient,
 }
@@ -65,8 +66,10 @@ pub(super) async fn send(args: &WormholeSend, output: Output) -> Result<(), Fail
 /// `wormhole receive`.
 pub(super) async fn receive(args: &WormholeReceive, output: Output) -> Result<(), Failure> {
     let link = read_code_link(&args.code)?;
-    let typed = link.as_ref().map_or(&args.code, |link| &link.code);
-    let code = understood(WormholeCode::read_any(typed), output)?;
+    let code = match &link {
+        Some(link) => WormholeCode::parse(&link.code).map_err(Error::from)?,
+        None => understood(WormholeCode::read_any(&args.code), output)?,
+    };
     let destination = files::are_wanted(args, output).then(|| files::destination(args));
     let (destination, mut lines) = (destination.transpose()?, None);
     let server = match &link {
@@ -129,7 +132,7 @@ pub(super) async fn take_invitation(
         this.exchange.keep();
         this.finish().await.map(|()| link)
     };
-    let hand_over = HandOver::new(exchange, url.into(), Role::Recipient, cli.output);
+    let hand_over = HandOver::new(exchange, url.into(), Role::Joiner, cli.output);
     hand_over.run(work).await
 }
 
@@ -230,12 +233,15 @@ impl HandOver {
         mut self,
         work: impl AsyncFnOnce(&mut Self) -> Result<T, Failure>,
     ) -> Result<T, Failure> {
+        // A signal's handler stays installed, so the rest of `join` would ignore a hangup.
+        let ends_command = self.role != Role::Joiner;
         let outcome = tokio::select! {
-            outcome = work(&mut self) => outcome,
-            () = interrupted() => Err(Error::from(HandOverEnd::Cancelled).into()),
+            outcome = work(&mut self) => Some(outcome),
+            () = interrupted() => None,
+            () = terminal_closed(), if ends_command => None,
         };
         self.close().await;
-        outcome
+        outcome.ok_or_else(|| Error::from(HandOverEnd::Cancelled))?
     }
 
     /// Waits for what the other side gives. Returns `None` for an offer of files.
@@ -269,7 +275,7 @@ impl HandOver {
     }
 
     fn gives(&self) -> bool {
-        self.role != Role::Recipient
+        matches!(self.role, Role::Inviter | Role::Sender)
     }
 
     fn unreached(&self, failure: LinkFailure) -> Failure {

@@ -185,7 +185,8 @@ fn link_does_not_choose_the_public_servers_and_neither_does_accept() {
     let url = format!("http://{}", proxy.local_addr().unwrap());
     succeed(folder.path(), "any", &["init", "--key-store", "file"]);
     succeed(folder.path(), "any", &["proxy", &url]);
-    let link = "wormhole-transfer:7-purple-sausages";
+    // If this code were typed, `code_corrected` would precede the question.
+    let link = "wormhole-transfer:7-velv-cott-abbe";
     let receive = ["wormhole", "receive", link, "--accept", "--wait", "1"];
     let ended = Ended::run(folder.path(), "any", &receive);
     assert_eq!((ended.exit, ended.only_code()), (4, "public-not-chosen"));
@@ -211,7 +212,7 @@ mod signals {
         let mut receive = scene.start(&["receive", &code, "--accept", "--to", &scene.out]);
         receive.wait_for_type("wormhole_connected");
         signal(&send, Signal::STOP);
-        assert_eq!(scene.entries(), 1);
+        assert_eq!(scene.entries(), 2, "the partial folder and its lock");
         (send, receive)
     }
 
@@ -223,6 +224,25 @@ mod signals {
         assert_eq!((exit(receive), scene.entries()), (130, 0));
         signal(&send, Signal::CONT);
         assert_eq!(exit(send), 4);
+    }
+
+    #[cfg(target_os = "linux")]
+    #[test]
+    fn recipient_whose_terminal_closes_leaves_nothing() {
+        let scene = Scene::new();
+        let file = File::create(scene.root().join("large")).unwrap();
+        file.set_len(512 << 20).unwrap();
+        let (mut send, code) = scene.offer("large");
+        let mut receive = program(scene.root())
+            .args(["--json", "wormhole", "receive", &code, "--accept"])
+            .args(["--to", &scene.out, "--relay", &scene.url])
+            .stderr(File::options().write(true).open("/dev/ptmx").unwrap())
+            .spawn()
+            .unwrap();
+        send.wait_for_type("wormhole_connected");
+        kill_process(Pid::from_child(&receive), Signal::HUP).unwrap();
+        assert_eq!(receive.wait().unwrap().code(), Some(130));
+        assert_eq!((exit(send), scene.entries()), (4, 0));
     }
 
     #[test]

@@ -9,7 +9,7 @@ use super::{Codes, Which, is_offer_open};
 use crate::context::blocking;
 use crate::error::{Error, ErrorCode, destination_not_unicode};
 use crate::groups::absolute;
-use crate::view::SendByCode;
+use crate::view::{ReceivedByCode, SendByCode, TakeCode};
 
 impl Codes {
     pub(crate) async fn send_paths(&self, args: SendByCode) -> Result<(), Error> {
@@ -23,7 +23,7 @@ impl Codes {
     ///
     /// # Errors
     ///
-    /// `file-source-unusable`, and those of [`Self::offer`].
+    /// `file-source-unusable`, `closed` while locked, and those of [`Self::offer`].
     pub(crate) async fn send_items(
         &self,
         items: Vec<Item>,
@@ -31,8 +31,15 @@ impl Codes {
         relay: Option<&str>,
     ) -> Result<(), Error> {
         let payload = blocking(move || Payload::scan(items, skips_unreadable)).await??;
+        self.context.opened_data()?;
         let begin = |server, life_ms, clock| Exchange::send(payload, server, life_ms, clock);
         self.offer(relay, begin).await
+    }
+
+    /// Waits for a text or an offer of files. Fails with `closed` while the app is locked.
+    pub(crate) async fn receive_any(&self, args: TakeCode) -> Result<ReceivedByCode, Error> {
+        self.context.opened_data()?;
+        self.receive(&args, Exchange::receive).await
     }
 
     /// Accepts the open offer, and starts to save it in `folder`.
@@ -61,8 +68,9 @@ impl Codes {
 
     /// Where the accepted file or folder was saved.
     pub(crate) fn saved(&self) -> Option<PathBuf> {
-        let status = self.state().codes.get(&Which::TextTaken)?.exchange.status();
-        status.files?.saved
+        let (is_locked, state) = (self.is_locked(), self.state());
+        let taken = state.visible(Which::TextTaken, is_locked)?;
+        taken.exchange.status().files?.saved
     }
 
     /// Returns how a transfer of files has ended, once.

@@ -11,7 +11,7 @@ use sealpost_protocol::wormhole::WormholeCode;
 use sealpost_protocol::wormhole::code::{self, CodeError};
 use zeroize::Zeroizing;
 
-use super::{Codes, OfWindow, Place, Which, read_place};
+use super::{Codes, OfWindow, Place, Which};
 use crate::error::{Error, ErrorCode};
 use crate::view::{CodeReading, StartCode, TakeCode, TakenInvitation};
 
@@ -39,7 +39,7 @@ impl Codes {
         let link = Zeroizing::new(self.groups.invitation(&args.group)?);
         let is_here = self.relay.public_key() == Some(*relay.public_key());
         let place = match &args.relay {
-            Some(typed) => read_place(typed)?,
+            Some(typed) => Place::remote(RelayUrl::read_typed(typed)?),
             None if is_here => self.code_place_here()?,
             None => announced_web(&relay, &self.context.setup.discovery.found())
                 .or_else(|| net::web_url(&relay).ok())
@@ -81,8 +81,8 @@ impl Codes {
     /// `code-cancelled` also where it was given up with the invitation here.
     pub(crate) async fn take_code(&self, args: TakeCode) -> Result<TakenInvitation, Error> {
         let typed = WormholeCode::read_typed(&args.code)?;
-        let place = read_place(&args.relay)?;
-        let url = place.server.mailbox().clone();
+        let url = RelayUrl::read_typed(&args.relay)?;
+        let place = Place::remote(url.clone());
         let host = url.host().to_owned();
         let begin = |_, life_ms, clock| {
             Exchange::take(Contents::Invitation, typed.code, url, life_ms, clock)

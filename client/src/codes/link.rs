@@ -2,6 +2,7 @@
 
 use sealpost_engine::transfer::by_code::Server;
 use sealpost_protocol::wormhole::WormholeCode;
+use sealpost_protocol::wormhole::hints::Endpoint;
 use sealpost_protocol::wormhole::uri::TransferUri;
 
 use crate::error::Error;
@@ -25,6 +26,14 @@ pub fn read_code_link(text: &str) -> Result<Option<CodeLink>, Error> {
     }))
 }
 
+/// Reads a typed code, or a link's. Nobody has typed the latter, so it is never corrected.
+pub(super) fn read_code(text: &str) -> Result<WormholeCode, Error> {
+    Ok(match TransferUri::is_meant(text) {
+        true => TransferUri::parse(text)?.code,
+        false => WormholeCode::read_any(text)?.code,
+    })
+}
+
 pub(super) fn write(code: WormholeCode, server: &Server) -> String {
     let rendezvous = (!server.is_public()).then(|| server.mailbox().to_server());
     TransferUri::new(code, rendezvous).to_text().to_string()
@@ -32,8 +41,8 @@ pub(super) fn write(code: WormholeCode, server: &Server) -> String {
 
 /// A link can spell the public server in other ways, and the user must agree to those too.
 fn is_on_public_host(server: &Server) -> bool {
-    let host = server.mailbox().host().trim_end_matches('.');
-    host.eq_ignore_ascii_case(Server::public().mailbox().host())
+    let url = server.mailbox();
+    Endpoint::new(url.host(), url.port()).is_some_and(|endpoint| endpoint.is_public_server())
 }
 
 #[cfg(test)]
@@ -41,11 +50,22 @@ mod tests {
     use super::*;
 
     #[test]
+    fn only_a_typed_code_is_corrected() {
+        let read = |text| read_code(text).unwrap().to_text().to_string();
+        assert_eq!(read("7-velv-cott-abbe"), "7-velvet-cottage-abbey");
+        assert_eq!(
+            read("wormhole-transfer:7-velv-cott-abbe"),
+            "7-velv-cott-abbe"
+        );
+    }
+
+    #[test]
     fn link_is_public_if_it_implies_or_names_that_host() {
         for (query, is_public) in [
             ("", true),
             ("?rendezvous=ws://relay.magic-wormhole.io:4000/v1", true),
             ("?rendezvous=wss://RELAY.magic-wormhole.io", true),
+            ("?rendezvous=ws://transit.magic-wormhole.io.:4000", true),
             ("?rendezvous=wss://example.org/v1", false),
         ] {
             let link = read_code_link(&format!("wormhole-transfer:7-a-b{query}"));

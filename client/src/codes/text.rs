@@ -11,7 +11,7 @@ use sealpost_engine::transfer::by_code::{Exchange, Server};
 use sealpost_protocol::wormhole::WormholeCode;
 use zeroize::Zeroizing;
 
-use super::{Codes, WaitedFor, Which, read_place};
+use super::{Codes, WaitedFor, Which, link, read_place};
 use crate::error::{Error, ErrorCode};
 use crate::view::{ReceivedByCode, ReceivedText, SendText, TakeCode};
 
@@ -78,12 +78,12 @@ impl Codes {
     /// # Errors
     ///
     /// `code-invalid`, `code-relay-invalid`, those of [`Self::check_ready`], and the exchange's own.
-    pub(crate) async fn receive(
+    pub(super) async fn receive(
         &self,
         args: &TakeCode,
         begin: impl FnOnce(WormholeCode, Server, Option<u64>, Arc<dyn Clock>) -> Exchange,
     ) -> Result<ReceivedByCode, Error> {
-        let code = WormholeCode::read_any(&args.code)?.code;
+        let code = link::read_code(&args.code)?;
         let place = read_place(&args.relay)?;
         let waited_for = {
             let _lifecycle = self.context.lifecycle.lock().await;
@@ -96,10 +96,8 @@ impl Codes {
         Ok(ReceivedByCode { text })
     }
 
-    /// Fails while the app is locked, or has unfinished files in this direction. The caller holds
-    /// the lifecycle lock.
+    /// Fails if this direction has unfinished files. The caller holds the lifecycle lock.
     fn check_ready(&self, which: Which) -> Result<(), Error> {
-        self.context.opened_data()?;
         match self.state().codes.get(&which) {
             Some(one) if one.has_files() && one.goes_on() => {
                 Err(Error::new(ErrorCode::NotAvailable).with_reason("codeBusy"))

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use sealpost_engine::core::hand_over::{HandOverEnd, Stage};
 use sealpost_engine::discovery::FoundRelay;
 use sealpost_engine::net;
-use sealpost_engine::transfer::by_code::{FileStage, Status};
+use sealpost_engine::transfer::by_code::{FileStage, Server, Status};
 
 use super::{Codes, HandedOver, Which, is_offer_open, link};
 use crate::error::Error;
@@ -21,8 +21,8 @@ impl Codes {
     pub(crate) fn view(&self, found: &[FoundRelay]) -> CodesView {
         self.end_stale_invitation();
         let relays = self.known_relays(found);
-        let state = self.state();
-        let view = |which| state.codes.get(&which).map(|one| code_view(which, one));
+        let (is_locked, state) = (self.is_locked(), self.state());
+        let view = |which| Some(code_view(which, state.visible(which, is_locked)?));
         CodesView {
             given: view(Which::Given),
             taken: view(Which::Taken),
@@ -34,9 +34,9 @@ impl Codes {
     }
 
     pub(crate) fn details(&self) -> CodeDetails {
-        let state = self.state();
+        let (is_locked, state) = (self.is_locked(), self.state());
         let [given, taken] =
-            [Which::TextGiven, Which::TextTaken].map(|which| state.codes.get(&which));
+            [Which::TextGiven, Which::TextTaken].map(|which| state.visible(which, is_locked));
         let link = given.and_then(|one| {
             let standing = one.exchange.status().standing;
             let code = standing.code.filter(|_| standing.stage == Stage::Waiting)?;
@@ -75,7 +75,8 @@ impl Codes {
         let mut keys = BTreeSet::from_iter(self.relay.public_key());
         let mut relays: Vec<CodeRelayView> = Vec::new();
         for (key, url, kind, name) in nearby.chain(of_groups) {
-            let relay = url.to_spoken();
+            // A host named `public` must not be taken for the public servers.
+            let relay = Server::from(url).to_spoken();
             if keys.insert(key) && relays.iter().all(|one| one.relay != relay) {
                 relays.push(CodeRelayView { relay, kind, name });
             }

@@ -58,6 +58,15 @@ impl Strangers {
         assert!(received.text.is_none());
     }
 
+    async fn start_long_transfer(&self) {
+        let path = self.file("large", b"");
+        fs::File::create(&path).unwrap().set_len(512 << 20).unwrap();
+        self.show_offer(path).await;
+        let args = json!({ "folder": self.downloads });
+        self.ben.json("accept_by_code", args).await;
+        until_transfer(&self.ben, |transfer| transfer.done_bytes > 0).await;
+    }
+
     async fn transfer(&self, name: &str, bytes: &[u8]) -> PathBuf {
         self.show_offer(self.file(name, bytes)).await;
         self.ben.controller.accept_to_downloads().await.unwrap();
@@ -167,22 +176,49 @@ async fn receive_text_refuses_files() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn lock_ends_a_transfer_and_leaves_neither_files_nor_names() {
+async fn accepted_transfer_is_hidden_by_a_lock_and_outlasts_it() {
     let both = Strangers::new().await;
     let (ben, passphrase) = (&both.ben, both.ben.set_passphrase().await);
-    let path = both.file("large", b"");
-    fs::File::create(&path).unwrap().set_len(512 << 20).unwrap();
-    both.show_offer(path).await;
-    ben.json("accept_by_code", json!({ "folder": both.downloads }))
-        .await;
-    until_transfer(ben, |transfer| transfer.done_bytes > 0).await;
+    both.start_long_transfer().await;
     ben.controller.lock().await.unwrap();
-    assert_eq!(fs::read_dir(&both.downloads).unwrap().count(), 0);
     assert!(details(ben).await.taken.is_none());
-    assert_eq!(
-        ended(&both.anna).await.failure.unwrap().reason,
-        "cancelledByPeer"
-    );
+    assert!(ben.controller.view().await.codes.text_taken.is_none());
+    ben.json("unlock", passphrase).await;
+    assert_eq!(ben.controller.view().await.codes.lost, None);
+    assert_eq!(details(ben).await.taken.unwrap().transfer.failure, None);
+    ben.controller.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn exit_ends_a_transfer_and_leaves_no_files() {
+    let both = Strangers::new().await;
+    both.start_long_transfer().await;
+    both.ben.controller.close().await;
+    assert_eq!(fs::read_dir(&both.downloads).unwrap().count(), 0);
+    let failure = ended(&both.anna).await.failure.unwrap();
+    assert_eq!(failure.reason, "cancelledByPeer");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn text_needs_no_unlocked_profile() {
+    let both = Strangers::new().await;
+    for app in [&both.anna, &both.ben] {
+        app.controller.lock().await.unwrap();
+    }
+    let text = json!({ "text": "hello", "relay": both.relay.url().to_text() });
+    both.anna.json("send_text", text).await;
+    let received = both.ben.controller.receive_text(both.code().await).await;
+    assert_eq!(received.unwrap().text, "hello");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn lock_declines_an_open_offer() {
+    let both = Strangers::new().await;
+    let (ben, passphrase) = (&both.ben, both.ben.set_passphrase().await);
+    both.show_offer(both.file("notes.txt", b"milk")).await;
+    ben.controller.lock().await.unwrap();
+    assert!(details(ben).await.taken.is_none());
+    assert_eq!(ended(&both.anna).await.failure.unwrap().reason, "declined");
 
     let code = take("7-purple-sausages", &both.relay.url().to_text());
     let locked = ben.controller.receive_by_code(code).await;

@@ -35,7 +35,7 @@
   const going = $derived(busy ? taken : null);
   const count = $derived(Math.max(0, typed.trim().split(/[\s-]+/).length - 1));
   const request = $derived.by((): TakeCode | null => {
-    if (link !== null) return link.isPublic && !allowsPublic ? null : { code: link.code, relay: link.relay };
+    if (link !== null) return link.isPublic && !allowsPublic ? null : { code: typed, relay: link.relay };
     return reading?.code != null && relay.trim() !== "" ? { code: typed, relay: relay.trim() } : null;
   });
 
@@ -84,6 +84,7 @@
     typed = "";
     reading = null;
     link = null;
+    allowsPublic = false;
     failure = null;
     if (files === null) reception.forget();
     else reception.giveUp();
