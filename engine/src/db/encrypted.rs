@@ -152,6 +152,8 @@ pub(crate) fn set_checkpoint_on_close(
 /// Sets the durability and safety pragmas. This may write, so check the file's version first.
 pub(crate) fn configure(connection: &Connection) -> rusqlite::Result<()> {
     connection.set_prepared_statement_cache_capacity(STATEMENTS_KEPT);
+    // Otherwise plans depend on bound values, and a statement with `LIMIT ?` is compiled at each use.
+    connection.set_db_config(DbConfig::SQLITE_DBCONFIG_ENABLE_QPSG, true)?;
     let mode: String =
         connection.pragma_update_and_check(None, "journal_mode", "WAL", |row| row.get(0))?;
     tracing::debug!(wal = mode == "wal", "store opened");
@@ -257,6 +259,22 @@ pub(crate) fn assert_full_fsync(connection: &Connection) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_statement_with_a_bound_limit_is_compiled_once() {
+        let connection = Connection::open_in_memory().unwrap();
+        configure(&connection).unwrap();
+        let mut statement = connection
+            .prepare("SELECT name FROM sqlite_master LIMIT ?1")
+            .unwrap();
+        for limit in 1..=3 {
+            assert_eq!(statement.exists([limit]), Ok(false));
+        }
+        assert_eq!(
+            statement.get_status(rusqlite::StatementStatus::RePrepare),
+            0
+        );
+    }
 
     #[test]
     fn full_fsync_is_on_before_and_after_configure() {
