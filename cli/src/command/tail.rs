@@ -57,13 +57,9 @@ pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
     follower.handle(Event::Resync).await?;
     while !follower.is_finished() {
         tokio::select! {
-            event = group.next_event() => follower.handle(event).await?,
-            line = next_text(&mut lines, output) => {
-                let queued = skip_too_large(queue(&group, line, None).await, output)?;
-                if queued.is_some_and(|(_, outbox)| outbox.is_held) && !std::mem::replace(&mut is_hold_noted, true) {
-                    output.note("words-open", "held", &Value::Null);
-                }
-            }
+            // Input comes last. Each line causes several events, and if those overflowed, the whole
+            // history would be read again.
+            biased;
             // No event reports that the same members are in another list.
             () = sleep(POLL_INTERVAL), if args.members => follower.print_members().await?,
             () = sleep_until(follower.check_at.unwrap_or_else(Instant::now)), if follower.check_at.is_some() => {
@@ -74,6 +70,13 @@ pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
                 // Without `--count`, a signal is the normal end.
                 let saver = follower.saver.as_ref().filter(|_| args.count.is_some());
                 return saver.map_or(Ok(()), Saver::outcome_when_interrupted);
+            }
+            event = group.next_event() => follower.handle(event).await?,
+            line = next_text(&mut lines, output) => {
+                let queued = skip_too_large(queue(&group, line, None).await, output)?;
+                if queued.is_some_and(|(_, outbox)| outbox.is_held) && !std::mem::replace(&mut is_hold_noted, true) {
+                    output.note("words-open", "held", &Value::Null);
+                }
             }
         }
     }
