@@ -31,7 +31,7 @@ struct Case {
     name: &'static str,
     relay_settings: &'static [(&'static str, &'static str)],
     /// Returns the seconds of one run.
-    run: fn(&Group) -> Result<f64>,
+    run: fn(&mut Group) -> Result<f64>,
     ratio_max: f64,
 }
 
@@ -97,12 +97,12 @@ fn compare(case: &Case, baseline: Build<'_>, rounds: usize) -> Result<f64> {
                 relay_settings: case.relay_settings,
                 is_delayed: false,
             };
-            let group = Group::with(1, setup)?;
+            let mut group = Group::with(1, setup)?;
             ensure!(
                 wraps(&group)? || build != Build::Current,
                 "texts aren't wrapped"
             );
-            seconds[side].push((case.run)(&group)?);
+            seconds[side].push((case.run)(&mut group)?);
         }
     }
     let [before, now] = seconds;
@@ -125,15 +125,18 @@ fn wraps(group: &Group) -> Result<bool> {
 }
 
 /// Catches up on texts that were pushed in batches, each of which shares one encapsulation.
-fn catch_up_on_burst(group: &Group) -> Result<f64> {
+fn catch_up_on_burst(group: &mut Group) -> Result<f64> {
+    // A running relay takes the texts about as fast as they are written, so no batches would form.
+    group.relay.stop()?;
     let mut sending = group.sender.start(&["tail", "--stdin"])?;
     write(&mut sending, CATCH_UP_TEXTS - 1)?;
     read(&mut sending, CATCH_UP_TEXTS - 1)?;
+    group.relay.resume()?;
     catch_up(group, sending)
 }
 
 /// Catches up on texts that were pushed one by one, so that each costs a decapsulation.
-fn catch_up_on_singles(group: &Group) -> Result<f64> {
+fn catch_up_on_singles(group: &mut Group) -> Result<f64> {
     let store = RelayStore::open(group.relay.folder())?;
     let mut sending = group.sender.start(&["tail", "--stdin"])?;
     for number in 1..CATCH_UP_TEXTS {
@@ -167,7 +170,7 @@ fn catch_up(group: &Group, mut sending: RunningCommand) -> Result<f64> {
 }
 
 /// From the first line of input until the recipient has printed the last. Both are connected.
-fn burst(group: &Group) -> Result<f64> {
+fn burst(group: &mut Group) -> Result<f64> {
     let mut receiving = group.recipients[0].start(&["tail"])?;
     let mut sending = group.sender.start(&["tail", "--stdin"])?;
     sending.type_line("ready")?;
@@ -179,7 +182,7 @@ fn burst(group: &Group) -> Result<f64> {
 }
 
 /// From starting the sender until both commands have exited.
-fn file(group: &Group) -> Result<f64> {
+fn file(group: &mut Group) -> Result<f64> {
     let (folder, target) = (tempfile::tempdir()?, tempfile::tempdir()?);
     let source = Source::file(folder.path(), FILE_BYTES)?;
     let seconds = group.transfer(&source, &[target.path()])?;
