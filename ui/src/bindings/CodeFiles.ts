@@ -3,4 +3,31 @@ import type { FileChanges } from "./FileChanges";
 import type { FileItem } from "./FileItem";
 import type { TransferView } from "./TransferView";
 
-export type CodeFiles = { item: FileItem, fileCount: number, transfer: TransferView, isDirect: boolean | null, isOpenable: boolean, changes: FileChanges, };
+/**
+ * A file or folder that travels by a code.
+ */
+export type CodeFiles = { 
+/**
+ * Its name and size.
+ */
+item: FileItem, 
+/**
+ * How many files it has, according to the sender.
+ */
+fileCount: number, 
+/**
+ * Its progress. The state is `offered` until the recipient accepts, and `failed` is final.
+ */
+transfer: TransferView, 
+/**
+ * Whether the two sides are connected without a relay; null until they are connected.
+ */
+isDirect: boolean | null, 
+/**
+ * Whether its name is that of a type of file that the window opens.
+ */
+isOpenable: boolean, 
+/**
+ * What this device left out or renamed.
+ */
+changes: FileChanges, };
