@@ -607,7 +607,7 @@ pub(crate) struct RelayRun {
     /// Port for health checks; none when left out.
     #[arg(long, value_name = "PORT")]
     pub(crate) health_port: Option<u16>,
-    /// Port for links to phones and other paired devices; 0 takes a free one, none when left
+    /// Port for short codes, phones and other paired devices; 0 takes a free one, none when left
     /// out.
     #[arg(long, value_name = "PORT")]
     pub(crate) web_port: Option<u16>,

@@ -98,7 +98,7 @@ impl Lifetime {
 /// Which receipts a device sends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum ReceiptKind {
-    /// None. Senders then can't resend what the relay loses.
+    /// None. Senders with release 0.2 then can't resend what the relay loses.
     Off,
     /// That a message is stored here.
     Delivery,

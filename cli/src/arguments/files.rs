@@ -113,6 +113,6 @@ pub(crate) enum FilesCommand {
         /// Its position in `files`.
         position: u64,
     },
-    /// Delete the profile's encrypted copies, in all groups; most can't be downloaded again.
+    /// Delete the profile's encrypted copies, in all groups; only members may still have them.
     Free,
 }

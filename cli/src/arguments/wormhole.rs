@@ -44,7 +44,7 @@ pub(crate) struct WormholeReceive {
     /// Folder to save files into, created if it is missing; the current one when left out.
     #[arg(long, value_name = "DIR")]
     pub(crate) to: Option<PathBuf>,
-    /// Accept files without asking. Outside a terminal, files need this or `--to`.
+    /// Accept files without asking, as a script that gives no input must.
     #[arg(long)]
     pub(crate) accept: bool,
     #[command(flatten)]
