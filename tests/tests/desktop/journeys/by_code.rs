@@ -70,6 +70,8 @@ async fn file_and_folder_reach_a_stranger_only_once_accepted() -> anyhow::Result
     let (album, target) = (anna.home().join("album"), ben.home().join("target"));
     let film = album.join("2026/film.bin");
     write_random(&film, 1_500_000)?;
+    // GTK's dialog would complete the typed path to an only subfolder.
+    fs::create_dir(album.join("empty"))?;
     fs::create_dir(&target)?;
     anna.click("text-end").await?;
     anna.click("code-pick-folder").await?;
@@ -81,6 +83,7 @@ async fn file_and_folder_reach_a_stranger_only_once_accepted() -> anyhow::Result
     ben.see_text("file-state", "Saved in target").await?;
     assert_eq!(names_in(&target)?, ["album"]);
     assert_eq!(digest(&target.join("album/2026/film.bin"))?, digest(&film)?);
+    assert!(target.join("album/empty").is_dir());
     ben.finish().await?;
     anna.finish().await
 }
