@@ -41,6 +41,10 @@ fn contents(folder: impl AsRef<Path>) -> Vec<String> {
     let mut lines = Vec::new();
     for child in fs::read_dir(folder).unwrap().map(Result::unwrap) {
         let name = child.file_name().into_string().unwrap();
+        // Wine lists the stream that marks a download as a file.
+        if cfg!(windows) && name.ends_with(":Zone.Identifier") {
+            continue;
+        }
         assert!(!child.path().is_symlink());
         if child.path().is_dir() {
             let inner = contents(child.path());
