@@ -1,6 +1,5 @@
 // A deleted, edited or expired text is nowhere on the phone: not in its store and not in the page.
 
-import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
 import { itFull } from "../../tests/tier";
 import { MISSING_QUOTE, type Quote } from "../src/conversation/feed";
@@ -165,17 +164,9 @@ it("a phone whose clock is ahead expires nothing early", async () => {
 });
 
 itFull("the page of release 0.1 keeps working, and its store catches up after a reload", async () => {
-  const talk = new Talk(await open());
+  // The old page has to do the pairing too, because it stops at a link whose keys have moved.
+  const talk = new Talk(await open({ release: RELEASE_0_1 }));
   const { page, scene } = talk;
-  await page.route(/\/p\/page\.(js|css)\?/, (route) => {
-    const name = new URL(route.request().url()).pathname.replace("/p/", "");
-    return route.fulfill({
-      body: execFileSync("git", ["show", `${RELEASE_0_1}:relay/page/${name}`]),
-      contentType: name.endsWith("js") ? "text/javascript" : "text/css",
-    });
-  });
-  await page.reload();
-  await page.getByTestId("group").tap();
   await talk.post(message(1, MARKER), message(2, "plain"), detailed(3, "with details", { edited: true }));
   await talk.post(...fillers(4));
   await talk.write("from the old page");
@@ -185,7 +176,7 @@ itFull("the page of release 0.1 keeps working, and its store catches up after a 
   await scene.sees("message-text", "still shown");
   expect(await page.getByTestId("message-actions").count()).toBe(0);
 
-  await page.unrouteAll();
+  await scene.updatePage();
   await scene.reload();
   expect(await scene.desktop.hearBody("check")).toMatchObject({ revision: null });
   await talk.revise();

@@ -1,7 +1,8 @@
 // A paired phone with a group open, for the tests of files.
 
+import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import type { Browser, Page } from "playwright-core";
+import type { Browser, BrowserContext, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
 import { launch } from "../../tests/browser";
 import type { FromDesktop, Message } from "../src/feed";
@@ -11,6 +12,23 @@ import { Desktop } from "./desktop";
 import { message } from "./messages";
 import { BROWSER_OPTIONS, type PhoneLook, TestPhone } from "./page";
 import { type Relay, startRelay } from "./relay";
+
+const SCRIPT_AND_STYLE = /\/p\/page\.(js|css)\?/;
+
+interface SceneLook extends PhoneLook {
+  /** The commit whose page the phone gets, until `updatePage`. */
+  release?: string;
+}
+
+async function serveRelease(context: BrowserContext, commit: string): Promise<void> {
+  await context.route(SCRIPT_AND_STYLE, (route) => {
+    const name = new URL(route.request().url()).pathname.replace("/p/", "");
+    return route.fulfill({
+      body: execFileSync("git", ["show", `${commit}:relay/page/${name}`]),
+      contentType: name.endsWith("js") ? "text/javascript" : "text/css",
+    });
+  });
+}
 
 export class Scene {
   readonly #files: (Files & { position: number })[] = [];
@@ -22,13 +40,21 @@ export class Scene {
     readonly computer: Computer,
   ) {}
 
-  static async open(browser: Browser, relay: Relay, look: PhoneLook = {}): Promise<Scene> {
+  static async open(browser: Browser, relay: Relay, look: SceneLook = {}): Promise<Scene> {
     const phone = await TestPhone.open(browser, relay, look);
+    if (look.release !== undefined) await serveRelease(phone.context, look.release);
     const [desktop, computer] = [new Desktop(relay.base), await Computer.serve(phone.context)];
     const scene = new Scene(phone, await phone.pair(desktop), desktop, computer);
     await scene.share(["home"]);
+    // Older pages don't open an only group by themselves.
+    if (look.release !== undefined) await scene.page.getByTestId("group").tap();
     await scene.page.getByTestId("conversation").waitFor();
     return scene;
+  }
+
+  /** Serves the current page from the next reload on. */
+  updatePage(): Promise<void> {
+    return this.phone.context.unroute(SCRIPT_AND_STYLE);
   }
 
   share(ids: string[], abilities: string[] = []): Promise<void> {
@@ -131,7 +157,7 @@ export class Scene {
 }
 
 /** Starts a relay and a browser for the calling file, and closes each test's phones after it. */
-export function useScenes(): (look?: PhoneLook) => Promise<Scene> {
+export function useScenes(): (look?: SceneLook) => Promise<Scene> {
   let relay: Relay;
   let browser: Browser;
   const scenes: Scene[] = [];
