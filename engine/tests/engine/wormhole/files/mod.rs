@@ -154,6 +154,16 @@ async fn cut_or_corrupted_transfer_fails_on_both_sides_and_leaves_nothing() {
         let mut rig = Rig::start().await;
         let sides = rig.stalled_transfer(BIG_BYTES).await;
         rig.verdict.send_replace(verdict);
+        if verdict == Verdict::Cut {
+            // The side that notices first may wait in vain for the other's reason, so time must pass.
+            let clock = rig.clock.clone();
+            tokio::spawn(async move {
+                loop {
+                    tokio::time::sleep(Duration::from_secs(1)).await;
+                    clock.advance(1_000);
+                }
+            });
+        }
         for side in &sides {
             assert_eq!(outcome(side).await, Err(failure));
         }
