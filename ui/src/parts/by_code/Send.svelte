@@ -45,7 +45,7 @@
     {#if hasEnded(code)}{@render endButton(code)}{:else}<p class="hint">{t("by-code-keep-open")}</p>{/if}
   </CodeFileCard>
 {:else}
-  {@const patience = patienceSentence(code, clock.nowMs)}
+  {@const waitHint = patienceSentence(code, clock.nowMs)}
   <section class="card stack" tabindex="-1" data-testid="text-code" data-step={code.step} {@attach catchFocus}>
     {#if code.failure}<ErrorText error={code.failure} />{/if}
     {#if code.step === "waiting"}<ShareCode {code} />{/if}
@@ -54,7 +54,7 @@
     {:else if sentence !== null && !code.failure}
       <Waiting text={sentence} />
     {/if}
-    {#if patience}<p class="hint" role="status">{patience}</p>{/if}
+    {#if waitHint}<p class="hint" role="status">{waitHint}</p>{/if}
     {@render endButton(code)}
   </section>
 {/if}

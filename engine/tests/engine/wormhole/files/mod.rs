@@ -155,7 +155,7 @@ async fn cut_or_corrupted_transfer_fails_on_both_sides_and_leaves_nothing() {
         let sides = rig.stalled_transfer(BIG_BYTES).await;
         rig.verdict.send_replace(verdict);
         if verdict == Verdict::Cut {
-            // The side that notices first may wait in vain for the other's reason, so time must pass.
+            // The side that notices first may get no reason from the other, and has to time out.
             let clock = rig.clock.clone();
             tokio::spawn(async move {
                 loop {
