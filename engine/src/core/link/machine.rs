@@ -480,9 +480,12 @@ impl Link {
 
     /// The incarnation of the mailbox, as an answer says it.
     pub(super) fn note_created(&mut self, created_ms: Option<u64>) {
-        if created_ms.is_none() || created_ms == self.created_ms {
+        let Some(new_ms) = created_ms.filter(|_| created_ms != self.created_ms) else {
             return;
-        }
+        };
+        // This can't wait for the HEAD: a restored relay may bring the earlier mailbox back, with
+        // rows that the other device has passed by then.
+        self.outbox.requeue_lost(new_ms, u64::MAX, &mut self.step);
         if self.created_ms.is_some() {
             self.sending.known = None;
             self.wants_head = true;

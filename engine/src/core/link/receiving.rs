@@ -151,7 +151,11 @@ impl Link {
                     None => self.pass_over(found.sequence, created_ms, now_ms),
                 }
             }
-            Err(OpenError::Stale { payload, .. }) => self.note_stale(&payload, epoch),
+            Err(OpenError::Stale { sequence, payload }) => {
+                if let Some(payload) = self.read_payload(&payload, epoch) {
+                    self.note_stale(&payload, sequence, created_ms);
+                }
+            }
             Err(error) => {
                 if matches!(error, OpenError::Version(_)) && !self.is_peer_newer {
                     self.is_peer_newer = true;
@@ -210,18 +214,26 @@ impl Link {
 
     /// Authentic, but not above what was accepted. One with a message that never came says
     /// that the other device counts too low, and must send it again.
-    fn note_stale(&mut self, payload: &[u8], epoch: Option<u32>) {
-        let Some(payload) = self.read_payload(payload, epoch) else {
-            return;
-        };
+    fn note_stale(&mut self, payload: &Payload, sequence: u64, created_ms: Option<u64>) {
         let is_for_app = matches!(payload.header.kind, Kind::Msg | Kind::State);
         if is_for_app && !self.accepted.knows(&payload.header.id) {
             self.owed.needs_resync = true;
+        } else if self.row.last_received == Some(sequence) && self.row.received_in != created_ms {
+            // An unanswered PUT was repeated into another mailbox. Its sender now waits for an
+            // acknowledgement that names this one.
+            self.row.received_in = created_ms;
+            self.is_row_changed = true;
+            self.owe_ack(self.now_ms.saturating_add(timing::ACK_DELAY_MS));
         }
     }
 
     fn accept(&mut self, payload: Payload, now_ms: u64) {
         let header = payload.header;
+        if header.kind == Kind::Resync {
+            // This comes first, because the acknowledgement may cover the missing rows.
+            self.outbox.requeue_all(&mut self.step);
+            self.sending.known = None;
+        }
         if let Some(ack) = header.ack {
             self.take_ack(ack);
         }
@@ -245,12 +257,9 @@ impl Link {
                         .push(LinkEffect::Tell(LinkEvent::Arrived(header.id)));
                 }
             }
-            Kind::Resync => {
-                self.outbox.requeue_all(&mut self.step);
-                self.sending.known = None;
-            }
             Kind::Bye => self.end_by_bye(now_ms),
             Kind::Ack
+            | Kind::Resync
             | Kind::Hello
             | Kind::Challenge
             | Kind::Reveal

@@ -135,11 +135,12 @@ impl Link {
     }
 
     fn next_owner(&self, now_ms: u64) -> Option<Owner> {
-        if let Some(row) = self.outbox.next_unsent() {
-            return Some(Owner::Row(row.id));
-        }
+        // A row carries an acknowledgement, which may cover what the `resync` is about to ask for.
         if self.owed.is_resync_due(now_ms) {
             return Some(Owner::Resync);
+        }
+        if let Some(row) = self.outbox.next_unsent() {
+            return Some(Owner::Row(row.id));
         }
         let is_ack_due = self.owed.ack_at_ms.is_some_and(|at_ms| at_ms <= now_ms);
         is_ack_due.then_some(Owner::Ack)

@@ -165,6 +165,46 @@ describe("acknowledgement and resync (7.2)", () => {
     expect([a.delivered, b.delivered]).toEqual([["1", "2", "3"], ["1", "2", "3"]]);
   });
 
+  it("names the new mailbox when an unanswered envelope was repeated there", () => {
+    const { door, a, b } = pair();
+    b.network = (request, perform) => {
+      if (request.is === "put") {
+        b.network = (_, next) => next();
+        perform();
+        a.fetch();
+        door.mailboxes.clear();
+        a.later(1);
+        a.fetch();
+      }
+      return perform();
+    };
+    b.send("x");
+    const storedIn = b.durable.outbox[0]?.createdMs;
+    expect(a.durable.row.receivedIn).not.toBe(storedIn);
+    a.fetch();
+    expect([a.delivered, a.durable.row.receivedIn]).toEqual([["x"], storedIn]);
+  });
+
+  it("sends a stale message again although the resync acknowledges a later one", () => {
+    const { a, b } = pair();
+    b.send("overtaken");
+    b.send("later");
+    // The reader has accepted the first number in another mailbox.
+    a.durable.row = { ...a.durable.row, lastReceived: b.durable.outbox[0]?.seq ?? null, receivedIn: 1 };
+    a.restart();
+    settle(a, b);
+    expect(a.delivered).toEqual(["later", "overtaken"]);
+  });
+
+  it("queues the rows again as soon as the relay names another mailbox", () => {
+    const { b } = pair();
+    b.send("x");
+    b.network = () => ({ is: "noAnswer" });
+    b.link.handleWatch({ is: "frame", direction: "a2b", type: "stored", count: null, createdMs: 1 }, b.nowMs);
+    b.run();
+    expect(b.durable.outbox.map(({ seq }) => seq)).toEqual([null]);
+  });
+
   it("asks for a resync at most once in ten minutes", () => {
     const { door, a, b } = pair();
     a.send("x");

@@ -108,7 +108,7 @@ export class Judgement {
     this.memory.claimedAtMs = nowMs;
     this.memory.hasMadeMailbox ||= isNew;
     if (isNew) this.sending.forgetOwn();
-    else this.sending.handleIncarnation(createdMs);
+    this.sending.handleIncarnation(createdMs);
     if (isNew && this.memory.row.established) this.memory.set({ unconfirmedSinceMs: this.memory.row.unconfirmedSinceMs ?? nowMs });
     this.memory.set({ established: true, lost: false });
     this.memory.tell({ is: "claimed", isNew });

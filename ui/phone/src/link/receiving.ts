@@ -125,20 +125,27 @@ export class Receiving {
       else this.#take(payload, nowMs);
     } else {
       const isNews = payload !== null && (payload.kind === "msg" || payload.kind === "state") && !memory.isAccepted(payload.id);
-      if (isNews) this.sending.owesResync();
+      if (isNews) {
+        this.sending.owesResync();
+      } else if (slot === memory.row.lastReceived && createdMs !== memory.row.receivedIn) {
+        // An unanswered PUT was repeated into another mailbox. Its sender now waits for an
+        // acknowledgement that names this one.
+        memory.set({ receivedIn: createdMs });
+        this.sending.owesAck(nowMs);
+      }
     }
   }
 
   #take(payload: Payload, nowMs: number): void {
+    // This comes first, because the acknowledgement may cover the missing rows.
+    if (payload.kind === "resync") this.sending.requeue();
     this.#applyAck(payload);
     switch (payload.kind) {
-      case "resync":
-        this.sending.requeue();
-        break;
       case "bye":
         this.isEnded = true;
         break;
       case "ack":
+      case "resync":
       case "unknown":
         break;
       default:

@@ -19,6 +19,7 @@ interface Pending {
   bytes: Uint8Array;
   /** What it acknowledges. */
   acks: number | null;
+  acksIn: number | null;
 }
 
 /** What the relay said of the own direction. */
@@ -67,9 +68,13 @@ export class Sending {
     this.#isDoubted = true;
   }
 
-  /** The watch named an incarnation of the mailbox. */
+  /** The relay named an incarnation of the mailbox. */
   handleIncarnation(createdMs: number | null): void {
-    if (this.#own !== null && createdMs !== null && this.#own.createdMs !== createdMs) this.forgetOwn();
+    if (createdMs === null) return;
+    if (this.#own !== null && this.#own.createdMs !== createdMs) this.forgetOwn();
+    // This can't wait for the HEAD: a restored relay may bring the earlier mailbox back, with rows
+    // that the other side has passed by then.
+    this.requeue((row) => row.createdMs !== createdMs);
   }
 
   unblock(): void {
@@ -159,9 +164,7 @@ export class Sending {
     const last = state.last ?? 0;
     if (last > limit.TRUSTED_SEQUENCE_MAX) return "misbehaves";
     this.#own = { atMs: nowMs, last, count: state.count ?? 0, createdMs: state.createdMs };
-    for (const row of this.memory.outbox.values()) {
-      if (row.seq !== null && (row.createdMs !== state.createdMs || row.seq > last)) this.memory.putRow({ ...row, seq: null, createdMs: null });
-    }
+    this.requeue((row) => row.createdMs !== state.createdMs || (row.seq ?? 0) > last);
     this.#isDoubted = false;
     const ack = this.#ackStored;
     if (ack !== null && (ack.createdMs !== state.createdMs || ack.seq > last)) {
@@ -191,10 +194,10 @@ export class Sending {
     }
   }
 
-  /** Requeues all rows: the other side has none of them. */
-  requeue(): void {
+  /** Requeues the stored rows that the other side may lack: by default, all. */
+  requeue(isLost: (row: OutboxRow) => boolean = () => true): void {
     for (const row of this.memory.outbox.values()) {
-      if (row.seq !== null) this.memory.putRow({ ...row, seq: null, createdMs: null });
+      if (row.seq !== null && isLost(row)) this.memory.putRow({ ...row, seq: null, createdMs: null });
     }
   }
 
@@ -242,7 +245,7 @@ export class Sending {
     }
     this.memory.set({ floor: sequence });
     if (row !== null) this.memory.set({ isWriteKeyUsed: true });
-    this.#pending = { row: id, kind, sequence, bytes, acks: this.memory.row.lastReceived };
+    this.#pending = { row: id, kind, sequence, bytes, acks: this.memory.row.lastReceived, acksIn: this.memory.row.receivedIn };
     return this.#pending;
   }
 
@@ -259,13 +262,14 @@ export class Sending {
     this.#pending = null;
     this.#hasHadRoom = false;
     const createdMs = state.createdMs ?? this.#own?.createdMs ?? null;
+    this.handleIncarnation(createdMs);
     const row = pending.row === null ? undefined : this.memory.outbox.get(pending.row);
     if (row !== undefined) {
       this.memory.putRow({ ...row, seq: pending.sequence, createdMs });
       this.memory.tell({ is: "stored", id: row.id });
       this.memory.dropAcknowledged();
     }
-    if (pending.acks === this.memory.row.lastReceived) {
+    if (pending.acks === this.memory.row.lastReceived && pending.acksIn === this.memory.row.receivedIn) {
       this.#dropAck();
       if (pending.acks !== null && createdMs !== null) this.#ackStored = { seq: pending.sequence, createdMs };
     }

@@ -378,6 +378,53 @@ fn a_device_set_back_is_asked_to_send_again_above_what_is_known() {
 }
 
 #[test]
+fn envelope_repeated_into_a_new_mailbox_is_acknowledged_there() {
+    let mut rig = Rig::new();
+    rig.a.crash();
+    let envelope = sealed(&mut rig, 1, Kind::Msg, 1);
+    for _ in 0..2 {
+        rig.vanish();
+        rig.restart(Role::B);
+        rig.plant(Direction::AToB, 1, envelope.clone());
+        rig.advance(MINUTE_MS);
+        let ack = rig.last_put(Role::B).header.ack.unwrap();
+        let created_ms = rig.head(Direction::AToB).created_ms;
+        assert_eq!((ack.sequence, ack.created_ms), (1, created_ms));
+    }
+    assert_eq!(rig.b.texts(), ["by hand 1"]);
+}
+
+#[test]
+fn no_acknowledgement_covers_a_stale_message_before_the_resync() {
+    let mut rig = Rig::new();
+    rig.b.crash();
+    rig.send(Role::A, "overtaken");
+    // B has accepted number 2 in another mailbox, and A doesn't know of that.
+    rig.b.snapshot.row.last_received = Some(2);
+    rig.b.snapshot.row.received_in = Some(NOW_MS + 7);
+    rig.a.snapshot.row.floor = 2;
+    rig.restart(Role::A);
+    rig.send(Role::A, "later");
+    rig.queue_offline(Role::B, "carries an acknowledgement");
+    rig.start(Role::B);
+    rig.advance(MINUTE_MS);
+    assert_eq!(rig.b.texts(), ["later", "overtaken"]);
+}
+
+#[test]
+fn any_response_from_another_mailbox_queues_the_rows_again() {
+    let mut rig = Rig::new();
+    rig.b.crash();
+    rig.send(Role::A, "one");
+    let mut claimed = Done::default();
+    claimed.headers.created_ms = Some(NOW_MS + 7);
+    let fates = [Fate::Answered(Answer::Done(claimed)), Fate::Lost];
+    rig.a.fates.extend(fates);
+    rig.restart(Role::A);
+    assert_eq!(rig.a.snapshot.outbox[0].stored, None);
+}
+
+#[test]
 fn a_relay_that_replays_old_envelopes_causes_one_resync_in_ten_minutes() {
     let mut rig = Rig::new();
     rig.send(Role::A, "one");
