@@ -65,7 +65,7 @@ async fn tray_and_notifications_lead_to_the_right_place() {
     check_second_start(&stage, &window, &link).await.unwrap();
 
     let app = window.app_id();
-    tray.choose("Quit").unwrap();
+    tray.quit().unwrap();
     wait_until("the end of the app", || {
         (!sealpost_tests::fixtures::process::is_alive(app)).then_some(())
     })
@@ -230,7 +230,7 @@ async fn a_hidden_start_stays_hidden_and_an_icon_comes_with_the_tray() {
     tray.until_icon().unwrap();
     tray.until_line("No groups yet", |_| true).unwrap();
     assert!(app.is_running());
-    tray.choose("Quit").unwrap();
+    tray.quit().unwrap();
     let status = app.wait(TIMEOUT).unwrap();
     assert!(status.success(), "{status}");
 }

@@ -69,7 +69,7 @@ async fn a_maximised_window_stays_so_through_hidden_starts() {
             tray.choose("Show").unwrap();
             stage.until_property("_NET_WM_STATE", "MAXIMIZED").unwrap();
         }
-        tray.choose("Quit").unwrap();
+        tray.quit().unwrap();
         assert!(app.wait(TIMEOUT).unwrap().success());
     }
 }
