@@ -23,7 +23,7 @@ use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use sealpost_relay::store::Capacity;
 use sealpost_relay::{
     Config, FilesConfig, MailboxLimits, Numbers, Options, OwnAddress, Relay, StartError,
-    SystemClock, WebConfig, everywhere,
+    SystemClock, WebConfig, everywhere, key_file,
 };
 
 use self::outside::Mapping;
@@ -38,6 +38,9 @@ const DRAIN: Duration = Duration::from_secs(2);
 
 /// The file of the relay's store in its folder.
 const STORE_FILE: &str = "inbox.db";
+
+/// Where `sealpost relay run`, which uses the same store, keeps its key.
+const KEY_FILE: &str = "keypair.hex";
 
 pub(crate) struct EmbeddedRelay {
     context: Arc<Context>,
@@ -330,20 +333,23 @@ impl EmbeddedRelay {
     }
 }
 
-/// Loads the relay's key, or makes it for a relay that has never run.
+/// Loads the relay's key, or makes it for a relay that has never run. If `sealpost relay run` has
+/// served this profile, its key is adopted, so that its groups keep working.
 async fn load_key(
     profile: &Arc<Profile>,
     keys: &Arc<dyn KeyStore>,
     has_run: bool,
 ) -> Result<NoiseSecret, Error> {
     let (id, keys) = (profile.id(), Arc::clone(keys));
+    let path = profile.relay_directory().join(KEY_FILE);
     blocking(move || {
         let name = KeyItemName::relay(&id);
         match keys.load(&name)? {
             Some(item) => item.relay_key(&id),
             None if has_run => Err(KeyStoreError::Damaged),
             None => {
-                let key = NoiseSecret::generate(&mut OsRng);
+                let key =
+                    key_file::load(&path).unwrap_or_else(|_| NoiseSecret::generate(&mut OsRng));
                 keys.save(&name, &KeyItem::from_relay_key(&id, &key))?;
                 Ok(key)
             }

@@ -58,6 +58,7 @@ impl Groups {
         let grant = self.check_token(&address, args.access_token.as_deref(), is_new);
         let token = grant.await?.map(|(_, token)| token);
         engine.add_server(address.clone(), token).await?;
+        self.follow_home(&engine, &address).await?;
         if args.prefer {
             engine.prefer_server(key).await?;
         }
@@ -78,8 +79,20 @@ impl Groups {
             .ok()
             .or_else(|| relay.address.clone());
         let unknown = || Error::new(ErrorCode::RelayNeeded).with_reason("noAddress");
-        engine.approve_relay(address.ok_or_else(unknown)?).await?;
+        let address = address.ok_or_else(unknown)?;
+        engine.approve_relay(address.clone()).await?;
+        self.follow_home(&engine, &address).await?;
         Ok(current_view(&engine, relay))
+    }
+
+    /// Applies a new address of the group's home relay, which is stored apart from the list.
+    async fn follow_home(&self, engine: &Engine, address: &RelayAddress) -> Result<(), Error> {
+        let key = *address.public_key();
+        let has_moved = |home: RelayAddress| *home.public_key() == key && home != *address;
+        if engine.relay().is_some_and(has_moved) && self.own_relay_key() != Some(key) {
+            self.move_engine(engine, address.clone()).await?;
+        }
+        Ok(())
     }
 
     /// Resolves a relay's address, key or name. Members choose the names, so a key takes

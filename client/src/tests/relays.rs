@@ -3,6 +3,7 @@
 //! There is no mDNS here and every address is private, so a member approves each relay that it
 //! uses.
 
+use sealpost_protocol::key::NoiseSecret;
 use sealpost_testkit::TestRelay;
 use sealpost_testkit::wait::{until_async, until_some};
 
@@ -193,6 +194,42 @@ async fn stand_in_avoids_busy_ports_and_needs_a_private_relay() {
         "standInOpen"
     );
     assert!(!is_offered(&text).await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn adding_the_home_relay_at_a_new_address_moves_the_group_there() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let start = || {
+        TestRelay::builder()
+            .key(NoiseSecret::from_bytes([7; 32]))
+            .start()
+    };
+    let (old, new) = (start().await, start().await);
+    let args = StartGroup {
+        device_name: "Laptop".to_owned(),
+        relay: RelayChoice::Address {
+            address: old.address().to_text(),
+            access_token: None,
+        },
+    };
+    let group = app.controller.start_group(args).await.unwrap().group;
+    let added = app.add_server(&group, &new, None).await.unwrap();
+    assert_eq!(added.address, Some(new.address().to_text()));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn embedded_relay_adopts_the_key_of_the_command() {
+    let data = tempfile::tempdir().unwrap();
+    let path = data.path().join("default/relay/keypair.hex");
+    let key = sealpost_relay::key_file::load_or_create(&path).unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    app.start_group().await;
+    let address = app.controller.view().await.relay.addresses.remove(0);
+    assert_eq!(
+        *crate::read_address(&address).unwrap().public_key(),
+        key.public()
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
