@@ -19,6 +19,8 @@ pub struct RelayStatement {
     pub choices: Vec<(Option<SigningPublic>, ServerChoice)>,
     /// The member tokens of the relays for which the sender holds an access token.
     pub tokens: Vec<(NoisePublic, MemberToken)>,
+    /// The other members' relays, each with its host, which an admitter passes on to a newcomer.
+    pub other_hosts: Vec<(SigningPublic, HostedRelay)>,
 }
 
 /// A relay that runs in a member's app.
@@ -147,6 +149,16 @@ pub(crate) struct WireStatement {
     choices: Vec<WireChoice>,
     #[prost(bytes = "vec", repeated, tag = "3")]
     tokens: Vec<Vec<u8>>,
+    #[prost(message, repeated, tag = "4")]
+    other_hosts: Vec<WireOtherHost>,
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireOtherHost {
+    #[prost(bytes = "vec", tag = "1")]
+    host: Vec<u8>,
+    #[prost(message, optional, tag = "2")]
+    hosted: Option<WireHosted>,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -186,15 +198,27 @@ impl From<&RelayStatement> for WireStatement {
         });
         let tokens = statement.tokens.iter();
         let tokens = tokens.map(|(relay, token)| [*relay.as_bytes(), *token.as_bytes()].concat());
+        let other_hosts = statement.other_hosts.iter();
+        let other_hosts = other_hosts.map(|(host, hosted)| WireOtherHost {
+            host: host.as_bytes().to_vec(),
+            hosted: Some(hosted.into()),
+        });
         Self {
-            hosted: statement.hosted.as_ref().map(|hosted| WireHosted {
-                key: hosted.key.as_bytes().to_vec(),
-                address: hosted.address.as_ref().map(RelayAddress::to_text),
-                since_ms: hosted.since_ms,
-                proofs: hosted.proofs.iter().flat_map(|proof| proof.0).collect(),
-            }),
+            hosted: statement.hosted.as_ref().map(WireHosted::from),
             choices: choices.take(RELAY_STATEMENT_ENTRIES_MAX).collect(),
             tokens: tokens.take(RELAY_STATEMENT_ENTRIES_MAX).collect(),
+            other_hosts: other_hosts.take(RELAY_STATEMENT_ENTRIES_MAX).collect(),
+        }
+    }
+}
+
+impl From<&HostedRelay> for WireHosted {
+    fn from(hosted: &HostedRelay) -> Self {
+        Self {
+            key: hosted.key.as_bytes().to_vec(),
+            address: hosted.address.as_ref().map(RelayAddress::to_text),
+            since_ms: hosted.since_ms,
+            proofs: hosted.proofs.iter().flat_map(|proof| proof.0).collect(),
         }
     }
 }
@@ -209,11 +233,23 @@ impl WireStatement {
         };
         let choices = self.choices.into_iter().take(RELAY_STATEMENT_ENTRIES_MAX);
         let tokens = self.tokens.iter().take(RELAY_STATEMENT_ENTRIES_MAX);
+        let other_hosts = self
+            .other_hosts
+            .into_iter()
+            .take(RELAY_STATEMENT_ENTRIES_MAX);
         RelayStatement {
             hosted: self.hosted.and_then(WireHosted::decoded),
             choices: choices.filter_map(WireChoice::decoded).collect(),
             tokens: tokens.filter_map(token).collect(),
+            other_hosts: other_hosts.filter_map(WireOtherHost::decoded).collect(),
         }
+    }
+}
+
+impl WireOtherHost {
+    fn decoded(self) -> Option<(SigningPublic, HostedRelay)> {
+        let host = SigningPublic::from_bytes(self.host.try_into().ok()?);
+        Some((host, self.hosted?.decoded()?))
     }
 }
 

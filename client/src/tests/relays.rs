@@ -110,7 +110,7 @@ async fn stand_in_carries_messages_while_the_founders_relay_is_off() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn device_joins_by_short_code_while_the_founder_is_off() {
+async fn device_joins_by_short_code_while_the_founder_is_off_and_later_meets_it() {
     let Pair {
         laptop,
         phone,
@@ -119,6 +119,8 @@ async fn device_joins_by_short_code_while_the_founder_is_off() {
         ..
     } = hosted_pair().await;
     phone.stand_in(&group, true).await.unwrap();
+    let keychain = Arc::clone(&laptop.keychain);
+    let founders_relay = laptop.controller.view().await.relay.addresses.remove(0);
     drop(laptop);
     phone
         .controller
@@ -153,6 +155,12 @@ async fn device_joins_by_short_code_while_the_founder_is_off() {
     phone.controller.accept_request(accepted).await.unwrap();
     let is_member = |view: &AppView| view.groups.iter().any(|one| one.members.len() == 2);
     tablet.window.until("both members", is_member).await;
+
+    let group = tablet.controller.view().await.groups.remove(0).id;
+    tablet.approve(&group, &founders_relay).await;
+    drop(phone);
+    let laptop = App::start(data.path(), "laptop", &keychain).await;
+    laptop.window.until("the newcomer", is_member).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -14,7 +14,25 @@ fn statement(host: &str, entries: usize) -> RelayStatement {
         hosted: Some(hosted),
         choices: vec![(Some(HOST), choice); entries],
         tokens: vec![(RELAY, MemberToken::from_bytes([9; 32])); entries],
+        other_hosts: Vec::new(),
     }
+}
+
+#[test]
+fn other_hosts_have_the_documented_fields_and_are_bounded() {
+    let passing_on = |count| RelayStatement {
+        other_hosts: vec![(HOST, HostedRelay::new(RELAY, None, 5)); count],
+        ..RelayStatement::default()
+    };
+    let mut wire = WireStatement::from(&passing_on(1));
+    assert_eq!(
+        hex::encode(prost::Message::encode_to_vec(&wire)),
+        format!("22480a20{}12240a20{}1805", "08".repeat(32), "07".repeat(32))
+    );
+    wire.other_hosts = vec![wire.other_hosts[0].clone(); 100];
+    wire.other_hosts[0].host.pop();
+    wire.other_hosts[1].hosted = None;
+    assert_eq!(wire.decoded(), passing_on(RELAY_STATEMENT_ENTRIES_MAX - 2));
 }
 
 #[test]

@@ -40,6 +40,14 @@ impl RelayList {
         }
     }
 
+    /// Takes an admitter's word for the relay of `host`, unless that member has spoken for itself.
+    pub(crate) fn accept_passed_on(&mut self, host: SigningPublic, hosted: &HostedRelay) {
+        if self.members.get(&host).is_none_or(|of| of.received == 0) {
+            self.add_owner(host, hosted.key);
+            self.set_hosted(host, Some(hosted));
+        }
+    }
+
     /// Replaces the member tokens that `member` has stated.
     pub(crate) fn set_tokens(
         &mut self,
@@ -205,6 +213,20 @@ impl RelayList {
             }
         }
         choices
+    }
+
+    /// The active relays of the members other than `me`, with their hosts. A host that was off
+    /// during an admission may be reachable on its own relay only.
+    pub(crate) fn hosts_for_newcomer(
+        &self,
+        me: SigningPublic,
+    ) -> Vec<(SigningPublic, HostedRelay)> {
+        self.select(None)
+            .into_iter()
+            .filter(|relay| relay.is_owned && relay.state == ListedState::Active)
+            .filter_map(|relay| relay.host.filter(|host| *host != me))
+            .filter_map(|host| Some((host, self.hosted_by(host)?.clone())))
+            .collect()
     }
 
     /// Returns `None` if the author has reached its limit.

@@ -31,7 +31,7 @@ impl Device {
         }
     }
 
-    /// Makes the next drain pass the servers on to a device that this one has admitted.
+    /// Makes the next drain pass the relays on to a device that this one has admitted.
     pub(in crate::core::device) fn schedule_passing_on(&mut self, newcomer: Option<NoisePublic>) {
         if self.relays.is_enabled {
             self.relays.newcomers.extend(newcomer);
@@ -60,7 +60,7 @@ impl Device {
         for member in members {
             self.note_stand_in(member, now_ms);
         }
-        self.pass_on_servers(now_ms);
+        self.pass_on_relays(now_ms);
         let can_prove = self.relays.hosting.is_some();
         let lacks_it = |record: &MemberRecord, digest: [u8; 32]| {
             let is_current = record.sent.is_some_and(|(sent, at_ms)| {
@@ -107,7 +107,7 @@ impl Device {
         Some(sequence)
     }
 
-    fn pass_on_servers(&mut self, now_ms: u64) {
+    fn pass_on_relays(&mut self, now_ms: u64) {
         let admitted = std::mem::take(&mut self.relays.newcomers);
         let members = self.view().map(|member| member.keys);
         let newcomers: Vec<DeviceKeys> =
@@ -115,8 +115,10 @@ impl Device {
         let choices = self
             .relay_list()
             .choices_for_newcomer(self.relays.home.as_ref());
-        if !choices.is_empty() {
+        let other_hosts = self.relay_list().hosts_for_newcomer(self.keys.signing);
+        if !choices.is_empty() || !other_hosts.is_empty() {
             let mut statement = self.own_statement();
+            statement.other_hosts = other_hosts;
             statement.choices = choices
                 .into_iter()
                 .map(|(by, choice)| (Some(by), choice))
@@ -197,8 +199,10 @@ impl Device {
             hosted,
             choices,
             tokens,
+            mut other_hosts,
             ..
         } = statement;
+        other_hosts.retain(|(host, _)| *host != me && self.pin(host).is_some());
         let proven = hosted
             .as_ref()
             .filter(|hosted| hosted.is_proven(&from, &self.secrets.noise));
@@ -217,6 +221,9 @@ impl Device {
                     let mut stated = choices.iter();
                     stated.any(|(_, choice)| *choice.address.public_key() == relay)
                 });
+            }
+            for (host, hosted) in other_hosts.iter().filter(|_| may_pass_on) {
+                list.accept_passed_on(*host, hosted);
             }
             for (author, choice) in &choices {
                 if let Some(author) = author.filter(|author| may_pass_on && *author != me) {

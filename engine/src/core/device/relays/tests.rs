@@ -195,6 +195,23 @@ fn a_newcomer_learns_the_server_of_a_member_that_has_left() {
 }
 
 #[test]
+fn only_an_admitters_first_statement_passes_on_another_members_relay() {
+    let mut post = group(3, &[]);
+    let mut pass_on = |from: usize, host: usize, relay| {
+        let mut statement = RelayStatement::default();
+        let host = post.rigs[host].device.keys().signing;
+        statement.other_hosts = vec![(host, HostedRelay::new(key(relay), None, 1))];
+        send(&mut post, from, &ControlMessage::Relays(statement));
+        post.rigs[2].device.relay_route(key(relay)).is_some()
+    };
+    assert!(pass_on(0, 1, OTHER));
+    assert!(!pass_on(0, 1, OTHER + 1));
+    assert!(!pass_on(1, 0, OTHER + 2));
+    // The host's own statement, which names no relay, has replaced the admitter's word.
+    assert_routes(&post, 2, &[(HOME, Active), (OTHER, Fallback)]);
+}
+
+#[test]
 fn a_removal_drops_added_servers_unless_they_are_kept() {
     for (servers, expected) in [
         (AddedServers::Drop, [(HOME, Active), (OTHER, Dropped)]),
