@@ -71,7 +71,8 @@ impl Search {
                 return;
             };
             let now_ms = elapsed_ms();
-            finding.handle_connection(route.address.is_some().then_some(connection), now_ms);
+            let connection = route.address.is_some().then_some(connection);
+            finding.handle_connection(connection, route.has_zone(), now_ms);
             // A query would tell the local network what the proxy is meant to hide.
             wish.set(net::proxy_in_use().map_or(finding.look(now_ms), |_| Look::Away));
             if finding.is_missing() {
@@ -120,8 +121,9 @@ impl Search {
         }
         let (actor, key) = (self.engine.actor(), *address.public_key());
         let stored = actor.change(move |device, _, _| {
+            let has_zone = device.relay_route(key).is_some_and(RelayRoute::has_zone);
             // The session may have come up at the current address during the trial.
-            if device.relay_connection(key) != Connection::Connected {
+            if has_zone || device.relay_connection(key) != Connection::Connected {
                 device.handle_relay_found(address);
             }
         });

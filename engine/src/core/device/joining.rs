@@ -135,6 +135,7 @@ impl Device {
         let active = self.session_routes().iter().filter(is_active);
         // The newcomer trusts the address, and only a session shows that it has passed vetting.
         let mut active = active
+            .filter(|route| route.is_home || !route.has_zone())
             .filter(|route| route.is_address_trusted || self.is_connected_to(Some(route.key)))
             .map(|route| Some(route.key));
         let is_open = self.pairing.is_open();

@@ -24,13 +24,23 @@ pub(crate) struct StandInFinding {
     backoffs: BTreeMap<RelayAddress, Failed>,
     /// The backoff of all trials together, which a flood of announcements can't reset.
     shared_backoff: Failed,
+    /// Whether the relay is connected, but at an address with an IPv6 zone.
+    is_improving: bool,
 }
 
 impl StandInFinding {
-    /// Takes the state of the connection, which is `None` while the relay has no address.
-    pub(crate) fn handle_connection(&mut self, connection: Option<Connection>, now_ms: u64) {
+    /// Takes the state of the connection, which is `None` while the relay has no address. If that
+    /// address has a zone, the search goes on for one that an invitation can name.
+    pub(crate) fn handle_connection(
+        &mut self,
+        connection: Option<Connection>,
+        has_zone: bool,
+        now_ms: u64,
+    ) {
+        self.is_improving = has_zone && connection == Some(Connection::Connected);
         let delay_ms = match connection {
             None => 0,
+            Some(_) if self.is_improving => 0,
             Some(Connection::Disconnected(Some(failure))) if is_silence(failure) => 0,
             // Dialling an address that the host has left takes ten seconds to fail.
             Some(Connection::Connecting) => FINDING_AFTER_CHANGE_MS,
@@ -51,7 +61,10 @@ impl StandInFinding {
     }
 
     /// Replaces the addresses to try. One that was withdrawn and returns has no backoff of its own.
-    pub(crate) fn handle_candidates(&mut self, candidates: Vec<RelayAddress>) {
+    pub(crate) fn handle_candidates(&mut self, mut candidates: Vec<RelayAddress>) {
+        if self.is_improving {
+            candidates.retain(|address| !address.has_zone() && !address.is_public_only());
+        }
         self.backoffs
             .retain(|address, _| candidates.contains(address));
         self.candidates = candidates;
@@ -124,7 +137,7 @@ mod tests {
     #[test]
     fn unknown_address_is_queried_at_once_and_then_only_listened_for() {
         let mut finding = StandInFinding::default();
-        finding.handle_connection(None, 0);
+        finding.handle_connection(None, false, 0);
         assert_eq!(
             (finding.look(0), finding.next_wakeup(0)),
             (Look::Ask, Some(QUIET_AFTER_MS))
@@ -143,7 +156,7 @@ mod tests {
         let mut finding = StandInFinding::default();
         finding.handle_candidates(vec![address(1)]);
         for (connection, now_ms) in [(Connection::Connecting, 0), (Connection::Connected, 9_000)] {
-            finding.handle_connection(Some(connection), now_ms);
+            finding.handle_connection(Some(connection), false, now_ms);
             assert_eq!(
                 (finding.look(now_ms), finding.next_trial(now_ms)),
                 (Look::Away, None)
@@ -152,9 +165,20 @@ mod tests {
     }
 
     #[test]
+    fn connected_address_with_a_zone_gives_way_to_a_local_one_without() {
+        let zoned = RelayAddress::new(*address(1).public_key(), "fe80::1%eth0", 1, 1).unwrap();
+        let mut finding = StandInFinding::default();
+        finding.handle_connection(Some(Connection::Connected), true, 0);
+        finding.handle_candidates(vec![zoned.clone(), address(2).public_only()]);
+        assert_eq!(finding.next_trial(0), None);
+        finding.handle_candidates(vec![zoned, address(1)]);
+        assert_eq!(finding.next_trial(0), Some(address(1)));
+    }
+
+    #[test]
     fn addresses_take_turns() {
         let mut finding = StandInFinding::default();
-        finding.handle_connection(None, 0);
+        finding.handle_connection(None, false, 0);
         finding.handle_candidates((1..=5).map(address).collect());
         let trials = (0..60).filter_map(|second| finding.next_trial(second * 1_000));
         let ports: Vec<_> = trials.map(|one| one.receive_port()).take(6).collect();
@@ -164,7 +188,7 @@ mod tests {
     #[test]
     fn flood_of_announcements_causes_one_trial_in_five_seconds() {
         let mut finding = StandInFinding::default();
-        finding.handle_connection(None, 0);
+        finding.handle_connection(None, false, 0);
         let trials = (1..=20).filter(|second| {
             finding.handle_candidates(vec![address(*second)]);
             finding.next_trial(u64::from(*second) * 1_000).is_some()

@@ -33,6 +33,11 @@ pub struct RelayRoute {
 }
 
 impl RelayRoute {
+    /// Whether the address names an interface of this computer, and so is useless to others.
+    pub(crate) fn has_zone(&self) -> bool {
+        self.address.as_ref().is_some_and(RelayAddress::has_zone)
+    }
+
     /// The address, marked as public-only if a member chose it. A dropped relay has none.
     pub(crate) fn guarded_address(&self) -> Option<RelayAddress> {
         match (self.role, self.address.clone()?) {
