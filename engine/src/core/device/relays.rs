@@ -20,6 +20,7 @@ use crate::core::step::Change;
 use crate::core::timing::UNANNOUNCED_MEMBER_MS;
 
 mod actions;
+mod forwarding;
 mod statements;
 #[cfg(test)]
 mod tests;
@@ -39,8 +40,10 @@ pub(super) struct Relays {
     now_ms: u64,
     /// When the statements were last compared with those sent, or `None` if that is due.
     shared_ms: Option<u64>,
-    /// The devices admitted in this step, to which the servers are yet to be passed on.
+    /// The devices admitted in this step, to which the relays are yet to be passed on.
     newcomers: Vec<NoisePublic>,
+    /// The members removed in this step, whose removals may have to be forwarded.
+    newly_removed: Vec<SigningPublic>,
     selected: Vec<Selected>,
     routes: Vec<RelayRoute>,
     /// The relays whose shared address has failed vetting.

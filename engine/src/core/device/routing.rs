@@ -123,6 +123,9 @@ impl Device {
         }
         self.outbox.route(topology, now_ms);
         self.outbox.apply_marks(now_ms, &mut self.step);
+        if self.forward_removals(now_ms) {
+            self.route_copies(now_ms);
+        }
     }
 
     /// Returns the relays for a message that bypasses the outbox. A device that isn't a member may

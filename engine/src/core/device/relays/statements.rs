@@ -278,6 +278,9 @@ impl Device {
             Some(_) => Some(Departure::Removed),
             None => Some(Departure::Void),
         };
+        if self.relays.is_enabled && departure == Some(Departure::Removed) {
+            self.relays.newly_removed.push(member);
+        }
         let has_list = self
             .roster
             .as_ref()

@@ -9,7 +9,7 @@ use crate::core::relay_list::RelayRole::{Active, Dropped, Fallback};
 use crate::core::relay_list::{AddedServers, RelayListError};
 use crate::core::rig::{Post, START_MS};
 use crate::core::status::Status;
-use crate::core::step::SessionId;
+use crate::core::step::{Effect, SessionId};
 use crate::core::timing::RETIRED_RELAY_MS;
 
 const HOME: u8 = 1;
@@ -32,9 +32,9 @@ fn address(relay: u8) -> RelayAddress {
     address_at(relay, "203.0.113.9")
 }
 
-/// Three devices, of which the first `members` form a group. Those in `old` use a single relay.
+/// At least three devices, of which the first `members` form a group. Those in `old` use a single relay.
 fn group(members: usize, old: &[usize]) -> Post {
-    let mut post = Post::new(3);
+    let mut post = Post::new(members.max(3));
     for (index, rig) in post.rigs.iter_mut().enumerate() {
         rig.upgrade();
         if !old.contains(&index) {
@@ -209,6 +209,33 @@ fn only_an_admitters_first_statement_passes_on_another_members_relay() {
     assert!(!pass_on(1, 0, OTHER + 2));
     // The host's own statement, which names no relay, has replaced the admitter's word.
     assert_routes(&post, 2, &[(HOME, Active), (OTHER, Fallback)]);
+}
+
+#[test]
+fn removal_that_reached_one_member_is_forwarded_only_without_a_server() {
+    for has_server in [false, true] {
+        let mut post = group(4, &[]);
+        host(&mut post, 0, Some(OTHER));
+        host(
+            &mut post,
+            2,
+            Some(if has_server { OTHER + 1 } else { HOME }),
+        );
+        let (lost, reached) = (post.rigs[3].device.me().id, post.rigs[1].noise());
+        post.rigs[0].device.handle_remove(&lost, START_MS).unwrap();
+        for effect in post.rigs[0].drain() {
+            if let Effect::Push(push) = effect
+                && push.recipient == reached
+            {
+                let rig = &mut post.rigs[1];
+                rig.device
+                    .handle_deliver(rig.session, push.id.0, push.envelope);
+            }
+        }
+        post.run_until_idle(1);
+        let others = [1, 2].map(|index| post.rigs[index].device.members().len());
+        assert_eq!(others, [2, if has_server { 3 } else { 2 }]);
+    }
 }
 
 #[test]
