@@ -15,6 +15,9 @@ use super::{Codes, WaitedFor, Which, link, read_place};
 use crate::error::{Error, ErrorCode};
 use crate::view::{ReceivedByCode, ReceivedText, SendText, TakeCode};
 
+/// A recipient's name for the embedded relay. No address contains a space.
+const HERE: &str = "this computer";
+
 impl Codes {
     /// Makes a code for a text.
     ///
@@ -77,16 +80,19 @@ impl Codes {
     ///
     /// # Errors
     ///
-    /// `code-invalid`, `code-relay-invalid`, those of [`Self::check_ready`], and the exchange's own.
+    /// `code-invalid`, those of [`Self::offer`], and the exchange's own.
     pub(super) async fn receive(
         &self,
         args: &TakeCode,
         begin: impl FnOnce(WormholeCode, Server, Option<u64>, Arc<dyn Clock>) -> Exchange,
     ) -> Result<ReceivedByCode, Error> {
         let code = link::read_code(&args.code)?;
-        let place = read_place(&args.relay)?;
         let waited_for = {
             let _lifecycle = self.context.lifecycle.lock().await;
+            let place = match args.relay.as_str() {
+                HERE => self.code_place_here()?,
+                typed => read_place(typed)?,
+            };
             self.check_ready(Which::TextTaken)?;
             let begin = |server, life_ms, clock| begin(code, server, life_ms, clock);
             self.hand_over(Which::TextTaken, place, None, self.expiry_ms(), begin)

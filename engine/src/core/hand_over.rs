@@ -22,7 +22,7 @@ use super::wormhole::timing::{FRAME_OVERHEAD_BYTES, GIVER_TIMEOUT_MS};
 use super::wormhole::{SendError, WormholeEnd, WormholeEvent};
 
 /// What the other side is told when it offers something else than a text.
-const TEXTS_ONLY: &str = "only texts are received here";
+pub(super) const TEXTS_ONLY: &str = "only texts are received here";
 
 /// What is handed over. Never prints itself.
 #[derive(Clone, PartialEq, Eq)]

@@ -166,6 +166,26 @@ async fn open_offer_is_not_replaced_until_it_is_declined() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn guest_sends_through_the_recipients_relay() {
+    let Strangers { anna, ben, .. } = &Strangers::new().await;
+    let closed = ben
+        .controller
+        .receive_by_code(take("7-a-b", "this computer"));
+    assert_eq!(closed.await.err().unwrap().code, ErrorCode::CodeDoorClosed);
+    let given = async |app: &App, relay: Option<String>| {
+        app.json("send_text", json!({ "text": "hello", "relay": relay }))
+            .await;
+        let link = until_some("a link", async || details(app).await.link).await;
+        crate::read_code_link(&link).unwrap().unwrap()
+    };
+    ben.start_group().await;
+    let relay = given(ben, None).await.relay;
+    let code = take(&given(anna, Some(relay)).await.code, "this computer");
+    let received = ben.controller.receive_by_code(code).await.unwrap();
+    assert_eq!(received.text.as_deref(), Some("hello"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn receive_text_refuses_files() {
     let both = Strangers::new().await;
     let args = json!({ "paths": [both.file("a", b"")], "relay": both.relay.url().to_text() });

@@ -2,6 +2,8 @@
 
 use sealpost_protocol::wormhole::files::REJECTED;
 
+use crate::core::hand_over::TEXTS_ONLY;
+
 /// The `error` of a side whose user has cancelled.
 pub(super) const CANCELLED: &str = "transfer cancelled";
 
@@ -15,7 +17,7 @@ pub(super) const UNKNOWN_OFFER: &str = "unknown offer type";
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum FileFailure {
-    /// The recipient declined the offer.
+    /// The recipient declined the offer, or takes only texts.
     Declined,
     /// The other side's user cancelled.
     CancelledByPeer,
@@ -95,6 +97,7 @@ impl FileFailure {
     /// Interprets the peer's `error`. The result never blames this computer's disk or files.
     pub(super) fn of_peer(reason: &str) -> Self {
         match Self::ALL.into_iter().find(|one| one.reason() == reason) {
+            None if reason == TEXTS_ONLY => Self::Declined,
             Some(Self::DiskFull) => Self::PeerDiskFull,
             Some(Self::Source | Self::Destination) | None => Self::FailedAtPeer,
             Some(failure) => failure,

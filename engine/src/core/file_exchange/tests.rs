@@ -145,6 +145,14 @@ fn both_sides_report_the_cause_whichever_notices_first() {
 }
 
 #[test]
+fn refusal_of_release_0_2_counts_as_declined() {
+    assert_eq!(
+        FileFailure::of_peer("only texts are received here"),
+        Declined
+    );
+}
+
+#[test]
 fn lost_connection_is_reported_when_no_reason_comes() {
     let [mut sender, _] = running();
     sender.handle_job_end(Err(ConnectionLost), 0);

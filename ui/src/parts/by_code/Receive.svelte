@@ -4,7 +4,7 @@
   import { onDestroy, tick } from "svelte";
   import type { AppError, CodeLink, CodeReading, TakeCode } from "../../bindings";
   import { catchFocus } from "../../by_code/focus";
-  import { publicOption } from "../../by_code/relays";
+  import { hereOption, publicOption } from "../../by_code/relays";
   import { codeDetails } from "../../by_code/status";
   import { unlessCancelled, withWord } from "../../codes";
   import { useDesk } from "../../desk";
@@ -32,6 +32,7 @@
   let turns = 0;
   const taken = $derived(desk.view?.codes.textTaken ?? null);
   const files = $derived(codeDetails(desk.view).taken);
+  const here = $derived(desk.view?.relay.state === "on" ? [hereOption(true)] : []);
   const going = $derived(busy ? taken : null);
   const count = $derived(Math.max(0, typed.trim().split(/[\s-]+/).length - 1));
   const request = $derived.by((): TakeCode | null => {
@@ -135,7 +136,7 @@
           onleave={() => field?.focus()}
         />{/if}
       {#if link === null}
-        <CodeRelay bind:relay further={[publicOption()]} />
+        <CodeRelay bind:relay further={[...here, publicOption()]} />
       {:else if link.isPublic}
         <label class="check">
           <input type="checkbox" bind:checked={allowsPublic} data-testid="link-public" />
