@@ -222,7 +222,7 @@ enter-more = A short code is a number and three words. { $count ->
     [one] 1 word so far.
    *[other] { $count } words so far.
 }
-enter-computer = Which computer shows the code?
+enter-computer = Which computer is named under the code?
 enter-computer-label = Address of the other computer
 enter-computer-looking = Looking for nearby computers… You can also type the address shown under the code.
 enter-relay = Which relay?
@@ -233,7 +233,7 @@ enter-relay-label = Name or address of the relay
 enter-relay-hint = It’s shown under the code, for example 192.0.2.7 or relay.example.org.
 enter-reaching = Connecting…
 enter-waiting = Waiting for the other device…
-enter-waiting-long = No answer yet. The code may have been used already, or its number may be wrong.
+enter-waiting-long = No answer yet. The code may have been used already, or its number or the chosen relay may be wrong.
 enter-met = Found the other device. Checking the code…
 enter-passing = The code is correct. Receiving the invitation…
 enter-silent = The other device has stopped responding. If its app was closed, ask for a new code.
@@ -662,6 +662,7 @@ transfer-paused = Paused
 transfer-saved = Saved in { $folder }
 transfer-no-copy = Sealpost has no copy on this computer.
 transfer-cancelled = You cancelled this transfer.
+transfer-passing-on = It has arrived on this computer. The others get it when the relay can be reached.
 transfer-wait-relay = Waiting for the relay
     .about = It continues when the relay can be reached.
 transfer-wait-sender = Waiting for the sender
@@ -725,7 +726,7 @@ members-title = { $count ->
 members-about = Any computer in the group can add and remove others.
 fingerprint = Fingerprint
 member-title = Device
-member-since = Member since
+member-since = Known here since
 member-added-by = Added by
 member-added-by-unknown = Unknown
 member-last = Last message { $when }
@@ -850,7 +851,7 @@ history-destroyed = { $actor ->
 }
 remove-title = Remove { $name } from { $group }?
 remove-does-shut = { $name } can no longer send or receive messages in this group.
-remove-does-told = All devices in the group are told, including that one.
+remove-does-told = All devices in the group are told, including that one. One that is off now may write to it until then.
 remove-does-relay = The group stops using the relay on { $name }.
 remove-keep-servers = Keep using { $names }
     .about = { $count ->
@@ -865,6 +866,7 @@ remove-strands = { $count ->
 }
 remove-not-erase = { $name } keeps the messages it already has. Nothing is deleted there.
 remove-not-read = It may still download messages that are already waiting for it on the relay.
+remove-not-files = Download its files first. Afterwards they come only from devices that have them.
 remove-not-final = { $name } can join again with a new code.
 leave-group = Leave the group
 leave-title = Leave “{ $group }”?
@@ -1623,8 +1625,8 @@ lock-after = { $count ->
     [one] After 1 minute of inactivity
    *[other] After { $count } minutes of inactivity
 }
-lock-about = Unlocking needs the passphrase. While Sealpost is locked, messages wait on the relay.
-lock-about-keychain = The keys are in the keychain, so whoever can open the keychain can unlock Sealpost too. While Sealpost is locked, messages wait on the relay.
+lock-about = Unlocking needs the passphrase. While Sealpost is locked, messages wait on the relay, and its phones get nothing new.
+lock-about-keychain = The keys are in the keychain, so whoever can open the keychain can unlock Sealpost too. While Sealpost is locked, messages wait on the relay, and its phones get nothing new.
 lock-now = Lock now
 settings-data = Data
 data-directory = Profile folder
@@ -2028,7 +2030,7 @@ error-code-refused-there = The other side couldn’t use what it received
     .why = Its app rejected it. Nothing else was shared.
     .action = Update whichever app is older, then start again with a new code.
 error-code-refused-there-declined = The files were declined
-    .why = The recipient said no, or their program takes only texts.
+    .why = The recipient said no, or their program takes only texts, as Sealpost did before 0.3.
     .action = Check with them, then start again with a new code.
 error-code-refused-there-cancelled-by-peer = The other side cancelled the transfer
     .why = They stopped it, or their app was locked or closed.

@@ -12,7 +12,7 @@ progress = { $messages } of { $of } messages
 countdown = Valid for { $time }
 other-device = The other device
 -unchanged = Nothing was changed.
--goes-later = It goes out with the next `sealpost tail` or `sealpost send` that reaches the relay.
+-goes-later = It goes out when the app, the daemon, `sealpost tail` or `sealpost send` next reaches the relay.
 -new-invitation = Ask a member for a new invitation, and run `sealpost join` with it.
 -new-link = Start again with `sealpost link new`.
 -new-phone = Start again with `sealpost phone pair`.
@@ -240,7 +240,10 @@ note-relay-not-asked = Only what had arrived before is printed. { $has_cause ->
 note-protection-unknown = Which devices have forward secrecy can't be shown. { $cause }
 note-retrying = { $cause } Sealpost will try again.
 note-waiting = Stored, and waiting for the relay: { $cause }
-note-wormhole-unread = { $count } earlier messages are unread; `sealpost wormhole keep tail` prints them.
+note-wormhole-unread = { $count ->
+        [one] 1 earlier message is unread; `sealpost wormhole keep tail` prints it.
+       *[other] { $count } earlier messages are unread; `sealpost wormhole keep tail` prints them.
+    }
 
 ## Reports. The value goes to stdout and `.status` to stderr. The arguments are the JSON's fields.
 
@@ -262,7 +265,13 @@ report-group-status =
         [yes] , private
        *[no] {""}
     }){ rejection-suffix }
-    {"    "}{ $unread } unread, { $outbox_copies } copies wait for the relay, { $issues } delivery issues{ $holds_texts ->
+    {"    "}{ $unread } unread, { $outbox_copies ->
+        [one] 1 copy waits
+       *[other] { $outbox_copies } copies wait
+    } for the relay, { $issues ->
+        [one] 1 delivery issue
+       *[other] { $issues } delivery issues
+    }{ $holds_texts ->
         [yes] {"\u000A    "}Texts stay here until the words of the join are compared: `sealpost join`.
        *[no] {""}
     }{ waiting-lines }{ $has_relays ->
@@ -599,7 +608,10 @@ report-transfer =
             [yes] {" "}Saved before: { $place }
            *[no] {""}
         }
-        [waiting] waiting, { $progress }. { transfer-wait }.
+        [waiting] waiting, { $progress }. { transfer-wait }.{ $has_place ->
+            [yes] {" "}Saved: { $place }
+           *[no] {""}
+        }
         [uploading] uploading, { $progress }
         [downloading] downloading, { $progress }
         [saving] saving, { $progress }
@@ -931,7 +943,10 @@ wormhole-sent = { $on_relay ->
     }
 report-kept-message = { $text }
 report-kept-missed =
-    .status = { $count } messages from the other side are lost: nobody has them any more.
+    .status = { $count ->
+            [one] 1 message from the other side is lost: nobody has it any more.
+           *[other] { $count } messages from the other side are lost: nobody has them any more.
+        }
 report-kept-ended = { $told ->
         [yes] It has ended on both sides.
        *[no] It has ended here. The other side doesn't know yet.
@@ -1200,11 +1215,14 @@ error-relay-slow = { $target ->
         [link] The other device has not confirmed it yet.
        *[group] The relay has not confirmed it yet.
     }
-    .why = It may be slow or offline.
+    .why = { $target ->
+            [link] It may be slow or offline.
+           *[group] It may be slow or offline, or this computer stands in and a recipient is off.
+        }
     .action = Wait.
 error-still-waiting = { $target ->
         [link] The other device does not have the message yet.
-       *[group] The message is not on the relay yet.
+       *[group] The message still waits here for at least one device.
     }
     .why = { $has_cause ->
             [yes] { $cause }

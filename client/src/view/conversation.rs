@@ -116,7 +116,7 @@ pub struct SetTimer {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub enum ReceiptChoice {
-    /// None. Senders then can't resend what the relay loses.
+    /// None.
     Off,
     /// That a message is stored.
     #[default]

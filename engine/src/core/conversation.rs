@@ -73,7 +73,7 @@ impl Options {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Receipts {
-    /// Sends no receipts. Members then can't resend messages that the relay loses.
+    /// Sends no receipts.
     Off,
     /// Confirms that a message was stored.
     #[default]

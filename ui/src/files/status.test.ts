@@ -74,6 +74,15 @@ describe("a file from this computer's phone", () => {
     expect(actionsOf(own, own.transfer)).toEqual(["saveAs"]);
     expect(actionsOf({ ...own, via: "Moto" }, own.transfer)).toEqual(["save", "saveAs"]);
   });
+
+  it("can be opened and saved while it waits for the other computers", () => {
+    const own = { ...message({ ...kept, state: "waiting", wait: "relay" }, true), isOpenable: true };
+    const arrived = { ...own, via: "Moto" };
+    expect(actionsOf(own, own.transfer)).toEqual(["pause", "cancel"]);
+    expect(actionsOf(arrived, own.transfer)).toEqual(["open", "save", "pause", "cancel"]);
+    expect(actionsOf(arrived, { ...own.transfer, saved: ["/a"] })).toEqual(["open", "show", "pause", "cancel"]);
+    expect(sentenceOf(arrived, own.transfer)?.detail).toContain("on this computer");
+  });
 });
 
 describe("the sentence of a transfer", () => {

@@ -50,10 +50,15 @@ export function isObtainable(transfer: TransferView): boolean {
   return transfer.isReadable || transfer.saved.length > 0 || !hasFailedAs([...FINAL, ...GONE], transfer);
 }
 
+/** Whether a phone's files have arrived here, and only their upload for the others remains. */
+function isPassingOn({ own, via }: FileMessage, { state, isReadable, savingTo }: TransferView): boolean {
+  return own && via !== null && isReadable && savingTo === null && (state === "waiting" || state === "uploading");
+}
+
 /** What can be done now. `isViewed`: whether its image is in the viewer, which a click opens first. */
 export function actionsOf(message: FileMessage, transfer: TransferView, isViewed = false): Action[] {
   const { state, wait } = transfer;
-  const isReady = state === "offered" || state === "done" || wait === "phone";
+  const isReady = state === "offered" || state === "done" || wait === "phone" || isPassingOn(message, transfer);
   const opens = message.isOpenable === true && (message.thumbnail === null || isViewed);
   return [
     ...(opens && isReady && isObtainable(transfer) ? (["open"] as const) : []),
@@ -66,6 +71,7 @@ function transferActions(message: FileMessage, transfer: TransferView): Action[]
   const shown: Action[] = saved.length > 0 ? ["show"] : [];
   // Only the phone decides when its part arrives.
   if (transfer.wait === "phone") return ["cancel"];
+  if (isPassingOn(message, transfer)) return [saved.length > 0 ? "show" : "save", "pause", "cancel"];
   if (isUnfinished(transfer)) return [state === "paused" ? "resume" : "pause", "cancel"];
   if (failure?.code === "file-not-saved") return ["retry", "saveAs", "cancel"];
   if (state === "failed" && !hasFailedAs([...FINAL, ...GONE], transfer)) return ["retry", "cancel"];
@@ -93,7 +99,8 @@ export function sentenceOf(message: FileMessage, transfer: TransferView, isExpir
     case "waiting": {
       if (transfer.failure !== null) return failedSentence(message, transfer);
       const key = waitKeys[transfer.wait ?? "relay"];
-      return { text: t(key), detail: t(`${key}.about`) };
+      const isHere = isPassingOn(message, transfer) && transfer.wait === "relay";
+      return { text: t(key), detail: isHere ? t("transfer-passing-on") : t(`${key}.about`) };
     }
     case "paused":
       return { text: t("transfer-paused"), detail: transfer.isKept && !message.own ? null : until() };

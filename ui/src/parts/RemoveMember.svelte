@@ -51,7 +51,12 @@
     t("remove-does-told"),
     ...(preview.hostsRelay ? [t("remove-does-relay", { name })] : []),
   ]}
-  doesNot={[t("remove-not-erase", { name }), t("remove-not-read"), t("remove-not-final", { name })]}
+  doesNot={[
+    t("remove-not-erase", { name }),
+    t("remove-not-read"),
+    t("remove-not-files"),
+    t("remove-not-final", { name }),
+  ]}
   confirm={t("member-remove")}
   isWide={preview.hostsRelay || preview.servers.length > 0}
   run={remove}

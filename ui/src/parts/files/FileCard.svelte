@@ -33,6 +33,7 @@
 
   /** Up to this size, an image arrives before anybody has read its speed. */
   const QUICK_BYTES = 25 * 1024 * 1024;
+  const STEERING: Action[] = ["pause", "resume", "cancel"];
   const desk = useDesk();
   let card: HTMLElement | undefined = $state();
   let failure = $state.raw<AppError | null>(null);
@@ -48,6 +49,11 @@
   const name = $derived(offerTitle(message));
   const actions = $derived(actionsOf(message, transfer, isViewed));
   const hasIcons = $derived(isUnfinished(transfer) || (isCompact && phase !== "failed"));
+  /** Files that are already here keep their labelled actions while the upload goes on. */
+  const labelled = $derived(
+    actions.filter((action) => !hasIcons || (!isCompact && transfer.isReadable && !STEERING.includes(action))),
+  );
+  const icons = $derived(actions.filter((action) => !labelled.includes(action)));
   const isQuiet = $derived(isCompact && isRunning(transfer) && message.bytes <= QUICK_BYTES);
   const sentence = $derived(isQuiet ? null : sentenceOf(message, transfer, isExpired));
 
@@ -84,11 +90,11 @@
   }
 </script>
 
-{#snippet buttons()}
-  {#each actions as action (action)}
+{#snippet buttons(shown: Action[])}
+  {#each shown as action (action)}
     {@const { label, icon, testid } = controls[action]}
     <!-- Beside Open and a save, a third label would begin a second line. -->
-    {@const isIcon = hasIcons || (action === "saveAs" && actions[0] === "open" && actions.length > 2)}
+    {@const isIcon = icons.includes(action) || (action === "saveAs" && actions[0] === "open" && actions.length > 2)}
     <button
       type="button"
       class={isIcon ? "icon-button" : "button small"}
@@ -105,7 +111,7 @@
 
 <div class="file" bind:this={card} tabindex="-1" data-testid="file-card" data-state={phase}>
   <FileHead {name} {item} size={offerSize(message)} {transfer} {lead} hasIcon={message.thumbnail === null}>
-    {#if hasIcons}<div class="icons">{@render buttons()}</div>{/if}
+    {#if hasIcons}<div class="icons">{@render buttons(icons)}</div>{/if}
   </FileHead>
   {#if item === null}<FileItems items={message.items} count={message.itemCount} />{/if}
   {#if sentence !== null}
@@ -118,7 +124,7 @@
     <bdi class="fact mono" data-testid="file-failed-path">{cleanName(transfer.failure.path, Infinity)}</bdi>
   {/if}
   {#if changes !== null}<ChangeList {changes} />{/if}
-  {#if !hasIcons && actions.length > 0}<div class="labelled">{@render buttons()}</div>{/if}
+  {#if labelled.length > 0}<div class="labelled">{@render buttons(labelled)}</div>{/if}
   {#if failure}<ErrorText error={failure} onclose={() => (failure = null)} />{/if}
 </div>
 {#if isCancelling}
