@@ -361,3 +361,60 @@ fn daemon_runs_although_a_proxy_keeps_it_from_standing_in() -> Result<()> {
     Daemon::start(daemon.stop()?, &["--stand-in"])?.stop()?;
     Ok(())
 }
+
+#[test]
+#[ignore = "slow"]
+fn founder_that_was_off_learns_of_changes_whose_authors_are_off() -> Result<()> {
+    let Some(network) = enter("founder_that_was_off_learns_of_changes_whose_authors_are_off")?
+    else {
+        return Ok(());
+    };
+    let [laptop, desktop, attic] = group_of_three(&network, &[])?;
+    let desktop = Daemon::start(desktop.stop()?, &["--stand-in"])?;
+    attic.wait_for_relays(2)?;
+    let laptop = laptop.stop()?;
+    network.add_host("tablet", 50)?;
+    let tablet = Daemon::start(device("tablet")?, &["--stand-in"])?;
+    admit(&desktop.device, &tablet.device)?;
+    desktop.device.run_well(&["send", "welcome"])?;
+    assert_receives(&tablet.device, "desktop", &["welcome"])?;
+    attic.wait_for_relays(2)?;
+    desktop.stop()?;
+
+    let laptop = Daemon::start(laptop, &[])?;
+    laptop.device.wait_for_members(4)?;
+    laptop.device.run_well(&["send", "back"])?;
+    assert_receives(&tablet.device, "laptop", &["back"])?;
+
+    let laptop = laptop.stop()?;
+    tablet.device.run_well(&["remove", "desktop", "--yes"])?;
+    attic.device.wait_for_members(3)?;
+    tablet.stop()?;
+    Daemon::start(laptop, &[])?.device.wait_for_members(3)?;
+    Ok(())
+}
+
+#[test]
+#[ignore = "slow"]
+fn link_local_address_of_a_stand_in_gives_way() -> Result<()> {
+    let Some(network) = enter("link_local_address_of_a_stand_in_gives_way")? else {
+        return Ok(());
+    };
+    let [_laptop, desktop, _attic] = three_hosts(&network)?;
+    shell("ip -n attic address add fe80::40/64 dev lan0 nodad")?;
+    let address = || {
+        let report = desktop.device.run_well(&["group", "relays"]).ok()?;
+        let mut relays = report[0]["relays"].as_array()?.iter();
+        let address = relays.find(|relay| relay["name"] == "attic")?["address"].as_str()?;
+        (!address.contains('%')).then(|| address.to_owned())
+    };
+    let shared = wait_until("an address without a zone", address)?;
+    let (key, _) = shared.split_once('@').context("no key")?;
+    let zoned = format!("{key}@[fe80::40%lan0]");
+    desktop.device.run_well(&["relay", "test", &zoned])?;
+    desktop
+        .device
+        .run_well(&["group", "relays", "approve", &zoned])?;
+    wait_until("an address without a zone again", address)?;
+    desktop.wait_for_relays(3)
+}
