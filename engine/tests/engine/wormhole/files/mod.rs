@@ -79,7 +79,7 @@ async fn recipient_of_texts_refuses_files() {
     let (code, url) = (code(&sender).await, rig.server.mailbox().clone());
     let recipient = Exchange::take(Contents::Text, code, url, None, rig.clock.clone());
     assert_eq!(outcome(&recipient).await, Ok(HandOverEnd::NotAText));
-    assert_eq!(outcome(&sender).await, Err(FileFailure::FailedAtPeer));
+    assert_eq!(outcome(&sender).await, Err(FileFailure::Declined));
 }
 
 #[tokio::test(flavor = "multi_thread")]
