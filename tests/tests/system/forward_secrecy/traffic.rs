@@ -94,6 +94,8 @@ fn relay_with_the_lowest_size_limit_carries_bodies_up_to_it() -> Result<()> {
 fn idle_group_sends_nothing() -> Result<()> {
     let mut scene = Scene::paired(&[])?;
     scene.both_send("the last text")?;
+    // An unconfirmed text would be wrapped again to the new prekey, which is then replaced too.
+    run_until_quiet(&scene)?;
     // The used prekeys are replaced once.
     scene.step_clocks(ROTATION_MINUTES)?;
     run_until_quiet(&scene)?;
