@@ -26,6 +26,8 @@ impl Source {
             let dep_info = fs::read_to_string(version.program(program).with_extension("d"));
             let dep_info = dep_info.unwrap().replace("\\ ", "\0");
             let listed = dep_info.split_whitespace().filter(|it| it.ends_with(".rs"));
+            // This generated file has no codes, and is gone once the build directory is cleaned.
+            let listed = listed.filter(|it| !it.ends_with("page_files.rs"));
             paths.extend(listed.map(|path| path.replace('\0', " ")));
         }
         let (mut cli, mut all) = (String::new(), String::new());
