@@ -51,7 +51,7 @@ export function isObtainable(transfer: TransferView): boolean {
 }
 
 /** Whether a phone's files have arrived here, and only their upload for the others remains. */
-function isPassingOn({ own, via }: FileMessage, { state, isReadable, savingTo }: TransferView): boolean {
+export function isPassingOn({ own, via }: FileMessage, { state, isReadable, savingTo }: TransferView): boolean {
   return own && via !== null && isReadable && savingTo === null && (state === "waiting" || state === "uploading");
 }
 

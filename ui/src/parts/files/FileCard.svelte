@@ -8,7 +8,7 @@
   import { useDesk } from "../../desk";
   import { controls } from "../../files/actions";
   import { type FileMessage, offerSize, offerTitle, onlyItem } from "../../files/offer";
-  import { type Action, actionsOf, isRunning, isUnfinished, sentenceOf } from "../../files/status";
+  import { type Action, actionsOf, isPassingOn, isRunning, isUnfinished, sentenceOf } from "../../files/status";
   import { cleanName } from "../../names";
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
@@ -110,7 +110,15 @@
 {/snippet}
 
 <div class="file" bind:this={card} tabindex="-1" data-testid="file-card" data-state={phase}>
-  <FileHead {name} {item} size={offerSize(message)} {transfer} {lead} hasIcon={message.thumbnail === null}>
+  <FileHead
+    {name}
+    {item}
+    size={offerSize(message)}
+    {transfer}
+    {lead}
+    hasIcon={message.thumbnail === null}
+    hasArrived={isPassingOn(message, transfer)}
+  >
     {#if hasIcons}<div class="icons">{@render buttons(icons)}</div>{/if}
   </FileHead>
   {#if item === null}<FileItems items={message.items} count={message.itemCount} />{/if}

@@ -13,12 +13,14 @@
     size: string;
     transfer: TransferView;
     hasIcon?: boolean;
+    /** Whether the files have arrived, so that their size is shown even during a transfer. */
+    hasArrived?: boolean;
     /** Replaces the icon. */
     lead?: Snippet | undefined;
     /** The buttons beside the name. */
     children: Snippet;
   }
-  const { name, item, size, transfer, hasIcon = true, lead, children }: Props = $props();
+  const { name, item, size, transfer, hasIcon = true, hasArrived = false, lead, children }: Props = $props();
 </script>
 
 <div class="head">
@@ -31,7 +33,9 @@
     <span class="title">
       {#if item === null}{name}{:else}<FileName name={item.name} isFolder={item.isFolder} />{/if}
     </span>
-    <span class="size" data-testid="file-size">{isUnfinished(transfer) ? amountOf(transfer) : size}</span>
+    <span class="size" data-testid="file-size">
+      {isUnfinished(transfer) && !hasArrived ? amountOf(transfer) : size}
+    </span>
   </div>
   {@render children()}
   {#if isUnfinished(transfer)}
