@@ -20,10 +20,11 @@ use sealpost_engine::link::RelayUrl;
 use sealpost_engine::net::authority;
 use sealpost_engine::profile::Profile;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
+use sealpost_relay::key_file::{self, KeyFileError};
 use sealpost_relay::store::Capacity;
 use sealpost_relay::{
     Config, FilesConfig, MailboxLimits, Numbers, Options, OwnAddress, Relay, StartError,
-    SystemClock, WebConfig, everywhere, key_file,
+    SystemClock, WebConfig, everywhere,
 };
 
 use self::outside::Mapping;
@@ -345,18 +346,19 @@ async fn load_key(
     blocking(move || {
         let name = KeyItemName::relay(&id);
         match keys.load(&name)? {
-            Some(item) => item.relay_key(&id),
-            None if has_run => Err(KeyStoreError::Damaged),
+            Some(item) => Ok(item.relay_key(&id)?),
+            None if has_run => Err(KeyStoreError::Damaged.into()),
             None => {
-                let key =
-                    key_file::load(&path).unwrap_or_else(|_| NoiseSecret::generate(&mut OsRng));
+                let key = match key_file::load(&path) {
+                    Err(KeyFileError::Missing) => NoiseSecret::generate(&mut OsRng),
+                    loaded => loaded?,
+                };
                 keys.save(&name, &KeyItem::from_relay_key(&id, &key))?;
                 Ok(key)
             }
         }
     })
     .await?
-    .map_err(Error::from)
 }
 
 /// Overwrites the relay's key with a new one.

@@ -3,17 +3,17 @@
 //! The relay keeps its key and its store in the profile's folder, and needs neither the profile's
 //! keys nor its lock: a device and its relay can run side by side.
 
-use std::io;
 use std::path::Path;
 use std::sync::Arc;
 
-use sealpost_client::{Error, ErrorCode, authority};
-use sealpost_relay::key_file::{self, KeyFileError};
-use sealpost_relay::{Config, Options, Relay, SystemClock, TlsFiles, WebConfig, everywhere};
+use sealpost_client::{Error, authority};
+use sealpost_relay::{
+    Config, Options, Relay, SystemClock, TlsFiles, WebConfig, everywhere, key_file,
+};
 use serde_json::json;
 
 use crate::arguments::RelayRun;
-use crate::failure::{Exit, Failure};
+use crate::failure::Failure;
 use crate::interrupt::interrupted;
 use crate::invocation::Invocation;
 use crate::output::Output;
@@ -73,12 +73,7 @@ async fn start(
 ) -> Result<Relay, Failure> {
     let path = folder.join(KEY_FILE);
     let is_new = !path.exists();
-    let key = key_file::load_or_create(&path).map_err(|error| match error {
-        KeyFileError::Write(_) | KeyFileError::Read(io::ErrorKind::NotADirectory) => {
-            Error::new(ErrorCode::RelayDataNotWritable).into()
-        }
-        _ => Failure::new("relay-key", Exit::Relay).with("system", error.to_string()),
-    })?;
+    let key = key_file::load_or_create(&path).map_err(Error::from)?;
     if is_new {
         output.note(
             "relay-key-created",

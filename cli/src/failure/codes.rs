@@ -288,6 +288,7 @@ pub(crate) const CODES: &[(E, &str, &str, Exit)] = &[
     (E::RelayPortForbidden, "", "port-forbidden", Exit::Relay),
     (E::RelayPortInUse, "", "port-in-use", Exit::Relay),
     (E::RelayStoreUnusable, "inUse", "relay-running", Exit::Relay),
+    (E::RelayStoreUnusable, "key", "relay-key", Exit::Relay),
     (E::RelayStoreUnusable, "newer", "relay-store-too-new", Exit::Relay),
     (E::RelayStoreUnusable, "", "relay-store", Exit::Relay),
     (E::RelayTestFailed, "noNetwork", "relay-no-network", Exit::Relay),

@@ -1,5 +1,7 @@
 //! Errors of groups, their invitations and their relays.
 
+use std::io;
+
 use sealpost_engine::core::conversation::ConversationError;
 use sealpost_engine::core::error::{EngineError, StorageFault};
 use sealpost_engine::core::relay_list::RelayListError;
@@ -10,6 +12,7 @@ use sealpost_protocol::address::AddressError;
 use sealpost_protocol::invitation::InvitationError;
 use sealpost_protocol::limit;
 use sealpost_protocol::token::{TEXT_CHARS, TokenError};
+use sealpost_relay::key_file::KeyFileError;
 use sealpost_relay::{StartError, StoreOpenError};
 
 use super::{Error, ErrorCode};
@@ -107,6 +110,19 @@ impl From<RelayListError> for Error {
 impl From<ConnectFailure> for Error {
     fn from(failure: ConnectFailure) -> Self {
         Self::new(ErrorCode::RelayUnreachable).caused_by(failure)
+    }
+}
+
+impl From<KeyFileError> for Error {
+    fn from(error: KeyFileError) -> Self {
+        match error {
+            KeyFileError::Write(_) | KeyFileError::Read(io::ErrorKind::NotADirectory) => {
+                ErrorCode::RelayDataNotWritable.into()
+            }
+            _ => Self::new(ErrorCode::RelayStoreUnusable)
+                .with_word("system", error)
+                .with_reason("key"),
+        }
     }
 }
 

@@ -241,6 +241,31 @@ async fn embedded_relay_adopts_the_key_of_the_command() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn damaged_key_of_the_command_is_reported_and_adopted_once_restored() {
+    let data = tempfile::tempdir().unwrap();
+    let path = data.path().join("default/relay/keypair.hex");
+    let key = sealpost_relay::key_file::load_or_create(&path).unwrap();
+    let whole = std::fs::read(&path).unwrap();
+    std::fs::write(&path, &whole[..20]).unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let args = StartGroup {
+        device_name: "Laptop".to_owned(),
+        relay: RelayChoice::ThisComputer,
+    };
+    let error = app.controller.start_group(args).await.err().unwrap();
+    assert_eq!(error.code, ErrorCode::RelayStoreUnusable);
+    assert_eq!(error.reason, "key");
+
+    std::fs::write(&path, whole).unwrap();
+    app.start_group().await;
+    let address = app.controller.view().await.relay.addresses.remove(0);
+    assert_eq!(
+        *crate::read_address(&address).unwrap().public_key(),
+        key.public()
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn server_is_tested_before_it_is_added() {
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;
