@@ -375,6 +375,25 @@ impl Membership {
             .collect()
     }
 
+    /// The manifests with which other devices have removed `members`, and their nearest ancestors,
+    /// without which a recipient can't see a removal. Children come before parents.
+    pub(crate) fn removals_to_forward(&self, members: &[SigningPublic]) -> Vec<SignedManifest> {
+        let removals = members.iter().filter_map(|member| {
+            let hashes = self.snapshot().tombs.get(member)?.removals.iter();
+            hashes
+                .filter_map(|hash| self.known.manifest(hash))
+                .find(|manifest| ![member, &self.me.signing].contains(&manifest.issuer()))
+        });
+        let mut manifests = Vec::new();
+        for removal in removals {
+            manifests.push(removal);
+            manifests.extend(self.known.ancestors(removal, UNSENT_ANCESTORS_MAX));
+        }
+        manifests.sort_by_key(|manifest| (manifest.version(), manifest.hash()));
+        manifests.dedup_by_key(|manifest| manifest.hash());
+        manifests.into_iter().rev().cloned().collect()
+    }
+
     /// Whether the issuer sent `manifest` to `key`. It did if the manifest or its parent lists it.
     fn was_sent(&self, manifest: &SignedManifest, key: &SigningPublic) -> bool {
         let parent = self.known.parent(manifest);

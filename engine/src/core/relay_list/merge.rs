@@ -10,7 +10,7 @@ use sealpost_protocol::relay_statement::{HostedRelay, ServerChoice, ServerState}
 use super::{
     AddedServers, Departure, Entry, ListedState, RELAYS_PER_MEMBER_MAX, RelayList, RelayListError,
 };
-use crate::core::timing::GROUP_NAME_VERSION_MAX;
+use crate::core::timing::{GROUP_NAME_VERSION_MAX, UNANNOUNCED_MEMBER_MS};
 
 /// The author under which an original server is passed on, so that no removal affects it.
 const NOBODY: SigningPublic = SigningPublic::from_bytes([0; _]);
@@ -45,6 +45,15 @@ impl RelayList {
         if self.members.get(&host).is_none_or(|of| of.received == 0) {
             self.add_owner(host, hosted.key);
             self.set_hosted(host, Some(hosted));
+        }
+    }
+
+    /// Retires the passed-on relay of another member that has not confirmed it in time. A member
+    /// that hosts nothing sends no statement, so an admitter's false word would otherwise last.
+    pub(crate) fn expire_passed_on(&mut self, host: SigningPublic, now_ms: u64) {
+        let record = self.record(host, now_ms);
+        if record.received == 0 && now_ms.saturating_sub(record.since_ms) >= UNANNOUNCED_MEMBER_MS {
+            self.set_hosted(host, None);
         }
     }
 

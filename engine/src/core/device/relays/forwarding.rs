@@ -3,10 +3,6 @@
 //! There, the removal may be stored only on computers that are off, while the members that are on
 //! go on writing to the removed device.
 
-use sealpost_protocol::control_message::Capabilities;
-use sealpost_protocol::key::SigningPublic;
-use sealpost_protocol::manifest::SignedManifest;
-
 use crate::core::device::Device;
 use crate::core::relay_list::ListedState;
 use crate::core::status::Phase;
@@ -22,18 +18,14 @@ impl Device {
         if removed.is_empty() || self.phase != Phase::Member || !self.depends_on_hosts() {
             return false;
         }
-        for member in removed {
-            let Some(manifest) = self.removal_by_other(&member) else {
-                continue;
-            };
-            let mut recipients = Vec::from_iter(self.members().iter().map(|to| to.keys));
-            recipients.retain(|to| {
-                let pin = self.pin(&to.signing);
-                to.signing != *manifest.issuer()
-                    && manifest.lists(&to.signing)
-                    && pin.and_then(|pin| pin.has_feature(Capabilities::SEVERAL_RELAYS))
-                        == Some(true)
-            });
+        let Some(membership) = &self.membership else {
+            return false;
+        };
+        let mut members = Vec::from_iter(self.members().iter().map(|to| to.keys));
+        members.retain(|to| self.follows_relays(&to.signing, now_ms));
+        for manifest in membership.removals_to_forward(&removed) {
+            let mut recipients = members.clone();
+            recipients.retain(|to| to.signing != *manifest.issuer() && manifest.lists(&to.signing));
             let body = manifest.encode();
             self.queue_control(OutboxKind::GroupManifest, None, body, &recipients, now_ms);
         }
@@ -46,14 +38,5 @@ impl Device {
         let relays = self.relays.selected.iter();
         let mut active = relays.filter(|relay| relay.state <= ListedState::Active);
         active.clone().count() > 1 && active.all(|relay| relay.is_owned)
-    }
-
-    /// Returns a manifest with which another device has removed `member`.
-    fn removal_by_other(&self, member: &SigningPublic) -> Option<&SignedManifest> {
-        let snapshot = self.membership.as_ref()?.snapshot();
-        let removals = snapshot.tombs.get(member)?.removals.iter();
-        removals
-            .filter_map(|hash| Some(&snapshot.manifests.get(hash)?.manifest))
-            .find(|manifest| ![member, &self.keys.signing].contains(&manifest.issuer()))
     }
 }

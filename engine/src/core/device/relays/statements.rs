@@ -50,10 +50,14 @@ impl Device {
         let members: Vec<SigningPublic> = self.view().map(|member| member.keys.signing).collect();
         let pins = self.roster.iter().flat_map(|roster| roster.pins.keys());
         let pinned: Vec<SigningPublic> = pins.copied().collect();
+        let me = self.keys.signing;
         self.change_relays(now_ms, |list| {
             list.prune(|member| pinned.contains(member));
             for member in &members {
                 list.record(*member, now_ms);
+                if *member != me {
+                    list.expire_passed_on(*member, now_ms);
+                }
             }
         });
         self.list_own_relay(now_ms);
@@ -109,6 +113,9 @@ impl Device {
 
     fn pass_on_relays(&mut self, now_ms: u64) {
         let admitted = std::mem::take(&mut self.relays.newcomers);
+        if admitted.is_empty() {
+            return;
+        }
         let members = self.view().map(|member| member.keys);
         let newcomers: Vec<DeviceKeys> =
             members.filter(|to| admitted.contains(&to.noise)).collect();

@@ -7,10 +7,10 @@ use sealpost_protocol::relay_statement::{HostedRelay, RelayStatement, ServerChoi
 use super::*;
 use crate::core::relay_list::RelayRole::{Active, Dropped, Fallback};
 use crate::core::relay_list::{AddedServers, RelayListError};
-use crate::core::rig::{Post, START_MS};
+use crate::core::rig::{Post, Rig, START_MS};
 use crate::core::status::Status;
 use crate::core::step::{Effect, SessionId};
-use crate::core::timing::RETIRED_RELAY_MS;
+use crate::core::timing::{RETIRED_RELAY_MS, UNANNOUNCED_MEMBER_MS};
 
 const HOME: u8 = 1;
 const OTHER: u8 = 2;
@@ -212,6 +212,38 @@ fn only_an_admitters_first_statement_passes_on_another_members_relay() {
 }
 
 #[test]
+fn passed_on_relay_is_retired_unless_its_host_confirms_it() {
+    for (is_true, role) in [(true, Active), (false, Fallback)] {
+        let mut post = group(3, &[]);
+        let mut statement = RelayStatement::default();
+        let named = post.rigs[1].device.keys().signing;
+        statement.other_hosts = vec![(named, HostedRelay::new(key(OTHER), None, 1))];
+        send(&mut post, 0, &ControlMessage::Relays(statement));
+        host(&mut post, 1, is_true.then_some(OTHER));
+        post.rigs[2].advance(UNANNOUNCED_MEMBER_MS / 2);
+        assert_routes(&post, 2, &[(HOME, Active), (OTHER, Active)]);
+        post.rigs[2].advance(UNANNOUNCED_MEMBER_MS / 2);
+        assert_routes(&post, 2, &[(HOME, Active), (OTHER, role)]);
+    }
+}
+
+/// Makes device 0 remove `member`, and loses every copy except those for device 1.
+fn remove_unheard(post: &mut Post, member: usize) {
+    let (lost, reached) = (post.rigs[member].device.me().id, post.rigs[1].noise());
+    post.rigs[0].device.handle_remove(&lost, START_MS).unwrap();
+    for effect in post.rigs[0].drain() {
+        if let Effect::Push(push) = effect
+            && push.recipient == reached
+        {
+            let rig = &mut post.rigs[1];
+            rig.device
+                .handle_deliver(rig.session, push.id.0, push.envelope);
+        }
+    }
+    post.run_until_idle(1);
+}
+
+#[test]
 fn removal_that_reached_one_member_is_forwarded_only_without_a_server() {
     for has_server in [false, true] {
         let mut post = group(4, &[]);
@@ -221,21 +253,26 @@ fn removal_that_reached_one_member_is_forwarded_only_without_a_server() {
             2,
             Some(if has_server { OTHER + 1 } else { HOME }),
         );
-        let (lost, reached) = (post.rigs[3].device.me().id, post.rigs[1].noise());
-        post.rigs[0].device.handle_remove(&lost, START_MS).unwrap();
-        for effect in post.rigs[0].drain() {
-            if let Effect::Push(push) = effect
-                && push.recipient == reached
-            {
-                let rig = &mut post.rigs[1];
-                rig.device
-                    .handle_deliver(rig.session, push.id.0, push.envelope);
-            }
-        }
-        post.run_until_idle(1);
+        remove_unheard(&mut post, 3);
         let others = [1, 2].map(|index| post.rigs[index].device.members().len());
         assert_eq!(others, [2, if has_server { 3 } else { 2 }]);
     }
+}
+
+#[test]
+fn forwarded_removal_takes_effect_for_a_member_that_missed_an_admission() {
+    let mut post = group(4, &[]);
+    host(&mut post, 0, Some(OTHER));
+    host(&mut post, 2, Some(HOME));
+    let absent = std::mem::replace(&mut post.rigs[2], Rig::new(9, "replacement"));
+    post.rigs[2].connect();
+    admit(&mut post, 2);
+    post.rigs[2] = absent;
+    remove_unheard(&mut post, 3);
+    let members = post.rigs[2].device.members();
+    let mut names = Vec::from_iter(members.iter().map(|member| member.name.as_str()));
+    names.sort_unstable();
+    assert_eq!(names, ["device 0", "device 1", "replacement"]);
 }
 
 #[test]
