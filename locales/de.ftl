@@ -601,7 +601,7 @@ changes-kind = { $kind ->
     [nameNotUnicode] Ausgelassen: Der Name ist kein gültiges Unicode.
     [linkNotCreated] Die Verknüpfung wurde nicht angelegt: Es wurde automatisch gespeichert, oder sie ist hier nicht möglich.
     [renamed] Es wird als „{ $name }“ gespeichert.
-    [notExecutable] Es wurde ohne das Recht zum Ausführen gespeichert.
+    [notExecutable] Es wurde ohne das Recht zum Ausführen gespeichert. Versuche nach automatischem Speichern „Speichern unter …“.
     [notPrivate] Es war privat, hat hier aber die üblichen Rechte dieses Laufwerks.
    *[omitted] Ausgelassen.
 }
@@ -1787,7 +1787,7 @@ error-group-ambiguous = Es ist unklar, welche Gruppe gemeint ist
     .action = Wähle eine davon.
 error-invalid-request = Die Anfrage wurde nicht verstanden
     .why = Sie stammt vielleicht von einer anderen Sealpost-Version.
-    .action = Bringe beide Programme auf dieselbe Version.
+    .action = Bringe beide Programme auf dieselbe Version und starte sie neu.
 error-invalid-request-push-host = „{ $entry }“ ist kein Name eines Push-Dienstes
     .why = Ein Eintrag ist der Name eines Servers, wahlweise mit Port, ohne https:// und ohne Pfad.
     .action = Schreibe ihn wie push.example, *.push.example oder push.example:8443.

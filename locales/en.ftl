@@ -597,7 +597,7 @@ changes-kind = { $kind ->
     [nameNotUnicode] Left out: its name isn’t valid Unicode.
     [linkNotCreated] The link wasn’t created: the save was automatic, or it isn’t possible here.
     [renamed] It is saved as “{ $name }”.
-    [notExecutable] It was saved without permission to run.
+    [notExecutable] It was saved without permission to run. After an automatic save, try “Save as…”.
     [notPrivate] It was private, but has this drive’s usual permissions here.
    *[omitted] Left out.
 }
@@ -1779,7 +1779,7 @@ error-group-ambiguous = It isn’t clear which group is meant
     .action = Choose one of them.
 error-invalid-request = The request wasn’t understood
     .why = It may come from another version of Sealpost.
-    .action = Update both programs to the same version.
+    .action = Update both programs to the same version, then restart them.
 error-invalid-request-push-host = “{ $entry }” isn’t the name of a push service
     .why = An entry is a server’s name with an optional port, without https:// or a path.
     .action = Write it like push.example, *.push.example or push.example:8443.
