@@ -72,13 +72,12 @@ impl Phones {
             before: None,
             limit: u32::try_from(LINES_MAX).ok()?,
         });
-        let entries = history.await.ok()?.entries.into_iter();
-        let entries = entries.filter(|entry| entry.at_ms > group.cleared_at_ms);
+        let mut entries = history.await.ok()?.entries;
+        entries.retain(|entry| entry.at_ms > group.cleared_at_ms);
         let mut conversation = Conversation::default();
         conversation.timer = group.timer_seconds;
         conversation.outdated = outdated(group);
-        conversation.lines = entries.filter_map(line).take(LINES_MAX).collect();
-        conversation.lines.reverse();
+        conversation.lines = lines(entries);
         Some(conversation)
     }
 
@@ -174,6 +173,20 @@ fn reaction(mut view: ReactionView) -> Reaction {
     reaction
 }
 
+/// Converts a page of the membership history into the conversation's lines, oldest first.
+fn lines(mut newest_first: Vec<HistoryEntry>) -> Vec<Line> {
+    // The members that this device finds when it joins are listed as added at that moment.
+    let joins = newest_first
+        .iter()
+        .filter(|entry| entry.kind == HistoryKind::Joined);
+    let joined_ms: Vec<u64> = joins.map(|entry| entry.at_ms).collect();
+    newest_first
+        .retain(|entry| entry.kind != HistoryKind::Added || !joined_ms.contains(&entry.at_ms));
+    let mut lines = Vec::from_iter(newest_first.into_iter().filter_map(line).take(LINES_MAX));
+    lines.reverse();
+    lines
+}
+
 fn line(entry: HistoryEntry) -> Option<Line> {
     let kind = match entry.kind {
         HistoryKind::Added | HistoryKind::Joined => "added",
@@ -193,6 +206,35 @@ fn line(entry: HistoryEntry) -> Option<Line> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn members_that_were_there_before_are_not_shown_as_joining() {
+        let entry = |at_ms, kind, who: &str| HistoryEntry {
+            at_ms,
+            version: None,
+            kind,
+            who: who.to_owned(),
+            who_is_me: kind == HistoryKind::Joined,
+            by: String::new(),
+            by_is_me: false,
+            other_name: None,
+            number: None,
+            is_warning: false,
+            details: crate::view::HistoryDetails {
+                position: at_ms,
+                event: String::new(),
+                member: String::new(),
+                by_member: None,
+            },
+        };
+        let shown = lines(vec![
+            entry(9, HistoryKind::Added, "Newcomer"),
+            entry(5, HistoryKind::Added, "Founder"),
+            entry(5, HistoryKind::Joined, "Desk"),
+        ]);
+        let names = Vec::from_iter(shown.iter().map(|line| line.who.as_str()));
+        assert_eq!(names, ["Desk", "Newcomer"]);
+    }
 
     #[test]
     fn a_quote_names_who_passed_its_message_on() {
