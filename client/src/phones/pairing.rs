@@ -275,8 +275,7 @@ impl Phones {
             let name = pairing.link.as_str();
             let _ = self.change_phones(|settings| drop(settings.phones.remove(name)));
         } else if let Some(old) = &pairing.instead_of {
-            // What can't be removed now stays on the list.
-            let _ = self.end_phone(&links, old).await;
+            self.replace_phone(&links, old, &pairing.link).await;
         }
         self.note_pairing_end(if is_paired {
             PhonePairingClosed::Paired
@@ -345,8 +344,7 @@ impl Phones {
         let ended = self.state().pairing.take_if(|one| one.link == link);
         if end == PhonePairingClosed::Paired {
             if let Some(old) = instead_of {
-                // What can't be removed now stays on the list.
-                let _ = self.end_phone(links, &old).await;
+                self.replace_phone(links, &old, &link).await;
             }
         } else {
             let _ = self.change_phones(|settings| drop(settings.phones.remove(link.as_str())));
@@ -355,6 +353,17 @@ impl Phones {
         if ended.is_some() {
             self.note_pairing_end(end);
         }
+    }
+
+    /// Gives the new phone the old one's name, but not its clipboard permission, and unpairs the
+    /// old one. If a step fails, the list of phones shows that, and the user can do it there.
+    async fn replace_phone(&self, links: &Links, old: &LinkName, new: &LinkName) {
+        if let Some(name) = links.info(old).map(|info| info.peer_name)
+            && self.groups.forget_clipboard_phone(&name).await.is_ok()
+        {
+            let _ = links.rename(new, &name).await;
+        }
+        let _ = self.end_phone(links, old).await;
     }
 
     fn note_pairing_end(&self, end: PhonePairingClosed) {

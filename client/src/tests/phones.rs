@@ -652,10 +652,11 @@ async fn a_phone_that_is_paired_again_takes_the_place_of_the_old_one() {
         ..StartPhonePairing::default()
     };
     app.controller.start_phone_pairing(args).await.unwrap();
-    let phone = app.pair_phone("Moto").await;
+    let phone = app.pair_phone("Android phone").await;
     app.until_phones("the new one alone", |phones| {
         phones.phones.len() == 1 && phones.phones[0].id != old
     })
     .await;
+    assert_eq!(app.phones().await.phones[0].name, "Moto");
     drop(phone);
 }
