@@ -26,7 +26,13 @@ describe("a phone", () => {
     expect([many?.what, one?.what].map((what) => what?.includes("16"))).toEqual([true, false]);
     expect(many?.why?.replace(/[\u2066-\u2069]/gu, "")).toMatch(/^Most recently on January 1\b/);
     expect(many?.action).toBeTruthy();
-    expect(phonesToLookAt([linked, { ...linked, passedOver: 1 }, { ...linked, trouble: "full" }, { ...linked, trouble: "wrongToken" }])).toBe(2);
+    expect(phonesToLookAt([linked, { ...linked, passedOver: 1 }, { ...linked, trouble: "full" }, { ...linked, trouble: "wrongToken" }], true)).toBe(2);
+  });
+
+  it("that an address change cut off needs attention, unless it is unpaired or phones are off", () => {
+    const cutOff = { ...linked, addressGone: "192.0.2.1:23613" };
+    expect(phonesToLookAt([linked, cutOff, { ...cutOff, state: "unpairedThere" }], true)).toBe(1);
+    expect(phonesToLookAt([cutOff], false)).toBe(0);
   });
 
   it("that never came over isn't said to have lost anything", () => {

@@ -88,8 +88,10 @@ export function passedOverWords({ passedOver, passedOverAtMs }: PhoneView): Phon
 
 /** How many phones have something that a person should know of. That one hasn't fetched for
  *  long, or is gone, is what phones do. */
-export function phonesToLookAt(phones: readonly PhoneView[]): number {
-  return phones.filter(({ passedOver, trouble }) => passedOver > 0 || (trouble !== null && trouble !== "full")).length;
+export function phonesToLookAt(phones: readonly PhoneView[], isPortOpen: boolean): number {
+  const hasTrouble = ({ passedOver, trouble }: PhoneView): boolean => passedOver > 0 || (trouble !== null && trouble !== "full");
+  const isCutOff = ({ state, addressGone }: PhoneView): boolean => isPortOpen && state === "linked" && addressGone !== null;
+  return phones.filter((phone) => hasTrouble(phone) || isCutOff(phone)).length;
 }
 
 function addressGoneSentence(address: string): string {

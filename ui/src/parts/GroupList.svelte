@@ -12,7 +12,7 @@
   const desk = useDesk();
   const groups = $derived(desk.view?.groups ?? []);
   const issues = $derived(desk.view?.issueCount ?? 0);
-  const phonesWithTrouble = $derived(phonesToLookAt(desk.view?.phones.phones ?? []));
+  const phonesWithTrouble = $derived(phonesToLookAt(desk.view?.phones.phones ?? [], desk.view?.phones.door === "open"));
   let list: HTMLElement | undefined = $state();
 
   // In a narrow window the list comes in place of what was pressed to show it.
