@@ -2244,6 +2244,12 @@ error-relay-data-not-writable = Das Relay kann seine Daten nicht schreiben
 error-relay-store-unusable = Das Relay kann seine Daten nicht öffnen
     .why = Die Dateien sind beschädigt, nicht beschreibbar oder von einer neueren Version.
     .action = Schaffe Platz oder aktualisiere Sealpost und schalte das Relay dann wieder ein. Was es aufbewahrt hat, blieb, wie es war.
+error-relay-store-unusable-in-use = Dieses Relay läuft bereits
+    .why = Ein anderes Programm, etwa „sealpost relay run“, verwendet seine Daten.
+    .action = Beende das Programm und schalte das Relay dann wieder ein.
+error-relay-store-unusable-key = Das Relay kann seinen Schlüssel nicht lesen
+    .why = Die Datei relay/keypair.hex im Ordner des Profils ist beschädigt oder nicht lesbar.
+    .action = Stelle sie aus einer Sicherung wieder her und schalte das Relay dann wieder ein. Einen neuen Schlüssel würden die anderen Geräte nicht erkennen.
 
 ## Errors: messages
 
@@ -2713,6 +2719,7 @@ page-refused-address = Das Relay antwortet unter dieser Adresse nicht mehr. Was 
 page-not-understood = Das Relay und diese Seite haben verschiedene Versionen. Was du schreibst, wartet hier.
 page-wrong-token = Etwas anderes hat auf dem Relay den Platz dieses Handys eingenommen. Kopple es neu.
 page-blocked = { $desktop } hat eine Weile nichts abgeholt, und das Relay nimmt nichts mehr dafür an. Der Rest wartet hier.
+page-unfetched = { $desktop } hat deine Nachrichten noch nicht abgeholt. Sie warten, bis Sealpost dort läuft und entsperrt ist.
 page-unconfirmed = Das Relay hatte verloren, was es für dieses Handy aufbewahrte. Noch fehlt ein Zeichen von { $desktop }.
 page-unconfirmed-long = Seit einer Woche gibt es kein Zeichen von { $desktop }. Kennt es dieses Handy nicht mehr, entkopple hier und kopple neu.
 page-link-lost = Das Relay kennt dieses Handy nicht mehr. Es wurde bei { $desktop } entfernt, oder beide wurden 30 Tage nicht benutzt. Bleibt es so, entkopple hier und kopple neu.

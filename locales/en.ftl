@@ -2236,6 +2236,12 @@ error-relay-data-not-writable = The relay can’t write its data
 error-relay-store-unusable = The relay can’t open its data
     .why = Its files are damaged, can’t be written, or are from a newer version.
     .action = Free some space or update Sealpost, then turn the relay on again. Its data wasn’t changed.
+error-relay-store-unusable-in-use = This relay is already running
+    .why = Another program, such as “sealpost relay run”, is using its data.
+    .action = Stop that program, then turn the relay on again.
+error-relay-store-unusable-key = The relay can’t read its key
+    .why = The file relay/keypair.hex in the profile’s folder is damaged or unreadable.
+    .action = Restore it from a backup, then turn the relay on again. The other devices wouldn’t recognise a new key.
 
 ## Errors: messages
 
@@ -2705,6 +2711,7 @@ page-refused-address = The relay isn’t responding at this address any more. Yo
 page-not-understood = The relay and this page have different versions. Your messages will wait here.
 page-wrong-token = Something else has taken this phone’s place on the relay. Pair it again.
 page-blocked = { $desktop } hasn’t fetched anything for a while, and its space on the relay is full. The rest waits here.
+page-unfetched = { $desktop } hasn’t fetched your messages yet. They wait until Sealpost is running and unlocked there.
 page-unconfirmed = The relay lost its data for this phone. Waiting to hear from { $desktop }.
 page-unconfirmed-long = Nothing has come from { $desktop } for a week. If it doesn’t know this phone any more, unpair here and pair again.
 page-link-lost = The relay doesn’t know this phone any more. It was removed on { $desktop }, or neither was used for 30 days. If this continues, unpair here and pair again.

@@ -51,6 +51,12 @@ describe("texts", () => {
     expect(key("ofALaterVersion")).toBe("error-outside-unavailable");
   });
 
+  it("tell a relay's damaged key and a second relay from a damaged store", () => {
+    const key = (reason: string): string => errorKey({ code: "relay-store-unusable", args: {}, reason });
+    expect(key("key")).toBe("error-relay-store-unusable-key");
+    expect(key("inUse")).toBe("error-relay-store-unusable-in-use");
+  });
+
   it("isolate what others wrote", () => {
     expect(t("message-spoken", { name: "أميرة", text: "hi" })).toBe("\u2068أميرة\u2069: \u2068hi\u2069");
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { UNCONFIRMED_MS } from "./link/limit";
 import type { LinkStatus, LinkTrouble } from "./link/step";
 import { EMPTY_VIEW } from "./shell/view";
-import { type Line, linkLine } from "./words";
+import { type Line, linkLine, unfetchedLine } from "./words";
 
 const well: LinkStatus = { isConnected: true, trouble: null, blockedSinceMs: null, retryAtMs: null, unconfirmedSinceMs: null, lost: false, newerPeer: false, lastContactMs: 0, skipped: 0 };
 const troubles: LinkTrouble[] = ["busy", "misbehaves", "notUnderstood", "refusedAddress", "unreachable", "wrongToken"];
@@ -28,6 +28,17 @@ describe("the line about the link", () => {
     ].map((one) => one?.text);
     expect(all).not.toContain(undefined);
     expect(new Set(all).size).toBe(all.length);
+  });
+
+  it.each([
+    ["stored", 29_999, false],
+    ["stored", 30_000, true],
+    ["waiting", 30_000, false],
+    ["received", 30_000, false],
+    ["failed", 30_000, false],
+  ] as const)("mentions the lock for a message that is %s after %i ms: %s", (state, ageMs, expected) => {
+    const message = { id: "a", order: 0, group: "home", text: "milk", atMs: 1_000, state, reason: null };
+    expect(unfetchedLine([message], "Study", 1_000 + ageMs)?.text.includes("unlocked") ?? false).toBe(expected);
   });
 
   it("offers to unpair where nothing else helps: another's mailbox, a lost link, a week without a sign", () => {

@@ -13,6 +13,8 @@ import type { OwnText } from "./shell/delivered";
 
 /** A clock that is off by more than this is worth a word. */
 const CLOCK_OFF_MS = 5 * 60_000;
+/** A computer that is running fetches a message well within this time. */
+const UNFETCHED_MS = 30_000;
 
 export interface Line {
   text: string;
@@ -86,6 +88,12 @@ export function linkLine(view: PhoneView, desktop: string, relay: string, isOnli
   if (Math.abs(view.clockAheadMs) < CLOCK_OFF_MS) return null;
   const span = formatSpan(view.clockAheadMs);
   return { text: t(view.clockAheadMs > 0 ? "page-clock-ahead" : "page-clock-behind", { span }), tone: "caution", action: null };
+}
+
+/** Explains why messages stay on the relay, which keeps running while the computer is locked. */
+export function unfetchedLine(texts: readonly OwnText[], desktop: string, nowMs: number): Line | null {
+  const isOverdue = texts.some(({ state, atMs }) => state === "stored" && nowMs - atMs >= UNFETCHED_MS);
+  return isOverdue ? { text: t("page-unfetched", { desktop }), tone: "caution", action: null } : null;
 }
 
 /** How far a text of this phone has come. */

@@ -5,7 +5,7 @@ import { t } from "../../../src/text";
 import { button, h, Part } from "../dom";
 import { reloadPage } from "../offline/install";
 import type { Phone } from "../phone";
-import { desktopName, linkLine } from "../words";
+import { desktopName, linkLine, unfetchedLine } from "../words";
 import { sign } from "./signs";
 
 export class LinkLine extends Part {
@@ -15,7 +15,8 @@ export class LinkLine extends Part {
 
   update(): void {
     const { phone } = this;
-    const line = linkLine(phone.view, desktopName(phone.desktop), phone.relay, phone.isOnline, Date.now());
+    const [desktop, nowMs] = [desktopName(phone.desktop), Date.now()];
+    const line = linkLine(phone.view, desktop, phone.relay, phone.isOnline, nowMs) ?? unfetchedLine(phone.texts, desktop, nowMs);
     const isElsewhere = phone.place.is !== "phone";
     this.show([line, isElsewhere], () => {
       if (line === null) return null;
