@@ -4,7 +4,9 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use sealpost_client::rpc::Connection;
-use sealpost_client::view::{Freshness, GroupView, InGroup, KeyStoreChoice, MessageIn, ReadOutbox};
+use sealpost_client::view::{
+    Freshness, GroupView, HistoryKind, InGroup, KeyStoreChoice, MessageIn, ReadHistory, ReadOutbox,
+};
 use sealpost_client::{Error, Mode, Setup, profile};
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::discovery::Discovery;
@@ -119,6 +121,16 @@ impl Device {
 
     pub(crate) async fn view(&self) -> GroupView {
         self.api().group(self.args()).await.unwrap()
+    }
+
+    pub(crate) async fn has_received_history(&self) -> bool {
+        let page = self.api().membership_history(ReadHistory {
+            group: self.group.clone(),
+            before: None,
+            limit: 100,
+        });
+        let mut entries = page.await.unwrap().entries.into_iter();
+        entries.any(|entry| entry.kind == HistoryKind::HistoryReceived)
     }
 
     pub(crate) async fn fetch(&self) {

@@ -285,9 +285,10 @@ impl World {
         })
         .await;
         joiner.api().words_same(joiner.args()).await.unwrap();
+        // The offer follows the joiner's announcement, so at first no transfer is pending either.
         until_async("the device has joined with its history", async || {
-            let view = joiner.view().await;
-            view.status == GroupStatus::Member && view.history_transfer.is_none()
+            joiner.view().await.status == GroupStatus::Member
+                && (passed_on.is_empty() || joiner.has_received_history().await)
         })
         .await;
         self.devices.push(joiner);
