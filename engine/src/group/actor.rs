@@ -91,6 +91,8 @@ struct Actor {
     group: Group,
     relay: Option<RelayPlaces>,
     sessions: Sessions,
+    /// How long closing waits for the relays.
+    close_timeout: Duration,
     runs: Runs,
     /// Incremented when the state machine is rebuilt or the identity changes. Background tasks tag
     /// their results with it, so that outdated results can be ignored.

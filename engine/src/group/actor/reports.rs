@@ -1,6 +1,6 @@
 //! Passes the reports of the relays' tasks to the state machine, also while the group closes.
 
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use rand_core::OsRng;
 use sealpost_protocol::key::NoisePublic;
@@ -13,10 +13,6 @@ use crate::core::status::{ConnectFailure, Connection};
 use crate::core::step::PushOutcome;
 use crate::net::session::Report;
 use crate::net::vetting::VetError;
-
-/// How long closing waits for the relays. Otherwise a command would exit while its message is on
-/// only one relay, or before it has revoked the tokens of a member that it removed.
-const CLOSING_GRACE: Duration = Duration::from_secs(1);
 
 impl Actor {
     pub(super) fn feed_report(&mut self, relay: RelaySlot, report: Report, now_ms: u64) {
@@ -88,12 +84,12 @@ impl Actor {
     }
 
     /// Spreads the unconfirmed copies over all relays and finishes registering, for up to
-    /// [`CLOSING_GRACE`]. Nothing more is received, and calls fail as if the group were closed.
+    /// `close_timeout`. Nothing more is received, and calls fail as if the group were closed.
     pub(super) fn close(&mut self, closed: oneshot::Sender<()>) -> End {
         let mut end = End {
             closed: vec![closed],
         };
-        let deadline = Instant::now() + CLOSING_GRACE;
+        let deadline = Instant::now() + self.close_timeout;
         if self.group.device.uses_several_relays() {
             self.group.device.handle_closing(self.clock.now_ms());
             self.commit(Vec::new());

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::sync::mpsc::{self, Sender};
 use std::sync::{Arc, mpsc::Receiver};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tokio::runtime::Handle;
 
@@ -23,11 +23,16 @@ use crate::core::status::{Status, StatusReason};
 use crate::group::notices::Notices;
 use crate::net::monitor::ClockJumps;
 
+/// How long closing waits for the relays by default. Otherwise a command would exit while its message
+/// is on only one relay, or before it has revoked the tokens of a member that it removed.
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
+
 /// When a group receives, and how it delivers its messages.
 #[derive(Clone, Copy)]
 pub(crate) struct Mode {
     pub(crate) receiving: Receiving,
     pub(crate) delivery: Delivery,
+    pub(crate) close_timeout: Duration,
 }
 
 impl Default for Mode {
@@ -35,6 +40,7 @@ impl Default for Mode {
         Self {
             receiving: Receiving::Always,
             delivery: Delivery::ForwardSecrecy,
+            close_timeout: CLOSE_TIMEOUT,
         }
     }
 }
@@ -76,6 +82,7 @@ impl Actor {
 
     /// Applies `mode`. Call it once, before the first commit.
     pub(super) fn set_mode(&mut self, mode: Mode) {
+        self.close_timeout = mode.close_timeout;
         let device = &mut self.group.device;
         device.handle_receiving(mode.receiving);
         match mode.delivery {
@@ -121,6 +128,7 @@ impl Actor {
             group,
             relay,
             sessions,
+            close_timeout: CLOSE_TIMEOUT,
             runs: Runs::default(),
             generation: 0,
             backoff: None,

@@ -2,11 +2,15 @@
 
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
+use std::time::Duration;
 
 use super::Engine;
 use crate::core::catch_up::Receiving;
 use crate::group::actor::{self, Delivery, Mode};
 use crate::group::{OpenError, OpenOptions};
+
+/// Keeps the deadline of closing within what an `Instant` can hold.
+const CLOSE_TIMEOUT_MAX: Duration = Duration::from_secs(3600);
 
 /// Configures and opens an [`Engine`]. [`Engine::builder`] describes the defaults.
 #[must_use = "a builder does nothing until `open` is called"]
@@ -25,6 +29,16 @@ impl EngineBuilder {
     /// [`Engine::keep_receiving`].
     pub const fn receive_on_demand(self) -> Self {
         self.receiving(Receiving::OnDemand)
+    }
+
+    /// Sets how long [`Engine::close`] may wait for the relays to store unconfirmed copies. The
+    /// default is one second, and a timeout above one hour counts as one hour.
+    ///
+    /// Closing ends as soon as the relays have answered, so a longer timeout delays it only on a slow
+    /// or silent connection. Copies that were not stored in time are pushed after the next start.
+    pub fn close_timeout(mut self, timeout: Duration) -> Self {
+        self.mode.close_timeout = timeout.min(CLOSE_TIMEOUT_MAX);
+        self
     }
 
     /// Opens the group, creating its keys and database on first use. Connections to relays are made

@@ -1,7 +1,8 @@
 //! A group whose first relay stops or goes silent carries on over its second.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
+use sealpost_engine::Engine;
 use sealpost_engine::core::status::Connection;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_testkit::TestRelay;
@@ -41,26 +42,15 @@ fn connected_relays(device: &Device) -> usize {
         .count()
 }
 
-async fn reopen(home: &Home) -> Device {
-    let device = home.start(None).await;
+async fn reopen(home: &Home, close_timeout: Duration) -> Device {
+    let builder = Engine::builder(home.options(None)).close_timeout(close_timeout);
+    let device = Device::new(builder.open().await.unwrap());
     until("both relays are connected", || {
         connected_relays(&device) == 2
     })
     .await;
     device.engine.wait_for_inbox().await;
     device
-}
-
-/// Closing gives up after a second. If that happens on a loaded machine, it gets another attempt.
-async fn close_in_time(mut device: Device, home: &Home) {
-    loop {
-        let began = Instant::now();
-        device.engine.close().await;
-        if began.elapsed() < Duration::from_secs(1) {
-            return;
-        }
-        device = reopen(home).await;
-    }
 }
 
 /// Forwards a new local port to `port`. Once `is_cut` is set, connections stay open but are silent.
@@ -93,13 +83,9 @@ async fn closing_leaves_the_messages_on_both_relays_and_each_is_shown_once() {
     let texts = numbered("a", 4);
     for (round, relay) in relays.iter_mut().enumerate() {
         let sent = 2 * round + 2;
-        let a = reopen(&homes[0]).await;
+        let a = reopen(&homes[0], Duration::MAX).await;
         send_all(&a, &texts[sent - 2..sent]).await;
-        within(
-            "closing ends before its timeout",
-            close_in_time(a, &homes[0]),
-        )
-        .await;
+        within("closing ends before its timeout", a.engine.close()).await;
 
         relay.stop().await;
         let b = homes[1].start(None).await;
