@@ -118,16 +118,18 @@ impl Client {
 
     /// The address of a group's relay or of the embedded one, as text and as a QR code.
     pub(crate) async fn relay_code(&self, group: Option<&str>) -> Result<RelayCode, Error> {
-        match group {
-            Some(group) => self.refresh_shared_address(group).await,
-            None => self.relay.wait_for_address().await,
-        }
         let relay = match group {
-            Some(group) => match self.groups.engine(group)? {
-                engine if is_home_dropped(&engine) => self.groups.invitation_relay(group),
-                engine => engine.relay(),
-            },
-            None => self.relay.address(),
+            Some(group) => {
+                self.refresh_shared_address(group).await;
+                match self.groups.engine(group)? {
+                    engine if is_home_dropped(&engine) => self.groups.invitation_relay(group),
+                    engine => engine.relay(),
+                }
+            }
+            None => {
+                self.relay.wait_for_address().await;
+                self.relay.address()
+            }
         };
         let address = relay.ok_or(ErrorCode::RelayNeeded)?.to_text();
         let qr_svg = qr_code::draw(&address).ok_or(ErrorCode::Internal)?;
