@@ -8,11 +8,11 @@ mod layers;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use sealpost_tests::fixtures::program::workspace_folder;
 use serde_json::Value;
 
+use crate::manifests::workspace_packages;
 use crate::source_files;
 
 /// A crate of the workspace, the crates of the workspace that it and its tests may use, and
@@ -425,27 +425,8 @@ fn the_rules_notice_what_they_forbid() {
 
 /// The dependencies of each crate of the workspace, and whether they are for tests only.
 fn dependencies_by_crate() -> BTreeMap<String, Vec<(String, bool)>> {
-    let output = Command::new(env!("CARGO"))
-        .args([
-            "metadata",
-            "--no-deps",
-            "--format-version",
-            "1",
-            "--offline",
-        ])
-        .current_dir(workspace_folder())
-        .output()
-        .expect("cargo can be started");
-    assert!(
-        output.status.success(),
-        "{}",
-        String::from_utf8_lossy(&output.stderr)
-    );
-    let metadata: Value = serde_json::from_slice(&output.stdout).expect("cargo writes JSON");
     let text = |value: &Value| value["name"].as_str().unwrap_or_default().to_owned();
-    let packages = metadata["packages"]
-        .as_array()
-        .expect("cargo lists packages");
+    let packages = workspace_packages().expect("cargo lists packages");
     packages
         .iter()
         .map(|package| {

@@ -10,9 +10,7 @@ use serde_json::Value;
 
 #[test]
 fn every_package_has_the_lints_of_the_workspace() -> Result<()> {
-    let metadata = cargo(&["metadata", "--no-deps", "--format-version=1"])?;
-    let metadata: Value = serde_json::from_str(&metadata)?;
-    for package in metadata["packages"].as_array().context("no packages")? {
+    for package in workspace_packages()? {
         let path = package["manifest_path"].as_str().context("no manifest")?;
         let has_lints = fs::read_to_string(path)?.contains("[lints]\nworkspace = true\n");
         assert!(has_lints, "{path} lacks `workspace = true` under `[lints]`");
@@ -32,6 +30,13 @@ fn tests_add_no_feature_to_a_dependency_of_the_programs() -> Result<()> {
         "everything that depends on {changed:?} is compiled twice; see testkit/Cargo.toml"
     );
     Ok(())
+}
+
+/// Returns the workspace's packages, as `cargo metadata` describes them.
+pub(crate) fn workspace_packages() -> Result<Vec<Value>> {
+    let metadata = cargo(&["metadata", "--no-deps", "--format-version=1"])?;
+    let mut metadata: Value = serde_json::from_str(&metadata)?;
+    Ok(serde_json::from_value(metadata["packages"].take())?)
 }
 
 /// Returns each package with its features, following the given kinds of dependency.
