@@ -2,7 +2,14 @@
 //!
 //! Most of these tests need Unix, because `HOME` doesn't move the default folder on Windows.
 
-#![cfg_attr(windows, allow(unused, reason = "most helpers serve the Unix tests"))]
+#![cfg_attr(
+    windows,
+    expect(
+        dead_code,
+        unused_imports,
+        reason = "most helpers serve the Unix tests"
+    )
+)]
 
 use std::fs;
 use std::path::Path;
