@@ -36,9 +36,11 @@ export class Upkeep {
 
   /** To be called when stored data has changed, before it is read. `stored` are the groups with messages. */
   async run(stored: Iterable<string>): Promise<void> {
-    const nowMs = this.#nowMs();
+    const beganMs = this.#nowMs();
     [this.#records, this.#changes] = await Promise.all([this.store.records(), this.store.changes()]);
     for (const { group, expiresAt, conversation, checked } of this.#records) {
+      // The computer's first answer may have corrected and settled the clock during a wait.
+      const nowMs = this.#nowMs();
       if (expiresAt <= nowMs && this.#isClockSettled) {
         await this.store.expire(group, nowMs);
         this.ondue();
@@ -54,7 +56,7 @@ export class Upkeep {
         await this.queue({ type: "check", group, revision: null, held: [] });
     }
     clearTimeout(this.#timer);
-    const nextMs = Math.min(...this.#records.map(({ expiresAt }) => (expiresAt > nowMs ? expiresAt : Infinity)));
+    const nextMs = Math.min(...this.#records.map(({ expiresAt }) => (expiresAt > beganMs ? expiresAt : Infinity)));
     if (nextMs < Infinity) this.#timer = setTimeout(this.ondue, Math.min(WAIT_MS_MAX, nextMs - this.#nowMs()));
   }
 
