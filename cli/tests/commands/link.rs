@@ -282,3 +282,26 @@ fn over_https_only_a_relay_whose_certificate_is_trusted_is_told_anything() {
     // The watch goes over TLS, too.
     new.wait_for_type("link_paired");
 }
+
+#[cfg(unix)]
+#[test]
+fn a_slow_certificate_store_does_not_make_the_relay_unreachable() {
+    let folder = tempfile::tempdir().unwrap();
+    let folder = folder.path();
+    init(folder, "desk", "Desk");
+    let (_relay, url) = tls_relay(folder);
+    let store = folder.join("store.pem");
+    let made = std::process::Command::new("mkfifo").arg(&store).status();
+    assert!(made.unwrap().success());
+
+    let trusting = ("SSL_CERT_FILE", store.to_str().unwrap());
+    let new = ["link", "new", "--relay", &url, "--yes"];
+    let mut new = Running::start_with(folder, "desk", &new, &[trusting]);
+    // Opening the pipe waits for its reader. The pause is longer than the timeout for connecting.
+    let mut pipe = std::fs::File::options().write(true).open(&store).unwrap();
+    std::thread::sleep(std::time::Duration::from_secs(6));
+    let pem = std::fs::read(certificate("cert.pem")).unwrap();
+    pipe.write_all(&pem).unwrap();
+    drop(pipe);
+    new.wait_for_type("link_code");
+}

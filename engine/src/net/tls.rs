@@ -4,8 +4,10 @@
 //! private CA or a self-signed certificate into the system's store or `SSL_CERT_FILE` instead.
 
 use std::io;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
+use tokio::sync::OnceCell;
+use tokio::task::spawn_blocking;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::client::danger::{
     HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier,
@@ -29,16 +31,30 @@ pub(crate) async fn connect(
     stream: Box<dyn Stream>,
 ) -> Result<Box<dyn Stream>, LinkFailure> {
     let name = ServerName::try_from(host.to_owned()).map_err(|_| LinkFailure::NameNotFound)?;
-    let secured = TlsConnector::from(config()?).connect(name, stream).await;
+    let secured = TlsConnector::from(config().await?)
+        .connect(name, stream)
+        .await;
     Ok(Box::new(secured.map_err(|error| failure(&error))?))
 }
 
-/// Returns the shared client configuration, loading the system's certificates on first use.
-fn config() -> Result<Arc<ClientConfig>, LinkFailure> {
-    static CONFIG: OnceLock<Arc<ClientConfig>> = OnceLock::new();
-    if let Some(config) = CONFIG.get() {
-        return Ok(Arc::clone(config));
-    }
+/// Loads the system's certificates, which can take seconds on a busy computer. Call this before a
+/// timeout starts, so that a slow certificate store isn't reported as a server that doesn't answer.
+pub(super) async fn load_certificates() {
+    // `connect` reports a failure.
+    let _ = config().await;
+}
+
+/// Returns the shared client configuration, which is built on first use.
+async fn config() -> Result<Arc<ClientConfig>, LinkFailure> {
+    static CONFIG: OnceCell<Arc<ClientConfig>> = OnceCell::const_new();
+    let build = async || {
+        let built = spawn_blocking(build_config).await;
+        built.unwrap_or(Err(LinkFailure::Certificate))
+    };
+    CONFIG.get_or_try_init(build).await.cloned()
+}
+
+fn build_config() -> Result<Arc<ClientConfig>, LinkFailure> {
     // Unreadable entries in the system's store are skipped, and the others are still trusted.
     let verifier = Verifier::new(rustls_native_certs::load_native_certs().certs)?;
     let config = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
@@ -47,7 +63,7 @@ fn config() -> Result<Arc<ClientConfig>, LinkFailure> {
         .dangerous()
         .with_custom_certificate_verifier(Arc::new(verifier))
         .with_no_client_auth();
-    Ok(Arc::clone(CONFIG.get_or_init(|| Arc::new(config))))
+    Ok(Arc::new(config))
 }
 
 /// Classifies a handshake error: an untrusted certificate, another TLS error, or an I/O error.

@@ -10,6 +10,9 @@ use crate::net::{self, Connected, tls};
 
 /// Connects to `url` within [`HTTP_CONNECT_TIMEOUT`], which is extended if a proxy is set.
 pub(crate) async fn open(url: &RelayUrl) -> Result<Connected, LinkFailure> {
+    if url.is_tls() {
+        tls::load_certificates().await;
+    }
     timeout(net::with_allowance(HTTP_CONNECT_TIMEOUT), connect(url))
         .await
         .unwrap_or(Err(LinkFailure::NoAnswer))
