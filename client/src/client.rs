@@ -24,7 +24,7 @@ use sealpost_engine::backup::clear_unfinished;
 use sealpost_engine::group::OpenError;
 use sealpost_engine::keys::{KeyStore, KeyStoreError};
 use sealpost_engine::profile::Profile;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 use crate::backups::Backups;
 use crate::codes::Codes;
@@ -40,8 +40,11 @@ use crate::settings::{PREFERENCES, stored_groups};
 use crate::view::{DeviceProtection, KeychainTrouble};
 use crate::wormholes::WormholeStore;
 
-/// How long [`Client::close`] waits for the lifecycle lock before it proceeds without it.
+/// How long [`Client::close`] waits for the lifecycle lock, and for tasks that use the profile.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// How often [`Client::close`] checks whether a task still uses the profile.
+const RELEASE_POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 /// One profile. Front ends use it through a [`Session`].
 pub(crate) struct Client {
@@ -133,13 +136,17 @@ impl Client {
         self.backups.cancel();
         self.server.shut_down().await;
         // A keychain prompt can hold the lock indefinitely. No store is open then, so proceed.
-        let _lifecycle = timeout(CLOSE_TIMEOUT, self.context.lifecycle.lock()).await;
+        let lifecycle = timeout(CLOSE_TIMEOUT, self.context.lifecycle.lock()).await;
         // On failure, the unused phone port or relay stays enabled, which the settings show.
         let _ = self.switch_off_unused(false).await;
         self.drop_keys(Stage::Closed).await;
         self.stop_relay().await;
         self.groups.save_ends().await;
-        self.context.access().profile = None;
+        let profile = self.context.access().profile.take();
+        // The task that holds the lifecycle lock also holds the profile, so don't wait for it twice.
+        if let Some(profile) = profile.filter(|_| lifecycle.is_ok()) {
+            let _ = timeout(CLOSE_TIMEOUT, release(profile)).await;
+        }
     }
 
     /// Returns the protection of a group's other members, and of the own phones that see it.
@@ -205,6 +212,13 @@ impl Client {
         self.links.close().await;
         self.wormholes.close().await;
         self.groups.close().await;
+    }
+}
+
+/// Unlocks the profile once the background tasks that are reading or writing it have finished.
+async fn release(profile: Arc<Profile>) {
+    while Arc::strong_count(&profile) > 1 {
+        sleep(RELEASE_POLL_INTERVAL).await;
     }
 }
 

@@ -159,6 +159,23 @@ async fn quitting_gives_everything_back() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn quitting_waits_for_a_task_that_still_uses_the_profile() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let context = Arc::clone(&app.controller.context);
+    let profile = context.profile().unwrap();
+    tokio::spawn(async move {
+        while context.profile().is_some() {
+            tokio::task::yield_now().await;
+        }
+        tokio::time::sleep(Duration::from_millis(100)).await;
+        drop(profile);
+    });
+    app.controller.quit().await;
+    Profile::open(data.path(), "default").expect("the profile is free again");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_removed_device_still_knows_it_after_a_restart() {
     let pair = Pair::new().await;
     let phone_id = pair.phone.group(&pair.phone_group).await.me.id;

@@ -6,7 +6,6 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
 
-use sealpost_engine::profile::Profile;
 use sealpost_protocol::message_id::MessageId;
 use tokio::sync::Notify;
 use tokio::time::timeout;
@@ -151,19 +150,19 @@ impl WindowSession {
     /// Handles that the user closed the window. With a tray it is hidden; without one it could
     /// never be found again, so the app exits. The first time, a notification says which.
     pub async fn handle_window_closed(&self) {
-        let profile = self.context.profile();
         if self.ask_for_tray().await {
             self.window.hide();
             self.handle_hidden(true);
-            self.report_closing(profile, Closing::Hidden).await;
+            if self.mark_reported(Closing::Hidden).await {
+                self.report_closing(Closing::Hidden).await;
+            }
         } else {
+            let is_first = self.mark_reported(Closing::Ended).await;
             // Everything is closed before anything waits for the notification service.
             self.close().await;
-            let _ = timeout(
-                self.notice_timeout,
-                self.report_closing(profile, Closing::Ended),
-            )
-            .await;
+            if is_first {
+                let _ = timeout(self.notice_timeout, self.report_closing(Closing::Ended)).await;
+            }
             self.window.exit();
         }
     }
@@ -222,21 +221,24 @@ impl WindowSession {
         lock(&self.state)
     }
 
-    async fn report_closing(&self, profile: Option<Arc<Profile>>, what: Closing) {
+    /// Stores that the user is told about `what`, and returns whether this is the first time.
+    async fn mark_reported(&self, what: Closing) -> bool {
+        let Some(profile) = self.context.profile() else {
+            return false;
+        };
+        let key = match what {
+            Closing::Hidden => HIDING_REPORTED,
+            Closing::Ended => ENDING_REPORTED,
+        };
+        let mark = move || key.update(&profile, |known| std::mem::replace(known, true));
+        // What can't be stored would be reported for ever.
+        matches!(blocking(mark).await, Ok(Ok(false)))
+    }
+
+    async fn report_closing(&self, what: Closing) {
         // A notification that can't be shown is not worth an error.
         let _ = self
-            .on_desktop(move |window| {
-                let key = match what {
-                    Closing::Hidden => HIDING_REPORTED,
-                    Closing::Ended => ENDING_REPORTED,
-                };
-                // What can't be stored would be reported for ever.
-                let before = profile
-                    .map(|profile| key.update(&profile, |known| std::mem::replace(known, true)));
-                if matches!(before, Some(Ok(false))) {
-                    window.report_closed(what);
-                }
-            })
+            .on_desktop(move |window| window.report_closed(what))
             .await;
     }
 }
