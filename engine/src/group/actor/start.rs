@@ -27,7 +27,7 @@ use crate::net::monitor::ClockJumps;
 /// is on only one relay, or before it has revoked the tokens of a member that it removed.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// When a group receives, and how it delivers its messages.
+/// When a group receives, how it delivers its messages, and how long it may take to close.
 #[derive(Clone, Copy)]
 pub(crate) struct Mode {
     pub(crate) receiving: Receiving,

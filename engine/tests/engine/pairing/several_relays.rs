@@ -42,8 +42,9 @@ fn connected_relays(device: &Device) -> usize {
         .count()
 }
 
-async fn reopen(home: &Home, close_timeout: Duration) -> Device {
-    let builder = Engine::builder(home.options(None)).close_timeout(close_timeout);
+/// Opens a device that waits for its relays when it closes, however busy the machine is.
+async fn reopen(home: &Home) -> Device {
+    let builder = Engine::builder(home.options(None)).close_timeout(Duration::MAX);
     let device = Device::new(builder.open().await.unwrap());
     until("both relays are connected", || {
         connected_relays(&device) == 2
@@ -83,7 +84,7 @@ async fn closing_leaves_the_messages_on_both_relays_and_each_is_shown_once() {
     let texts = numbered("a", 4);
     for (round, relay) in relays.iter_mut().enumerate() {
         let sent = 2 * round + 2;
-        let a = reopen(&homes[0], Duration::MAX).await;
+        let a = reopen(&homes[0]).await;
         send_all(&a, &texts[sent - 2..sent]).await;
         within("closing ends before its timeout", a.engine.close()).await;
 
