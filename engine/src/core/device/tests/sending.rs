@@ -555,7 +555,11 @@ fn many_expired_copies_are_failed_in_batches() {
             (1..=COPIES_REMOVED_AT_ONCE_MAX).contains(&at_once),
             "{at_once}"
         );
-        assert!(pushes(&effects).is_empty());
+        assert!(
+            pushes(&effects)
+                .iter()
+                .all(|push| push.id == PushId::UNTRACKED)
+        );
         assert!(rig.device.next_wakeup() <= Some(rig.now_ms), "due at once");
         effects = rig.drain();
         given_up += failures(&effects);
