@@ -296,6 +296,10 @@ impl Capabilities {
     /// The member uses [prekeys](crate::wrapper). A program has to switch that on too.
     pub const PREKEYS: u64 = 1 << 6;
 
+    /// The member compares the group's state with the others, and repairs differences. It needs
+    /// [`Self::SEVERAL_RELAYS`].
+    pub const REPAIR: u64 = 1 << 7;
+
     /// The capabilities of this build.
     pub const HERE: Self = Self {
         features: Self::DELIVERY_TOKENS

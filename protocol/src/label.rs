@@ -73,6 +73,12 @@ pub const MANIFEST_SIGNATURE: &[u8] = b"trueseal-sync manifest signature v1\0";
 /// Prefixes the input to a manifest's hash.
 pub const MANIFEST_HASH: &[u8] = b"trueseal-sync manifest hash v1\0";
 
+/// Prefixes the input to the signature of a member's record about its name or a server.
+pub(crate) const RECORD_SIGNATURE: &[u8] = b"sealpost record signature v1\0";
+
+/// Prefixes the input to the digests with which members compare their state.
+pub(crate) const STATE_DIGEST: &[u8] = b"sealpost state digest v1\0";
+
 /// The HKDF salt for a link's key derivations, which is the name of the link protocol.
 pub const LINK_SALT: &[u8] = b"paired-mailbox/1";
 
@@ -223,6 +229,8 @@ mod tests {
             COMPARE_CODE,
             MANIFEST_SIGNATURE,
             MANIFEST_HASH,
+            RECORD_SIGNATURE,
+            STATE_DIGEST,
             LINK_MAILBOX_ID,
             LINK_TOKEN,
             LINK_KEY_A_TO_B,

@@ -81,6 +81,8 @@ pub mod envelope;
 pub mod extension;
 pub mod frame;
 pub mod interface;
+#[doc(hidden)]
+pub mod internal;
 pub mod invitation;
 pub mod key;
 pub mod label;
