@@ -18,6 +18,7 @@
 //! | who is a member; each member's pinned key and name | [`membership`]; [`roster`] |
 //! | the group's name | [`group_name`] |
 //! | which relays a group uses | [`relay_list`] |
+//! | comparing the members' state, and repairing it | [`repair`] |
 //! | registration and delivery tokens | [`relay_access`] |
 //! | detecting a long time offline, or a copied profile | `absence`, [`run_marker`] |
 //! | links with a phone or computer; the data that a phone sees | [`link`]; [`phone_feed`] |
@@ -69,6 +70,7 @@ pub mod receipts;
 pub mod relay_access;
 pub mod relay_list;
 pub mod relay_url;
+pub mod repair;
 #[cfg(test)]
 pub(crate) mod rig;
 pub mod roster;

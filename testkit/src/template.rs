@@ -91,7 +91,7 @@ impl Template {
 }
 
 /// Copies folders and regular files with their permissions. Sockets and links to them are left out.
-fn copy_folder(from: &Path, to: &Path) -> io::Result<()> {
+pub fn copy_folder(from: &Path, to: &Path) -> io::Result<()> {
     fs::create_dir_all(to)?;
     fs::set_permissions(to, from.metadata()?.permissions())?;
     for entry in fs::read_dir(from)? {

@@ -2,6 +2,7 @@
 
 #![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
 
+use sealpost_testkit::template::copy_folder;
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -155,4 +156,25 @@ fn save_learns_of_a_deletion_before_it_writes_a_kept_file() {
     let ended = Ended::run(group.folder.path(), "guest", &again);
     assert_eq!(ended.only_code(), "transfer-unknown");
     assert!(!second.exists());
+}
+
+#[test]
+fn restored_profile_sends_nothing_to_a_device_whose_removal_it_has_forgotten() {
+    let group = Group::new();
+    let (profile, backup) = (group.folder.path().join("guest"), TempDir::new().unwrap());
+    copy_folder(&profile, backup.path()).unwrap();
+    group.succeed("host", &["remove", "third", "--yes"]);
+    group.succeed("guest", &["send", "seen"]);
+    assert_eq!(group.copy_for("third"), None);
+    group.fetch("host");
+    std::fs::remove_dir_all(&profile).unwrap();
+    copy_folder(backup.path(), &profile).unwrap();
+
+    // No two commands overlap, so each has to do its part of the repair before it exits.
+    group.succeed("host", &["send", "hello"]);
+    group.succeed("guest", &["send", "private"]);
+    assert_eq!(group.copy_for("third").unwrap(), "waiting");
+    assert_eq!(group.fetch("host").pop().unwrap()["text"], "private");
+    group.fetch("guest");
+    assert_eq!(group.copy_for("third").unwrap(), "withdrawn");
 }

@@ -65,6 +65,7 @@ mod receipts;
 mod receiving;
 mod relaying;
 mod relays;
+mod repairing;
 mod routing;
 mod sending;
 #[cfg(test)]
@@ -115,6 +116,7 @@ pub struct Device {
     relays: relays::Relays,
     prekeys: prekeys::PrekeyState,
     splits: wrapping::Splits,
+    repairs: repairing::Repairs,
     /// The author of each `Sync` that a session leaves unacknowledged until an admission arrives.
     deferred: BTreeMap<SessionId, Vec<SigningPublic>>,
     /// Whether a session was up with no blobs waiting when the membership timer last ran.
@@ -244,6 +246,7 @@ impl Device {
             relays: relays::Relays::new(now_ms),
             prekeys: prekeys::PrekeyState::default(),
             splits: BTreeMap::new(),
+            repairs: repairing::Repairs::default(),
             deferred: BTreeMap::new(),
             was_drained: false,
             wants_leave: snapshot.wants_leave,
@@ -263,6 +266,9 @@ impl Device {
     /// Derives the state in memory from the restored rows.
     fn resume(&mut self, now_ms: u64) {
         self.restore_marks();
+        if let Some(state) = self.roster.as_mut().and_then(|of| of.repair.take()) {
+            self.repairs = repairing::Repairs::restore(state);
+        }
         self.load_prekeys();
         self.reported_progress = self.pairing.join_record().map(|_| self.join_progress());
         self.update_sources();
@@ -471,6 +477,10 @@ impl Device {
         // Emitted this late so that a group that ends and is wiped in one step causes one event.
         self.emit_status(None);
         self.advance_catch_up(now_ms);
+        if self.compare_summaries(now_ms, rng) {
+            self.announce(now_ms, rng);
+        }
+        self.push_probes(now_ms, rng);
         self.push_ready(now_ms, rng, lookup);
         self.push_copy_controls(now_ms, rng);
         self.push_receipts(now_ms, rng);
@@ -487,6 +497,9 @@ impl Device {
         }
         self.outbox.save_marks(&mut self.step);
         self.save_prekeys();
+        if self.roster.is_some() {
+            self.repairs.save(&mut self.step);
+        }
         self.forget_finished_splits();
         self.outbox.end_step();
         self.inbox.forget_recorded();
@@ -653,21 +666,20 @@ impl Device {
         Some(Member::of(self.pinned(listed)))
     }
 
-    /// Returns whether `Sync` messages for `to` must stay in the outbox: because the group is
-    /// ending, this device is still fetching its own inbox, the user hasn't confirmed the pairing
-    /// words, or the member list currently lacks this device or the recipient.
+    /// Returns whether `Sync` messages for `to` must stay in the outbox: because none may be sent,
+    /// the member list currently lacks either device, or a member calls the recipient removed.
     fn holds_sync(&self, to: &DeviceKeys) -> bool {
-        let Some(membership) = &self.membership else {
-            return true;
-        };
-        matches!(self.phase, Phase::Ending(_))
-            || self.awaits_inbox()
-            || self
-                .pairing
-                .join_record()
-                .is_some_and(|join| !join.confirmed)
-            || !membership.is_listed()
-            || !membership.view().contains_key(&to.signing)
+        let lists_both = |of: &Membership| of.is_listed() && of.view().contains_key(&to.signing);
+        !self.may_send_sync()
+            || !self.membership.as_ref().is_some_and(lists_both)
+            || self.is_reported_removed(to)
+    }
+
+    /// Whether this is a member that has read its inbox, and whose pairing words are confirmed.
+    fn may_send_sync(&self) -> bool {
+        self.phase == Phase::Member
+            && !self.awaits_inbox()
+            && self.pairing.join_record().is_none_or(|join| join.confirmed)
     }
 }
 

@@ -54,6 +54,7 @@
 //! | computing the view | `view`, `roll` |
 //! | issuing | `issue` |
 //! | receiving, hello | `receive`, `anchor` |
+//! | manifests that a member lacks | `repair` |
 //! | the merge timer | `merge` |
 //! | unconfirmed keys | `unconfirmed` |
 //! | limits, compaction | `bound`, `compaction` |
@@ -61,6 +62,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use sealpost_protocol::internal::repair::short_id;
 use sealpost_protocol::key::{DeviceKeys, SigningPublic, SigningSecret};
 use sealpost_protocol::manifest::{GroupId, Manifest, ManifestHash, Member, SignedManifest};
 
@@ -74,6 +76,7 @@ mod issue;
 mod known;
 mod merge;
 mod receive;
+mod repair;
 mod roll;
 mod unconfirmed;
 mod view;
@@ -291,12 +294,18 @@ impl Membership {
 
     /// Recomputes the view and everything that depends on it. Call this after storing a manifest.
     fn refresh(&mut self, now_ms: u64) {
+        self.refresh_backdated(&BTreeMap::new(), now_ms);
+    }
+
+    /// Like [`Self::refresh`], given the ages of removals by their keys' short ids. A removal that
+    /// this device learns of late must not start a new grace period.
+    fn refresh_backdated(&mut self, ages_ms: &BTreeMap<u64, u64>, now_ms: u64) {
         let before = std::mem::take(&mut self.standing);
         let was_removed = self.is_removed();
-        self.recompute(now_ms);
+        self.recompute(ages_ms, now_ms);
         self.remember_listed(&before);
         if self.compact() {
-            self.recompute(now_ms);
+            self.recompute(ages_ms, now_ms);
         }
         self.track_unconfirmed(now_ms);
         self.report_history(&before, was_removed, now_ms);
@@ -304,13 +313,14 @@ impl Membership {
         self.update_merge_timer(now_ms);
     }
 
-    fn recompute(&mut self, now_ms: u64) {
+    fn recompute(&mut self, ages_ms: &BTreeMap<u64, u64>, now_ms: u64) {
         let (standing, removals) = view::compute(&self.known, &self.me.signing);
         for (key, removal) in removals {
+            let age_ms = ages_ms.get(&short_id(key.as_bytes())).unwrap_or(&0);
             self.record(MembershipChange::RemovalStored {
                 key,
                 removal,
-                since_ms: now_ms,
+                since_ms: now_ms.saturating_sub(*age_ms),
             });
         }
         self.standing = standing;

@@ -387,8 +387,9 @@ impl Outbox {
         queues.any(|queue| queue.has_waiting() && !queue.is_stranded())
     }
 
-    pub(super) fn waiting_copies(&self) -> usize {
-        self.queues.values().map(Queue::waiting_copies).sum()
+    pub(super) fn waiting_copies(&self, counts: impl Fn(&DeviceKeys) -> bool) -> usize {
+        let queues = self.queues.values().filter(|of| counts(&of.recipient));
+        queues.map(Queue::waiting_copies).sum()
     }
 
     pub(super) fn is_in_flight(&self, message: &MessageId, recipient: &NoisePublic) -> bool {

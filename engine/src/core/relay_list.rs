@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use sealpost_protocol::access::{AccessToken, MemberToken};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::{NoisePublic, SigningPublic};
-use sealpost_protocol::relay_statement::{HostedRelay, ServerChoice};
+use sealpost_protocol::relay_statement::{HostedRelay, RelayStatement, ServerChoice};
 
 pub(super) use self::selection::Selected;
 pub use self::view::{
@@ -25,7 +25,7 @@ mod tests;
 mod view;
 
 /// How many relays are recorded for one member in the life of a group. This bounds the store.
-const RELAYS_PER_MEMBER_MAX: usize = 64;
+pub(super) const RELAYS_PER_MEMBER_MAX: usize = 64;
 
 /// The stored state behind a group's relays.
 #[derive(Clone, Default, PartialEq, Eq)]
@@ -145,6 +145,16 @@ impl RelayList {
     pub(super) fn hosted_by(&self, member: SigningPublic) -> Option<&HostedRelay> {
         self.entries_of(member)
             .find_map(|entry| entry.hosted.as_ref())
+    }
+
+    /// The latest statement of `member`, without its choices.
+    pub(super) fn relay_and_tokens_of(&self, member: SigningPublic) -> RelayStatement {
+        let tokens = self.relays.iter().filter_map(|(relay, listing)| {
+            Some((*relay, listing.entries.get(&member)?.token.clone()?))
+        });
+        let mut statement = RelayStatement::default();
+        (statement.hosted, statement.tokens) = (self.hosted_by(member).cloned(), tokens.collect());
+        statement
     }
 
     /// The choice that decides a server's state, and its author.

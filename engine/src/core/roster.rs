@@ -19,6 +19,7 @@ use super::conversation::Conversation;
 use super::marks::Marks;
 use super::prekeys::Prekeys;
 use super::relay_list::RelayList;
+use super::repair::RepairState;
 use super::step::{Change, Step};
 
 /// Above this many pins, those of former members are deleted.
@@ -43,6 +44,8 @@ pub struct Roster {
     pub relays: RelayList,
     /// The prekeys that this device has exchanged with each member.
     pub prekeys: Prekeys,
+    /// The signed records, and the state of the comparison with each member, once there is any.
+    pub repair: Option<RepairState>,
 }
 
 /// The key and name that this device trusts for a member, even if a later manifest differs.
@@ -232,12 +235,31 @@ impl<'a> Update<'a> {
         self.roster.pins.insert(pin.member.keys.signing, pin);
     }
 
-    /// Changes this device's own pinned name and logs the rename.
-    pub(super) fn rename(&mut self, me: SigningPublic, name: DeviceName) {
-        let pin = self.roster.pins.get_mut(&me);
+    /// Changes a pinned name without any check, and logs the rename.
+    pub(super) fn rename(&mut self, member: SigningPublic, name: DeviceName) {
+        let pin = self.roster.pins.get_mut(&member);
         if let Some(pin) = pin.filter(|pin| pin.member.name != name) {
             let earlier = std::mem::replace(&mut pin.member.name, name);
-            self.noted.push((me, MemberChangeKind::Renamed(earlier)));
+            self.noted
+                .push((member, MemberChangeKind::Renamed(earlier)));
+        }
+    }
+
+    /// Applies the name in another member's signed record, unless it looks like a third member's.
+    pub(super) fn adopt_name(&mut self, member: SigningPublic, name: DeviceName) {
+        let is_taken = self.is_name_taken(&member, &name);
+        let pin = self.roster.pins.get_mut(&member);
+        match pin.and_then(|pin| pin.announcement.as_mut()) {
+            Some((_, stated)) if stated.name != name => {
+                stated.name = name.clone();
+                self.apply_announcements();
+                if is_taken {
+                    self.noted
+                        .push((member, MemberChangeKind::NameIgnored(name)));
+                }
+            }
+            None if !is_taken => self.rename(member, name),
+            _ => {}
         }
     }
 
@@ -356,10 +378,7 @@ impl<'a> Update<'a> {
             let (noise, name) = (pin.wanted_noise(), pin.wanted_name().clone());
             let takes_noise = noise != pin.member.keys.noise
                 && self.others(key).all(|other| other.wanted_noise() != noise);
-            let takes_name = name != pin.member.name
-                && !self
-                    .others(key)
-                    .any(|other| other.wanted_name().looks_like(&name));
+            let takes_name = name != pin.member.name && !self.is_name_taken(key, &name);
             let Some(pin) = self.roster.pins.get_mut(key) else {
                 continue;
             };
@@ -373,6 +392,11 @@ impl<'a> Update<'a> {
                 self.noted.push((*key, MemberChangeKind::Renamed(earlier)));
             }
         }
+    }
+
+    fn is_name_taken(&self, member: &SigningPublic, name: &DeviceName) -> bool {
+        self.others(member)
+            .any(|other| other.wanted_name().looks_like(name))
     }
 
     fn others(&self, member: &SigningPublic) -> impl Iterator<Item = &Pin> {

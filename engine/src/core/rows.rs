@@ -115,6 +115,7 @@ impl Rows {
             roster: Roster {
                 pins: BTreeMap::new(),
                 access: None,
+                repair: None,
                 conversation: Conversation::NEW,
                 marks: BTreeMap::new(),
                 relays: RelayList::NEW,
@@ -274,6 +275,7 @@ impl Rows {
             Change::MemberChangeNoted(change) => self.member_changes.push(change),
             Change::AccessTokenSaved(access) => self.roster.access = Some(access),
             Change::PrekeysSaved { prekeys, .. } => self.roster.prekeys = prekeys,
+            Change::RepairSaved(state) => self.roster.repair = Some(state),
             Change::RelayListSaved(list) => self.roster.relays = list,
             Change::ConversationSaved(options) => self.roster.conversation.options = options,
             Change::ActionStored(action) => self.act(&action),
@@ -388,6 +390,7 @@ impl Rows {
         self.membership = None;
         self.roster.pins.clear();
         self.roster.prekeys.clear();
+        self.roster.repair = None;
         self.roster.relays = RelayList::NEW;
         self.roster.conversation.wipe();
         self.counted.clear();

@@ -32,6 +32,7 @@ use super::message::{AppMessageId, DeliveryState, Message, NewMessage};
 use super::prekeys::Prekeys;
 use super::receipts::Peer;
 use super::relay_list::RelayList;
+use super::repair::RepairState;
 use super::roster::{MemberChange, Pin};
 use super::status::Phase;
 
@@ -263,6 +264,8 @@ pub enum Change {
         /// Whether a secret is gone. The store must then leave no trace of it.
         has_erased: bool,
     },
+    /// Saves the state of comparing and repairing, replacing the earlier one.
+    RepairSaved(RepairState),
 }
 
 redacted_debug!(
@@ -274,7 +277,7 @@ redacted_debug!(
     PinSaved, PinRemoved, MemberChangeNoted, AccessTokenSaved, ConversationSaved, ActionStored,
     HistoryOffered, Confirmed, PeerSaved, HistoryNoticeStored, HistoryNoticeSent,
     MissedActionQueued, TimerDeferred, FileNoticeSent, FileNoticeReceived, RelayListSaved,
-    MarksSaved, PrekeysSaved
+    MarksSaved, PrekeysSaved, RepairSaved
 );
 
 /// An action that the shell performs after the step's changes have been committed.

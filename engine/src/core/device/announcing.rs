@@ -52,16 +52,26 @@ impl Device {
     /// As [`Device::check_name`].
     pub fn handle_rename(&mut self, name: &str, now_ms: u64) -> Result<(), ConversationError> {
         self.check_name(name)?;
-        let (me, name) = (
-            self.keys.signing,
-            DeviceName::clean(name, &self.keys.signing),
-        );
+        let name = DeviceName::clean(name, &self.keys.signing);
         self.name = name.clone();
-        if self.phase == Phase::Member && self.update_pins(now_ms, |update| update.rename(me, name))
-        {
-            self.emit(Event::MembersChanged(self.members()));
+        if self.phase == Phase::Member {
+            let records = &mut self.repairs.state.records;
+            records.sign_name(name.clone(), &self.secrets.signing, now_ms);
+            self.adopt_name(self.keys.signing, name, now_ms);
         }
         Ok(())
+    }
+
+    /// Pins a name that a member, possibly this device, has signed for itself.
+    pub(super) fn adopt_name(&mut self, member: SigningPublic, name: DeviceName, now_ms: u64) {
+        let has_noted = if member == self.keys.signing {
+            self.update_pins(now_ms, |update| update.rename(member, name))
+        } else {
+            self.update_pins(now_ms, |update| update.adopt_name(member, name))
+        };
+        if has_noted {
+            self.emit(Event::MembersChanged(self.members()));
+        }
     }
 
     pub(super) fn pin(&self, member: &SigningPublic) -> Option<&Pin> {
@@ -98,6 +108,10 @@ impl Device {
         if self.phase != Phase::Member || self.member(&from).is_none() {
             return;
         }
+        // A restored member announces its earlier name until it has its own record again.
+        if let Some(name) = self.repairs.state.records.name_of(&from) {
+            stated.name = name.clone();
+        }
         // If receipts were off until now, record that before the announcement switches them on.
         self.note_receipts_off(&from);
         let is_first = !self.has_announced(&from);
@@ -132,17 +146,7 @@ impl Device {
         if self.phase != Phase::Member || !std::mem::take(&mut self.may_announce) {
             return;
         }
-        let mut stated = MemberAnnouncement::new(self.keys.noise, self.me().name);
-        stated.member_token = self.own_member_token();
-        if self.uses_several_relays() {
-            stated.capabilities.features |= Capabilities::SEVERAL_RELAYS;
-        }
-        if self.options().receipts == Receipts::Off {
-            stated.capabilities.features &= !Capabilities::RECEIPTS;
-        }
-        if self.prekeys.is_enabled {
-            stated.capabilities.features |= Capabilities::PREKEYS;
-        }
+        let stated = self.own_announcement();
         let common = ControlMessage::Announcement(stated.clone());
         let digest = Some(Sha256::digest(common.encode_with_id([0; _])).into());
         let members = self.members().into_iter().map(|member| member.keys);
@@ -154,7 +158,8 @@ impl Device {
         }
         if !self.prekeys.is_enabled {
             let kind = OutboxKind::Sync { sent_at_ms: now_ms };
-            self.queue_control(kind, None, common.encode(rng), &recipients, now_ms);
+            let body = self.add_own_records(common.encode(rng), [None]);
+            self.queue_control(kind, None, body, &recipients, now_ms);
         }
         for to in recipients {
             self.announce_prekey(stated.clone(), to, now_ms, rng);
@@ -164,6 +169,22 @@ impl Device {
                 self.step.changes.push(change);
             }
         }
+    }
+
+    /// Returns the part of this device's announcement that is the same for all members.
+    pub(super) fn own_announcement(&self) -> MemberAnnouncement {
+        let mut stated = MemberAnnouncement::new(self.keys.noise, self.me().name);
+        stated.member_token = self.own_member_token();
+        if self.uses_several_relays() {
+            stated.capabilities.features |= Capabilities::SEVERAL_RELAYS | Capabilities::REPAIR;
+        }
+        if self.options().receipts == Receipts::Off {
+            stated.capabilities.features &= !Capabilities::RECEIPTS;
+        }
+        if self.prekeys.is_enabled {
+            stated.capabilities.features |= Capabilities::PREKEYS;
+        }
+        stated
     }
 
     /// Makes the next drain queue an announcement for the member, even if it is unchanged.
@@ -191,7 +212,7 @@ impl Device {
             return;
         };
         (stated.prekey, stated.prekey_status) = (Some(exchange.offer()), exchange.status());
-        let body = ControlMessage::Announcement(stated).encode(rng);
+        let body = self.add_own_records(ControlMessage::Announcement(stated).encode(rng), [None]);
         self.queue_control(
             OutboxKind::Sync { sent_at_ms: now_ms },
             None,

@@ -5,7 +5,8 @@
 use rand_core::CryptoRngCore;
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::copy_control::CopyControl;
-use sealpost_protocol::key::{NoisePublic, SigningPublic};
+use sealpost_protocol::internal::repair::{RepairFields, Request};
+use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 use sealpost_protocol::message_id::MessageId;
 
 use super::Device;
@@ -18,6 +19,7 @@ use crate::core::timing::HELD_ANSWERS_MAX;
 pub(super) struct OwedAnswer {
     relay: NoisePublic,
     message: CopyControl,
+    request: Option<Request>,
 }
 
 impl Device {
@@ -28,6 +30,7 @@ impl Device {
         from: &SigningPublic,
         relay: NoisePublic,
         message: CopyControl,
+        request: Option<Request>,
         lookup: &impl Lookup,
     ) {
         let Some(member) = self.member(from).filter(|_| self.uses_several_relays()) else {
@@ -48,10 +51,15 @@ impl Device {
                     self.owed_answers
                         .entry(*from)
                         .or_default()
-                        .push(OwedAnswer { relay, message });
+                        .push(OwedAnswer {
+                            relay,
+                            message,
+                            request,
+                        });
                 }
             }
-            CopyControl::Answer { handled, missing } => {
+            // The answer to an empty query says nothing about the copies.
+            CopyControl::Answer { handled, missing } if handled.len() + missing.len() > 0 => {
                 self.outbox
                     .handle_answer(&member.keys.noise, relay, &handled, &missing);
             }
@@ -73,12 +81,18 @@ impl Device {
                 continue;
             }
             self.change_exchange(&member, |_, activity| activity.opened_ms = None);
-            for OwedAnswer { relay, message } in answers {
+            for OwedAnswer {
+                relay,
+                message,
+                request,
+            } in answers
+            {
                 if self
                     .relay_route(relay)
                     .is_some_and(|route| route.role != RelayRole::Dropped)
                 {
-                    let body = ControlMessage::Copies(message).encode(rng);
+                    let fields = self.fields_for_answer(&member, request, now_ms);
+                    let body = fields.add_to(ControlMessage::Copies(message).encode(rng));
                     self.push_untracked_on(Some(relay), to.noise, &body, now_ms, rng);
                 }
             }
@@ -94,8 +108,26 @@ impl Device {
                 .map(Exchange::status);
             let body =
                 ControlMessage::Copies(CopyControl::Query(query.sequences, status)).encode(rng);
+            // The third query follows 25 s of silence, and the eighth most of a night.
+            let attempt = query.attempt.filter(|attempt| matches!(attempt, 3 | 8..));
+            let fields = self.fields_for_query(&query.recipient.signing, attempt, now_ms);
+            let body = fields.add_to(body);
             self.push_untracked_on(query.relay, query.recipient.noise, &body, now_ms, rng);
         }
+    }
+
+    /// Pushes a query that lists no copies, and only carries `fields`.
+    pub(super) fn push_empty_query(
+        &mut self,
+        to: &DeviceKeys,
+        relay: NoisePublic,
+        fields: &RepairFields,
+        now_ms: u64,
+        rng: &mut impl CryptoRngCore,
+    ) {
+        let query = ControlMessage::Copies(CopyControl::Query(Vec::new(), None));
+        let body = fields.add_to(query.encode(rng));
+        self.push_untracked_on(Some(relay), to.noise, &body, now_ms, rng);
     }
 
     fn answer(

@@ -18,6 +18,7 @@ use crate::core::conversation::{Conversation, ConversationError, HiddenMessage, 
 use crate::core::error::EngineError;
 use crate::core::event::{Event, Member};
 use crate::core::message::MessageHandle;
+use crate::core::repair::Source;
 use crate::core::roster::{MemberChange, MemberChangeKind};
 use crate::core::status::Phase;
 use crate::core::step::{Change, OutboxKind};
@@ -257,11 +258,15 @@ impl Device {
         true
     }
 
-    /// Sends the disappearing-message timer to a member whose message used a different lifetime.
+    /// Sends the disappearing-message timer to a member whose message used a different lifetime,
+    /// unless that member takes it from this device's summary.
     pub(super) fn correct_timer(&mut self, from: DeviceKeys, attributes: &Attributes, now_ms: u64) {
         let differs =
             attributes.serial.is_some() && attributes.lifetime_s != self.options().lifetime_s;
-        if differs && !self.outbox.has_waiting_for(&from.noise) {
+        if differs
+            && self.compares_with(&from.signing) != Some(true)
+            && !self.outbox.has_waiting_for(&from.noise)
+        {
             self.send_timer(&[from], now_ms);
         }
     }
@@ -345,16 +350,23 @@ impl Device {
         Ok(())
     }
 
-    /// Adopts a `(version, lifetime_s)` timer if it is newer than the current one. The version
-    /// limit grows with the clock, so that no member can block changes by using the highest
-    /// version.
-    fn apply_timer(&mut self, from: &Member, timer: (u64, Option<u32>), now_ms: u64) {
+    /// Adopts a `(version, lifetime_s)` timer if it is newer than the current one.
+    pub(super) fn apply_timer(&mut self, from: &Member, timer: (u64, Option<u32>), now_ms: u64) {
+        let known = self.options();
+        if timer > (known.timer_version, known.lifetime_s) {
+            self.replace_timer(from, timer, now_ms);
+        }
+    }
+
+    /// Adopts a timer, even an older one. The version limit grows with the clock, so that no member
+    /// can block changes by using the highest version.
+    pub(super) fn replace_timer(&mut self, from: &Member, timer: (u64, Option<u32>), now_ms: u64) {
         let (known, (version, lifetime_s)) = (self.options(), timer);
-        let is_newer = timer > (known.timer_version, known.lifetime_s);
-        if !is_newer || version > GROUP_NAME_VERSION_MAX.saturating_add(now_ms) {
+        if version > GROUP_NAME_VERSION_MAX.saturating_add(now_ms) {
             return;
         }
         self.change_options(|options| (options.timer_version, options.lifetime_s) = timer);
+        self.repairs.state.timer = Source::of(&from.keys.signing);
         if lifetime_s != known.lifetime_s {
             self.step
                 .changes

@@ -12,6 +12,7 @@ use rand_core::CryptoRngCore;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, SigningPublic};
 
 use super::Device;
+use super::repairing::Repairs;
 use crate::core::absence::Absence;
 use crate::core::error::EngineError;
 use crate::core::event::Event;
@@ -117,6 +118,7 @@ impl Device {
         self.forget_relays();
         self.load_prekeys();
         self.splits.clear();
+        self.repairs = Repairs::default();
         self.changed_peers.clear();
         self.registration_rejection = None;
         self.buffered.clear();

@@ -53,6 +53,8 @@ impl Device {
         membership
             .issue_removal(&key, &self.secrets.signing, now_ms)
             .map_err(|error| Self::to_engine_error(&error))?;
+        self.repairs.state.timer.adopt_from(&key);
+        self.repairs.state.group_name.adopt_from(&key);
         self.remove_relays_of(key, servers, now_ms);
         self.run_membership_effects(None, now_ms);
         Ok(())
@@ -97,7 +99,7 @@ impl Device {
     }
 
     /// Retries a request to leave that failed earlier with `ManifestAwaited`.
-    fn retry_leave(&mut self, now_ms: u64) {
+    pub(super) fn retry_leave(&mut self, now_ms: u64) {
         if self.wants_leave && self.phase == Phase::Member {
             // If leaving is still impossible, it is retried when the next manifest arrives.
             let _ = self.handle_leave(now_ms);
@@ -228,6 +230,9 @@ impl Device {
             seen_ms,
         };
         self.note_departure(&note);
+        if !is_added {
+            self.repairs.handle_departure(&note);
+        }
         self.step.changes.push(Change::MembershipNoted(note));
     }
 

@@ -5,7 +5,7 @@
 //! admitter may not have received it yet.
 
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
-use sealpost_protocol::key::DeviceKeys;
+use sealpost_protocol::key::{DeviceKeys, MemberId};
 use sealpost_protocol::limit::APP_MESSAGE_ID_BYTES;
 use sealpost_protocol::manifest::Member;
 use sealpost_protocol::message_id::MessageId;
@@ -15,6 +15,7 @@ use crate::core::error::EngineError;
 use crate::core::event::Event;
 use crate::core::group_name::GroupName;
 use crate::core::membership::Attribution;
+use crate::core::repair::Source;
 use crate::core::status::Phase;
 use crate::core::step::{Change, OutboxKind};
 
@@ -38,10 +39,19 @@ impl Device {
     }
 
     /// Adopts a group name received from a member if it is valid and outranks the current one.
-    pub(super) fn receive_group_name(&mut self, text: &str, version: u64, now_ms: u64) {
+    pub(super) fn receive_group_name(
+        &mut self,
+        from: &MemberId,
+        text: &str,
+        version: u64,
+        now_ms: u64,
+    ) {
         let received = GroupName::received_at(text, version, now_ms);
         if let Some(name) = received.filter(|name| Some(name) > self.group_name.as_ref()) {
             self.set_group_name(name, false);
+            if let Some(from) = from.signing_key() {
+                self.repairs.state.group_name = Source::of(&from);
+            }
         }
     }
 
@@ -53,7 +63,7 @@ impl Device {
         }
     }
 
-    /// Resets the local name to version 0, so that the name of the group being joined outranks it.
+    /// Resets the local name to version 0, so that any name from a member outranks it.
     pub(super) fn demote_group_name(&mut self) {
         if let Some(name) = self.group_name.clone().filter(|name| name.version > 0) {
             self.set_group_name(name.left_over(), false);
@@ -98,6 +108,7 @@ impl Device {
         });
         self.group_name = Some(name);
         self.gave_name = is_mine;
+        self.repairs.state.group_name = Source::default();
         if is_changed {
             self.emit(Event::GroupRenamed);
         }

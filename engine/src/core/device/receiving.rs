@@ -163,15 +163,21 @@ impl Device {
             return;
         }
         let body = Body::decode(&opened.body);
+        let relay = self.relay_of(at.session);
         if self.prekeys.is_enabled
             && let BodyKind::Control(ControlMessage::Encapsulation(first_part)) = body.kind
         {
-            let relay = self.relay_of(at.session);
             self.change_exchange(&opened.author, |exchange, _| {
                 exchange.handle_encapsulation(relay, first_part)
             });
             return acknowledge(at, &mut self.step);
         }
+        let request = match body.kind {
+            BodyKind::Control(_) => {
+                self.receive_repair_fields(&opened.author, relay, &opened.body, now_ms)
+            }
+            _ => None,
+        };
         // A member's visible message is compared with the stored one, to detect a reused id.
         let is_compared = !body.kind.is_hidden() && self.member(&opened.author).is_some();
         if (!is_compared && self.skips_repeat(at, &opened, lookup))
@@ -194,8 +200,8 @@ impl Device {
                 self.record_members_copy(&opened, now_ms);
             }
             BodyKind::Control(ControlMessage::Copies(message)) if self.roster.is_some() => {
-                if let Some(relay) = self.relay_of(at.session) {
-                    self.receive_copy_control(&opened.author, relay, message, lookup);
+                if let Some(relay) = relay {
+                    self.receive_copy_control(&opened.author, relay, message, request, lookup);
                 }
             }
             BodyKind::Receipt(message) if self.roster.is_some() => {

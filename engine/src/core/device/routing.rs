@@ -29,10 +29,12 @@ impl Device {
     }
 
     /// Counts the copies that haven't reached a relay where their recipient can be expected.
-    /// Those for an old member whose relay is dropped never will, and are left out.
+    /// Those for an old member whose relay is dropped never will, and are left out. So are those
+    /// for a member that another one calls removed.
     #[must_use]
     pub fn waiting_copies(&self) -> u64 {
-        self.outbox.waiting_copies() as u64
+        self.outbox
+            .waiting_copies(|to| !self.is_reported_removed(to)) as u64
     }
 
     /// Whether so many copies are queued for `relay` that the shell should ask it about batches.

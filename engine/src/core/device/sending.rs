@@ -167,7 +167,7 @@ impl Device {
     pub(super) fn store_message(&mut self, row: NewMessage, kind: &BodyKind) {
         match kind {
             BodyKind::GroupName { name, version } if !row.own => {
-                self.receive_group_name(name, *version, row.stored_at_ms);
+                self.receive_group_name(&row.author, name, *version, row.stored_at_ms);
             }
             BodyKind::Control(ControlMessage::DeviceInfo(info)) => {
                 self.receive_relay_claim(&row.author, info, row.stored_at_ms);

@@ -61,7 +61,7 @@ impl Membership {
     }
 
     /// Checks group and version, the latter against the highest accepted one.
-    fn check_header(
+    pub(super) fn check_header(
         &self,
         manifest: &SignedManifest,
         accepted: u64,
@@ -92,7 +92,7 @@ impl Membership {
     /// A key without authority expires with the keys that introduced it. Otherwise a removed device
     /// could chain Sybil keys, each able to remove members for another 30 days. A key with no known
     /// introducer is judged by its manifests alone.
-    fn is_issuer_unexpired(&self, issuer: &SigningPublic, now_ms: u64) -> bool {
+    pub(super) fn is_issuer_unexpired(&self, issuer: &SigningPublic, now_ms: u64) -> bool {
         if self.is_expired(issuer, now_ms) {
             return false;
         }
@@ -204,7 +204,7 @@ impl Membership {
     ///
     /// A removed admitter loses this trust, or it could get strangers' manifests accepted for ever.
     /// Being trusted as history never gives a manifest's issuer authority.
-    fn is_history(&self, author: &SigningPublic, manifest: &SignedManifest) -> bool {
+    pub(super) fn is_history(&self, author: &SigningPublic, manifest: &SignedManifest) -> bool {
         let is_earlier = manifest.version() < self.root.version();
         let is_from_admitter = author == self.root.issuer() && !self.has_tombstone(author);
         is_earlier && (is_from_admitter || self.is_ancestor_of_root(manifest))
@@ -278,7 +278,7 @@ impl Membership {
     }
 
     /// Whether a manifest that admitted `key` also lists this device.
-    fn was_admitted_beside_me(&self, key: &SigningPublic) -> bool {
+    pub(super) fn was_admitted_beside_me(&self, key: &SigningPublic) -> bool {
         self.admissions(key)
             .any(|(_, manifest)| manifest.lists(&self.me.signing))
     }

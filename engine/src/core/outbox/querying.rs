@@ -20,6 +20,8 @@ pub(in crate::core) struct Query {
     pub(in crate::core) recipient: DeviceKeys,
     pub(in crate::core) relay: Option<NoisePublic>,
     pub(in crate::core) sequences: Vec<u64>,
+    /// For a timed query, its number among those since the last answer, counted from 1.
+    pub(in crate::core) attempt: Option<u32>,
 }
 
 impl Outbox {
@@ -44,11 +46,13 @@ impl Outbox {
             for (relay, lane) in &mut queue.lanes {
                 lane.advance_timers(&queue.copies, may_ask, now_ms);
                 let is_last_chance = topology.stage == Stage::Closing && lane.pushing.is_empty();
+                let unanswered = lane.queries.unanswered;
                 let due = lane.take_query(&queue.copies, is_last_chance, now_ms);
                 queries.extend(due.map(|sequences| Query {
                     recipient: queue.recipient,
                     relay: *relay,
                     sequences,
+                    attempt: Some(lane.queries.unanswered).filter(|now| *now > unanswered),
                 }));
             }
         }

@@ -85,7 +85,7 @@ fn with_marked(count: u64) -> Outbox {
 fn own_relay_counts_once_the_recipient_is_heard_there_and_steps_stay_bounded() {
     let mut outbox = with_marked(300);
     assert!(route(&mut outbox, Active).is_empty());
-    assert_eq!(outbox.waiting_copies(), 300);
+    assert_eq!(outbox.waiting_copies(|_| true), 300);
     outbox.note_heard(MEMBER, RELAY, 0);
     assert_eq!(
         route(&mut outbox, Active).changes.len(),
@@ -93,7 +93,10 @@ fn own_relay_counts_once_the_recipient_is_heard_there_and_steps_stay_bounded() {
     );
     assert_eq!(outbox.next_timer_ms(), Some(0));
     route(&mut outbox, Active);
-    assert_eq!((outbox.waiting_copies(), outbox.next_timer_ms()), (0, None));
+    assert_eq!(
+        (outbox.waiting_copies(|_| true), outbox.next_timer_ms()),
+        (0, None)
+    );
 }
 
 #[test]
@@ -130,7 +133,7 @@ fn dropped_relay_cannot_fail_a_removal_by_refusing_it() {
     let mut rng = ChaCha8Rng::seed_from_u64(1);
     outbox.handle_outcome(push, refused, 0, &mut rng, &mut Step::default());
     route(&mut outbox, Dropped);
-    assert_eq!(outbox.waiting_copies(), 1);
+    assert_eq!(outbox.waiting_copies(|_| true), 1);
 }
 
 #[test]

@@ -38,11 +38,7 @@ impl RelayList {
     pub(crate) fn select(&self, home: Option<NoisePublic>) -> Vec<Selected> {
         let unlisted = home.filter(|home| !self.relays.contains_key(home));
         let keys = self.relays.keys().copied().chain(unlisted);
-        let judge = |key| {
-            self.as_owned(key)
-                .or_else(|| self.as_server(key, home == Some(key)))
-        };
-        let mut relays: Vec<Selected> = keys.filter_map(judge).collect();
+        let mut relays: Vec<Selected> = keys.filter_map(|key| self.judge(key, home)).collect();
         relays.sort_by_key(|relay| (relay.seniority, relay.key));
         for (is_owned, max) in [(true, GROUP_HOSTS_MAX), (false, GROUP_SERVERS_MAX)] {
             let of_kind = relays.iter_mut().filter(|relay| relay.is_owned == is_owned);
@@ -59,6 +55,12 @@ impl RelayList {
             )
         });
         relays
+    }
+
+    /// Whether `relay` is dropped, or no member lists it any more.
+    pub(crate) fn is_dropped(&self, relay: NoisePublic, home: Option<NoisePublic>) -> bool {
+        self.judge(relay, home)
+            .is_none_or(|relay| relay.state == ListedState::Dropped)
     }
 
     /// Forgets the claims that would drop the group's last relay, because a claim may be false.
@@ -112,6 +114,11 @@ impl RelayList {
         if let Some((_, relay)) = candidates.max_by_key(|(version, relay)| (*version, relay.key)) {
             relay.state = ListedState::Preferred;
         }
+    }
+
+    fn judge(&self, key: NoisePublic, home: Option<NoisePublic>) -> Option<Selected> {
+        self.as_owned(key)
+            .or_else(|| self.as_server(key, home == Some(key)))
     }
 
     /// Judges a relay by its owner. It has several if its computer has joined again with new keys.

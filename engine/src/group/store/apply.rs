@@ -195,6 +195,10 @@ fn write(
             "UPDATE device SET access_relay = ?1, access_token = ?2",
             &[relay.as_bytes(), token.as_bytes()],
         ),
+        Change::RepairSaved(state) => run(
+            "INSERT OR REPLACE INTO repair_state (one, state) VALUES (1, ?1)",
+            &[&state.encode()],
+        ),
         Change::RelayListSaved(list) => super::relay_list::save(transaction, list),
         Change::ConversationSaved(options) => receipts::save_options(transaction, options),
         Change::ActionStored(action) => actions::store(transaction, action, applied),

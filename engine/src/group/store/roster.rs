@@ -13,6 +13,7 @@ use super::Store;
 use super::membership::NOTES_MAX;
 use crate::core::error::StorageFault;
 use crate::core::history::PAGE_ROWS_MAX;
+use crate::core::repair::RepairState;
 use crate::core::roster::{MemberChange, MemberChangeKind, Pin, Roster};
 use crate::db::{Queries as _, fault, integer, number};
 
@@ -77,6 +78,8 @@ impl Store {
             .all(sql, [], |row| read_pin(row).map_err(fault))?;
         let sql = "SELECT access_relay, access_token FROM device";
         let (relay, token): (Option<_>, Option<_>) = self.connection.tuple(sql, [])?;
+        let sql = "SELECT (SELECT state FROM repair_state)";
+        let repair: Option<Vec<u8>> = self.connection.value(sql, [])?;
         Ok(Roster {
             pins: pins
                 .into_iter()
@@ -89,6 +92,7 @@ impl Store {
             marks: super::marks::read(&self.connection)?,
             relays: self.relay_list()?,
             prekeys: super::prekeys::read(&self.connection)?,
+            repair: repair.as_deref().map(RepairState::decode),
         })
     }
 

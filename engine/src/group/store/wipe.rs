@@ -28,6 +28,7 @@ pub(super) fn wipe(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
          DELETE FROM pin;
          DELETE FROM peer;
          DELETE FROM prekeys;
+         DELETE FROM repair_state;
          DELETE FROM outbox_marks;
          DELETE FROM counted;
          DELETE FROM passed_to;

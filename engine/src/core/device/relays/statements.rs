@@ -3,7 +3,8 @@
 use sealpost_protocol::control_message::{ControlMessage, DeviceInfo};
 use sealpost_protocol::envelope::OpenedEnvelope;
 use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic, SigningPublic};
-use sealpost_protocol::relay_statement::{RelayStatement, ServerState};
+use sealpost_protocol::limit::RELAY_STATEMENT_ENTRIES_MAX;
+use sealpost_protocol::relay_statement::{RelayStatement, ServerChoice, ServerState};
 use sha2::{Digest as _, Sha256};
 
 use crate::core::device::Device;
@@ -83,6 +84,10 @@ impl Device {
         is_due: impl Fn(&MemberRecord, [u8; 32]) -> bool,
         now_ms: u64,
     ) -> Option<u64> {
+        for choice in self.relay_list().own_choices(self.keys.signing) {
+            let records = &mut self.repairs.state.records;
+            records.sign_choice(&self.keys.signing, choice, &self.secrets.signing);
+        }
         let (statement, list) = (self.own_statement(), self.relay_list());
         let has_stated = list
             .entries_of(self.keys.signing)
@@ -134,7 +139,7 @@ impl Device {
         }
     }
 
-    fn own_statement(&self) -> RelayStatement {
+    pub(in crate::core::device) fn own_statement(&self) -> RelayStatement {
         let (me, list) = (self.keys.signing, self.relay_list());
         let announced = self.own_member_token().map(|(relay, _)| relay);
         let relays = self.relays.selected.iter();
@@ -161,7 +166,7 @@ impl Device {
         statement
     }
 
-    fn queue_statement(
+    pub(in crate::core::device) fn queue_statement(
         &mut self,
         mut statement: RelayStatement,
         recipients: &[DeviceKeys],
@@ -177,7 +182,11 @@ impl Device {
             }
         }
         let id = app_id(&self.take_sequence(sequence));
+        let choices = statement.choices.iter().take(RELAY_STATEMENT_ENTRIES_MAX);
+        let own = choices.filter(|(author, _)| author.is_none());
+        let servers = Vec::from_iter(own.map(|(_, of)| Some(*of.address.public_key())));
         let body = ControlMessage::Relays(statement).encode_with_id(id);
+        let body = self.add_own_records(body, servers);
         self.queue(
             sequence,
             OutboxKind::Sync { sent_at_ms: now_ms },
@@ -198,7 +207,7 @@ impl Device {
         statement: RelayStatement,
         now_ms: u64,
     ) {
-        let (from, me, home) = (opened.author, self.keys.signing, self.home());
+        let (from, me) = (opened.author, self.keys.signing);
         if !self.relays.is_enabled || self.phase != Phase::Member || self.member(&from).is_none() {
             return;
         }
@@ -213,6 +222,8 @@ impl Device {
         let proven = hosted
             .as_ref()
             .filter(|hosted| hosted.is_proven(&from, &self.secrets.noise));
+        let mut stated = self.signed_servers_of(&from);
+        stated.extend(choices.iter().map(|(_, of)| *of.address.public_key()));
         self.change_relays(now_ms, |list| {
             let record = list.record(from, now_ms);
             let may_pass_on = std::mem::take(&mut record.is_admitter)
@@ -224,10 +235,7 @@ impl Device {
                 }
                 list.set_hosted(from, hosted.as_ref());
                 list.set_tokens(from, tokens);
-                list.withdraw_unstated(from, |relay| {
-                    let mut stated = choices.iter();
-                    stated.any(|(_, choice)| *choice.address.public_key() == relay)
-                });
+                list.withdraw_unstated(from, |relay| stated.contains(&relay));
             }
             for (host, hosted) in other_hosts.iter().filter(|_| may_pass_on) {
                 list.accept_passed_on(*host, hosted);
@@ -242,12 +250,34 @@ impl Device {
         let own = choices
             .into_iter()
             .filter(|(author, of)| author.is_none() && of.version > 0);
+        self.merge_choices(own.map(|(_, choice)| (from, choice)), now_ms);
+    }
+
+    /// Merges choices that their authors have stated or signed.
+    pub(in crate::core::device) fn merge_choices(
+        &mut self,
+        choices: impl IntoIterator<Item = (SigningPublic, ServerChoice)>,
+        now_ms: u64,
+    ) {
+        let home = self.home();
         self.change_servers(now_ms, |list| {
-            for (_, mut choice) in own {
+            for (author, mut choice) in choices {
                 choice.is_adder &= !list.is_original(*choice.address.public_key(), home);
-                list.merge(from, choice, now_ms);
+                list.merge(author, choice, now_ms);
             }
         });
+    }
+
+    /// Returns the servers of known origin about which `member` has signed a choice. If its
+    /// statement omits one, a restore may have made it forget that choice.
+    fn signed_servers_of(&self, member: &SigningPublic) -> Vec<NoisePublic> {
+        let (list, records) = (self.relay_list(), &self.repairs.state.records);
+        let servers = self.relays.selected.iter();
+        servers
+            .filter(|of| of.adder.is_some() || list.is_original(of.key, self.home()))
+            .map(|server| server.key)
+            .filter(|server| records.get(member, Some(*server)).is_some())
+            .collect()
     }
 
     /// Records the relay that a member's device info claims. Older hosts state it nowhere else.

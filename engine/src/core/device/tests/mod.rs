@@ -23,6 +23,7 @@ mod pins;
 mod progress;
 mod receiving;
 mod relay_access;
+mod repairing;
 mod running_ahead;
 mod sending;
 mod several_sessions;

@@ -79,7 +79,7 @@ fn members_learn_each_others_capabilities_whenever_they_upgrade() {
     assert!(post.rigs[0].device.capabilities().is_empty());
     post.restart_as_shipped(1);
     let mut shipped = Capabilities::HERE;
-    shipped.features |= Capabilities::SEVERAL_RELAYS | Capabilities::PREKEYS;
+    shipped.features |= Capabilities::SEVERAL_RELAYS | Capabilities::PREKEYS | Capabilities::REPAIR;
     for (viewer, member) in [(0, 1), (1, 0)] {
         let expected = [(post.rigs[member].device.me().id, shipped)];
         assert_eq!(post.rigs[viewer].device.capabilities(), expected.into());

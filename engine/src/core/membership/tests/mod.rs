@@ -14,6 +14,7 @@ mod issue;
 mod merge;
 mod order;
 mod receive;
+mod repair;
 mod restore;
 mod unconfirmed;
 mod view;

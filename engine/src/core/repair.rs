@@ -1,0 +1,97 @@
+//! The state with which members compare what they must agree on, and repair a difference.
+//!
+//! Each query and answer carries a *summary* of the members, removals, relays, timer and names. A
+//! device that sees a difference requests the signed manifests and records that it lacks, and
+//! repeats what it has said about itself. The rules are in `docs/wire/repair.md`.
+//!
+//! Invariants:
+//! - Nothing is sent in response to a device that isn't a member.
+//! - A summary causes at most one request and one repetition, and no timer causes either. A
+//!   difference that can't be repaired therefore doesn't keep an idle group busy.
+
+use std::collections::BTreeMap;
+
+use prost::Message as _;
+use sealpost_protocol::internal::repair::short_id;
+use sealpost_protocol::internal::signed_record::SignedRecord;
+use sealpost_protocol::key::SigningPublic;
+
+pub(super) use self::peer::{Activity, Peer};
+pub(super) use self::records::Records;
+pub(super) use self::setting::{Source, Verdict};
+
+mod peer;
+mod records;
+mod setting;
+
+/// What a device stores in order to compare and repair the group's state.
+#[derive(Clone, Default, PartialEq, Eq)]
+pub struct RepairState {
+    peers: BTreeMap<u64, Peer>,
+    pub(super) records: Records,
+    pub(super) timer: Source,
+    pub(super) group_name: Source,
+}
+
+redacted_debug!(RepairState(..));
+
+impl RepairState {
+    /// Reads the stored value. What can't be decoded is dropped, because the members restore it.
+    pub(crate) fn decode(bytes: &[u8]) -> Self {
+        let stored = StoredState::decode(bytes).unwrap_or_default();
+        let mut records = Records::default();
+        for record in stored
+            .records
+            .iter()
+            .filter_map(|of| SignedRecord::decode(of))
+        {
+            records.insert(&record);
+        }
+        Self {
+            peers: stored.peers,
+            records,
+            timer: stored.timer,
+            group_name: stored.group_name,
+        }
+    }
+
+    pub(crate) fn encode(&self) -> Vec<u8> {
+        let records = self.records.iter();
+        let stored = StoredState {
+            peers: self.peers.clone(),
+            records: records.map(|record| record.as_bytes().to_vec()).collect(),
+            timer: self.timer,
+            group_name: self.group_name,
+        };
+        stored.encode_to_vec()
+    }
+
+    /// Returns the state for a member, which is created if necessary.
+    pub(super) fn peer(&mut self, member: &SigningPublic) -> &mut Peer {
+        self.peers.entry(short_id(member.as_bytes())).or_default()
+    }
+
+    /// Forgets a former member, and so the removals that it has reported.
+    pub(super) fn remove_peer(&mut self, member: &SigningPublic) {
+        self.peers.remove(&short_id(member.as_bytes()));
+    }
+
+    /// Returns the short id of a member that says that `device` is removed, and has yet to prove it.
+    pub(super) fn reporter_of(&self, device: &SigningPublic) -> Option<u64> {
+        let id = short_id(device.as_bytes());
+        let mut peers = self.peers.iter();
+        peers.find_map(|(member, peer)| peer.reports(id).then_some(*member))
+    }
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct StoredState {
+    #[prost(btree_map = "fixed64, message", tag = "1")]
+    peers: BTreeMap<u64, Peer>,
+    #[prost(bytes = "vec", repeated, tag = "2")]
+    records: Vec<Vec<u8>>,
+    #[prost(message, required, tag = "3")]
+    timer: Source,
+    #[prost(message, required, tag = "4")]
+    group_name: Source,
+}
