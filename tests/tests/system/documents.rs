@@ -71,6 +71,7 @@ fn tests_named_in_the_threat_model_exist() {
         "docs/threat-model.md",
         "docs/threat-model-networks.md",
         "docs/threat-model-phones.md",
+        "docs/threat-model-restores.md",
     ] {
         let named = Page::read(page).code_in_column("test");
         assert!(!named.is_empty(), "{page} names no test");
