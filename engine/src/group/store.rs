@@ -15,6 +15,7 @@ mod actions;
 mod apply;
 mod audience;
 mod backup;
+mod change_limits;
 mod details;
 mod device_info;
 mod erasure;

@@ -26,6 +26,14 @@ const MERGED_VERSION_MAX: u32 = 255;
 const UNAUTHENTICATED: &str =
     "(code GLOB 'unreadable.*' OR code IN ('unauthorized', 'heldForUpgrade'))";
 
+/// An SQL expression by which a full list drops the issues about single messages before warnings.
+/// A member can cause any number of `idReused`, so those go first while there are more than `?2`.
+const IMPORTANCE: &str = "CASE
+    WHEN message IS NULL THEN 2
+    WHEN code <> 'idReused' THEN 1
+    WHEN (SELECT count(*) FROM delivery_issue WHERE code = 'idReused') > ?2 THEN 0
+    ELSE 2 END";
+
 /// Selects the held blobs whose version is at most `?1`.
 const HELD: &str = "(code = 'heldForUpgrade' AND version <= ?1)";
 
@@ -67,9 +75,10 @@ pub(super) fn add(
         rows => {
             let sql = format!(
                 "DELETE FROM delivery_issue WHERE id IN
-                     (SELECT id FROM delivery_issue ORDER BY NOT {UNAUTHENTICATED}, id LIMIT ?1)"
+                     (SELECT id FROM delivery_issue
+                      ORDER BY NOT {UNAUTHENTICATED}, {IMPORTANCE}, id LIMIT ?1)"
             );
-            transaction.write(&sql, [rows])
+            transaction.write(&sql, [rows, ISSUES_MAX / 2])
         }
     }
 }

@@ -9,16 +9,12 @@ use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 use sealpost_protocol::manifest::Member;
 use sealpost_protocol::name::DeviceName;
 
-use super::Store;
-use super::membership::NOTES_MAX;
+use super::{Store, change_limits};
 use crate::core::error::StorageFault;
 use crate::core::history::PAGE_ROWS_MAX;
 use crate::core::repair::RepairState;
 use crate::core::roster::{MemberChange, MemberChangeKind, Pin, Roster};
 use crate::db::{Queries as _, fault, integer, number};
-
-/// The limit on history entries per member, so that one member's renames can't evict the others'.
-const CHANGES_PER_MEMBER_MAX: i64 = 100;
 
 pub(super) fn save_pin(transaction: &Transaction<'_>, pin: &Pin) -> Result<(), StorageFault> {
     let announced = pin.announcement.clone().map(|(sequence, stated)| {
@@ -60,12 +56,7 @@ pub(super) fn note(
             change.kind.server().map(RelayAddress::to_text),
         ],
     )?;
-    let oldest = transaction.last_insert_rowid().saturating_sub(NOTES_MAX);
-    transaction.write(
-        "DELETE FROM member_change WHERE id <= ?1 OR id IN
-             (SELECT id FROM member_change WHERE member = ?2 ORDER BY id DESC LIMIT -1 OFFSET ?3)",
-        params![oldest, change.member.as_bytes(), CHANGES_PER_MEMBER_MAX],
-    )
+    change_limits::trim(transaction, &change.member)
 }
 
 impl Store {
@@ -98,11 +89,13 @@ impl Store {
 
     /// Returns up to `limit` entries of the member history, at most one page, newest first.
     pub(crate) fn member_changes(&self, limit: usize) -> Result<Vec<MemberChange>, StorageFault> {
-        let sql =
+        let sql = format!(
             "SELECT seen_ms, member, name, kind, other_name, number, server FROM member_change
-                   ORDER BY id DESC LIMIT ?1";
+             WHERE id IN ({}) ORDER BY id DESC LIMIT ?1",
+            change_limits::listed_ids()
+        );
         let limit = integer(limit.min(PAGE_ROWS_MAX) as u64);
-        self.connection.all(sql, [limit], |row| {
+        self.connection.all(&sql, [limit], |row| {
             let (seen_ms, member, name, code, other_name, count): (
                 _,
                 _,

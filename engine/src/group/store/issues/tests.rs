@@ -1,5 +1,5 @@
 use super::*;
-use crate::core::issue::Unreadable;
+use crate::core::issue::{SendFailure, Unreadable};
 use crate::core::step::Change;
 use crate::group::store::tests::Home;
 
@@ -107,4 +107,19 @@ fn issue_is_reported_once_even_if_its_neighbours_are_dismissed() {
     store.remove_unauthorized(1).unwrap();
     assert_eq!(store.unreported_issues().unwrap(), []);
     assert_eq!(store.issue_count(), Ok(2));
+}
+
+#[test]
+fn issues_about_single_messages_do_not_displace_a_warning() {
+    let (message, failure) = (MessageId::from_bytes([1; 32]), SendFailure::Expired);
+    let failed = DeliveryIssue::SendFailed { message, failure };
+    let reused = DeliveryIssue::IdReused { message };
+    for (single, flood) in [(&reused, &failed), (&failed, &reused)] {
+        let home = Home::new();
+        let mut store = home.open();
+        add_all(&mut store, [DeliveryIssue::DeviceCopied, single.clone()]);
+        add_all(&mut store, vec![flood.clone(); 10_005]);
+        assert_eq!(store.issue_count(), Ok(10_000));
+        assert_eq!(store.issues(Some(3), 9).unwrap().len(), 2);
+    }
 }

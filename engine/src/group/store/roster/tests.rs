@@ -87,3 +87,74 @@ fn one_members_changes_do_not_push_out_anothers() {
     let kept = store.member_changes(1_000).unwrap();
     assert_eq!((kept.len(), kept.last()), (101, Some(&line(1))));
 }
+
+fn line(member: u16, kind: MemberChangeKind) -> MemberChange {
+    let mut key = [0; 32];
+    key[..2].copy_from_slice(&member.to_be_bytes());
+    MemberChange {
+        seen_ms: 9,
+        member: SigningPublic::from_bytes(key),
+        name: name("Desktop"),
+        kind,
+    }
+}
+
+/// Checks that a warning about member 0 is still listed after `flood`, and so is the next line.
+fn assert_warning_survives(flood: impl Iterator<Item = MemberChange>) {
+    let warning = MemberChange {
+        seen_ms: 1,
+        ..line(0, MemberChangeKind::KeyIgnored)
+    };
+    let next = line(1, MemberChangeKind::HistorySent(1));
+    let lines = [warning.clone()]
+        .into_iter()
+        .chain(flood)
+        .chain([next.clone()]);
+    let home = Home::new();
+    let mut store = home.open();
+    let sql = "INSERT INTO pin (member, noise, name, listed_noise, listed_name)
+               VALUES (?1, ?1, 'A', ?1, 'A')";
+    store
+        .connection
+        .write(sql, [warning.member.as_bytes()])
+        .unwrap();
+    store
+        .apply(&Vec::from_iter(lines.map(Change::MemberChangeNoted)), None)
+        .unwrap();
+    assert_eq!(
+        store.member_changes(PAGE_ROWS_MAX).unwrap().last(),
+        Some(&warning)
+    );
+    assert_eq!(store.member_changes(1).unwrap(), [next]);
+    let rows: i64 = store
+        .connection
+        .value("SELECT count(*) FROM member_change", [])
+        .unwrap();
+    assert!(rows <= 1_100, "{rows}");
+}
+
+#[test]
+fn timer_changes_do_not_displace_a_warning() {
+    assert_warning_survives((0..10_200).map(|_| line(1, MemberChangeKind::TimerSet(None))));
+}
+
+#[test]
+fn later_lines_about_the_same_member_do_not_displace_a_warning() {
+    for kind in [
+        MemberChangeKind::TimerSet(None),
+        MemberChangeKind::NameIgnored(name("Other")),
+        MemberChangeKind::KeyIgnored,
+    ] {
+        assert_warning_survives(std::iter::repeat_n(line(0, kind), 150));
+    }
+}
+
+#[test]
+fn lines_about_many_devices_do_not_displace_a_warning() {
+    for kind in [
+        MemberChangeKind::TimerSet(None),
+        MemberChangeKind::KeyIgnored,
+    ] {
+        assert_warning_survives((1..1_250).map(|member| line(member, kind.clone())));
+    }
+}
