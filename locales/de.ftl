@@ -862,8 +862,8 @@ remove-keep-servers = { $names } weiter benutzen
         [one] Dieses Relay stammt von { $name }. Behalte es nur, wenn du dem Betreiber vertraust.
        *[other] Diese Relays stammen von { $name }. Behalte sie nur, wenn du den Betreibern vertraust.
     }
-remove-stand-in = Die Gruppe hätte sonst kein Relay. Dieses nimmt Verbindungen aus deinem Netz an.
-remove-no-relay = Die Gruppe hat danach kein Relay mehr und kann keine Nachrichten austauschen.
+remove-stand-in = Die Gruppe hätte sonst kein funktionierendes Relay. Dieses nimmt Verbindungen aus deinem Netz an.
+remove-no-relay = Die Gruppe hat danach kein Relay mehr, das nachweislich funktioniert. Ohne Relay kann sie keine Nachrichten austauschen.
 remove-strands = { $count ->
     [one] { $names } hat eine ältere Version von Sealpost und verliert die Verbindung. Aktualisiere das Gerät zuerst.
    *[other] { $names } haben eine ältere Version von Sealpost und verlieren die Verbindung. Aktualisiere die Geräte zuerst.

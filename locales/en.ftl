@@ -858,8 +858,8 @@ remove-keep-servers = Keep using { $names }
         [one] This relay came from { $name }. Keep it only if you trust whoever runs it.
        *[other] These relays came from { $name }. Keep them only if you trust whoever runs them.
     }
-remove-stand-in = The group would have no other relay. This one accepts connections from your network.
-remove-no-relay = The group will have no relay left, so no messages can be exchanged.
+remove-stand-in = The group would have no other working relay. This one accepts connections from your network.
+remove-no-relay = The group will have no relay left that is known to work. Without one, no messages can be exchanged.
 remove-strands = { $count ->
     [one] { $names } runs an older version of Sealpost and will be cut off. Update it first.
    *[other] { $names } run an older version of Sealpost and will be cut off. Update them first.

@@ -16,6 +16,7 @@ mod lossy_proxy;
 mod private_relay;
 mod program;
 mod relay_faults;
+mod removal;
 mod scripts;
 mod standing;
 mod true_reason;

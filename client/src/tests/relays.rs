@@ -389,6 +389,11 @@ async fn removal_drops_the_hosts_relay_and_keeps_its_server_only_on_request() {
             .await
             .unwrap();
         app.approve(group, &server.address().to_text()).await;
+        app.until_relay(group, |relay| {
+            relay.kind == GroupRelayKind::Server
+                && relay.connection.state == ConnectionState::Connected
+        })
+        .await;
         let member = app.group(group).await.members.remove(0).id;
         let mut removal = RemoveMember::new(group.clone(), member.clone());
         let args = MemberIn {

@@ -177,7 +177,8 @@ pub struct RemovalImpact {
     pub servers: Vec<GroupRelay>,
     /// The members that would lose the only relay that they are known to use.
     pub stranded: Vec<Member>,
-    /// Whether the removal would drop the last relay in use.
+    /// Whether the removal would drop the last relay in use, not counting servers that seem to be
+    /// shut down.
     pub leaves_no_relay: bool,
 }
 

@@ -10,7 +10,7 @@ use crate::core::device::Device;
 use crate::core::relay_list::{
     AddedServers, Hosting, ListedState, RelayKind, RelayListError, RemovalImpact, Selected,
 };
-use crate::core::status::Phase;
+use crate::core::status::{Connection, Phase};
 
 impl Device {
     /// Offers this device's relay to the group, or withdraws it. The offer is stored, but the
@@ -153,8 +153,7 @@ impl Device {
             hosted,
             servers,
             stranded: stranded.collect(),
-            leaves_no_relay: self.dropped_in(&chosen).next().is_some()
-                && chosen.iter().all(|relay| relay.state.has_ended()),
+            leaves_no_relay: self.leaves_no_relay(&chosen),
         }
     }
 }
@@ -226,6 +225,22 @@ impl Device {
             list.set_hosted(me, Some(&hosted));
         });
         self.handle_access_token(key, token);
+    }
+
+    /// Whether the list `later` drops a relay and has none left that can be expected to work.
+    fn leaves_no_relay(&self, later: &[Selected]) -> bool {
+        let answers = |relay: &Selected| self.relay_connection(relay.key) == Connection::Connected;
+        // A server's silence means nothing while this device may be offline, and a member's
+        // computer is often off. But a server that was retired has probably been shut down.
+        let loses_connection = self.dropped_in(later).any(answers);
+        let works = |relay: &Selected| {
+            let was_in_use = self
+                .selected_relay(relay.key)
+                .is_some_and(|now| !now.state.has_ended());
+            answers(relay) || relay.is_owned || (was_in_use && !loses_connection)
+        };
+        self.dropped_in(later).next().is_some()
+            && !later.iter().filter(|of| !of.state.has_ended()).any(works)
     }
 
     /// The relays that are dropped in `later`, but not yet.

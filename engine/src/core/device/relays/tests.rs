@@ -340,6 +340,39 @@ fn the_impact_of_removing_the_founder_names_stranded_members() {
 }
 
 #[test]
+fn the_impact_of_a_removal_counts_only_servers_that_work() {
+    // Whether the old server was retired, whether it and the new one answer, and the verdict.
+    for (is_retired, is_old_up, is_new_up, leaves_no_relay) in [
+        (true, false, true, true),
+        (true, false, false, true),
+        (true, true, true, false),
+        (false, false, true, true),
+        (false, true, true, false),
+        (false, false, false, false),
+    ] {
+        let mut post = group(2, &[]);
+        add(&mut post, 1, address(OTHER)).unwrap();
+        if is_retired {
+            retire(&mut post, 1, HOME).unwrap();
+        }
+        let (laptop, rig) = (post.rigs[1].device.me().id, &mut post.rigs[0]);
+        if is_new_up {
+            rig.device.handle_session_started_on(key(OTHER), SESSION);
+        }
+        if !is_old_up {
+            let refused = Connection::Disconnected(Some(ConnectFailure::Refused));
+            rig.device.handle_session_ended(rig.session, refused);
+        }
+        let warns = |servers| rig.device.removal_impact(&laptop, servers).leaves_no_relay;
+        assert_eq!(
+            [AddedServers::Drop, AddedServers::Keep].map(warns),
+            [leaves_no_relay, false],
+            "{is_retired} {is_old_up} {is_new_up}"
+        );
+    }
+}
+
+#[test]
 fn an_old_founders_claimed_relay_is_dropped_only_if_another_serves() {
     for (stand_in, role) in [(Some(OTHER), Dropped), (None, Fallback)] {
         let mut post = group(3, &[0]);
