@@ -23,6 +23,17 @@ pub fn contains(database: &Path, key: &[u8; 32], needle: &str) -> bool {
     String::from_utf8_lossy(&pages(database, key)).contains(needle)
 }
 
+/// Like [`contains`], for bytes such as a key.
+///
+/// # Panics
+///
+/// If the file can't be read, or `key` isn't its raw key.
+#[must_use]
+pub fn contains_bytes(database: &Path, key: &[u8; 32], needle: &[u8]) -> bool {
+    let pages = pages(database, key);
+    pages.windows(needle.len()).any(|bytes| bytes == needle)
+}
+
 /// Returns the decrypted pages of the database, followed by those of its WAL.
 ///
 /// # Panics

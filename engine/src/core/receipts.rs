@@ -258,6 +258,12 @@ impl Outgoing {
         self.history = counter;
     }
 
+    /// Whether `counter` is the member's history offer, and a receipt may yet show that it is lost.
+    pub(super) fn may_resend_history(&self, counter: u64) -> bool {
+        let is_unconfirmed = counter > self.checked || self.missing.contains_key(&counter);
+        counter == self.history && counter > self.unreceipted && is_unconfirmed
+    }
+
     /// Tracks an edit or deletion queued for the member's passed-on history, to resend it if lost.
     pub(super) fn handle_missed(&mut self, counter: u64, sequence: u64) {
         if self.missing.len() < RESENDS_AT_ONCE_MAX || self.missing.contains_key(&counter) {

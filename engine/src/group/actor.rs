@@ -123,6 +123,7 @@ impl Actor {
         self.commit(Vec::new());
         // Erase the messages that expired while the group was closed, even if it is closed at once.
         while self.expire() {}
+        self.erase_history_keys();
         let end = loop {
             let first = self.wait();
             if let Some(end) = self.turn(first) {
@@ -168,6 +169,7 @@ impl Actor {
                 Input::Abandon => return Some(End { closed: Vec::new() }),
                 Input::Close(closed) => {
                     self.commit(answers);
+                    self.erase_history_keys();
                     return Some(self.close(closed));
                 }
                 // The next three inputs use the store, so all earlier inputs are committed first.
@@ -213,6 +215,7 @@ impl Actor {
         }
         self.commit(answers);
         self.expire();
+        self.erase_history_keys();
         self.queue_missed_actions();
         self.sessions.probe_silent_relays(Instant::now());
         self.tidy();

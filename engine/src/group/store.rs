@@ -16,6 +16,7 @@ mod apply;
 mod audience;
 mod backup;
 mod change_limits;
+mod content_keys;
 mod details;
 mod device_info;
 mod erasure;

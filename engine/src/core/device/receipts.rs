@@ -280,6 +280,21 @@ impl Device {
         }
     }
 
+    /// Whether the history offer with this counter waits for a prekey, or may have to be resent.
+    pub(crate) fn may_send_history_offer(&self, counter: u64) -> bool {
+        self.roster.as_ref().is_some_and(|roster| {
+            let is_held = roster
+                .prekeys
+                .values()
+                .any(|of| of.held_offer == Some(counter));
+            is_held
+                || roster.conversation.peers.iter().any(|(member, peer)| {
+                    peer.outgoing.may_resend_history(counter)
+                        && self.announces_receipts(member) != Some(false)
+                })
+        })
+    }
+
     /// Whether the member sends receipts, if its announcement has arrived.
     fn announces_receipts(&self, member: &SigningPublic) -> Option<bool> {
         self.pin(member)?.has_feature(Capabilities::RECEIPTS)

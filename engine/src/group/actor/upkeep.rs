@@ -1,9 +1,10 @@
-//! The actor's maintenance between inputs: expiring messages, queueing the edits and deletions that
-//! new members have missed, and tidying the store when idle.
+//! The actor's maintenance between inputs: expiring messages and keys, queueing the edits and
+//! deletions that new members have missed, and tidying the store when idle.
 
 use std::time::Instant;
 
 use super::Actor;
+use crate::core::error::StorageFault;
 
 impl Actor {
     /// When the next message expires. If the store can't be read, the next commit reports that.
@@ -31,6 +32,43 @@ impl Actor {
         self.commit(Vec::new());
         self.group.store.set_expiry_cache(false);
         true
+    }
+
+    /// Erases the keys of the history offers that have expired or won't be sent again. That follows
+    /// from the stored state, so it also covers what a crash or an earlier release has left.
+    pub(super) fn erase_history_keys(&mut self) {
+        if let Err(fault) = self.try_erase_history_keys() {
+            tracing::debug!(%fault, "a history's key is erased after the next batch instead");
+        }
+    }
+
+    fn try_erase_history_keys(&mut self) -> Result<(), StorageFault> {
+        let is_writable = |actor: &Self| actor.stale.is_none() && !actor.is_backing_off();
+        if !is_writable(self) {
+            return Ok(());
+        }
+        let mut has_erased = false;
+        for offer in self.group.store.resendable_offers()? {
+            if offer.expires_at_ms <= self.clock.now_ms() {
+                let copies = self.group.store.copies_of_offer(&offer)?;
+                self.group.device.erase_kept_copies(&copies);
+                self.commit(Vec::new());
+                if !is_writable(self) {
+                    return Ok(());
+                }
+            } else if self.group.device.may_send_history_offer(offer.counter) {
+                continue;
+            }
+            self.group.store.erase_offer(&offer)?;
+            has_erased = true;
+        }
+        if has_erased {
+            // A short-lived command would end before the idle maintenance begins.
+            let retry_at = self.group.store.vacuum(Instant::now())?;
+            self.tidy_at = self.tidy_at.or(retry_at);
+            self.group.store.truncate_wal();
+        }
+        Ok(())
     }
 
     /// Queues the edits and deletions that are missing from the history that a new member received.

@@ -137,10 +137,9 @@ fn write(
             "DELETE FROM outbox_entry WHERE sequence = ?1 AND recipient_noise = ?2",
             &[&integer(*sequence), recipient.as_bytes()],
         ),
-        Change::OutboxMessageRemoved { sequence } => run(
-            "DELETE FROM outbox_message WHERE sequence = ?1",
-            &[&integer(*sequence)],
-        ),
+        Change::OutboxMessageRemoved { sequence } => {
+            super::content_keys::remove_from_outbox(transaction, *sequence, applied)
+        }
         Change::MarksSaved(recipient, marks) => {
             super::marks::save(transaction, recipient, marks.as_deref())
         }

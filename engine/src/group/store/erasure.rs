@@ -14,7 +14,7 @@ use sealpost_protocol::message_id::MessageId;
 
 use super::apply::Applied;
 use super::offers::IS_OFFER;
-use super::{Store, search};
+use super::{Store, content_keys, search};
 use crate::core::conversation::ConversationEvent;
 use crate::core::error::StorageFault;
 use crate::db::{Queries as _, fault, integer, number};
@@ -76,10 +76,7 @@ pub(super) fn delete(
     ] {
         connection.write(sql, key)?;
     }
-    connection.write(
-        "UPDATE device SET wants_vacuum = 1 WHERE NOT wants_vacuum",
-        [],
-    )?;
+    request_vacuum(connection)?;
     let id = MessageId::from_bytes(id);
     applied.stored.retain(|(_, stored)| *stored != position);
     applied.changed.push(id);
@@ -90,6 +87,12 @@ pub(super) fn delete(
     });
     applied.has_erased = true;
     Ok(())
+}
+
+/// Schedules a VACUUM, which removes the stray copies of a deleted row.
+pub(super) fn request_vacuum(connection: &Connection) -> Result<(), StorageFault> {
+    let sql = "UPDATE device SET wants_vacuum = 1 WHERE NOT wants_vacuum";
+    connection.write(sql, [])
 }
 
 impl Store {
@@ -135,11 +138,14 @@ impl Store {
 
     /// Starts clearing the history, and returns the position of the last message to delete.
     pub(crate) fn begin_clearing(&self, now_ms: u64) -> Result<u64, StorageFault> {
+        // A short-lived command is never idle for long enough to delete an ended group's outbox.
+        while !self.clear_step()? {}
         let transaction = self.connection.unchecked_transaction().map_err(fault)?;
         // Erasing the index entry by entry would take far longer.
         search::empty(&transaction)?;
         transaction.write("DELETE FROM early_action WHERE NOT is_deletion", [])?;
         transaction.write("DELETE FROM history_offer WHERE NOT own", [])?;
+        content_keys::erase_queued_offers(&transaction)?;
         let sql = "UPDATE device SET cleared_ms = ?1, wants_vacuum = 1";
         transaction.write(sql, [integer(now_ms)])?;
         let last = transaction.value("SELECT coalesce(max(position), 0) FROM message", [])?;
@@ -149,15 +155,18 @@ impl Store {
         number(last)
     }
 
-    /// Returns the sequence numbers of the outbox's visible messages and edits. They include those
-    /// whose timer has run out, which the history no longer lists.
+    /// Returns the sequence numbers of the outbox's visible messages, edits and history offers. They
+    /// include those whose timer has run out, which the history no longer lists.
     pub(crate) fn outbox_contents(&self) -> Result<Vec<u64>, StorageFault> {
         let sql = "SELECT sequence, body FROM outbox_message";
         let found = self.connection.all(sql, [], |row| {
             let (sequence, body): (i64, Vec<u8>) = row.try_into().map_err(fault)?;
             let body = Body::decode(&body);
-            let is_edit = matches!(body.kind, BodyKind::Action(Action::Edit { .. }));
-            Ok((body.kind.is_shown() || is_edit).then_some(number(sequence)?))
+            let is_content = matches!(
+                body.kind,
+                BodyKind::Action(Action::Edit { .. }) | BodyKind::HistoryOffer(_)
+            );
+            Ok((body.kind.is_shown() || is_content).then_some(number(sequence)?))
         })?;
         Ok(found.into_iter().flatten().collect())
     }

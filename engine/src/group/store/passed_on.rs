@@ -14,7 +14,7 @@ use sha2::{Digest as _, Sha256};
 use super::apply::Applied;
 use super::backup::{clamp_time, clean_name};
 use super::offers::Departure;
-use super::{Store, actions, receipts, roster, search};
+use super::{Store, actions, erasure, receipts, roster, search};
 use crate::core::backup_record::MessagePart;
 use crate::core::conversation::{ConversationEvent, HiddenMessage};
 use crate::core::edit;
@@ -144,7 +144,7 @@ impl Store {
         Ok(Some(applied))
     }
 
-    /// Deletes a history offer, and records its outcome in the member history.
+    /// Erases a history offer with its key, and records its outcome in the member history.
     pub(crate) fn finish_history(
         &self,
         offer: &HistoryOffer,
@@ -165,7 +165,10 @@ impl Store {
                 },
             )?;
         }
-        transaction.commit().map_err(fault)
+        erasure::request_vacuum(&transaction)?;
+        transaction.commit().map_err(fault)?;
+        self.truncate_wal();
+        Ok(())
     }
 }
 

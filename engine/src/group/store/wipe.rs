@@ -7,7 +7,8 @@
 
 use rusqlite::{Transaction, params};
 
-use super::{Store, membership};
+use super::offers::IS_OFFER;
+use super::{Store, erasure, membership};
 use crate::core::error::StorageFault;
 use crate::core::message::DeliveryState;
 use crate::db::{Queries as _, fault};
@@ -21,6 +22,13 @@ const ASIDE: &str = "_aside_";
 
 /// Ends the group on this device. The message history and its tombstones are kept.
 pub(super) fn wipe(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
+    // Content keys don't wait for idle maintenance, as far as one batch reaches.
+    let offers = format!(
+        "DELETE FROM outbox_message WHERE {IS_OFFER} AND sequence IN
+             (SELECT sequence FROM outbox_message ORDER BY sequence DESC LIMIT ?1)"
+    );
+    transaction.write(&offers, [MESSAGES_AT_ONCE])?;
+    erasure::request_vacuum(transaction)?;
     set_outbox_aside(transaction).map_err(fault)?;
     transaction.execute_batch(
         "DELETE FROM draft;

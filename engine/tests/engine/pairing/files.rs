@@ -3,6 +3,7 @@
 mod deletion;
 mod fairness;
 mod from_members;
+mod keys;
 mod passed_on;
 mod removal;
 mod several_relays;

@@ -1,5 +1,6 @@
 use sealpost_protocol::control_message::{ControlMessage, DeviceInfo};
 use sealpost_protocol::conversation::{Attributes, Serial};
+use sealpost_protocol::transfer::{Entry, FileOffer, Listing, TransferAccess, TransferSeed};
 use sealpost_testkit::sqlcipher;
 
 use super::*;
@@ -228,6 +229,58 @@ fn clearing_finds_and_erases_a_text_that_only_the_outbox_holds() {
     assert_eq!(store.outbox_contents(), Ok(vec![2]));
     let removed = Change::OutboxMessageRemoved { sequence: 2 };
     store.apply(&[removed], None).unwrap();
+    store.begin_clearing(5).unwrap();
+    assert!(!has_marker(&home));
+}
+
+/// Stores an offer in the history and the outbox, and returns a search for its content key.
+fn queue_offer(home: &Home, store: &mut Store) -> impl Fn() -> bool + use<> {
+    let entry = Entry {
+        parent: None,
+        name: "plan".to_owned(),
+        size: Some(1),
+        modified_s: 0,
+    };
+    let access = TransferAccess::new(&TransferSeed::from_bytes([1; 32]), 1, 70).unwrap();
+    let offer = FileOffer::new(access, &Listing::new(vec![entry]).unwrap(), 0);
+    let (mut row, path) = (text(1, 1, ""), home.path());
+    (row.own, row.body) = (true, offer.to_body(row.app_id.unwrap(), None));
+    let sql = "INSERT INTO outbox_message (sequence, kind, sent_at_ms, body) VALUES (1, 2, 0, ?1)";
+    store.connection.write(sql, [&row.body]).unwrap();
+    store.apply(&[Change::MessageStored(row)], None).unwrap();
+    move || sqlcipher::contains_bytes(&path, &KEY, offer.access.key().as_bytes())
+}
+
+#[test]
+fn a_content_key_is_erased_with_the_last_row_that_needs_it() {
+    let deleted = || Change::MessageDeleted { position: 1 };
+    let confirmed = || Change::OutboxMessageRemoved { sequence: 1 };
+    for [first, last] in [
+        [confirmed(), deleted()],
+        [deleted(), confirmed()],
+        [Change::GroupWiped, deleted()],
+        [deleted(), Change::GroupWiped],
+    ] {
+        let (home, case) = (Home::new(), format!("{first:?}, {last:?}"));
+        let mut store = home.open();
+        let has_key = queue_offer(&home, &mut store);
+        store.apply(&[first], None).unwrap();
+        assert!(has_key(), "{case}");
+        store.apply(&[last], None).unwrap();
+        assert!(!has_key(), "{case}");
+    }
+}
+
+#[test]
+fn clearing_erases_the_outbox_of_a_group_that_has_ended() {
+    let home = Home::new();
+    let mut store = home.open();
+    let sql = "INSERT INTO outbox_message (sequence, kind, sent_at_ms, body) VALUES (1, 2, 0, ?1)";
+    store
+        .connection
+        .write(sql, [text(1, 1, MARKER).body])
+        .unwrap();
+    store.apply(&[Change::GroupWiped], None).unwrap();
     store.begin_clearing(5).unwrap();
     assert!(!has_marker(&home));
 }

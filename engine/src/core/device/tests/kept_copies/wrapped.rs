@@ -193,6 +193,7 @@ fn history_offer_waits_for_the_joiners_prekey_across_a_restart() {
     network.restart(0);
     let mut queued = network.rigs[0].store.bodies.values();
     assert!(!queued.any(|(_, queued)| queued.starts_with(&body)));
+    assert!(network.rigs[0].device.may_send_history_offer(1));
     network.restart(1);
     confirm_words(&mut network.rigs[1]);
     network.run_steps(1);

@@ -1,0 +1,95 @@
+//! Erases the content keys that are stored outside the table `message`.
+//!
+//! An offer's key opens a recording of its upload for ever, so each copy of an offer must end with
+//! its purpose. `docs/design/storage.md` lists the copies.
+
+use rusqlite::Connection;
+use sealpost_protocol::transfer::FileOffer;
+
+use super::apply::Applied;
+use super::erasure::request_vacuum;
+use super::offers::IS_OFFER;
+use super::{Store, prekeys};
+use crate::core::error::StorageFault;
+use crate::db::{Queries as _, fault, integer, number};
+
+/// An own history offer that is stored so that it can be sent later, or again.
+pub(crate) struct ResendableOffer {
+    pub(crate) counter: u64,
+    pub(crate) expires_at_ms: u64,
+}
+
+/// Deletes an outbox message. If it is an offer that no message holds, its traces go too.
+pub(super) fn remove_from_outbox(
+    connection: &Connection,
+    sequence: u64,
+    applied: &mut Applied,
+) -> Result<(), StorageFault> {
+    let sql = format!(
+        "SELECT (SELECT position FROM message WHERE {IS_OFFER} AND own AND body = queued.body
+                 ORDER BY position DESC) IS NULL
+         FROM outbox_message AS queued WHERE sequence = ?1 AND {IS_OFFER}"
+    );
+    if connection.optional(&sql, [integer(sequence)])? == Some(true) {
+        request_vacuum(connection)?;
+        applied.has_erased = true;
+    }
+    let sql = "DELETE FROM outbox_message WHERE sequence = ?1";
+    connection.write(sql, [integer(sequence)])
+}
+
+/// Erases the history offers that have been queued. One that waits for a prekey is still sent.
+pub(super) fn erase_queued_offers(connection: &Connection) -> Result<(), StorageFault> {
+    let prekeys = prekeys::read(connection)?;
+    for ResendableOffer { counter, .. } in resendable_offers(connection)? {
+        if prekeys.values().all(|of| of.held_offer != Some(counter)) {
+            erase(connection, counter)?;
+        }
+    }
+    Ok(())
+}
+
+fn resendable_offers(connection: &Connection) -> Result<Vec<ResendableOffer>, StorageFault> {
+    let sql =
+        format!("SELECT counter, body FROM counted INDEXED BY counted_offers WHERE {IS_OFFER}");
+    connection.all(&sql, [], |row| {
+        let (counter, body): (i64, Vec<u8>) = row.try_into().map_err(fault)?;
+        Ok(ResendableOffer {
+            counter: number(counter)?,
+            expires_at_ms: FileOffer::of_body(&body).map_or(0, |offer| offer.expires_at_ms),
+        })
+    })
+}
+
+/// The row stays, because receipts are checked against its checksum.
+fn erase(connection: &Connection, counter: u64) -> Result<(), StorageFault> {
+    request_vacuum(connection)?;
+    let sql = "UPDATE counted SET body = NULL WHERE counter = ?1";
+    connection.write(sql, [integer(counter)])
+}
+
+impl Store {
+    pub(crate) fn resendable_offers(&self) -> Result<Vec<ResendableOffer>, StorageFault> {
+        resendable_offers(&self.connection)
+    }
+
+    /// The sequence numbers under which the outbox holds `offer`.
+    pub(crate) fn copies_of_offer(
+        &self,
+        offer: &ResendableOffer,
+    ) -> Result<Vec<u64>, StorageFault> {
+        // Comparing the lengths first avoids reading the other bodies.
+        let sql = "SELECT sequence FROM counted, outbox_message AS queued WHERE counter = ?1
+                       AND length(queued.body) = length(counted.body) AND queued.body = counted.body";
+        self.connection.all(sql, [integer(offer.counter)], |row| {
+            number(row.get(0).map_err(fault)?)
+        })
+    }
+
+    /// Erases an offer's key, after which the offer can't be queued any more.
+    pub(crate) fn erase_offer(&self, offer: &ResendableOffer) -> Result<(), StorageFault> {
+        erase(&self.connection, offer.counter)?;
+        self.truncate_wal();
+        Ok(())
+    }
+}
