@@ -123,11 +123,16 @@ impl App {
 
     /// Returns a test for whether the decrypted `links.db` or its WAL contains the marker.
     pub(super) fn marker_in_links(&self) -> impl Fn() -> bool + use<> {
+        self.text_in_links(MARKER.to_owned())
+    }
+
+    /// Like [`Self::marker_in_links`], for any text.
+    pub(super) fn text_in_links(&self, text: String) -> impl Fn() -> bool + use<> {
         let profile = self.controller.client.context.profile().unwrap();
         let item = self.keychain.load(&KeyItemName::links(&profile.id()));
         let key = item.unwrap().unwrap().links_key(&profile.id()).unwrap();
         let path = profile.directory().join("links.db");
-        move || sqlcipher::contains(&path, &key, MARKER)
+        move || sqlcipher::contains(&path, &key, &text)
     }
 
     /// Waits until a body in a phone's outbox has the marker, or none has.

@@ -306,3 +306,21 @@ async fn an_offer_that_reuses_a_transfer_id_in_another_group_shadows_nothing() {
     let chunk = format!("{}/1", upload.transfer);
     assert!(phone.ask("GET", &chunk, &[]).await.1 == upload.chunks[1]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn key_and_seed_of_deleted_files_are_nowhere_in_links_db() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let group = app.start_group().await;
+    let phone = FilePhone::pair(&app, &group).await;
+    let (upload, files) = phone.offer().await;
+    let searches = [upload.offer["seed"].as_str().unwrap(), files.key.as_str()]
+        .map(|secret| app.text_in_links(secret.to_owned()));
+
+    // A phone that is away acknowledges nothing, so the key stays in the outbox.
+    phone.phone.links.close().await;
+    app.send(&group, "later").await;
+    until("the key is stored", &searches[1]).await;
+    app.delete_at(&group, files.position).await;
+    until("the erasure", || !searches.iter().any(|finds| finds())).await;
+}
