@@ -756,6 +756,8 @@ protection-too-old = Kein Zusatzschutz: Update nötig
     }
 protection-unconfirmed = Zusatzschutz verzögert: neuer Schlüssel seit { $date } unbestätigt
     .why = Dieser Computer behält einen alten Schlüssel, bis das Gerät den neuen bestätigt. Dessen letzte Nachrichten sind deshalb noch nicht abgedeckt. Öffne dort Sealpost.
+protection-silent = Seit { $date } nichts gehört: kein Zusatzschutz
+    .why = Ein einziger Schlüssel auf dem Gerät öffnet alles, was ihm seitdem geschrieben wurde. Öffne dort Sealpost oder entferne das Gerät, wenn es weg ist.
 protection-off = Zusatzschutz ist aus
     .why = Dieser Computer nutzt ihn mit dem Gerät nicht.
 protection-unknown = Zusatzschutz: hier nicht bekannt
@@ -883,6 +885,7 @@ leave-does-waiting = Was noch hinausgehen sollte, wird aufgegeben.
 leave-does-alone = Die Gruppe endet, da kein anderes Gerät in ihr ist.
 leave-not-history = Die Nachrichten auf diesem Gerät bleiben zum Lesen, bis du sie löschst.
 leave-not-others = Die Gruppe besteht ohne dieses Gerät weiter, und anderswo wird nichts gelöscht.
+ending-not-full = Ein Gerät, dessen Platz auf dem Relay voll ist, erfährt es vielleicht nicht.
 destroy-group = Gruppe auflösen
 destroy-title = „{ $group }“ für alle auflösen?
 destroy-does-end = { $count ->
@@ -1559,7 +1562,7 @@ issues-look = Ansehen
 issues-loading = Die Liste wird gelesen …
 issues-none = Keine Zustellprobleme
 issues-none-about = Soweit dieses Gerät weiß, ging unterwegs nichts schief. Geschieht es doch, steht es hier, mit dem Grund.
-issues-about = Alles, was unterwegs schiefging, das Neueste zuerst. Ein Eintrag bleibt, bis du ihn abhakst.
+issues-about = Alles, was unterwegs schiefging, das Neueste zuerst. Ein Eintrag bleibt, bis du ihn abhakst. Betrifft er ein Gerät, endet er auch mit seiner Ursache.
 issues-label = { $what }, in { $group }
 issues-dismiss = Abhaken
 issues-dismissed = Abgehakt.
@@ -2620,6 +2623,22 @@ issue-store-reset = Dieses Gerät hat neu angefangen und ist nicht mehr in der G
 issue-away-too-long = Dieses Gerät war so lange weg, dass Nachrichten fehlen können
     .why = Ein Relay bewahrt 30 Tage lang auf, was auf ein Gerät wartet. Was davor geschrieben wurde, während dieses Gerät kein Relay hatte, kommt vielleicht nie an. Manche Relays bewahren kürzer auf; dann endet der Zeitraum später.
     .action = Bitte die anderen, Wichtiges noch einmal zu senden.
+issues-member-silent = Seit { $date } nichts von { $name } gehört
+    .why = Das Gerät hat auf die Nachrichten von hier nicht geantwortet. Vielleicht ist es ausgeschaltet, vielleicht für immer weg.
+    .action = Wenn du es noch nutzt, öffne dort Sealpost. Wenn es weg ist, entferne es aus der Gruppe.
+issues-member-clock = Die Uhren dieses Geräts und von { $name } weichen um etwa { $days } Tage voneinander ab
+    .why = Die Uhr dort zeigt ein { $direction ->
+        [ahead] späteres
+       *[behind] früheres
+    } Datum. Nachrichten zwischen den beiden werden deshalb abgelehnt.
+    .action = Prüfe das Datum auf beiden Geräten und korrigiere das falsche.
+issues-member-missed = { $name } hat Nachrichten verpasst
+    .why = Das Relay konnte sie für das Gerät nicht rechtzeitig annehmen. Sie sind in der Unterhaltung markiert.
+    .action = Sende noch einmal, was noch wichtig ist.
+issues-member-expired = { $count ->
+    [one] Eine Nachricht an das Gerät ist nach 30 Tagen verfallen.
+   *[other] { $count } Nachrichten an das Gerät sind nach 30 Tagen verfallen.
+}
 issues-missing = Vom { $from } bis zum { $until }
 issues-unknown = Es geschah etwas, wofür diese Version keine Worte hat
     .why = Eine neuere Version von Sealpost hat es vermerkt.

@@ -752,6 +752,8 @@ protection-too-old = No extra protection: needs an update
     }
 protection-unconfirmed = Extra protection delayed: new key unconfirmed since { $date }
     .why = This computer keeps an old key until that device confirms the new one, so its latest messages aren’t covered yet. Open Sealpost there.
+protection-silent = Not heard from since { $date }: no extra protection
+    .why = One key on that device opens everything written to it since then. Open Sealpost there, or remove the device if it is gone.
 protection-off = Extra protection is off
     .why = This computer doesn’t use it with that device.
 protection-unknown = Extra protection: not known here
@@ -879,6 +881,7 @@ leave-does-waiting = Messages still waiting won’t go out.
 leave-does-alone = The group ends, as no other device is in it.
 leave-not-history = You can still read the messages on this device until you delete them.
 leave-not-others = The group continues without this device, and nothing is deleted elsewhere.
+ending-not-full = A device whose space on the relay is full may not find out.
 destroy-group = Destroy the group
 destroy-title = Destroy “{ $group }” for everyone?
 destroy-does-end = { $count ->
@@ -1551,7 +1554,7 @@ issues-look = View
 issues-loading = Loading…
 issues-none = No delivery issues
 issues-none-about = If a message can’t be delivered or read, it will be listed here with the reason.
-issues-about = Newest first. Each issue stays until you dismiss it.
+issues-about = Newest first. An issue stays until you dismiss it. One about a device also ends with its cause.
 issues-label = { $what }, in { $group }
 issues-dismiss = Dismiss
 issues-dismissed = Dismissed.
@@ -2612,6 +2615,22 @@ issue-store-reset = This device’s data was reset, so it’s no longer in the g
 issue-away-too-long = This device was away for so long that messages may be missing
     .why = A relay keeps messages for a device for 30 days. Older ones, written while this device wasn’t connected, may never arrive. Some relays keep them for less time, so the gap may end later than shown.
     .action = Ask the others to resend anything important.
+issues-member-silent = Not heard from { $name } since { $date }
+    .why = It hasn’t answered this device’s messages. It may be switched off, or gone for good.
+    .action = If you still use it, open Sealpost there. If it is gone, remove it from the group.
+issues-member-clock = The clocks of this device and { $name } differ by about { $days } days
+    .why = Its clock is { $direction ->
+        [ahead] ahead of
+       *[behind] behind
+    } this one, so messages between the two are refused.
+    .action = Check the date on both devices, and correct the wrong one.
+issues-member-missed = { $name } has missed messages
+    .why = The relay couldn’t take them for that device in time. They are marked in the conversation.
+    .action = Send again what still matters.
+issues-member-expired = { $count ->
+    [one] 1 message for it expired after 30 days.
+   *[other] { $count } messages for it expired after 30 days.
+}
 issues-missing = From { $from } to { $until }
 issues-unknown = Something happened that this version can’t describe
     .why = It was recorded by a newer version of Sealpost.

@@ -117,6 +117,15 @@ impl OpenGroup<'_> {
             if outbox.copies == 0 || outbox.error.is_some() || Instant::now() >= deadline {
                 return outbox.copies == 0;
             }
+            // The rest is for a device that may never make room for it.
+            if self
+                .api
+                .stalled_copies(self.args())
+                .await
+                .is_ok_and(|stalled| stalled >= outbox.copies)
+            {
+                return false;
+            }
             sleep(POLL_INTERVAL / 5).await;
         }
         false

@@ -5,6 +5,7 @@
 
 mod diagnosis;
 mod files;
+mod member_issue;
 mod messages;
 mod phones;
 mod protection;
@@ -599,9 +600,11 @@ pub(crate) struct IssueReport {
     /// Whether it stands for all junk; `issue` is then the code of the newest.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     junk: bool,
-    /// How many blobs it stands for.
+    /// How many blobs or expired messages it stands for.
     #[serde(skip_serializing_if = "Option::is_none")]
     count: Option<u64>,
+    #[serde(flatten)]
+    member: Option<member_issue::MemberIssueReport>,
 }
 
 impl Report {
@@ -745,6 +748,7 @@ impl From<IssueView> for Report {
             missing_ms: number("missingFrom").zip(number("missingUntil")),
             junk: issue.code == JUNK_CODE,
             count: number("count"),
+            member: None,
             issue: match issue.args.get("newest") {
                 Some(ErrorArgument::Word(newest)) => newest.clone(),
                 _ => issue.code,

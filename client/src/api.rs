@@ -232,6 +232,8 @@ api! {
         save_draft(args: SaveDraft) -> () = this.client.groups.save_draft(args).await;
         /// Searches the messages of all groups.
         search(args: Search) -> SearchPage = this.client.groups.search(args).await => crate::json::search_page;
+        /// Counts the waiting copies for devices that have a full inbox and don't answer.
+        stalled_copies(args: InGroup) -> u64 = this.client.groups.stalled_copies(&args.group).await;
         /// Returns the delivery issues of one group or of all, newest first.
         delivery_issues(args: ReadIssues) -> IssuePage = this.client.groups.delivery_issues(args).await;
         /// Dismisses all delivery issues of a group.

@@ -50,7 +50,7 @@ pub struct Error {
 pub enum ErrorArgument {
     /// A number.
     Number(u64),
-    /// A word of a fixed list; never anything a person or a peer wrote.
+    /// A word of a fixed list, or an id; never anything a person or a peer wrote.
     Word(String),
 }
 

@@ -16,6 +16,7 @@ mod from_phones;
 mod hosting;
 mod issues;
 mod joining;
+mod member_issues;
 mod membership;
 mod messages;
 mod opening;

@@ -38,6 +38,7 @@ mod absence;
 pub(crate) mod backup_record;
 pub mod catch_up;
 mod connections;
+pub mod contact;
 pub mod conversation;
 pub mod device;
 pub mod diagnosis;

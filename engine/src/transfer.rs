@@ -35,6 +35,7 @@ mod rebuilding;
 mod relay;
 mod removal;
 mod requests;
+mod room;
 mod saving;
 mod sending;
 mod serving;
@@ -171,6 +172,7 @@ struct Group {
     cleaning: tokio::sync::Mutex<()>,
     closing: CancellationToken,
     requests: RequestTasks,
+    room: Arc<room::Room>,
     /// The id of the last request for files that a task has been spawned for.
     last_served_request: AtomicI64,
     has_sent_notices: AtomicBool,
@@ -192,7 +194,12 @@ impl Transfers {
     ) -> Self {
         let loaded = Arc::<Mutex<BTreeMap<u64, Arc<Transfer>>>>::default();
         let waiting = Arc::downgrade(&loaded);
+        let room = Arc::<room::Room>::default();
+        let wanted = Arc::clone(&room);
         let answers = engine.on_conversation_event(move |event| {
+            if event == ConversationEvent::RoomWanted {
+                wanted.want();
+            }
             if let ConversationEvent::FileRequestAnswered(position) = event
                 && let Some(loaded) = waiting.upgrade()
                 && let Some(transfer) = lock(&loaded).get(&position)
@@ -218,6 +225,7 @@ impl Transfers {
             cleaning: tokio::sync::Mutex::default(),
             closing: CancellationToken::new(),
             requests: RequestTasks::default(),
+            room,
             last_served_request: AtomicI64::new(0),
             has_sent_notices: AtomicBool::new(false),
             answers: Mutex::new(Some(answers)),
@@ -356,7 +364,7 @@ impl Transfers {
         if let Some(transfer) = self.find_current(position).await? {
             return Ok(transfer.status());
         }
-        let stored = self.read_stored(position).await?;
+        let stored = self.group.read_stored(position).await?;
         if stored.needs_cleanup() {
             return Ok(self.cache(stored).status());
         }
@@ -409,7 +417,7 @@ impl Transfers {
         if let Some(transfer) = self.find_current(position).await? {
             return Ok(transfer);
         }
-        Ok(self.cache(self.read_stored(position).await?))
+        Ok(self.cache(self.group.read_stored(position).await?))
     }
 
     /// Caches a transfer that was read from disk. If a concurrent call has cached it first, that
@@ -440,17 +448,6 @@ impl Transfers {
         lock(&self.unloaded).insert(transfer.position, *transfer.offer.access.id());
     }
 
-    async fn read_stored(&self, position: u64) -> Result<Transfer, TransferError> {
-        let found = self
-            .group
-            .engine
-            .actor()
-            .query(move |store, _| Ok(store.offer_row(position)?.zip(store.offer(position)?)));
-        let (row, offer) = found.await?.ok_or(TransferError::Unknown)?;
-        let group = Arc::clone(&self.group);
-        blocking(move || Transfer::load(group, row, offer)).await
-    }
-
     async fn rows_from(&self, position: u64) -> Result<Vec<OfferRow>, TransferError> {
         self.group.check_open()?;
         let mut rows: Vec<OfferRow> = Vec::new();
@@ -470,6 +467,16 @@ impl Transfers {
 }
 
 impl Group {
+    async fn read_stored(self: &Arc<Self>, position: u64) -> Result<Transfer, TransferError> {
+        let found = self
+            .engine
+            .actor()
+            .query(move |store, _| Ok(store.offer_row(position)?.zip(store.offer(position)?)));
+        let (row, offer) = found.await?.ok_or(TransferError::Unknown)?;
+        let group = Arc::clone(self);
+        blocking(move || Transfer::load(group, row, offer)).await
+    }
+
     /// Finds a current member other than this device.
     fn member(&self, id: &MemberId) -> Option<Member> {
         self.engine.members().into_iter().find(|one| one.id == *id)

@@ -347,7 +347,7 @@ report-left = { $told ->
     }
 report-removed = { $name } is removed{ $told ->
         [yes] ; the relay will notify the others. It keeps what it has.
-       *[no] , but the relay doesn't have the update for the others yet. { -goes-later }
+       *[no] , but the relay doesn't have the update for every device yet. { -goes-later }
     }{ waiting-lines }
 report-removed-waiting = { waiting-line }
 report-forgotten = This computer has forgotten that it was in the group. Whoever wasn't notified still lists it.
@@ -361,10 +361,14 @@ report-member = { $name }  { $id }{ $is_me ->
         [yes] {"\u000A    "}relay key: { $relay_key }
        *[no] {""}
     }{ $has_protection ->
-        [yes] {"\u000A    "}{ member-protection }
+        [yes] {"\u000A    "}{ member-silence }{ member-protection }
        *[no] {""}
     }{ $has_phones ->
         [yes] { $phones }
+       *[no] {""}
+    }
+member-silence = { $has_silent_at_ms ->
+        [yes] not heard from since { $silent_at_ms }{"\u000A    "}
        *[no] {""}
     }
 member-protection = { $protection ->
@@ -373,7 +377,10 @@ member-protection = { $protection ->
         [tooOld] encrypted, without forward secrecy until Sealpost is updated on that device
         [unconfirmed] encrypted, but an old key can't be erased: the new one has been unconfirmed since { $unconfirmed_at_ms }
         [off] encrypted, without forward secrecy: the app or daemon on this computer is an older version, so restart it
-       *[unknown] encrypted; whether with forward secrecy isn't known here
+       *[unknown] { $has_silent_at_ms ->
+            [yes] encrypted, but one key on that device opens everything that it was sent since
+           *[no] encrypted; whether with forward secrecy isn't known here
+        }
     }
 report-member-phones = {"\u000A    "}phone { $name }: { $protection ->
         [waiting] encrypted, without forward secrecy until the current page is opened on the phone
@@ -636,13 +643,28 @@ report-message-deliveries = {"\u000A    "}-> { $name }: { $state ->
     }{ reason-suffix }{ rejection-suffix }
 report-issue =
     .status = Delivery issue: { $explained }
-report-delivery-issue = { $id }  { $at_ms }  Delivery issue: { $explained }{ $has_message_id ->
+report-delivery-issue = { $id }  { $at_ms }  Delivery issue: { $issue ->
+        [memberSilent] Not heard from { $name } since { $silent_at_ms }.{ member-missed } If it is only off, start Sealpost there. If it is gone for good, remove it:{"\u000A    "}sealpost remove -- { $member }
+        [memberClock] The clocks of this device and { $name } differ by about { $days } days, so messages are refused. Its clock is { $direction ->
+            [ahead] ahead of
+           *[behind] behind
+        } this one.{ member-missed } Check the date on both, and correct the wrong one.
+        [memberMissed] { $name } has missed messages.{ member-missed } Send again what still matters.
+       *[other] { $explained }
+    }{ $has_message_id ->
         [yes] {"\u000A    "}{ $message_id }
        *[no] {""}
     }{ $has_from_at_ms ->
         [yes] {"\u000A    "}{ $from_at_ms } to { $until_at_ms }
        *[no] {""}
     }
+member-missed = { $count ->
+        [0] {""}
+        [one] {" "}1 message for it expired after 30 days.
+       *[other] {" "}{ $count } messages for it expired after 30 days.
+    }
+note-messages-expired = Delivery issue: one or more messages expired before the relay took them for every device. `sealpost issues` has the details.
+note-not-told = { $name } may not have been told, because its inbox on the relay was full. If it is used again, check the group there.
 report-status =
     .status = Status: { $status_words }{ reason-suffix }
 report-backup = The backup is written: { $groups ->

@@ -1,7 +1,13 @@
 // What a delivery issue says and what can be done about it, by its stable code.
 
 import type { IssueView } from "./bindings/IssueView";
-import { formatMoment, hasText, t } from "./text";
+import { formatDate, formatMoment, hasText, t } from "./text";
+
+const memberKeys: Record<string, string> = {
+  memberSilent: "issues-member-silent",
+  memberClock: "issues-member-clock",
+  memberMissed: "issues-member-missed",
+};
 
 /** The key of an issue's sentences: `sendFailed.tooLarge` is `issue-send-failed-too-large`. */
 export function issueKey(code: string): string {
@@ -15,16 +21,19 @@ export interface IssueText {
   action: string;
 }
 
-/** An issue in three sentences: what happened, why, what to do now. */
-export function issueText({ code, args }: Pick<IssueView, "code" | "args">): IssueText {
-  const key = issueKey(code);
+/** An issue in three sentences: what happened, why, what to do now. `name` is that of its member. */
+export function issueText({ code, args: given }: Pick<IssueView, "code" | "args">, name = ""): IssueText {
+  const key = memberKeys[code] ?? issueKey(code);
+  const { since } = given;
+  const args: IssueView["args"] = { ...given, name, date: typeof since === "number" ? formatDate(since) : "" };
   const areSeveralHeld = code === "heldForUpgrade" && Number(args["count"]) > 1;
   return { what: t(areSeveralHeld ? "issues-held" : key, args), why: t(`${key}.why`, args), action: t(`${key}.action`, args) };
 }
 
-/** The span from which messages may be missing, where the issue names one. */
+/** The span from which messages may be missing, or how many a member has missed. */
 export function missingText({ args }: Pick<IssueView, "args">): string | null {
-  const { missingFrom: from, missingUntil: until } = args;
+  const { missingFrom: from, missingUntil: until, member, count } = args;
+  if (member !== undefined && Number(count) > 0) return t("issues-member-expired", args);
   if (typeof from !== "number" || typeof until !== "number") return null;
   return t("issues-missing", { from: formatMoment(from), until: formatMoment(until) });
 }

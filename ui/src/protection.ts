@@ -3,7 +3,7 @@
 import type { DeviceProtection, GroupJson, MemberView, ProtectionState } from "./bindings";
 import { formatDate, t } from "./text";
 
-export type Protection = Pick<DeviceProtection, "state" | "sinceMs">;
+export type Protection = Pick<DeviceProtection, "state" | "sinceMs" | "silentSinceMs">;
 
 const UNKNOWN: Protection = { state: "unknown", sinceMs: null };
 
@@ -30,11 +30,13 @@ export function phoneProtection(group: GroupJson, member: MemberView, index: num
 }
 
 /** The state in a few words. */
-export function protectionLabel({ state, sinceMs }: Protection): string {
+export function protectionLabel({ state, sinceMs, silentSinceMs }: Protection): string {
+  if (silentSinceMs !== undefined) return t("protection-silent", { date: formatDate(silentSinceMs) });
   return t(stateKeys[state], { date: sinceMs === null ? "" : formatDate(sinceMs) });
 }
 
 /** What the state means for this kind of device, and what to do about it. */
-export function protectionReason({ state }: Protection, device: "computer" | "phone"): string {
+export function protectionReason({ state, silentSinceMs }: Protection, device: "computer" | "phone"): string {
+  if (silentSinceMs !== undefined) return t("protection-silent.why");
   return t(`${stateKeys[state]}.why`, { device });
 }

@@ -7,6 +7,8 @@ export const appScenes: Record<string, Scene> = {
   "issues": { address: "", gate: "light", go: after(press("issues"), async (page) => at(page, "issue").first().waitFor()) },
   "issues-all": { address: "", tall: 4_400, isVariant: true, go: after(press("issues"), async (page) => at(page, "issue").first().waitFor()) },
   "issues-german": { address: "?lang=de", go: after(press("issues"), async (page) => at(page, "issue").first().waitFor()) },
+  "issues-members": { address: "?scene=silent", go: after(press("issues"), async (page) => at(page, "issue-remove").waitFor()) },
+  "issues-members-german": { address: "?scene=silent&lang=de", isVariant: true, go: after(press("issues"), async (page) => at(page, "issue-remove").waitFor()) },
   "issues-none": { address: "?scene=quiet", go: after(press("issues"), async (page) => at(page, "no-issues").waitFor()) },
   "issues-unreadable": {
     address: "",

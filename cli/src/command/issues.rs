@@ -22,8 +22,12 @@ pub(super) async fn run(cli: &Invocation, issues: &Issues) -> Result<(), Failure
                 all.extend(page.issues);
                 next = page.next;
             }
-            cli.output
-                .print_all(all.into_iter().rev().map(Report::from))
+            let members = group.view().await?.members;
+            cli.output.print_all(
+                all.into_iter()
+                    .rev()
+                    .map(|issue| Report::of_issue(issue, &members)),
+            )
         }
         Some(IssuesCommand::Dismiss {
             id: Some(issue), ..

@@ -6,10 +6,10 @@
 
 use sealpost_client::Error;
 use sealpost_client::event::Event;
-use sealpost_client::view::{GroupStatus, StatusReason};
+use sealpost_client::view::{GroupStatus, RelayRejection, StatusReason};
 use sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
-use serde_json::Value;
-use tokio::time::timeout;
+use serde_json::{Value, json};
+use tokio::time::{sleep, timeout};
 
 use crate::arguments::Confirmed;
 use crate::failure::{Exit, Failure};
@@ -105,6 +105,31 @@ async fn finish(
     };
     match begun {
         Err(error) if timeout(POLL_INTERVAL * 4, ended).await.is_err() => Err(error),
-        _ => Ok(group.flush().await),
+        _ => Ok(flush_and_name_skipped(group).await),
     }
+}
+
+/// Flushes an ending group, and names the members that it has skipped for their full inboxes. The
+/// wipe erases that knowledge, so it is collected during the retries.
+async fn flush_and_name_skipped(group: &OpenGroup<'_>) -> bool {
+    let (mut flushed, mut waiting) = (std::pin::pin!(group.flush()), Vec::new());
+    let told = loop {
+        let look = async {
+            sleep(POLL_INTERVAL).await;
+            group.view().await
+        };
+        tokio::select! {
+            told = &mut flushed => break told,
+            Ok(view) = look => if view.status != GroupStatus::NotJoined {
+                waiting = view.waiting;
+            }
+        }
+    };
+    waiting.retain(|to| told && to.rejection == Some(RelayRejection::InboxFull));
+    for to in waiting {
+        group
+            .output
+            .note("not-told", "not-told", &json!({ "name": to.name }));
+    }
+    told
 }

@@ -8,7 +8,7 @@
 mod group_changes;
 mod printed;
 
-use std::time::SystemTime;
+use std::time::{Duration, SystemTime};
 
 use sealpost_client::event::Event;
 use sealpost_client::profile::APP_PROFILE;
@@ -33,6 +33,8 @@ use crate::invocation::{Invocation, POLL_INTERVAL};
 use crate::open_group::{OpenGroup, check_not_ended, end_reason};
 use crate::report::Report;
 
+const EXPIRY_NOTE_INTERVAL: Duration = Duration::from_secs(24 * 3_600);
+
 pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
     let started = SystemTime::now();
     let group = cli.group(args.group.group.as_ref()).await?;
@@ -48,6 +50,7 @@ pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
         marks_read: cli.profile != APP_PROFILE,
         members: None,
         connection: None,
+        expired_at: None,
         remaining: args.count,
         saver: saver.transpose()?,
     };
@@ -97,6 +100,8 @@ struct Follower<'a> {
     marks_read: bool,
     members: Option<Report>,
     connection: Option<ConnectionView>,
+    /// When an expired message was last reported as text.
+    expired_at: Option<Instant>,
     /// How many more messages from other devices `--count` allows.
     remaining: Option<u64>,
     saver: Option<Saver<'a>>,
@@ -105,6 +110,19 @@ struct Follower<'a> {
 impl Follower<'_> {
     fn is_finished(&self) -> bool {
         self.remaining == Some(0) && self.saver.as_ref().is_none_or(Saver::is_idle)
+    }
+
+    /// Thousands of messages can expire for one member, so a person gets one line for them.
+    fn note_expiry(&mut self) {
+        if self
+            .expired_at
+            .is_none_or(|at| at.elapsed() >= EXPIRY_NOTE_INTERVAL)
+        {
+            self.expired_at = Some(Instant::now());
+            self.group
+                .output
+                .note("messages-expired", "messages-expired", &json!({}));
+        }
     }
 
     async fn handle(&mut self, event: Event) -> Result<(), Failure> {
@@ -138,6 +156,10 @@ impl Follower<'_> {
             Event::Connection {
                 connection, error, ..
             } => self.print_connection(connection, error),
+            Event::Issue { code, .. } if code == "sendFailed.expired" && !output.json => {
+                self.note_expiry();
+                Ok(())
+            }
             Event::Issue {
                 code,
                 message_id,

@@ -25,6 +25,8 @@ struct State {
     protection: ProtectionState,
     #[serde(skip_serializing_if = "Option::is_none")]
     unconfirmed_at_ms: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    silent_at_ms: Option<u64>,
 }
 
 impl ProtectionReport {
@@ -63,6 +65,7 @@ impl From<ProtectionState> for State {
         Self {
             protection,
             unconfirmed_at_ms: None,
+            silent_at_ms: None,
         }
     }
 }
@@ -72,6 +75,7 @@ impl From<&DeviceProtection> for State {
         Self {
             protection: device.state,
             unconfirmed_at_ms: device.since_ms,
+            silent_at_ms: device.silent_since_ms,
         }
     }
 }

@@ -7,6 +7,8 @@ mod files;
 mod following;
 mod full_disk;
 mod giving_up;
+#[cfg(target_os = "linux")]
+mod gone;
 mod half_made;
 mod holder;
 mod join_prompt;

@@ -85,6 +85,7 @@ async fn tick(this: Weak<Client>) {
             client.groups.poll();
             for (group, engine) in client.groups.engines() {
                 client.groups.read_protection(&group, &engine).await;
+                client.groups.read_member_issues(&group, &engine).await;
             }
         }
         drop(client);

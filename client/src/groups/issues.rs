@@ -9,7 +9,9 @@ use std::collections::BTreeMap;
 use sealpost_engine::core::history::{PAGE_ROWS_MAX, StoredIssue};
 use sealpost_engine::core::issue::{DeliveryIssue, SendFailure};
 use sealpost_engine::group::{Engine, IssueSummary};
+use sealpost_protocol::key::MemberId;
 
+use super::member_issues::{self, MemberIssues};
 use super::membership::page_rows;
 use super::{GroupState, Groups};
 use crate::error::{Error, ErrorArgument};
@@ -34,6 +36,9 @@ pub(crate) struct IssueState {
     /// invitation. The UI already shows such a request, so its issue is dismissed automatically.
     stale_expected: u64,
     stale_stored: u64,
+    member_issues: MemberIssues,
+    /// Whether each member answers. A change can show or hide the messages that one has missed.
+    answering: BTreeMap<MemberId, bool>,
 }
 
 impl IssueState {
@@ -73,7 +78,9 @@ impl IssueState {
 
     fn update(&mut self, summary: &IssueSummary) {
         let repeated = [&summary.junk, &summary.held].map(|entry| u64::from(entry.is_some()));
-        self.count = summary.individual + repeated.iter().sum::<u64>();
+        let members = member_issues::members(&self.member_issues, summary).len() as u64;
+        self.count =
+            summary.individual - summary.attributed + members + repeated.iter().sum::<u64>();
         self.announced_version = summary.announced_version;
         // A removed member's message is reported as junk but not stored. Reset the flag in that
         // case, so that later junk is still reported.
@@ -128,16 +135,26 @@ impl Groups {
         engines.retain(|(id, _)| args.group.as_ref().is_none_or(|group| group == id));
         for (group, engine) in engines {
             self.dismiss_stale(&group, &engine).await;
-            for entry in entries(&engine, end.saturating_add(1)).await? {
+            for entry in entries(
+                &group,
+                &engine,
+                end.saturating_add(1),
+                self.context.now_ms(),
+            )
+            .await?
+            {
                 found.push((group.clone(), engine.clone(), entry));
             }
         }
         // Sort newest first, using the id to order issues that have the same timestamp.
-        found.sort_by_key(|(_, _, one)| std::cmp::Reverse((one.stored.at_ms, one.stored.id)));
+        found.sort_by_key(|(_, _, one)| std::cmp::Reverse(one.time_and_id()));
         let next = (found.len() > end).then(|| u64::try_from(end).unwrap_or(u64::MAX));
         let mut issues = Vec::new();
         for (group, engine, issue) in found.into_iter().take(end).skip(skipped) {
-            issues.push(entry_view(group, &engine, &issue).await);
+            issues.push(match issue {
+                Entry::Stored(entry) => entry_view(group, &engine, &entry).await,
+                Entry::Member(view) => view,
+            });
         }
         Ok(IssuePage { issues, next })
     }
@@ -149,7 +166,9 @@ impl Groups {
         issue: Option<u64>,
     ) -> Result<bool, Error> {
         let engine = self.engine(group)?;
+        let was_member_entry = dismiss_member_entries(&engine, issue).await?;
         let was_there = match issue {
+            Some(_) if was_member_entry => true,
             Some(JUNK_ID) => engine.dismiss_junk().await?,
             Some(issue) => engine.dismiss_with_repeats(issue).await?,
             None => engine.dismiss_all_issues().await.map(|()| true)?,
@@ -176,9 +195,32 @@ impl Groups {
         Ok(was_there)
     }
 
+    /// Reloads the members' issues, which change without an event.
+    pub(crate) async fn read_member_issues(&self, group: &str, engine: &Engine) {
+        let Ok((current, unanswering)) =
+            tokio::try_join!(engine.member_issues(), engine.unanswering_members())
+        else {
+            return;
+        };
+        let members = engine.members().into_iter().map(|member| member.id);
+        let answering = members
+            .map(|id| (id.clone(), !unanswering.contains_key(&id)))
+            .collect::<BTreeMap<_, _>>();
+        let has_changed = self.with(group, |GroupState { issues, .. }| {
+            let has_changed = issues.member_issues != current || issues.answering != answering;
+            (issues.member_issues, issues.answering) = (current, answering);
+            issues.is_counted &= !has_changed;
+            has_changed
+        });
+        if has_changed == Some(true) {
+            self.context.changed();
+        }
+    }
+
     /// Counts a group's issues if they have changed. The caller holds the counting lock.
     pub(super) async fn count_issues(&self, group: &str, engine: &Engine) {
         self.dismiss_stale(group, engine).await;
+        self.read_member_issues(group, engine).await;
         if self.set_flag(group, |group| &mut group.issues.is_counted)
             && let Ok(summary) = engine.issue_summary().await
         {
@@ -187,31 +229,65 @@ impl Groups {
     }
 }
 
-/// A list entry: either a single issue, or the newest of `count` issues that are shown as one.
-struct Entry {
+/// Dismisses the member's entry with this id, or all for `None`. Returns whether there was any.
+async fn dismiss_member_entries(engine: &Engine, id: Option<u64>) -> Result<bool, Error> {
+    let (issues, summary) = tokio::try_join!(engine.member_issues(), engine.issue_summary())?;
+    let mut members = member_issues::members(&issues, &summary);
+    members.retain(|member| id.is_none_or(|id| id == member_issues::entry_id(member)));
+    for member in &members {
+        engine.dismiss_member_issue((*member).clone()).await?;
+    }
+    Ok(!members.is_empty())
+}
+
+enum Entry {
+    Stored(StoredEntry),
+    Member(IssueView),
+}
+
+impl Entry {
+    const fn time_and_id(&self) -> (u64, u64) {
+        match self {
+            Self::Stored(entry) => (entry.stored.at_ms, entry.stored.id),
+            Self::Member(view) => (view.at_ms, view.id),
+        }
+    }
+}
+
+/// Either a single issue, or the newest of `count` issues that are shown as one.
+struct StoredEntry {
     stored: StoredIssue,
     count: Option<u64>,
     is_junk: bool,
 }
 
-async fn entries(engine: &Engine, limit: usize) -> Result<Vec<Entry>, Error> {
-    let IssueSummary { junk, held, .. } = engine.issue_summary().await?;
+async fn entries(
+    group: &str,
+    engine: &Engine,
+    limit: usize,
+    now_ms: u64,
+) -> Result<Vec<Entry>, Error> {
+    let (issues, summary) = tokio::try_join!(engine.member_issues(), engine.issue_summary())?;
+    let members = member_issues::views(group, engine, &issues, &summary, now_ms);
+    let IssueSummary { junk, held, .. } = summary;
     let repeated = [(junk, true), (held, false)].into_iter();
     let repeated = repeated.filter_map(|(issue, is_junk)| {
         issue.map(|issue| (issue.newest, Some(issue.count), is_junk))
     });
-    let individual = engine.individual_issues(limit).await?.into_iter();
+    let individual = engine.unattributed_issues(limit).await?.into_iter();
     let all = repeated.chain(individual.map(|stored| (stored, None, false)));
     Ok(all
-        .map(|(stored, count, is_junk)| Entry {
+        .map(|(stored, count, is_junk)| StoredEntry {
             stored,
             count,
             is_junk,
         })
+        .map(Entry::Stored)
+        .chain(members.into_iter().map(Entry::Member))
         .collect())
 }
 
-async fn entry_view(group: String, engine: &Engine, entry: &Entry) -> IssueView {
+async fn entry_view(group: String, engine: &Engine, entry: &StoredEntry) -> IssueView {
     let mut view = issue_view(group, engine, &entry.stored).await;
     if entry.is_junk {
         let newest = std::mem::replace(&mut view.code, JUNK_CODE.to_owned());

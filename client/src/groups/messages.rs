@@ -175,6 +175,10 @@ impl Groups {
         })
     }
 
+    pub(crate) async fn stalled_copies(&self, group: &str) -> Result<u64, Error> {
+        Ok(self.engine(group)?.stalled_copies().await?)
+    }
+
     /// Returns a message's full text, for copying. Fails with `message-unknown` if the message was
     /// deleted or is of an unknown kind, `group-unknown` or `storage`.
     pub(crate) async fn message_text(&self, args: MessageIn) -> Result<MessageText, Error> {

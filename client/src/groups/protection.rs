@@ -15,8 +15,12 @@ impl Groups {
     /// Reloads the members' protection, which changes without an event.
     pub(crate) async fn read_protection(&self, group: &str, engine: &Engine) {
         let members = engine.protection().await.unwrap_or_default().into_iter();
+        let unanswering = engine.unanswering_members().await.unwrap_or_default();
         let current = members
-            .map(|(id, one)| DeviceProtection::of_member(id.as_str().to_owned(), one))
+            .map(|(id, one)| DeviceProtection {
+                silent_since_ms: unanswering.get(&id).copied(),
+                ..DeviceProtection::of_member(id.as_str().to_owned(), one)
+            })
             .collect();
         let replace = |group: &mut GroupState| {
             std::mem::replace(&mut group.protection, current) != group.protection

@@ -17,6 +17,10 @@ pub struct DeviceProtection {
     pub state: ProtectionState,
     /// Since when the new key has been waiting, in the state `unconfirmed`.
     pub since_ms: Option<u64>,
+    /// Since when a member that doesn't answer hasn't been heard. It is never `protected`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    pub silent_since_ms: Option<u64>,
 }
 
 impl DeviceProtection {
@@ -37,6 +41,7 @@ impl DeviceProtection {
                 (ProtectionState::Unconfirmed, Some(since_ms))
             }
             Some(Protection::Off) => (ProtectionState::Off, None),
+            // This includes a silent member, because a released caller can't decode a new state.
             _ => (ProtectionState::Unknown, None),
         };
         Self {
@@ -44,6 +49,7 @@ impl DeviceProtection {
             phone,
             state,
             since_ms,
+            silent_since_ms: None,
         }
     }
 }

@@ -202,6 +202,8 @@ pub enum ConversationEvent {
     FileRequestsChanged,
     /// A member has answered this device's request for the files at this position.
     FileRequestAnswered(u64),
+    /// A member's upload finds no room on the relay. [`Self::FileRequestsChanged`] follows.
+    RoomWanted,
 }
 
 /// Why a reply, reaction, edit, deletion or rename was refused.

@@ -57,6 +57,7 @@ mod deferring;
 mod ending;
 mod file_notices;
 mod joining;
+mod member_issues;
 mod members;
 mod naming;
 mod prekeys;
@@ -481,6 +482,7 @@ impl Device {
             self.announce(now_ms, rng);
         }
         self.push_probes(now_ms, rng);
+        self.check_contacts(now_ms);
         self.push_ready(now_ms, rng, lookup);
         self.push_copy_controls(now_ms, rng);
         self.push_receipts(now_ms, rng);

@@ -304,6 +304,12 @@ pub struct IssueSummary {
     pub held: Option<RepeatedIssue>,
     /// All other issues, which [`crate::Engine::individual_issues`] lists.
     pub individual: u64,
+    /// How many of those report a message that expired because a member didn't read its inbox.
+    /// [`crate::Engine::unattributed_issues`] lists the rest.
+    pub attributed: u64,
+    /// The attributed issues by member, except for former members and those whose silence is
+    /// dismissed.
+    pub missed: std::collections::BTreeMap<MemberId, RepeatedIssue>,
     /// The highest End-to-End Version of this device and its members.
     pub announced_version: u32,
 }

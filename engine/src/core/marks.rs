@@ -5,6 +5,8 @@
 
 use sealpost_protocol::key::NoisePublic;
 
+use super::contact::Contact;
+
 /// The marks of one recipient's copies. They are stored as one protobuf value.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
@@ -22,6 +24,8 @@ pub struct Marks {
     /// The waiting copies whose message the user has deleted.
     #[prost(uint64, repeated, tag = "5")]
     pub(super) deleted: Vec<u64>,
+    #[prost(message, required, tag = "15")]
+    pub(super) contact: Contact,
 }
 
 redacted_debug!(Marks(..));

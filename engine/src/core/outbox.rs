@@ -18,6 +18,7 @@
 //!
 //! The sending rules are in `docs/wire/delivery.md` and `docs/wire/several-relays.md`.
 
+mod contact;
 mod keeping;
 mod pushing;
 mod querying;
@@ -175,6 +176,9 @@ impl Outbox {
             failure,
         };
         inbox::raise(issue, now_ms, step);
+        if failure == SendFailure::Expired {
+            self.attribute_expiry(recipient, sequence, step);
+        }
         if self.messages.contains_key(&sequence) {
             step.changes
                 .push(Change::OutboxFailureReported { sequence, failure });
@@ -381,9 +385,12 @@ impl Outbox {
         self.queues.values().any(Queue::has_waiting)
     }
 
-    /// Like [`Self::has_waiting`], but ignores the members that no copy can reach any more.
-    pub(super) fn has_deliverable(&self) -> bool {
-        let mut queues = self.queues.values();
+    /// Like [`Self::has_waiting`], but ignores the members that no copy can reach any more. While
+    /// leaving, that includes those that have no room for the leave.
+    pub(super) fn has_deliverable(&self, is_leaving: bool) -> bool {
+        let is_skipped =
+            |queue: &Queue| queue.is_stalled() || (is_leaving && queue.lacks_room_for_leave());
+        let mut queues = self.queues.values().filter(|queue| !is_skipped(queue));
         queues.any(|queue| queue.has_waiting() && !queue.is_stranded())
     }
 

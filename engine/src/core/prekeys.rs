@@ -51,6 +51,11 @@ pub enum Protection {
     },
     /// This engine wasn't asked for forward secrecy.
     Off,
+    /// The member hasn't answered for a day, so one prekey opens all that it was sent since.
+    Silent {
+        /// Since when it hasn't been heard, in Unix ms.
+        since_ms: u64,
+    },
 }
 
 /// The prekeys between this device and one member.

@@ -287,6 +287,7 @@ impl Rows {
             | Change::MissedActionQueued(..) => {}
             // This store doesn't model disappearing messages or files.
             Change::TimerDeferred(_)
+            | Change::ExpiryAttributed(_)
             | Change::FileNoticeSent(_)
             | Change::FileNoticeReceived(_) => {}
             Change::Confirmed(confirmation) => self.confirm(confirmation),

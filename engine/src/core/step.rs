@@ -202,6 +202,9 @@ pub enum Change {
         /// The issue.
         issue: DeliveryIssue,
     },
+    /// Notes on the issue that was added last, a `sendFailed.expired`, that the message expired
+    /// because this member doesn't read its inbox.
+    ExpiryAttributed(MemberId),
     /// Records a blob that is left on the relay because it needs a newer protocol version.
     HeldBlobAdded(HeldBlob),
     /// Deletes the record of a held blob that was handled, was dropped or has expired on the relay.
@@ -273,6 +276,7 @@ redacted_debug!(
     BufferedManifestsRemoved, OutboxMessageAdded, OutboxEntryAdded, OutboxEntryRemoved,
     OutboxMessageRemoved, OutboxFailureReported, MessageHandled, HandledPurged, MessageStored,
     MessageDeleted, MessageResent, DeliveryChanged, GroupNamed, LeaveWanted, SeenSaved, IssueAdded,
+    ExpiryAttributed,
     HeldBlobAdded, HeldBlobRemoved, Membership, MembershipNoted, GroupWiped, IdentityReplaced,
     PinSaved, PinRemoved, MemberChangeNoted, AccessTokenSaved, ConversationSaved, ActionStored,
     HistoryOffered, Confirmed, PeerSaved, HistoryNoticeStored, HistoryNoticeSent,

@@ -274,6 +274,21 @@ pub(crate) const HEARD_TOGETHER_MS: u64 = 2_000;
 /// How long a member counts as answering on a relay after it was heard there.
 pub(crate) const HEARD_LATELY_MS: u64 = 3_600_000;
 
+/// The precision with which the time of a member's last envelope is stored.
+pub(crate) const CONTACT_PRECISION_MS: u64 = 3_600_000;
+
+/// How long a member may leave a copy unanswered before others stop waiting for it.
+pub(crate) const ANSWER_OVERDUE_MS: u64 = 24 * 3_600_000;
+
+/// How long a member may leave a copy unanswered before the user is told.
+pub(crate) const SILENT_AFTER_MS: u64 = 7 * 24 * 3_600_000;
+
+/// The least time between finding an answer overdue and telling the user.
+pub(crate) const SILENCE_RECHECK_MS: u64 = 3_600_000;
+
+/// How often a device whose uploads find no room tells the other members.
+pub(crate) const NO_ROOM_NOTICE_INTERVAL_MS: u64 = 3_600_000;
+
 /// After how many copies a query follows, whatever its backoff.
 pub(crate) const COPIES_PER_QUERY: u32 = 64;
 

@@ -129,7 +129,7 @@ impl Transfers {
         self.group.check_open()?;
         Ok(match self.find_current(position).await? {
             Some(transfer) => transfer.changes(),
-            None => self.read_stored(position).await?.changes(),
+            None => self.group.read_stored(position).await?.changes(),
         })
     }
 }

@@ -21,6 +21,7 @@ impl Transfers {
         if let Err(error) = self.try_clean_up().await {
             tracing::debug!(%error, "transfers weren't cleaned up");
         }
+        self.group.start_making_room();
         self.group.start_requests();
     }
 

@@ -134,7 +134,7 @@ impl Transfers {
         // Don't cache the transfer, because a caller may go through the whole history.
         let record = match self.find_current(position).await? {
             Some(transfer) => transfer.record(),
-            None => self.read_stored(position).await?.record(),
+            None => self.group.read_stored(position).await?.record(),
         };
         Ok(record.finished_saves)
     }

@@ -166,7 +166,7 @@ impl Transfer {
 
     async fn attempt(self: &Arc<Self>, task: Task) -> Result<(), Fault> {
         match task {
-            Task::Upload => self.upload().await,
+            Task::Upload => self.seek_room_after(self.upload().await).await,
             Task::Withdraw => {
                 self.withdraw().await?;
                 Ok(self.notify(&self.author, FileNoticeKind::Cancelled).await?)

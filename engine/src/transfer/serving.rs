@@ -82,7 +82,7 @@ impl Transfers {
             .await?;
         let outcome = transfer.serve(request, has_answered).await;
         transfer.drop_readers();
-        outcome
+        transfer.seek_room_after(outcome).await
     }
 }
 

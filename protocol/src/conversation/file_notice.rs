@@ -34,6 +34,8 @@ pub enum FileNoticeKind {
     Downloaded,
     /// Tells the members that the author has cancelled the transfer, so that nobody serves it.
     Cancelled,
+    /// Tells the members that the relay has no room for the sender's upload of these files.
+    NoRoom,
 }
 
 /// A member's answer to a request for files.
@@ -74,6 +76,7 @@ impl FileNotice {
             }),
             FileNoticeKind::Downloaded => WireKind::Downloaded(()),
             FileNoticeKind::Cancelled => WireKind::Cancelled(()),
+            FileNoticeKind::NoRoom => WireKind::NoRoom(()),
         };
         let notice = Some(WireNotice {
             offer: Some(self.offer.into()),
@@ -100,6 +103,7 @@ impl FileNotice {
             }
             WireKind::Downloaded(()) => FileNoticeKind::Downloaded,
             WireKind::Cancelled(()) => FileNoticeKind::Cancelled,
+            WireKind::NoRoom(()) => FileNoticeKind::NoRoom,
         };
         Some(Self::new(wire.offer?.decoded()?, kind))
     }
@@ -115,7 +119,7 @@ struct WireBody {
 struct WireNotice {
     #[prost(message, optional, tag = "1")]
     offer: Option<WireRef>,
-    #[prost(oneof = "WireKind", tags = "2, 3, 4, 5")]
+    #[prost(oneof = "WireKind", tags = "2, 3, 4, 5, 6")]
     kind: Option<WireKind>,
 }
 
@@ -129,6 +133,8 @@ enum WireKind {
     Downloaded(()),
     #[prost(message, tag = "5")]
     Cancelled(()),
+    #[prost(message, tag = "6")]
+    NoRoom(()),
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -178,6 +184,7 @@ mod tests {
             (answer(FileAnswer::NotYet), format!("1a240a20{upload}1002")),
             (FileNoticeKind::Downloaded, "2200".to_owned()),
             (FileNoticeKind::Cancelled, "2a00".to_owned()),
+            (FileNoticeKind::NoRoom, "3200".to_owned()),
         ] {
             let fields = format!("0a340a20{}1210{}{field}", "01".repeat(32), "02".repeat(16));
             let (id, length) = ("ab".repeat(16), fields.len() / 2);

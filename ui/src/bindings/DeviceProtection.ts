@@ -20,4 +20,8 @@ state: ProtectionState,
 /**
  * Since when the new key has been waiting, in the state `unconfirmed`.
  */
-sinceMs: number | null, };
+sinceMs: number | null, 
+/**
+ * Since when a member that doesn't answer hasn't been heard. It is never `protected`.
+ */
+silentSinceMs?: number, };

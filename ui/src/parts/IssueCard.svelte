@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { AppError } from "../bindings/AppError";
   import type { IssueView } from "../bindings/IssueView";
+  import type { RemovalPreview } from "../bindings/RemovalPreview";
   import { issueText, missingText } from "../delivery_issues";
   import { useDesk } from "../desk";
   import { cleanName } from "../names";
@@ -10,6 +11,7 @@
   import CopyButton from "./CopyButton.svelte";
   import ErrorText from "./ErrorText.svelte";
   import Icon from "./Icon.svelte";
+  import RemoveMember from "./RemoveMember.svelte";
 
   interface Props {
     issue: IssueView;
@@ -20,13 +22,27 @@
 
   const EXCERPT_SIGNS = 160;
   const desk = useDesk();
-  const words = $derived(issueText(issue));
+  const groupView = $derived(desk.view?.groups.find(({ id }) => id === issue.group));
+  const member = $derived(groupView?.members.find(({ id }) => id === issue.args["member"]));
+  const words = $derived(issueText(issue, cleanName(member?.name ?? "")));
   const missing = $derived(missingText(issue));
   const group = $derived(cleanName(issue.groupName) || t("group-unnamed"));
   const excerpt = $derived([...(issue.text ?? "")].slice(0, EXCERPT_SIGNS).join(""));
   const label = $derived(t("issues-label", { what: words.what, group }));
   let busy = $state(false);
   let failure = $state.raw<AppError | null>(null);
+  let removal = $state.raw<RemovalPreview | null>(null);
+
+  async function askToRemove(id: string): Promise<void> {
+    failure = await attempt(async () => {
+      removal = await desk.api.removalPreview(issue.group, id);
+    });
+  }
+
+  function removed(): void {
+    desk.issues.forget(issue);
+    onended();
+  }
 
   async function run(work: () => Promise<void>, spoken: string): Promise<void> {
     const [ended, told] = [issue, onended];
@@ -66,6 +82,10 @@
         <button type="button" class="button small" disabled={busy} onclick={retry} data-testid="issue-retry" aria-label={t("message-retry-of", { text: excerpt })}>
           <Icon name="retry" />{t("message-retry")}
         </button>
+      {:else if issue.code === "memberSilent" && member !== undefined}
+        <button type="button" class="button small danger" onclick={() => askToRemove(member.id)} data-testid="issue-remove" aria-label="{t('member-remove')}: {cleanName(member.name)}">
+          <Icon name="close" />{t("member-remove")}
+        </button>
       {:else if issue.action === "update"}
         <button type="button" class="button small" onclick={() => desk.go({ at: "about" })} data-testid="issue-version"><Icon name="info" />{t("issues-version")}</button>
       {:else if issue.action === "copyText" && issue.text !== null}
@@ -77,6 +97,9 @@
       <button type="button" class="button small" disabled={busy} onclick={dismiss} data-testid="issue-dismiss" aria-label="{t('issues-dismiss')}: {words.what}">{t("issues-dismiss")}</button>
     </div>
   </div>
+  {#if removal !== null && groupView !== undefined && member !== undefined}
+    <RemoveMember group={groupView} {member} preview={removal} onremoved={removed} onclose={() => (removal = null)} />
+  {/if}
 </li>
 
 <style>

@@ -18,7 +18,7 @@ import { plainText } from "../content";
 import type { ViewWithPhoneSettings } from "../phone_settings";
 import { chatMessages, quoteOf } from "./conversation";
 import { albumFromPhone, everydayFiles, filesInEveryState } from "./files";
-import { sampleIssues } from "./lists";
+import { sampleIssues, sampleMemberIssues } from "./lists";
 import { keptMessages, messagesInEveryState, sampleMessages, unchanged } from "./messages";
 import { member, otherWords, sceneView } from "./view";
 
@@ -187,7 +187,7 @@ export class SampleState {
       one.lastPosition = rows.at(-1)?.position ?? 0;
       one.lastMessage = lastMessage(rows);
       one.readPosition = readBefore(rows, one.unread);
-      if (one.issueCount > 0) this.issues = sampleIssues(one, nowMs).slice(0, one.issueCount);
+      if (one.issueCount > 0) this.issues = (one.id === "family" ? sampleMemberIssues : sampleIssues)(one, nowMs).slice(0, one.issueCount);
     }
   }
 

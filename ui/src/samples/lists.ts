@@ -93,6 +93,27 @@ export function sampleIssues(group: GroupView, nowMs: number): IssueView[] {
   }));
 }
 
+/** One issue of each kind that is about a member. */
+export function sampleMemberIssues(group: GroupView, nowMs: number): IssueView[] {
+  const kinds: [string, IssueView["args"]][] = [
+    ["memberSilent", { since: nowMs - 40 * DAY_MS, count: 9_991 }],
+    ["memberClock", { days: 70, direction: "behind", count: 0 }],
+    ["memberMissed", { count: 1 }],
+  ];
+  return kinds.map(([code, args], index) => ({
+    group: group.id,
+    groupName: group.name,
+    id: index + 1,
+    code,
+    args: { ...args, member: group.members[index]?.id ?? "" },
+    atMs: nowMs,
+    messageId: null,
+    position: null,
+    text: null,
+    action: "dismiss",
+  }));
+}
+
 /** Plain substrings, as the real search finds them too; case doesn't count. */
 export function sampleSearch(text: string, groups: GroupView[], messages: Map<string, MessageView[]>): SearchHitJson[] {
   const wanted = text.normalize("NFC").toLowerCase();

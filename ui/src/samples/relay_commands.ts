@@ -114,5 +114,6 @@ function remove(app: SampleState, args: Args): void {
   const { group, member, standIn } = args;
   if (standIn === true) setStandIn(app, group, true);
   for (const relay of droppedBy(app, args)) relay.state = "dropped";
+  app.issues = app.issues.filter((one) => one.group !== group || one.args["member"] !== member);
   app.change(String(group), { members: app.group(group).members.filter(({ id }) => id !== member) });
 }

@@ -221,6 +221,10 @@ export function sceneView(scene: string, language: string): AppView {
     view.groups.forEach((one) => (one.issueCount = 0));
     view.issueCount = 0;
   }
+  if (name === "silent") {
+    view.groups.forEach((one) => (one.issueCount = one.id === "family" ? 3 : 0));
+    view.issueCount = 3;
+  }
   if (name === "phones") view.phones = samplePhones(detail);
   if (name === "reach") sampleReach(view, detail);
   if (name === "relays") view.groups = view.groups.slice(0, 1).map((one) => ({ ...one, ...sampleRelays(detail) }));

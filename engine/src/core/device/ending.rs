@@ -93,7 +93,10 @@ impl Device {
     }
 
     fn has_announced_end(&self) -> bool {
-        !self.outbox.has_deliverable() && !self.outbox.is_spreading(|to| self.holds_copies(to))
+        // Nobody makes up for a missed `Revoke`, so a brief flood must not suppress it.
+        let is_leaving = self.phase != Phase::Ending(Ending::Destroyed);
+        !self.outbox.has_deliverable(is_leaving)
+            && !self.outbox.is_spreading(|to| self.holds_copies(to))
     }
 
     fn wipe(&mut self, ending: Ending, rng: &mut impl CryptoRngCore) {

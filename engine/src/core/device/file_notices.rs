@@ -29,7 +29,7 @@ impl Device {
     }
 
     /// Records a notice for `member`, and queues it if that is one of [`Self::file_peers`]. A
-    /// cancellation is queued for all of them.
+    /// cancellation is queued for all of them, and a lack of room for those that answer.
     pub(crate) fn handle_file_notice(
         &mut self,
         member: MemberId,
@@ -38,6 +38,11 @@ impl Device {
     ) -> Result<(), EngineError> {
         let is_recipient = |peer: &Member| match notice.kind {
             FileNoticeKind::Cancelled => true,
+            FileNoticeKind::NoRoom => self
+                .outbox
+                .contact(&peer.keys.noise)
+                .unheard_since_ms()
+                .is_none(),
             FileNoticeKind::Downloaded if self.options().receipts == Receipts::Off => false,
             _ => peer.id == member,
         };

@@ -49,7 +49,13 @@ impl Device {
                 None if self.prekeys.is_enabled => Protection::Waiting,
                 None => Protection::Off,
             };
-            (id, protection)
+            match (
+                protection,
+                self.outbox.contact(&keys.noise).unheard_since_ms(),
+            ) {
+                (Protection::Protected, Some(since_ms)) => (id, Protection::Silent { since_ms }),
+                _ => (id, protection),
+            }
         };
         self.members().into_iter().map(describe).collect()
     }

@@ -38,6 +38,7 @@ impl Outbox {
             let deleted = marks.deleted.iter().copied();
             queue.deleted = deleted.filter(|of| queue.copies.contains(*of)).collect();
             queue.kept = marks.kept;
+            queue.contact = marks.contact;
             queue.sole.clone_from(&marks.sole);
             queue.saved = Some(marks);
         }
@@ -65,6 +66,7 @@ impl Outbox {
         let state = DeliveryState::OnRelay { at_ms: now_ms };
         let mut is_complete = true;
         for recipient in Vec::from_iter(self.queues.keys().copied()) {
+            self.note_confirmations(&recipient, now_ms);
             is_complete &= self.keep_acknowledged(&recipient, state, step);
             let Some((queue, topology)) = self.queues.get(&recipient).zip(self.topology.as_ref())
             else {
@@ -137,6 +139,7 @@ impl Queue {
         Marks {
             member: self.recipient.signing.as_bytes().to_vec(),
             kept: self.kept,
+            contact: self.contact,
             relays: relays.collect(),
             sole: self.sole.clone(),
             deleted: self.deleted.iter().copied().collect(),

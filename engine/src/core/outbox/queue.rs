@@ -6,6 +6,7 @@ use std::ops::Bound::{Excluded, Included};
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::{DeviceKeys, NoisePublic};
 
+use crate::core::contact::Contact;
 use crate::core::issue::SendFailure;
 use crate::core::marks::{Cursor, Marks, Queries, SoleRelay};
 use crate::core::timing;
@@ -24,6 +25,7 @@ pub(super) struct Queue {
     pub(super) deleted: BTreeSet<u64>,
     pub(super) lanes: BTreeMap<LaneKey, Lane>,
     pub(super) sole: Option<SoleRelay>,
+    pub(super) contact: Contact,
     /// The best of the relays on which the recipient was last heard.
     pub(super) heard_on: Option<NoisePublic>,
     /// The relay that gets new copies first, and receipts.
@@ -52,6 +54,7 @@ impl Queue {
             deleted: BTreeSet::new(),
             lanes: BTreeMap::from([(None, only)]),
             sole: None,
+            contact: Contact::default(),
             heard_on: None,
             primary: None,
             silence: Timeout::default(),

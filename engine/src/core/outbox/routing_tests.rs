@@ -142,9 +142,9 @@ fn host_of_the_only_relay_can_leave_without_hearing_anybody() {
     add(&mut outbox, 1, OutboxKind::GroupManifest);
     assert_eq!(push_all(&mut outbox), [1]);
     route(&mut outbox, Active);
-    assert!(outbox.has_deliverable());
+    assert!(outbox.has_deliverable(false));
     route_in(&mut outbox, Active, Stage::Ending);
-    assert!(!outbox.has_deliverable());
+    assert!(!outbox.has_deliverable(false));
 }
 
 #[test]

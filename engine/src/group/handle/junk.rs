@@ -7,8 +7,11 @@ use sealpost_protocol::limit::END_TO_END_VERSION;
 
 use super::Engine;
 use crate::core::device::Device;
-use crate::core::error::EngineError;
+use crate::core::error::{EngineError, StorageFault};
 use crate::core::history::{IssueSummary, PAGE_ROWS_MAX, StoredIssue};
+use crate::group::store::Store;
+
+type ReadPage = fn(&Store, Option<u64>, usize) -> Result<Vec<StoredIssue>, StorageFault>;
 
 impl Engine {
     /// Counts the delivery issues by category: junk, blobs held for an upgrade, and all others.
@@ -18,7 +21,13 @@ impl Engine {
     /// [`EngineError::Storage`] or [`EngineError::Closed`].
     pub async fn issue_summary(&self) -> Result<IssueSummary, EngineError> {
         self.actor
-            .query(|store, device| store.issue_summary(announced_version(device)))
+            .query(|store, device| {
+                let mut summary = store.issue_summary(announced_version(device))?;
+                summary
+                    .missed
+                    .retain(|member, _| device.reports_expiries_of(member));
+                Ok(summary)
+            })
             .await
     }
 
@@ -28,12 +37,29 @@ impl Engine {
     ///
     /// [`EngineError::Storage`] or [`EngineError::Closed`].
     pub async fn individual_issues(&self, limit: usize) -> Result<Vec<StoredIssue>, EngineError> {
+        self.read_issues(Store::individual_issues, limit).await
+    }
+
+    /// Like [`Self::individual_issues`], without those counted in [`IssueSummary::attributed`].
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn unattributed_issues(&self, limit: usize) -> Result<Vec<StoredIssue>, EngineError> {
+        self.read_issues(Store::unattributed_issues, limit).await
+    }
+
+    async fn read_issues(
+        &self,
+        read_page: ReadPage,
+        limit: usize,
+    ) -> Result<Vec<StoredIssue>, EngineError> {
         let mut found: Vec<StoredIssue> = Vec::new();
         loop {
             let (before, missing) = (found.last().map(|issue| issue.id), limit - found.len());
             let page = self
                 .actor
-                .query(move |store, _| store.individual_issues(before, missing))
+                .query(move |store, _| read_page(store, before, missing))
                 .await?;
             let is_last = page.len() < PAGE_ROWS_MAX;
             found.extend(page);

@@ -179,6 +179,7 @@ fn write(
             &[&name.text, &integer(name.version), is_mine],
         ),
         Change::IssueAdded { at_ms, issue } => issues::add(transaction, *at_ms, issue),
+        Change::ExpiryAttributed(member) => issues::attribute_last(transaction, member),
         Change::HeldBlobAdded(held) => add_held(transaction, held),
         Change::HeldBlobRemoved { digest } => {
             run("DELETE FROM held_blob WHERE digest = ?1", &[digest])

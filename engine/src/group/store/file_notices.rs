@@ -87,6 +87,13 @@ pub(super) fn store_received(
         }
         FileNoticeKind::Downloaded => store_download(connection, received, applied),
         FileNoticeKind::Cancelled => cancel(connection, received, applied),
+        FileNoticeKind::NoRoom => {
+            applied.events.extend([
+                ConversationEvent::RoomWanted,
+                ConversationEvent::FileRequestsChanged,
+            ]);
+            Ok(())
+        }
         _ => Ok(()),
     }
 }

@@ -4,7 +4,10 @@
 //! When the list is full, old rows of that kind are merged before any other row is dropped. A
 //! merged row has the number of blobs that it stands for in `detail`.
 
+use std::collections::BTreeMap;
+
 use rusqlite::{Row, Transaction, params};
+use sealpost_protocol::key::MemberId;
 use sealpost_protocol::message_id::MessageId;
 
 use super::Store;
@@ -33,6 +36,9 @@ const IMPORTANCE: &str = "CASE
     WHEN code <> 'idReused' THEN 1
     WHEN (SELECT count(*) FROM delivery_issue WHERE code = 'idReused') > ?2 THEN 0
     ELSE 2 END";
+
+/// Selects the messages that expired because the member in `detail` didn't read its inbox.
+const ATTRIBUTED: &str = "(code = 'sendFailed.expired' AND detail IS NOT NULL)";
 
 /// Selects the held blobs whose version is at most `?1`.
 const HELD: &str = "(code = 'heldForUpgrade' AND version <= ?1)";
@@ -76,7 +82,7 @@ pub(super) fn add(
             let sql = format!(
                 "DELETE FROM delivery_issue WHERE id IN
                      (SELECT id FROM delivery_issue
-                      ORDER BY NOT {UNAUTHENTICATED}, {IMPORTANCE}, id LIMIT ?1)"
+                      ORDER BY NOT {ATTRIBUTED}, NOT {UNAUTHENTICATED}, {IMPORTANCE}, id LIMIT ?1)"
             );
             transaction.write(&sql, [rows, ISSUES_MAX / 2])
         }
@@ -104,6 +110,15 @@ fn merge_oldest(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
     Ok(())
 }
 
+pub(super) fn attribute_last(
+    transaction: &Transaction<'_>,
+    member: &MemberId,
+) -> Result<(), StorageFault> {
+    let sql = "UPDATE delivery_issue SET detail = ?1
+               WHERE id = last_insert_rowid() AND code = 'sendFailed.expired'";
+    transaction.write(sql, [member.as_str()])
+}
+
 impl Store {
     /// Up to `limit` issues with an id below `before`, but a page at most, newest first.
     pub(crate) fn issues(
@@ -121,6 +136,37 @@ impl Store {
         limit: usize,
     ) -> Result<Vec<StoredIssue>, StorageFault> {
         self.issues_where(&format!("NOT {UNAUTHENTICATED}"), before, limit)
+    }
+
+    /// Like [`Self::individual_issues`], but also excludes the [`ATTRIBUTED`] ones.
+    pub(crate) fn unattributed_issues(
+        &self,
+        before: Option<u64>,
+        limit: usize,
+    ) -> Result<Vec<StoredIssue>, StorageFault> {
+        self.issues_where(
+            &format!("NOT {UNAUTHENTICATED} AND NOT {ATTRIBUTED}"),
+            before,
+            limit,
+        )
+    }
+
+    fn attributed_issues(&self) -> Result<BTreeMap<MemberId, RepeatedIssue>, StorageFault> {
+        let sql = format!(
+            "SELECT max(id), at_ms, code, message, version, detail, count(*)
+             FROM delivery_issue WHERE {ATTRIBUTED} GROUP BY detail"
+        );
+        let found = self.connection.all(&sql, [], |row| {
+            let member = super::history::member(row.get(5).map_err(fault)?)?;
+            let (newest, count) = (read(row)?, number(row.get(6).map_err(fault)?)?);
+            Ok((member, RepeatedIssue { newest, count }))
+        })?;
+        Ok(found.into_iter().collect())
+    }
+
+    pub(crate) fn remove_attributed(&self, member: &MemberId) -> Result<(), StorageFault> {
+        let sql = format!("DELETE FROM delivery_issue WHERE {ATTRIBUTED} AND detail = ?1");
+        self.connection.write(&sql, [member.as_str()])
     }
 
     /// Counts the issues by category. A blob held for a version above `announced_version`, the
@@ -144,7 +190,10 @@ impl Store {
             Ok(found.pop())
         };
         let sql = format!("SELECT count(*) FROM delivery_issue WHERE NOT {UNAUTHENTICATED}");
+        let missed = self.attributed_issues()?;
         Ok(IssueSummary {
+            attributed: missed.values().map(|issues| issues.count).sum(),
+            missed,
             junk: repeated(&format!("{UNAUTHENTICATED} AND NOT {HELD}"))?,
             held: repeated(HELD)?,
             individual: number(self.connection.value(&sql, [])?)?,

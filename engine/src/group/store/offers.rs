@@ -111,6 +111,18 @@ impl Store {
         Ok(next.filter(|row| row.position == position))
     }
 
+    /// The positions of this device's offers since `since_ms` that have no timer, oldest first.
+    pub(crate) fn lasting_own_offers(&self, since_ms: u64) -> Result<Vec<u64>, StorageFault> {
+        let sql = format!(
+            "SELECT position FROM message
+             WHERE {IS_OFFER} AND own AND stored_at_ms >= ?1 AND expires_at_ms IS NULL
+             ORDER BY position"
+        );
+        self.connection.all(&sql, [integer(since_ms)], |row| {
+            number(row.get(0).map_err(fault)?)
+        })
+    }
+
     /// Counts the messages that look like offers, without validating their bodies.
     pub(crate) fn offer_count(&self) -> Result<u64, StorageFault> {
         let messages = self.unexpired()?;

@@ -63,6 +63,28 @@ impl Store {
         transaction.commit().map_err(fault)
     }
 
+    /// The transfers that this device can still release on a member's behalf.
+    pub(crate) fn releasable_for(
+        &self,
+        member: &SigningPublic,
+    ) -> Result<Vec<TransferId>, StorageFault> {
+        let sql = "SELECT transfer FROM transfer_request WHERE member = ?1";
+        self.connection.all(sql, [member.as_bytes()], |row| {
+            row.get(0).map(TransferId::from_bytes).map_err(fault)
+        })
+    }
+
+    /// Makes the request due that releases a transfer on a member's behalf.
+    pub(crate) fn release_for(
+        &self,
+        member: &SigningPublic,
+        id: &TransferId,
+    ) -> Result<(), StorageFault> {
+        let sql = "UPDATE transfer_request SET member = NULL WHERE member = ?1 AND transfer = ?2";
+        self.connection
+            .write(sql, [member.as_bytes(), id.as_bytes()])
+    }
+
     /// The next requests that are due and that `relay` hasn't answered, deletions first.
     pub(crate) fn due_transfer_requests(
         &self,

@@ -27,4 +27,5 @@ mod repairing;
 mod running_ahead;
 mod sending;
 mod several_sessions;
+mod silence;
 mod void;

@@ -1,7 +1,8 @@
 use super::*;
 use crate::core::issue::{SendFailure, Unreadable};
+use crate::core::message::DeliveryState;
 use crate::core::step::Change;
-use crate::group::store::tests::Home;
+use crate::group::store::tests::{Home, member, message};
 
 #[test]
 fn issues_are_counted_and_dismissed_beyond_a_page() {
@@ -26,6 +27,35 @@ fn issues_are_counted_and_dismissed_beyond_a_page() {
     assert_eq!(store.issue_count().unwrap(), many as u64 - 1);
     store.remove_all_issues().unwrap();
     assert_eq!(store.issue_count().unwrap(), 0);
+}
+
+#[test]
+fn migration_attributes_an_earlier_flood_to_the_member_that_missed_it() {
+    let (home, failure) = (Home::new(), SendFailure::Expired);
+    let mut store = home.open();
+    for number in 0..30 {
+        let row = message(number, true, &[2, 3]);
+        let (message, member) = (row.id, member(if number < 28 { 2 } else { 3 }).id);
+        let failed = Change::DeliveryChanged {
+            message,
+            member,
+            state: DeliveryState::Failed(failure),
+        };
+        store
+            .apply(&[Change::MessageStored(row), failed], None)
+            .unwrap();
+        add_all(&mut store, [DeliveryIssue::SendFailed { message, failure }]);
+    }
+    store
+        .connection
+        .execute_batch(include_str!("../schema_19.sql"))
+        .unwrap();
+    let summary = store.issue_summary(1).unwrap();
+    assert_eq!(
+        (summary.individual, summary.missed[&member(2).id].count),
+        (30, 28)
+    );
+    assert_eq!(store.unattributed_issues(None, 99).unwrap().len(), 2);
 }
 
 fn add_all(store: &mut Store, issues: impl IntoIterator<Item = DeliveryIssue>) {

@@ -1,0 +1,63 @@
+//! Reports the members that don't answer, or whose clock differs.
+
+use std::collections::BTreeMap;
+
+use sealpost_protocol::key::MemberId;
+
+use super::Engine;
+use crate::core::contact::MemberIssue;
+use crate::core::error::EngineError;
+
+impl Engine {
+    /// Returns the issue of each member that has one, unless it is dismissed. No event reports a
+    /// change.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Closed`].
+    pub async fn member_issues(&self) -> Result<BTreeMap<MemberId, MemberIssue>, EngineError> {
+        self.actor
+            .query(|_, device| Ok(device.member_issues()))
+            .await
+    }
+
+    /// Returns the members that have left a message unanswered for a day, each with the time since
+    /// which it hasn't been heard, in Unix ms.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Closed`].
+    pub async fn unanswering_members(&self) -> Result<BTreeMap<MemberId, u64>, EngineError> {
+        self.actor
+            .query(|_, device| Ok(device.unanswering_members()))
+            .await
+    }
+
+    /// Counts those of [`Self::outbox_copies`] that aren't worth waiting for, because their
+    /// recipient has a full inbox and hasn't answered for a day.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Closed`].
+    pub async fn stalled_copies(&self) -> Result<u64, EngineError> {
+        self.actor
+            .query(|_, device| Ok(device.stalled_copies()))
+            .await
+    }
+
+    /// Hides a member's issue until it has ended, and dismisses the delivery issues that are
+    /// attributed to that member.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn dismiss_member_issue(&self, member: MemberId) -> Result<(), EngineError> {
+        let id = member.clone();
+        self.actor
+            .change(move |device, _, _| device.handle_dismiss_member_issue(&id))
+            .await?;
+        self.actor
+            .change_store(move |store| store.remove_attributed(&member))
+            .await
+    }
+}

@@ -1,0 +1,149 @@
+//! Frees the relay's quota from uploads that wait only for members that don't answer.
+//!
+//! The author releases them on those members' behalf. The relay still waits for every other
+//! recipient, and a member that returns asks for the files. See `docs/wire/files-from-members.md`.
+
+use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
+
+use sealpost_protocol::control_message::Capabilities;
+use sealpost_protocol::conversation::FileNoticeKind;
+use sealpost_protocol::extension::Rejection;
+use sealpost_protocol::key::SigningPublic;
+use sealpost_protocol::limit::TRANSFER_LIFE_MS_MAX;
+use sealpost_protocol::transfer::TransferId;
+
+use super::handle::Transfer;
+use super::{Group, TransferError, blocking};
+use crate::core::timing::NO_ROOM_NOTICE_INTERVAL_MS;
+use crate::core::transfer::{Fault, UploadState};
+use crate::os::mutex::lock;
+
+/// The state of a group's attempts to make room.
+#[derive(Default)]
+pub(super) struct Room {
+    /// Whether an upload of any member has found no room since the last attempt began.
+    is_wanted: AtomicBool,
+    /// When this run last told the members that it needs room.
+    notified_ms: Mutex<Option<u64>>,
+    /// The positions of the uploads that this run has found it can't supply. Held during an attempt.
+    unreadable: tokio::sync::Mutex<BTreeSet<u64>>,
+}
+
+impl Room {
+    pub(super) fn want(&self) {
+        self.is_wanted.store(true, Ordering::SeqCst);
+    }
+
+    fn take_notice(&self, now_ms: u64) -> bool {
+        let mut last_ms = lock(&self.notified_ms);
+        last_ms.take_if(|at_ms| at_ms.abs_diff(now_ms) >= NO_ROOM_NOTICE_INTERVAL_MS);
+        let is_due = last_ms.is_none();
+        last_ms.get_or_insert(now_ms);
+        is_due
+    }
+}
+
+impl Group {
+    /// Starts making room in the background, if an upload needs it.
+    pub(super) fn start_making_room(self: &Arc<Self>) {
+        if !self.room.is_wanted.load(Ordering::SeqCst) {
+            return;
+        }
+        let group = Arc::clone(self);
+        self.background.spawn(async move {
+            if let Some(Err(error)) = group.closing.run_until_cancelled(group.make_room()).await {
+                tracing::debug!(%error, "no room was made on the relay");
+            }
+        });
+    }
+
+    async fn make_room(self: &Arc<Self>) -> Result<(), TransferError> {
+        let mut unreadable = self.room.unreadable.lock().await;
+        if !self.room.is_wanted.swap(false, Ordering::SeqCst) {
+            return Ok(());
+        }
+        self.engine.wait_for_inbox().await;
+        let releasable = self.releasable().await?;
+        if releasable.is_empty() {
+            return Ok(());
+        }
+        let actor = self.engine.actor();
+        let since_ms = self.engine.now_ms().saturating_sub(TRANSFER_LIFE_MS_MAX);
+        for position in actor
+            .query(move |store, _| store.lasting_own_offers(since_ms))
+            .await?
+        {
+            let Ok(transfer) = self.read_stored(position).await else {
+                continue;
+            };
+            let id = *transfer.offer.access.id();
+            let members = Vec::from_iter(
+                releasable
+                    .iter()
+                    .filter(|(_, of)| *of == id)
+                    .map(|(key, _)| *key),
+            );
+            let is_on_relay =
+                transfer.plan().0.upload == UploadState::Done && !transfer.is_expired();
+            if members.is_empty() || !is_on_relay || unreadable.contains(&position) {
+                continue;
+            }
+            if blocking(move || transfer.can_supply()).await {
+                actor
+                    .change_store(move |store| {
+                        members
+                            .iter()
+                            .try_for_each(|key| store.release_for(key, &id))
+                    })
+                    .await?;
+                self.start_requests();
+            } else {
+                unreadable.insert(position);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the uploads for each member that doesn't answer, and could ask for them later.
+    async fn releasable(&self) -> Result<Vec<(SigningPublic, TransferId)>, TransferError> {
+        let found = self.engine.actor().query(|store, device| {
+            let (unanswering, mut found) = (device.unanswering_members(), Vec::new());
+            for (member, stated) in device.capabilities() {
+                if unanswering.contains_key(&member)
+                    && stated.features & Capabilities::FILE_NOTICES != 0
+                    && let Some(key) = member.signing_key()
+                {
+                    found.extend(store.releasable_for(&key)?.into_iter().map(|id| (key, id)));
+                }
+            }
+            Ok(found)
+        });
+        Ok(found.await?)
+    }
+}
+
+impl Transfer {
+    /// Makes room, and asks the other members to, if an upload has ended for lack of it.
+    pub(super) async fn seek_room_after(&self, outcome: Result<(), Fault>) -> Result<(), Fault> {
+        if let Err(Fault::Rejected(Rejection::RelayFull | Rejection::ByteQuota)) = outcome {
+            let group = &self.group;
+            group.room.want();
+            group.start_making_room();
+            if self.message.is_some() && group.room.take_notice(group.engine.now_ms()) {
+                // A notice that can't be stored is repeated after the interval.
+                drop(self.notify(&self.author, FileNoticeKind::NoRoom).await);
+            }
+        }
+        outcome
+    }
+
+    /// Reads and verifies every chunk, because a source may have changed anywhere. This blocks.
+    fn can_supply(&self) -> bool {
+        let mut chunk = Vec::new();
+        (0..self.offer.access.layout().chunks()).all(|index| {
+            !self.group.closing.is_cancelled() && self.read_verified(index, &mut chunk).is_ok()
+        })
+    }
+}
