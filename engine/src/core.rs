@@ -21,6 +21,7 @@
 //! | comparing the members' state, and repairing it | [`repair`] |
 //! | registration and delivery tokens | [`relay_access`] |
 //! | detecting a long time offline, or a copied profile | `absence`, [`run_marker`] |
+//! | wrong clocks; sequence numbers; expired copies | `member_clock`; `sequence`; `undelivered` |
 //! | links with a phone or computer; the data that a phone sees | [`link`]; [`phone_feed`] |
 //! | Magic Wormhole; sending an invitation or a text with it | [`wormhole`]; [`hand_over`] |
 //! | offering and accepting files by a short code | `file_exchange` |
@@ -58,6 +59,7 @@ pub mod issue;
 pub(crate) mod keyring;
 pub mod link;
 pub mod marks;
+mod member_clock;
 pub mod membership;
 pub mod message;
 pub mod namespace;
@@ -77,11 +79,13 @@ pub(crate) mod rig;
 pub mod roster;
 pub mod rows;
 pub mod run_marker;
+mod sequence;
 #[cfg(test)]
 mod simulation;
 pub mod status;
 pub mod step;
 pub mod timing;
 pub mod transfer;
+mod undelivered;
 pub(crate) mod uplink;
 pub mod wormhole;

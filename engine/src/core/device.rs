@@ -19,7 +19,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use rand_core::CryptoRngCore;
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, SigningPublic};
-use sealpost_protocol::limit::{BODY_BYTES_MAX, SEQUENCE_MAX};
+use sealpost_protocol::limit::BODY_BYTES_MAX;
 use sealpost_protocol::manifest::{self, ManifestHash};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
@@ -45,11 +45,12 @@ use super::step::{
     BufferedManifest, Change, Effect, HandlerRun, Lookup, PushId, PushOutcome, SessionId, Snapshot,
     Step, WordsTarget,
 };
-use super::{inbox, timing};
+use super::{inbox, sequence, timing};
 
 mod announcing;
 mod audience;
 mod catching_up;
+mod clocks;
 mod confirming;
 mod connections;
 mod conversation;
@@ -466,6 +467,7 @@ impl Device {
         lookup: &impl Lookup,
     ) -> Step {
         self.check_absence(now_ms);
+        self.note_undelivered(now_ms, lookup);
         self.process_blobs(now_ms, lookup);
         self.fire_membership_timer(now_ms, rng);
         self.sync_prekeys(now_ms, rng);
@@ -482,6 +484,7 @@ impl Device {
             self.announce(now_ms, rng);
         }
         self.push_probes(now_ms, rng);
+        self.follow_clocks(now_ms, lookup);
         self.check_contacts(now_ms);
         self.push_ready(now_ms, rng, lookup);
         self.push_copy_controls(now_ms, rng);
@@ -502,6 +505,8 @@ impl Device {
         if self.roster.is_some() {
             self.repairs.save(&mut self.step);
         }
+        self.note_undelivered(now_ms, lookup);
+        self.save_peers();
         self.forget_finished_splits();
         self.outbox.end_step();
         self.inbox.forget_recorded();
@@ -734,11 +739,7 @@ impl Device {
     /// The next sequence number: above the last one and not below the clock, so that a restored
     /// store doesn't reuse a number.
     fn next_sequence(&self, now_ms: u64) -> Result<u64, EngineError> {
-        let next = self
-            .last_sequence
-            .checked_add(1)
-            .map(|next| next.max(now_ms));
-        next.filter(|next| *next <= SEQUENCE_MAX)
+        sequence::next(self.last_sequence, now_ms)
             .ok_or(EngineError::Storage(StorageFault::SequenceExhausted))
     }
 

@@ -24,9 +24,11 @@ use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::limit::{HANDLER_ATTEMPTS_MAX, REPLAY_WINDOW_MS};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::wrapper::PrekeyId;
+use sha2::{Digest as _, Sha256};
 
 use super::catch_up::RelaySlot;
 use super::issue::{DeliveryIssue, HandlerError, Unreadable};
+use super::member_clock::is_too_old;
 use super::message::Message;
 use super::step::{Change, Effect, HandlerRun, Lookup, LookupError, SessionId, Step};
 use super::timing;
@@ -109,9 +111,7 @@ impl ReadOutcome {
     /// Rejects an envelope that is older than the Replay Window.
     pub(super) fn check_age(self, now_ms: u64) -> Self {
         match self {
-            Self::Opened(opened, _)
-                if opened.timestamp_ms < now_ms.saturating_sub(REPLAY_WINDOW_MS) =>
-            {
+            Self::Opened(opened, _) if is_too_old(opened.timestamp_ms, now_ms) => {
                 Self::Unusable(Unreadable::Expired)
             }
             outcome => outcome,
@@ -124,6 +124,12 @@ pub(super) fn keep_until_ms(handled_at_ms: u64, timestamp_ms: u64) -> u64 {
     handled_at_ms
         .max(timestamp_ms)
         .saturating_add(REPLAY_WINDOW_MS)
+}
+
+/// Returns the key under which the deduplication table records a control message with this `body`.
+pub(super) fn control_key(id: &MessageId, body: &[u8]) -> MessageId {
+    let hash = Sha256::new().chain_update(id.as_bytes()).chain_update(body);
+    MessageId::from_bytes(hash.finalize().into())
 }
 
 impl Inbox {
@@ -371,6 +377,34 @@ impl Inbox {
         lookup: &impl Lookup,
     ) -> Result<bool, LookupError> {
         Ok(self.recorded.contains(id) || lookup.is_handled(id)?)
+    }
+
+    /// Records a message that needs no handler. A restored or copied author may use its Message ID
+    /// for another message too, so the id itself stays free: one row recognises this very body, and
+    /// one without the body answers queries.
+    pub(super) fn record_control(&mut self, opened: &OpenedEnvelope, now_ms: u64, step: &mut Step) {
+        for body in [&opened.body[..], &[]] {
+            let key = control_key(&opened.message_id(), body);
+            self.record(key, opened.timestamp_ms, now_ms, step);
+        }
+    }
+
+    /// Whether [`Self::record_control`] has recorded this message.
+    pub(super) fn is_repeated_control(
+        &self,
+        opened: &OpenedEnvelope,
+        lookup: &impl Lookup,
+    ) -> Result<bool, LookupError> {
+        self.is_handled(&control_key(&opened.message_id(), &opened.body), lookup)
+    }
+
+    /// Whether a message of any kind has been recorded with this id.
+    pub(super) fn has_arrived(
+        &self,
+        id: &MessageId,
+        lookup: &impl Lookup,
+    ) -> Result<bool, LookupError> {
+        Ok(self.is_handled(id, lookup)? || self.is_handled(&control_key(id, &[]), lookup)?)
     }
 
     /// Clears `recorded` after a drain. The shell commits those records before the next input.

@@ -208,7 +208,8 @@ pub enum SendFailure {
     TooLarge,
     /// The relay rejected the push as malformed.
     Malformed,
-    /// The message couldn't be pushed to the relay within 30 days.
+    /// The message couldn't be pushed to the relay within 30 days. As a delivery state, it also
+    /// means that the recipient didn't confirm it in that time, or refuses it as too old.
     Expired,
 }
 

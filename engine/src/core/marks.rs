@@ -24,6 +24,9 @@ pub struct Marks {
     /// The waiting copies whose message the user has deleted.
     #[prost(uint64, repeated, tag = "5")]
     pub(super) deleted: Vec<u64>,
+    /// The last `Sync` copy that may be shown as refused by the recipient's clock.
+    #[prost(uint64, tag = "9")]
+    pub(super) refused_through: u64,
     #[prost(message, required, tag = "15")]
     pub(super) contact: Contact,
 }

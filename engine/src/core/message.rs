@@ -82,7 +82,8 @@ pub enum DeliveryState {
         /// When this device committed the relay's acknowledgement, in Unix ms.
         at_ms: u64,
     },
-    /// It won't be sent to this recipient.
+    /// It hasn't reached this recipient, as far as is known. Only a copy that was on a relay and
+    /// has [`SendFailure::Expired`] may still be resent automatically.
     Failed(SendFailure),
     /// Sending was cancelled because the recipient or this device left the group.
     Withdrawn,

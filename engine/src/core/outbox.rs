@@ -26,6 +26,7 @@ mod queue;
 mod recipients;
 mod relays;
 mod routing;
+mod undelivered;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,6 +38,7 @@ use self::pushing::InFlight;
 pub(super) use self::pushing::Ready;
 use self::queue::{LaneKey, Queue};
 pub(super) use self::routing::{Recipient, Relay, Stage, Support, Topology};
+pub(super) use self::undelivered::Unconfirmed;
 use super::issue::{DeliveryIssue, SendFailure};
 use super::marks::Cursor;
 use super::message::DeliveryState;
@@ -64,6 +66,8 @@ pub(super) struct Outbox {
     refused_version_until_ms: BTreeMap<LaneKey, u64>,
     /// The sent messages whose delivery states have changed since the last drain.
     changed: BTreeSet<MessageId>,
+    /// The copies that were on a relay and have been removed unconfirmed since the last drain.
+    unconfirmed: Vec<Unconfirmed>,
     /// How many copies have counted towards the per-step removal limit since the last drain.
     removed: usize,
 }
@@ -149,7 +153,7 @@ impl Outbox {
     }
 
     /// Removes a copy as failed, and raises `SendFailed` once per message and reason. A kept copy
-    /// that expires hasn't failed, because it was on a relay.
+    /// that expires raises nothing, because it was on a relay. See [`Self::take_unconfirmed`].
     pub(super) fn fail(
         &mut self,
         recipient: &NoisePublic,
@@ -160,7 +164,8 @@ impl Outbox {
     ) {
         let is_kept = |queue: &Queue| queue.copies.covers(queue.kept, sequence);
         if failure == SendFailure::Expired && self.queues.get(recipient).is_some_and(is_kept) {
-            return self.remove_copy(recipient, sequence, DeliveryState::Withdrawn, step);
+            let state = DeliveryState::OnRelay { at_ms: now_ms };
+            return self.remove_copy(recipient, sequence, state, step);
         }
         let Some(queued) = self.messages.get_mut(&sequence) else {
             return;
@@ -451,7 +456,12 @@ impl Outbox {
         let Some(queue) = self.queues.get_mut(recipient) else {
             return;
         };
-        let changes_state = queue.is_waiting(sequence) || matches!(state, DeliveryState::Failed(_));
+        let is_on_relay = matches!(state, DeliveryState::OnRelay { .. });
+        let changes_state = queue.is_waiting(sequence)
+            || matches!(state, DeliveryState::Failed(_))
+            || (is_on_relay && queue.is_accepted_after_all(sequence));
+        self.unconfirmed
+            .extend(queue.unconfirmed(sequence).filter(|_| is_on_relay));
         if !queue.copies.remove(sequence) {
             return;
         }

@@ -14,19 +14,26 @@ use sealpost_protocol::conversation::{Action, CounterRange, Receipt, ReceiptRequ
 use sealpost_protocol::key::SigningPublic;
 use sealpost_protocol::limit::RECEIPT_RANGES_MAX;
 
+use super::member_clock::MemberClock;
 use super::timing::{
     READ_RECEIPT_MESSAGES_MAX, RECEIPT_DELAY_MS, RECEIPT_INTERVAL_MS, RECEIPT_PROBES_MAX,
     RECEIPT_RANGES_REPEATED, RECEIPT_REQUEST_FIRST_MS, RECEIPT_REQUEST_MAX_MS, RESEND_ATTEMPTS_MAX,
     RESEND_HISTORY_MAX, RESENDS_AT_ONCE_MAX, doubled_ms,
 };
+use super::undelivered::Undelivered;
 
-/// The state of receipts in both directions. It is stored as one protobuf value.
+/// The state of receipts in both directions, and of the member's clock. It is stored as one
+/// protobuf value.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Peer {
     #[prost(message, required, tag = "1")]
     pub(super) incoming: Incoming,
     #[prost(message, required, tag = "2")]
     pub(super) outgoing: Outgoing,
+    #[prost(message, required, tag = "8")]
+    pub(super) clock: MemberClock,
+    #[prost(message, required, tag = "9")]
+    pub(super) undelivered: Undelivered,
 }
 
 impl Peer {
@@ -273,6 +280,13 @@ impl Outgoing {
                 is_for_history: true,
             };
             self.missing.insert(counter, missing);
+        }
+    }
+
+    /// Tracks a message that was resent under `sequence`, as `checked` may have passed its counter.
+    pub(super) fn await_receipt(&mut self, counter: u64, sequence: u64) {
+        if (self.missing.len() as u64) < RESEND_HISTORY_MAX {
+            self.missing.entry(counter).or_default().sequence = sequence;
         }
     }
 

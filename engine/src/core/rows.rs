@@ -17,6 +17,7 @@ use sealpost_protocol::name::DeviceName;
 
 use super::conversation::{Confirmation, Conversation, HiddenMessage, Resendable, counted};
 use super::group_name::GroupName;
+use super::inbox::control_key;
 use super::issue::DeliveryIssue;
 use super::membership::MembershipSnapshot;
 use super::message::{AppMessageId, DeliveryState, NewMessage};
@@ -172,6 +173,12 @@ impl Rows {
         self.deliveries.get(&key).copied()
     }
 
+    /// Returns whether a message of any kind has been handled under this id, as a query would find.
+    #[must_use]
+    pub fn has_arrived(&self, id: &MessageId) -> bool {
+        self.handled.contains_key(id) || self.handled.contains_key(&control_key(id, &[]))
+    }
+
     /// Writes the changes of one step.
     pub fn write(&mut self, changes: Vec<Change>) {
         for change in changes {
@@ -242,10 +249,8 @@ impl Rows {
                 member,
                 state,
             } => {
-                let position = self.position(&message);
-                let key = position.map(|position| (position, member));
-                if let Some(delivery) = key.and_then(|key| self.deliveries.get_mut(&key)) {
-                    *delivery = state;
+                if let Some(position) = self.position(&message) {
+                    self.change_delivery(&(position, member), state);
                 }
             }
             Change::GroupNamed { name, is_mine } => {
@@ -324,11 +329,27 @@ impl Rows {
         }
     }
 
+    fn change_delivery(&mut self, key: &(u64, MemberId), state: DeliveryState) {
+        if let Some(delivery) = self.deliveries.get_mut(key) {
+            let has_arrived =
+                self.delivered.contains(key) && matches!(delivery, DeliveryState::OnRelay { .. });
+            if !has_arrived || !matches!(state, DeliveryState::Failed(_)) {
+                *delivery = state;
+            }
+        }
+    }
+
     fn confirm(&mut self, confirmation: Confirmation) {
         let counted = self.counted.range(confirmation.counters);
         for position in counted.filter_map(|(_, (_, message))| message.position) {
             let key = (position, confirmation.member.clone());
-            if !confirmation.is_read && self.deliveries.contains_key(&key) {
+            if !confirmation.is_read
+                && let Some(state) = self.deliveries.get_mut(&key)
+            {
+                if matches!(state, DeliveryState::Failed(_)) {
+                    let at_ms = confirmation.at_ms;
+                    *state = DeliveryState::OnRelay { at_ms };
+                }
                 self.delivered.insert(key);
             }
         }
@@ -438,12 +459,22 @@ impl Lookup for Rows {
         counter: u64,
         member: &MemberId,
     ) -> Result<Option<Resendable>, LookupError> {
+        let is_on_relay = |position| {
+            let state = self.deliveries.get(&(position, member.clone()));
+            matches!(state, Some(DeliveryState::OnRelay { .. }))
+        };
+        let message = self.undelivered(counter, member)?;
+        Ok(message.filter(|message| message.position.is_none_or(is_on_relay)))
+    }
+
+    fn undelivered(
+        &self,
+        counter: u64,
+        member: &MemberId,
+    ) -> Result<Option<Resendable>, LookupError> {
         let is_unconfirmed = |position| {
             let key = (position, member.clone());
-            matches!(
-                self.deliveries.get(&key),
-                Some(DeliveryState::OnRelay { .. })
-            ) && !self.delivered.contains(&key)
+            self.deliveries.contains_key(&key) && !self.delivered.contains(&key)
         };
         let is_in_audience = |message: &Resendable| match Body::decode(&message.body).kind {
             BodyKind::Action(Action::Edit { id, .. }) => self.rows.iter().any(|(position, row)| {

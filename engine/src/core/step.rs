@@ -89,6 +89,14 @@ impl Step {
             && self.batches.is_empty()
     }
 
+    /// Whether the step may delete a text. A [`Lookup`] still finds that, so a resend could revive it.
+    pub(super) fn may_delete(&self) -> bool {
+        self.changes.iter().any(|change| match change {
+            Change::ActionStored(action) => action.is_own,
+            other => matches!(other, Change::MessageDeleted { .. }),
+        })
+    }
+
     /// Removes the first `StartHandler` effect from the step and returns its contents.
     pub(super) fn take_run(&mut self) -> Option<(HandlerRun, Message)> {
         let is_run = |effect: &Effect| matches!(effect, Effect::StartHandler { .. });
@@ -178,7 +186,8 @@ pub enum Change {
         /// The recipients.
         members: Vec<MemberId>,
     },
-    /// Updates the delivery state of a sent message for one recipient.
+    /// Updates the delivery state of a sent message for one recipient. A copy that is `OnRelay`
+    /// and has a receipt never fails.
     DeliveryChanged {
         /// The message.
         message: MessageId,
@@ -240,7 +249,8 @@ pub enum Change {
     ActionStored(Box<HiddenMessage>),
     /// Stores an offer of earlier messages. An incoming offer reserves history positions for them.
     HistoryOffered(Box<HiddenMessage>),
-    /// Records that a member has received or read some of this device's messages.
+    /// Records that a member has received or read some of this device's messages. Those that had
+    /// failed return to `OnRelay`.
     Confirmed(Confirmation),
     /// Saves the receipt state for a member, or deletes it if `None`.
     PeerSaved(SigningPublic, Option<Box<Peer>>),
@@ -630,6 +640,19 @@ pub trait Lookup {
         _member: &MemberId,
     ) -> Result<Option<Resendable>, LookupError> {
         Ok(None)
+    }
+
+    /// Like [`Self::resendable`], whatever the delivery state of the member's copy is.
+    ///
+    /// # Errors
+    ///
+    /// If the store can't be read.
+    fn undelivered(
+        &self,
+        counter: u64,
+        member: &MemberId,
+    ) -> Result<Option<Resendable>, LookupError> {
+        self.resendable(counter, member)
     }
 }
 

@@ -255,6 +255,15 @@ impl Lookup for Store {
     ) -> Result<Option<Resendable>, LookupError> {
         self.unconfirmed(counter, member).map_err(|_| LookupError)
     }
+
+    fn undelivered(
+        &self,
+        counter: u64,
+        member: &MemberId,
+    ) -> Result<Option<Resendable>, LookupError> {
+        self.without_receipt(counter, member, None)
+            .map_err(|_| LookupError)
+    }
 }
 
 impl Store {

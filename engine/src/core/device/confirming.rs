@@ -92,7 +92,8 @@ impl Device {
                     .is_some_and(|route| route.role != RelayRole::Dropped)
                 {
                     let fields = self.fields_for_answer(&member, request, now_ms);
-                    let body = fields.add_to(ControlMessage::Copies(message).encode(rng));
+                    let mut body = fields.add_to(ControlMessage::Copies(message).encode(rng));
+                    self.add_highest_sequence(&member, &mut body);
                     self.push_untracked_on(Some(relay), to.noise, &body, now_ms, rng);
                 }
             }
@@ -111,7 +112,8 @@ impl Device {
             // The third query follows 25 s of silence, and the eighth most of a night.
             let attempt = query.attempt.filter(|attempt| matches!(attempt, 3 | 8..));
             let fields = self.fields_for_query(&query.recipient.signing, attempt, now_ms);
-            let body = fields.add_to(body);
+            let mut body = fields.add_to(body);
+            self.add_highest_sequence(&query.recipient.signing, &mut body);
             self.push_untracked_on(query.relay, query.recipient.noise, &body, now_ms, rng);
         }
     }
@@ -126,7 +128,8 @@ impl Device {
         rng: &mut impl CryptoRngCore,
     ) {
         let query = ControlMessage::Copies(CopyControl::Query(Vec::new(), None));
-        let body = fields.add_to(query.encode(rng));
+        let mut body = fields.add_to(query.encode(rng));
+        self.add_highest_sequence(&to.signing, &mut body);
         self.push_untracked_on(Some(relay), to.noise, &body, now_ms, rng);
     }
 
@@ -140,7 +143,7 @@ impl Device {
         for sequence in sequences {
             match self
                 .inbox
-                .is_handled(&MessageId::derive(author, sequence), lookup)?
+                .has_arrived(&MessageId::derive(author, sequence), lookup)?
             {
                 true => handled.push(sequence),
                 false => missing.push(sequence),

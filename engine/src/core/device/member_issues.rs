@@ -87,8 +87,4 @@ impl Device {
             .filter(|_| self.phase == Phase::Member);
         members.map(|member| (member.id, self.outbox.contact(&member.keys.noise)))
     }
-
-    const fn clock_differences(&self) -> BTreeMap<MemberId, i64> {
-        BTreeMap::new()
-    }
 }

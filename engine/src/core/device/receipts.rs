@@ -120,14 +120,8 @@ impl Device {
                 at_ms: now_ms,
             }));
         }
-        // `lookup` doesn't see this step's deletions yet, so a resend could revive a deleted text.
-        let deletes = |change: &Change| match change {
-            Change::ActionStored(action) => action.is_own,
-            other => matches!(other, Change::MessageDeleted { .. }),
-        };
         // Resend only when the member's queue is empty, so that its receipts can't fill the outbox.
-        if !self.step.changes.iter().any(deletes) && !self.outbox.has_copies_for(&member.keys.noise)
-        {
+        if !self.step.may_delete() && !self.outbox.has_copies_for(&member.keys.noise) {
             for counter in verdict.lost {
                 let sequence = self.resend(counter, member.keys, now_ms, lookup)?;
                 self.change_peer(from, |peer| peer.outgoing.handle_resent(counter, sequence));
@@ -159,12 +153,20 @@ impl Device {
             })
         };
         let message = lookup.resendable(counter, &member)?.filter(is_entitled);
-        let Some((message, sequence)) = message.zip(self.next_sequence(now_ms).ok()) else {
-            return Ok(None);
-        };
+        Ok(message.and_then(|message| self.queue_resend(message, to, now_ms)))
+    }
+
+    /// Queues a message for one member under a new sequence number, and returns that number.
+    pub(super) fn queue_resend(
+        &mut self,
+        message: Resendable,
+        to: DeviceKeys,
+        now_ms: u64,
+    ) -> Option<u64> {
+        let sequence = self.next_sequence(now_ms).ok()?;
         let id = self.take_sequence(sequence);
         if let Some(position) = message.position {
-            let members = vec![member];
+            let members = vec![to.signing.member_id()];
             self.step.changes.push(Change::MessageResent {
                 position,
                 id,
@@ -173,10 +175,10 @@ impl Device {
         }
         let kind = OutboxKind::Sync { sent_at_ms: now_ms };
         self.queue(sequence, kind, None, message.body, &[to]);
-        Ok(Some(sequence))
+        Some(sequence)
     }
 
-    /// Pushes the receipts and receipt requests that are due, and saves any changed receipt state.
+    /// Pushes the receipts and receipt requests that are due.
     pub(super) fn push_receipts(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
         let (receipts, counter) = (self.options().receipts, self.last_counter());
         for to in self.reachable() {
@@ -202,6 +204,9 @@ impl Device {
                 self.push_untracked(to.noise, &message.to_body(id), now_ms, rng);
             }
         }
+    }
+
+    pub(super) fn save_peers(&mut self) {
         for member in std::mem::take(&mut self.changed_peers) {
             let peer = self.conversation().and_then(|of| of.peers.get(&member));
             let change = Change::PeerSaved(member, peer.cloned().map(Box::new));
@@ -296,7 +301,7 @@ impl Device {
     }
 
     /// Whether the member sends receipts, if its announcement has arrived.
-    fn announces_receipts(&self, member: &SigningPublic) -> Option<bool> {
+    pub(super) fn announces_receipts(&self, member: &SigningPublic) -> Option<bool> {
         self.pin(member)?.has_feature(Capabilities::RECEIPTS)
     }
 

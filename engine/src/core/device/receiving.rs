@@ -63,6 +63,9 @@ impl Device {
                 exchange.handle_opened(*prekey, activity, now_ms)
             });
         }
+        if let ReadOutcome::Opened(opened, _) = &outcome {
+            self.read_clock(opened, now_ms);
+        }
         let opened = match outcome.check_age(now_ms) {
             ReadOutcome::Newer { .. }
                 if self.prekeys.is_enabled && Wrapper::parse(&blob.envelope).is_some() =>
@@ -201,6 +204,7 @@ impl Device {
                 self.record_members_copy(&opened, now_ms);
             }
             BodyKind::Control(ControlMessage::Copies(message)) if self.roster.is_some() => {
+                self.compare_sequences(&opened, &message, now_ms);
                 if let Some(relay) = relay {
                     self.receive_copy_control(&opened.author, relay, message, request, lookup);
                 }
@@ -269,7 +273,11 @@ impl Device {
         if !self.uses_several_relays() {
             return false;
         }
-        match self.inbox.is_handled(&opened.message_id(), lookup) {
+        let is_repeat = match (opened.tag, self.member(&opened.author)) {
+            (MessageTag::Sync, None) => self.inbox.has_arrived(&opened.message_id(), lookup),
+            _ => self.inbox.is_repeated_control(opened, lookup),
+        };
+        match is_repeat {
             Ok(false) => return false,
             Ok(true) => acknowledge(at, &mut self.step),
             Err(_) => self.inbox.restart_session(at.session, &mut self.step),
@@ -280,9 +288,7 @@ impl Device {
     /// Records a message that needs no handler, so that its author can learn that it has arrived.
     fn record_copy(&mut self, opened: &OpenedEnvelope, now_ms: u64) {
         if self.uses_several_relays() {
-            let id = opened.message_id();
-            self.inbox
-                .record(id, opened.timestamp_ms, now_ms, &mut self.step);
+            self.inbox.record_control(opened, now_ms, &mut self.step);
         }
     }
 

@@ -38,6 +38,7 @@ impl Outbox {
             let deleted = marks.deleted.iter().copied();
             queue.deleted = deleted.filter(|of| queue.copies.contains(*of)).collect();
             queue.kept = marks.kept;
+            queue.refused_through = marks.refused_through;
             queue.contact = marks.contact;
             queue.sole.clone_from(&marks.sole);
             queue.saved = Some(marks);
@@ -139,6 +140,7 @@ impl Queue {
         Marks {
             member: self.recipient.signing.as_bytes().to_vec(),
             kept: self.kept,
+            refused_through: self.refused_through,
             contact: self.contact,
             relays: relays.collect(),
             sole: self.sole.clone(),

@@ -43,11 +43,13 @@ impl Outbox {
             } else if may_ask || !queue.copies.control.is_empty() {
                 queue.silence.run(now_ms);
             }
+            let wants_query = std::mem::take(&mut queue.wants_query) && may_ask;
             for (relay, lane) in &mut queue.lanes {
                 lane.advance_timers(&queue.copies, may_ask, now_ms);
                 let is_last_chance = topology.stage == Stage::Closing && lane.pushing.is_empty();
                 let unanswered = lane.queries.unanswered;
                 let due = lane.take_query(&queue.copies, is_last_chance, now_ms);
+                let due = due.or_else(|| (wants_query && lane.is_up).then(Vec::new));
                 queries.extend(due.map(|sequences| Query {
                     recipient: queue.recipient,
                     relay: *relay,

@@ -19,6 +19,10 @@ pub(super) struct Queue {
     pub(super) copies: Copies,
     /// The copies that a counting relay has acknowledged. Those behind it are *waiting*.
     pub(super) kept: Cursor,
+    /// The last `Sync` copy that may be shown as refused by the recipient's clock.
+    pub(super) refused_through: u64,
+    /// Whether this step sends a query on each connected relay, even without a copy to list.
+    pub(super) wants_query: bool,
     /// The copies that the recipient has confirmed, until a step has room to remove them.
     pub(super) confirmed: BTreeSet<u64>,
     /// The waiting copies whose message the user has deleted. They are sent, but not kept.
@@ -50,6 +54,8 @@ impl Queue {
             recipient,
             copies: Copies::default(),
             kept: Cursor::START,
+            refused_through: 0,
+            wants_query: false,
             confirmed: BTreeSet::new(),
             deleted: BTreeSet::new(),
             lanes: BTreeMap::from([(None, only)]),

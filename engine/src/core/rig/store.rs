@@ -120,6 +120,14 @@ impl Lookup for Store {
         self.readable()?.resendable(counter, member)
     }
 
+    fn undelivered(
+        &self,
+        counter: u64,
+        member: &MemberId,
+    ) -> Result<Option<Resendable>, LookupError> {
+        self.readable()?.undelivered(counter, member)
+    }
+
     fn is_deleted(&self, author: &MemberId, app_id: &AppMessageId) -> Result<bool, LookupError> {
         self.readable()?.is_deleted(author, app_id)
     }

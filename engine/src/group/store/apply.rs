@@ -409,7 +409,8 @@ fn change_delivery(
         "UPDATE delivery SET state = ?3, failure = ?4, at_ms = ?5
              WHERE member = ?2 AND position =
                  coalesce((SELECT position FROM message WHERE id = ?1),
-                          (SELECT position FROM resend WHERE id = ?1))",
+                          (SELECT position FROM resend WHERE id = ?1))
+                 AND NOT (?3 = 'failed' AND state = 'onRelay' AND delivered_ms IS NOT NULL)",
         params![message.as_bytes(), member, state.code(), failure, at_ms],
     )
 }

@@ -66,7 +66,11 @@ pub(super) fn confirm(
     applied: &mut Applied,
 ) -> Result<(), StorageFault> {
     let change = match confirmation.is_read {
-        false => "delivered_ms = ?4 WHERE delivered_ms IS NULL",
+        false => {
+            "delivered_ms = ?4, failure = NULL, at_ms = iif(state = 'failed', ?4, at_ms),
+                 state = iif(state = 'failed', 'onRelay', state)
+             WHERE delivered_ms IS NULL"
+        }
         true => "read_ms = ?4 WHERE read_ms IS NULL AND delivered_ms IS NOT NULL",
     };
     let sql = format!(
@@ -155,6 +159,16 @@ impl Store {
         counter: u64,
         member: &MemberId,
     ) -> Result<Option<Resendable>, StorageFault> {
+        self.without_receipt(counter, member, Some("onRelay"))
+    }
+
+    /// Returns an action, or a message whose copy has no receipt and, if given, this `state`.
+    pub(super) fn without_receipt(
+        &self,
+        counter: u64,
+        member: &MemberId,
+        state: Option<&str>,
+    ) -> Result<Option<Resendable>, StorageFault> {
         // Rows with a position are messages or edits. They contain text, so check the audience.
         let sql = "SELECT position FROM counted WHERE counter = ?1 AND position IS NOT NULL";
         if let Some(position) = self.connection.optional(sql, [integer(counter)])?
@@ -167,14 +181,17 @@ impl Store {
                    SELECT position, message.body
                    FROM counted JOIN message USING (position) JOIN delivery USING (position)
                    WHERE counter = ?1 AND counted.body IS NULL
-                       AND member = ?2 AND state = 'onRelay' AND delivered_ms IS NULL";
-        self.connection
-            .first(sql, params![integer(counter), member.as_str()], |row| {
+                       AND member = ?2 AND state = coalesce(?3, state) AND delivered_ms IS NULL";
+        self.connection.first(
+            sql,
+            params![integer(counter), member.as_str(), state],
+            |row| {
                 Ok(Resendable {
                     position: row.get::<_, Option<i64>>(0)?.map(i64::unsigned_abs),
                     body: row.get(1)?,
                 })
-            })
+            },
+        )
     }
 
     /// Each author's highest counter among the unread messages up to `position`. Empty unless this
@@ -203,5 +220,52 @@ impl Store {
             },
         )?;
         Ok(counters)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sealpost_protocol::conversation::{Attributes, Serial};
+
+    use super::*;
+    use crate::core::issue::SendFailure;
+    use crate::core::message::DeliveryState;
+    use crate::core::step::{Change, Lookup as _};
+    use crate::group::store::actions::tests::text;
+    use crate::group::store::tests::{Home, member};
+
+    #[test]
+    fn expired_copy_is_undelivered_only_until_its_receipt_arrives() {
+        let home = Home::new();
+        let (mut store, to) = (home.open(), member(2).id);
+        let (mut row, mut attributes) = (text(1, 1, "hello"), Attributes::default());
+        attributes.serial = Some(Serial::after((0, 0)));
+        (row.own, row.body, row.recipients) = (true, attributes.add_to(&row.body), vec![member(2)]);
+        let message = row.id;
+        let expiry = || Change::DeliveryChanged {
+            message,
+            member: to.clone(),
+            state: DeliveryState::Failed(SendFailure::Expired),
+        };
+        store
+            .apply(&[Change::MessageStored(row), expiry()], None)
+            .unwrap();
+        assert!(store.undelivered(1, &to).unwrap().is_some());
+        assert!(store.resendable(1, &to).unwrap().is_none());
+        assert!(store.undelivered(1, &member(3).id).unwrap().is_none());
+
+        let receipt = Change::Confirmed(Confirmation {
+            member: to.clone(),
+            counters: 1..=1,
+            is_read: false,
+            at_ms: 5,
+        });
+        store.apply(&[receipt, expiry()], None).unwrap();
+        assert!(store.undelivered(1, &to).unwrap().is_none());
+        let stored = store.messages_after(0, 1).unwrap();
+        assert_eq!(
+            stored[0].deliveries[0].state,
+            DeliveryState::OnRelay { at_ms: 5 }
+        );
     }
 }

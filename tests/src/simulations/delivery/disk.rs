@@ -200,6 +200,14 @@ impl Lookup for Disk {
         self.tables.resendable(counter, member)
     }
 
+    fn undelivered(
+        &self,
+        counter: u64,
+        member: &MemberId,
+    ) -> Result<Option<Resendable>, LookupError> {
+        self.tables.undelivered(counter, member)
+    }
+
     fn is_deleted(&self, author: &MemberId, app_id: &AppMessageId) -> Result<bool, LookupError> {
         Ok(!self.forgets_app_ids && self.tables.is_deleted(author, app_id)?)
     }

@@ -1,5 +1,6 @@
 //! Delivery over several relays: keeping, spreading and confirming copies.
 
+mod clocks;
 mod network;
 mod wrapped;
 
@@ -166,7 +167,7 @@ fn short_lived_programs_spread_their_copies_and_back_off_their_queries() {
 }
 
 #[test]
-fn kept_copy_is_erased_by_a_deletion_outlives_its_timer_and_expires_without_failing() {
+fn kept_copy_is_erased_by_a_deletion_outlives_its_timer_and_expires_as_undelivered() {
     let mut network = Network::new();
     network.blobs_per_tick = 0;
     let ids = [network.send(), network.send(), network.send()];
@@ -185,10 +186,10 @@ fn kept_copy_is_erased_by_a_deletion_outlives_its_timer_and_expires_without_fail
     assert!(kept.eq(&network.sent[1..]));
     network.tick(OUTBOX_LIFE_MS);
     assert_eq!(network.unconfirmed(), 0);
-    assert!(matches!(
+    assert_eq!(
         state(&network, &ids[2]),
-        DeliveryState::OnRelay { .. }
-    ));
+        DeliveryState::Failed(SendFailure::Expired)
+    );
 }
 
 #[test]

@@ -15,7 +15,7 @@ use crate::core::relay_list::Hosting;
 use crate::core::rig::{HOME, Post, Rig, SECOND_MS, Store, acknowledged, issues, pushes, words};
 use crate::core::run_marker::RunMarker;
 use crate::core::status::{ConnectFailure, Connection};
-use crate::core::step::{Effect, Lookup as _, PushBatch, SessionId};
+use crate::core::step::{Effect, PushBatch, SessionId};
 use crate::core::timing::{
     CATCH_UP_MS_MAX, CONNECTING_RELAY_WAIT_MS, MARKER_HOLD_MS, RETIRED_RELAY_MS,
     SILENT_RELAY_WAIT_MS,
@@ -221,7 +221,7 @@ fn messages_that_overtake_their_authors_admission_keep_their_order() {
     assert_eq!(reader.shown(), [3, 4]);
     for sequence in 1..=4 {
         let id = MessageId::derive(&keys.signing, sequence);
-        assert_eq!(reader.rig.store.is_handled(&id), Ok(true), "{sequence}");
+        assert!(reader.rig.store.has_arrived(&id), "{sequence}");
     }
 }
 

@@ -71,9 +71,9 @@ impl World {
 
     /// Returns what each announcement with a prekey confirms, if its recipient has handled it.
     fn handled_announcements(&self, pair: Pair) -> impl Iterator<Item = Option<usize>> {
-        let handled = &self.nodes[pair.1].rows.handled;
+        let rows = &self.nodes[pair.1].rows;
         let announcements = self.wiretap.announcements.get(&pair).into_iter().flatten();
-        announcements.filter_map(|(id, confirms)| handled.contains_key(id).then_some(*confirms))
+        announcements.filter_map(|(id, confirms)| rows.has_arrived(id).then_some(*confirms))
     }
 
     /// Checks the blobs from the place `first` on, which have just been pushed.
