@@ -38,14 +38,6 @@ impl World {
                     let reader = self.device_called(member);
                     self.model.note_told(*message, reader, *state);
                 }
-                Change::OutboxEntryRemoved {
-                    sequence,
-                    recipient,
-                } => {
-                    let id = MessageId::derive(&self.nodes[index].signing, *sequence);
-                    self.model
-                        .note_dequeued(id, self.device_at(*recipient), clock_ms);
-                }
                 // Its age was judged when it came; the handler may have taken weeks.
                 Change::MessageHandled { id, .. } => {
                     let begun = self.nodes[index].begun.remove(id);
@@ -158,7 +150,7 @@ impl World {
     }
 
     /// The number of a device; one that doesn't exist where nobody is called so.
-    fn device_called(&self, member: &MemberId) -> usize {
+    pub(super) fn device_called(&self, member: &MemberId) -> usize {
         let mut nodes = self.nodes.iter();
         let found = nodes.find(|node| node.signing.member_id() == *member);
         found.map_or(usize::MAX, |node| node.device_of)

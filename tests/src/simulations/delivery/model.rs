@@ -60,8 +60,10 @@ pub(super) struct Fate {
     is_taken_back: bool,
     /// The recipient dropped a wrapper whose prekey it didn't have.
     was_unreadable: bool,
-    /// It was deleted or has expired, so the author keeps no copy to wrap again.
+    /// It was deleted, so the author keeps no copy to push again.
     is_unkept: bool,
+    /// The author has learned that the relay stored a copy.
+    pub(super) was_on_relay: bool,
 }
 
 /// A blob as the model knows it.
@@ -101,8 +103,8 @@ pub(super) struct Model {
     next_place: usize,
     /// The device that exists twice.
     copied: Option<usize>,
-    /// The ids and recipients of that device's control messages. Its other instance may use such an
-    /// id for a message, and the recipient handles only the first (`docs/wire/delivery.md`).
+    /// The ids and recipients of that device's control messages for release 0.1, which takes them
+    /// for texts. If the other instance uses such an id for a text, only the first is handled.
     contested: BTreeSet<(MessageId, usize)>,
     /// The device that is sent junk.
     pub(super) flooded: Option<usize>,
@@ -173,6 +175,7 @@ impl Model {
     pub(super) fn note_told(&mut self, id: MessageId, recipient: usize, state: DeliveryState) {
         if let Some(fate) = self.fates.get_mut(&(id, recipient)) {
             fate.told = Some(state);
+            fate.was_on_relay |= matches!(state, DeliveryState::OnRelay { .. });
         }
     }
 
@@ -192,13 +195,6 @@ impl Model {
         let ids = self.ids(id);
         for ((of, _), fate) in &mut self.fates {
             fate.is_unkept |= ids.contains(of);
-        }
-    }
-
-    /// The author, whose clock shows `clock_ms`, removes a copy from its outbox.
-    pub(super) fn note_dequeued(&mut self, id: MessageId, recipient: usize, clock_ms: u64) {
-        if let Some(fate) = self.fates.get_mut(&(id, recipient)) {
-            fate.is_unkept |= clock_ms >= self.sent[&id].sent_at_ms + OUTBOX_LIFE_MS;
         }
     }
 
@@ -222,7 +218,7 @@ impl Model {
         Ok(())
     }
 
-    /// A control message goes out.
+    /// A control message goes out to release 0.1.
     pub(super) fn note_control(&mut self, id: MessageId, author: usize, recipient: usize) {
         if self.is_copied(author) {
             self.contested.insert((id, recipient));
@@ -473,10 +469,12 @@ impl Model {
         self.next_place
     }
 
-    /// All is quiet: what isn't shown must have a reason. `state` is what the author knows.
+    /// All is quiet: what isn't shown must have a reason. `state` is what the author knows. If
+    /// the reader `confirms` the author's copies, the author must know of every loss.
     pub(super) fn judge_end(
         &self,
         state: impl Fn(&Sent, MessageId, usize) -> Option<DeliveryState>,
+        confirms: impl Fn(usize, usize) -> bool,
     ) -> Verdict {
         for ((id, reader), fate) in &self.fates {
             let sent = &self.sent[id];
@@ -497,7 +495,9 @@ impl Model {
                 return Err("a refused message has no failure".to_owned());
             }
             let is_done = fate.is_shown || fate.has_given_up || self.is_shown(*id, *reader);
-            let has_reason = has_failed || fate.is_outlived || fate.is_reported || fate.is_excused;
+            let may_go_unnoticed = fate.is_unkept || !confirms(sent.author, *reader);
+            let is_dropped = fate.is_outlived || fate.is_reported;
+            let has_reason = has_failed || fate.is_excused || (is_dropped && may_go_unnoticed);
             // Only a kept copy can be wrapped again (`docs/wire/prekeys.md`).
             let is_beyond_repair = fate.was_unreadable && fate.is_unkept;
             if !is_done && !has_reason && !is_beyond_repair {

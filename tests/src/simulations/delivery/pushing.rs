@@ -65,10 +65,10 @@ impl World {
             self.keys.encapsulations.push(first_part);
         }
         self.judge_life(index, is_message, opened.timestamp_ms)?;
-        if !is_message {
+        if !is_message && !self.nodes[to].mode.has_roster() {
             self.model
                 .note_control(opened.message_id(), self.nodes[index].device_of, to);
-        } else if !self.is_ending {
+        } else if is_message && !self.is_ending {
             self.model.judge_pushed(opened.message_id(), to)?;
             // The devices have exchanged prekeys while they were paired.
             let have_prekeys = [index, to].map(|node| self.nodes[node].mode) == [Mode::Shipped; 2];

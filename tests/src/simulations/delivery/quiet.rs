@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use sealpost_engine::core::issue::DeliveryIssue;
+use sealpost_engine::core::issue::{DeliveryIssue, SendFailure};
 use sealpost_engine::core::message::DeliveryState;
 use sealpost_relay::store::BlobId;
 
-use super::model::Verdict;
+use super::model::{Sent, Verdict};
 use super::plan::Faults;
 use super::world::{DAY_MS, World};
 
@@ -105,19 +105,24 @@ impl World {
 
     pub(super) fn judge_end(&self) -> Verdict {
         let ids: Vec<_> = self.nodes.iter().map(|node| node.device.me().id).collect();
-        self.model.judge_end(|sent, id, reader| {
+        let state = |sent: &Sent, id, reader: usize| {
             let disk = &self.nodes[sent.author].disk;
             let position = disk.position(&id)?;
             disk.deliveries
                 .get(&(position, ids[reader].clone()))
                 .copied()
+        };
+        self.model.judge_end(state, |from, to| {
+            let keeps_copies = |index: usize| self.nodes[index].mode.keeps_copies();
+            keeps_copies(from) && keeps_copies(to) && !self.has_copied_end(from, to)
         })?;
         self.judge_failed()?;
         self.judge_given_up()?;
         self.judge_copies()
     }
 
-    /// Every message that failed has its issue in the store, once under each of its ids.
+    /// Every message that failed has its issue in the store, once under each of its ids. A kept
+    /// copy that expires or is refused as too old has none.
     fn judge_failed(&self) -> Verdict {
         for (index, node) in self.nodes.iter().enumerate() {
             let mut said = BTreeMap::new();
@@ -131,13 +136,18 @@ impl World {
             if let Some(count) = said.values().find(|count| **count > 1) {
                 return Err(says(*count));
             }
-            for ((position, _), state) in &node.disk.deliveries {
+            for ((position, member), state) in &node.disk.deliveries {
                 let DeliveryState::Failed(failure) = state else {
                     continue;
                 };
                 let handle = node.disk.message_handle(*position);
                 let ids = handle.map(|handle| handle.ids).unwrap_or_default();
-                if !ids.iter().any(|id| said.contains_key(&(*id, *failure))) {
+                let reader = self.device_called(member);
+                let mut fates = ids
+                    .iter()
+                    .filter_map(|id| self.model.fates.get(&(*id, reader)));
+                let was_kept = *failure == SendFailure::Expired && fates.any(|of| of.was_on_relay);
+                if !was_kept && !ids.iter().any(|id| said.contains_key(&(*id, *failure))) {
                     return Err(says(0));
                 }
             }

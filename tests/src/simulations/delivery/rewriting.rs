@@ -96,12 +96,16 @@ impl World {
         if !self.step(index)? {
             return Ok(());
         }
-        if has_left {
+        let node = &self.nodes[index];
+        let is_queued = ids.iter().any(|id| node.disk.is_queued(&node.signing, id));
+        // Once a kept copy shows as failed, only the outbox may still know that it has left.
+        let mut fates = self.model.fates.iter();
+        let was_on_relay = fates.any(|((id, _), fate)| fate.was_on_relay && ids.contains(id));
+        if has_left || (is_queued && was_on_relay) {
             self.model.note_deleted(root);
         } else {
             self.model.note_taken_back(root);
-            let node = &self.nodes[index];
-            if ids.iter().any(|id| node.disk.is_queued(&node.signing, id)) {
+            if is_queued {
                 return Err("a deleted message goes on waiting".to_owned());
             }
         }
