@@ -517,6 +517,8 @@ delivery-malformed = das Relay konnte sie nicht lesen
     .action = Aktualisiere Sealpost auf diesem Gerät und schreibe sie noch einmal.
 delivery-expired = 30 Tage lang nicht angenommen
     .action = Das Relay war 30 Tage lang nicht zu erreichen. Prüfe es und schreibe sie noch einmal.
+undelivered = nicht rechtzeitig zugestellt
+    .action = Das Relay oder das andere Gerät war 30 Tage lang nicht zu erreichen, oder eine Uhr geht falsch. Prüfe das. Geht die Nachricht dann nicht hinaus, sende sie noch einmal.
 rejection-inbox-full = { $whom ->
     [me] Das Postfach dieses Geräts auf dem Relay ist voll
     [none] Das Postfach eines Geräts auf dem Relay ist voll

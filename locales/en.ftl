@@ -513,6 +513,8 @@ delivery-malformed = the relay couldn’t read it
     .action = Update Sealpost on this device, then send it again.
 delivery-expired = not accepted within 30 days
     .action = The relay was unreachable for 30 days. Check it, then send the message again.
+undelivered = not delivered in time
+    .action = The relay or the other device was unreachable for 30 days, or a clock is wrong. Check them. If the message doesn’t go out then, send it again.
 rejection-inbox-full = { $whom ->
     [me] This device’s inbox on the relay is full
     [none] A device’s inbox on the relay is full

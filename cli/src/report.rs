@@ -32,7 +32,7 @@ pub(crate) use self::protection::ProtectionReport;
 pub(crate) use self::relays::RelayList;
 use crate::arguments::Lifetime;
 use crate::output::to_json;
-use crate::texts::{self, Fields, issue_text};
+use crate::texts::{self, Fields, issue_text, junk_text};
 
 /// One thing that a command prints. The variant's name is the JSON's `type`. `told` says whether
 /// the relay has the news for the other members.
@@ -682,12 +682,17 @@ impl Report {
             Self::Membership { hash, .. } => json!({ "hash": hash.get(..16) }),
             Self::Invitation { seconds, .. } => json!({ "in_minutes": seconds.is_multiple_of(60) }),
             Self::Member { shows_key, .. } => json!({ "shows_key": shows_key }),
-            Self::Issue { junk: true, .. } => {
-                json!({ "explained": texts::text("junk", &Value::Null) })
+            Self::Issue {
+                junk: true, issue, ..
+            } => {
+                json!({ "explained": junk_text(issue, None) })
             }
             Self::DeliveryIssue(IssueReport {
-                junk: true, count, ..
-            }) => json!({ "explained": texts::text("junk", &json!({ "count": count })) }),
+                junk: true,
+                issue,
+                count,
+                ..
+            }) => json!({ "explained": junk_text(issue, *count) }),
             Self::Issue { issue, .. } => json!({ "explained": issue_text(issue) }),
             Self::DeliveryIssue(report) => {
                 let (from, until) = report.missing_ms.unzip();

@@ -49,6 +49,15 @@ pub(crate) fn issue_text(code: &str) -> String {
     }
 }
 
+/// Explains a group's junk, given the code of the `newest`.
+pub(crate) fn junk_text(newest: &str, count: Option<u64>) -> String {
+    let too_old = newest == "unreadable.expired";
+    text(
+        "junk",
+        &serde_json::json!({ "count": count, "too_old": too_old }),
+    )
+}
+
 /// Turns camelCase into lower-case words with a separator.
 pub(crate) fn separate_words(name: &str, separator: char) -> String {
     let word_start = |letter: char| letter.is_ascii_uppercase().then_some(separator);

@@ -71,7 +71,10 @@ waiting-lines = { $has_waiting ->
 junk = { $has_count ->
         [yes] { junk-count }
        *[no] Unreadable data was
-    } ignored. Anyone who knows this device's key can send such data, so nothing needs to be done.
+    } ignored. { $too_old ->
+        [yes] The latest seemed over 60 days old, so a clock may be wrong. Check the date here and on the other devices.
+       *[no] Anyone who knows this device's key can send such data, so nothing needs to be done.
+    }
 junk-count = { $count ->
         [one] 1 unreadable message was
        *[other] { $count } unreadable messages were
@@ -239,6 +242,7 @@ note-relay-not-asked = Only what had arrived before is printed. { $has_cause ->
     }
 note-protection-unknown = Which devices have forward secrecy can't be shown. { $cause }
 note-retrying = { $cause } Sealpost will try again.
+note-refused = Stored, but not delivered: { $cause }
 note-waiting = Stored, and waiting for the relay: { $cause }
 note-wormhole-unread = { $count ->
         [one] 1 earlier message is unread; `sealpost wormhole keep tail` prints it.
@@ -1233,6 +1237,9 @@ recipients-missed = { $of ->
         [0] The message will not reach any of its recipients.
        *[other] The message will not reach { $failed } of { $of } devices.
     }
+error-clock-refuses = The clock of { $names } was over 60 days ahead of this computer's at the last contact.
+    .why = The message is refused there as too old until the wrong clock is corrected.
+    .action = Check the date on both devices, and switch on automatic time.
 error-relay-slow = { $target ->
         [link] The other device has not confirmed it yet.
        *[group] The relay has not confirmed it yet.

@@ -37,12 +37,12 @@ describe("the state of an own message", () => {
     ["On relay for 2 of 2", delivery("onRelay", recipients("onRelay", "onRelay"))],
     ["On relay for 6 of 7 · 1 waiting", delivery("waiting", recipients("waiting", ...Array<"onRelay">(6).fill("onRelay")))],
     ["On relay for 1 of 2 · 1 sending", delivery("sending", recipients("sending", "onRelay"))],
-    ["Failed: not accepted within 30 days", delivery("failed", recipients("failed", "failed"), "expired")],
+    ["Failed: not delivered in time", delivery("failed", recipients("failed", "failed"), "expired")],
     ["On relay for 1 of 2 · 1 failed: too large for the relay", delivery("failed", recipients("failed", "onRelay"), "tooLarge")],
     ["Desktop’s inbox on the relay is full", delivery("sending", [rejected("Desktop", "inboxFull")])],
     ["A device’s inbox on the relay is full", delivery("sending", [rejected("", "inboxFull")])],
     ["On relay for 1 of 3 · The relay is full", delivery("waiting", [...recipients("onRelay", "waiting"), rejected("Desktop", "relayFull")])],
-    ["Failed: not accepted within 30 days", delivery("failed", [...recipients("failed"), rejected("Desktop", "inboxFull")], "expired")],
+    ["Failed: not delivered in time", delivery("failed", [...recipients("failed"), rejected("Desktop", "inboxFull")], "expired")],
     ["On relay", delivery("onRelay", [silent])],
     ["Delivered", delivery("onRelay", [stored])],
     ["Read", delivery("onRelay", [seen])],
@@ -65,7 +65,7 @@ describe("the state of an own message", () => {
       "Waiting",
       "Sending",
       "On relay",
-      "Failed: not accepted within 30 days",
+      "Failed: not delivered in time",
     ]);
   });
 

@@ -22,7 +22,7 @@ const stateKeys: Record<Stage, string> = {
 };
 
 const reasonKeys: Record<FailureReason, string> = {
-  expired: "delivery-expired",
+  expired: "undelivered",
   malformed: "delivery-malformed",
   tooLarge: "delivery-too-large",
   upload: "delivery-upload",

@@ -22,6 +22,10 @@ describe("delivery issues", () => {
     }
   });
 
+  it("point to the clocks if the newest junk was too old", () => {
+    expect(issueText({ code: "junk", args: { count: 2, newest: "unreadable.expired" } }).action).toContain("Check both clocks");
+  });
+
   it("count junk in one entry that doesn't ask for an update", () => {
     const { what, why, action } = issueText({ code: "junk", args: { count: 6325 } });
     expect(what).toBe("6,325 unreadable messages were ignored");

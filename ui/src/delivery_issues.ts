@@ -27,7 +27,9 @@ export function issueText({ code, args: given }: Pick<IssueView, "code" | "args"
   const { since } = given;
   const args: IssueView["args"] = { ...given, name, date: typeof since === "number" ? formatDate(since) : "" };
   const areSeveralHeld = code === "heldForUpgrade" && Number(args["count"]) > 1;
-  return { what: t(areSeveralHeld ? "issues-held" : key, args), why: t(`${key}.why`, args), action: t(`${key}.action`, args) };
+  // Unlike other junk, a message that seems too old may come from a member whose clock is wrong.
+  const cause = args["newest"] === "unreadable.expired" ? issueKey("unreadable.expired") : key;
+  return { what: t(areSeveralHeld ? "issues-held" : key, args), why: t(`${cause}.why`, args), action: t(`${cause}.action`, args) };
 }
 
 /** The span from which messages may be missing, or how many a member has missed. */

@@ -6,7 +6,9 @@
 use std::time::Duration;
 
 use sealpost_client::event::Event;
-use sealpost_client::view::{self, DeliveryState, Obstacle, OutboxView, RelayRejection};
+use sealpost_client::view::{
+    self, DeliveryState, DeliveryView, FailureReason, Obstacle, OutboxView, RelayRejection,
+};
 use serde_json::Value;
 use tokio::time::{Instant, timeout, timeout_at};
 
@@ -60,10 +62,13 @@ pub(super) async fn wait_for_receipts(
         if !is_current && let Ok(freshness) = timeout_at(deadline, group.read_inbox()).await {
             is_current = freshness? != view::Freshness::Offline;
         }
-        let report = ReceiptReport::from(group.message(message_id).await?);
+        let message = group.message(message_id).await?;
+        let refusal = message.delivery.as_ref().and_then(clock_refusal);
+        let report = ReceiptReport::from(message);
         let awaited = report.awaited.clone();
         if is_current && awaited.is_empty() {
-            return group.output.print(Report::Delivered(report));
+            group.output.print(Report::Delivered(report))?;
+            return refusal.map_or(Ok(()), |cause| Err(still_waiting(&cause, "group")));
         }
         let failure = |exit| {
             Failure::new("not-confirmed-yet", exit).with(
@@ -118,6 +123,13 @@ pub(super) async fn wait_for_relay(
                 failed,
                 of,
             })?;
+            if let Some(refusal) = outbox.delivery.as_ref().and_then(clock_refusal) {
+                if wait_s.is_some() {
+                    return Err(still_waiting(&refusal, "group"));
+                }
+                group.output.warn(&refusal, "refused");
+                return Ok(());
+            }
             return match failed == 0 && outbox.delivery.is_some() {
                 true => Ok(()),
                 false => Err(Failure::new("send-failed", Exit::Relay)
@@ -144,6 +156,19 @@ pub(super) async fn wait_for_relay(
         }
         delivery_changed(group, end).await?;
     }
+}
+
+/// Names the members that refuse a new message as too old, unless a copy has failed for good.
+fn clock_refusal(delivery: &DeliveryView) -> Option<Failure> {
+    let failed = delivery
+        .recipients
+        .iter()
+        .filter(|copy| copy.state == DeliveryState::Failed);
+    let names: Vec<&str> = failed
+        .map(|copy| (copy.reason == Some(FailureReason::Expired)).then_some(copy.name.as_str()))
+        .collect::<Option<_>>()?;
+    let failure = Failure::new("clock-refuses", Exit::TimedOut);
+    (!names.is_empty()).then(|| failure.with("names", names.join(", ")))
 }
 
 async fn delivery_changed(
@@ -208,12 +233,16 @@ pub(super) fn unfinished(
         Into::into,
     );
     if wait_s.is_some() {
-        return Err(Failure::new("still-waiting", Exit::TimedOut)
-            .with("target", target)
-            .with("cause", failure.cause()));
+        return Err(still_waiting(&failure, target));
     }
     output.warn(&failure, "waiting");
     Ok(())
+}
+
+fn still_waiting(cause: &Failure, target: &str) -> Failure {
+    Failure::new("still-waiting", Exit::TimedOut)
+        .with("target", target)
+        .with("cause", cause.cause())
 }
 
 pub(super) fn interrupted_send(target: &str) -> Failure {

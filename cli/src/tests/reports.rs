@@ -494,6 +494,14 @@ fn junk_has_a_count_and_asks_for_no_update() {
 }
 
 #[test]
+fn junk_that_was_too_old_points_to_the_clocks() {
+    let issue = json!({ "group": "", "groupName": "", "id": 0, "code": "junk", "atMs": AT_MS, "action": "dismiss" });
+    let args = json!({ "args": { "count": 2, "newest": "unreadable.expired" } });
+    let text = text(&view::<IssueView>(issue, &args).into());
+    assert!(text.contains("a clock may be wrong") && !text.contains("nothing needs"));
+}
+
+#[test]
 fn auto_save_names_its_folder_safely_or_says_that_it_is_off() {
     let report = |folder: Option<&str>| Report::AutoSave {
         group: "000001".to_owned(),

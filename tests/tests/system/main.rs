@@ -6,6 +6,7 @@ mod away_from_home;
 mod backups;
 mod bad_input;
 mod canary;
+mod clocks;
 mod cluster;
 mod crash;
 mod delivery_issues;
