@@ -62,7 +62,9 @@ pub(super) struct Fate {
     was_unreadable: bool,
     /// It was deleted, so the author keeps no copy to push again.
     is_unkept: bool,
-    /// The author has learned that the relay stored a copy.
+    /// The author has got the relay's `Ack` for a copy.
+    pub(super) was_acknowledged: bool,
+    /// The author has shown a copy as being on the relay.
     pub(super) was_on_relay: bool,
 }
 

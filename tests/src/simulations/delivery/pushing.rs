@@ -106,6 +106,17 @@ impl World {
                 break;
             }
         }
+        for (push, answer) in batch.iter().zip(&answers) {
+            if let Some(Known {
+                id: Some(id),
+                recipient,
+                ..
+            }) = self.known(&push.envelope)
+                && let Ok(fate) = self.model.fate(id, recipient)
+            {
+                fate.was_acknowledged |= answer.outcome == PushOutcome::Stored;
+            }
+        }
         self.report(index, &batch, &answers);
         self.step(index).map(|_| ())
     }

@@ -98,10 +98,12 @@ impl World {
         }
         let node = &self.nodes[index];
         let is_queued = ids.iter().any(|id| node.disk.is_queued(&node.signing, id));
-        // Once a kept copy shows as failed, only the outbox may still know that it has left.
+        // Only the outbox knows that a copy has left which shows as failed by now, or which waits
+        // again because its prekey was replaced in flight.
         let mut fates = self.model.fates.iter();
-        let was_on_relay = fates.any(|((id, _), fate)| fate.was_on_relay && ids.contains(id));
-        if has_left || (is_queued && was_on_relay) {
+        let was_acknowledged =
+            fates.any(|((id, _), fate)| fate.was_acknowledged && ids.contains(id));
+        if has_left || (is_queued && was_acknowledged) {
             self.model.note_deleted(root);
         } else {
             self.model.note_taken_back(root);
