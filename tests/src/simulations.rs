@@ -9,7 +9,7 @@
 //! | [`link`] | two linked devices and their mailbox |
 //! | [`membership`] | concurrent admissions and removals |
 //! | [`receipt`] | receipts and resending, on a relay that loses blobs |
-//! | [`relays`] | a group with several relays, and its list of them |
+//! | [`relays`] | a group with several relays, and its list of them; a [year](relays::year) of such a group |
 //! | [`transfer`] | a file transfer, with its relay and disks |
 //! | [`wormhole`] | a lasting wormhole and its mailbox |
 

@@ -1,13 +1,13 @@
 //! `make sim`: simulated histories until the time is up.
 //!
-//! File transfers and receipts each get a tenth of the time, groups with several relays three
-//! tenths, and message delivery gets the rest. `--only` selects one of `delivery`, `relays`,
-//! `transfers` and `receipts`.
+//! The simulations share the time by their weights. `--only` selects one of `delivery`, `relays`,
+//! `year`, `transfers` and `receipts`.
 //!
 //! `--seconds N` sets the duration and `--first N` the first seed. `--seed N` replays one history
 //! and prints its log. Progress is printed every ten seconds, and each simulation ends with its
 //! totals. A history that fails is reported with its seed.
 
+use std::collections::BTreeMap;
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
@@ -39,13 +39,15 @@ struct Simulation {
     run: fn(u64, bool) -> Outcome,
 }
 
+#[derive(Default)]
 struct Outcome {
     steps: u64,
     violation: Option<String>,
     log: Vec<String>,
+    counts: BTreeMap<&'static str, u64>,
 }
 
-const SIMULATIONS: [Simulation; 4] = [
+const SIMULATIONS: [Simulation; 5] = [
     Simulation {
         name: "delivery",
         weight: 5,
@@ -60,6 +62,7 @@ const SIMULATIONS: [Simulation; 4] = [
                 steps: history.steps,
                 violation: history.violation,
                 log: history.log,
+                ..Outcome::default()
             }
         },
     },
@@ -77,6 +80,25 @@ const SIMULATIONS: [Simulation; 4] = [
                 steps: history.steps,
                 violation: history.violation,
                 log: history.log,
+                ..Outcome::default()
+            }
+        },
+    },
+    Simulation {
+        name: "year",
+        weight: 2,
+        run: |seed, is_logged| {
+            let run = if is_logged {
+                relays::year::run_logged
+            } else {
+                relays::year::run
+            };
+            let history = run(seed);
+            Outcome {
+                steps: history.steps,
+                violation: history.violation,
+                log: history.log,
+                counts: history.counts,
             }
         },
     },
@@ -94,6 +116,7 @@ const SIMULATIONS: [Simulation; 4] = [
                 steps: history.steps,
                 violation: history.violation,
                 log: history.log,
+                ..Outcome::default()
             }
         },
     },
@@ -106,6 +129,7 @@ const SIMULATIONS: [Simulation; 4] = [
                 steps: history.steps,
                 violation: history.violation,
                 log: history.log,
+                ..Outcome::default()
             }
         },
     },
@@ -149,7 +173,7 @@ fn simulate() -> anyhow::Result<u64> {
     let chosen: Vec<_> = SIMULATIONS.iter().filter(is_chosen).collect();
     let first = chosen
         .first()
-        .context("--only takes delivery, relays, transfers or receipts")?;
+        .context("--only takes delivery, relays, year, transfers or receipts")?;
     if let Some(seed) = options.single {
         let history = (first.run)(seed, true);
         for line in &history.log {
@@ -189,6 +213,7 @@ fn search(simulation: &Simulation, first: u64, time: Duration) -> u64 {
     let next = AtomicU64::new(first);
     let steps = AtomicU64::new(0);
     let violations = AtomicU64::new(0);
+    let totals = Mutex::new(BTreeMap::<_, u64>::new());
     let said_at = Mutex::new(start);
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     std::thread::scope(|scope| {
@@ -198,6 +223,10 @@ fn search(simulation: &Simulation, first: u64, time: Duration) -> u64 {
                     let seed = next.fetch_add(1, Ordering::Relaxed);
                     let history = (simulation.run)(seed, false);
                     steps.fetch_add(history.steps, Ordering::Relaxed);
+                    for (what, count) in history.counts {
+                        let mut totals = totals.lock().unwrap_or_else(PoisonError::into_inner);
+                        *totals.entry(what).or_default() += count;
+                    }
                     if let Some(violation) = history.violation {
                         violations.fetch_add(1, Ordering::Relaxed);
                         say(&format!("ONLY={name} SEED={seed}: {violation}"));
@@ -213,6 +242,9 @@ fn search(simulation: &Simulation, first: u64, time: Duration) -> u64 {
             });
         }
     });
+    for (what, count) in totals.into_inner().unwrap_or_else(PoisonError::into_inner) {
+        say(&format!("{count:9} {what}"));
+    }
     let histories = next.into_inner() - first;
     let violations = violations.into_inner();
     say(&format!(

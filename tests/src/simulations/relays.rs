@@ -23,7 +23,9 @@ mod trace;
 mod users;
 mod wiretap;
 mod world;
+pub mod year;
 
+use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
@@ -70,6 +72,8 @@ pub struct History {
     pub splits: u64,
     /// How often a stolen store was tried on a wrapper to an erased prekey.
     pub locked: u64,
+    /// How often each fault, outcome and exception of a [`year`] occurred.
+    pub counts: BTreeMap<&'static str, u64>,
     /// The trace up to the violation, if it was asked for.
     pub log: Vec<String>,
 }
@@ -77,7 +81,7 @@ pub struct History {
 /// Runs the history of `seed`.
 #[must_use]
 pub fn run(seed: u64) -> History {
-    run_in(World::new(seed))
+    run_in(World::new(seed), play)
 }
 
 /// Runs the history of `seed` and keeps its trace.
@@ -85,7 +89,7 @@ pub fn run(seed: u64) -> History {
 pub fn run_logged(seed: u64) -> History {
     let mut world = World::new(seed);
     world.is_logged = true;
-    run_in(world)
+    run_in(world, play)
 }
 
 /// Runs the history of `seed` with devices that break one rule.
@@ -94,10 +98,10 @@ pub fn run_mutated(seed: u64, mutation: Mutation) -> History {
     let mut world = World::new(seed);
     world.mutation = Some(mutation);
     (world.has_mishaps, world.ending) = (false, Ending::Plain);
-    run_in(world)
+    run_in(world, play)
 }
 
-fn run_in(mut world: World) -> History {
+fn run_in(mut world: World, play: fn(&mut World) -> Verdict) -> History {
     let verdict = catch_unwind(AssertUnwindSafe(|| play(&mut world)));
     if let Err(violation) = verdict.unwrap_or_else(|_| Err("a machine panics".to_owned())) {
         world.note_final_state();

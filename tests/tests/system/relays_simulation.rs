@@ -1,7 +1,7 @@
 //! Groups with several relays under faults. `make sim ONLY=relays` runs further seeds.
 
 use sealpost_testkit::tier::by_tier;
-use sealpost_tests::simulations::relays::{Mutation, run, run_logged, run_mutated};
+use sealpost_tests::simulations::relays::{Mutation, run, run_logged, run_mutated, year};
 
 #[test]
 fn texts_arrive_once_and_in_order_whichever_relays_fail() {
@@ -67,4 +67,25 @@ fn a_seed_gives_the_same_history_with_and_without_its_trace() {
     let mut traced = run_logged(2);
     assert!(!std::mem::take(&mut traced.log).is_empty());
     assert_eq!(traced, run(2));
+}
+
+#[test]
+fn members_agree_and_no_text_is_lost_after_a_year_of_faults() {
+    let (histories, mut pairs) = (by_tier(2, 24), 0);
+    for seed in 1..=histories {
+        let history = year::run(seed);
+        assert_eq!(history.violation, None, "make sim ONLY=year SEED={seed}");
+        pairs += history.counts.get("pairs compared").unwrap_or(&0);
+    }
+    assert!(pairs >= histories, "{pairs} pairs were compared");
+}
+
+/// Searches like [`assert_found`].
+#[test]
+fn a_year_fails_when_the_repair_is_taken_out() {
+    for (first_seed, violation) in [(2, "disagree about"), (6, "sealed for a removed device")] {
+        let mut found = (first_seed..first_seed + 30)
+            .filter_map(|seed| year::run_mutated(seed, Mutation::NeverRepairs).violation);
+        assert!(found.any(|found| found.contains(violation)), "{violation}");
+    }
 }

@@ -161,7 +161,7 @@ impl World {
         Ok(())
     }
 
-    fn is_of_removal(&self, push: &Push) -> bool {
+    pub(super) fn is_of_removal(&self, push: &Push) -> bool {
         let opened = self.open(push);
         let kind = Body::decode(&opened.body).kind;
         opened.tag == MessageTag::GroupManifest
@@ -294,7 +294,7 @@ impl World {
     }
 
     /// Whether the relay works, and both devices know it and haven't dropped it.
-    fn share(&self, (a, b): Pair, relay: usize) -> bool {
+    pub(super) fn share(&self, (a, b): Pair, relay: usize) -> bool {
         let can_use = |node: usize| {
             let route = self.nodes[node]
                 .device

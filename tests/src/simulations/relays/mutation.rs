@@ -1,13 +1,19 @@
 //! Deliberate faults in the devices' behaviour, which show that the judge can fail.
 
+use std::ops::RangeInclusive;
+
 use sealpost_engine::core::prekeys::Exchange;
 use sealpost_engine::core::step::{Change, Push};
 use sealpost_protocol::body::{Body, BodyKind};
-use sealpost_protocol::envelope::OpenedEnvelope;
+use sealpost_protocol::envelope::{MessageTag, OpenedEnvelope, Sealing, seal};
 
 use super::judge::Verdict;
 use super::network::Path;
 use super::world::World;
+use crate::simulations::key_log::open;
+
+/// The fields of an app message with which members compare and repair their state.
+const REPAIR_FIELDS: RangeInclusive<usize> = 27..=30;
 
 /// A rule that every device breaks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,6 +28,8 @@ pub enum Mutation {
     NeverRotates,
     /// The founders forget each other's prekeys.
     ForgetsPrekeys,
+    /// Messages lack the fields with which members compare and repair their state.
+    NeverRepairs,
 }
 
 impl World {
@@ -34,6 +42,27 @@ impl World {
             }
             _ => false,
         }
+    }
+
+    /// Returns what the relay stores in place of a push, if that differs.
+    pub(super) fn mutate_push(&mut self, from: usize, push: &Push) -> Option<Push> {
+        if self.mutation != Some(Mutation::NeverRepairs) {
+            return None;
+        }
+        let recipient = &self.nodes[self.node_of(push.recipient)];
+        let opened = open(&recipient.secret, &push.envelope)?;
+        let body = without_repair_fields(&opened.body)
+            .filter(|body| opened.tag == MessageTag::Sync && *body != opened.body)?;
+        let sealing = Sealing {
+            author: &self.nodes[from].rows.secrets.signing,
+            recipient: &push.recipient,
+            sequence: opened.sequence,
+            timestamp_ms: opened.timestamp_ms,
+            tag: opened.tag,
+            body: &body,
+        };
+        let envelope = seal(&sealing, &mut self.rng).expect("it has only become shorter");
+        Some(Push { envelope, ..*push })
     }
 
     pub(super) fn note_acknowledged(&mut self, push: &Push) {
@@ -94,4 +123,28 @@ impl World {
         let opened = self.read(self.node_of(push.recipient), &push.envelope);
         opened.expect("devices push no junk").0
     }
+}
+
+/// Copies the other fields of a Protocol Buffers message. Returns `None` if it is no app message.
+fn without_repair_fields(mut rest: &[u8]) -> Option<Vec<u8>> {
+    let mut kept = Vec::new();
+    while !rest.is_empty() {
+        let field = rest;
+        let (key, value) = (take_varint(&mut rest)?, take_varint(&mut rest)?);
+        match key & 7 {
+            0 => {}
+            2 => rest = rest.get(value..)?,
+            _ => return None,
+        }
+        if !REPAIR_FIELDS.contains(&(key >> 3)) {
+            kept.extend(&field[..field.len() - rest.len()]);
+        }
+    }
+    Some(kept)
+}
+
+fn take_varint(rest: &mut &[u8]) -> Option<usize> {
+    let last = rest.iter().position(|byte| *byte < 0x80)?;
+    let bytes = rest.split_off(..=last)?.iter().rev();
+    Some(bytes.fold(0, |value, byte| value << 7 | usize::from(byte & 0x7f)))
 }

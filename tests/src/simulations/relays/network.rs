@@ -330,7 +330,8 @@ impl World {
             return Err(Rejection::Unavailable);
         }
         if !self.mutation_skips(push) && !self.loses(push) {
-            self.relays[path.relay].store(push, self.now_ms)?;
+            let mutated = self.mutate_push(path.node, push);
+            self.relays[path.relay].store(mutated.as_ref().unwrap_or(push), self.now_ms)?;
             self.note_acknowledged(push);
         }
         Ok(())

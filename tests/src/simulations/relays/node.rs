@@ -56,7 +56,7 @@ pub(super) struct Node {
     pub(super) backup: Option<Rows>,
     /// How many prekeys the wiretap had when the backup was last restored.
     pub(super) prekeys_before_restore: usize,
-    markers: BTreeSet<RunMarker>,
+    pub(super) markers: BTreeSet<RunMarker>,
     pub(super) secret: NoiseSecret,
 }
 

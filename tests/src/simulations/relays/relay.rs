@@ -30,6 +30,7 @@ pub(super) struct Relay {
     /// How many of the pushes it refuses temporarily at the moment.
     pub(super) refusal_percent: usize,
     pub(super) inboxes: Inboxes,
+    plan: RelayPlan,
     secret: NoiseSecret,
 }
 
@@ -59,6 +60,7 @@ impl Relay {
             has_batches: !rng.next_u32().is_multiple_of(3),
             refusal_percent: 0,
             inboxes: Inboxes::new(plan),
+            plan,
             secret,
         }
     }
@@ -74,6 +76,10 @@ impl Relay {
 
     pub(super) fn hosting(&self) -> Hosting {
         Hosting::new(self.secret.clone(), self.address.clone(), None)
+    }
+
+    pub(super) fn lose_store(&mut self) {
+        self.inboxes = Inboxes::new(self.plan);
     }
 
     pub(super) fn store(&mut self, push: &Push, now_ms: u64) -> Result<(), Rejection> {

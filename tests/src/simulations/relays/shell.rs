@@ -57,7 +57,10 @@ impl World {
         }
         for change in &step.changes {
             self.note_change(index, change);
-            self.judge_change(index, change)?;
+            match self.is_year {
+                true => self.record_shown(index, change),
+                false => self.judge_change(index, change)?,
+            }
         }
         self.mutate_changes(index, &mut step.changes);
         self.nodes[index].rows.write(step.changes);
@@ -127,7 +130,10 @@ impl World {
     fn push(&mut self, node: usize, relay: usize, pushes: Vec<Push>) -> Verdict {
         let path = self.mutate_path(Path { node, relay });
         self.history.batches += u64::from(pushes.len() > 1);
-        self.judge_pushes(path, &pushes)?;
+        match self.is_year {
+            true => self.judge_sealing((node, self.node_of(pushes[0].recipient)), &pushes)?,
+            false => self.judge_pushes(path, &pushes)?,
+        }
         self.send_pushes(path, pushes);
         Ok(())
     }

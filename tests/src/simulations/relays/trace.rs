@@ -9,6 +9,7 @@ use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::copy_control::CopyControl;
 use sealpost_protocol::envelope::MessageTag;
+use sealpost_protocol::internal::repair::RepairFields;
 use sealpost_protocol::manifest::SignedManifest;
 
 use super::judge::number_of;
@@ -50,6 +51,7 @@ impl World {
     pub(super) fn note_final_state(&mut self) {
         for node in 0..self.nodes.len() {
             self.note(|world| format!("= d{node} has the members {:?}", world.view_of(node)));
+            self.note(|world| format!("= d{node} knows {}", world.describe_manifests(node)));
             for listed in self.nodes[node].device.group_relays().relays {
                 let (relay, state) = (self.relay_of(listed.key), listed.state);
                 self.note(|_| {
@@ -69,6 +71,23 @@ impl World {
         }
     }
 
+    /// Lists a device's manifests as `version:issuer[members]`.
+    fn describe_manifests(&self, node: usize) -> String {
+        let stored = self.nodes[node].rows.membership.iter();
+        let known = stored.flat_map(|of| of.manifests.values());
+        let mut manifests = Vec::from_iter(known.map(|known| &known.manifest));
+        manifests.sort_by_key(|manifest| manifest.version());
+        let keys = || self.nodes.iter().map(|node| node.keys.signing);
+        let described = manifests.iter().map(|manifest| {
+            let issuer = keys().position(|key| key == *manifest.issuer());
+            let issuer = issuer.expect("the issuer is a device");
+            let listed = keys().enumerate().filter(|(_, key)| manifest.lists(key));
+            let listed = Vec::from_iter(listed.map(|(node, _)| node));
+            format!("{}:d{issuer}{listed:?}", manifest.version())
+        });
+        Vec::from_iter(described).join(" ")
+    }
+
     /// Describes an envelope for the device `to`.
     pub(super) fn describe(&self, to: usize, envelope: &[u8]) -> String {
         let Some((opened, prekey)) = self.read(to, envelope) else {
@@ -78,7 +97,10 @@ impl World {
         let from = from.expect("the author is a device");
         let what = match opened.tag {
             MessageTag::Sync if from == to => "run marker".to_owned(),
-            MessageTag::Sync => describe_body(&Body::decode(&opened.body), &self.wiretap),
+            MessageTag::Sync => {
+                describe_body(&Body::decode(&opened.body), &self.wiretap)
+                    + &describe_repair(&opened.body)
+            }
             MessageTag::GroupManifest => {
                 let manifest = SignedManifest::decode(&opened.body).expect("it is valid");
                 format!("manifest {}", manifest.version())
@@ -122,6 +144,25 @@ fn describe_body(body: &Body, wiretap: &Wiretap) -> String {
         BodyKind::Control(ControlMessage::Relays(_)) => "list".to_owned(),
         BodyKind::Receipt(_) => "receipt or request".to_owned(),
         _ => "control message".to_owned(),
+    }
+}
+
+fn describe_repair(body: &[u8]) -> String {
+    let fields = RepairFields::of_body(body);
+    match (fields.request, fields.repair) {
+        (Some(request), _) => format!(" with a request from version {}", request.version_min),
+        (_, Some(repair)) => {
+            let manifests = repair
+                .manifests
+                .iter()
+                .flat_map(|of| SignedManifest::decode(of));
+            let versions = Vec::from_iter(manifests.map(|manifest| manifest.version()));
+            format!(
+                " with the manifests {versions:?} and {} records",
+                fields.records.len()
+            )
+        }
+        _ => String::new(),
     }
 }
 

@@ -19,6 +19,9 @@ use super::world::World;
 const DEVICES_MAX: usize = 5;
 const LATENCY_MS_MAX: u64 = 80;
 
+/// The only device that may run an earlier release in a year, whose rules are for the others.
+const OLD_DEVICE_OF_A_YEAR: usize = 3;
+
 /// The size of a text that fits the lowest limit of a relay, while its whole wrapper doesn't.
 const MEDIUM_TEXT_BYTES: usize = BODY_BYTES_LIMIT_MIN - 100;
 
@@ -29,7 +32,12 @@ impl World {
     /// Pairs the first devices on relay 0, and lists most of the other relays.
     pub(super) fn found_group(&mut self) -> Verdict {
         let founders = 2 + self.below(3);
-        for _ in 0..[1, 2, 2, 3, 3, 4, 4, 4][self.below(8)] {
+        // Every relay multiplies the traffic for absent members, of which a year has much.
+        let relay_counts = match self.is_year {
+            true => [1, 1, 1, 2, 2, 2, 2, 3],
+            false => [1, 2, 2, 3, 3, 4, 4, 4],
+        };
+        for _ in 0..relay_counts[self.below(8)] {
             self.add_relay(founders);
         }
         for _ in 0..founders {
@@ -42,7 +50,7 @@ impl World {
             self.pair(0, joiner)?;
             self.run_for(SETUP_MS)?;
         }
-        if self.members().len() < founders {
+        if !self.nodes.iter().all(Node::can_act) {
             return Err("pairing fails without any fault".to_owned());
         }
         for relay in 1..self.relays.len() {
@@ -63,6 +71,7 @@ impl World {
         let number = self.relays.len();
         let host = (number < founders && self.hits(50)).then_some(number);
         let quirk = match self.below(10) {
+            _ if self.is_year => None,
             0 => Some(Quirk::SmallInboxes),
             1 if number > 0 => Some(Quirk::SmallBodies),
             2 | 3 if number > 0 => Some(Quirk::Discards),
@@ -74,10 +83,11 @@ impl World {
         self.relays.push(relay);
     }
 
-    fn add_node(&mut self, home: usize) -> usize {
+    pub(super) fn add_node(&mut self, home: usize) -> usize {
         let number = self.nodes.len();
         let is_host = self.relays.iter().any(|relay| relay.host == Some(number));
         let release = match self.below(10) {
+            _ if self.is_year && number != OLD_DEVICE_OF_A_YEAR => Release::Current,
             0 if !is_host => Release::V0_1,
             1 if !is_host => Release::V0_2,
             _ => Release::Current,
@@ -127,13 +137,17 @@ impl World {
         Ok(())
     }
 
-    /// Writes a text whose id is a number that grows with each text.
     fn write(&mut self, node: usize) {
         let length = match self.below(100) {
             0..3 => TEXT_BYTES_MAX,
             3..6 => MEDIUM_TEXT_BYTES,
             _ => 1,
         };
+        self.write_of_length(node, length);
+    }
+
+    /// Writes a text whose id is a number that grows with each text.
+    pub(super) fn write_of_length(&mut self, node: usize, length: usize) {
         let message = AppMessage {
             id: u128::from(self.next_id()).to_be_bytes(),
             kind: AppMessageKind::Text("a".repeat(length)),
@@ -145,7 +159,7 @@ impl World {
     }
 
     /// Flips the switch of the device's own relay, or adds, prefers or retires a server.
-    fn change_list(&mut self, node: usize, relay: usize) {
+    pub(super) fn change_list(&mut self, node: usize, relay: usize) {
         if let Some(host) = self.relays[relay].host {
             if host == node {
                 let stands_in = !self.nodes[node].stands_in;
@@ -155,7 +169,8 @@ impl World {
             }
             return;
         }
-        let (prefers, now_ms) = (self.hits(50), self.now_ms);
+        self.ledger.choices.insert((node, relay));
+        let (prefers, now_ms) = (self.hits(50), self.clock_ms(node));
         let (device, server) = (&mut self.nodes[node].device, &self.relays[relay]);
         let (key, address) = (server.key(), server.address.clone());
         let (action, result) = match device.relay_route(key).map(|route| route.role) {
@@ -168,15 +183,19 @@ impl World {
         self.note(|_| format!("* d{node} {action} r{relay}: {result:?}"));
     }
 
-    /// Invites a new device through any active relay to which the admitter is connected.
-    fn invite(&mut self, admitter: usize) -> Verdict {
+    /// Picks any active relay to which the admitter is connected.
+    pub(super) fn pick_invitation_relay(&mut self, admitter: usize) -> Option<usize> {
         let device = &self.nodes[admitter].device;
         let usable = (device.relay_routes().iter())
             .filter(|route| route.role == RelayRole::Active)
             .filter(|route| device.relay_connection(route.key) == Connection::Connected)
             .map(|route| self.relay_of(route.key))
             .filter(|relay| self.relays[*relay].is_reliable());
-        match self.pick(usable.collect()) {
+        self.pick(usable.collect())
+    }
+
+    fn invite(&mut self, admitter: usize) -> Verdict {
+        match self.pick_invitation_relay(admitter) {
             Some(home) if self.nodes.len() < DEVICES_MAX => {
                 let joiner = self.add_node(home);
                 self.pair(admitter, joiner)
@@ -185,10 +204,10 @@ impl World {
         }
     }
 
-    fn pair(&mut self, admitter: usize, joiner: usize) -> Verdict {
+    pub(super) fn pair(&mut self, admitter: usize, joiner: usize) -> Verdict {
         self.note(|_| format!("* d{admitter} invites d{joiner}"));
-        let device = &mut self.nodes[admitter].device;
-        let token = device.handle_start_pairing(self.now_ms, &mut self.rng);
+        let (now_ms, device) = (self.clock_ms(admitter), &mut self.nodes[admitter].device);
+        let token = device.handle_start_pairing(now_ms, &mut self.rng);
         let token = token.expect("a member can invite");
         self.start(joiner);
         self.drive(joiner)?;
@@ -198,7 +217,7 @@ impl World {
     }
 
     pub(super) fn accept(&mut self, node: usize, request: JoinRequestId) {
-        if self.members().contains(&node) {
+        if self.is_year || self.members().contains(&node) {
             let (now_ms, device) = (self.clock_ms(node), &mut self.nodes[node].device);
             let result = device.handle_accept(request, now_ms, &mut self.rng);
             self.note(|_| format!("* d{node} accepts the request: {result:?}"));

@@ -14,6 +14,7 @@ use super::network::{Path, Report};
 use super::node::Node;
 use super::relay::Relay;
 use super::wiretap::Wiretap;
+use super::year::Ledger;
 use super::{History, Mutation};
 
 pub(super) const START_MS: u64 = 1_790_812_800_000;
@@ -66,6 +67,9 @@ pub(super) struct World {
     /// store would forget.
     pub(super) has_mishaps: bool,
     pub(super) ending: Ending,
+    /// Whether the history is a [year](super::year), which keeps `ledger` instead of `account`.
+    pub(super) is_year: bool,
+    pub(super) ledger: Ledger,
     pub(super) is_logged: bool,
     pub(super) mutation: Option<Mutation>,
     /// The texts that some relay has acknowledged, with their recipients. Only a mutation uses it.
@@ -94,6 +98,8 @@ impl World {
                 4 => Ending::Absence,
                 _ => Ending::Plain,
             },
+            is_year: false,
+            ledger: Ledger::default(),
             is_logged: false,
             mutation: None,
             acknowledged: BTreeSet::new(),
