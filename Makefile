@@ -61,10 +61,10 @@ wormhole: setup ## the tests of Magic Wormhole's client and server, Python and R
 ##@ Search for bugs
 .PHONY: model sim sim-membership sim-link soak soak-cluster fuzz
 
-model: setup ## real clients against the model of who may hold which text, for SECONDS seconds; SEED= the first history
-	@SEALPOST_DISCOVERY=off SEALPOST_MODEL_SECONDS=$(SECONDS) SEALPOST_SEED=$(or $(SEED),1) cargo test --quiet --test model -- --nocapture
+model: setup ## real clients against the model of who may hold which text, for SECONDS seconds; ONLY=year for year-long histories; SEED= the first history
+	@SEALPOST_DISCOVERY=off SEALPOST_MODEL_SECONDS=$(SECONDS) SEALPOST_SEED=$(or $(SEED),1) cargo test --quiet --test model -- --nocapture --include-ignored $(or $(ONLY),audience)
 
-sim: setup ## simulated histories for SECONDS seconds (SECONDS=600); ONLY=delivery, relays, transfers or receipts; SEED= one history
+sim: setup ## simulated histories for SECONDS seconds (SECONDS=600); ONLY=delivery, relays, year, transfers or receipts; SEED= one history
 	@$(SIMULATION) sim -- --seconds $(SECONDS) $(if $(ONLY),--only $(ONLY)) $(if $(SEED),--seed $(SEED))
 
 sim-membership: setup ## stress of membership for SECONDS seconds; ONLY=s4 one scenario, SEED=s4-17 one history

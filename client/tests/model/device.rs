@@ -1,6 +1,6 @@
 //! A real client's profile, which runs as a daemon, as a single command, or not at all.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use sealpost_client::rpc::Connection;
@@ -12,7 +12,7 @@ use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::discovery::Discovery;
 use sealpost_engine::keys::{GroupKeys, KeyFileStore, KeyItemName, KeyStore as _};
 use sealpost_engine::profile::{Profile, database_path};
-use sealpost_protocol::key::DeviceSecrets;
+use sealpost_protocol::key::{DeviceKeys, DeviceSecrets};
 use sealpost_testkit::TestClock;
 use sealpost_testkit::wait::until_async;
 use tempfile::TempDir;
@@ -23,6 +23,7 @@ pub(crate) struct Device {
     pub(crate) group: String,
     /// Its keys in the group. The test keeps them after a removal, as a dishonest member would.
     secrets: Option<DeviceSecrets>,
+    keys: Option<DeviceKeys>,
     pub(crate) prekeys: Option<RecordedPrekeys>,
     connection: Option<Connection>,
     setup: Setup,
@@ -43,6 +44,7 @@ impl Device {
         let mut device = Self {
             group: String::new(),
             secrets: None,
+            keys: None,
             prekeys: None,
             connection: None,
             setup,
@@ -65,6 +67,7 @@ impl Device {
         let database = database_path(profile.directory(), &namespace);
         self.prekeys = Some(RecordedPrekeys::start(database, *keys.database_key()));
         (self.group, self.secrets) = (group, Some(keys.identities()[0].secrets.clone()));
+        self.keys = Some(self.secrets().keys());
     }
 
     /// Opens the profile, unless it is open.
@@ -95,13 +98,12 @@ impl Device {
         self.secrets.as_ref().unwrap()
     }
 
+    pub(crate) const fn keys(&self) -> DeviceKeys {
+        self.keys.unwrap()
+    }
+
     pub(crate) fn member_id(&self) -> String {
-        self.secrets()
-            .keys()
-            .signing
-            .member_id()
-            .as_str()
-            .to_owned()
+        self.keys().signing.member_id().as_str().to_owned()
     }
 
     pub(crate) fn args(&self) -> InGroup {
@@ -112,6 +114,11 @@ impl Device {
     pub(crate) fn at(&self, position: u64) -> MessageIn {
         let group = self.group.clone();
         MessageIn { group, position }
+    }
+
+    /// The folder that holds the profile.
+    pub(crate) fn folder(&self) -> &Path {
+        self.folder.path()
     }
 
     /// A path outside the profile.
@@ -140,11 +147,15 @@ impl Device {
         .await;
     }
 
+    pub(crate) async fn waiting_copies(&self) -> u64 {
+        let (group, message) = (self.group.clone(), None);
+        let outbox = self.api().outbox(ReadOutbox { group, message }).await;
+        outbox.unwrap().copies
+    }
+
     pub(crate) async fn flush(&self) {
         until_async("the outbox is empty", async || {
-            let (group, message) = (self.group.clone(), None);
-            let outbox = self.api().outbox(ReadOutbox { group, message }).await;
-            outbox.unwrap().copies == 0
+            self.waiting_copies().await == 0
         })
         .await;
     }

@@ -17,6 +17,7 @@ mod reading;
 mod relay;
 mod steps;
 mod world;
+mod year;
 
 use std::time::{Duration, Instant};
 
@@ -29,6 +30,26 @@ const STEPS_PER_HISTORY: usize = 80;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_text_reaches_its_audience_and_nobody_else_until_it_is_deleted() {
+    run_histories(by_tier(2, 12), run).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn members_agree_and_no_text_is_lost_after_one_fault_of_each_kind() {
+    year::run_scripted().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
+async fn members_agree_and_no_text_is_lost_after_a_random_year() {
+    run_histories(6, year::run).await;
+}
+
+/// Runs the first `count` seeds, unless the environment names a seed or a duration.
+async fn run_histories(count: u64, history: impl AsyncFn(u64)) {
+    let run = async |seed| {
+        eprintln!("SEALPOST_SEED={seed}");
+        history(seed).await;
+    };
     let only = number_from("SEALPOST_SEED");
     let first = only.unwrap_or(1);
     if let Some(seconds) = number_from("SEALPOST_MODEL_SECONDS") {
@@ -37,14 +58,13 @@ async fn every_text_reaches_its_audience_and_nobody_else_until_it_is_deleted() {
             run(seed).await;
         }
     } else {
-        for seed in first..=only.unwrap_or(by_tier(2, 12)) {
+        for seed in first..=only.unwrap_or(count) {
             run(seed).await;
         }
     }
 }
 
 async fn run(seed: u64) {
-    eprintln!("SEALPOST_SEED={seed}");
     let mut world = World::new(seed).await;
     for _ in 0..2 {
         world.take(Step::Admit { has_history: false }).await;

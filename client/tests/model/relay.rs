@@ -3,12 +3,15 @@
 use std::sync::Arc;
 
 use rusqlite::Connection;
+use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::transfer::TransferId;
 use sealpost_testkit::{TestClock, TestRelay};
 
-const RECORDER: &str = "CREATE TABLE recorded (id INTEGER PRIMARY KEY, envelope BLOB);
-    CREATE TRIGGER record AFTER INSERT ON blobs
-    BEGIN INSERT INTO recorded (envelope) VALUES (NEW.envelope); END";
+const RECORDER: &str = "CREATE TABLE recorded (id INTEGER PRIMARY KEY, inbox BLOB, envelope BLOB);
+    CREATE TRIGGER record AFTER INSERT ON blobs BEGIN
+        INSERT INTO recorded (inbox, envelope)
+        VALUES ((SELECT key FROM recipients WHERE id = NEW.recipient), NEW.envelope);
+    END";
 
 pub(crate) struct RecordingRelay {
     relay: TestRelay,
@@ -19,11 +22,7 @@ pub(crate) struct RecordingRelay {
 impl RecordingRelay {
     pub(crate) async fn start(clock: &Arc<TestClock>) -> Self {
         let mut relay = TestRelay::builder().clock(Arc::clone(clock)).start().await;
-        relay.stop().await;
-        let store = Connection::open(relay.store_path()).unwrap();
-        store.execute_batch(RECORDER).unwrap();
-        drop(store);
-        relay.resume().await;
+        install_recorder(&mut relay).await;
         Self {
             relay,
             is_up: true,
@@ -39,12 +38,23 @@ impl RecordingRelay {
         }
     }
 
-    /// The blobs that were pushed since the last call.
-    pub(crate) fn take_blobs(&mut self) -> Vec<Vec<u8>> {
+    /// Restarts the relay with its key, but with an empty store.
+    pub(crate) async fn lose_store(&mut self) {
+        self.relay.stop().await;
+        self.relay.delete_store();
+        self.relay.resume().await;
+        install_recorder(&mut self.relay).await;
+        self.taken = 0;
+    }
+
+    /// The blobs that were pushed since the last call, with their recipients.
+    pub(crate) fn take_blobs(&mut self) -> Vec<(NoisePublic, Vec<u8>)> {
         let store = Connection::open(self.relay.store_path()).unwrap();
-        let sql = "SELECT envelope FROM recorded WHERE id > ?1";
+        let sql = "SELECT inbox, envelope FROM recorded WHERE id > ?1";
         let mut query = store.prepare(sql).unwrap();
-        let blobs = query.query_map([self.taken], |row| row.get::<_, Vec<u8>>(0));
+        let blobs = query.query_map([self.taken], |row| {
+            Ok((NoisePublic::from_bytes(row.get(0)?), row.get(1)?))
+        });
         let blobs = Vec::from_iter(blobs.unwrap().map(Result::unwrap));
         self.taken += u32::try_from(blobs.len()).unwrap();
         blobs
@@ -62,4 +72,12 @@ impl RecordingRelay {
         let folder = self.relay.store_path().with_extension("files");
         folder.join(hex::encode(id.as_bytes()) + ".chunks").exists()
     }
+}
+
+async fn install_recorder(relay: &mut TestRelay) {
+    relay.stop().await;
+    let store = Connection::open(relay.store_path()).unwrap();
+    store.execute_batch(RECORDER).unwrap();
+    drop(store);
+    relay.resume().await;
 }

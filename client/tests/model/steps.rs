@@ -279,12 +279,7 @@ impl World {
         );
         admitter.flush().await;
         joiner.fetch().await;
-        until_async("the joiner shows its words", async || {
-            let join = joiner.view().await.join;
-            join.is_some_and(|join| !join.words.is_empty())
-        })
-        .await;
-        joiner.api().words_same(joiner.args()).await.unwrap();
+        confirm_words(&joiner).await;
         // The offer follows the joiner's announcement, so at first no transfer is pending either.
         until_async("the device has joined with its history", async || {
             joiner.view().await.status == GroupStatus::Member
@@ -309,7 +304,7 @@ impl World {
 }
 
 /// Returns the id of the request, once the admitter shows it.
-async fn ask_to_join(admitter: &Device, joiner: &mut Device, number: usize) -> String {
+pub(crate) async fn ask_to_join(admitter: &Device, joiner: &mut Device, number: usize) -> String {
     admitter
         .api()
         .receive(Receive { group: None })
@@ -329,4 +324,13 @@ async fn ask_to_join(admitter: &Device, joiner: &mut Device, number: usize) -> S
         Some(admitter.view().await.pairing?.requests.pop()?.id)
     })
     .await
+}
+
+pub(crate) async fn confirm_words(joiner: &Device) {
+    until_async("the joiner shows its words", async || {
+        let join = joiner.view().await.join;
+        join.is_some_and(|join| !join.words.is_empty())
+    })
+    .await;
+    joiner.api().words_same(joiner.args()).await.unwrap();
 }

@@ -175,7 +175,7 @@ impl World {
 
     /// Opens every new envelope with its recipient's key.
     pub(crate) fn check_sealed(&mut self) {
-        for blob in self.relay.take_blobs() {
+        for (_, blob) in self.relay.take_blobs() {
             let unwrapped = Wrapper::parse(&blob).map(|wrapper| self.open_wrapper(&wrapper));
             let Ok(Received::Current(envelope)) = Received::decode(&unwrapped.unwrap_or(blob))
             else {
