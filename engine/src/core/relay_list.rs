@@ -147,6 +147,11 @@ impl RelayList {
             .find_map(|entry| entry.hosted.as_ref())
     }
 
+    /// Whether this device saw `member` leave. A later merge may have removed it once more.
+    pub(super) fn has_left(&self, member: SigningPublic) -> bool {
+        self.departure(member) == Some(Departure::Left)
+    }
+
     /// The latest statement of `member`, without its choices.
     pub(super) fn relay_and_tokens_of(&self, member: SigningPublic) -> RelayStatement {
         let tokens = self.relays.iter().filter_map(|(relay, listing)| {

@@ -137,7 +137,7 @@ impl Device {
         }
         // A member that is new, or just upgraded from 0.1, lacks the disappearing-message timer.
         if let Some(member) = self.member(&from).filter(|_| is_first) {
-            self.send_timer(&[member.keys], now_ms);
+            self.pass_on_timer(member.keys, now_ms);
         }
     }
 

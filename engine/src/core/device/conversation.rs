@@ -267,7 +267,14 @@ impl Device {
             && self.compares_with(&from.signing) != Some(true)
             && !self.outbox.has_waiting_for(&from.noise)
         {
-            self.send_timer(&[from], now_ms);
+            self.pass_on_timer(from, now_ms);
+        }
+    }
+
+    /// Sends the timer to a member that may lack it, unless it came only from a removed device.
+    pub(super) fn pass_on_timer(&mut self, to: DeviceKeys, now_ms: u64) {
+        if !self.repairs.state.timer.is_orphaned() {
+            self.send_timer(&[to], now_ms);
         }
     }
 

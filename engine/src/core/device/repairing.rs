@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use rand_core::CryptoRngCore;
 use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::internal::repair::{RepairFields, Request, short_id};
 use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic, SigningPublic};
@@ -14,6 +13,7 @@ use crate::core::status::Phase;
 use crate::core::step::{Change, MembershipNote, Step};
 
 mod comparing;
+mod probing;
 mod records;
 
 /// The room for manifests and records in a repair, and in one that fits every relay.
@@ -110,7 +110,8 @@ impl Device {
                 peer.handle_repair(repair);
             }
             peer.handle_summary(&summary, |id| membership.has_removed(id), now_ms);
-            self.repairs.activity.entry(*from).or_default().summary = Some((relay, summary));
+            let activity = self.repairs.activity.entry(*from).or_default();
+            (activity.summary, activity.probe) = (Some((relay, summary)), None);
         }
         fields.request
     }
@@ -154,46 +155,6 @@ impl Device {
             fields.repair = Some(membership.introduction(room, now_ms));
         }
         fields
-    }
-
-    /// Pushes *probes*: empty queries for members that would otherwise not be compared with.
-    pub(super) fn push_probes(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
-        let reachable = self.reachable();
-        if reachable.is_empty() || !self.is_routing() {
-            return;
-        }
-        // A program that only sends compares through the queries that follow its messages.
-        let is_start =
-            !self.receives_for_sending() && !std::mem::replace(&mut self.repairs.has_probed, true);
-        for to in reachable {
-            let Some(attempt) = self.take_probe(&to, is_start, now_ms) else {
-                continue;
-            };
-            let is_silent = attempt > 1 || !self.has_announced(&to.signing);
-            let fields = self.fields_for_query(&to.signing, is_silent.then_some(attempt), now_ms);
-            let relays = self.relay_routes().iter().map(|route| route.key);
-            let read =
-                relays.filter(|key| self.listens_on(*key) && self.is_connected_to(Some(*key)));
-            for relay in Vec::from_iter(read) {
-                self.push_empty_query(&to, relay, &fields, now_ms, rng);
-            }
-        }
-    }
-
-    fn take_probe(&mut self, to: &DeviceKeys, is_start: bool, now_ms: u64) -> Option<u32> {
-        let (member, membership) = (&to.signing, self.membership.as_ref()?);
-        match self.compares_with(member) {
-            // Nothing in a store shows that it was restored, so every start has to ask.
-            Some(true) if is_start => self.repairs.state.peer(member).take_start_probe(now_ms),
-            Some(_) => None,
-            None if self.follows_relays(member, now_ms) => None,
-            // The member counts as release 0.1 by now, but may only have been off for all that time.
-            None if self.outbox.has_waiting_for(&to.noise) => {
-                self.repairs.state.peer(member).take_daily_probe(now_ms)
-            }
-            None if membership.snapshot().tombs.is_empty() => None,
-            None => self.repairs.state.peer(member).take_renewal(now_ms),
-        }
     }
 }
 

@@ -1,5 +1,7 @@
 //! The comparison with one member: the removals that it has reported, and the rate limits.
 
+use std::collections::BTreeSet;
+
 use sealpost_protocol::internal::repair::{Repair, Summary};
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::GROUP_MEMBERS_MAX;
@@ -140,6 +142,8 @@ impl Backoff {
 pub(in crate::core) struct Activity {
     /// The member's latest summary and the relay that brought it, until the inbox has been read.
     pub(in crate::core) summary: Option<(NoisePublic, Summary)>,
+    /// The number of an unanswered probe, and the relays that it was pushed to.
+    pub(in crate::core) probe: Option<(u32, BTreeSet<NoisePublic>)>,
     minute: u64,
     repairs: u32,
 }

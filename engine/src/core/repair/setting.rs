@@ -70,6 +70,10 @@ impl Source {
         }
     }
 
+    pub(in crate::core) const fn is_orphaned(self) -> bool {
+        self.is_removed
+    }
+
     /// Describes this device's value for a summary.
     pub(in crate::core) const fn describe(self, version: u64, value: u64) -> Setting {
         Setting {

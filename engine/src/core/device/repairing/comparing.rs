@@ -14,6 +14,7 @@ use crate::core::event::Member;
 use crate::core::repair::Verdict;
 
 /// From this attempt on, a request also asks for manifests from before this device's admission.
+/// After a reported removal it does so at once, because the answer ends the report.
 const THOROUGH_ATTEMPT: u32 = 3;
 
 impl Device {
@@ -92,7 +93,7 @@ impl Device {
         let difference = (signed[0] != signed[1] || peer.has_reports())
             .then(|| digest(parts.chain([&known]).map(|part| part.to_le_bytes())));
         let attempt = peer.requests.take(difference, now_ms)?;
-        let mut request = membership.request(attempt >= THOROUGH_ATTEMPT);
+        let mut request = membership.request(attempt >= THOROUGH_ATTEMPT || peer.has_reports());
         request.records = Vec::from_iter(self.repairs.state.records.iter().map(SignedRecord::id));
         request.wants_small = is_small(attempt);
         Some(RepairFields {

@@ -76,7 +76,9 @@ impl Device {
                 Record::Name { .. } => is_member,
                 Record::Server(_) => {
                     self.uses_several_relays()
-                        && (is_member || membership.has_left(signed.author()))
+                        && (is_member
+                            || self.relay_list().has_left(*signed.author())
+                            || membership.has_left(signed.author()))
                 }
             }
         })

@@ -86,8 +86,9 @@ fn reported_removal_holds_texts_even_while_the_reporter_is_off() {
         house.write(BOB, "private");
     }
     assert_eq!(house.rigs[BOB].device.waiting_copies(), 0);
+    house.switch_on(CAROL);
     house.switch_on(ALICE);
-    assert_eq!(house.empty_inbox(CAROL), 0);
+    assert!(!house.has_text(CAROL, "private"));
     assert_eq!(house.view(BOB), [ALICE, BOB]);
     assert!(house.has_text(ALICE, "private"));
 }
@@ -204,6 +205,27 @@ fn removed_device_changes_nothing_through_a_restored_one() {
         assert_eq!(device.group_name(), Some("Ours"));
         assert_eq!(device.options().lifetime_s, None);
         assert!(server_state(device).is_none_or(|state| state == ListedState::Dropped));
+    }
+}
+
+#[test]
+fn removed_devices_timer_does_not_reach_a_newcomer_through_a_restored_one() {
+    let mut house = Household::new(2);
+    let backup = house.back_up(BOB);
+    let laptop = house.admit(ALICE);
+    house.remove(laptop, ALICE);
+    house.restore(BOB, backup);
+    house.empty_inbox(ALICE);
+    house.switch_on(BOB);
+    house.switch_off(laptop);
+    house.switch_on(ALICE);
+    house.act(ALICE, |device, now| device.handle_set_timer(Some(5), now));
+    assert_eq!(house.rigs[BOB].device.options().lifetime_s, Some(5));
+    house.switch_off(ALICE);
+    house.switch_on(laptop);
+    house.write(laptop, "hello");
+    for index in [BOB, laptop] {
+        assert_eq!(house.rigs[index].device.options().lifetime_s, None);
     }
 }
 
