@@ -4,7 +4,7 @@
 //! its purpose. `docs/design/storage.md` lists the copies.
 
 use rusqlite::Connection;
-use sealpost_protocol::transfer::FileOffer;
+use sealpost_protocol::body::Body;
 
 use super::apply::Applied;
 use super::erasure::request_vacuum;
@@ -54,9 +54,10 @@ fn resendable_offers(connection: &Connection) -> Result<Vec<ResendableOffer>, St
         format!("SELECT counter, body FROM counted INDEXED BY counted_offers WHERE {IS_OFFER}");
     connection.all(&sql, [], |row| {
         let (counter, body): (i64, Vec<u8>) = row.try_into().map_err(fault)?;
+        let offer = Body::decode(&body).kind.into_offer();
         Ok(ResendableOffer {
             counter: number(counter)?,
-            expires_at_ms: FileOffer::of_body(&body).map_or(0, |offer| offer.expires_at_ms),
+            expires_at_ms: offer.map_or(0, |offer| offer.expires_at_ms),
         })
     })
 }
