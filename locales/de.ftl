@@ -2634,6 +2634,9 @@ issues-member-clock = Die Uhren dieses Geräts und von { $name } weichen um etwa
        *[behind] früheres
     } Datum. Nachrichten zwischen den beiden werden deshalb abgelehnt.
     .action = Prüfe das Datum auf beiden Geräten und korrigiere das falsche.
+issues-member-held = Nachrichten für { $name } werden zurückgehalten
+    .why = Laut { $reporter } wurde das Gerät entfernt. Dieses Gerät hat das vielleicht verpasst oder wurde aus einer älteren Kopie wiederhergestellt.
+    .action = Öffne Sealpost auf { $reporter }, um das abzuschließen. Wenn das nicht hilft, entferne das Gerät, das nicht in die Gruppe gehört.
 issues-member-missed = { $name } hat Nachrichten verpasst
     .why = Das Relay konnte sie für das Gerät nicht rechtzeitig annehmen. Sie sind in der Unterhaltung markiert.
     .action = Sende noch einmal, was noch wichtig ist.

@@ -2626,6 +2626,9 @@ issues-member-clock = The clocks of this device and { $name } differ by about { 
        *[behind] behind
     } this one, so messages between the two are refused.
     .action = Check the date on both devices, and correct the wrong one.
+issues-member-held = Messages for { $name } are on hold
+    .why = { $reporter } says that it was removed. This device may have missed that, or been restored from an older copy.
+    .action = Open Sealpost on { $reporter } to finish this. If that doesn’t help, remove the one that doesn’t belong in the group.
 issues-member-missed = { $name } has missed messages
     .why = The relay couldn’t take them for that device in time. They are marked in the conversation.
     .action = Send again what still matters.

@@ -653,6 +653,7 @@ report-delivery-issue = { $id }  { $at_ms }  Delivery issue: { $issue ->
             [ahead] ahead of
            *[behind] behind
         } this one.{ member-missed } Check the date on both, and correct the wrong one.
+        [memberHeld] { $reporter_name } says that { $name } was removed, so messages for { $name } wait.{ member-missed } Start Sealpost on { $reporter_name } to finish this. If that doesn't help, remove the one that doesn't belong in the group.
         [memberMissed] { $name } has missed messages.{ member-missed } Send again what still matters.
        *[other] { $explained }
     }{ $has_message_id ->
@@ -1240,6 +1241,9 @@ recipients-missed = { $of ->
 error-clock-refuses = The clock of { $names } was over 60 days ahead of this computer's at the last contact.
     .why = The message is refused there as too old until the wrong clock is corrected.
     .action = Check the date on both devices, and switch on automatic time.
+error-reported-removed = The message isn't sent to { $names } for now.
+    .why = Another member has reported a removal that this computer doesn't know of.
+    .action = Run `sealpost issues` to see which member has to come online.
 error-relay-slow = { $target ->
         [link] The other device has not confirmed it yet.
        *[group] The relay has not confirmed it yet.

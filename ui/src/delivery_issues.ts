@@ -6,6 +6,7 @@ import { formatDate, formatMoment, hasText, t } from "./text";
 const memberKeys: Record<string, string> = {
   memberSilent: "issues-member-silent",
   memberClock: "issues-member-clock",
+  memberHeld: "issues-member-held",
   memberMissed: "issues-member-missed",
 };
 
@@ -21,11 +22,11 @@ export interface IssueText {
   action: string;
 }
 
-/** An issue in three sentences: what happened, why, what to do now. `name` is that of its member. */
-export function issueText({ code, args: given }: Pick<IssueView, "code" | "args">, name = ""): IssueText {
+/** An issue in three sentences: what happened, why, what to do now. The names are those of its members. */
+export function issueText({ code, args: given }: Pick<IssueView, "code" | "args">, name = "", reporter = ""): IssueText {
   const key = memberKeys[code] ?? issueKey(code);
   const { since } = given;
-  const args: IssueView["args"] = { ...given, name, date: typeof since === "number" ? formatDate(since) : "" };
+  const args: IssueView["args"] = { ...given, name, reporter, date: typeof since === "number" ? formatDate(since) : "" };
   const areSeveralHeld = code === "heldForUpgrade" && Number(args["count"]) > 1;
   // Unlike other junk, a message that seems too old may come from a member whose clock is wrong.
   const cause = args["newest"] === "unreadable.expired" ? issueKey("unreadable.expired") : key;

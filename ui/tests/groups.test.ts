@@ -218,11 +218,13 @@ describe("delivery issues", () => {
   it("offer to remove a silent member, but not one whose clock is wrong", async () => {
     const page = await open("?scene=silent");
     await at(page, "issues").click();
-    await expect.poll(() => at(page, "issue").count()).toBe(3);
+    await expect.poll(() => at(page, "issue").count()).toBe(4);
+    expect(await at(page, "issue").last().textContent()).toMatch(/Jonas.* says that it was removed/s);
+    expect(await at(page, "issue-dismiss").count()).toBe(3);
     expect(await at(page, "issue").first().textContent()).toMatch(/Not heard from .*\w.* since .*9,991/s);
     await at(page, "issue-remove").click();
     await at(page, "confirm-go").click();
-    await expect.poll(() => at(page, "issue").count()).toBe(2);
+    await expect.poll(() => at(page, "issue").count()).toBe(3);
     await expect.poll(() => page.evaluate(() => document.activeElement?.closest('[data-testid="issue"]') !== null)).toBe(true);
   });
 

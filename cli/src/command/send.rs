@@ -5,6 +5,7 @@
 
 use std::time::Duration;
 
+use sealpost_client::ErrorArgument;
 use sealpost_client::event::Event;
 use sealpost_client::view::{
     self, DeliveryState, DeliveryView, FailureReason, Obstacle, OutboxView, RelayRejection,
@@ -146,12 +147,14 @@ pub(super) async fn wait_for_relay(
             Some(rejection) => rejection != RelayRejection::RateLimited,
             None => matches!(copy.state, DeliveryState::OnRelay | DeliveryState::Failed),
         });
-        let is_hopeless = is_stuck || outbox.error.is_some();
+        let held = held_recipients(group, &outbox).await;
+        let is_hopeless = is_stuck || outbox.error.is_some() || held.is_some();
         if Instant::now() >= deadline || (wait_s.is_none() && is_hopeless) {
             let cause = outbox
                 .error
                 .map(Failure::from)
-                .or(obstacle.map(Failure::from));
+                .or(obstacle.map(Failure::from))
+                .or(held);
             return unfinished(cause, wait_s, "group", group.output);
         }
         delivery_changed(group, end).await?;
@@ -181,6 +184,26 @@ async fn delivery_changed(
         _ = timeout(POLL_INTERVAL, changed) => Ok(()),
         () = end => Err(interrupted_send("group")),
     }
+}
+
+/// Names the recipients that a member calls removed, if only their copies still wait.
+async fn held_recipients(group: &OpenGroup<'_>, outbox: &OutboxView) -> Option<Failure> {
+    // Such copies aren't in the outbox's count.
+    let delivery = outbox.delivery.as_ref().filter(|_| outbox.copies == 0)?;
+    let args = view::ReadIssues {
+        group: Some(group.id.clone()),
+        before: None,
+        limit: u32::MAX,
+    };
+    let mut issues = group.api.delivery_issues(args).await.ok()?.issues;
+    issues.retain(|issue| issue.code == "memberHeld");
+    let held = delivery.recipients.iter().filter(|copy| {
+        let id = ErrorArgument::Word(copy.member.clone());
+        issues.iter().any(|of| of.args.get("member") == Some(&id))
+    });
+    let names = Vec::from_iter(held.map(|copy| copy.name.as_str()));
+    let failure = Failure::new("reported-removed", Exit::TimedOut);
+    (!names.is_empty()).then(|| failure.with("names", names.join(", ")))
 }
 
 /// Stores a text and prints its Message ID.

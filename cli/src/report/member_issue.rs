@@ -1,4 +1,4 @@
-//! What `issues` prints about a member that doesn't answer, or whose clock differs.
+//! What `issues` prints about a member, such as one that doesn't answer.
 
 use sealpost_client::ErrorArgument;
 use sealpost_client::view::{IssueView, MemberView};
@@ -16,22 +16,30 @@ pub(super) struct MemberIssueReport {
     days: Option<ErrorArgument>,
     #[serde(skip_serializing_if = "Option::is_none")]
     direction: Option<ErrorArgument>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reporter_name: Option<String>,
 }
 
 impl MemberIssueReport {
     /// Returns `None` if the issue isn't about a member.
     fn new(issue: &IssueView, members: &[MemberView]) -> Option<Self> {
         let argument = |name| issue.args.get(name).cloned();
-        let ErrorArgument::Word(member) = argument("member")? else {
-            return None;
+        let id_and_name = |key| {
+            let ErrorArgument::Word(id) = argument(key)? else {
+                return None;
+            };
+            let listed = members.iter().find(|one| one.id == id);
+            let name = listed.map_or(&id, |one| &one.name).clone();
+            Some((id, name))
         };
-        let listed = members.iter().find(|one| one.id == member);
+        let (member, name) = id_and_name("member")?;
         Some(Self {
-            name: listed.map_or(&member, |one| &one.name).clone(),
             member,
+            name,
             silent_at_ms: argument("since"),
             days: argument("days"),
             direction: argument("direction"),
+            reporter_name: id_and_name("reporter").map(|(_, name)| name),
         })
     }
 }

@@ -174,6 +174,8 @@ fn restored_profile_sends_nothing_to_a_device_whose_removal_it_has_forgotten() {
     group.succeed("host", &["send", "hello"]);
     group.succeed("guest", &["send", "private"]);
     assert_eq!(group.copy_for("third").unwrap(), "waiting");
+    let issue = group.succeed("guest", &["issues"]).pop().unwrap();
+    assert_eq!([&issue["issue"], &issue["name"]], ["memberHeld", "third"]);
     assert_eq!(group.fetch("host").pop().unwrap()["text"], "private");
     group.fetch("guest");
     assert_eq!(group.copy_for("third").unwrap(), "withdrawn");

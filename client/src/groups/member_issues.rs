@@ -1,5 +1,5 @@
-//! Builds the one entry that the list of delivery issues has for a member: its silence or its
-//! clock, together with the messages that have expired for it.
+//! Builds the one entry that the list of delivery issues has for a member: its silence, its
+//! clock or its reported removal, together with the messages that have expired for it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -60,6 +60,10 @@ pub(super) fn views(
                 args.push(("direction", Word(direction.to_owned())));
                 args.push(("days", Number((by_ms.unsigned_abs() + DAY_MS / 2) / DAY_MS)));
                 ("memberClock", now_ms)
+            }
+            Some(MemberIssue::ReportedRemoved { reporter }) => {
+                args.push(("reporter", Word(reporter.member_id().as_str().to_owned())));
+                ("memberHeld", now_ms)
             }
             _ => (
                 "memberMissed",

@@ -3,6 +3,7 @@
 //! Time counts only from a copy that the member should have answered, so an idle group has no
 //! silent members. It is judged only after the inbox has been read, where an answer may be waiting.
 
+use sealpost_protocol::key::SigningPublic;
 use sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
 
 use super::timing::{ANSWER_OVERDUE_MS, CONTACT_PRECISION_MS, SILENCE_RECHECK_MS, SILENT_AFTER_MS};
@@ -20,6 +21,12 @@ pub enum MemberIssue {
     ClockDiffers {
         /// The member's clock minus this device's.
         by_ms: i64,
+    },
+    /// Another member says that this one is removed. Its messages wait for the proof, so this issue
+    /// can't be dismissed.
+    ReportedRemoved {
+        /// The other member.
+        reporter: SigningPublic,
     },
 }
 

@@ -24,7 +24,8 @@
   const desk = useDesk();
   const groupView = $derived(desk.view?.groups.find(({ id }) => id === issue.group));
   const member = $derived(groupView?.members.find(({ id }) => id === issue.args["member"]));
-  const words = $derived(issueText(issue, cleanName(member?.name ?? "")));
+  const reporter = $derived(groupView?.members.find(({ id }) => id === issue.args["reporter"]));
+  const words = $derived(issueText(issue, cleanName(member?.name ?? ""), cleanName(reporter?.name ?? "")));
   const missing = $derived(missingText(issue));
   const group = $derived(cleanName(issue.groupName) || t("group-unnamed"));
   const excerpt = $derived([...(issue.text ?? "")].slice(0, EXCERPT_SIGNS).join(""));
@@ -94,7 +95,9 @@
       {#if issue.position !== null}
         <button type="button" class="button small" onclick={() => desk.openGroup(issue.group, issue.position ?? undefined)} data-testid="issue-show">{t("issues-show")}</button>
       {/if}
-      <button type="button" class="button small" disabled={busy} onclick={dismiss} data-testid="issue-dismiss" aria-label="{t('issues-dismiss')}: {words.what}">{t("issues-dismiss")}</button>
+      {#if issue.code !== "memberHeld"}
+        <button type="button" class="button small" disabled={busy} onclick={dismiss} data-testid="issue-dismiss" aria-label="{t('issues-dismiss')}: {words.what}">{t("issues-dismiss")}</button>
+      {/if}
     </div>
   </div>
   {#if removal !== null && groupView !== undefined && member !== undefined}

@@ -99,6 +99,7 @@ export function sampleMemberIssues(group: GroupView, nowMs: number): IssueView[]
     ["memberSilent", { since: nowMs - 40 * DAY_MS, count: 9_991 }],
     ["memberClock", { days: 70, direction: "behind", count: 0 }],
     ["memberMissed", { count: 1 }],
+    ["memberHeld", { count: 0, reporter: group.members[1]?.id ?? "" }],
   ];
   return kinds.map(([code, args], index) => ({
     group: group.id,

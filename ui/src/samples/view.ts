@@ -222,8 +222,8 @@ export function sceneView(scene: string, language: string): AppView {
     view.issueCount = 0;
   }
   if (name === "silent") {
-    view.groups.forEach((one) => (one.issueCount = one.id === "family" ? 3 : 0));
-    view.issueCount = 3;
+    view.groups.forEach((one) => (one.issueCount = one.id === "family" ? 4 : 0));
+    view.issueCount = 4;
   }
   if (name === "phones") view.phones = samplePhones(detail);
   if (name === "reach") sampleReach(view, detail);

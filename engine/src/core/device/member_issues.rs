@@ -16,6 +16,9 @@ impl Device {
     pub fn member_issues(&self) -> BTreeMap<MemberId, MemberIssue> {
         let clocks = self.clock_differences();
         let issues = self.contacts().filter_map(|(id, contact)| {
+            if let Some(reporter) = self.reporter_of(&id) {
+                return Some((id, MemberIssue::ReportedRemoved { reporter }));
+            }
             let (issue, is_dismissed) = contact.issue(clocks.get(&id).copied())?;
             (!is_dismissed).then_some((id, issue))
         });

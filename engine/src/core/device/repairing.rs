@@ -7,7 +7,6 @@ use sealpost_protocol::internal::repair::{RepairFields, Request, short_id};
 use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic, SigningPublic};
 
 use super::Device;
-use crate::core::event::Member;
 use crate::core::repair::{Activity, RepairState};
 use crate::core::status::Phase;
 use crate::core::step::{Change, MembershipNote, Step};
@@ -59,17 +58,11 @@ impl Repairs {
 }
 
 impl Device {
-    /// Returns the members that another member calls removed, each with that other member. They are
-    /// sent no messages until it has been asked for the proof, and has answered.
-    #[must_use]
-    pub fn reported_removals(&self) -> BTreeMap<MemberId, Member> {
-        let members = self.members();
-        let reported = members.iter().filter_map(|member| {
-            let id = self.repairs.state.reporter_of(&member.keys.signing)?;
-            let is_reporter = |other: &&Member| short_id(other.keys.signing.as_bytes()) == id;
-            Some((member.id.clone(), members.iter().find(is_reporter)?.clone()))
-        });
-        reported.collect()
+    /// Returns a member that calls `member` removed, and has yet to send the proof.
+    pub(super) fn reporter_of(&self, member: &MemberId) -> Option<SigningPublic> {
+        let id = self.repairs.state.reporter_of(&member.signing_key()?)?;
+        let mut members = self.view().map(|member| member.keys.signing);
+        members.find(|key| short_id(key.as_bytes()) == id)
     }
 
     pub(super) fn is_reported_removed(&self, device: &DeviceKeys) -> bool {
