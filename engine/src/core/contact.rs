@@ -47,9 +47,6 @@ pub(super) struct Contact {
 struct Wait {
     #[prost(uint64, tag = "1")]
     since_ms: u64,
-    /// Whether copies wait because the member's inbox was full.
-    #[prost(bool, tag = "2")]
-    is_inbox_full: bool,
     #[prost(bool, tag = "3")]
     is_overdue: bool,
     /// When an overdue answer was first found missing from an inbox that would still have held it.
@@ -59,6 +56,11 @@ struct Wait {
     is_silent: bool,
     #[prost(bool, tag = "6")]
     is_dismissed: bool,
+    /// Since when copies have been waiting because the member's inbox was full.
+    #[prost(uint64, optional, tag = "7")]
+    full_since_ms: Option<u64>,
+    #[prost(bool, tag = "8")]
+    has_stayed_full: bool,
 }
 
 /// What one step knows about the copies for a member.
@@ -102,9 +104,13 @@ impl Contact {
         };
         // Copies that have just expired were waiting for room until now, so judge first.
         wait.judge(seen, now_ms);
-        wait.is_inbox_full = seen.is_inbox_full.unwrap_or(wait.is_inbox_full);
+        let is_full = seen.is_inbox_full.unwrap_or_else(|| wait.is_inbox_full());
+        wait.full_since_ms = is_full.then(|| wait.full_since_ms.unwrap_or(now_ms).min(now_ms));
+        wait.has_stayed_full = wait
+            .full_since_ms
+            .is_some_and(|since_ms| now_ms - since_ms >= ANSWER_OVERDUE_MS);
         // An older member answers nothing, so only a full inbox says that it doesn't read.
-        if !seen.expects_answers && !wait.is_inbox_full && !wait.is_silent {
+        if !seen.expects_answers && !is_full && !wait.is_silent {
             self.wait = None;
         }
     }
@@ -115,10 +121,15 @@ impl Contact {
         Some(self.heard_ms.unwrap_or(wait.since_ms))
     }
 
+    /// Whether the member's inbox has been full for a day, in which the member wasn't heard.
+    pub(super) fn has_stayed_full(&self) -> bool {
+        self.wait.is_some_and(|wait| wait.has_stayed_full)
+    }
+
     /// Whether it is the member's doing, and not the connection's, if a copy for it expires.
     pub(super) fn explains_expiry(&self) -> bool {
         self.wait
-            .is_some_and(|wait| wait.is_inbox_full || wait.is_silent)
+            .is_some_and(|wait| wait.is_inbox_full() || wait.is_silent)
     }
 
     /// Returns the member's issue, and whether it is dismissed. A wrong clock explains a silence.
@@ -141,6 +152,10 @@ impl Contact {
 }
 
 impl Wait {
+    const fn is_inbox_full(&self) -> bool {
+        self.full_since_ms.is_some()
+    }
+
     const fn is_ahead_of(&self, now_ms: u64) -> bool {
         let judged_after_ms = match (self.is_silent, self.is_overdue) {
             (true, _) => SILENT_AFTER_MS,
@@ -152,7 +167,7 @@ impl Wait {
 
     fn judge(&mut self, seen: Observation, now_ms: u64) {
         let waited_ms = now_ms.saturating_sub(self.since_ms);
-        let is_known = seen.has_read_own_inbox || self.is_inbox_full;
+        let is_known = seen.has_read_own_inbox || self.is_inbox_full();
         if self.is_silent || waited_ms < ANSWER_OVERDUE_MS || !is_known {
             return;
         }
@@ -164,6 +179,6 @@ impl Wait {
         let is_rechecked = self
             .missed_ms
             .is_some_and(|at_ms| now_ms - at_ms >= SILENCE_RECHECK_MS);
-        self.is_silent = waited_ms >= SILENT_AFTER_MS && (is_rechecked || self.is_inbox_full);
+        self.is_silent = waited_ms >= SILENT_AFTER_MS && (is_rechecked || self.is_inbox_full());
     }
 }

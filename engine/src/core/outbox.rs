@@ -393,8 +393,10 @@ impl Outbox {
     /// Like [`Self::has_waiting`], but ignores the members that no copy can reach any more. While
     /// leaving, that includes those that have no room for the leave.
     pub(super) fn has_deliverable(&self, is_leaving: bool) -> bool {
-        let is_skipped =
-            |queue: &Queue| queue.is_stalled() || (is_leaving && queue.lacks_room_for_leave());
+        let is_skipped = |queue: &Queue| {
+            (queue.is_inbox_full() && queue.contact.has_stayed_full())
+                || (is_leaving && queue.lacks_room_for_leave())
+        };
         let mut queues = self.queues.values().filter(|queue| !is_skipped(queue));
         queues.any(|queue| queue.has_waiting() && !queue.is_stranded())
     }

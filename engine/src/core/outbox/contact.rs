@@ -97,7 +97,7 @@ impl Queue {
     }
 
     /// Whether the recipient's inbox is full, and nothing suggests that it will be read soon.
-    pub(super) fn is_stalled(&self) -> bool {
+    fn is_stalled(&self) -> bool {
         self.contact.unheard_since_ms().is_some() && self.is_inbox_full()
     }
 }

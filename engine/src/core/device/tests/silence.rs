@@ -195,3 +195,20 @@ fn leave_waits_a_day_for_a_full_inbox_that_also_lacks_a_removal() {
     pass_days(rig, 1, FULL);
     assert_eq!(rig.device.status(), Status::NotJoined);
 }
+
+#[test]
+fn destroy_counts_its_day_from_the_full_inbox_and_not_from_the_silence() {
+    let rig = &mut Post::group(2).rigs[0];
+    send(rig, STORED);
+    pass_days(rig, 2, STORED);
+    rig.device.handle_destroy(rig.now_ms).unwrap();
+    for _ in 0..20 {
+        pass(rig, HOUR_MS, FULL);
+    }
+    assert_ne!(rig.device.status(), Status::NotJoined);
+    rig.rebuild();
+    for _ in 0..10 {
+        pass(rig, HOUR_MS, FULL);
+    }
+    assert_eq!(rig.device.status(), Status::NotJoined);
+}
