@@ -19,7 +19,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use sealpost_protocol::envelope::{OpenedEnvelope, Received};
+use sealpost_protocol::envelope::{MessageTag, OpenedEnvelope, Received};
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::limit::{HANDLER_ATTEMPTS_MAX, REPLAY_WINDOW_MS};
 use sealpost_protocol::message_id::MessageId;
@@ -126,10 +126,22 @@ pub(super) fn keep_until_ms(handled_at_ms: u64, timestamp_ms: u64) -> u64 {
         .saturating_add(REPLAY_WINDOW_MS)
 }
 
-/// Returns the key under which the deduplication table records a control message with this `body`.
-pub(super) fn control_key(id: &MessageId, body: &[u8]) -> MessageId {
-    let hash = Sha256::new().chain_update(id.as_bytes()).chain_update(body);
+/// Returns the key under which the deduplication table records a control message with this `detail`.
+pub(super) fn control_key(id: &MessageId, detail: &[u8]) -> MessageId {
+    let hash = Sha256::new()
+        .chain_update(id.as_bytes())
+        .chain_update(detail);
     MessageId::from_bytes(hash.finalize().into())
+}
+
+/// Returns the key that tells a control message from others with its id. The record outlives a
+/// deletion, so it must not depend on a `Sync`'s content. Manifests are stamped anew at each push.
+fn repeat_key(opened: &OpenedEnvelope) -> MessageId {
+    let id = opened.message_id();
+    match opened.tag {
+        MessageTag::Sync => control_key(&id, &opened.timestamp_ms.to_be_bytes()),
+        _ => control_key(&id, &opened.body),
+    }
 }
 
 impl Inbox {
@@ -380,11 +392,10 @@ impl Inbox {
     }
 
     /// Records a message that needs no handler. A restored or copied author may use its Message ID
-    /// for another message too, so the id itself stays free: one row recognises this very body, and
-    /// one without the body answers queries.
+    /// for another message too, so the id itself stays free: one row recognises this very message,
+    /// and one without a detail answers queries.
     pub(super) fn record_control(&mut self, opened: &OpenedEnvelope, now_ms: u64, step: &mut Step) {
-        for body in [&opened.body[..], &[]] {
-            let key = control_key(&opened.message_id(), body);
+        for key in [repeat_key(opened), control_key(&opened.message_id(), &[])] {
             self.record(key, opened.timestamp_ms, now_ms, step);
         }
     }
@@ -395,7 +406,7 @@ impl Inbox {
         opened: &OpenedEnvelope,
         lookup: &impl Lookup,
     ) -> Result<bool, LookupError> {
-        self.is_handled(&control_key(&opened.message_id(), &opened.body), lookup)
+        self.is_handled(&repeat_key(opened), lookup)
     }
 
     /// Whether a message of any kind has been recorded with this id.

@@ -2,7 +2,7 @@
 
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::body::{Body, BodyKind};
-use sealpost_protocol::conversation::MessageRef;
+use sealpost_protocol::conversation::{Action, MessageRef};
 use sealpost_protocol::envelope::MessageTag;
 use sealpost_protocol::limit::SEQUENCE_MAX;
 use sealpost_protocol::message_id::MessageId;
@@ -323,4 +323,22 @@ fn member_that_reports_the_highest_number_exhausts_nothing() {
     network.recorded.clear();
     network.run(60);
     assert!(network.recorded.is_empty());
+}
+
+#[test]
+fn record_of_an_edit_does_not_depend_on_its_text() {
+    let mut post = Post::group(2);
+    let [author, reader] = post.rigs.get_disjoint_mut([0, 1]).unwrap();
+    let before = reader.store.clone();
+    let [first, second] = ["yes", "no"].map(|text| {
+        reader.store = before.clone();
+        reader.restart_online();
+        let (id, text) = ([1; 16], text.to_owned());
+        let body = Action::Edit { id, text }.to_body([2; 16]);
+        let envelope = reader.wrapper_from(&author.store.secrets, 7, author.now_ms, &body);
+        reader.receive(&envelope);
+        Vec::from_iter(reader.store.handled.keys().copied())
+    });
+    assert_eq!(first.len(), before.handled.len() + 2);
+    assert_eq!(first, second);
 }
