@@ -462,8 +462,9 @@ impl Outbox {
         let changes_state = queue.is_waiting(sequence)
             || matches!(state, DeliveryState::Failed(_))
             || (is_on_relay && queue.is_accepted_after_all(sequence));
-        self.unconfirmed
-            .extend(queue.unconfirmed(sequence).filter(|_| is_on_relay));
+        if is_on_relay && let Some(queued) = self.messages.get(&sequence) {
+            self.unconfirmed.extend(queue.unconfirmed(sequence, queued));
+        }
         if !queue.copies.remove(sequence) {
             return;
         }

@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use sealpost_protocol::body::Body;
 use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::copy_control::{self, CopyControl};
 use sealpost_protocol::envelope::OpenedEnvelope;
@@ -11,12 +12,10 @@ use sealpost_protocol::key::{DeviceKeys, MemberId, SigningPublic};
 use sealpost_protocol::message_id::MessageId;
 
 use super::Device;
-use crate::core::conversation::counted;
 use crate::core::event::Event;
 use crate::core::issue::SendFailure;
 use crate::core::member_clock::is_too_old;
 use crate::core::message::DeliveryState;
-use crate::core::outbox::Unconfirmed;
 use crate::core::receipts::Peer;
 use crate::core::sequence;
 use crate::core::status::Phase;
@@ -124,13 +123,14 @@ impl Device {
     /// Remembers the copies that this step has removed unconfirmed, and shows them as failed. That
     /// isn't shown for a member that has announced nothing, because release 0.1 confirms no copy.
     pub(super) fn note_undelivered(&mut self, now_ms: u64, lookup: &impl Lookup) {
-        for Unconfirmed { member, sequence } in self.outbox.take_unconfirmed() {
+        for copy in self.outbox.take_unconfirmed() {
+            let (member, sequence) = (copy.member, copy.sequence);
             let confirms = self.confirms_copies(&member);
             if !self.follows_clocks() || confirms == Some(false) {
                 continue;
             }
+            let id = MessageId::derive(&self.keys.signing, sequence);
             if confirms.is_some() {
-                let id = MessageId::derive(&self.keys.signing, sequence);
                 self.step.changes.push(Change::DeliveryChanged {
                     message: id,
                     member: member.member_id(),
@@ -139,10 +139,21 @@ impl Device {
                 self.emit(Event::MessageChanged { id });
             }
             // The store has the body until this step is committed.
-            let body = lookup.outbox_body(sequence).ok().flatten();
-            if let Some((counter, _)) = body.and_then(|body| counted(&body)) {
+            let Ok(Some(body)) = lookup.outbox_body(sequence) else {
+                continue;
+            };
+            let body = Body::decode(&body);
+            // The correction of the clock has also deleted the message that showed the failure.
+            if let Some((stamp_ms, lifetime_s)) =
+                copy.refused_stamp_ms.zip(body.attributes.lifetime_s)
+                && now_ms.saturating_sub(stamp_ms) / 1_000 >= u64::from(lifetime_s)
+                && !body.kind.is_hidden()
+            {
+                self.outbox.raise_expiry(id, now_ms, &mut self.step);
+            }
+            if let Some(serial) = body.attributes.serial {
                 self.change_peer(&member, |peer| {
-                    peer.undelivered.insert(counter);
+                    peer.undelivered.insert(serial.counter);
                     peer.clock.handle_expiry(now_ms);
                 });
             }

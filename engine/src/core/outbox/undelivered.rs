@@ -1,28 +1,41 @@
 //! The copies that reached a relay, but whose recipient refuses them or never confirmed them.
 
 use sealpost_protocol::key::{NoisePublic, SigningPublic};
+use sealpost_protocol::message_id::MessageId;
 
-use super::Outbox;
 use super::queue::Queue;
-use crate::core::issue::SendFailure;
+use super::{Outbox, Queued};
+use crate::core::inbox;
+use crate::core::issue::{DeliveryIssue, SendFailure};
 use crate::core::marks::Cursor;
 use crate::core::member_clock::MemberClock;
 use crate::core::message::DeliveryState;
-use crate::core::step::{OutboxKind, Step};
+use crate::core::step::{Change, OutboxKind, Step};
 
 /// A `Sync` copy that was on a relay, and has left the outbox without a confirmation.
 pub(in crate::core) struct Unconfirmed {
     pub(in crate::core) member: SigningPublic,
     pub(in crate::core) sequence: u64,
+    /// The timestamp of a copy that was shown as refused, unless its expiry has been raised.
+    pub(in crate::core) refused_stamp_ms: Option<u64>,
 }
 
 impl Queue {
     /// Describes a copy that is about to be removed, if it is an unconfirmed `Sync`.
-    pub(super) fn unconfirmed(&self, sequence: u64) -> Option<Unconfirmed> {
+    pub(super) fn unconfirmed(&self, sequence: u64, queued: &Queued) -> Option<Unconfirmed> {
+        let OutboxKind::Sync { sent_at_ms } = queued.kind else {
+            return None;
+        };
+        let is_raised = queued.reported.contains(&SendFailure::Expired);
+        let refused_stamp_ms =
+            (sequence <= self.refused_through && !is_raised).then_some(sent_at_ms);
         let member = self.recipient.signing;
         let is_settled = self.confirmed.contains(&sequence) || self.deleted.contains(&sequence);
-        (self.copies.sync.contains(&sequence) && !is_settled)
-            .then_some(Unconfirmed { member, sequence })
+        (self.copies.sync.contains(&sequence) && !is_settled).then_some(Unconfirmed {
+            member,
+            sequence,
+            refused_stamp_ms,
+        })
     }
 
     /// Whether the recipient has confirmed a copy that may be shown as refused.
@@ -34,6 +47,26 @@ impl Queue {
 impl Outbox {
     pub(in crate::core) fn take_unconfirmed(&mut self) -> Vec<Unconfirmed> {
         std::mem::take(&mut self.unconfirmed)
+    }
+
+    /// Raises `SendFailed` once for a message of which this step has removed a kept copy.
+    pub(in crate::core) fn raise_expiry(
+        &mut self,
+        message: MessageId,
+        now_ms: u64,
+        step: &mut Step,
+    ) {
+        let failure = SendFailure::Expired;
+        let expiry = DeliveryIssue::SendFailed { message, failure };
+        let is_same =
+            |of: &Change| matches!(of, Change::IssueAdded { issue, .. } if *issue == expiry);
+        if step.changes.iter().any(is_same) {
+            return;
+        }
+        inbox::raise(expiry, now_ms, step);
+        if let Some(&sequence) = self.sequences.get(&message) {
+            self.mute_expiry(sequence, step);
+        }
     }
 
     /// Shows the kept copies that are too old for the recipient's clock as failed. They stay in the

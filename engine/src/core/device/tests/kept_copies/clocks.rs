@@ -342,3 +342,27 @@ fn record_of_an_edit_does_not_depend_on_its_text() {
     assert_eq!(first.len(), before.handled.len() + 2);
     assert_eq!(first, second);
 }
+
+#[test]
+fn refused_text_raises_an_issue_if_the_correction_ends_its_timer() {
+    for (days, is_lost) in [(7, true), (100, false)] {
+        let mut network = Network::new();
+        let rig = &mut network.rigs[0];
+        rig.device
+            .handle_set_timer(Some(days * 86_400), rig.now_ms)
+            .unwrap();
+        network.run(10);
+        shift_clock(&mut network, 0, -70);
+        let id = write(&mut network, 0, "one");
+        network.run(10);
+        let rig = &mut network.rigs[0];
+        let position = rig.store.rows.keys().copied().next_back();
+        rig.now_ms += 70 * DAY_MS;
+        rig.device.handle_expired(position.filter(|_| is_lost));
+        network.run(30);
+        let issues = network.rigs[0].store.issues.iter();
+        let raised = issues.filter(|issue| issue.message() == Some(&id));
+        assert_eq!(raised.count(), usize::from(is_lost));
+        assert_eq!(received(&network).is_empty(), is_lost);
+    }
+}
