@@ -66,7 +66,7 @@ pub(super) struct Outbox {
     refused_version_until_ms: BTreeMap<LaneKey, u64>,
     /// The sent messages whose delivery states have changed since the last drain.
     changed: BTreeSet<MessageId>,
-    /// The copies that were on a relay and have been removed unconfirmed since the last drain.
+    /// The copies that have expired or been released unconfirmed since the last drain.
     unconfirmed: Vec<Unconfirmed>,
     /// How many copies have counted towards the per-step removal limit since the last drain.
     removed: usize,
@@ -462,8 +462,11 @@ impl Outbox {
         let changes_state = queue.is_waiting(sequence)
             || matches!(state, DeliveryState::Failed(_))
             || (is_on_relay && queue.is_accepted_after_all(sequence));
-        if is_on_relay && let Some(queued) = self.messages.get(&sequence) {
-            self.unconfirmed.extend(queue.unconfirmed(sequence, queued));
+        if (is_on_relay || state == DeliveryState::Failed(SendFailure::Expired))
+            && let Some(queued) = self.messages.get(&sequence)
+        {
+            self.unconfirmed
+                .extend(queue.unconfirmed(sequence, queued, is_on_relay));
         }
         if !queue.copies.remove(sequence) {
             return;

@@ -4,8 +4,9 @@
 
 use std::collections::BTreeMap;
 
-use sealpost_protocol::body::Body;
+use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::Capabilities;
+use sealpost_protocol::conversation::Action;
 use sealpost_protocol::copy_control::{self, CopyControl};
 use sealpost_protocol::envelope::OpenedEnvelope;
 use sealpost_protocol::key::{DeviceKeys, MemberId, SigningPublic};
@@ -130,7 +131,7 @@ impl Device {
                 continue;
             }
             let id = MessageId::derive(&self.keys.signing, sequence);
-            if confirms.is_some() {
+            if confirms.is_some() && copy.was_on_relay {
                 self.step.changes.push(Change::DeliveryChanged {
                     message: id,
                     member: member.member_id(),
@@ -151,7 +152,10 @@ impl Device {
             {
                 self.outbox.raise_expiry(id, now_ms, &mut self.step);
             }
-            if let Some(serial) = body.attributes.serial {
+            // The user decides about a message that never left, but can't repeat a deletion.
+            let is_resent =
+                copy.was_on_relay || matches!(body.kind, BodyKind::Action(Action::Delete { .. }));
+            if is_resent && let Some(serial) = body.attributes.serial {
                 self.change_peer(&member, |peer| {
                     peer.undelivered.insert(serial.counter);
                     peer.clock.handle_expiry(now_ms);

@@ -12,17 +12,23 @@ use crate::core::member_clock::MemberClock;
 use crate::core::message::DeliveryState;
 use crate::core::step::{Change, OutboxKind, Step};
 
-/// A `Sync` copy that was on a relay, and has left the outbox without a confirmation.
+/// A `Sync` copy that has expired or been released without a confirmation.
 pub(in crate::core) struct Unconfirmed {
     pub(in crate::core) member: SigningPublic,
     pub(in crate::core) sequence: u64,
+    pub(in crate::core) was_on_relay: bool,
     /// The timestamp of a copy that was shown as refused, unless its expiry has been raised.
     pub(in crate::core) refused_stamp_ms: Option<u64>,
 }
 
 impl Queue {
     /// Describes a copy that is about to be removed, if it is an unconfirmed `Sync`.
-    pub(super) fn unconfirmed(&self, sequence: u64, queued: &Queued) -> Option<Unconfirmed> {
+    pub(super) fn unconfirmed(
+        &self,
+        sequence: u64,
+        queued: &Queued,
+        was_on_relay: bool,
+    ) -> Option<Unconfirmed> {
         let OutboxKind::Sync { sent_at_ms } = queued.kind else {
             return None;
         };
@@ -34,6 +40,7 @@ impl Queue {
         (self.copies.sync.contains(&sequence) && !is_settled).then_some(Unconfirmed {
             member,
             sequence,
+            was_on_relay,
             refused_stamp_ms,
         })
     }

@@ -4,6 +4,7 @@ use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::conversation::{Action, MessageRef};
 use sealpost_protocol::envelope::MessageTag;
+use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::limit::SEQUENCE_MAX;
 use sealpost_protocol::message_id::MessageId;
 
@@ -70,7 +71,11 @@ fn named(network: &Network) -> [Option<i64>; 2] {
 
 /// Lets 31 days pass in which the relays lose everything, and then repairs them.
 fn lose_a_month(network: &mut Network) {
-    set_all(network, Behaviour::Discards);
+    pass_a_month(network, Behaviour::Discards);
+}
+
+fn pass_a_month(network: &mut Network, behaviour: Behaviour) {
+    set_all(network, behaviour);
     network.tick(16 * DAY_MS);
     network.tick(15 * DAY_MS);
     network.run(1);
@@ -184,6 +189,15 @@ fn expired_copies_are_undelivered_and_are_resent_in_order_when_their_member_is_h
 
 #[test]
 fn expired_deletion_is_resent_but_no_deleted_or_confirmed_text() {
+    check_expired_deletion(Behaviour::Discards);
+}
+
+#[test]
+fn deletion_that_expires_before_it_reaches_a_relay_is_resent() {
+    check_expired_deletion(Behaviour::Refuses(Refusal::InboxFull));
+}
+
+fn check_expired_deletion(behaviour: Behaviour) {
     let mut network = with_receipts(Receipts::Off);
     let id = write(&mut network, 0, "regretted");
     write(&mut network, 0, "confirmed");
@@ -206,7 +220,7 @@ fn expired_deletion_is_resent_but_no_deleted_or_confirmed_text() {
         .handle_delete_for_everyone(target, &handle, rig.now_ms)
         .unwrap();
     rig.device.handle_expired([3]);
-    lose_a_month(&mut network);
+    pass_a_month(&mut network, behaviour);
     write(&mut network, 1, "back");
     network.run(10);
     assert_eq!(received(&network), ["confirmed"]);
