@@ -76,7 +76,7 @@ pub(super) struct Observation {
 
 impl Contact {
     /// Records that the member was running at `at_ms`. An envelope from before the wait, such as
-    /// one that a relay replays, doesn't end it.
+    /// one that a relay has withheld, doesn't end it.
     pub(super) fn note_active(&mut self, at_ms: u64) {
         if self
             .heard_ms

@@ -21,7 +21,7 @@ use crate::core::receipts::Peer;
 use crate::core::sequence;
 use crate::core::status::Phase;
 use crate::core::step::{Change, Lookup};
-use crate::core::timing::RESENDS_AT_ONCE_MAX;
+use crate::core::timing::{CONTACT_PRECISION_MS, RESENDS_AT_ONCE_MAX};
 
 impl Device {
     /// Returns each member's clock minus this device's, in ms, while the two are so far apart that
@@ -35,18 +35,35 @@ impl Device {
     }
 
     /// Learns from an envelope's number and timestamp, before the replay window judges it.
+    /// Only a new highest number shows that its author is heard, because a relay can replay the rest.
     pub(super) fn read_clock(&mut self, opened: &OpenedEnvelope, now_ms: u64) {
         let (author, stamp_ms) = (&opened.author, opened.timestamp_ms);
         // A store of an earlier release knows only the number of the member's announcement.
         let announced = self.pin(author).and_then(|pin| pin.announcement.as_ref());
         let announced = announced.map_or(0, |(sequence, _)| *sequence);
+        let highest = self.peer(author).map_or(0, |peer| peer.clock.sequence);
+        if opened.sequence > highest.max(announced) && !is_too_old(stamp_ms, now_ms) {
+            self.note_fresh(author, stamp_ms.min(now_ms));
+        }
         self.change_clock(author, |peer| {
             peer.clock.sequence = peer.clock.sequence.max(announced);
             peer.clock
                 .handle_envelope(opened.sequence, stamp_ms, now_ms);
-            if !is_too_old(stamp_ms, now_ms) {
-                peer.undelivered.is_due = !peer.undelivered.is_empty();
-            }
+        });
+        // If a restart forgot this number, a replay could end a silence that begins before its date.
+        if opened.sequence > highest
+            && stamp_ms > now_ms.saturating_add(CONTACT_PRECISION_MS)
+            && self.peer(author).is_some()
+        {
+            self.changed_peers.insert(*author);
+        }
+    }
+
+    /// Records that an envelope which is no replay shows `member` to have been running at `at_ms`.
+    fn note_fresh(&mut self, member: &SigningPublic, at_ms: u64) {
+        self.note_contact(member, at_ms);
+        self.change_clock(member, |peer| {
+            peer.undelivered.is_due = !peer.undelivered.is_empty();
         });
     }
 
@@ -73,6 +90,7 @@ impl Device {
         // The numbers of a restored older release stay low, but a new confirmation is no replay.
         let is_new = |sequence: &u64| self.outbox.is_unconfirmed(&from.keys.noise, *sequence);
         if matches!(message, CopyControl::Answer { handled, .. } if handled.iter().any(is_new)) {
+            self.note_fresh(&opened.author, now_ms);
             self.change_clock(&opened.author, |peer| {
                 peer.clock.handle_latest(opened.timestamp_ms, now_ms);
             });

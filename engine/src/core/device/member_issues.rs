@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use sealpost_protocol::envelope::OpenedEnvelope;
-use sealpost_protocol::key::MemberId;
+use sealpost_protocol::key::{MemberId, SigningPublic};
 
 use super::Device;
 use crate::core::catch_up::InboxState;
@@ -58,11 +57,11 @@ impl Device {
         }
     }
 
-    pub(super) fn note_contact(&mut self, opened: &OpenedEnvelope, now_ms: u64) {
-        if let Some(member) = self.member(&opened.author)
+    pub(super) fn note_contact(&mut self, member: &SigningPublic, at_ms: u64) {
+        if let Some(member) = self.member(member)
             && let Some(contact) = self.outbox.contact_mut(&member.keys.noise)
         {
-            contact.note_active(opened.timestamp_ms.min(now_ms));
+            contact.note_active(at_ms);
         }
     }
 

@@ -91,7 +91,6 @@ impl Device {
         if let Some(relay) = self.relay_of(blob.at.session) {
             self.note_heard(&opened.author, relay, now_ms);
         }
-        self.note_contact(&opened, now_ms);
         match opened.tag {
             MessageTag::Pair => self.receive_pair(blob.at, &opened, now_ms),
             MessageTag::Sync => self.receive_sync(blob.at, opened, now_ms, lookup),

@@ -1,5 +1,6 @@
 //! Members that stop answering. Device 0 runs alone, and nothing that it pushes is delivered.
 
+use sealpost_protocol::envelope::MessageTag;
 use sealpost_protocol::frame::Refusal;
 
 use crate::core::contact::{Contact, MemberIssue};
@@ -211,4 +212,20 @@ fn destroy_counts_its_day_from_the_full_inbox_and_not_from_the_silence() {
         pass(rig, HOUR_MS, FULL);
     }
     assert_eq!(rig.device.status(), Status::NotJoined);
+}
+
+#[test]
+fn replay_of_an_envelope_from_the_future_ends_no_silence() {
+    let mut rigs = Post::group(2).rigs;
+    let (desk, rig) = (rigs.remove(1), &mut rigs[0]);
+    let ahead_ms = rig.now_ms + 20 * DAY_MS;
+    let (secrets, tag) = (&desk.store.secrets, MessageTag::Sync);
+    let envelope = rig.envelope_from(secrets, tag, ahead_ms, ahead_ms, b"text");
+    rig.receive(&envelope);
+    send(rig, STORED);
+    pass_days(rig, 8, STORED);
+    rig.restart_online();
+    assert_eq!(silent(rig), 1);
+    rig.receive(&envelope);
+    assert_eq!(silent(rig), 1);
 }

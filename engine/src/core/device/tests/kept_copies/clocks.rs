@@ -380,3 +380,18 @@ fn refused_text_raises_an_issue_if_the_correction_ends_its_timer() {
         assert_eq!(received(&network).is_empty(), is_lost);
     }
 }
+
+#[test]
+fn replay_releases_no_resends() {
+    let mut network = Network::in_modes([Mode::WithoutPrekeys; 2]);
+    write(&mut network, 1, "old");
+    let old = network.recorded.clone();
+    network.run(5);
+    set_all(&mut network, Behaviour::Discards);
+    write(&mut network, 0, "one");
+    lose_a_month(&mut network);
+    network.blobs_per_tick = 0;
+    network.relays[0].inboxes[0].extend(old);
+    network.tick(100);
+    assert!(network.rigs[0].store.resends.is_empty());
+}
