@@ -67,7 +67,8 @@ pub(super) async fn wait_for_receipts(
         let refusal = message.delivery.as_ref().and_then(clock_refusal);
         let report = ReceiptReport::from(message);
         let awaited = report.awaited.clone();
-        if is_current && awaited.is_empty() {
+        let is_over = Instant::now() >= deadline;
+        if is_current && awaited.is_empty() && (refusal.is_none() || is_over) {
             group.output.print(Report::Delivered(report))?;
             return refusal.map_or(Ok(()), |cause| Err(still_waiting(&cause, "group")));
         }
@@ -77,7 +78,7 @@ pub(super) async fn wait_for_receipts(
                 Some(awaited.join(", ")).filter(|names| !names.is_empty()),
             )
         };
-        if Instant::now() >= deadline {
+        if is_over {
             group.output.print(Report::Delivered(report))?;
             return Err(failure(Exit::TimedOut));
         }
@@ -114,6 +115,12 @@ pub(super) async fn wait_for_relay(
         let count = |state| copies().filter(|copy| copy.state == state).count();
         let failed = count(DeliveryState::Failed);
         if count(DeliveryState::OnRelay) + failed == copies().count() {
+            let refusal = outbox.delivery.as_ref().and_then(clock_refusal);
+            // The member may have corrected its clock since the last contact, and confirm the copy.
+            if refusal.is_some() && wait_s.is_some() && Instant::now() < deadline {
+                delivery_changed(group, end).await?;
+                continue;
+            }
             let (on_relay, of) = outbox
                 .delivery
                 .as_ref()
@@ -124,7 +131,7 @@ pub(super) async fn wait_for_relay(
                 failed,
                 of,
             })?;
-            if let Some(refusal) = outbox.delivery.as_ref().and_then(clock_refusal) {
+            if let Some(refusal) = refusal {
                 if wait_s.is_some() {
                     return Err(still_waiting(&refusal, "group"));
                 }

@@ -1,5 +1,7 @@
 //! Real programs whose clocks are wrong.
 
+use std::time::Instant;
+
 use sealpost_tests::fixtures::device_process::{Device, pair};
 use sealpost_tests::fixtures::relay_process::RelayProcess;
 use sealpost_tests::fixtures::stepped_clock::DAY;
@@ -15,7 +17,9 @@ fn sender_that_is_70_days_behind_is_told_and_loses_nothing() -> anyhow::Result<(
     birch.run_well(&["send", "hello again", "--wait", "20"])?;
 
     ash.step_clock(-70 * DAY)?;
-    let sent = ash.run(&["send", "from the past", "--wait", "20"])?;
+    let started = Instant::now();
+    let sent = ash.run(&["send", "from the past", "--wait", "5"])?;
+    assert!(started.elapsed().as_secs() >= 5, "it may yet be confirmed");
     let error = sent.error.unwrap_or_default();
     assert_eq!(error["code"], "still-waiting");
     assert!(error["why"].to_string().contains("clock of Birch"));
