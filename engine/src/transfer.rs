@@ -197,8 +197,8 @@ impl Transfers {
         let room = Arc::<room::Room>::default();
         let wanted = Arc::clone(&room);
         let answers = engine.on_conversation_event(move |event| {
-            if event == ConversationEvent::RoomWanted {
-                wanted.want();
+            if let ConversationEvent::RoomWanted(position) = event {
+                wanted.want(position);
             }
             if let ConversationEvent::FileRequestAnswered(position) = event
                 && let Some(loaded) = waiting.upgrade()

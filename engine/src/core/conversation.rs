@@ -202,8 +202,9 @@ pub enum ConversationEvent {
     FileRequestsChanged,
     /// A member has answered this device's request for the files at this position.
     FileRequestAnswered(u64),
-    /// A member's upload finds no room on the relay. [`Self::FileRequestsChanged`] follows.
-    RoomWanted,
+    /// A member's upload of the files at this position finds no room on the relay.
+    /// [`Self::FileRequestsChanged`] follows.
+    RoomWanted(u64),
 }
 
 /// Why a reply, reaction, edit, deletion or rename was refused.

@@ -4,7 +4,6 @@
 //! recipient, and a member that returns asks for the files. See `docs/wire/files-from-members.md`.
 
 use std::collections::BTreeSet;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
 use sealpost_protocol::control_message::Capabilities;
@@ -23,8 +22,8 @@ use crate::os::mutex::lock;
 /// The state of a group's attempts to make room.
 #[derive(Default)]
 pub(super) struct Room {
-    /// Whether an upload of any member has found no room since the last attempt began.
-    is_wanted: AtomicBool,
+    /// The positions of the offers whose uploads have found no room since the last attempt began.
+    wanted: Mutex<BTreeSet<u64>>,
     /// When this run last told the members that it needs room.
     notified_ms: Mutex<Option<u64>>,
     /// The positions of the uploads that this run has found it can't supply. Held during an attempt.
@@ -32,8 +31,8 @@ pub(super) struct Room {
 }
 
 impl Room {
-    pub(super) fn want(&self) {
-        self.is_wanted.store(true, Ordering::SeqCst);
+    pub(super) fn want(&self, position: u64) {
+        lock(&self.wanted).insert(position);
     }
 
     fn take_notice(&self, now_ms: u64) -> bool {
@@ -48,7 +47,7 @@ impl Room {
 impl Group {
     /// Starts making room in the background, if an upload needs it.
     pub(super) fn start_making_room(self: &Arc<Self>) {
-        if !self.room.is_wanted.load(Ordering::SeqCst) {
+        if lock(&self.room.wanted).is_empty() {
             return;
         }
         let group = Arc::clone(self);
@@ -59,9 +58,11 @@ impl Group {
         });
     }
 
+    /// Releases the oldest uploads, until they add up to the size of those that need room.
     async fn make_room(self: &Arc<Self>) -> Result<(), TransferError> {
         let mut unreadable = self.room.unreadable.lock().await;
-        if !self.room.is_wanted.swap(false, Ordering::SeqCst) {
+        let mut wanted_bytes = self.take_wanted_bytes().await?;
+        if wanted_bytes == 0 {
             return Ok(());
         }
         self.engine.wait_for_inbox().await;
@@ -90,20 +91,38 @@ impl Group {
             if members.is_empty() || !is_on_relay || unreadable.contains(&position) {
                 continue;
             }
-            if blocking(move || transfer.can_supply()).await {
-                actor
-                    .change_store(move |store| {
-                        members
-                            .iter()
-                            .try_for_each(|key| store.release_for(key, &id))
-                    })
-                    .await?;
-                self.start_requests();
-            } else {
+            let bytes = transfer.offer.access.layout().sealed_bytes();
+            if !blocking(move || transfer.can_supply()).await {
                 unreadable.insert(position);
+                continue;
+            }
+            let released = actor.change_store(move |store| {
+                let mut was_awaited = false;
+                for key in &members {
+                    was_awaited |= !store.has_downloaded(&key.member_id(), position)?;
+                    store.release_for(key, &id)?;
+                }
+                // A member that downloaded the files before it fell silent held no room.
+                Ok(if was_awaited { bytes } else { 0 })
+            });
+            wanted_bytes = wanted_bytes.saturating_sub(released.await?);
+            self.start_requests();
+            if wanted_bytes == 0 {
+                break;
             }
         }
         Ok(())
+    }
+
+    async fn take_wanted_bytes(&self) -> Result<u64, TransferError> {
+        let wanted = std::mem::take(&mut *lock(&self.room.wanted));
+        let bytes = self.engine.actor().query(move |store, _| {
+            wanted.iter().try_fold(0_u64, |sum, position| {
+                let offer = store.offer(*position)?;
+                Ok(sum.saturating_add(offer.map_or(0, |of| of.access.layout().sealed_bytes())))
+            })
+        });
+        Ok(bytes.await?)
     }
 
     /// Returns the uploads for each member that doesn't answer, and could ask for them later.
@@ -129,7 +148,7 @@ impl Transfer {
     pub(super) async fn seek_room_after(&self, outcome: Result<(), Fault>) -> Result<(), Fault> {
         if let Err(Fault::Rejected(Rejection::RelayFull | Rejection::ByteQuota)) = outcome {
             let group = &self.group;
-            group.room.want();
+            group.room.want(self.position);
             group.start_making_room();
             if self.message.is_some() && group.room.take_notice(group.engine.now_ms()) {
                 // A notice that can't be stored is repeated after the interval.

@@ -88,10 +88,12 @@ pub(super) fn store_received(
         FileNoticeKind::Downloaded => store_download(connection, received, applied),
         FileNoticeKind::Cancelled => cancel(connection, received, applied),
         FileNoticeKind::NoRoom => {
-            applied.events.extend([
-                ConversationEvent::RoomWanted,
-                ConversationEvent::FileRequestsChanged,
-            ]);
+            if let Some(position) = position(connection, received)? {
+                applied.events.extend([
+                    ConversationEvent::RoomWanted(number(position)?),
+                    ConversationEvent::FileRequestsChanged,
+                ]);
+            }
             Ok(())
         }
         _ => Ok(()),
@@ -186,4 +188,31 @@ fn position(
 
 fn member_key(stored: &StoredFileNotice) -> Option<[u8; 32]> {
     stored.member.signing_key().map(|key| *key.as_bytes())
+}
+
+#[cfg(test)]
+mod tests {
+    use sealpost_protocol::conversation::{FileNotice, MessageRef};
+
+    use super::*;
+    use crate::core::step::Change;
+    use crate::group::store::actions::tests::text;
+    use crate::group::store::tests::{Home, member};
+
+    #[test]
+    fn room_is_wanted_only_for_a_known_message() {
+        let home = Home::new();
+        let (mut store, row) = (home.open(), text(2, 1, "files"));
+        let (author, id) = (member(2).keys.signing, row.app_id.unwrap());
+        let notice = [Change::FileNoticeReceived(Box::new(StoredFileNotice {
+            member: member(2).id,
+            notice: FileNotice::new(MessageRef { author, id }, FileNoticeKind::NoRoom),
+            sent_at_ms: 1_000,
+        }))];
+        assert_eq!(store.apply(&notice, None).unwrap().events, []);
+        store.apply(&[Change::MessageStored(row)], None).unwrap();
+        let events = store.apply(&notice, None).unwrap().events;
+        assert!(events.contains(&ConversationEvent::RoomWanted(1)));
+        assert!(!store.has_downloaded(&member(2).id, 1).unwrap());
+    }
 }

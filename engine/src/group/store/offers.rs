@@ -123,6 +123,17 @@ impl Store {
         })
     }
 
+    /// Whether a member has reported its download of this device's files at `position`.
+    pub(crate) fn has_downloaded(
+        &self,
+        member: &MemberId,
+        position: u64,
+    ) -> Result<bool, StorageFault> {
+        let sql = "SELECT count(downloaded_ms) FROM delivery WHERE position = ?1 AND member = ?2";
+        self.connection
+            .value(sql, params![integer(position), member.as_str()])
+    }
+
     /// Counts the messages that look like offers, without validating their bodies.
     pub(crate) fn offer_count(&self) -> Result<u64, StorageFault> {
         let messages = self.unexpired()?;
