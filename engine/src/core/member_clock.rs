@@ -1,7 +1,8 @@
 //! What a member's envelopes reveal about its clock. The rules are in `docs/wire/clocks.md`.
 //!
 //! Only the envelope with the highest sequence number counts, so a replay reveals nothing. A
-//! *probe* is an empty query: it shows the member this device's clock, and makes it answer.
+//! *probe* is an extra query here: it shows the member this device's clock, and makes it answer.
+//! The probes of `docs/wire/repair.md` have their own schedule.
 
 use sealpost_protocol::limit::REPLAY_WINDOW_MS;
 
