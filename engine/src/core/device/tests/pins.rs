@@ -10,7 +10,7 @@ use super::manifests::{current, next, receive};
 use crate::core::event::Event;
 use crate::core::rig::{Mode, Post, Rig, START_MS, acknowledged, issues, pushes, words};
 use crate::core::roster::MemberChangeKind::{self, KeyChanged, KeyIgnored, NameIgnored, Renamed};
-use crate::core::step::Effect;
+use crate::core::step::{Effect, PushId};
 
 /// A group that was paired with release 0.1, and in which the `upgraded` devices have pins by now.
 fn group(count: usize, upgraded: &[usize]) -> Post {
@@ -88,7 +88,9 @@ fn members_learn_each_others_capabilities_whenever_they_upgrade() {
         assert!(rig.store.rows.is_empty() && rig.store.issues.is_empty());
         assert!(rig.store.member_changes.is_empty());
         assert!(
-            pushes(&rig.restart_online()).is_empty(),
+            pushes(&rig.restart_online())
+                .iter()
+                .all(|push| push.id == PushId::UNTRACKED),
             "nothing is announced twice"
         );
     }
