@@ -258,22 +258,20 @@ impl Device {
         true
     }
 
-    /// Sends the disappearing-message timer to a member whose message used a different lifetime,
-    /// unless that member takes it from this device's summary.
+    /// Sends the disappearing-message timer to a member whose message used a different lifetime.
     pub(super) fn correct_timer(&mut self, from: DeviceKeys, attributes: &Attributes, now_ms: u64) {
         let differs =
             attributes.serial.is_some() && attributes.lifetime_s != self.options().lifetime_s;
-        if differs
-            && self.compares_with(&from.signing) != Some(true)
-            && !self.outbox.has_waiting_for(&from.noise)
-        {
+        if differs && !self.outbox.has_waiting_for(&from.noise) {
             self.pass_on_timer(from, now_ms);
         }
     }
 
-    /// Sends the timer to a member that may lack it, unless it came only from a removed device.
+    /// Sends the timer to a member that may lack it, unless it came only from a removed device. A
+    /// member that compares takes it from a summary instead, once both agree on who is removed.
     pub(super) fn pass_on_timer(&mut self, to: DeviceKeys, now_ms: u64) {
-        if !self.repairs.state.timer.is_orphaned() {
+        if self.compares_with(&to.signing) != Some(true) && !self.repairs.state.timer.is_orphaned()
+        {
             self.send_timer(&[to], now_ms);
         }
     }
