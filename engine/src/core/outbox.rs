@@ -394,8 +394,8 @@ impl Outbox {
     /// leaving, that includes those that have no room for the leave.
     pub(super) fn has_deliverable(&self, is_leaving: bool) -> bool {
         let is_skipped = |queue: &Queue| {
-            (queue.is_inbox_full() && queue.contact.has_stayed_full())
-                || (is_leaving && queue.lacks_room_for_leave())
+            let stays_full = queue.is_inbox_full() && queue.contact.has_stayed_full();
+            is_leaving && (stays_full || queue.lacks_room_for_leave())
         };
         let mut queues = self.queues.values().filter(|queue| !is_skipped(queue));
         queues.any(|queue| queue.has_waiting() && !queue.is_stranded())

@@ -64,7 +64,7 @@
     title={t("leave-title", { group: name })}
     warning={recent === null ? null : warning(recent)}
     does={isAlone ? [t("leave-does-alone")] : [t("leave-does-told"), t("leave-does-quiet"), t("leave-does-waiting")]}
-    doesNot={[t("leave-not-history"), ...(isAlone ? [] : [t("leave-not-others"), t("ending-not-full")])]}
+    doesNot={[t("leave-not-history"), ...(isAlone ? [] : [t("leave-not-others"), t("leave-not-full")])]}
     {...recent === null ? {} : { understood: t("leave-recent-anyway") }}
     confirm={t("leave-group")}
     run={() => desk.api.leaveGroup(group.id).then(showOutcome)}
@@ -74,7 +74,7 @@
   <ConfirmDialog
     title={t("destroy-title", { group: name })}
     does={[t("destroy-does-end", { count: memberCount(group) }), t("destroy-does-keys"), t("destroy-does-waiting")]}
-    doesNot={[t("destroy-not-history"), t("destroy-not-offline"), t("ending-not-full"), t("destroy-not-back")]}
+    doesNot={[t("destroy-not-history"), t("destroy-not-offline"), t("destroy-not-back")]}
     understood={t("destroy-understood")}
     confirm={t("destroy-group")}
     run={() => desk.api.destroyGroup(group.id).then(showOutcome)}

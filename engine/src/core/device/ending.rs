@@ -93,7 +93,7 @@ impl Device {
     }
 
     fn has_announced_end(&self) -> bool {
-        // Nobody makes up for a missed `Revoke`, so a brief flood must not suppress it.
+        // Nobody makes up for a missed `Revoke`, so no flood may suppress it.
         let is_leaving = self.phase != Phase::Ending(Ending::Destroyed);
         !self.outbox.has_deliverable(is_leaving)
             && !self.outbox.is_spreading(|to| self.holds_copies(to))

@@ -155,14 +155,12 @@ fn expiry_is_always_raised_but_attributed_only_to_a_full_inbox() {
 }
 
 #[test]
-fn destroy_waits_a_day_for_a_full_inbox() {
+fn destroy_waits_until_a_full_inbox_has_room() {
     let rig = &mut Post::group(2).rigs[0];
     rig.device.handle_destroy(rig.now_ms).unwrap();
-    for _ in 0..20 {
-        pass(rig, HOUR_MS, FULL);
-    }
+    pass_days(rig, 10, FULL);
     assert_ne!(rig.device.status(), Status::NotJoined);
-    pass_days(rig, 1, FULL);
+    pass_days(rig, 1, STORED);
     assert_eq!(rig.device.status(), Status::NotJoined);
 }
 
@@ -198,11 +196,13 @@ fn leave_waits_a_day_for_a_full_inbox_that_also_lacks_a_removal() {
 }
 
 #[test]
-fn destroy_counts_its_day_from_the_full_inbox_and_not_from_the_silence() {
-    let rig = &mut Post::group(2).rigs[0];
+fn leave_counts_its_day_from_the_full_inbox_and_not_from_the_silence() {
+    let rig = &mut Post::group(3).rigs[0];
     send(rig, STORED);
     pass_days(rig, 2, STORED);
-    rig.device.handle_destroy(rig.now_ms).unwrap();
+    let removed = rig.device.members().remove(0).id;
+    rig.device.handle_remove(&removed, rig.now_ms).unwrap();
+    rig.device.handle_leave(rig.now_ms).unwrap();
     for _ in 0..20 {
         pass(rig, HOUR_MS, FULL);
     }
