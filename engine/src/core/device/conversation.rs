@@ -267,11 +267,15 @@ impl Device {
         }
     }
 
-    /// Sends the timer to a member that may lack it, unless it came only from a removed device. A
-    /// member that compares takes it from a summary instead, once both agree on who is removed.
+    /// Sends the timer to a member that may lack it, unless it came only from a removed device. If
+    /// that may yet turn out, a member that compares takes the timer from a summary instead.
     pub(super) fn pass_on_timer(&mut self, to: DeviceKeys, now_ms: u64) {
-        if self.compares_with(&to.signing) != Some(true) && !self.repairs.state.timer.is_orphaned()
-        {
+        let source = self.repairs.state.timer;
+        let is_withheld = match self.compares_with(&to.signing) {
+            Some(true) => source.is_unconfirmed(&self.keys.signing),
+            _ => source.is_orphaned(),
+        };
+        if !is_withheld {
             self.send_timer(&[to], now_ms);
         }
     }

@@ -70,6 +70,11 @@ impl Source {
         }
     }
 
+    /// Whether the value rests on the word of one device other than `me`.
+    pub(in crate::core) fn is_unconfirmed(self, me: &SigningPublic) -> bool {
+        self.member.is_some() && self != Self::of(me)
+    }
+
     pub(in crate::core) const fn is_orphaned(self) -> bool {
         self.is_removed
     }
