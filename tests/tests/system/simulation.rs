@@ -125,7 +125,8 @@ const fn known_case(mutation: Mutation) -> Option<(u64, &'static str)> {
         | Mutation::OrderByTimestamp => (2, "shown after one that was sent later"),
         Mutation::RelayLifeTooShort => (10, "before its time"),
         Mutation::RelayLifeTooLong => (22, "after its time"),
-        Mutation::SendReturnsBeforeCommit | Mutation::AckBeforeCommit => (7, "is lost"),
+        Mutation::SendReturnsBeforeCommit => (7, "is lost"),
+        Mutation::AckBeforeCommit => (173, "is lost"),
         Mutation::SentRowNotSynced | Mutation::LeftSendsNotFinished => (1, "is lost"),
         Mutation::NewerAcknowledged => (2, "is lost"),
         Mutation::LeftSendsFinishedTooLate => (2, "goes on waiting"),
@@ -137,7 +138,7 @@ const fn known_case(mutation: Mutation) -> Option<(u64, &'static str)> {
         | Mutation::SharedCommitKeepsLastRecord => (1, "the handler runs again"),
         Mutation::ReplayWindowOneDayLonger => (335, "too old"),
         Mutation::ReplayWindowOneDayShorter => (20, "neither shown nor reported"),
-        Mutation::NewSequenceAtReseal => (1, "neither shown nor reported"),
+        Mutation::NewSequenceAtReseal => (362, "neither shown nor reported"),
         Mutation::RetryAfterPermanentRefusal | Mutation::HandlersSendNotWritten => {
             (1, "never gets quiet")
         }

@@ -67,6 +67,8 @@ impl World {
         if self.is(Mutation::SequenceReusedAfterRestore) {
             let node = &mut self.nodes[index];
             node.reused_ms = std::mem::take(&mut node.sent_at_ms);
+            // Once the device connects, its probes move the counter beyond those numbers.
+            self.send(index)?;
         }
         Ok(())
     }
