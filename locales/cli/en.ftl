@@ -243,7 +243,7 @@ note-relay-not-asked = Only what had arrived before is printed. { $has_cause ->
 note-protection-unknown = Which devices have forward secrecy can't be shown. { $cause }
 note-retrying = { $cause } Sealpost will try again.
 note-refused = Stored, but not delivered: { $cause }
-note-waiting = Stored, and waiting for the relay: { $cause }
+note-waiting = Stored, and still waiting: { $cause }
 note-wormhole-unread = { $count ->
         [one] 1 earlier message is unread; `sealpost wormhole keep tail` prints it.
        *[other] { $count } earlier messages are unread; `sealpost wormhole keep tail` prints them.
