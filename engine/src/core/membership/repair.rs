@@ -131,11 +131,15 @@ impl Membership {
             return;
         }
         let mut manifests = self.admissible(sender, repair, now_ms);
+        let is_member = self.view().contains_key(sender);
+        if !is_member && !self.is_admitted_by_others(sender, &manifests) {
+            return;
+        }
         let ages_ms = &repair.removal_ages_ms;
         let Some(result) = self.leave_out_readmissions(sender, &mut manifests, ages_ms) else {
             return;
         };
-        if !self.view().contains_key(sender) {
+        if !is_member {
             if !result.view.contains_key(sender) {
                 return;
             }
@@ -155,13 +159,11 @@ impl Membership {
         repair: &Repair,
         now_ms: u64,
     ) -> Vec<SignedManifest> {
-        let is_member = self.view().contains_key(sender);
         let encoded = repair.manifests.iter();
         let mut manifests: Vec<_> = encoded
             .map_while(|bytes| SignedManifest::decode(bytes).ok())
             .take_while(|manifest| self.check_header(manifest, self.standing.version).is_ok())
             .filter(|manifest| self.known.manifest(&manifest.hash()).is_none())
-            .filter(|manifest| is_member || *manifest.issuer() != self.me.signing)
             .collect();
         let all = self.with(sender, &manifests);
         manifests.retain(|manifest| {
@@ -169,6 +171,15 @@ impl Membership {
                 || was_known_to_remover(&all, manifest)
         });
         manifests
+    }
+
+    /// Whether `sender` is a member without any manifest that this device has issued and forgotten.
+    /// It may also have forgotten removing the device that presents one.
+    fn is_admitted_by_others(&self, sender: &SigningPublic, manifests: &[SignedManifest]) -> bool {
+        let mut of_others = manifests.to_vec();
+        of_others.retain(|manifest| *manifest.issuer() != self.me.signing);
+        let (result, _) = view::compute(&self.with(sender, &of_others), &self.me.signing);
+        result.view.contains_key(sender)
     }
 
     /// Drops the manifests that would bring in a key which the sender has seen removed. Returns the

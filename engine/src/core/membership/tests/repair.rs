@@ -79,6 +79,23 @@ fn own_manifest_is_taken_only_from_a_member() {
 }
 
 #[test]
+fn own_removal_is_relearned_from_a_newcomer_that_another_member_admitted() {
+    let people = Person::many();
+    let [a, b, newcomer, removed] = &people;
+    let mut device = founded(a, b);
+    let admission = manifest(2, Some(device.current()), &[a, b, newcomer, removed], b);
+    let mut informed = joined(newcomer, &admission);
+    take(
+        &mut informed,
+        a,
+        &manifest(3, Some(&admission), &[a, b, newcomer], a),
+    );
+    let introduction = informed.introduction(usize::MAX, NOW_MS);
+    device.handle_repair(&newcomer.key(), &introduction, NOW_MS);
+    assert_eq!(listed(&device, &people), [0, 1, 2]);
+}
+
+#[test]
 fn repair_from_a_stranger_counts_only_if_it_admits_that_device() {
     let people = Person::many();
     let [a, b, newcomer, stranger] = &people;
