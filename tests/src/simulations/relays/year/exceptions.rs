@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 use std::iter::successors;
 
+use sealpost_engine::core::contact::MemberIssue;
+
 use crate::simulations::relays::judge::Pair;
 use crate::simulations::relays::world::World;
 
@@ -37,10 +39,23 @@ impl World {
                 Some(host) if misses(a, host) || misses(b, host) => {
                     self.count("relays whose host is out of reach")
                 }
+                Some(host)
+                    if self.has_missed_host(a, host, relay)
+                        || self.has_missed_host(b, host, relay) =>
+                {
+                    self.count("home relays of a former member that a device never heard")
+                }
                 _ => comparable.push(relay),
             }
         }
         comparable
+    }
+
+    /// Whether `node` takes its home for a server, because the host went before it could tell `node`.
+    fn has_missed_host(&self, node: usize, host: usize, relay: usize) -> bool {
+        let mut routes = self.nodes[node].device.relay_routes().iter();
+        !self.view_of(node).contains(&host)
+            && routes.any(|of| self.relay_of(of.key) == relay && of.is_home && of.host.is_none())
     }
 
     /// Whether `node` holds both a leave of `former` and its removal by another device.
@@ -93,7 +108,12 @@ impl World {
     }
 
     fn writes_to(&self, pair @ (from, to): Pair) -> bool {
-        self.view_of(from).contains(&to) && self.share_any(pair)
+        let issues = self.nodes[from].device.member_issues();
+        let issue = issues.get(&self.nodes[to].keys.signing.member_id());
+        // A device that a member has truly reported as gone must be told nothing.
+        let is_held = self.ledger.dismissed.contains(&to)
+            && matches!(issue, Some(MemberIssue::ReportedRemoved { .. }));
+        self.view_of(from).contains(&to) && self.share_any(pair) && !is_held
     }
 
     fn share_any(&self, pair: Pair) -> bool {
