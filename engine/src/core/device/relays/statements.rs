@@ -2,6 +2,7 @@
 
 use sealpost_protocol::control_message::{ControlMessage, DeviceInfo};
 use sealpost_protocol::envelope::OpenedEnvelope;
+use sealpost_protocol::internal::signed_record::Record;
 use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic, SigningPublic};
 use sealpost_protocol::limit::RELAY_STATEMENT_ENTRIES_MAX;
 use sealpost_protocol::relay_statement::{RelayStatement, ServerChoice, ServerState};
@@ -51,8 +52,11 @@ impl Device {
         let members: Vec<SigningPublic> = self.view().map(|member| member.keys.signing).collect();
         let pins = self.roster.iter().flat_map(|roster| roster.pins.keys());
         let pinned: Vec<SigningPublic> = pins.copied().collect();
-        let me = self.keys.signing;
+        let (me, signed) = (self.keys.signing, self.signed_choices_about_added_servers());
         self.change_relays(now_ms, |list| {
+            for (author, choice) in signed {
+                list.merge(author, choice, now_ms);
+            }
             list.prune(|member| pinned.contains(member));
             for member in &members {
                 list.record(*member, now_ms);
@@ -266,6 +270,19 @@ impl Device {
                 list.merge(author, choice, now_ms);
             }
         });
+    }
+
+    /// Returns the signed choices about servers that other members have added. Such a choice is
+    /// withdrawn while its server is dropped, and counts again once somebody adds that server anew.
+    fn signed_choices_about_added_servers(&self) -> Vec<(SigningPublic, ServerChoice)> {
+        let choices = self.shared_records().filter_map(|signed| {
+            let Record::Server(choice) = signed.record() else {
+                return None;
+            };
+            let server = self.selected_relay(*choice.address.public_key())?;
+            (server.adder.is_some() && !choice.is_adder).then(|| (*signed.author(), choice.clone()))
+        });
+        choices.collect()
     }
 
     /// Returns the servers of known origin about which `member` has signed a choice. If its

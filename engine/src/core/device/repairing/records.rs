@@ -41,7 +41,7 @@ impl Device {
 
     /// Returns the records that all members should have. Those about a dropped server are left out,
     /// because they would lead a member there that never knew the server's removed adder.
-    pub(super) fn shared_records(&self) -> impl Iterator<Item = &SignedRecord> {
+    pub(in crate::core::device) fn shared_records(&self) -> impl Iterator<Item = &SignedRecord> {
         self.repairs.state.records.iter().filter(|signed| {
             self.has_authority(signed)
                 && match signed.record() {

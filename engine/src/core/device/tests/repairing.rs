@@ -175,6 +175,24 @@ fn missed_server_is_passed_on_after_its_adder_has_left_but_not_after_its_removal
 }
 
 #[test]
+fn members_agree_on_a_dropped_server_that_is_added_again() {
+    let mut house = Household::new(3);
+    let address = RelayAddress::new(SERVER, "192.168.0.9", 1, 2).unwrap();
+    let add = |device: &mut Device, now| device.handle_add_server(address.clone(), None, now);
+    house.act(CAROL, add);
+    house.act(BOB, |device, now| device.handle_prefer_server(SERVER, now));
+    house.remove(ALICE, CAROL);
+    house.pass_days(60);
+    house.switch_off(BOB);
+    house.act(ALICE, add);
+    house.switch_off(ALICE);
+    house.switch_on(BOB);
+    let [ours, theirs] = [ALICE, BOB].map(|at| server_state(&house.rigs[at].device));
+    assert!(ours.is_some_and(|state| state <= ListedState::Active));
+    assert_eq!(ours, theirs);
+}
+
+#[test]
 fn forgotten_announcement_is_repeated() {
     let mut house = Household::new(2);
     let backup = house.back_up(BOB);
