@@ -16,6 +16,7 @@ use sealpost_engine::core::step::{Change, Push};
 
 use crate::simulations::relays::DAY_MS;
 use crate::simulations::relays::judge::{Pair, Verdict, number_of};
+use crate::simulations::relays::node::Node;
 use crate::simulations::relays::world::World;
 
 /// For how many days an idle group is watched. Whatever is repeated with a backoff shows on each.
@@ -150,7 +151,8 @@ impl World {
         let able = self.able_nodes();
         let is_removed = |node: usize| {
             let mut witnesses = able.iter().map(|witness| &self.nodes[*witness]);
-            witnesses.any(|witness| witness.knows_removal_of(&self.nodes[node]))
+            let other = &self.nodes[node];
+            witnesses.any(|witness| witness.knows_removal_of(other) || holds_leave(witness, other))
         };
         let survives = |node: &usize| self.nodes[*node].is_current() && !is_removed(*node);
         able.iter().copied().filter(survives).collect()
@@ -167,4 +169,11 @@ impl World {
         pairs.retain(|pair| self.exception(*pair).is_none());
         pairs
     }
+}
+
+/// Whether `witness` has the leave of `other`, which stays parked if it has missed the admission.
+fn holds_leave(witness: &Node, other: &Node) -> bool {
+    let (key, known) = (&other.keys.signing, witness.rows.membership.iter());
+    let mut manifests = known.flat_map(|known| known.manifests.values());
+    manifests.any(|of| of.manifest.issuer() == key && !of.manifest.lists(key))
 }
