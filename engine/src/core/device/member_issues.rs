@@ -43,7 +43,10 @@ impl Device {
     /// Counts the waiting copies that aren't worth waiting for. An ending group skips them itself.
     pub(crate) fn stalled_copies(&self) -> u64 {
         match self.phase {
-            Phase::Member => self.outbox.stalled_copies() as u64,
+            Phase::Member => {
+                self.outbox
+                    .stalled_copies(|to| !self.is_reported_removed(to)) as u64
+            }
             _ => 0,
         }
     }

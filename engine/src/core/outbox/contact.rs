@@ -46,9 +46,10 @@ impl Outbox {
     }
 
     /// Counts the waiting copies of the [stalled](Queue::is_stalled) queues.
-    pub(in crate::core) fn stalled_copies(&self) -> usize {
-        let stalled = self.queues.values().filter(|queue| queue.is_stalled());
-        stalled.map(Queue::waiting_copies).sum()
+    pub(in crate::core) fn stalled_copies(&self, counts: impl Fn(&DeviceKeys) -> bool) -> usize {
+        self.waiting_copies(|to| {
+            counts(to) && self.queues.get(&to.noise).is_some_and(Queue::is_stalled)
+        })
     }
 
     /// A new confirmation can't be a replay, so it counts whatever the member's clock shows.

@@ -93,6 +93,24 @@ fn reported_removal_holds_texts_even_while_the_reporter_is_off() {
     assert!(house.has_text(ALICE, "private"));
 }
 
+/// A command stops waiting once the stalled copies are as many as the waiting ones.
+#[test]
+fn copies_that_a_reported_removal_holds_do_not_count_as_stalled() {
+    let mut house = bob_has_forgotten_a_removal_by(ALICE);
+    let counts = |device: &Device| (device.waiting_copies(), device.stalled_copies());
+    house.switch_off(ALICE);
+    house.full.push(house.rigs[CAROL].noise());
+    house.switch_on(BOB);
+    house.write(BOB, "private");
+    house.pass_days(2);
+    assert!(matches!(counts(&house.rigs[BOB].device), (1.., 1..)));
+    // Alice reports the removal, but never receives the request for its proof.
+    house.full.push(house.rigs[ALICE].noise());
+    house.switch_on(ALICE);
+    assert_eq!(house.view(BOB), [ALICE, BOB, CAROL]);
+    assert_eq!(counts(&house.rigs[BOB].device).1, 0);
+}
+
 #[test]
 fn device_that_was_off_for_months_learns_who_replaced_the_only_member_it_knew() {
     for (days, replacements) in [(35, 1), (100, 1), (35, 3)] {

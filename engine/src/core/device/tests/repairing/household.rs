@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::body::{Body, BodyKind};
+use sealpost_protocol::frame::Refusal;
+use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
 
 use crate::core::device::Device;
@@ -17,6 +19,8 @@ pub(super) struct Household {
     /// The blobs on the relay, each with the time of its push.
     pub(super) blobs: Vec<(u64, Push)>,
     pub(super) pushes: usize,
+    /// The recipients whose inbox refuses every push.
+    pub(super) full: Vec<NoisePublic>,
     off: BTreeSet<usize>,
 }
 
@@ -26,6 +30,7 @@ impl Household {
             rigs: Post::group(count).rigs,
             blobs: Vec::new(),
             pushes: 0,
+            full: Vec::new(),
             off: BTreeSet::new(),
         }
     }
@@ -148,6 +153,10 @@ impl Household {
         let (device, now_ms, is_busy) = (&mut rig.device, rig.now_ms, !effects.is_empty());
         for effect in effects {
             match effect {
+                Effect::Push(push) if self.full.contains(&push.recipient) => {
+                    let refusal = PushOutcome::Refused(Refusal::InboxFull);
+                    device.handle_push_outcome(push.id, refusal, now_ms, &mut rig.rng);
+                }
                 Effect::Push(push) => {
                     device.handle_push_outcome(push.id, PushOutcome::Stored, now_ms, &mut rig.rng);
                     self.blobs.push((now_ms, push));
