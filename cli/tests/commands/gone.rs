@@ -125,8 +125,12 @@ impl Scene {
 
     /// Sends a file that takes most of the quota, and returns whether the relay took it in time.
     fn upload(&self, profile: &str, name: &str, seconds: &str) -> bool {
+        self.upload_bytes(profile, name, 2 * MIB, seconds)
+    }
+
+    fn upload_bytes(&self, profile: &str, name: &str, bytes: usize, seconds: &str) -> bool {
         let path = self.path(name);
-        std::fs::write(&path, vec![7; 2 * MIB]).unwrap();
+        std::fs::write(&path, vec![7; bytes]).unwrap();
         let wait = format!("--wait={seconds}");
         self.run(profile, &["send", "--file", path.to_str().unwrap(), &wait])
             .status
@@ -232,5 +236,17 @@ async fn file_stays_on_the_relay_unless_its_author_can_supply_it() {
     scene.text("laptop", &["files", "free"]);
     std::fs::remove_file(scene.path("second")).unwrap();
     assert!(!scene.upload("laptop", "third", "2"));
+    scene.until_saved("desk", "second");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_as_many_files_leave_the_relay_as_the_new_one_needs() {
+    let mut scene = Scene::new(&["desk"]).await;
+    for name in ["first", "second"] {
+        assert!(scene.upload_bytes("laptop", name, MIB + MIB / 4, "30"));
+    }
+    scene.later = "+2d";
+    assert!(scene.upload_bytes("laptop", "third", MIB, "30"));
+    // The author is off, so only the relay can supply the file.
     scene.until_saved("desk", "second");
 }
