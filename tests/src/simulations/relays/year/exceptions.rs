@@ -51,11 +51,17 @@ impl World {
         comparable
     }
 
-    /// Whether `node` takes its home for a server, because the host went before it could tell `node`.
+    /// Whether `node` takes a former member's relay for a server. It has joined through that relay
+    /// without hearing from the host, or has its list from an admitter that did.
     fn has_missed_host(&self, node: usize, host: usize, relay: usize) -> bool {
-        let mut routes = self.nodes[node].device.relay_routes().iter();
+        let as_server = |node: usize| {
+            let mut routes = self.nodes[node].device.relay_routes().iter();
+            routes.find(|of| self.relay_of(of.key) == relay && of.host.is_none())
+        };
+        let admitters = successors(Some(node), |guest| self.ledger.invited.get(guest).copied());
         !self.view_of(node).contains(&host)
-            && routes.any(|of| self.relay_of(of.key) == relay && of.is_home && of.host.is_none())
+            && as_server(node).is_some()
+            && admitters.filter_map(as_server).any(|route| route.is_home)
     }
 
     /// Whether `node` holds both a leave of `former` and its removal by another device.
