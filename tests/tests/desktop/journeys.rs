@@ -4,6 +4,7 @@
 //! fails unless its target is on the screen and uncovered, so nothing is reached by scrolling.
 //! Screenshots are kept in `target/journeys/`.
 
+mod aged_profile;
 mod backup;
 mod by_code;
 mod clipboard;
