@@ -151,6 +151,10 @@ impl Computer {
         self.start().await;
     }
 
+    pub(super) fn memory_in_backup(&self) -> &Memory {
+        &self.backup.as_ref().unwrap().1
+    }
+
     pub(super) async fn restore_folder(&mut self) {
         self.shut_down().await;
         let (copy, memory) = self.backup.as_ref().unwrap();

@@ -9,7 +9,7 @@ use sealpost_client::view::{
 };
 use sealpost_testkit::wait::until_async;
 
-use super::computer::{Computer, Fate};
+use super::computer::{Computer, Fate, Memory};
 use super::{DAY_MS, Year};
 use crate::model::Marker;
 use crate::steps::{ask_to_join, confirm_words};
@@ -102,7 +102,11 @@ impl Year {
                     self.computers[one].copy_folder().await;
                 }
             }
-            Step::RestoreFolder => self.computers[actor].restore_folder().await,
+            Step::RestoreFolder => {
+                if self.stays_connected(actor, Some(self.computers[actor].memory_in_backup())) {
+                    self.computers[actor].restore_folder().await;
+                }
+            }
             Step::StayAway => {
                 self.computers[actor].return_ms = Some(self.in_days([31, 35, 65]));
                 self.computers[actor].shut_down().await;
@@ -113,12 +117,39 @@ impl Year {
                 self.relays[relay].lose_store().await;
             }
             Step::NeverReturn => {
-                self.computers[actor].fate = Fate::Gone;
-                self.computers[actor].shut_down().await;
+                if self.stays_connected(actor, None) {
+                    self.computers[actor].fate = Fate::Gone;
+                    self.computers[actor].shut_down().await;
+                }
             }
             setting => self.change_setting(actor, setting).await.unwrap(),
         }
         self.exchange().await;
+    }
+
+    /// Whether the devices in use would stay connected if `changed` had `memory`, or were gone.
+    /// Two parts of a group of which neither lists a device of the other can't exchange anything.
+    fn stays_connected(&self, changed: usize, memory: Option<&Memory>) -> bool {
+        let in_use = self.those(Computer::is_in_use).into_iter();
+        let mut apart = Vec::from_iter(in_use.filter_map(|one| {
+            let computer = &self.computers[one];
+            let memory = if one == changed {
+                memory?
+            } else {
+                &computer.memory
+            };
+            Some((computer.device.member_id(), &memory.present))
+        }));
+        let mut reached = Vec::from_iter(apart.pop());
+        while let Some((id, listed)) = reached.pop() {
+            reached.extend(apart.extract_if(.., |(other, theirs)| {
+                listed.contains(other) || theirs.contains(&id)
+            }));
+        }
+        if !apart.is_empty() {
+            eprintln!("    skipped, because it would split the group");
+        }
+        apart.is_empty()
     }
 
     fn in_days(&mut self, choices: [u64; 3]) -> u64 {
@@ -187,7 +218,8 @@ impl Year {
         let is_listed = |one: usize| one == actor || memory.present.contains(&id_of(one));
         let is_known = |one: usize| is_listed(one) || memory.former.contains(&id_of(one));
         let guests = self.those(|one| one.admitter == Some(target));
-        if !is_listed(target) || !guests.into_iter().all(is_known) {
+        let knows_guests = guests.into_iter().all(is_known);
+        if !is_listed(target) || !knows_guests || !self.stays_connected(target, None) {
             return;
         }
         let mut removal = RemoveMember::new(device.group.clone(), id_of(target));
