@@ -3,6 +3,11 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
+use sealpost_protocol::body::{Body, BodyKind};
+use sealpost_protocol::control_message::ControlMessage;
+use sealpost_protocol::copy_control::CopyControl;
+use sealpost_protocol::envelope::OpenedEnvelope;
+use sealpost_protocol::internal::repair::RepairFields;
 use sealpost_tests::fixtures::file_tree::write_random;
 use sealpost_tests::fixtures::kept_data::{receive, texts};
 use sealpost_tests::fixtures::process::wait_until;
@@ -91,7 +96,7 @@ fn relay_with_the_lowest_size_limit_carries_bodies_up_to_it() -> Result<()> {
 
 #[test]
 #[ignore = "slow"]
-fn idle_group_sends_nothing() -> Result<()> {
+fn idle_group_sends_only_one_probe_per_start() -> Result<()> {
     let mut scene = Scene::paired(&[])?;
     scene.both_send("the last text")?;
     // An unconfirmed text would be wrapped again to the new prekey, which is then replaced too.
@@ -105,14 +110,28 @@ fn idle_group_sends_nothing() -> Result<()> {
         scene.step_clocks(minutes)?;
         run_until_quiet(&scene)?;
     }
-    // Only the run markers remain, which a device sends to itself when it connects.
     let blobs = scene.store.recorded()?;
-    assert!(!blobs.is_empty(), "the daemons never connected");
     assert_eq!(wrappers(&blobs).len(), 0);
+    // A daemon can't tell whether its folder was restored, so each of its two starts has to ask.
     for profile in scene.steal()? {
-        assert_eq!(profile.bare_envelopes(&blobs).len(), 0);
+        let mut received = Vec::from_iter(profile.bare_envelopes(&blobs).iter().map(purpose));
+        received.sort_unstable();
+        assert_eq!(received, ["answer", "answer", "probe", "probe"]);
     }
     scene.assert_no_issues()
+}
+
+fn purpose(envelope: &OpenedEnvelope) -> &'static str {
+    let fields = RepairFields::of_body(&envelope.body);
+    match Body::decode(&envelope.body).kind {
+        _ if fields.request.is_some() || fields.repair.is_some() => "repair",
+        BodyKind::Control(ControlMessage::Copies(control)) => match control {
+            CopyControl::Query(copies, None) if copies.is_empty() => "probe",
+            CopyControl::Answer { .. } => "answer",
+            _ => "query",
+        },
+        _ => "other",
+    }
 }
 
 fn run_until_quiet(scene: &Scene) -> Result<()> {
