@@ -8,6 +8,9 @@ import { Talk } from "./conversation_scene";
 import { useScenes } from "./files_scene";
 import { holds } from "./looks";
 
+/** The time between two touch events, for a swipe of about 800 pixels a second. */
+const SWIPE_STEP_S = 0.1;
+
 const open = useScenes();
 
 async function withAlbum(count: number): Promise<Talk> {
@@ -17,12 +20,18 @@ async function withAlbum(count: number): Promise<Talk> {
   return talk;
 }
 
+/** The events carry their own times. Otherwise the machine's load would decide the speed of the swipe. */
 async function swipeLeft(page: Page): Promise<void> {
   const input = await page.context().newCDPSession(page);
-  await input.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [{ x: 350, y: 300 }] });
-  for (const x of [300, 220, 140, 60])
-    await input.send("Input.dispatchTouchEvent", { type: "touchMove", touchPoints: [{ x, y: 300 }] });
-  await input.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
+  let timestamp = Date.now() / 1_000;
+  const touch = async (type: "touchStart" | "touchMove" | "touchEnd", x?: number): Promise<void> => {
+    timestamp += SWIPE_STEP_S;
+    const touchPoints = x === undefined ? [] : [{ x, y: 300 }];
+    await input.send("Input.dispatchTouchEvent", { type, touchPoints, timestamp });
+  };
+  await touch("touchStart", 350);
+  for (const x of [300, 220, 140, 60]) await touch("touchMove", x);
+  await touch("touchEnd");
 }
 
 it("shows one grid, whose viewer reaches every photo by swipe, button and key", async () => {
