@@ -118,40 +118,40 @@ fn the_same_seed_gives_the_same_log() {
 /// Returns a seed that is known to reveal the mutation, and a part of the violation.
 const fn known_case(mutation: Mutation) -> Option<(u64, &'static str)> {
     Some(match mutation {
-        Mutation::RelayAcksBeforeCommit => (1, "shown after one that was sent later"),
-        Mutation::TwoPushesUnanswered
+        Mutation::RelayAcksBeforeCommit
+        | Mutation::TwoPushesUnanswered
         | Mutation::RefusedCopyOvertaken
         | Mutation::SilenceCountsAsAck
         | Mutation::OrderByTimestamp => (2, "shown after one that was sent later"),
-        Mutation::RelayLifeTooShort => (10, "before its time"),
-        Mutation::RelayLifeTooLong => (22, "after its time"),
+        Mutation::RelayLifeTooShort => (16, "before its time"),
+        Mutation::RelayLifeTooLong => (13, "after its time"),
         Mutation::SendReturnsBeforeCommit => (7, "is lost"),
         Mutation::AckBeforeCommit => (173, "is lost"),
-        Mutation::SentRowNotSynced | Mutation::LeftSendsNotFinished => (1, "is lost"),
+        Mutation::SentRowNotSynced => (8, "is lost"),
+        Mutation::LeftSendsNotFinished => (1, "is lost"),
         Mutation::NewerAcknowledged => (2, "is lost"),
-        Mutation::LeftSendsFinishedTooLate => (2, "goes on waiting"),
-        Mutation::RetryUnderNewAppMessageId => (3, "another body"),
-        Mutation::AppMessageIdsForgotten => (203, "the handler runs again"),
-        Mutation::CommitWithoutSync => (7, "the handler runs again"),
+        Mutation::LeftSendsFinishedTooLate => (44, "goes on waiting"),
+        Mutation::RetryUnderNewAppMessageId => (7, "another body"),
+        Mutation::AppMessageIdsForgotten => (22, "the handler runs again"),
+        Mutation::CommitWithoutSync => (8, "the handler runs again"),
         Mutation::SuccessNotRecorded
         | Mutation::DedupKeptOneDay
         | Mutation::SharedCommitKeepsLastRecord => (1, "the handler runs again"),
         Mutation::ReplayWindowOneDayLonger => (335, "too old"),
-        Mutation::ReplayWindowOneDayShorter => (20, "neither shown nor reported"),
+        Mutation::ReplayWindowOneDayShorter => (25, "neither shown nor reported"),
         Mutation::NewSequenceAtReseal => (362, "neither shown nor reported"),
-        Mutation::RetryAfterPermanentRefusal | Mutation::HandlersSendNotWritten => {
-            (1, "never gets quiet")
-        }
-        Mutation::HungRunGoesOn => (33, "never gets quiet"),
+        Mutation::RetryAfterPermanentRefusal => (7, "never gets quiet"),
+        Mutation::HandlersSendNotWritten => (1, "never gets quiet"),
+        Mutation::HungRunGoesOn => (2, "never gets quiet"),
         Mutation::SequenceReusedAfterRestore => (287, "used twice"),
-        Mutation::ControlExpires => (50, "never confirmed"),
+        Mutation::ControlExpires => (137, "never confirmed"),
         Mutation::HeldOverflowDropsNewest | Mutation::HeldOverflowNotAcknowledged => {
             (174, "blobs unacknowledged")
         }
-        Mutation::IssueRecordedAfterAck => (46, "says 0 times"),
+        Mutation::IssueRecordedAfterAck => (123, "says 0 times"),
         Mutation::HandlerFailureIgnored => (1, "the handler never took"),
-        Mutation::OutboxLifeOneDayLonger => (136, "after its life"),
-        Mutation::OutboxLifeOneDayShorter => (136, "without its cause: Expired"),
+        Mutation::OutboxLifeOneDayLonger => (233, "after its life"),
+        Mutation::OutboxLifeOneDayShorter => (19, "without its cause: Expired"),
         Mutation::NoLookForCopies => (15, "neither says so"),
         Mutation::RunNotNoted => (1, "without its cause: deviceCopied"),
         Mutation::NoDeliveryTokens => (56, "takes longer"),
