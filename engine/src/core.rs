@@ -35,11 +35,10 @@
 //! | the URL of a relay's web port | [`relay_url`] |
 //! | timeouts, backoff and limits | [`timing`] |
 
-mod absence;
 pub(crate) mod backup_record;
 pub mod catch_up;
-mod connections;
 pub mod contact;
+mod context;
 pub mod conversation;
 pub mod device;
 pub mod diagnosis;
@@ -47,6 +46,7 @@ pub(crate) mod dialling;
 pub(crate) mod edit;
 pub mod error;
 pub mod event;
+mod features;
 pub(crate) mod file_exchange;
 pub mod finding;
 pub(crate) mod folding;
@@ -54,25 +54,32 @@ pub mod group_name;
 pub mod hand_over;
 mod held;
 pub mod history;
+mod holds;
+mod identity;
 pub(crate) mod inbox;
+mod invitations;
 pub mod issue;
+mod joining;
 pub(crate) mod keyring;
+mod lifecycle;
 pub mod link;
 pub mod marks;
 mod member_clock;
+mod members;
 pub mod membership;
 pub mod message;
 pub mod namespace;
 pub mod neighbourhood;
 mod outbox;
-mod pairing;
 pub mod phone_feed;
 pub mod prekeys;
 pub(crate) mod profile_id;
+mod pusher;
 pub mod receipts;
 pub mod relay_access;
 pub mod relay_list;
 pub mod relay_url;
+mod relays;
 pub mod repair;
 #[cfg(test)]
 pub(crate) mod rig;
@@ -80,6 +87,7 @@ pub mod roster;
 pub mod rows;
 pub mod run_marker;
 mod sequence;
+mod sessions;
 #[cfg(test)]
 mod simulation;
 pub mod status;

@@ -13,10 +13,13 @@ use sealpost_protocol::conversation::{FileNotice, checksum};
 use sealpost_protocol::key::{MemberId, SigningPublic};
 use sealpost_protocol::message_id::MessageId;
 
+pub(super) use self::options::GroupOptions;
 use super::error::EngineError;
 use super::event::Member;
 use super::message::AppMessageId;
 use super::receipts::Peer;
+
+mod options;
 
 /// The conversation state that the state machine keeps in memory.
 #[derive(Clone, Debug, Default)]

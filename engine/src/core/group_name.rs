@@ -8,7 +8,10 @@
 
 use sealpost_protocol::name;
 
+pub(super) use self::naming::Naming;
 use super::timing::{GROUP_NAME_BYTES_MAX, GROUP_NAME_VERSION_MAX};
+
+mod naming;
 
 /// A sanitised group name and its version. The derived ordering decides which of two names wins.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]

@@ -20,12 +20,14 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use sealpost_protocol::envelope::{MessageTag, OpenedEnvelope, Received};
-use sealpost_protocol::key::NoiseSecret;
+use sealpost_protocol::key::{NoiseSecret, SigningPublic};
 use sealpost_protocol::limit::{HANDLER_ATTEMPTS_MAX, REPLAY_WINDOW_MS};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::wrapper::PrekeyId;
 use sha2::{Digest as _, Sha256};
 
+pub(super) use self::deferred::Deferred;
+pub(super) use self::duplicates::Novelty;
 use super::catch_up::RelaySlot;
 use super::issue::{DeliveryIssue, HandlerError, Unreadable};
 use super::member_clock::is_too_old;
@@ -33,8 +35,12 @@ use super::message::Message;
 use super::step::{Change, Effect, HandlerRun, Lookup, LookupError, SessionId, Step};
 use super::timing;
 
+mod deferred;
+mod duplicates;
+
 #[derive(Default)]
 pub(super) struct Inbox {
+    has_handler: bool,
     /// The sessions that are up.
     sessions: BTreeMap<RelaySlot, SessionId>,
     waiting: VecDeque<Blob>,
@@ -145,6 +151,14 @@ fn repeat_key(opened: &OpenedEnvelope) -> MessageId {
 }
 
 impl Inbox {
+    pub(super) const fn set_handler(&mut self, is_set: bool) {
+        self.has_handler = is_set;
+    }
+
+    pub(super) const fn has_handler(&self) -> bool {
+        self.has_handler
+    }
+
     /// Starts a session with `relay`, which replaces any earlier one.
     pub(super) fn start_session(&mut self, relay: RelaySlot, session: SessionId) {
         if let Some(earlier) = self.session_on(relay) {
@@ -418,6 +432,23 @@ impl Inbox {
         Ok(self.is_handled(id, lookup)? || self.is_handled(&control_key(id, &[]), lookup)?)
     }
 
+    /// Divides an author's sequence numbers into those that have arrived and those that haven't.
+    pub(super) fn partition(
+        &self,
+        author: &SigningPublic,
+        sequences: Vec<u64>,
+        lookup: &impl Lookup,
+    ) -> Result<(Vec<u64>, Vec<u64>), LookupError> {
+        let (mut handled, mut missing) = (Vec::new(), Vec::new());
+        for sequence in sequences {
+            match self.has_arrived(&MessageId::derive(author, sequence), lookup)? {
+                true => handled.push(sequence),
+                false => missing.push(sequence),
+            }
+        }
+        Ok((handled, missing))
+    }
+
     /// Clears `recorded` after a drain. The shell commits those records before the next input.
     pub(super) fn forget_recorded(&mut self) {
         self.recorded.clear();
@@ -443,6 +474,10 @@ impl Inbox {
 
     pub(super) fn is_up(&self, session: SessionId) -> bool {
         self.relay_of(session).is_some()
+    }
+
+    pub(super) fn is_connected_to(&self, relay: RelaySlot) -> bool {
+        self.sessions.contains_key(&relay)
     }
 
     pub(super) fn session_on(&self, relay: RelaySlot) -> Option<SessionId> {

@@ -1,21 +1,35 @@
 //! Opens wrappers with a copy of a device's secrets, so that sessions can do it on their own threads.
 
+use std::sync::Arc;
+
 use sealpost_protocol::envelope::MessageTag;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use sealpost_protocol::wrapper::Wrapper;
 
+use super::identity::Identity;
 use super::inbox::{self, ReadOutcome};
 use super::issue::Unreadable;
 use super::prekeys::Prekeys;
 
 /// The secrets of one moment. They may be outdated, so only the device gives up on a wrapper.
 pub(crate) struct Keyring {
-    pub(super) secret: NoiseSecret,
-    pub(super) public: NoisePublic,
-    pub(super) prekeys: Prekeys,
+    secret: NoiseSecret,
+    public: NoisePublic,
+    prekeys: Prekeys,
 }
 
 impl Keyring {
+    /// Copies the secrets, unless there is no prekey.
+    pub(super) fn new(identity: &Identity, prekeys: &Prekeys) -> Option<Arc<Self>> {
+        (!prekeys.is_empty()).then(|| {
+            Arc::new(Self {
+                secret: identity.secrets().noise.clone(),
+                public: identity.keys().noise,
+                prekeys: prekeys.clone(),
+            })
+        })
+    }
+
     /// Returns what a blob contains, if it is a wrapper that one of the prekeys opens.
     pub(crate) fn open(&self, blob: &[u8]) -> Option<ReadOutcome> {
         let wrapper = Wrapper::parse(blob)?;

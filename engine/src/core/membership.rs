@@ -282,6 +282,10 @@ impl Membership {
         &self.known
     }
 
+    pub(crate) const fn own_key(&self) -> SigningPublic {
+        self.me.signing
+    }
+
     /// Applies a change and queues it for the store. All changes to `known` must go through here.
     fn record(&mut self, change: MembershipChange) {
         self.known.apply(&change);

@@ -1,8 +1,8 @@
 //! The outbox: decides which message is pushed next, to whom, and when it is retried.
 //!
 //! A message has one *copy* per recipient. Each recipient has a queue, and each queue has a *lane*
-//! per relay, with its own backoff. The outbox holds only metadata: the bodies are in the store,
-//! and the device seals them.
+//! per relay, with its own backoff. The outbox holds only metadata. The bodies are in the store,
+//! and are cached for one step.
 //!
 //! Invariants:
 //! - A lane pushes its queue's copies in sequence order and skips none, so a copy that awaits a
@@ -62,6 +62,10 @@ pub(super) struct Outbox {
     admissions: BTreeMap<u64, NoisePublic>,
     in_flight: BTreeMap<PushId, InFlight>,
     last_push: u64,
+    /// How many pushes that bypass the queues, such as receipts, are unanswered.
+    untracked: usize,
+    /// Bodies by sequence number, cached for one step so that uncommitted ones can be sealed.
+    bodies: BTreeMap<u64, Vec<u8>>,
     /// The relays that refused the Transport Version, and until when pushes to them are paused.
     refused_version_until_ms: BTreeMap<LaneKey, u64>,
     /// The sent messages whose delivery states have changed since the last drain.
@@ -141,6 +145,7 @@ impl Outbox {
         };
         self.messages.insert(sequence, queued);
         self.sequences.insert(id, sequence);
+        self.bodies.insert(sequence, body.clone());
         step.changes
             .push(Change::OutboxMessageAdded(message, OutboxBody(body)));
         for recipient in recipients {
@@ -242,9 +247,10 @@ impl Outbox {
         true
     }
 
-    /// Resets the per-step removal limit.
-    pub(super) const fn end_step(&mut self) {
+    /// Resets the per-step removal limit, and forgets the cached bodies.
+    pub(super) fn end_step(&mut self) {
         self.removed = 0;
+        self.bodies.clear();
     }
 
     /// Returns how many more copies may be removed in this step. This bounds the transaction size.
@@ -367,7 +373,8 @@ impl Outbox {
             .collect()
     }
 
-    /// Empties the outbox in memory only. `Change::GroupWiped` deletes the stored rows.
+    /// Empties the outbox in memory only. `Change::GroupWiped` deletes the stored rows. The pushes in
+    /// flight are forgotten too, because their sessions are closed without reporting the outcomes.
     pub(super) fn clear(&mut self) {
         *self = Self {
             last_push: self.last_push,

@@ -14,6 +14,10 @@ use rand_core::CryptoRngCore;
 use sealpost_protocol::key::{NoisePublic, SigningPublic};
 use sealpost_protocol::wrapper::{Encapsulation, Prekey, PrekeyId, PrekeySecret, PrekeyStatus};
 
+pub(super) use self::exchanges::Exchanges;
+
+mod exchanges;
+
 /// The age at which a used prekey is replaced.
 const ROTATION_AGE_MS: u64 = 3_600_000;
 
@@ -112,9 +116,9 @@ impl OwnPrekey {
 
 /// What this run has seen of an [`Exchange`]. It isn't stored, because later queries restore it.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Activity {
+struct Activity {
     /// When the last wrapper was opened, unless a query has been answered since.
-    pub(super) opened_ms: Option<u64>,
+    opened_ms: Option<u64>,
     /// The generation of a prekey that the member uses and this device has lost.
     lost: Option<u64>,
     recovered_ms: Option<u64>,
@@ -122,7 +126,7 @@ pub(super) struct Activity {
 
 /// What a member's message requires of this device.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Reaction {
+enum Reaction {
     Nothing,
     /// Queue an announcement, unless one is still in the outbox.
     Repeat,
@@ -133,7 +137,7 @@ pub(super) enum Reaction {
 }
 
 impl Exchange {
-    pub(super) fn new(now_ms: u64, rng: &mut impl CryptoRngCore) -> Self {
+    fn new(now_ms: u64, rng: &mut impl CryptoRngCore) -> Self {
         Self {
             current: OwnPrekey::new(1, now_ms, rng),
             previous: None,
@@ -150,7 +154,7 @@ impl Exchange {
     }
 
     /// Returns the generation and the prekey to announce.
-    pub(super) fn offer(&self) -> (u64, Prekey) {
+    fn offer(&self) -> (u64, Prekey) {
         (
             self.current.generation,
             self.current.secret.public().clone(),
@@ -158,14 +162,14 @@ impl Exchange {
     }
 
     /// Returns the status that goes with every announcement and query.
-    pub(super) fn status(&self) -> PrekeyStatus {
+    fn status(&self) -> PrekeyStatus {
         let theirs = self.theirs.as_ref();
         let uses = theirs.map(|(generation, prekey)| (*generation, prekey.id()));
         PrekeyStatus::new(uses, !self.current.is_confirmed)
     }
 
     /// Applies an announcement. Unlike a query, it can't overtake copies, so it may erase a secret.
-    pub(super) fn handle_announcement(
+    fn handle_announcement(
         &mut self,
         offer: (u64, Prekey),
         status: PrekeyStatus,
@@ -193,7 +197,7 @@ impl Exchange {
     }
 
     /// Applies a query. Copies that it finds missing may have been recorded and withheld.
-    pub(super) fn handle_query(
+    fn handle_query(
         &mut self,
         status: PrekeyStatus,
         has_missing: bool,
@@ -203,13 +207,13 @@ impl Exchange {
         self.check_status(status, activity)
     }
 
-    pub(super) fn handle_opened(&mut self, prekey: PrekeyId, activity: &mut Activity, now_ms: u64) {
+    fn handle_opened(&mut self, prekey: PrekeyId, activity: &mut Activity, now_ms: u64) {
         self.current.is_used |= prekey == self.current.id();
         activity.opened_ms = Some(now_ms);
     }
 
     /// Keeps the first part of a split wrapper. It stays after use, as a blob may be redelivered.
-    pub(super) fn handle_encapsulation(&mut self, relay: Option<NoisePublic>, new: Encapsulation) {
+    fn handle_encapsulation(&mut self, relay: Option<NoisePublic>, new: Encapsulation) {
         let kept = &mut self.encapsulations;
         kept.retain(|(_, known)| *known != new);
         kept.push((relay, new));
@@ -223,7 +227,7 @@ impl Exchange {
 
     /// Returns when the current prekey is to be replaced. A time in the future counts as long ago,
     /// because the clock has been set back.
-    pub(super) fn rotation_ms(&self, activity: &Activity, now_ms: u64) -> Option<u64> {
+    fn rotation_ms(&self, activity: &Activity, now_ms: u64) -> Option<u64> {
         let after = |since_ms: u64, wait_ms| match since_ms <= now_ms {
             true => since_ms.saturating_add(wait_ms),
             false => now_ms,
@@ -238,7 +242,7 @@ impl Exchange {
 
     /// Replaces the current prekey if that is due, or if the member uses a lost one. Returns whether
     /// there is a new prekey to announce.
-    pub(super) fn rotate(
+    fn rotate(
         &mut self,
         activity: &mut Activity,
         now_ms: u64,
@@ -259,7 +263,7 @@ impl Exchange {
     }
 
     /// `is_capable` is what the member has announced about prekeys, if anything.
-    pub(super) fn protection(&self, is_capable: Option<bool>, now_ms: u64) -> Protection {
+    fn protection(&self, is_capable: Option<bool>, now_ms: u64) -> Protection {
         let since_ms = self.current.made_ms;
         let is_overdue = now_ms.saturating_sub(since_ms) > UNCONFIRMED_SHOWN_AFTER_MS;
         match self.previous {

@@ -14,6 +14,7 @@ use sealpost_protocol::conversation::{Action, CounterRange, Receipt, ReceiptRequ
 use sealpost_protocol::key::SigningPublic;
 use sealpost_protocol::limit::RECEIPT_RANGES_MAX;
 
+pub(super) use self::peers::Peers;
 use super::member_clock::MemberClock;
 use super::timing::{
     READ_RECEIPT_MESSAGES_MAX, RECEIPT_DELAY_MS, RECEIPT_INTERVAL_MS, RECEIPT_PROBES_MAX,
@@ -22,25 +23,27 @@ use super::timing::{
 };
 use super::undelivered::Undelivered;
 
+mod peers;
+
 /// The state of receipts in both directions, and of the member's clock. It is stored as one
 /// protobuf value.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Peer {
     #[prost(message, required, tag = "1")]
-    pub(super) incoming: Incoming,
+    incoming: Incoming,
     #[prost(message, required, tag = "2")]
-    pub(super) outgoing: Outgoing,
+    outgoing: Outgoing,
     #[prost(message, required, tag = "8")]
-    pub(super) clock: MemberClock,
+    clock: MemberClock,
     #[prost(message, required, tag = "9")]
-    pub(super) undelivered: Undelivered,
+    undelivered: Undelivered,
 }
 
 impl Peer {
     /// Creates the state for a member that joined after this device's message `last_counter`.
     /// Recent counters start as unconfirmed, so that deletions missing from its passed-on history
     /// are sent.
-    pub(super) fn new(last_counter: u64) -> Self {
+    fn new(last_counter: u64) -> Self {
         let mut peer = Self::default();
         peer.outgoing.joined = last_counter;
         peer.outgoing.checked = last_counter.saturating_sub(RESENDS_AT_ONCE_MAX as u64);
@@ -50,7 +53,7 @@ impl Peer {
 
 /// Tracks which of the member's messages this device has stored, and when to send a receipt.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub(super) struct Incoming {
+struct Incoming {
     /// The ranges of stored message counters, with the most recently updated range last.
     #[prost(message, repeated, tag = "1")]
     ranges: Vec<CounterRange>,
@@ -71,13 +74,7 @@ pub(super) struct Incoming {
 
 impl Incoming {
     /// Adds a stored message to the next receipt. If `is_unread`, the read mark is kept below it.
-    pub(super) fn handle_message(
-        &mut self,
-        serial: Serial,
-        checksum: u32,
-        is_unread: bool,
-        now_ms: u64,
-    ) {
+    fn handle_message(&mut self, serial: Serial, checksum: u32, is_unread: bool, now_ms: u64) {
         let before = serial.counter.saturating_sub(1);
         let continued = self.ranges.iter().rposition(|range| {
             let end = (range.last, range.checksum);
@@ -97,13 +94,13 @@ impl Incoming {
         self.owe_receipt(now_ms);
     }
 
-    pub(super) fn handle_request(&mut self, request: ReceiptRequest, now_ms: u64) {
+    fn handle_request(&mut self, request: ReceiptRequest, now_ms: u64) {
         (self.request, self.is_deferred) = (Some(request), false);
         self.owe_receipt(now_ms);
     }
 
     /// Schedules a read receipt for the member's messages up to `counter`.
-    pub(super) fn handle_read(&mut self, counter: u64, now_ms: u64) {
+    fn handle_read(&mut self, counter: u64, now_ms: u64) {
         if counter > self.read {
             self.read = counter;
             self.owe_receipt(now_ms);
@@ -111,17 +108,17 @@ impl Incoming {
     }
 
     /// Makes the pending receipt due immediately. Returns whether there is one.
-    pub(super) fn make_due(&mut self) -> bool {
+    fn make_due(&mut self) -> bool {
         self.due_ms = self.due_ms.map(|_| 0);
         self.due_ms.is_some()
     }
 
-    pub(super) const fn next_receipt_ms(&self) -> Option<u64> {
+    const fn next_receipt_ms(&self) -> Option<u64> {
         self.due_ms
     }
 
     /// Builds the pending receipt if it is due. It includes the read mark only if `discloses_read`.
-    pub(super) fn take_receipt(&mut self, discloses_read: bool, now_ms: u64) -> Option<Receipt> {
+    fn take_receipt(&mut self, discloses_read: bool, now_ms: u64) -> Option<Receipt> {
         self.due_ms
             .take_if(|due_ms| is_due(*due_ms, RECEIPT_INTERVAL_MS, now_ms))?;
         let mut receipt = Receipt::default();
@@ -157,7 +154,7 @@ impl Incoming {
 
 /// Tracks which of this device's messages the member has confirmed, and which are missing.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub(super) struct Outgoing {
+struct Outgoing {
     /// Every message counter up to this one is confirmed, listed in `missing` or abandoned.
     #[prost(uint64, tag = "1")]
     checked: u64,
@@ -195,15 +192,15 @@ struct Missing {
 
 /// The message counters that a receipt shows to be delivered, read or lost.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct Verdict {
-    pub(super) delivered: Vec<RangeInclusive<u64>>,
-    pub(super) read: Option<RangeInclusive<u64>>,
-    pub(super) lost: Vec<u64>,
+struct Verdict {
+    delivered: Vec<RangeInclusive<u64>>,
+    read: Option<RangeInclusive<u64>>,
+    lost: Vec<u64>,
 }
 
 impl Outgoing {
     /// Applies a receipt. The caller must have dropped ranges whose checksum doesn't match ours.
-    pub(super) fn handle_receipt(&mut self, receipt: &Receipt, last_counter: u64) -> Verdict {
+    fn handle_receipt(&mut self, receipt: &Receipt, last_counter: u64) -> Verdict {
         let ranges = &receipt.ranges;
         let range_of = |counter: u64| {
             let mut ranges = ranges.iter();
@@ -261,18 +258,18 @@ impl Outgoing {
         lost.map(|(counter, _)| *counter).collect()
     }
 
-    pub(super) const fn handle_history(&mut self, counter: u64) {
+    const fn handle_history(&mut self, counter: u64) {
         self.history = counter;
     }
 
     /// Whether `counter` is the member's history offer, and a receipt may yet show that it is lost.
-    pub(super) fn may_resend_history(&self, counter: u64) -> bool {
+    fn may_resend_history(&self, counter: u64) -> bool {
         let is_unconfirmed = counter > self.checked || self.missing.contains_key(&counter);
         counter == self.history && counter > self.unreceipted && is_unconfirmed
     }
 
     /// Tracks an edit or deletion queued for the member's passed-on history, to resend it if lost.
-    pub(super) fn handle_missed(&mut self, counter: u64, sequence: u64) {
+    fn handle_missed(&mut self, counter: u64, sequence: u64) {
         if self.missing.len() < RESENDS_AT_ONCE_MAX || self.missing.contains_key(&counter) {
             let missing = Missing {
                 attempts: 0,
@@ -284,7 +281,7 @@ impl Outgoing {
     }
 
     /// Tracks a message that was resent under `sequence`, as `checked` may have passed its counter.
-    pub(super) fn await_receipt(&mut self, counter: u64, sequence: u64) {
+    fn await_receipt(&mut self, counter: u64, sequence: u64) {
         if (self.missing.len() as u64) < RESEND_HISTORY_MAX {
             self.missing.entry(counter).or_default().sequence = sequence;
         }
@@ -292,18 +289,18 @@ impl Outgoing {
 
     /// Records that the member had receipts off up to `last_counter`. Those messages aren't resent:
     /// nothing suggests they were lost, and a later thief of its keys must not be able to get them.
-    pub(super) const fn handle_receipts_off(&mut self, last_counter: u64) {
+    const fn handle_receipts_off(&mut self, last_counter: u64) {
         self.unreceipted = last_counter;
     }
 
     /// Whether this device knew of the member when it used `counter`.
-    pub(super) const fn was_member_at(&self, counter: u64) -> bool {
+    const fn was_member_at(&self, counter: u64) -> bool {
         counter > self.joined
     }
 
     /// Returns whether the message with this counter and body may be resent to `member`. For a
     /// text, the store also checks that the member was among its recipients.
-    pub(super) fn is_entitled(&self, member: &SigningPublic, counter: u64, body: &[u8]) -> bool {
+    fn is_entitled(&self, member: &SigningPublic, counter: u64, body: &[u8]) -> bool {
         let body = Body::decode(body);
         match body.kind {
             BodyKind::Action(Action::Delete { .. }) => true,
@@ -318,7 +315,7 @@ impl Outgoing {
     }
 
     /// Records that a lost message was requeued under `sequence`, or stops tracking it if `None`.
-    pub(super) fn handle_resent(&mut self, counter: u64, sequence: Option<u64>) {
+    fn handle_resent(&mut self, counter: u64, sequence: Option<u64>) {
         if let (Some(last), Some(sequence)) = (self.missing.remove(&counter), sequence) {
             let attempts = last.attempts.saturating_add(1);
             self.missing.insert(
@@ -333,25 +330,25 @@ impl Outgoing {
     }
 
     /// Resets the backoff of receipt requests, because the member has shown that it is online.
-    pub(super) const fn handle_activity(&mut self) {
+    const fn handle_activity(&mut self) {
         if self.requests > 0 {
             (self.requests, self.request_due_ms) = (0, None);
         }
     }
 
     /// Whether the member has ignored so many requests that it probably doesn't support receipts.
-    pub(super) const fn is_silent(&self) -> bool {
+    const fn is_silent(&self) -> bool {
         self.requests >= RECEIPT_PROBES_MAX
     }
 
     /// When to ask for a receipt, if a message is unconfirmed; 0 if that isn't scheduled yet.
-    pub(super) fn next_request_ms(&self, last_counter: u64) -> Option<u64> {
+    fn next_request_ms(&self, last_counter: u64) -> Option<u64> {
         let is_unconfirmed = self.checked < last_counter || !self.missing.is_empty();
         is_unconfirmed.then(|| self.request_due_ms.unwrap_or(0))
     }
 
     /// Schedules the next request. Returns whether one is due now.
-    pub(super) fn take_request(&mut self, last_counter: u64, now_ms: u64) -> bool {
+    fn take_request(&mut self, last_counter: u64, now_ms: u64) -> bool {
         let is_time = |due_ms| is_due(due_ms, RECEIPT_REQUEST_MAX_MS, now_ms);
         if !self.next_request_ms(last_counter).is_some_and(is_time) {
             return false;

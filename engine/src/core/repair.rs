@@ -12,17 +12,19 @@
 use std::collections::BTreeMap;
 
 use prost::Message as _;
-use sealpost_protocol::internal::repair::short_id;
 use sealpost_protocol::internal::signed_record::SignedRecord;
-use sealpost_protocol::key::SigningPublic;
 
-pub(super) use self::peer::{Activity, Peer};
+pub(super) use self::comparisons::Comparisons;
+use self::peer::Peer;
 pub(super) use self::records::Records;
 pub(super) use self::setting::{Source, Verdict};
+pub(super) use self::shared::SharedState;
 
+mod comparisons;
 mod peer;
 mod records;
 mod setting;
+mod shared;
 
 /// What a device stores in order to compare and repair the group's state.
 #[derive(Clone, Default, PartialEq, Eq)]
@@ -64,23 +66,6 @@ impl RepairState {
             group_name: self.group_name,
         };
         stored.encode_to_vec()
-    }
-
-    /// Returns the state for a member, which is created if necessary.
-    pub(super) fn peer(&mut self, member: &SigningPublic) -> &mut Peer {
-        self.peers.entry(short_id(member.as_bytes())).or_default()
-    }
-
-    /// Forgets a former member, and so the removals that it has reported.
-    pub(super) fn remove_peer(&mut self, member: &SigningPublic) {
-        self.peers.remove(&short_id(member.as_bytes()));
-    }
-
-    /// Returns the short id of a member that says that `device` is removed, and has yet to prove it.
-    pub(super) fn reporter_of(&self, device: &SigningPublic) -> Option<u64> {
-        let id = short_id(device.as_bytes());
-        let mut peers = self.peers.iter();
-        peers.find_map(|(member, peer)| peer.reports(id).then_some(*member))
     }
 }
 

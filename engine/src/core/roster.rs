@@ -72,12 +72,6 @@ impl Pin {
         }
     }
 
-    /// Whether the member has the feature with this bit, if its announcement has arrived.
-    pub(super) fn has_feature(&self, feature: u64) -> Option<bool> {
-        let (_, stated) = self.announcement.as_ref()?;
-        Some(stated.capabilities.features & feature != 0)
-    }
-
     fn wanted_noise(&self) -> NoisePublic {
         let announced = self.announcement.as_ref();
         announced.map_or(self.member.keys.noise, |(_, stated)| stated.noise)
@@ -213,17 +207,17 @@ impl MemberChangeKind {
 
 /// A batch of changes to the pins, which [`Update::finish`] turns into writes.
 pub(super) struct Update<'a> {
-    roster: &'a mut Roster,
+    pins: &'a mut BTreeMap<SigningPublic, Pin>,
     listed: &'a Listed,
     before: BTreeMap<SigningPublic, Pin>,
     noted: Vec<(SigningPublic, MemberChangeKind)>,
 }
 
 impl<'a> Update<'a> {
-    pub(super) fn new(roster: &'a mut Roster, listed: &'a Listed) -> Self {
+    pub(super) fn new(pins: &'a mut BTreeMap<SigningPublic, Pin>, listed: &'a Listed) -> Self {
         Self {
-            before: roster.pins.clone(),
-            roster,
+            before: pins.clone(),
+            pins,
             listed,
             noted: Vec::new(),
         }
@@ -232,12 +226,12 @@ impl<'a> Update<'a> {
     /// Pins this device to the name under which it asked to join, whatever its admitter wrote.
     pub(super) fn pin_joiner(&mut self, me: Member) {
         let pin = Pin::new(me.clone(), me);
-        self.roster.pins.insert(pin.member.keys.signing, pin);
+        self.pins.insert(pin.member.keys.signing, pin);
     }
 
     /// Changes a pinned name without any check, and logs the rename.
     pub(super) fn rename(&mut self, member: SigningPublic, name: DeviceName) {
-        let pin = self.roster.pins.get_mut(&member);
+        let pin = self.pins.get_mut(&member);
         if let Some(pin) = pin.filter(|pin| pin.member.name != name) {
             let earlier = std::mem::replace(&mut pin.member.name, name);
             self.noted
@@ -248,7 +242,7 @@ impl<'a> Update<'a> {
     /// Applies the name in another member's signed record, unless it looks like a third member's.
     pub(super) fn adopt_name(&mut self, member: SigningPublic, name: DeviceName) {
         let is_taken = self.is_name_taken(&member, &name);
-        let pin = self.roster.pins.get_mut(&member);
+        let pin = self.pins.get_mut(&member);
         match pin.and_then(|pin| pin.announcement.as_mut()) {
             Some((_, stated)) if stated.name != name => {
                 stated.name = name.clone();
@@ -269,7 +263,7 @@ impl<'a> Update<'a> {
         // This device comes first, so that no other member is pinned to its key.
         for entry in listed.get(&me.signing).into_iter().chain(listed.values()) {
             let key = entry.keys.signing;
-            let Some(pin) = self.roster.pins.get_mut(&key) else {
+            let Some(pin) = self.pins.get_mut(&key) else {
                 self.pin_first_seen(entry, me);
                 continue;
             };
@@ -282,8 +276,8 @@ impl<'a> Update<'a> {
                 self.noted.push((key, MemberChangeKind::KeyIgnored));
             }
         }
-        if self.roster.pins.len() > PINS_MAX {
-            self.roster.pins.retain(|key, _| listed.contains_key(key));
+        if self.pins.len() > PINS_MAX {
+            self.pins.retain(|key, _| listed.contains_key(key));
         }
         self.apply_announcements();
     }
@@ -299,7 +293,7 @@ impl<'a> Update<'a> {
             let last = pin.announcement.as_ref();
             last.is_none_or(|(last, _)| *last < sequence)
         };
-        let Some(pin) = self.roster.pins.get_mut(&from).filter(is_newer) else {
+        let Some(pin) = self.pins.get_mut(&from).filter(is_newer) else {
             return;
         };
         let name = Some(stated.name.clone()).filter(|name| name != pin.wanted_name());
@@ -313,7 +307,7 @@ impl<'a> Update<'a> {
         }
         pin.announcement = Some((sequence, stated));
         self.apply_announcements();
-        let Some(Pin { member, .. }) = self.roster.pins.get(&from) else {
+        let Some(Pin { member, .. }) = self.pins.get(&from) else {
             return;
         };
         if let Some(name) = name.filter(|name| *name != member.name) {
@@ -326,7 +320,7 @@ impl<'a> Update<'a> {
 
     /// Adds the writes to `step`, and returns whether a member change was logged.
     pub(super) fn finish(self, now_ms: u64, step: &mut Step) -> bool {
-        let (before, pins) = (&self.before, &self.roster.pins);
+        let (before, pins) = (&self.before, &*self.pins);
         let removed = before.keys().filter(|key| !pins.contains_key(key));
         step.changes
             .extend(removed.copied().map(Change::PinRemoved));
@@ -362,9 +356,7 @@ impl<'a> Update<'a> {
         if member != *entry {
             self.noted.push((key, MemberChangeKind::KeyIgnored));
         }
-        self.roster
-            .pins
-            .insert(key, Pin::new(member, entry.clone()));
+        self.pins.insert(key, Pin::new(member, entry.clone()));
     }
 
     /// Updates each pin to the announced key and name, unless another member claims the same.
@@ -372,14 +364,14 @@ impl<'a> Update<'a> {
     /// theirs.
     fn apply_announcements(&mut self) {
         for key in self.listed.keys() {
-            let Some(pin) = self.roster.pins.get(key) else {
+            let Some(pin) = self.pins.get(key) else {
                 continue;
             };
             let (noise, name) = (pin.wanted_noise(), pin.wanted_name().clone());
             let takes_noise = noise != pin.member.keys.noise
                 && self.others(key).all(|other| other.wanted_noise() != noise);
             let takes_name = name != pin.member.name && !self.is_name_taken(key, &name);
-            let Some(pin) = self.roster.pins.get_mut(key) else {
+            let Some(pin) = self.pins.get_mut(key) else {
                 continue;
             };
             if takes_noise {
@@ -401,6 +393,6 @@ impl<'a> Update<'a> {
 
     fn others(&self, member: &SigningPublic) -> impl Iterator<Item = &Pin> {
         let others = self.listed.keys().filter(move |key| *key != member);
-        others.filter_map(|key| self.roster.pins.get(key))
+        others.filter_map(|key| self.pins.get(key))
     }
 }

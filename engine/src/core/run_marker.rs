@@ -6,10 +6,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rand_core::{CryptoRng, RngCore};
+use rand_core::{CryptoRng, CryptoRngCore, RngCore};
+use sealpost_protocol::envelope::OpenedEnvelope;
 
 use super::catch_up::RelaySlot;
-use super::inbox::BlobRef;
+use super::context::Context;
+use super::inbox::{BlobRef, acknowledge, reject};
+use super::issue::DeliveryIssue;
+use super::step::Step;
 use super::timing;
 
 /// The prefix of a run marker's body. It is invalid protobuf, so no app message starts with it.
@@ -88,9 +92,50 @@ impl OwnRuns {
         self.due_on.insert(relay);
     }
 
+    /// Pushes this run's marker to the device's own inboxes, where it is due. Of several `sources`,
+    /// only the connected ones get it.
+    pub(super) fn push_marker(
+        &mut self,
+        cx: &mut Context,
+        sources: impl ExactSizeIterator<Item = RelaySlot>,
+        now_ms: u64,
+        rng: &mut impl CryptoRngCore,
+    ) {
+        let is_only = sources.len() == 1;
+        let in_use = sources.filter(|relay| is_only || cx.inbox.is_connected_to(*relay));
+        let Some((marker, relays)) = cx.is_member().then(|| self.take_due(in_use)).flatten() else {
+            return;
+        };
+        let (me, body) = (cx.identity.keys().noise, marker.to_body());
+        for relay in relays {
+            if let Some(sequence) = cx.push_untracked(relay, me, &body, now_ms, rng) {
+                self.sent(relay, sequence);
+            }
+        }
+    }
+
+    /// Handles a `Sync` signed with this device's key. Its marker may reveal a copied profile.
+    pub(super) fn receive(
+        &mut self,
+        at: BlobRef,
+        opened: &OpenedEnvelope,
+        now_ms: u64,
+        step: &mut Step,
+    ) {
+        match RunMarker::of_body(&opened.body) {
+            Some(marker) if self.check_marker(marker, opened.sequence) => {
+                if let Some(at) = self.hold(marker, at, opened.sequence, now_ms) {
+                    acknowledge(at, step);
+                }
+            }
+            Some(_) => reject(at, DeliveryIssue::DeviceCopied, now_ms, step),
+            None => reject(at, DeliveryIssue::Unauthorized, now_ms, step),
+        }
+    }
+
     /// Returns this run's marker and the relays to send it to, if a send has been scheduled, and
     /// clears that request.
-    pub(super) fn take_due(
+    fn take_due(
         &mut self,
         in_use: impl IntoIterator<Item = RelaySlot>,
     ) -> Option<(RunMarker, BTreeSet<RelaySlot>)> {
@@ -102,14 +147,14 @@ impl OwnRuns {
     }
 
     /// Records the sequence number with which the marker was sent to `relay`.
-    pub(super) fn sent(&mut self, relay: RelaySlot, sequence: u64) {
+    fn sent(&mut self, relay: RelaySlot, sequence: u64) {
         self.last_sent.insert(relay, sequence);
     }
 
     /// Delays the acknowledgement of this run's latest marker, so that a copy has time to receive
     /// it too. Returns any other marker blob, which can be acknowledged now. Both the marker and
     /// the sequence number must match, because two instances can use the same numbers.
-    pub(super) fn hold(
+    fn hold(
         &mut self,
         marker: RunMarker,
         at: BlobRef,
@@ -143,7 +188,7 @@ impl OwnRuns {
     /// Returns `false` the first time that a marker reveals a copy, and schedules this run's marker
     /// so that the copy notices too. A marker reveals a copy if it is unknown, or if it belongs to
     /// an earlier run that has kept sending since this run started.
-    pub(super) fn check_marker(&mut self, marker: RunMarker, sequence: u64) -> bool {
+    fn check_marker(&mut self, marker: RunMarker, sequence: u64) -> bool {
         // A run that couldn't record a marker of its own can't recognise copies.
         if self.current.is_none_or(|own| own == marker) {
             return true;

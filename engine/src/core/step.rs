@@ -97,6 +97,16 @@ impl Step {
         })
     }
 
+    /// Returns the body of the last history offer for `member`, which a [`Lookup`] can't see yet.
+    pub(super) fn history_offer_for(&self, member: &SigningPublic) -> Option<Vec<u8>> {
+        self.changes.iter().rev().find_map(|change| match change {
+            Change::HistoryOffered(offer) if offer.is_own => {
+                (offer.member.keys.signing == *member).then(|| offer.body.clone())
+            }
+            _ => None,
+        })
+    }
+
     /// Removes the first `StartHandler` effect from the step and returns its contents.
     pub(super) fn take_run(&mut self) -> Option<(HandlerRun, Message)> {
         let is_run = |effect: &Effect| matches!(effect, Effect::StartHandler { .. });

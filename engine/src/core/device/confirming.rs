@@ -4,15 +4,15 @@
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::control_message::ControlMessage;
-use sealpost_protocol::copy_control::CopyControl;
+use sealpost_protocol::copy_control::{self, CopyControl};
 use sealpost_protocol::internal::repair::{RepairFields, Request};
-use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
-use sealpost_protocol::message_id::MessageId;
+use sealpost_protocol::key::{DeviceKeys, NoisePublic};
 
 use super::Device;
-use crate::core::prekeys::Exchange;
+use crate::core::catch_up::RelaySlot;
+use crate::core::holds::Holds;
 use crate::core::relay_list::RelayRole;
-use crate::core::step::{Lookup, LookupError};
+use crate::core::step::Lookup;
 use crate::core::timing::HELD_ANSWERS_MAX;
 
 /// An answer that waits for the drain, or until this device may send to the member.
@@ -22,133 +22,138 @@ pub(super) struct OwedAnswer {
     request: Option<Request>,
 }
 
+/// A query or an answer, with its destination and the repair fields that it carries.
+pub(super) struct Outgoing {
+    to: DeviceKeys,
+    relay: RelaySlot,
+    message: CopyControl,
+    fields: RepairFields,
+}
+
+impl Outgoing {
+    /// A query that lists no copies, and only carries `fields`.
+    pub(super) const fn empty_query(
+        to: DeviceKeys,
+        relay: NoisePublic,
+        fields: RepairFields,
+    ) -> Self {
+        Self {
+            to,
+            relay: Some(relay),
+            message: CopyControl::Query(Vec::new(), None),
+            fields,
+        }
+    }
+}
+
 impl Device {
-    /// Handles a query or an answer that has arrived through `relay`. If its sender isn't a member,
-    /// it is dropped without a delivery issue, because no message is lost.
+    /// Handles a member's query or answer that has arrived through `relay`.
     pub(super) fn receive_copy_control(
         &mut self,
-        from: &SigningPublic,
+        from: &DeviceKeys,
         relay: NoisePublic,
         message: CopyControl,
         request: Option<Request>,
         lookup: &impl Lookup,
     ) {
-        let Some(member) = self.member(from).filter(|_| self.uses_several_relays()) else {
-            return;
-        };
+        let (cx, member) = (&mut self.cx, &from.signing);
         match message {
             CopyControl::Query(sequences, status) => {
+                let owed = self.owed_answers.entry(*member).or_default();
                 // A query that goes unanswered is repeated.
-                if self.owed_answers.get(from).map_or(0, Vec::len) < HELD_ANSWERS_MAX
-                    && let Ok(message) = self.answer(from, sequences, lookup)
+                if owed.len() < HELD_ANSWERS_MAX
+                    && let Ok((handled, missing)) = cx.inbox.partition(member, sequences, lookup)
                 {
-                    if let (Some(status), CopyControl::Answer { missing, .. }) = (status, &message)
-                    {
-                        self.react_to(from, |exchange, activity| {
-                            exchange.handle_query(status, !missing.is_empty(), activity)
-                        });
+                    if let Some(status) = status {
+                        self.exchanges
+                            .handle_query(cx, member, status, !missing.is_empty());
                     }
-                    self.owed_answers
-                        .entry(*from)
-                        .or_default()
-                        .push(OwedAnswer {
-                            relay,
-                            message,
-                            request,
-                        });
+                    owed.push(OwedAnswer {
+                        relay,
+                        message: CopyControl::Answer { handled, missing },
+                        request,
+                    });
                 }
             }
             // The answer to an empty query says nothing about the copies.
             CopyControl::Answer { handled, missing } if handled.len() + missing.len() > 0 => {
-                self.outbox
-                    .handle_answer(&member.keys.noise, relay, &handled, &missing);
+                cx.outbox
+                    .handle_answer(&from.noise, relay, &handled, &missing);
             }
             _ => {}
         }
     }
 
-    /// Pushes the answers and queries that are due.
-    pub(super) fn push_copy_controls(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
-        if !self.uses_several_relays() {
-            return;
-        }
-        for (member, answers) in std::mem::take(&mut self.owed_answers) {
-            let Some(to) = self.member(&member).map(|member| member.keys) else {
-                continue;
-            };
-            if self.holds_sync(&to) {
-                self.owed_answers.insert(member, answers);
-                continue;
-            }
-            self.change_exchange(&member, |_, activity| activity.opened_ms = None);
-            for OwedAnswer {
-                relay,
-                message,
-                request,
-            } in answers
-            {
-                if self
-                    .relay_route(relay)
-                    .is_some_and(|route| route.role != RelayRole::Dropped)
-                {
-                    let fields = self.fields_for_answer(&member, request, now_ms);
-                    let mut body = fields.add_to(ControlMessage::Copies(message).encode(rng));
-                    self.add_highest_sequence(&member, &mut body);
-                    self.push_untracked_on(Some(relay), to.noise, &body, now_ms, rng);
-                }
-            }
-        }
-        let members = self.view().map(|member| member.keys);
-        let reachable = members
-            .filter(|to| !self.holds_sync(to))
-            .map(|to| to.noise)
-            .collect();
-        for query in self.outbox.take_queries(&reachable, now_ms) {
-            let status = self
-                .exchange(&query.recipient.signing)
-                .map(Exchange::status);
-            let body =
-                ControlMessage::Copies(CopyControl::Query(query.sequences, status)).encode(rng);
-            // The third query follows 25 s of silence, and the eighth most of a night.
-            let attempt = query.attempt.filter(|attempt| matches!(attempt, 3 | 8..));
-            let fields = self.fields_for_query(&query.recipient.signing, attempt, now_ms);
-            let mut body = fields.add_to(body);
-            self.add_highest_sequence(&query.recipient.signing, &mut body);
-            self.push_untracked_on(query.relay, query.recipient.noise, &body, now_ms, rng);
-        }
-    }
-
-    /// Pushes a query that lists no copies, and only carries `fields`.
-    pub(super) fn push_empty_query(
+    pub(super) fn push_answers(
         &mut self,
-        to: &DeviceKeys,
-        relay: NoisePublic,
-        fields: &RepairFields,
+        holds: &Holds,
         now_ms: u64,
         rng: &mut impl CryptoRngCore,
     ) {
-        let query = ControlMessage::Copies(CopyControl::Query(Vec::new(), None));
-        let mut body = fields.add_to(query.encode(rng));
-        self.add_highest_sequence(&to.signing, &mut body);
-        self.push_untracked_on(Some(relay), to.noise, &body, now_ms, rng);
-    }
-
-    fn answer(
-        &self,
-        author: &SigningPublic,
-        sequences: Vec<u64>,
-        lookup: &impl Lookup,
-    ) -> Result<CopyControl, LookupError> {
-        let (mut handled, mut missing) = (Vec::new(), Vec::new());
-        for sequence in sequences {
-            match self
-                .inbox
-                .has_arrived(&MessageId::derive(author, sequence), lookup)?
-            {
-                true => handled.push(sequence),
-                false => missing.push(sequence),
+        for (member, answers) in std::mem::take(&mut self.owed_answers) {
+            let to = self.cx.members.get(&member).map(|member| member.keys);
+            let Some(to) = to.filter(|_| !answers.is_empty()) else {
+                continue;
+            };
+            if holds.holds_sync(&to) {
+                self.owed_answers.insert(member, answers);
+                continue;
+            }
+            self.exchanges.handle_answered(&member);
+            for answer in answers {
+                let route = self.relay_route(answer.relay);
+                if route.is_none_or(|route| route.role == RelayRole::Dropped) {
+                    continue;
+                }
+                let is_allowed = |_: &_| self.comparisons.take_repair(&member, now_ms);
+                let request = answer.request.filter(is_allowed);
+                let outgoing = Outgoing {
+                    to,
+                    relay: Some(answer.relay),
+                    message: answer.message,
+                    fields: self
+                        .shared_state()
+                        .fields_for_answer(&member, request, now_ms),
+                };
+                self.push_copy_control(outgoing, now_ms, rng);
             }
         }
-        Ok(CopyControl::Answer { handled, missing })
+    }
+
+    pub(super) fn push_queries(
+        &mut self,
+        holds: &Holds,
+        now_ms: u64,
+        rng: &mut impl CryptoRngCore,
+    ) {
+        let released = holds.released().iter().map(|to| to.noise).collect();
+        for query in self.cx.outbox.take_queries(&released, now_ms) {
+            let member = &query.recipient.signing;
+            // The third query follows 25 s of silence, and the eighth most of a night.
+            let attempt = query.attempt.filter(|attempt| matches!(attempt, 3 | 8..));
+            let outgoing = Outgoing {
+                to: query.recipient,
+                relay: query.relay,
+                message: CopyControl::Query(query.sequences, self.exchanges.status(member)),
+                fields: self
+                    .shared_state()
+                    .fields_for_query(member, attempt, now_ms),
+            };
+            self.push_copy_control(outgoing, now_ms, rng);
+        }
+    }
+
+    /// Pushes a query or an answer, with the highest sequence number seen from its recipient.
+    pub(super) fn push_copy_control(
+        &mut self,
+        outgoing: Outgoing,
+        now_ms: u64,
+        rng: &mut impl CryptoRngCore,
+    ) {
+        let (to, message) = (outgoing.to, ControlMessage::Copies(outgoing.message));
+        let mut body = outgoing.fields.add_to(message.encode(rng));
+        copy_control::add_highest_sequence(&mut body, self.peers.highest_sequence(&to.signing));
+        self.cx
+            .push_untracked(outgoing.relay, to.noise, &body, now_ms, rng);
     }
 }

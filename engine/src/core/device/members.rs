@@ -2,15 +2,18 @@
 //!
 //! The membership rules are in `docs/wire/membership.md`.
 
+use std::collections::BTreeSet;
+
 use rand_core::CryptoRngCore;
 use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic, SigningPublic};
-use sealpost_protocol::manifest::{Member, SignedManifest};
+use sealpost_protocol::manifest::{self, ManifestHash, SignedManifest};
 
 use super::Device;
 use crate::core::error::EngineError;
-use crate::core::event::{AdmissionDropped, Event};
-use crate::core::issue::DeliveryIssue;
-use crate::core::membership::{AdmissionDropReason, Attribution, Membership, MembershipEffect};
+use crate::core::event::{AdmissionDropped, Event, Member};
+use crate::core::membership::{
+    AdmissionDropReason, Attribution, Cohesion, Membership, MembershipEffect,
+};
 use crate::core::relay_list::AddedServers;
 use crate::core::status::{Ending, Phase};
 use crate::core::step::{Change, MembershipNote, OutboxKind};
@@ -21,6 +24,7 @@ struct OutgoingManifest {
     recipients: Vec<DeviceKeys>,
 }
 
+/// Membership.
 impl Device {
     /// Removes another member, and drops the relays that it hosts or added.
     ///
@@ -42,20 +46,16 @@ impl Device {
         servers: AddedServers,
         now_ms: u64,
     ) -> Result<(), EngineError> {
-        let Some(membership) = self
-            .membership
-            .as_mut()
-            .filter(|_| self.phase == Phase::Member)
-        else {
-            return Err(self.not_member());
-        };
-        let key = member.signing_key().ok_or(EngineError::MemberNotFound)?;
+        let cx = &mut self.cx;
+        cx.lifecycle.require_member()?;
+        let found = member.signing_key().zip(cx.members.membership_mut());
+        let (key, membership) = found.ok_or(EngineError::MemberNotFound)?;
         membership
-            .issue_removal(&key, &self.secrets.signing, now_ms)
-            .map_err(|error| Self::to_engine_error(&error))?;
-        self.repairs.state.timer.adopt_from(&key);
-        self.repairs.state.group_name.adopt_from(&key);
-        self.remove_relays_of(key, servers, now_ms);
+            .issue_removal(&key, &cx.identity.secrets().signing, now_ms)
+            .map_err(|error| error.to_engine_error())?;
+        self.options.timer_source_mut().adopt_from(&key);
+        self.naming.source_mut().adopt_from(&key);
+        self.relays.remove_member(cx, key, servers, now_ms);
         self.run_membership_effects(None, now_ms);
         Ok(())
     }
@@ -68,20 +68,17 @@ impl Device {
     /// device also lists an unconfirmed member. In that case the request is stored, and the device
     /// leaves automatically once a suitable manifest arrives.
     pub fn handle_leave(&mut self, now_ms: u64) -> Result<(), EngineError> {
-        match self.phase {
-            Phase::Ending(Ending::Left | Ending::Removed | Ending::Void | Ending::Full) => {
-                return Ok(());
-            }
-            Phase::NotJoined | Phase::PendingJoin | Phase::Ending(Ending::Destroyed) => {
-                return Err(self.not_member());
-            }
-            Phase::Member => {}
+        let cx = &mut self.cx;
+        if matches!(cx.phase(), Phase::Ending(ending) if ending != Ending::Destroyed) {
+            return Ok(());
         }
-        if let Some(membership) = &mut self.membership {
+        cx.lifecycle.require_member()?;
+        if let Some(membership) = cx.members.membership_mut() {
             let issued = membership
-                .issue_leave(&self.secrets.signing, now_ms)
-                .map_err(|error| Self::to_engine_error(&error));
-            self.want_leave(issued == Err(EngineError::ManifestAwaited));
+                .issue_leave(&cx.identity.secrets().signing, now_ms)
+                .map_err(|error| error.to_engine_error());
+            let must_wait = issued == Err(EngineError::ManifestAwaited);
+            cx.lifecycle.want_leave(must_wait, &mut cx.step);
             issued?;
         }
         // The last member has nobody to notify, so an empty outbox lets this step wipe the group.
@@ -90,87 +87,87 @@ impl Device {
         Ok(())
     }
 
-    /// Saves whether the device should leave as soon as it can issue the manifest for that.
-    pub(super) fn want_leave(&mut self, wants_leave: bool) {
-        if self.wants_leave != wants_leave {
-            self.wants_leave = wants_leave;
-            self.step.changes.push(Change::LeaveWanted(wants_leave));
-        }
+    /// The other members.
+    #[must_use]
+    pub fn members(&self) -> Vec<Member> {
+        self.cx.members.others().map(Member::of).collect()
     }
 
-    /// Retries a request to leave that failed earlier with `ManifestAwaited`.
-    pub(super) fn retry_leave(&mut self, now_ms: u64) {
-        if self.wants_leave && self.phase == Phase::Member {
-            // If leaving is still impossible, it is retried when the next manifest arrives.
-            let _ = self.handle_leave(now_ms);
-        }
+    /// The current manifest's version and hash: equal on all devices that agree.
+    #[must_use]
+    pub fn manifest(&self) -> Option<(u64, ManifestHash)> {
+        let current = self.cx.members.membership()?.current();
+        Some((current.version(), current.hash()))
     }
 
-    /// Passes a received manifest to the membership state machine and runs the resulting effects.
-    pub(super) fn receive_as_member(
-        &mut self,
-        author: &SigningPublic,
-        manifest: SignedManifest,
-        now_ms: u64,
-    ) -> Result<(), DeliveryIssue> {
-        if let Some(membership) = &mut self.membership {
-            membership
-                .handle_manifest(author, manifest, now_ms)
-                .map_err(|_| DeliveryIssue::Unauthorized)?;
-        }
-        self.run_membership_effects(None, now_ms);
-        self.retry_leave(now_ms);
-        Ok(())
+    /// Returns whether the other members appear to share this device's view of the group, or `None`
+    /// if it isn't a member. `heard` lists the members from which it has received a message.
+    #[must_use]
+    pub fn cohesion(&self, heard: &BTreeSet<SigningPublic>) -> Option<Cohesion> {
+        let membership = self.cx.members.membership()?;
+        self.cx.is_member().then(|| membership.cohesion(heard))
     }
 
     /// Runs the membership timer if it is due, or if the inbox has become or ceased to be drained.
     pub(super) fn fire_membership_timer(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
-        let is_drained = self.is_online() && self.inbox.waiting() == 0;
-        let Some(membership) = self
-            .membership
-            .as_mut()
-            .filter(|_| self.phase == Phase::Member)
-        else {
+        let cx = &mut self.cx;
+        let is_drained = self.sessions.is_online(cx) && cx.inbox.waiting() == 0;
+        let is_member = cx.is_member();
+        let Some(membership) = cx.members.membership_mut().filter(|_| is_member) else {
             return;
         };
         let is_due = membership.next_timer().is_some_and(|due| due <= now_ms);
         if is_due || is_drained != self.was_drained {
             self.was_drained = is_drained;
-            membership.handle_timer(now_ms, is_drained, &self.secrets.signing, rng);
-            self.run_membership_effects(None, now_ms);
-            self.retry_leave(now_ms);
+            membership.handle_timer(now_ms, is_drained, &cx.identity.secrets().signing, rng);
+            self.follow_membership(now_ms);
+        }
+    }
+
+    /// Runs the effects of a received manifest or the timer. They may also allow a request to leave
+    /// that failed earlier with `ManifestAwaited`.
+    pub(super) fn follow_membership(&mut self, now_ms: u64) {
+        self.run_membership_effects(None, now_ms);
+        if self.cx.lifecycle.wants_leave() && self.cx.is_member() {
+            // If leaving is still impossible, it is retried when the next manifest arrives.
+            let _ = self.handle_leave(now_ms);
         }
     }
 
     /// Records the membership machine's changes and runs its effects. `first` is a newcomer that is
     /// sent its admission before anybody else is.
     pub(super) fn run_membership_effects(&mut self, first: Option<NoisePublic>, now_ms: u64) {
-        let Some(membership) = &mut self.membership else {
+        let Some((changes, effects)) = self.cx.members.membership_mut().map(Membership::drain)
+        else {
             return;
         };
-        let (changes, effects) = membership.drain();
-        self.step
-            .changes
-            .extend(changes.into_iter().map(Change::Membership));
+        let changes = changes.into_iter().map(Change::Membership);
+        self.cx.step.changes.extend(changes);
         let is_view_changed = |effect: &_| matches!(effect, MembershipEffect::ViewChanged);
-        if self.follow_manifests(now_ms) && !effects.iter().any(is_view_changed) {
-            self.emit(Event::MembersChanged(self.members()));
+        let me = self.keys();
+        if self.update_pins(now_ms, |update| update.follow_manifests(me))
+            && !effects.iter().any(is_view_changed)
+        {
+            self.cx.emit_members();
         }
-        let mut outgoing = Vec::new();
-        let mut unnamed = Vec::new();
-        let mut is_removed = false;
+        let (mut outgoing, mut unnamed, mut is_removed) = (Vec::new(), Vec::new(), false);
         for effect in effects {
             match effect {
                 MembershipEffect::Send { to, manifest } => {
                     add_outgoing(&mut outgoing, to, manifest)
                 }
-                MembershipEffect::ViewChanged => self.handle_view_changed(),
+                MembershipEffect::ViewChanged => {
+                    self.cx.emit_members();
+                    self.needs_withdrawal = true;
+                }
                 MembershipEffect::MemberAdded {
                     member,
                     by,
                     seen_ms,
                 } => {
-                    if self.must_send_name(&member, by.as_ref()) {
+                    // Another admitter may not have received a name that this device has set.
+                    let is_by_other = by.as_ref().is_none_or(|by| by.issuer != me.signing);
+                    if self.naming.is_own() && is_by_other && member.keys.signing != me.signing {
                         unnamed.push(member.keys);
                     }
                     self.log_change(true, &member, by, seen_ms);
@@ -185,25 +182,22 @@ impl Device {
                     let reason = match reason {
                         AdmissionDropReason::GroupFull => AdmissionDropped::GroupFull,
                     };
-                    self.emit(Event::AdmissionDropped { name, reason });
+                    self.cx.emit(Event::AdmissionDropped { name, reason });
                 }
             }
         }
+        let cx = &mut self.cx;
         for entry in outgoing {
-            let first = first.filter(|first| entry.recipients.iter().any(|to| to.noise == *first));
-            let body = entry.manifest.encode();
-            self.queue_control(
-                OutboxKind::GroupManifest,
-                first,
-                body,
-                &entry.recipients,
-                now_ms,
-            );
+            let (body, to) = (entry.manifest.encode(), &entry.recipients);
+            let first = first.filter(|first| to.iter().any(|to| to.noise == *first));
+            cx.send_as(OutboxKind::GroupManifest, first, body, to, now_ms);
         }
-        self.send_group_name(&unnamed, now_ms);
-        self.schedule_passing_on(first);
-        if is_removed && self.phase == Phase::Member {
-            let ending = self.membership.as_ref().map_or(Ending::Removed, ending_of);
+        self.naming.send(cx, &unnamed, now_ms);
+        if let Some(newcomer) = first {
+            self.relays.schedule_passing_on(newcomer);
+        }
+        if is_removed && cx.is_member() {
+            let ending = cx.members.membership().map_or(Ending::Removed, ending_of);
             self.begin_ending(ending);
         }
     }
@@ -211,51 +205,36 @@ impl Device {
     fn log_change(
         &mut self,
         is_added: bool,
-        member: &Member,
+        member: &manifest::Member,
         mut by: Option<Attribution>,
         seen_ms: u64,
     ) {
-        let (me, member) = (self.keys.signing, self.pinned(member).clone());
+        let (cx, key) = (&mut self.cx, member.keys.signing);
         if let Some(by) = &mut by
-            && let Some(pin) = self.pin(&by.issuer)
+            && let Some(pin) = cx.members.pin(&by.issuer)
         {
             by.name = Some(pin.member.name.clone());
         }
+        let issuer = by.as_ref().map(|by| by.issuer);
         let note = MembershipNote {
             is_added,
-            is_me: member.keys.signing == me,
-            by_me: by.as_ref().is_some_and(|by| by.issuer == me),
-            member,
+            is_me: key == cx.own_key(),
+            by_me: issuer == Some(cx.own_key()),
+            member: cx.members.pinned(member).clone(),
             by,
             seen_ms,
         };
-        self.note_departure(&note);
+        self.relays.note_departure(cx, &note);
         if !is_added {
-            self.repairs.handle_departure(&note);
+            self.comparisons.remove(&key);
         }
-        self.step.changes.push(Change::MembershipNoted(note));
-    }
-
-    /// Emits `MembersChanged`, and schedules the withdrawal of copies for removed members.
-    fn handle_view_changed(&mut self) {
-        self.emit(Event::MembersChanged(self.members()));
-        self.needs_withdrawal = true;
-    }
-
-    /// Withdraws one batch of obsolete `Sync` copies: those for removed members, or all if the
-    /// group is ending. [`Device::holds_sync`] keeps the remaining ones from being pushed
-    /// meanwhile.
-    pub(super) fn withdraw_obsolete_copies(&mut self) {
-        let Some(membership) = self.membership.as_ref().filter(|_| self.needs_withdrawal) else {
-            self.needs_withdrawal = false;
-            return;
-        };
-        let keeps_marked = self.spreads_before_wipe();
-        let keeps_none = matches!(self.phase, Phase::Ending(_)) && !keeps_marked;
-        let tombs = &membership.snapshot().tombs;
-        let keeps = |to: &DeviceKeys| !keeps_none && !tombs.contains_key(&to.signing);
-        self.needs_withdrawal = !self.outbox.withdraw_sync(keeps, &mut self.step)
-            || (keeps_marked && !self.outbox.withdraw_unmarked(&mut self.step));
+        // What a former member has set remains valid only if it left by itself.
+        if !is_added && issuer != Some(key) {
+            cx.records.remove_author(&key);
+            self.options.timer_source_mut().handle_removal(&key);
+            self.naming.source_mut().handle_removal(&key);
+        }
+        cx.save(Change::MembershipNoted(note));
     }
 }
 

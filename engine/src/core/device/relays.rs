@@ -1,367 +1,209 @@
-//! The device's relays: turns the [relay list](crate::core::relay_list) into routes.
+//! The inputs and queries about the group's relays, and about access to them.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::extension::Rejection;
-use sealpost_protocol::interface::is_public;
-use sealpost_protocol::key::{NoisePublic, SigningPublic};
-use sealpost_protocol::limit::{GROUP_HOSTS_MAX, GROUP_SERVERS_MAX};
+use sealpost_protocol::key::{MemberId, NoisePublic, SigningPublic};
 
 use super::Device;
-use crate::core::event::Member;
+use crate::core::features::Features;
+use crate::core::relay_access::{AccessPlan, RelayState, WaitingCopies};
 use crate::core::relay_list::{
-    GroupRelay, GroupRelays, Hosting, ListedState, RelayKind, RelayList, RelayRole, RelayRoute,
-    Selected,
+    AddedServers, GroupRelays, Hosting, RelayListError, RelayRoute, RemovalImpact,
 };
+use crate::core::relays::Overview;
 use crate::core::status::Connection;
-use crate::core::step::Change;
-use crate::core::timing::UNANNOUNCED_MEMBER_MS;
 
-mod actions;
-mod forwarding;
-mod statements;
-#[cfg(test)]
-mod tests;
-
-/// How many retired relays are routes at a time besides the retained ones, and how many dropped.
-const ENDED_RELAYS_MAX: usize = GROUP_SERVERS_MAX + GROUP_HOSTS_MAX;
-
-static EMPTY: RelayList = RelayList::NEW;
-
-/// What a device knows about its relays beyond the stored list.
-#[derive(Default)]
-pub(super) struct Relays {
-    is_enabled: bool,
-    home: Option<RelayAddress>,
-    hosting: Option<Hosting>,
-    /// The time of the last update, for the inputs and queries that aren't given one.
-    now_ms: u64,
-    /// When the statements were last compared with those sent, or `None` if that is due.
-    shared_ms: Option<u64>,
-    /// The devices admitted in this step, to which the relays are yet to be passed on.
-    newcomers: Vec<NoisePublic>,
-    /// The members removed in this step, whose removals may have to be forwarded.
-    newly_removed: Vec<SigningPublic>,
-    selected: Vec<Selected>,
-    routes: Vec<RelayRoute>,
-    /// The relays whose shared address has failed vetting.
-    refused: BTreeSet<NoisePublic>,
-    /// The rejected registrations on relays other than home.
-    pub(super) rejections: BTreeMap<NoisePublic, Rejection>,
-}
-
-impl Relays {
-    pub(super) fn new(now_ms: u64) -> Self {
-        Self {
-            now_ms,
-            ..Self::default()
-        }
-    }
-}
-
-/// Inputs from the shell.
+/// The list of relays.
 impl Device {
-    /// Makes the device use all relays of its group. Call it after [`Device::restore_with`] and
-    /// before the first drain. It has no effect after [`Device::restore`].
-    pub fn enable_several_relays(&mut self) {
-        self.relays.is_enabled = self.roster.is_some();
-        self.update_routes();
-    }
-
     /// Reports the current address of the configured relay, which is called *home*.
     pub fn handle_home(&mut self, home: Option<&RelayAddress>) {
-        if self.relays.home.as_ref() != home {
-            self.relays.home = home.cloned();
-            self.may_announce = true;
-            self.schedule_statement();
-            self.update_routes();
+        self.relays.set_home(&mut self.cx, home);
+    }
+
+    /// Like [`Device::handle_home`]. If the shell has to dial another address, nothing is sent
+    /// before the inbox there is read.
+    pub(crate) fn handle_home_moved(&mut self, home: &RelayAddress) {
+        let key = *home.public_key();
+        let address = |device: &Self| device.relay_route(key)?.address.clone();
+        let before = address(self);
+        self.handle_home(Some(home));
+        self.sessions.update_sources(&self.cx, &self.relays);
+        if address(self) != before {
+            self.sessions.handle_moved(self.home_slot());
         }
     }
 
     /// Saves the address at which a listed relay has proven its key. After a
     /// [public-only](RelayAddress::public_only) one, the device returns to the shared address.
     pub fn handle_relay_found(&mut self, address: RelayAddress) {
-        self.change_relays(self.relays.now_ms, |list| {
-            if let Some(listing) = list.relays.get_mut(address.public_key()) {
-                listing.trusted = Some(address).filter(|address| !address.is_public_only());
-            }
-        });
+        self.relays.handle_found(&mut self.cx, address);
     }
 
     /// Reports whether vetting has refused a relay's shared address, which then needs approval.
     pub fn handle_address_refused(&mut self, relay: NoisePublic, is_refused: bool) {
-        if is_refused {
-            self.relays.refused.insert(relay);
-        } else {
-            self.relays.refused.remove(&relay);
-        }
+        self.relays.set_refused(relay, is_refused);
     }
-}
 
-/// Queries.
-impl Device {
+    /// Offers this device's relay to the group, or withdraws it. The offer is stored, but the
+    /// relay's key and local address aren't, so call this again whenever the relay has started.
+    pub fn handle_hosting(&mut self, hosting: Option<Hosting>, now_ms: u64) {
+        self.relays.set_hosting(&mut self.cx, hosting, now_ms);
+    }
+
+    /// Adds a server for the whole group, or gives a listed one a new address or access token.
+    ///
+    /// # Errors
+    ///
+    /// [`RelayListError::Hosted`], [`RelayListError::Full`], [`RelayListError::Disabled`], or
+    /// `notMember`.
+    pub fn handle_add_server(
+        &mut self,
+        address: RelayAddress,
+        token: Option<AccessToken>,
+        now_ms: u64,
+    ) -> Result<(), RelayListError> {
+        self.relays.add_server(&mut self.cx, address, token, now_ms)
+    }
+
+    /// Makes a server the one that all members try first. A retired one is put to use again.
+    ///
+    /// # Errors
+    ///
+    /// [`RelayListError::Unknown`], or as [`Device::handle_add_server`].
+    pub fn handle_prefer_server(
+        &mut self,
+        relay: NoisePublic,
+        now_ms: u64,
+    ) -> Result<(), RelayListError> {
+        self.relays.prefer_server(&mut self.cx, relay, now_ms)
+    }
+
+    /// Retires a server for the whole group. It remains a fallback for 30 days.
+    ///
+    /// # Errors
+    ///
+    /// [`RelayListError::LastRelay`], or as [`Device::handle_prefer_server`].
+    pub fn handle_retire_server(
+        &mut self,
+        relay: NoisePublic,
+        now_ms: u64,
+    ) -> Result<(), RelayListError> {
+        self.relays.retire_server(&mut self.cx, relay, now_ms)
+    }
+
+    /// Lets this device dial a listed relay at `address`, even if that is private. It takes the
+    /// whole address, so that a member can't replace the one that the user has seen.
+    ///
+    /// # Errors
+    ///
+    /// [`RelayListError::Unknown`].
+    pub fn handle_approve_relay(&mut self, address: RelayAddress) -> Result<(), RelayListError> {
+        self.relays.approve(&mut self.cx, address)
+    }
+
     /// Returns whether [`Device::enable_several_relays`] has taken effect.
     #[must_use]
     pub const fn uses_several_relays(&self) -> bool {
-        self.relays.is_enabled
+        self.cx.features.has(Features::SEVERAL_RELAYS)
     }
 
     /// The key of the configured relay.
     #[must_use]
     pub fn home(&self) -> Option<NoisePublic> {
-        self.relays.home.as_ref().map(|home| *home.public_key())
+        self.relays.home()
     }
 
     /// The relays in order of preference, including home. Outside a group, there is only home.
     #[must_use]
     pub fn relay_routes(&self) -> &[RelayRoute] {
-        &self.relays.routes
+        self.relays.routes()
     }
 
     /// The route with the key `relay`.
     #[must_use]
     pub fn relay_route(&self, relay: NoisePublic) -> Option<&RelayRoute> {
-        self.relays.routes.iter().find(|route| route.key == relay)
+        self.relays.route(relay)
+    }
+
+    /// The relays that get sessions under their own keys. A plain device has none.
+    pub(crate) fn session_routes(&self) -> &[RelayRoute] {
+        self.relays.named_routes()
     }
 
     /// Returns whether a present or former member is served on all relays, and not only on home.
     /// One that has announced nothing is for 30 days, because its announcement may be stranded.
     #[must_use]
     pub fn follows_relays(&self, member: &SigningPublic, now_ms: u64) -> bool {
-        let Some(pin) = self.pin(member).filter(|_| self.relays.is_enabled) else {
-            return false;
-        };
-        pin.has_feature(Capabilities::SEVERAL_RELAYS)
-            .unwrap_or_else(|| {
-                let record = self.relay_list().members.get(member);
-                record.is_none_or(|of| now_ms.saturating_sub(of.since_ms) < UNANNOUNCED_MEMBER_MS)
-            })
+        self.relays.serves_everywhere(&self.cx, member, now_ms)
     }
 
     /// Returns the relays and the members that can't follow them, for display.
     #[must_use]
     pub fn group_relays(&self) -> GroupRelays {
-        let (unannounced_members, old_members) = self
-            .home_bound_members()
-            .partition(|member| self.follows_relays(&member.keys.signing, self.relays.now_ms));
-        GroupRelays {
-            relays: self
-                .relays
-                .selected
-                .iter()
-                .map(|relay| self.describe_relay(relay))
-                .collect(),
-            old_members,
-            unannounced_members,
-        }
+        self.overview().group_relays()
     }
 
-    pub(super) fn relay_list(&self) -> &RelayList {
-        let roster = self.roster.as_ref().filter(|_| self.relays.is_enabled);
-        roster.map_or(&EMPTY, |roster| &roster.relays)
+    /// Returns what [`Device::handle_remove_with`] would do to the relays.
+    #[must_use]
+    pub fn removal_impact(&self, member: &MemberId, servers: AddedServers) -> RemovalImpact {
+        self.overview().removal_impact(member, servers)
     }
 
-    /// The other members that haven't announced that they use several relays.
-    fn home_bound_members(&self) -> impl Iterator<Item = Member> {
-        let is_bound = |member: &SigningPublic| {
-            let announced = self
-                .pin(member)
-                .and_then(|pin| pin.has_feature(Capabilities::SEVERAL_RELAYS));
-            *member != self.keys.signing && announced != Some(true)
-        };
-        let members = self.view().filter(|_| self.relays.is_enabled);
-        members
-            .filter(move |member| is_bound(&member.keys.signing))
-            .map(Member::of)
-    }
-
-    fn describe_relay(&self, relay: &Selected) -> GroupRelay {
-        let route = self.route_to(relay, RelayRole::Active);
-        let connection = self.relay_connection(relay.key);
-        let is_refused = !route.is_address_trusted && self.relays.refused.contains(&relay.key);
-        let is_new = relay.stated != route.address && relay.stated != route.shared_address;
-        let is_wanted = relay.state <= ListedState::Active && connection != Connection::Connected;
-        let is_local = route.is_home || route.is_own;
-        let needs_approval =
-            is_wanted && !is_local && relay.stated.is_some() && (is_refused || is_new);
-        let member = route
-            .host
-            .or(relay.adder)
-            .and_then(|member| match self.pin(&member) {
-                Some(pin) => Some(Member::of(&pin.member)),
-                None => (member == self.keys.signing).then(|| self.me()),
-            });
-        GroupRelay {
-            key: relay.key,
-            address: route
-                .address
-                .filter(|_| !needs_approval)
-                .or_else(|| relay.stated.clone()),
-            kind: route.host.map_or(RelayKind::Server, |_| RelayKind::Hosted),
-            member,
-            state: relay.state,
-            is_home: route.is_home,
-            is_own: route.is_own,
-            connection,
-            needs_approval,
-            rejection: if route.is_home {
-                self.registration_rejection
-            } else {
-                self.relays.rejections.get(&relay.key).copied()
-            },
+    fn overview(&self) -> Overview<'_, impl Fn(NoisePublic) -> Connection> {
+        Overview {
+            cx: &self.cx,
+            relays: &self.relays,
+            registrations: &self.registrations,
+            connection: |relay| self.relay_connection(relay),
         }
     }
 }
 
+/// Access to private relays.
 impl Device {
-    /// Adopts the inputs that the shell gave to `last`, the machine that this one replaces.
-    pub(super) fn take_over_relays(&mut self, last: &Self) {
-        self.relays.is_enabled |= last.relays.is_enabled;
-        self.relays.home.clone_from(&last.relays.home);
-        self.relays.hosting.clone_from(&last.relays.hosting);
-        self.update_routes();
+    /// Saves an access token. It is only ever presented to the relay whose key is `relay`.
+    pub fn handle_access_token(&mut self, relay: NoisePublic, token: AccessToken) {
+        self.relays.save_token(&mut self.cx, relay, token);
     }
 
-    /// Clears the list in memory, as [`Change::GroupWiped`] does in the store.
-    pub(super) fn forget_relays(&mut self) {
-        if let Some(roster) = &mut self.roster {
-            roster.relays = RelayList::NEW;
-        }
-        self.relays.refused.clear();
-        self.relays.rejections.clear();
-        self.update_routes();
+    /// Reports the relay's answer to an [`AccessPlan`]. Success after a rejection clears backoffs.
+    pub fn handle_registration(&mut self, rejection: Option<Rejection>) {
+        self.registrations
+            .handle_answer(None, rejection, &mut self.cx.outbox);
     }
 
-    /// Runs `change` on the list, saves the result if it differs, and updates the routes.
-    pub(super) fn change_relays<T>(
-        &mut self,
-        now_ms: u64,
-        change: impl FnOnce(&mut RelayList) -> T,
-    ) -> T {
-        let home = self.home();
-        let Some(roster) = &mut self.roster else {
-            return change(&mut RelayList::default());
-        };
-        let before = roster.relays.clone();
-        let result = change(&mut roster.relays);
-        roster.relays.discard_fatal_claims(home);
-        roster.relays.place_activated(&before, home);
-        roster.relays.note_ends(home, now_ms);
-        if roster.relays != before {
-            let changes = &mut self.step.changes;
-            changes.retain(|change| !matches!(change, Change::RelayListSaved(_)));
-            changes.push(Change::RelayListSaved(roster.relays.clone()));
-            self.schedule_statement();
-        }
-        self.relays.now_ms = now_ms;
-        self.update_routes();
-        result
+    /// Like [`Device::handle_registration`], for any of the group's relays.
+    pub fn handle_registration_on(&mut self, relay: NoisePublic, rejection: Option<Rejection>) {
+        let other = self.home().filter(|home| *home != relay).map(|_| relay);
+        self.registrations
+            .handle_answer(other, rejection, &mut self.cx.outbox);
     }
 
-    /// Retains a relay on which a member was heard. Releases those whose time is over, once the
-    /// active relays have shown that they reach everybody.
-    pub(super) fn update_retained(&mut self, heard_on: NoisePublic, now_ms: u64) {
-        if self.home() != Some(heard_on) && self.relay_list().can_retain(heard_on, now_ms) {
-            self.change_relays(now_ms, |list| list.set_retained(heard_on, true));
-        }
-        while let Some(relay) = self.relay_list().overdue_relay(now_ms)
-            && !self.wants_fallback()
-            && !self.outbox.is_sole_relay(relay)
-        {
-            self.change_relays(now_ms, |list| list.set_retained(relay, false));
-        }
+    /// Returns the keys and tokens to register with the relay whose key is `relay`.
+    #[must_use]
+    pub fn access_plan(&self, relay: NoisePublic) -> AccessPlan {
+        let admitter = self.joining.awaited_admitter(&self.cx).map(|of| of.noise);
+        self.relays
+            .access_plan(&self.cx, relay, admitter, self.invitations.is_open())
     }
 
-    /// Whether `relay` has a route whatever the members state.
-    fn keeps_route(&self, relay: NoisePublic) -> bool {
-        self.home() == Some(relay) || self.relay_list().is_retained(relay)
-    }
-
-    fn update_routes(&mut self) {
-        let home = self.home();
-        let mut selected = self.relay_list().select(home);
-        let has_active = selected
-            .iter()
-            .any(|relay| relay.state <= ListedState::Active);
-        // A member that has announced nothing may have joined through any of the retired relays.
-        let has_unannounced = self.view().any(|member| {
-            let pin = self.pin(&member.keys.signing);
-            member.keys != self.keys && pin.is_some_and(|pin| pin.announcement.is_none())
+    /// Returns the obstacles to sending: a rejected registration, blocked copies or an unread
+    /// inbox.
+    #[must_use]
+    pub fn relay_state(&self) -> RelayState {
+        let name = |member| Some(self.cx.members.pin(&member)?.member.name.clone());
+        let obstructed = self.cx.outbox.obstructed();
+        let waiting = obstructed.map(|(to, has_manifest, rejection)| WaitingCopies {
+            member: to.signing.member_id(),
+            name: name(to.signing),
+            has_manifest,
+            rejection,
         });
-        let mut ended = BTreeMap::<ListedState, usize>::new();
-        selected.retain(|relay| {
-            if !relay.state.has_ended() || self.keeps_route(relay.key) {
-                return true;
-            }
-            let may_be_a_home = has_unannounced && relay.state == ListedState::Retired;
-            let is_recent = !has_active || may_be_a_home || !self.has_lapsed(relay.key);
-            let count = ended.entry(relay.state).or_default();
-            *count += usize::from(is_recent);
-            is_recent && *count <= ENDED_RELAYS_MAX
-        });
-        let route = |relay| Some(self.route_to(relay, self.role_of(relay, has_active)?));
-        let mut routes: Vec<RelayRoute> = selected.iter().filter_map(route).collect();
-        routes.sort_by_key(|route| route.role);
-        (self.relays.selected, self.relays.routes) = (selected, routes);
-    }
-
-    fn role_of(&self, relay: &Selected, has_active: bool) -> Option<RelayRole> {
-        let is_home = self.home() == Some(relay.key);
-        if !self.phase.has_group() {
-            return is_home.then_some(RelayRole::Active);
-        }
-        Some(match relay.state {
-            ListedState::Preferred | ListedState::Active => RelayRole::Active,
-            ListedState::Standby => self.keeps_route(relay.key).then_some(RelayRole::Fallback)?,
-            // Concurrent retirements must not take the group's last relay.
-            ListedState::Retired if !has_active => RelayRole::Active,
-            ListedState::Retired => RelayRole::Fallback,
-            ListedState::Dropped => RelayRole::Dropped,
-        })
-    }
-
-    /// Whether the relay has been out of use for so long that no copy can be left on it.
-    pub(super) fn has_lapsed(&self, relay: NoisePublic) -> bool {
-        let listing = self.relay_list().relays.get(&relay);
-        listing.is_some_and(|listing| listing.has_lapsed(self.relays.now_ms))
-    }
-
-    fn route_to(&self, relay: &Selected, role: RelayRole) -> RelayRoute {
-        let has_key = |address: &&RelayAddress| *address.public_key() == relay.key;
-        let home = self.relays.home.as_ref().filter(has_key);
-        let local = self
-            .relays
-            .hosting
-            .as_ref()
-            .map(|own| &own.local)
-            .filter(has_key);
-        let is_own = local.is_some() || relay.host == Some(self.keys.signing);
-        let listing = self.relay_list().relays.get(&relay.key).filter(|_| !is_own);
-        let trusted = home.or(local).or_else(|| listing?.trusted.as_ref());
-        let shared = listing.and_then(|listing| {
-            let shared = if relay.is_owned {
-                &relay.stated
-            } else {
-                &listing.pinned
-            };
-            shared
-                .as_ref()
-                .filter(|address| address.ip().is_none_or(is_public))
-        });
-        // Home always has a route, but a removed device must not be dialled for ever.
-        let is_given_up = role == RelayRole::Dropped && self.has_lapsed(relay.key);
-        RelayRoute {
-            key: relay.key,
-            address: trusted.or(shared).filter(|_| !is_given_up).cloned(),
-            is_address_trusted: trusted.is_some(),
-            shared_address: shared.cloned(),
-            role,
-            is_preferred: relay.state == ListedState::Preferred,
-            is_home: home.is_some(),
-            is_own,
-            host: is_own.then_some(self.keys.signing).or(relay.host),
+        RelayState {
+            rejection: self.registrations.obstacle(&self.relays),
+            waiting: waiting.collect(),
+            inbox: self.inbox_state(),
         }
     }
 }

@@ -1,164 +1,171 @@
-//! Adds the [repair](crate::core::repair) fields to queries and answers, and receives them.
+//! Compares the members' summaries with this device's state, and [repairs](crate::core::repair) it.
 
-use std::collections::BTreeMap;
-
-use sealpost_protocol::control_message::Capabilities;
-use sealpost_protocol::internal::repair::{RepairFields, Request, short_id};
-use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic, SigningPublic};
+use rand_core::CryptoRngCore;
+use sealpost_protocol::envelope::OpenedEnvelope;
+use sealpost_protocol::internal::repair::{RepairFields, Request, Summary, digest};
+use sealpost_protocol::internal::signed_record::{Record, SignedRecord};
+use sealpost_protocol::key::DeviceKeys;
 
 use super::Device;
-use crate::core::repair::{Activity, RepairState};
-use crate::core::status::Phase;
-use crate::core::step::{Change, MembershipNote, Step};
-
-mod comparing;
-mod probing;
-mod records;
-
-/// The room for manifests and records in a repair, and in one that fits every relay.
-const REPAIR_BYTES: usize = 48_000;
-const SMALL_REPAIR_BYTES: usize = 5_000;
-
-/// The state of repairs, and what this run has seen of it.
-#[derive(Default)]
-pub(super) struct Repairs {
-    pub(super) state: RepairState,
-    saved: RepairState,
-    activity: BTreeMap<SigningPublic, Activity>,
-    has_probed: bool,
-}
-
-impl Repairs {
-    pub(super) fn restore(state: RepairState) -> Self {
-        Self {
-            saved: state.clone(),
-            state,
-            ..Self::default()
-        }
-    }
-
-    /// Forgets a former member. What it has set remains valid only if it left by itself.
-    pub(super) fn handle_departure(&mut self, note: &MembershipNote) {
-        let (member, state) = (&note.member.keys.signing, &mut self.state);
-        self.activity.remove(member);
-        state.remove_peer(member);
-        if note.by.as_ref().is_none_or(|by| by.issuer != *member) {
-            state.records.remove_author(member);
-            state.timer.handle_removal(member);
-            state.group_name.handle_removal(member);
-        }
-    }
-
-    pub(super) fn save(&mut self, step: &mut Step) {
-        if self.state != self.saved {
-            self.saved.clone_from(&self.state);
-            step.changes.push(Change::RepairSaved(self.state.clone()));
-        }
-    }
-}
+use super::confirming::Outgoing;
+use crate::core::catch_up::RelaySlot;
+use crate::core::repair::SharedState;
 
 impl Device {
-    /// Returns a member that calls `member` removed, and has yet to send the proof.
-    pub(super) fn reporter_of(&self, member: &MemberId) -> Option<SigningPublic> {
-        let id = self.repairs.state.reporter_of(&member.signing_key()?)?;
-        let mut members = self.view().map(|member| member.keys.signing);
-        members.find(|key| short_id(key.as_bytes()) == id)
-    }
-
-    pub(super) fn is_reported_removed(&self, device: &DeviceKeys) -> bool {
-        self.repairs.state.reporter_of(&device.signing).is_some()
-    }
-
-    /// Whether both devices send summaries, if the member's announcement has arrived.
-    pub(super) fn compares_with(&self, member: &SigningPublic) -> Option<bool> {
-        let is_capable = self.pin(member)?.has_feature(Capabilities::REPAIR)?;
-        Some(is_capable && self.uses_several_relays())
+    pub(super) const fn shared_state(&self) -> SharedState<'_> {
+        SharedState {
+            cx: &self.cx,
+            relays: &self.relays,
+            options: &self.options,
+            naming: &self.naming,
+        }
     }
 
     /// Applies the fields beside a control message, and returns its request. Call it before the
     /// message is handled, because the fields may show that its sender is a member.
     pub(super) fn receive_repair_fields(
         &mut self,
-        from: &SigningPublic,
-        relay: Option<NoisePublic>,
-        body: &[u8],
+        opened: &OpenedEnvelope,
+        relay: RelaySlot,
         now_ms: u64,
     ) -> Option<Request> {
-        if self.phase != Phase::Member || self.roster.is_none() {
+        let (from, fields) = (&opened.author, RepairFields::of_body(&opened.body));
+        if let Some(repair) = fields.repair.as_ref().filter(|_| self.cx.is_member()) {
+            let membership = self.cx.members.membership_mut()?;
+            membership.handle_repair(from, repair, now_ms);
+            self.follow_membership(now_ms);
+        }
+        if !self.cx.is_member() || !self.cx.members.contains(from) {
             return None;
         }
-        let fields = RepairFields::of_body(body);
-        if let Some(repair) = &fields.repair {
-            self.membership
-                .as_mut()?
-                .handle_repair(from, repair, now_ms);
-            self.run_membership_effects(None, now_ms);
-            self.retry_leave(now_ms);
-        }
-        self.member(from).filter(|_| self.phase == Phase::Member)?;
         self.receive_records(&fields.records, now_ms);
-        if let Some((relay, summary)) = relay.zip(fields.summary) {
-            let (membership, peer) = (self.membership.as_ref()?, self.repairs.state.peer(from));
-            if let Some(repair) = &fields.repair {
-                peer.handle_repair(repair);
-            }
-            peer.handle_summary(&summary, |id| membership.has_removed(id), now_ms);
-            let activity = self.repairs.activity.entry(*from).or_default();
-            (activity.summary, activity.probe) = (Some((relay, summary)), None);
+        if let Some(relay) = relay {
+            self.comparisons
+                .handle_summary(&self.cx.members, from, relay, &fields, now_ms);
         }
         fields.request
     }
 
-    /// Returns the fields for an answer to a query that carried `request`.
-    pub(super) fn fields_for_answer(
+    /// Acts on each member's latest summary. That waits until the inbox has been read, which often
+    /// ends the difference. Returns whether this device has something to repeat.
+    pub(super) fn compare_summaries(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) -> bool {
+        if !self.may_send_sync() {
+            return false;
+        }
+        let mut repeats = false;
+        for (key, (relay, theirs)) in self.comparisons.take_summaries() {
+            let ours = self.shared_state().summary_for(&key);
+            let Some((member, ours)) = self.cx.members.get(&key).zip(ours) else {
+                continue;
+            };
+            // Even a member that is reported as removed is asked, because the report may come from
+            // the device that really is.
+            if self.listens_on(relay)
+                && let Some(fields) = self
+                    .comparisons
+                    .take_request(&self.cx, &key, &ours, &theirs, now_ms)
+            {
+                let request = Outgoing::empty_query(member.keys, relay, fields);
+                self.push_copy_control(request, now_ms, rng);
+            }
+            if self.comparisons.is_reported_removed(&key) {
+                continue;
+            }
+            if ours.members == theirs.members {
+                self.options
+                    .compare_timer(&mut self.cx, &member, theirs.timer, now_ms);
+            }
+            // Unconfirmed copies may hold what the member lacks, and their answer compares again.
+            if !self.cx.outbox.has_copies_for(&member.keys.noise) {
+                repeats |= self.repeat_lacking(member.keys, &ours, &theirs, now_ms);
+            }
+        }
+        repeats
+    }
+
+    /// Pushes the probes that are due to the relays that are being read.
+    pub(super) fn push_probes(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
+        let mut connected = Vec::from_iter(self.session_routes().iter().map(|route| route.key));
+        connected.retain(|relay| self.is_connected_to(Some(*relay)) && self.listens_on(*relay));
+        if connected.is_empty() || !self.cx.members.is_listed() || !self.may_send_sync() {
+            return;
+        }
+        let (only_sends, cx) = (self.receives_for_sending(), &self.cx);
+        let comparisons = &mut self.comparisons;
+        for probe in comparisons.take_probes(cx, &self.relays, &connected, only_sends, now_ms) {
+            let member = &probe.to.signing;
+            let is_silent = probe.attempt > 1 || !self.cx.members.has_announced(member);
+            let attempt = is_silent.then_some(probe.attempt);
+            let fields = match self.comparisons.is_reported_removed(member) {
+                // Such a member is told nothing, but its answer may refute the report.
+                true => RepairFields::default(),
+                false => self
+                    .shared_state()
+                    .fields_for_query(member, attempt, now_ms),
+            };
+            let query = Outgoing::empty_query(probe.to, probe.relay, fields);
+            self.push_copy_control(query, now_ms, rng);
+        }
+    }
+
+    /// Applies the records that are valid and new, including those of this device.
+    fn receive_records(&mut self, encoded: &[Vec<u8>], now_ms: u64) {
+        let mut choices = Vec::new();
+        for signed in encoded.iter().filter_map(|of| SignedRecord::decode(of)) {
+            let (cx, author) = (&mut self.cx, *signed.author());
+            let has_authority = match signed.record() {
+                Record::Name { .. } => cx.members.contains(&author),
+                Record::Server(_) => self.relays.accepts_choices_of(cx, &author),
+            };
+            if has_authority && cx.records.insert(&signed) {
+                match signed.record().clone() {
+                    Record::Name { name, .. } => self.adopt_name(author, name, now_ms),
+                    Record::Server(choice) => choices.push((author, choice)),
+                }
+            }
+        }
+        if !choices.is_empty() {
+            self.relays.merge_choices(&mut self.cx, choices, now_ms);
+        }
+    }
+
+    /// Repeats the announcement, the statement and the group name, as far as the member lacks them.
+    /// Returns whether it did.
+    fn repeat_lacking(
         &mut self,
-        to: &SigningPublic,
-        request: Option<Request>,
+        to: DeviceKeys,
+        ours: &Summary,
+        theirs: &Summary,
         now_ms: u64,
-    ) -> RepairFields {
-        let activity = self.repairs.activity.entry(*to).or_default();
-        let request = request.filter(|_| activity.take_repair(now_ms));
-        let mut fields = self.fields_for_query(to, None, now_ms);
-        if let Some((request, membership)) = request.zip(self.membership.as_ref()) {
-            let mut room = room_in_repair(request.wants_small);
-            fields.records = self.records_beyond(&request.records, &mut room);
-            fields.repair = Some(membership.repair_for(&request, room, now_ms));
-        }
-        fields
-    }
-
-    /// Returns the fields for a query. With the number of an `attempt` to reach a silent member,
-    /// they include an introduction if that member may not know this device.
-    pub(super) fn fields_for_query(
-        &self,
-        to: &SigningPublic,
-        attempt: Option<u32>,
-        now_ms: u64,
-    ) -> RepairFields {
-        let mut fields = RepairFields {
-            summary: self.summary_for(to),
-            ..RepairFields::default()
-        };
-        if let Some((attempt, membership)) = attempt.zip(self.membership.as_ref())
-            && self.compares_with(to) != Some(false)
-            && membership.may_be_unknown_to(to)
+    ) -> bool {
+        let ((announcement, statement), cx) = (self.shared_state().own_digests(), &mut self.cx);
+        let lacks_announcement = announcement != theirs.announcement;
+        let lacks_statement = statement != theirs.statement;
+        let lacks_name = ours.members == theirs.members
+            && self.naming.compare(cx, &to.signing, theirs.group_name);
+        let parts = [
+            [announcement, theirs.announcement],
+            [statement, theirs.statement],
+            [ours.group_name.value, theirs.group_name.value],
+        ];
+        let difference = (lacks_announcement || lacks_statement || lacks_name)
+            .then(|| digest(parts.as_flattened().iter().map(|part| part.to_le_bytes())));
+        if !self
+            .comparisons
+            .take_repetition(&to.signing, difference, now_ms)
         {
-            let mut room = room_in_repair(is_small(attempt));
-            fields.records = self.records_beyond(&[], &mut room);
-            fields.repair = Some(membership.introduction(room, now_ms));
+            return false;
         }
-        fields
-    }
-}
-
-/// Every second attempt is small, because a relay's refusal of a large one isn't noticed.
-const fn is_small(attempt: u32) -> bool {
-    attempt.is_multiple_of(2)
-}
-
-const fn room_in_repair(is_small: bool) -> usize {
-    match is_small {
-        true => SMALL_REPAIR_BYTES,
-        false => REPAIR_BYTES,
+        if lacks_announcement {
+            cx.members.announce_again(&to.signing);
+        }
+        if lacks_statement {
+            let statement = self.relays.own_statement(cx);
+            self.relays.queue_statement(cx, statement, &[to], now_ms);
+        }
+        if lacks_name {
+            self.naming.send(cx, &[to], now_ms);
+        }
+        true
     }
 }

@@ -5,16 +5,18 @@
 
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
-use sealpost_protocol::key::{DeviceKeys, NoisePublic};
+use sealpost_protocol::key::{DeviceKeys, MemberId};
 use sealpost_protocol::message_id::MessageId;
 
 use super::Device;
+use crate::core::conversation::Resendable;
 use crate::core::error::EngineError;
-use crate::core::event::{Event, Member};
+use crate::core::event::Event;
+use crate::core::group_name::GroupName;
 use crate::core::message::{MessageHandle, NewMessage};
-use crate::core::status::Phase;
-use crate::core::step::{Change, Effect, OutboxKind, OutboxMessage};
+use crate::core::step::{Change, Effect, OutboxKind};
 
+/// Sending.
 impl Device {
     /// Stores a message in the history and queues a copy for every other member.
     ///
@@ -23,21 +25,8 @@ impl Device {
     /// `payloadTooLarge`, `notMember`, or `storage` when the sequence numbers are used up.
     pub fn handle_send(&mut self, body: Vec<u8>, now_ms: u64) -> Result<MessageId, EngineError> {
         self.check_size(&body)?;
-        if self.phase != Phase::Member {
-            return Err(self.not_member());
-        }
-        let sequence = self.next_sequence(now_ms)?;
-        let recipients = self.members();
-        let keys: Vec<DeviceKeys> = recipients.iter().map(|member| member.keys).collect();
-        let id = self.store_own(sequence, body.clone(), recipients, now_ms);
-        self.queue(
-            sequence,
-            OutboxKind::Sync { sent_at_ms: now_ms },
-            None,
-            body,
-            &keys,
-        );
-        Ok(id)
+        self.cx.lifecycle.require_member()?;
+        self.handle_write(body, now_ms)
     }
 
     /// Stores a message in the history of a group that never had another member. It is never sent.
@@ -50,44 +39,23 @@ impl Device {
     /// sequence numbers are used up.
     pub fn handle_keep(&mut self, body: Vec<u8>, now_ms: u64) -> Result<MessageId, EngineError> {
         self.check_size(&body)?;
-        if !self.is_group_of_one() {
-            return Err(self.not_member());
+        match self.is_group_of_one() {
+            true => self.handle_write(body, now_ms),
+            false => Err(self.cx.lifecycle.not_member()),
         }
-        let sequence = self.next_sequence(now_ms)?;
-        Ok(self.store_own(sequence, body, Vec::new(), now_ms))
     }
 
-    /// Calls [`Device::handle_keep`] in a group of one, and [`Device::handle_send`] otherwise.
+    /// Acts like [`Device::handle_keep`] in a group of one, and like [`Device::handle_send`]
+    /// otherwise.
     ///
     /// # Errors
     ///
     /// As [`Device::handle_send`].
     pub fn handle_write(&mut self, body: Vec<u8>, now_ms: u64) -> Result<MessageId, EngineError> {
-        if self.is_group_of_one() {
-            self.handle_keep(body, now_ms)
-        } else {
-            self.handle_send(body, now_ms)
-        }
-    }
-
-    pub(super) const fn check_size(&self, body: &[u8]) -> Result<(), EngineError> {
-        let max = self.body_bytes_max;
-        if body.len() > max {
-            return Err(EngineError::PayloadTooLarge { max });
-        }
-        Ok(())
-    }
-
-    /// Consumes `sequence` and adds this device's message to the history.
-    fn store_own(
-        &mut self,
-        sequence: u64,
-        body: Vec<u8>,
-        recipients: Vec<Member>,
-        now_ms: u64,
-    ) -> MessageId {
-        let id = self.take_sequence(sequence);
-        let me = self.me();
+        self.check_size(&body)?;
+        self.cx.lifecycle.require_member_or_alone()?;
+        let sequence = self.cx.take_sequence(now_ms)?;
+        let (id, me) = (self.cx.identity.message_id(sequence), self.me());
         let decoded = Body::decode(&body);
         let row = NewMessage {
             id,
@@ -95,13 +63,16 @@ impl Device {
             author: me.id,
             author_name: me.name,
             app_id: decoded.id,
-            body,
+            body: body.clone(),
             sent_at_ms: now_ms,
             stored_at_ms: now_ms,
-            recipients,
+            recipients: self.members(),
         };
-        self.store_message(row, &decoded.kind);
-        id
+        self.store_message(row, &me.keys, &decoded.kind);
+        let kind = OutboxKind::Sync { sent_at_ms: now_ms };
+        let recipients = self.cx.members.other_keys();
+        self.cx.queue(sequence, kind, None, body, &recipients);
+        Ok(id)
     }
 
     /// Resends a message from the history to the recipients for which it failed. The id in its body
@@ -116,107 +87,96 @@ impl Device {
         message: MessageHandle,
         now_ms: u64,
     ) -> Result<MessageId, EngineError> {
-        if self.phase != Phase::Member {
-            return Err(self.not_member());
-        }
-        let mut recipients = self.members();
-        recipients.retain(|member| message.failed.contains(&member.id));
+        let cx = &mut self.cx;
+        cx.lifecycle.require_member()?;
+        let mut recipients = cx.members.other_keys();
+        recipients.retain(|to| message.failed.contains(&to.signing.member_id()));
         if recipients.is_empty() {
             return Err(EngineError::MemberNotFound);
         }
-        let sequence = self.next_sequence(now_ms)?;
-        let id = self.take_sequence(sequence);
-        let keys: Vec<DeviceKeys> = recipients.iter().map(|member| member.keys).collect();
-        self.step.changes.push(Change::MessageResent {
-            position: message.position,
-            id,
-            members: recipients.into_iter().map(|member| member.id).collect(),
-        });
-        let kind = OutboxKind::Sync { sent_at_ms: now_ms };
-        self.queue(sequence, kind, None, message.body, &keys);
+        let (position, body) = (Some(message.position), message.body);
+        let sequence = cx.resend(Resendable { position, body }, &recipients, now_ms)?;
         for id in message.ids {
-            self.emit(Event::MessageChanged { id });
+            cx.emit(Event::MessageChanged { id });
         }
-        Ok(id)
+        Ok(cx.identity.message_id(sequence))
     }
 
     /// Deletes a message from the local history. Its queued copies are withdrawn only if none has
     /// been pushed yet, so that the message reaches either all of its recipients or none. Kept
     /// copies are erased.
     pub fn handle_delete_message(&mut self, message: MessageHandle) {
-        let position = message.position;
-        self.step.changes.push(Change::MessageDeleted { position });
+        let (cx, position) = (&mut self.cx, message.position);
+        cx.save(Change::MessageDeleted { position });
         if !message.has_left {
-            self.outbox.cancel(&message.ids, &mut self.step);
+            cx.outbox.cancel(&message.ids, &mut cx.step);
         }
-        self.outbox.erase_kept(&message.ids, &mut self.step);
+        cx.outbox.erase_kept(&message.ids, &mut cx.step);
         for id in message.ids {
-            self.emit(Event::MessageChanged { id });
+            cx.emit(Event::MessageChanged { id });
         }
     }
 
     /// Erases the kept copies of these outbox messages. Their waiting copies are still sent.
     pub(crate) fn erase_kept_copies(&mut self, sequences: &[u64]) {
-        let id = |sequence: &u64| MessageId::derive(&self.keys.signing, *sequence);
-        let ids = Vec::from_iter(sequences.iter().map(id));
-        self.outbox.erase_kept(&ids, &mut self.step);
+        let ids = Vec::from_iter(sequences.iter().map(|of| self.cx.identity.message_id(*of)));
+        self.cx.outbox.erase_kept(&ids, &mut self.cx.step);
     }
 
-    /// Adds a visible message to the history, or applies a received group name. Ignores other
-    /// kinds.
-    pub(super) fn store_message(&mut self, row: NewMessage, kind: &BodyKind) {
+    /// Returns whether a copy of `message` for `member` is being pushed. The store still records it
+    /// as `Waiting`, so callers use this to show [`crate::core::message::DeliveryState::Sending`].
+    #[must_use]
+    pub fn is_sending(&self, message: &MessageId, member: &MemberId) -> bool {
+        let member = member
+            .signing_key()
+            .and_then(|key| self.cx.members.get(&key));
+        member.is_some_and(|listed| self.cx.outbox.is_in_flight(message, &listed.keys.noise))
+    }
+
+    /// Counts the copies that haven't reached a relay where their recipient can be expected.
+    /// Those for an old member whose relay is dropped never will, and are left out. So are those
+    /// for a member that another one calls removed.
+    #[must_use]
+    pub fn waiting_copies(&self) -> u64 {
+        let counts = |to: &DeviceKeys| !self.comparisons.is_reported_removed(&to.signing);
+        self.cx.outbox.waiting_copies(counts) as u64
+    }
+
+    /// Counts the waiting copies that aren't worth waiting for. An ending group skips them itself.
+    pub(crate) fn stalled_copies(&self) -> u64 {
+        let is_reported = |to: &DeviceKeys| self.comparisons.is_reported_removed(&to.signing);
+        let counts = |to: &DeviceKeys| self.cx.is_member() && !is_reported(to);
+        self.cx.outbox.stalled_copies(counts) as u64
+    }
+
+    pub(super) const fn check_size(&self, body: &[u8]) -> Result<(), EngineError> {
+        let max = self.body_bytes_max;
+        if body.len() > max {
+            return Err(EngineError::PayloadTooLarge { max });
+        }
+        Ok(())
+    }
+
+    /// Adds a visible message to the history, or applies a group name or a claim to a relay.
+    /// Ignores other kinds.
+    pub(super) fn store_message(&mut self, row: NewMessage, author: &DeviceKeys, kind: &BodyKind) {
+        let (cx, now_ms) = (&mut self.cx, row.stored_at_ms);
         match kind {
             BodyKind::GroupName { name, version } if !row.own => {
-                self.receive_group_name(&row.author, name, *version, row.stored_at_ms);
+                if let Some(name) = GroupName::received_at(name, *version, now_ms) {
+                    self.naming.receive(cx, &author.signing, name);
+                }
             }
             BodyKind::Control(ControlMessage::DeviceInfo(info)) => {
-                self.receive_relay_claim(&row.author, info, row.stored_at_ms);
+                if let Some(relay) = info.hosted_relay {
+                    self.relays.receive_claim(cx, author.signing, relay, now_ms);
+                }
             }
             kind if kind.is_shown() => {
-                self.step.effects.push(Effect::TellMessageStored(row.id));
-                self.step.changes.push(Change::MessageStored(row));
+                cx.step.effects.push(Effect::TellMessageStored(row.id));
+                cx.save(Change::MessageStored(row));
             }
             _ => {}
         }
-    }
-
-    /// Queues a control message under the next sequence number, or drops it if none is left.
-    pub(super) fn queue_control(
-        &mut self,
-        kind: OutboxKind,
-        first: Option<NoisePublic>,
-        body: Vec<u8>,
-        recipients: &[DeviceKeys],
-        now_ms: u64,
-    ) {
-        if recipients.is_empty() {
-            return;
-        }
-        if let Ok(sequence) = self.next_sequence(now_ms) {
-            self.take_sequence(sequence);
-            self.queue(sequence, kind, first, body, recipients);
-        }
-    }
-
-    pub(super) fn queue(
-        &mut self,
-        sequence: u64,
-        kind: OutboxKind,
-        first: Option<NoisePublic>,
-        body: Vec<u8>,
-        recipients: &[DeviceKeys],
-    ) {
-        let id = MessageId::derive(&self.keys.signing, sequence);
-        let message = OutboxMessage {
-            sequence,
-            kind,
-            first,
-            reported: Vec::new(),
-        };
-        let pinned = |to: &DeviceKeys| self.pin(&to.signing).map_or(*to, |pin| pin.member.keys);
-        let recipients: Vec<DeviceKeys> = recipients.iter().map(pinned).collect();
-        self.bodies.insert(sequence, body.clone());
-        self.outbox
-            .add(message, id, body, &recipients, &mut self.step);
     }
 }

@@ -13,6 +13,7 @@ use sealpost_protocol::name::DeviceName;
 use super::bound::{ANCESTORS_MAX, TOMBS_MAX, UNSENT_ANCESTORS_MAX};
 use super::view::rank;
 use super::{Membership, MembershipChange};
+use crate::core::error::EngineError;
 
 /// Why a manifest can't be issued. The membership is unchanged after such an error.
 #[derive(Debug, thiserror::Error)]
@@ -50,6 +51,23 @@ pub enum IssueError {
     /// The member list is not a valid one.
     #[error(transparent)]
     Manifest(#[from] ManifestError),
+}
+
+impl IssueError {
+    /// Converts the failure into the engine's public error.
+    pub(crate) const fn to_engine_error(&self) -> EngineError {
+        match self {
+            Self::GroupFull { max } => EngineError::GroupFull { max: *max },
+            Self::TombsFull { max } => EngineError::GroupWornOut { max: *max },
+            Self::MemberUnknown => EngineError::MemberNotFound,
+            Self::NotListed => EngineError::NotListed,
+            Self::NoParent => EngineError::ManifestAwaited,
+            Self::VersionExhausted => EngineError::VersionsExhausted,
+            Self::RemovedBefore => EngineError::RemovedBefore,
+            Self::KeysMismatch => EngineError::KeysMismatch,
+            Self::Manifest(_) => EngineError::PairingClosed,
+        }
+    }
 }
 
 /// What the caller must do to finish leaving the group.

@@ -17,13 +17,27 @@ impl Outbox {
             .unwrap_or_default()
     }
 
-    /// Returns `None` if the device keeps no copies, and so can't tell who answers.
-    pub(in crate::core) fn contact_mut(&mut self, member: &NoisePublic) -> Option<&mut Contact> {
-        Some(&mut self.queues.get_mut(member)?.contact)
+    /// Records that the member was running at `at_ms`.
+    pub(in crate::core) fn note_active(&mut self, member: &NoisePublic, at_ms: u64) {
+        if let Some(queue) = self.queues.get_mut(member) {
+            queue.contact.note_active(at_ms);
+        }
     }
 
-    /// Judges who has failed to answer.
-    pub(in crate::core) fn check_contacts(&mut self, has_read_own_inbox: bool, now_ms: u64) {
+    pub(in crate::core) fn dismiss_issue(&mut self, member: &NoisePublic, has_clock_issue: bool) {
+        if let Some(queue) = self.queues.get_mut(member) {
+            queue.contact.dismiss(has_clock_issue);
+        }
+    }
+
+    /// Judges who has failed to answer. A dismissed difference between the clocks is forgotten once
+    /// it has ended.
+    pub(in crate::core) fn check_contacts(
+        &mut self,
+        has_read_own_inbox: bool,
+        clock_differs: impl Fn(&DeviceKeys) -> bool,
+        now_ms: u64,
+    ) {
         for queue in self.queues.values_mut() {
             let is_full = queue.is_inbox_full();
             let seen = Observation {
@@ -33,16 +47,8 @@ impl Outbox {
                 has_read_own_inbox,
             };
             queue.contact.check(seen, now_ms);
+            queue.contact.is_clock_dismissed &= clock_differs(&queue.recipient);
         }
-    }
-
-    /// The recipients for which the user has dismissed a difference between the clocks.
-    pub(in crate::core) fn with_dismissed_clock(&self) -> Vec<DeviceKeys> {
-        let queues = self
-            .queues
-            .values()
-            .filter(|queue| queue.contact.is_clock_dismissed);
-        queues.map(|queue| queue.recipient).collect()
     }
 
     /// Counts the waiting copies of the [stalled](Queue::is_stalled) queues.

@@ -1,5 +1,6 @@
 //! Picks the copies that each lane pushes next, and applies the outcomes of those pushes.
 
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
 use rand_core::CryptoRngCore;
@@ -11,7 +12,7 @@ use super::Outbox;
 use super::queue::{Lane, LaneKey, Queue, Timeout};
 use crate::core::issue::SendFailure;
 use crate::core::message::DeliveryState;
-use crate::core::step::{OutboxKind, PushId, PushOutcome, Step};
+use crate::core::step::{Lookup, OutboxKind, PushId, PushOutcome, Step};
 use crate::core::timing;
 
 /// A copy that may be sealed and pushed now.
@@ -96,6 +97,33 @@ impl Outbox {
         queue.is_some_and(|queue| queue.copies.contains(copy.sequence))
     }
 
+    /// Returns the body of a queued message, unless the store can't be read.
+    pub(in crate::core) fn load_body(
+        &mut self,
+        sequence: u64,
+        lookup: &impl Lookup,
+    ) -> Option<&[u8]> {
+        Some(match self.bodies.entry(sequence) {
+            Entry::Occupied(cached) => cached.into_mut(),
+            Entry::Vacant(place) => place.insert(lookup.outbox_body(sequence).ok()??),
+        })
+    }
+
+    /// Returns a body that this step has queued or loaded.
+    pub(in crate::core) fn cached_body(&self, sequence: u64) -> Option<&[u8]> {
+        self.bodies.get(&sequence).map(Vec::as_slice)
+    }
+
+    /// Counts a push that bypasses the queues, and returns its id.
+    pub(in crate::core) const fn start_untracked(&mut self) -> PushId {
+        self.untracked = self.untracked.saturating_add(1);
+        PushId::UNTRACKED
+    }
+
+    pub(in crate::core) const fn untracked_pushes(&self) -> usize {
+        self.untracked
+    }
+
     /// Marks a copy as in flight and returns the id of its push.
     pub(in crate::core) fn start(&mut self, copy: &Ready) -> PushId {
         self.last_push = self.last_push.saturating_add(1);
@@ -132,6 +160,9 @@ impl Outbox {
         rng: &mut impl CryptoRngCore,
         step: &mut Step,
     ) {
+        if push == PushId::UNTRACKED {
+            self.untracked = self.untracked.saturating_sub(1);
+        }
         let Some(flight) = self.end_flight(push) else {
             return;
         };

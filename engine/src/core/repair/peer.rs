@@ -22,7 +22,7 @@ const REPAIRS_PER_MINUTE_MAX: u32 = 8;
 
 /// The stored part. A series of short-lived programs therefore acts like one that keeps running.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
-pub(in crate::core) struct Peer {
+pub(super) struct Peer {
     /// The short ids of the keys that the member calls removed, and whose proof is awaited.
     #[prost(fixed64, repeated, tag = "1")]
     reported: Vec<u64>,
@@ -30,9 +30,9 @@ pub(in crate::core) struct Peer {
     #[prost(fixed64, repeated, tag = "2")]
     unproven: Vec<u64>,
     #[prost(message, required, tag = "3")]
-    pub(in crate::core) requests: Backoff,
+    pub(super) requests: Backoff,
     #[prost(message, required, tag = "4")]
-    pub(in crate::core) repetitions: Backoff,
+    pub(super) repetitions: Backoff,
     /// When the last probe was sent, or else when the first summary arrived.
     #[prost(uint64, optional, tag = "5")]
     probed_ms: Option<u64>,
@@ -43,7 +43,7 @@ pub(in crate::core) struct Peer {
 impl Peer {
     /// Records the removals in a summary for which `is_proven` is false. A summary that omits one
     /// doesn't end its report, because summaries on different relays can overtake each other.
-    pub(in crate::core) fn handle_summary(
+    pub(super) fn handle_summary(
         &mut self,
         summary: &Summary,
         is_proven: impl Fn(u64) -> bool,
@@ -63,7 +63,7 @@ impl Peer {
     }
 
     /// Ends the reports once the member has sent all the proofs that it has.
-    pub(in crate::core) fn handle_repair(&mut self, repair: &Repair) {
+    pub(super) fn handle_repair(&mut self, repair: &Repair) {
         if repair.is_complete {
             let reported = self.reported.drain(..);
             let upheld = reported.filter(|id| repair.removal_ages_ms.contains_key(id));
@@ -73,7 +73,7 @@ impl Peer {
 
     /// Decides whether a program that has just started sends a probe. Returns how many are then
     /// unanswered.
-    pub(in crate::core) fn take_start_probe(&mut self, now_ms: u64) -> Option<u32> {
+    pub(super) fn take_start_probe(&mut self, now_ms: u64) -> Option<u32> {
         match self.unanswered_probes {
             0 => self.take_probe(PROBE_PAUSE_MS, now_ms),
             _ => self.take_daily_probe(now_ms),
@@ -81,16 +81,16 @@ impl Peer {
     }
 
     /// Like [`Self::take_start_probe`], for a member that is written to but gets no queries.
-    pub(in crate::core) fn take_daily_probe(&mut self, now_ms: u64) -> Option<u32> {
+    pub(super) fn take_daily_probe(&mut self, now_ms: u64) -> Option<u32> {
         self.take_probe(DAY_MS, now_ms)
     }
 
     /// Like [`Self::take_start_probe`], for replacing the last probe before its relay expires it.
-    pub(in crate::core) fn take_renewal(&mut self, now_ms: u64) -> Option<u32> {
+    pub(super) fn take_renewal(&mut self, now_ms: u64) -> Option<u32> {
         self.take_probe(RELAY_STATEMENT_RENEWAL_MS, now_ms)
     }
 
-    pub(in crate::core) fn has_reports(&self) -> bool {
+    pub(super) fn has_reports(&self) -> bool {
         !self.reported.is_empty()
     }
 
@@ -110,7 +110,7 @@ impl Peer {
 
 /// Slows down the attempts to repair a difference that doesn't change.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
-pub(in crate::core) struct Backoff {
+pub(super) struct Backoff {
     #[prost(fixed64, tag = "1")]
     difference: u64,
     #[prost(uint32, tag = "2")]
@@ -122,7 +122,7 @@ pub(in crate::core) struct Backoff {
 impl Backoff {
     /// Takes the digest of the present difference, if there is one. Returns the number of the
     /// attempt that is due, counted from 1.
-    pub(in crate::core) fn take(&mut self, difference: Option<u64>, now_ms: u64) -> Option<u32> {
+    pub(super) fn take(&mut self, difference: Option<u64>, now_ms: u64) -> Option<u32> {
         if difference != Some(self.difference) {
             *self = Self::default();
         }
@@ -139,18 +139,18 @@ impl Backoff {
 
 /// The part that isn't stored.
 #[derive(Default)]
-pub(in crate::core) struct Activity {
+pub(super) struct Activity {
     /// The member's latest summary and the relay that brought it, until the inbox has been read.
-    pub(in crate::core) summary: Option<(NoisePublic, Summary)>,
+    pub(super) summary: Option<(NoisePublic, Summary)>,
     /// The number of an unanswered probe, and the relays that it was pushed to.
-    pub(in crate::core) probe: Option<(u32, BTreeSet<NoisePublic>)>,
+    pub(super) probe: Option<(u32, BTreeSet<NoisePublic>)>,
     minute: u64,
     repairs: u32,
 }
 
 impl Activity {
     /// Counts a request, and returns whether it is within the member's limit.
-    pub(in crate::core) const fn take_repair(&mut self, now_ms: u64) -> bool {
+    pub(super) const fn take_repair(&mut self, now_ms: u64) -> bool {
         if self.minute != now_ms / MINUTE_MS {
             (self.minute, self.repairs) = (now_ms / MINUTE_MS, 0);
         }

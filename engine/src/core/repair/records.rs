@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use sealpost_protocol::internal::repair::RepairFields;
 use sealpost_protocol::internal::signed_record::{Record, SignedRecord};
 use sealpost_protocol::key::{NoisePublic, SigningPublic, SigningSecret};
 use sealpost_protocol::name::DeviceName;
@@ -74,6 +75,22 @@ impl Records {
         server: Option<NoisePublic>,
     ) -> Option<&SignedRecord> {
         self.0.get(&(*author, server))
+    }
+
+    /// Appends the records of this device, `me`, about `servers` to a message. `None` stands for
+    /// its name.
+    pub(in crate::core) fn add_own(
+        &self,
+        me: &SigningPublic,
+        body: Vec<u8>,
+        servers: impl IntoIterator<Item = Option<NoisePublic>>,
+    ) -> Vec<u8> {
+        let own = servers.into_iter().filter_map(|key| self.get(me, key));
+        let fields = RepairFields {
+            records: own.map(|record| record.as_bytes().to_vec()).collect(),
+            ..RepairFields::default()
+        };
+        fields.add_to(body)
     }
 
     pub(in crate::core) fn name_of(&self, author: &SigningPublic) -> Option<&DeviceName> {

@@ -390,7 +390,14 @@ fn a_rename_reaches_the_members_unless_the_name_is_taken() {
     let key = post.rigs[1].device.keys().signing;
     for viewer in [0, 2] {
         assert_eq!(
-            post.rigs[viewer].device.member(&key).unwrap().name.as_str(),
+            post.rigs[viewer]
+                .device
+                .cx
+                .members
+                .get(&key)
+                .unwrap()
+                .name
+                .as_str(),
             "Kitchen"
         );
     }

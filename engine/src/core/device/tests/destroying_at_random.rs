@@ -212,7 +212,7 @@ impl History {
 }
 
 fn group_of(rig: &Rig) -> Option<GroupId> {
-    rig.device.membership.as_ref().map(Membership::group_id)
+    rig.device.cx.members.membership().map(Membership::group_id)
 }
 
 /// The stores of a group and of devices that may join it, made once.

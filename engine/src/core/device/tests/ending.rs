@@ -402,10 +402,14 @@ fn a_crash_before_the_wipe_commits_repeats_it() {
     assert_wiped(rig, &before);
 }
 
+fn want_leave(device: &mut Device) {
+    device.cx.lifecycle.want_leave(true, &mut device.cx.step);
+}
+
 #[test]
 fn postponed_leave_happens_when_the_next_manifest_arrives() {
     let mut post = Post::group(2);
-    post.rigs[1].device.want_leave(true);
+    want_leave(&mut post.rigs[1].device);
     post.rigs[1].drain();
     let mut third = Rig::new(60, "third");
     third.connect();
@@ -425,7 +429,7 @@ fn postponed_leave_happens_when_the_next_manifest_arrives() {
 fn postponed_leave_survives_a_restart_but_not_the_group() {
     let mut post = Post::group(2);
     let rig = &mut post.rigs[1];
-    rig.device.want_leave(true);
+    want_leave(&mut rig.device);
     rig.drain();
     assert_eq!(rig.device.status(), Status::Member);
     // Leaving is possible by now, so the stored request takes effect after the restart.
@@ -436,7 +440,7 @@ fn postponed_leave_survives_a_restart_but_not_the_group() {
     // The request is cleared when the group ends in any other way.
     let mut post = Post::group(2);
     let rig = &mut post.rigs[0];
-    rig.device.want_leave(true);
+    want_leave(&mut rig.device);
     rig.drain();
     rig.device.handle_destroy(rig.now_ms).expect("a member");
     post.run_until_idle(0);
@@ -457,7 +461,7 @@ fn errors_from_issuing_a_manifest_have_distinct_codes() {
     ];
     let codes: BTreeSet<_> = errors
         .iter()
-        .map(|error| Device::to_engine_error(error).code())
+        .map(|error| error.to_engine_error().code())
         .collect();
     assert_eq!(codes.len(), errors.len());
     assert!(!codes.contains("notMember"), "it is one");

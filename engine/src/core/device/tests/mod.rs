@@ -23,6 +23,7 @@ mod pins;
 mod progress;
 mod receiving;
 mod relay_access;
+mod relays;
 mod repairing;
 mod running_ahead;
 mod sending;

@@ -43,7 +43,7 @@ fn swap_names(members: &mut [Member]) {
 
 fn seen_by(post: &Post, viewer: usize, member: usize) -> (NoisePublic, String) {
     let key = post.rigs[member].device.keys().signing;
-    let found = post.rigs[viewer].device.member(&key).unwrap();
+    let found = post.rigs[viewer].device.cx.members.get(&key).unwrap();
     (found.keys.noise, found.name.as_str().to_owned())
 }
 

@@ -51,7 +51,13 @@ fn server_state(device: &Device) -> Option<ListedState> {
 fn assert_knows_all_changes(house: &Household, index: usize, author: usize) {
     let (device, author) = (&house.rigs[index].device, house.rigs[author].device.keys());
     assert_eq!(
-        device.member(&author.signing).unwrap().name.as_str(),
+        device
+            .cx
+            .members
+            .get(&author.signing)
+            .unwrap()
+            .name
+            .as_str(),
         "Desk"
     );
     assert_eq!(device.group_name(), Some("Home"));

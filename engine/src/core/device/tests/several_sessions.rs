@@ -121,6 +121,10 @@ impl Reader {
         self.rig.advance(ms);
         self.rig.device.inbox_state()
     }
+
+    fn awaits_inbox(&self) -> bool {
+        self.rig.device.sessions.awaits_inbox(&self.rig.device.cx)
+    }
 }
 
 fn abandons(effects: &[Effect]) -> bool {
@@ -199,8 +203,9 @@ fn messages_that_overtake_their_authors_admission_keep_their_order() {
 
     let admission = post.rigs[2]
         .device
-        .membership
-        .as_ref()
+        .cx
+        .members
+        .membership()
         .unwrap()
         .current()
         .encode();
@@ -266,7 +271,7 @@ fn relay_that_never_connects_or_never_delivers_delays_sending_briefly() {
         InboxState::Fetching
     );
     assert_eq!(
-        reader.rig.device.connections.next_wakeup(),
+        reader.rig.device.sessions.next_wakeup(),
         Some(reader.rig.now_ms + 1)
     );
     assert_eq!(reader.state_after(1), InboxState::Current);
@@ -277,9 +282,9 @@ fn relay_that_never_connects_or_never_delivers_delays_sending_briefly() {
         reader.state_after(SILENT_RELAY_WAIT_MS - 1),
         InboxState::Fetching
     );
-    assert!(reader.rig.device.awaits_inbox());
+    assert!(reader.awaits_inbox());
     assert_eq!(reader.state_after(1), InboxState::Current);
-    assert!(!reader.rig.device.awaits_inbox());
+    assert!(!reader.awaits_inbox());
 }
 
 #[test]
@@ -292,11 +297,11 @@ fn relay_that_keeps_delivering_is_awaited_for_30_seconds_even_across_sessions() 
             reader.rig.device.handle_session_started_on(HOME, session);
         }
         reader.deliver(session, b"junk");
-        assert!(reader.rig.device.awaits_inbox(), "{second}");
+        assert!(reader.awaits_inbox(), "{second}");
         reader.rig.advance(SECOND_MS);
     }
     assert_eq!(reader.state_after(0), InboxState::Overdue);
-    assert!(!reader.rig.device.awaits_inbox());
+    assert!(!reader.awaits_inbox());
 }
 
 #[test]
@@ -332,7 +337,7 @@ fn own_relay_allows_sending_but_counts_only_once_a_member_is_heard_there() {
     reader.read(own, LATER);
     assert_eq!(reader.state_after(0), InboxState::Offline);
     assert_eq!(reader.rig.device.connection(), LOST);
-    assert!(!reader.rig.device.awaits_inbox());
+    assert!(!reader.awaits_inbox());
 
     let one = reader.text(1);
     reader.receive(LATER, &one);
@@ -350,7 +355,7 @@ fn open_invitation_keeps_its_relay_until_that_fails() {
         .unwrap();
     rig.drain();
     reader.read(SERVER, ON_SERVER);
-    assert_eq!(reader.rig.device.invitation_relay, Some(HOME));
+    assert_eq!(reader.rig.device.invitations.relay(), Some(HOME));
     reader.rig.device.handle_session_ended(ON_HOME, LOST);
     reader.rig.drain();
     assert_eq!(reader.rig.device.invitation_relay(), Some(address(SERVER)));
@@ -410,7 +415,7 @@ fn newcomer_is_served_where_its_request_arrived_although_the_invitation_has_move
     let rig = &mut reader.rig;
     rig.device.handle_session_ended(ON_SERVER, LOST);
     rig.drain();
-    assert_eq!(rig.device.invitation_relay, Some(HOME));
+    assert_eq!(rig.device.invitations.relay(), Some(HOME));
     let request = rig.device.pairing().window.unwrap().requests[0].id;
     let accepted = rig.device.handle_accept(request, rig.now_ms, &mut rig.rng);
     assert_eq!(accepted, Ok(()));

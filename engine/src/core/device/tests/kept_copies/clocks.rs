@@ -286,7 +286,7 @@ fn removal_and_text_that_share_a_number_both_take_effect_in_either_order() {
             .device
             .handle_remove(&removed.device.me().id, now_ms)
             .unwrap();
-        let manifest = author.device.membership.as_ref().unwrap().current();
+        let manifest = author.device.cx.members.membership().unwrap().current();
         let mut bodies = [
             (MessageTag::GroupManifest, manifest.encode()),
             (MessageTag::Sync, b"text".to_vec()),

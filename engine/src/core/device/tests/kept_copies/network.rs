@@ -139,7 +139,8 @@ impl Network {
             rig.device.handle_wakeup(rig.now_ms, &mut rig.rng);
             for (number, relay) in self.relays.iter_mut().enumerate() {
                 let inbox = &mut relay.inboxes[index];
-                if relay.behaviour == Behaviour::Works && rig.device.inbox.is_up(session(number)) {
+                if relay.behaviour == Behaviour::Works && rig.device.cx.inbox.is_up(session(number))
+                {
                     for envelope in inbox.drain(..limit.min(inbox.len())) {
                         rig.device.handle_deliver(session(number), 0, envelope);
                     }
@@ -155,7 +156,7 @@ impl Network {
         loop {
             let rig = &mut self.rigs[index];
             for relay in 0..self.relays.len() {
-                if rig.device.listens_on(key(relay)) && !rig.device.inbox.is_up(session(relay)) {
+                if rig.device.listens_on(key(relay)) && !rig.device.cx.inbox.is_up(session(relay)) {
                     rig.device
                         .handle_session_started_on(key(relay), session(relay));
                 }

@@ -108,7 +108,7 @@ impl Household {
     /// The members according to a device, including itself.
     pub(super) fn view(&self, index: usize) -> Vec<usize> {
         let device = &self.rigs[index].device;
-        let is_member = |rig: &Rig| device.member(&rig.device.keys().signing).is_some();
+        let is_member = |rig: &Rig| device.cx.members.get(&rig.device.keys().signing).is_some();
         Vec::from_iter((0..self.rigs.len()).filter(|other| is_member(&self.rigs[*other])))
     }
 
