@@ -18,6 +18,9 @@ use super::step::{
     BufferedManifest, Change, Effect, JoinRecord, OutboxKind, WordsRequest, WordsTarget,
 };
 
+#[cfg(test)]
+mod tests;
+
 #[derive(Default)]
 pub(super) struct Joining {
     record: Option<JoinRecord>,

@@ -23,6 +23,8 @@ mod overview;
 mod registrations;
 mod routing;
 mod statements;
+#[cfg(test)]
+mod tests;
 
 /// How many retired relays are routes at a time besides the retained ones, and how many dropped.
 const ENDED_RELAYS_MAX: usize = GROUP_SERVERS_MAX + GROUP_HOSTS_MAX;

@@ -2,12 +2,14 @@
 //! a lossless network of such devices ([`Post`]). They drive the real state machines, in the
 //! [`Mode`] that ships unless a test names another.
 
+mod context;
 mod mode;
 mod post;
 mod sealing;
 mod shell;
 mod store;
 
+pub(in crate::core) use context::{context, take_writes};
 pub(crate) use mode::Mode;
 pub(crate) use post::Post;
 pub(crate) use shell::{HOME, Rig, SECOND_MS, START_MS, acknowledged, issues, pushes, words};

@@ -16,6 +16,8 @@ use crate::core::identity::Identity;
 use crate::core::keyring::Keyring;
 use crate::core::step::{Change, Lookup, Step};
 
+#[cfg(test)]
+mod tests;
 mod wrapping;
 
 /// The exchanges with all members, and what this run has seen of them.

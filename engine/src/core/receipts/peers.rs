@@ -15,6 +15,8 @@ use crate::core::members::Members;
 use crate::core::step::{Change, Lookup, LookupError, Step};
 
 mod clocks;
+#[cfg(test)]
+mod tests;
 
 /// The receipt state for every other member, and this device's count of its own messages.
 #[derive(Default)]

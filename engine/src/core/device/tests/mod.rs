@@ -30,3 +30,10 @@ mod sending;
 mod several_sessions;
 mod silence;
 mod void;
+
+impl super::Device {
+    /// Returns the basic parts, with which the tests of another part run that part alone.
+    pub(in crate::core) fn into_context(self) -> crate::core::context::Context {
+        self.cx
+    }
+}
