@@ -92,15 +92,30 @@ impl Template {
 
 /// Copies folders and regular files with their permissions. Sockets and links to them are left out.
 pub fn copy_folder(from: &Path, to: &Path) -> io::Result<()> {
-    fs::create_dir_all(to)?;
-    fs::set_permissions(to, from.metadata()?.permissions())?;
-    for entry in fs::read_dir(from)? {
-        let entry = entry?;
-        let (kind, copy) = (entry.file_type()?, to.join(entry.file_name()));
-        if kind.is_dir() {
-            copy_folder(&entry.path(), &copy)?;
-        } else if kind.is_file() {
-            fs::copy(entry.path(), copy)?;
+    copy_tree(from, to, |from, to| {
+        if from.is_file() {
+            return fs::copy(from, to).map(drop);
+        }
+        fs::create_dir_all(to)?;
+        fs::set_permissions(to, from.metadata()?.permissions())
+    })
+}
+
+/// Calls `copy` for `from`, and then for each folder and regular file below it, with the path that
+/// its copy gets.
+pub fn copy_tree(
+    from: &Path,
+    to: &Path,
+    copy: fn(&Path, &Path) -> io::Result<()>,
+) -> io::Result<()> {
+    copy(from, to)?;
+    if from.is_dir() {
+        for entry in fs::read_dir(from)? {
+            let entry = entry?;
+            let kind = entry.file_type()?;
+            if kind.is_dir() || kind.is_file() {
+                copy_tree(&entry.path(), &to.join(entry.file_name()), copy)?;
+            }
         }
     }
     Ok(())
