@@ -14,13 +14,13 @@
 //! | [`wormhole`] | a lasting wormhole and its mailbox |
 
 pub mod delivery;
-mod key_log;
 pub mod link;
 pub mod membership;
 mod mode;
 pub mod receipt;
 pub mod relays;
 pub mod transfer;
+mod world;
 pub mod wormhole;
 
 pub use mode::Mode;

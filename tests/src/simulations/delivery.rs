@@ -22,7 +22,6 @@
 //! simulated in `engine/src/core/simulation`.
 
 mod blob;
-mod disk;
 mod events;
 mod group;
 mod judging;
@@ -33,7 +32,6 @@ mod node;
 mod plan;
 mod pushing;
 mod quiet;
-pub(super) mod relay;
 mod rewriting;
 #[cfg(test)]
 mod scripted;

@@ -10,9 +10,9 @@ use sealpost_engine::core::step::{Effect, PushOutcome, SessionId};
 use sealpost_protocol::key::DeviceSecrets;
 use sealpost_protocol::name::DeviceName;
 
-use super::disk::Disk;
 use super::plan::{Kind, Plan};
 use crate::simulations::Mode;
+use crate::simulations::world::disk::Disk;
 
 /// When histories begin: late enough that nothing is before 1970 two months earlier.
 pub(super) const START_MS: u64 = 1_790_812_800_000;

@@ -11,12 +11,12 @@ use sealpost_protocol::key::{DeviceSecrets, MemberId, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
 
 use super::blob::{set_version, tag_of};
-use super::disk::Disk;
 use super::model::{Known, Sent, Verdict};
 use super::plan::Faults;
-use super::relay::RELAY_KEY;
 use super::world::World;
-use crate::simulations::key_log::open;
+use crate::simulations::world::disk::Disk;
+use crate::simulations::world::key_log::open;
+use crate::simulations::world::relay::RELAY_KEY;
 
 const SENDER: usize = 0;
 const VICTIM: usize = 1;

@@ -12,10 +12,10 @@ use sealpost_protocol::key::{NoisePublic, SigningPublic};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_relay::store::BlobId;
 
-use super::disk::Disk;
 use super::model::{Known, Shown};
 use super::mutation::Mutation;
 use crate::simulations::Mode;
+use crate::simulations::world::disk::Disk;
 
 /// A run of the message handler.
 pub(super) struct Run {

@@ -3,8 +3,8 @@
 use rand_chacha::ChaCha8Rng;
 use rand_core::RngCore;
 
-use super::relay::RelayPlan;
 use crate::simulations::Mode;
+use crate::simulations::world::relay::RelayPlan;
 
 /// A store that strangers fill with a few hundred large pushes.
 pub(super) const SMALL_STORE_BYTES: u64 = 4 << 20;

@@ -10,9 +10,9 @@ use super::junk_flood::JunkFlood;
 use super::model::Verdict;
 use super::mutation::Mutation;
 use super::plan::{Faults, Kind, Plan, SMALL_STORE_BYTES};
-use super::relay::RelayPlan;
 use super::world::{DAY_MS, World};
 use crate::simulations::Mode;
+use crate::simulations::world::relay::RelayPlan;
 
 fn world(kind: Kind, devices: usize, faults: Faults, relay: RelayPlan) -> World {
     world_in(Mode::Shipped, kind, devices, faults, relay)

@@ -6,8 +6,8 @@ use sealpost_protocol::access::DeliveryToken;
 
 use super::model::Verdict;
 use super::mutation::Mutation;
-use super::relay::RELAY_KEY;
 use super::world::World;
+use crate::simulations::world::relay::RELAY_KEY;
 
 impl World {
     /// Sends a connected device's plan to the relay, once per session and whenever it changes.

@@ -23,9 +23,9 @@ use super::model::{Known, Model, Sent, Verdict};
 use super::mutation::Mutation;
 use super::node::{Node, Run};
 use super::plan::{Faults, Kind, Plan};
-use super::relay::{RELAY_KEY, Relay};
 use crate::simulations::Mode;
-use crate::simulations::key_log::KeyLog;
+use crate::simulations::world::key_log::KeyLog;
+use crate::simulations::world::relay::{RELAY_KEY, Relay};
 
 pub(super) const HOUR_MS: u64 = 3_600_000;
 pub(super) const DAY_MS: u64 = 24 * HOUR_MS;

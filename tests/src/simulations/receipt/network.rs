@@ -16,8 +16,8 @@ use sealpost_protocol::wrapper::Wrapper;
 
 use super::History;
 use crate::simulations::Mode;
-use crate::simulations::delivery::relay::{RELAY_KEY, relay_address};
-use crate::simulations::key_log::open;
+use crate::simulations::world::key_log::open;
+use crate::simulations::world::relay::{RELAY_KEY, relay_address};
 
 const START_MS: u64 = 1_790_812_800_000;
 

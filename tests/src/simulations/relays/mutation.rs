@@ -10,7 +10,7 @@ use sealpost_protocol::envelope::{MessageTag, OpenedEnvelope, Sealing, seal};
 use super::judge::Verdict;
 use super::network::Path;
 use super::world::World;
-use crate::simulations::key_log::open;
+use crate::simulations::world::key_log::open;
 
 /// The fields of an app message with which members compare and repair their state.
 const REPAIR_FIELDS: RangeInclusive<usize> = 27..=30;

@@ -14,7 +14,7 @@ use sealpost_protocol::name::DeviceName;
 
 use super::network::Route;
 use crate::simulations::Mode;
-use crate::simulations::delivery::relay::relay_address;
+use crate::simulations::world::relay::relay_address;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Release {

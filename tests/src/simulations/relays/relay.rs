@@ -9,7 +9,7 @@ use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use sealpost_protocol::limit::{BODY_BYTES_LIMIT_MIN, BODY_BYTES_MAX};
 
-use crate::simulations::delivery::relay::{Relay as Inboxes, RelayPlan};
+use crate::simulations::world::relay::{Relay as Inboxes, RelayPlan};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Quirk {
@@ -46,8 +46,10 @@ impl Relay {
             Some(_) => format!("192.168.1.{}", number + 1),
             None => format!("relay{number}.example.org"),
         };
-        let mut plan = RelayPlan::default();
-        plan.body_bytes_max = BODY_BYTES_MAX;
+        let mut plan = RelayPlan {
+            body_bytes_max: BODY_BYTES_MAX,
+            ..RelayPlan::default()
+        };
         match quirk {
             Some(Quirk::SmallInboxes) => plan.inbox_blobs_max = 40,
             Some(Quirk::SmallBodies) => plan.body_bytes_max = BODY_BYTES_LIMIT_MIN,

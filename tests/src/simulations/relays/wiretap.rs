@@ -11,7 +11,7 @@ use sealpost_protocol::wrapper::PrekeySecret;
 
 use super::judge::Pair;
 use super::world::World;
-use crate::simulations::key_log::{KeyLog, open};
+use crate::simulations::world::key_log::{KeyLog, open};
 
 #[derive(Default)]
 pub(super) struct Wiretap {

@@ -13,9 +13,9 @@ use sealpost_engine::core::rows::Rows;
 use sealpost_engine::core::status::Phase;
 
 use super::{Pair, Verdict};
-use crate::simulations::key_log::open;
 use crate::simulations::relays::wiretap::Recorded;
 use crate::simulations::relays::world::World;
+use crate::simulations::world::key_log::open;
 
 /// A copy of a device's store.
 pub(in crate::simulations::relays) struct Theft {

@@ -19,12 +19,12 @@ use crate::simulations::Mode;
 
 /// The rows of one device.
 #[derive(Clone)]
-pub(super) struct Disk {
+pub(crate) struct Disk {
     tables: Rows,
     /// Messages whose `send` was answered and whose rows aren't written yet.
     sent: BTreeMap<u64, NewMessage>,
     /// Whether ids inside bodies aren't looked up: what a mutation does.
-    pub(super) forgets_app_ids: bool,
+    pub(crate) forgets_app_ids: bool,
 }
 
 impl Deref for Disk {
@@ -42,7 +42,7 @@ impl DerefMut for Disk {
 }
 
 impl Disk {
-    pub(super) const fn new(secrets: DeviceSecrets, name: DeviceName) -> Self {
+    pub(crate) const fn new(secrets: DeviceSecrets, name: DeviceName) -> Self {
         Self {
             tables: Rows::new(secrets, name),
             sent: BTreeMap::new(),
@@ -51,13 +51,13 @@ impl Disk {
     }
 
     /// One transaction, after what is left of a `send`.
-    pub(super) fn commit(&mut self, changes: Vec<Change>) {
+    pub(crate) fn commit(&mut self, changes: Vec<Change>) {
         self.finish_sends_left();
         self.tables.write(changes);
     }
 
     /// Makes one `send` durable by one row, as the store does.
-    pub(super) fn begin_send(&mut self, changes: &[Change]) {
+    pub(crate) fn begin_send(&mut self, changes: &[Change]) {
         let [
             Change::SequenceSaved(sequence),
             Change::MessageStored(row),
@@ -71,30 +71,30 @@ impl Disk {
     }
 
     /// Writes the other rows of the `send` that was begun, or that a stop left half written.
-    pub(super) fn finish_sends_left(&mut self) {
+    pub(crate) fn finish_sends_left(&mut self) {
         for (sequence, row) in self.take_sends_left() {
             self.tables.write(changes_of(sequence, row));
         }
     }
 
     /// Whether the rows of a `send` aren't all written.
-    pub(super) fn has_sends_left(&self) -> bool {
+    pub(crate) fn has_sends_left(&self) -> bool {
         !self.sent.is_empty()
     }
 
     /// Loses the other rows of the `send`s that weren't finished: what a mutation does.
-    pub(super) fn take_sends_left(&mut self) -> BTreeMap<u64, NewMessage> {
+    pub(crate) fn take_sends_left(&mut self) -> BTreeMap<u64, NewMessage> {
         std::mem::take(&mut self.sent)
     }
 
     /// Writes rows that were taken.
-    pub(super) fn finish_late(&mut self, left: BTreeMap<u64, NewMessage>) {
+    pub(crate) fn finish_late(&mut self, left: BTreeMap<u64, NewMessage>) {
         self.sent = left;
         self.finish_sends_left();
     }
 
     /// What of a message has to be known to delete it or to send it once more.
-    pub(super) fn message_handle(&self, position: u64) -> Option<MessageHandle> {
+    pub(crate) fn message_handle(&self, position: u64) -> Option<MessageHandle> {
         let row = self.rows.get(&position)?;
         let again = self.resends.iter().filter(|(_, of)| **of == position);
         let mut ids = vec![row.id];
@@ -119,14 +119,14 @@ impl Disk {
     }
 
     /// Whether a copy of a message waits.
-    pub(super) fn is_queued(&self, author: &SigningPublic, id: &MessageId) -> bool {
+    pub(crate) fn is_queued(&self, author: &SigningPublic, id: &MessageId) -> bool {
         self.bodies
             .keys()
             .any(|sequence| MessageId::derive(author, *sequence) == *id)
     }
 
     /// Starts a machine from these rows.
-    pub(super) fn start(&self, mode: Mode, now_ms: u64) -> Device {
+    pub(crate) fn start(&self, mode: Mode, now_ms: u64) -> Device {
         if !self.sent.is_empty() {
             // What is left of a `send` is sent, though it isn't written.
             let mut finished = self.clone();
@@ -137,7 +137,7 @@ impl Disk {
     }
 
     /// Gives every waiting message another number: what a mutation does at a restart.
-    pub(super) fn renumber(&mut self) {
+    pub(crate) fn renumber(&mut self) {
         let bodies = std::mem::take(&mut self.bodies);
         for (sequence, (mut message, body)) in bodies {
             message.sequence = sequence + 1;
@@ -152,7 +152,7 @@ impl Disk {
     }
 
     /// Drops control messages: what a mutation does after 30 days.
-    pub(super) fn drop_control(&mut self) {
+    pub(crate) fn drop_control(&mut self) {
         let is_control = |kind: OutboxKind| !matches!(kind, OutboxKind::Sync { .. });
         self.bodies
             .retain(|_, (message, _)| !is_control(message.kind));

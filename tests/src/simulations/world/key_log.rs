@@ -6,15 +6,15 @@ use sealpost_protocol::key::{NoisePublic, NoiseSecret, SigningPublic};
 use sealpost_protocol::wrapper::{Encapsulation, PrekeyId, PrekeySecret, Wrapper};
 
 #[derive(Default)]
-pub(super) struct KeyLog {
+pub(crate) struct KeyLog {
     /// In the order in which they were made.
-    pub(super) prekeys: Vec<LoggedPrekey>,
+    pub(crate) prekeys: Vec<LoggedPrekey>,
     /// The first parts of split wrappers, which the recipient's lasting key reveals.
-    pub(super) encapsulations: Vec<Encapsulation>,
+    pub(crate) encapsulations: Vec<Encapsulation>,
 }
 
-pub(super) struct LoggedPrekey {
-    pub(super) id: PrekeyId,
+pub(crate) struct LoggedPrekey {
+    pub(crate) id: PrekeyId,
     owner: NoisePublic,
     /// The member that was given the prekey.
     author: SigningPublic,
@@ -23,7 +23,7 @@ pub(super) struct LoggedPrekey {
 
 impl KeyLog {
     /// Records the new secrets in a device's store. Returns how many of them replace another.
-    pub(super) fn record(&mut self, owner: NoisePublic, rows: &Rows) -> u64 {
+    pub(crate) fn record(&mut self, owner: NoisePublic, rows: &Rows) -> u64 {
         let mut rotations = 0;
         for (member, exchange) in &rows.roster.prekeys {
             let id = exchange.current.secret.public().id();
@@ -40,12 +40,12 @@ impl KeyLog {
         rotations
     }
 
-    pub(super) fn place_of(&self, id: PrekeyId) -> Option<usize> {
+    pub(crate) fn place_of(&self, id: PrekeyId) -> Option<usize> {
         self.prekeys.iter().rposition(|prekey| prekey.id == id)
     }
 
     /// Parses a wrapper, and completes it if it is split.
-    pub(super) fn wrapper<'a>(&self, blob: &'a [u8]) -> Option<Wrapper<'a>> {
+    pub(crate) fn wrapper<'a>(&self, blob: &'a [u8]) -> Option<Wrapper<'a>> {
         let wrapper = Wrapper::parse(blob)?;
         if !wrapper.is_split() {
             return Some(wrapper);
@@ -56,7 +56,7 @@ impl KeyLog {
 
     /// Opens a blob with any key that its recipient has ever had. Only junk stays closed. For a
     /// wrapper, it also returns the place of the prekey.
-    pub(super) fn read(
+    pub(crate) fn read(
         &self,
         recipient: NoisePublic,
         secret: &NoiseSecret,
@@ -74,7 +74,7 @@ impl KeyLog {
 }
 
 /// Opens a bare envelope with a device's lasting key.
-pub(super) fn open(secret: &NoiseSecret, envelope: &[u8]) -> Option<OpenedEnvelope> {
+pub(crate) fn open(secret: &NoiseSecret, envelope: &[u8]) -> Option<OpenedEnvelope> {
     let Ok(Received::Current(sealed)) = Received::decode(envelope) else {
         return None;
     };

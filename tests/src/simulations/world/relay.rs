@@ -31,10 +31,10 @@ pub(crate) fn relay_address() -> RelayAddress {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct RelayPlan {
     pub(crate) inbox_blobs_max: u64,
-    pub(super) total_bytes_max: u64,
-    pub(super) push_burst: u32,
+    pub(crate) total_bytes_max: u64,
+    pub(crate) push_burst: u32,
     pub(crate) body_bytes_max: usize,
-    pub(super) life_ms: u64,
+    pub(crate) life_ms: u64,
 }
 
 /// What the relay holds, and what is still on its way to it.
@@ -43,9 +43,9 @@ pub(crate) struct Relay {
     admission: Admission,
     envelope_bytes_max: usize,
     /// Every push that was accepted, in that order.
-    pub(super) arrivals: Vec<(NoisePublic, Bytes)>,
+    pub(crate) arrivals: Vec<(NoisePublic, Bytes)>,
     /// Batches whose sender stopped waiting, but which may still arrive.
-    pub(super) late: Vec<(NoisePublic, Vec<Vec<u8>>)>,
+    pub(crate) late: Vec<(NoisePublic, Vec<Vec<u8>>)>,
     /// Answered and not written: there is something here only under a mutation.
     unwritten: Vec<(NoisePublic, Vec<u8>, u64)>,
 }
@@ -91,7 +91,7 @@ impl Relay {
     }
 
     /// Takes a push of an extension session.
-    pub(super) fn push_with(
+    pub(crate) fn push_with(
         &mut self,
         recipient: NoisePublic,
         envelope: &[u8],
@@ -117,7 +117,7 @@ impl Relay {
     }
 
     /// Replaces the delivery tokens of an inbox.
-    pub(super) fn set_delivery_tokens(
+    pub(crate) fn set_delivery_tokens(
         &self,
         inbox: NoisePublic,
         tokens: &[TokenHash],
@@ -126,18 +126,18 @@ impl Relay {
     }
 
     /// Lets a batch arrive later, when its sender has stopped waiting.
-    pub(super) fn delay(&mut self, batch: &[Push]) {
+    pub(crate) fn delay(&mut self, batch: &[Push]) {
         let envelopes = batch.iter().map(|push| push.envelope.clone());
         self.late.push((batch[0].recipient, envelopes.collect()));
     }
 
     /// Takes a push without writing it.
-    pub(super) fn promise(&mut self, recipient: NoisePublic, envelope: Vec<u8>, now_ms: u64) {
+    pub(crate) fn promise(&mut self, recipient: NoisePublic, envelope: Vec<u8>, now_ms: u64) {
         self.unwritten.push((recipient, envelope, now_ms));
     }
 
     /// Writes what was only promised; returns it.
-    pub(super) fn write(&mut self) -> Vec<Vec<u8>> {
+    pub(crate) fn write(&mut self) -> Vec<Vec<u8>> {
         let mut written = Vec::new();
         for (recipient, envelope, now_ms) in std::mem::take(&mut self.unwritten) {
             if self.push(recipient, &envelope, now_ms).is_ok() {
@@ -148,7 +148,7 @@ impl Relay {
     }
 
     /// The relay stops and starts again.
-    pub(super) fn crash(&mut self) {
+    pub(crate) fn crash(&mut self) {
         self.unwritten.clear();
     }
 
@@ -165,7 +165,7 @@ impl Relay {
     }
 
     /// Everything that waits for a device.
-    pub(super) fn waiting(&self, device: NoisePublic, now_ms: u64) -> BTreeMap<u64, Vec<u8>> {
+    pub(crate) fn waiting(&self, device: NoisePublic, now_ms: u64) -> BTreeMap<u64, Vec<u8>> {
         let mut found = BTreeMap::new();
         let mut cursor = BlobId::START;
         while let Ok(chunk) = ready(self.store.read(device, cursor, now_ms)) {
@@ -187,7 +187,7 @@ impl Relay {
     }
 
     /// When the first blob may expire.
-    pub(super) fn first_expiry_ms(&self) -> u64 {
+    pub(crate) fn first_expiry_ms(&self) -> u64 {
         self.store.first_expiry_ms().unwrap_or(u64::MAX)
     }
 
