@@ -12,6 +12,9 @@
 //! | [`relays`] | a group with several relays, and its list of them; a [year](relays::year) of such a group |
 //! | [`transfer`] | a file transfer, with its relay and disks |
 //! | [`wormhole`] | a lasting wormhole and its mailbox |
+//!
+//! The delivery, receipt and relays simulations are scenarios in one world, which `world.rs`
+//! describes.
 
 pub mod delivery;
 pub mod link;
@@ -24,3 +27,4 @@ mod world;
 pub mod wormhole;
 
 pub use mode::Mode;
+pub use world::History;

@@ -15,7 +15,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, bail};
 use sealpost_tests::fixtures::terminal::say;
-use sealpost_tests::simulations::{Mode, delivery, receipt, relays, transfer};
+use sealpost_tests::simulations::{History, Mode, delivery, receipt, relays, transfer};
 
 const PROGRESS: Duration = Duration::from_secs(10);
 
@@ -35,105 +35,62 @@ struct Simulation {
     name: &'static str,
     /// Its share of the time.
     weight: u32,
-    /// Runs a seed, with or without a log.
-    run: fn(u64, bool) -> Outcome,
-}
-
-#[derive(Default)]
-struct Outcome {
-    steps: u64,
-    violation: Option<String>,
-    log: Vec<String>,
-    counts: BTreeMap<&'static str, u64>,
+    run: fn(u64) -> History,
+    /// Runs a seed and keeps its log.
+    run_logged: fn(u64) -> History,
 }
 
 const SIMULATIONS: [Simulation; 5] = [
     Simulation {
         name: "delivery",
         weight: 5,
-        run: |seed, is_logged| {
-            let run = if is_logged {
-                delivery::run_logged
-            } else {
-                delivery::run
-            };
-            let history = run(seed);
-            Outcome {
-                steps: history.steps,
-                violation: history.violation,
-                log: history.log,
-                ..Outcome::default()
-            }
-        },
+        run: delivery::run,
+        run_logged: delivery::run_logged,
     },
     Simulation {
         name: "relays",
         weight: 3,
-        run: |seed, is_logged| {
-            let run = if is_logged {
-                relays::run_logged
-            } else {
-                relays::run
-            };
-            let history = run(seed);
-            Outcome {
-                steps: history.steps,
-                violation: history.violation,
-                log: history.log,
-                ..Outcome::default()
-            }
-        },
+        run: relays::run,
+        run_logged: relays::run_logged,
     },
     Simulation {
         name: "year",
         weight: 2,
-        run: |seed, is_logged| {
-            let run = if is_logged {
-                relays::year::run_logged
-            } else {
-                relays::year::run
-            };
-            let history = run(seed);
-            Outcome {
-                steps: history.steps,
-                violation: history.violation,
-                log: history.log,
-                counts: history.counts,
-            }
-        },
+        run: relays::year::run,
+        run_logged: relays::year::run_logged,
     },
     Simulation {
         name: "transfers",
         weight: 1,
-        run: |seed, is_logged| {
-            let run = if is_logged {
-                transfer::run_logged
-            } else {
-                transfer::run
-            };
-            let history = run(seed);
-            Outcome {
-                steps: history.steps,
-                violation: history.violation,
-                log: history.log,
-                ..Outcome::default()
-            }
-        },
+        run: |seed| of_transfer(transfer::run(seed)),
+        run_logged: |seed| of_transfer(transfer::run_logged(seed)),
     },
     Simulation {
         name: "receipts",
         weight: 1,
-        run: |seed, _| {
-            let history = receipt::run(seed);
-            Outcome {
-                steps: history.steps,
-                violation: history.violation,
-                log: history.log,
-                ..Outcome::default()
-            }
-        },
+        run: run_receipts,
+        run_logged: run_receipts,
     },
 ];
+
+fn of_transfer(history: transfer::History) -> History {
+    History {
+        steps: history.steps,
+        violation: history.violation,
+        log: history.log,
+        ..History::default()
+    }
+}
+
+fn run_receipts(seed: u64) -> History {
+    let history = receipt::run(seed);
+    History {
+        steps: history.steps,
+        violation: history.violation,
+        log: history.log,
+        ..History::default()
+    }
+}
 
 /// What the options ask for.
 struct Options {
@@ -175,7 +132,7 @@ fn simulate() -> anyhow::Result<u64> {
         .first()
         .context("--only takes delivery, relays, year, transfers or receipts")?;
     if let Some(seed) = options.single {
-        let history = (first.run)(seed, true);
+        let history = (first.run_logged)(seed);
         for line in &history.log {
             say(line);
         }
@@ -221,7 +178,7 @@ fn search(simulation: &Simulation, first: u64, time: Duration) -> u64 {
             scope.spawn(|| {
                 while Instant::now() < end {
                     let seed = next.fetch_add(1, Ordering::Relaxed);
-                    let history = (simulation.run)(seed, false);
+                    let history = (simulation.run)(seed);
                     steps.fetch_add(history.steps, Ordering::Relaxed);
                     for (what, count) in history.counts {
                         let mut totals = totals.lock().unwrap_or_else(PoisonError::into_inner);

@@ -33,18 +33,19 @@ mod plan;
 mod pushing;
 mod quiet;
 mod rewriting;
+mod scenario;
 #[cfg(test)]
 mod scripted;
 mod scripts;
 mod tokens;
-mod world;
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
+use rand_chacha::ChaCha8Rng;
+use rand_core::SeedableRng as _;
 
-pub use mutation::Mutation;
-use world::World;
-
-use super::Mode;
+pub use self::mutation::Mutation;
+use self::plan::Plan;
+use self::scenario::World;
+use super::{History, Mode};
 
 /// Seeds of histories that failed once in [`Mode::Roster`], in which the tests run them again. What
 /// a seed draws changes with the simulation, so `scripted` also keeps what failed, step by step.
@@ -62,34 +63,6 @@ pub const SEEDS_THAT_FAILED: [u64; 12] = [
     1_883_284_398_159_197,
     1_883_295_057_982_716,
 ];
-
-/// What came of one history.
-#[derive(Debug)]
-pub struct History {
-    /// Drains of a machine.
-    pub steps: u64,
-    /// What it did that it mustn't.
-    pub violation: Option<String>,
-    /// What happened, where that was asked for.
-    pub log: Vec<String>,
-    /// Whether some devices ran an earlier release than the others.
-    pub is_mixed: bool,
-    /// What the devices exchanged.
-    pub traffic: Traffic,
-}
-
-/// Counts that show which features a history has used.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct Traffic {
-    /// Copies of messages that were pushed in a wrapper.
-    pub wrapped: u64,
-    /// Pushes of more than one copy.
-    pub batches: u64,
-    /// Prekeys that were replaced.
-    pub rotations: u64,
-    /// Messages that a recipient showed before the faults stopped.
-    pub shown_under_faults: u64,
-}
 
 /// Runs the history of a seed in the shipped mode.
 #[must_use]
@@ -115,19 +88,10 @@ pub fn run_mutated(seed: u64, mutation: Mutation) -> History {
     run_with(seed, Mode::Shipped, Some(mutation), false)
 }
 
-fn run_with(seed: u64, mode: Mode, mutation: Option<Mutation>, keeps_log: bool) -> History {
-    let mut world = World::new(seed, mode, mutation, keeps_log);
-    // A machine that contradicts itself panics in a debug build: that is a violation too.
-    let verdict = catch_unwind(AssertUnwindSafe(|| world.run()));
-    let violation = match verdict {
-        Ok(verdict) => verdict.err(),
-        Err(_) => Some("a machine contradicts itself".to_owned()),
-    };
-    History {
-        steps: world.steps,
-        violation,
-        log: world.take_log(),
-        is_mixed: world.plan.legacy != 0,
-        traffic: world.traffic,
-    }
+fn run_with(seed: u64, mode: Mode, mutation: Option<Mutation>, is_logged: bool) -> History {
+    let mut rng = ChaCha8Rng::seed_from_u64(seed);
+    let mut world = World::of_plan(Plan::draw(mode, &mut rng), rng, mutation);
+    world.is_logged = is_logged;
+    world.play(World::run);
+    world.history
 }

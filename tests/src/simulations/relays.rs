@@ -15,27 +15,21 @@ mod faults;
 mod judge;
 mod mishaps;
 mod mutation;
-mod network;
-mod node;
-mod relay;
-mod shell;
+mod scenario;
 mod trace;
 mod users;
 mod wiretap;
-mod world;
 pub mod year;
 
-use std::collections::BTreeMap;
-use std::panic::{AssertUnwindSafe, catch_unwind};
-
+use rand_chacha::ChaCha8Rng;
+use rand_core::SeedableRng as _;
 use sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
 
-use self::judge::{Theft, Verdict};
+use self::judge::Theft;
 pub use self::mutation::Mutation;
-use self::world::{Ending, World};
-
-const MINUTE_MS: u64 = 60_000;
-const DAY_MS: u64 = 24 * 60 * MINUTE_MS;
+use self::scenario::{Ending, Relays, World};
+use super::world::clock::{DAY_MS, MINUTE_MS};
+use super::world::{History, Verdict};
 
 /// How many actions of users and faults a history has.
 const TURNS: usize = 50;
@@ -55,39 +49,16 @@ const PAUSES_MS: [u64; 8] = [
 /// How long delivery may take once the faults have stopped: a few of the longest backoffs.
 const RECOVERY_MS: u64 = 30 * MINUTE_MS;
 
-/// What happened in one history.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct History {
-    /// The first rule that was broken, if any.
-    pub violation: Option<String>,
-    /// Drains of a device.
-    pub steps: u64,
-    /// How many arrivals of a text at a member the judge demanded.
-    pub deliveries: u64,
-    /// Pushes of more than one copy.
-    pub batches: u64,
-    /// Prekeys that were replaced.
-    pub rotations: u64,
-    /// Wrappers that took two pushes.
-    pub splits: u64,
-    /// How often a stolen store was tried on a wrapper to an erased prekey.
-    pub locked: u64,
-    /// How often each fault, outcome and exception of a [`year`] occurred.
-    pub counts: BTreeMap<&'static str, u64>,
-    /// The trace up to the violation, if it was asked for.
-    pub log: Vec<String>,
-}
-
 /// Runs the history of `seed`.
 #[must_use]
 pub fn run(seed: u64) -> History {
-    run_in(World::new(seed), play)
+    run_in(world_of(seed), play)
 }
 
 /// Runs the history of `seed` and keeps its trace.
 #[must_use]
 pub fn run_logged(seed: u64) -> History {
-    let mut world = World::new(seed);
+    let mut world = world_of(seed);
     world.is_logged = true;
     run_in(world, play)
 }
@@ -95,17 +66,31 @@ pub fn run_logged(seed: u64) -> History {
 /// Runs the history of `seed` with devices that break one rule.
 #[must_use]
 pub fn run_mutated(seed: u64, mutation: Mutation) -> History {
-    let mut world = World::new(seed);
+    let mut world = world_of(seed);
     world.mutation = Some(mutation);
-    (world.has_mishaps, world.ending) = (false, Ending::Plain);
+    world.has_mishaps = false;
+    world.ending = Ending::Plain;
     run_in(world, play)
 }
 
-fn run_in(mut world: World, play: fn(&mut World) -> Verdict) -> History {
-    let verdict = catch_unwind(AssertUnwindSafe(|| play(&mut world)));
-    if let Err(violation) = verdict.unwrap_or_else(|_| Err("a machine panics".to_owned())) {
+fn world_of(seed: u64) -> World {
+    let scenario = Relays {
+        has_mishaps: seed.is_multiple_of(2),
+        ending: match seed % 8 {
+            2 => Ending::Removal,
+            3 | 7 => Ending::IdleWeeks,
+            4 => Ending::Absence,
+            _ => Ending::Plain,
+        },
+        ..Relays::default()
+    };
+    World::new(scenario, ChaCha8Rng::seed_from_u64(seed))
+}
+
+fn run_in(mut world: World, script: fn(&mut World) -> Verdict) -> History {
+    world.play(script);
+    if world.history.violation.is_some() {
         world.note_final_state();
-        world.history.violation = Some(violation);
     }
     world.history
 }
@@ -116,7 +101,8 @@ fn play(world: &mut World) -> Verdict {
     let thefts = play_turns(world)?;
 
     let all: Vec<usize> = (0..world.relays.len()).collect();
-    let last = world.pick_relay(relay::Relay::is_reliable).unwrap_or(0);
+    let reliable = (0..all.len()).filter(|relay| world.relays[*relay].is_reliable());
+    let last = world.pick(reliable.collect()).unwrap_or(0);
     for reachable in [&[last][..], &all] {
         world.stop_faults(reachable)?;
         world.run_for(RECOVERY_MS)?;

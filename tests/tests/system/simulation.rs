@@ -4,10 +4,10 @@ use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use sealpost_testkit::tier::{by_tier, number_from};
-use sealpost_tests::simulations::Mode;
 use sealpost_tests::simulations::delivery::{
-    Mutation, SEEDS_THAT_FAILED, Traffic, run_in, run_logged, run_mutated,
+    Mutation, SEEDS_THAT_FAILED, run_in, run_logged, run_mutated,
 };
+use sealpost_tests::simulations::{History, Mode};
 
 use crate::histories::Histories;
 
@@ -22,13 +22,13 @@ const OLDER_HISTORIES: Histories = Histories { gate: 1, full: 100 };
 /// Histories in which a mutation must be found.
 const HISTORIES_PER_MUTATION: u64 = 500;
 
-/// Runs the seeds on every core, asserts that none has a violation, and returns their traffic.
-fn assert_unbroken(mode: Mode, seeds: Range<u64>) -> Vec<Traffic> {
+/// Runs the seeds on every core, asserts that none has a violation, and returns the histories.
+fn assert_unbroken(mode: Mode, seeds: Range<u64>) -> Vec<History> {
     let next = AtomicU64::new(seeds.start);
     let run_one = |seed| {
         let history = run_in(mode, seed);
         assert_eq!(history.violation, None, "{mode:?}, SEALPOST_SEED={seed}");
-        history.traffic
+        history
     };
     let run_some = || {
         let taken = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
@@ -54,11 +54,11 @@ fn seeds(histories: &Histories) -> Range<u64> {
 
 #[test]
 fn no_history_breaks_a_promise() {
-    let traffic = assert_unbroken(Mode::Shipped, seeds(&HISTORIES));
-    let histories = traffic.len() as u64;
+    let all = assert_unbroken(Mode::Shipped, seeds(&HISTORIES));
+    let histories = all.len() as u64;
     // A single history may have no two up-to-date devices.
     if histories >= HISTORIES.gate {
-        let mean = |count: fn(&Traffic) -> u64| traffic.iter().map(count).sum::<u64>() / histories;
+        let mean = |count: fn(&History) -> u64| all.iter().map(count).sum::<u64>() / histories;
         assert!(mean(|of| of.wrapped) > 30, "too few wrapped messages");
         assert!(mean(|of| of.batches) > 5, "too few batches");
         assert!(mean(|of| of.rotations) > 2, "too few rotations");
@@ -70,8 +70,8 @@ fn no_history_breaks_a_promise() {
 }
 
 fn assert_older_mode_unbroken(mode: Mode) {
-    let traffic = assert_unbroken(mode, seeds(&OLDER_HISTORIES));
-    assert!(traffic.iter().all(|of| of.wrapped == 0));
+    let histories = assert_unbroken(mode, seeds(&OLDER_HISTORIES));
+    assert!(histories.iter().all(|of| of.wrapped == 0));
 }
 
 #[test]

@@ -6,10 +6,13 @@ use sealpost_relay::store::BlobId;
 use sha2::{Digest as _, Sha256};
 
 use super::blob::set_version;
-use super::model::{Sent, Verdict};
+use super::model::Sent;
 use super::mutation::Mutation;
 use super::plan::Kind;
-use super::world::{HOUR_MS, World};
+use super::scenario::{RELAY, World};
+use crate::simulations::world::Verdict;
+use crate::simulations::world::clock::HOUR_MS;
+use crate::simulations::world::network::Reach;
 
 /// How many of the random events are followed by [`World::exchange`].
 const EXCHANGES_PER_MILLE: u32 = 150;
@@ -18,7 +21,7 @@ impl World {
     /// The whole history.
     pub(super) fn run(&mut self) -> Verdict {
         let plan = self.plan;
-        self.note(|| format!("{plan:?}"));
+        self.note(|_| format!("{plan:?}"));
         for index in 0..self.nodes.len() {
             self.connect(index)?;
         }
@@ -35,11 +38,11 @@ impl World {
         }
         for _ in 0..self.plan.events {
             self.happen()?;
-            if self.plan.mode.catches_up() && self.hits(EXCHANGES_PER_MILLE) {
+            if self.plan.mode.catches_up() && self.hits_per_mille(EXCHANGES_PER_MILLE) {
                 self.exchange()?;
             }
         }
-        self.traffic.shown_under_faults = self
+        self.history.shown_under_faults = self
             .model
             .fates
             .values()
@@ -57,8 +60,10 @@ impl World {
     /// must first read its inbox would hardly send anything before the faults stop.
     fn exchange(&mut self) -> Verdict {
         for index in 0..self.nodes.len() {
-            if !self.nodes[index].is_up {
-                self.nodes[index].is_cut &= self.hits(800);
+            if !self.nodes[index].is_up() {
+                if !self.hits_per_mille(800) {
+                    self.set_reach(index, Reach::Up);
+                }
                 self.connect(index)?;
             }
             for _ in 0..self.nodes.len() {
@@ -107,11 +112,7 @@ impl World {
         self.send_composed(index, sent).map(|_| ())
     }
 
-    pub(super) fn send_composed(
-        &mut self,
-        index: usize,
-        mut sent: Sent,
-    ) -> Result<MessageId, String> {
+    pub(super) fn send_composed(&mut self, index: usize, mut sent: Sent) -> Verdict<MessageId> {
         let node = &mut self.nodes[index];
         if let Some(reused_ms) = node.reused_ms.pop_front() {
             sent.sent_at_ms = reused_ms;
@@ -121,53 +122,55 @@ impl World {
             .device
             .handle_send(sent.body.clone(), sent.sent_at_ms)
             .map_err(|error| format!("send fails: {error}"))?;
-        self.note(|| format!("{index} sends {}", name(&id)));
+        self.note(|_| format!("{index} sends {}", name(&id)));
         self.sending.push((id, sent));
         self.step(index).map(|_| id)
     }
 
     /// The relay writes what a mutation made it promise.
     pub(super) fn write_promised(&mut self) -> Verdict {
-        for envelope in self.relay.write() {
-            self.note_stored(&envelope)?;
+        for (push, at_ms) in std::mem::take(&mut self.unwritten) {
+            let pushed = self.relays[RELAY].push(push.recipient, &push.envelope, at_ms);
+            if pushed.is_ok() {
+                self.note_stored(&push.envelope)?;
+            }
         }
         Ok(())
     }
 
     /// The relay delivers one blob, or several that are decided in one step.
     pub(super) fn deliver(&mut self, index: usize) -> Verdict {
-        let count = if self.hits(250) { 2 + self.below(4) } else { 1 };
+        let count = if self.hits_per_mille(250) {
+            2 + self.below(4)
+        } else {
+            1
+        };
         let mut has_more = true;
         for _ in 0..count {
             has_more = has_more && self.deliver_one(index)?;
         }
         self.report_if_drained(index);
-        self.step(index).map(|_| ())
+        self.step(index)
     }
 
     /// Reports to a connected device that it has been delivered its whole inbox, if it has.
     pub(super) fn report_if_drained(&mut self, index: usize) {
-        let node = &mut self.nodes[index];
-        if node.is_up
-            && self
-                .relay
-                .next(node.noise, node.cursor, self.now_ms)
-                .is_none()
-        {
-            node.device.handle_inbox_drained(node.session);
+        if self.nodes[index].is_up() && self.next_blob(self.home(index)).is_none() {
+            let node = &mut self.nodes[index];
+            node.device.handle_inbox_drained(node.session());
         }
     }
 
     /// Hands a device the next blob. Whether there was one.
-    pub(super) fn deliver_one(&mut self, index: usize) -> Result<bool, String> {
+    pub(super) fn deliver_one(&mut self, index: usize) -> Verdict<bool> {
         let node = &self.nodes[index];
-        if !node.is_up || node.is_cut {
+        if !node.is_up() || node.is_cut() {
             return Ok(false);
         }
         let next = if self.is(Mutation::OrderByTimestamp) {
             self.earliest_by_timestamp(index)
         } else {
-            self.relay.next(node.noise, node.cursor, self.now_ms)
+            self.next_blob(self.home(index))
         };
         let Some((blob, mut envelope)) = next else {
             return Ok(false);
@@ -180,7 +183,8 @@ impl World {
         let known = self.known(&envelope);
         let device = self.nodes[index].device_of;
         let node = &mut self.nodes[index];
-        node.cursor = blob.max(node.cursor);
+        let session = node.session();
+        node.routes[RELAY].cursor = blob.max(node.routes[RELAY].cursor);
         node.overtaken.insert(blob.as_u64());
         let is_newer = known
             .as_ref()
@@ -190,20 +194,18 @@ impl World {
                 // A device that speaks the version reads it as its own.
                 set_version(&mut envelope, 1);
             } else if let Some(id) = known.id
-                && !self.is_ending
+                && !self.scenario.is_ending
             {
                 // Held blobs are handled out of their order.
-                self.model.fate(id, device)?.may_be_late = true;
+                self.scenario.model.fate(id, device)?.may_be_late = true;
             }
-            node.taken.insert((node.session, blob.as_u64()), known);
+            node.taken.insert((session, blob.as_u64()), known);
         }
-        let session = node.session;
         if is_newer && self.is(Mutation::NewerAcknowledged) {
             self.acknowledge(index, session, blob.as_u64())?;
             return Ok(true);
         }
-        let told = self.describe(index, blob.as_u64());
-        self.note(|| told);
+        self.note(|world| world.describe(index, blob.as_u64()));
         let node = &mut self.nodes[index];
         node.unacknowledged.insert(blob.as_u64());
         node.device.handle_deliver(session, blob.as_u64(), envelope);
@@ -213,7 +215,7 @@ impl World {
     /// A delivered blob, for the log.
     fn describe(&self, index: usize, blob: u64) -> String {
         let node = &self.nodes[index];
-        let known = node.taken.get(&(node.session, blob));
+        let known = node.taken.get(&(node.session(), blob));
         let Some(id) = known.and_then(|known| known.id) else {
             return format!("{index} is delivered {blob}");
         };
@@ -228,8 +230,7 @@ impl World {
     /// What a mutation delivers next: by the senders' times.
     fn earliest_by_timestamp(&self, index: usize) -> Option<(BlobId, Vec<u8>)> {
         let node = &self.nodes[index];
-        self.relay
-            .waiting(node.noise, self.now_ms)
+        self.inbox(index)
             .into_iter()
             .filter(|(blob, _)| !node.overtaken.contains(blob))
             .min_by_key(|(blob, envelope)| {
@@ -251,7 +252,7 @@ impl World {
         let is_poison = sent.is_some_and(|sent| sent.poison.contains(&device));
         let mut fails = is_poison;
         let may_fail = !is_poison && self.may_fail(index, &run.message.id);
-        if may_fail && self.hits(self.faults.fail_handler) {
+        if may_fail && self.hits_per_mille(self.faults.fail_handler) {
             let failures = &mut self.nodes[index].chance_failures;
             *failures.entry(run.message.id).or_default() += 1;
             fails = true;
@@ -263,45 +264,44 @@ impl World {
             Ok(())
         };
         // A handler may send.
-        if !fails && !self.is_ending && self.hits(50) {
+        if !fails && !self.is_ending && self.hits_per_mille(50) {
             let sent = self.compose(index);
             let node = &mut self.nodes[index];
             if let Ok(id) = node.device.handle_send(sent.body.clone(), sent.sent_at_ms) {
                 self.sending.push((id, sent));
             }
         }
-        let clock_ms = self.clock(index);
+        let clock_ms = self.clock_ms(index);
         let node = &mut self.nodes[index];
         node.device
             .handle_handler_outcome(run.run, outcome, clock_ms);
         if !has_failed {
             node.unrecorded.insert(run.message.id);
         }
-        if self.hits(400) && self.run_ahead(index)? {
+        if self.hits_per_mille(400) && self.run_ahead(index)? {
             return if self.sending.is_empty() {
                 Ok(())
             } else {
                 Err("a run rests on what isn't committed".to_owned())
             };
         }
-        self.step(index).map(|_| ())
+        self.step(index)
     }
 
     fn switch_network(&mut self, index: usize) -> Verdict {
-        if self.nodes[index].is_cut {
-            self.nodes[index].is_cut = false;
+        if self.nodes[index].is_cut() {
+            self.set_reach(index, Reach::Up);
             return self.connect(index);
         }
-        self.nodes[index].is_cut = true;
-        self.cut(index)
+        self.go_offline(index)
     }
 
     /// Somebody sets a clock.
     fn step_clock(&mut self, index: usize) -> Verdict {
         self.commit_ahead(index)?;
-        if self.plan.kind == Kind::Days && self.hits(200) {
+        if self.plan.kind == Kind::Days && self.hits_per_mille(200) {
             let hours = self.below(6 * 24) as i64 - 3 * 24;
-            self.nodes[index].skew_ms += hours * HOUR_MS.cast_signed();
+            self.nodes[index].clock_error_ms += hours * HOUR_MS.cast_signed();
             return Ok(());
         }
         // A store restored while the clock is behind its own numbers uses some of them again.
@@ -312,12 +312,12 @@ impl World {
             180
         };
         let minutes = self.below(240) as i64 - back;
-        self.nodes[index].skew_ms += minutes * 60_000;
+        self.nodes[index].clock_error_ms += minutes * 60_000;
         Ok(())
     }
 
     fn restart_relay(&mut self) -> Verdict {
-        self.relay.crash();
+        self.unwritten.clear();
         for index in 0..self.nodes.len() {
             self.cut(index)?;
         }

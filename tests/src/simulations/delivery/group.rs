@@ -5,17 +5,15 @@ use std::sync::{Mutex, PoisonError};
 
 use rand_chacha::ChaCha8Rng;
 use rand_core::SeedableRng as _;
-use sealpost_engine::core::device::Device;
-use sealpost_engine::core::step::{Effect, PushOutcome, SessionId};
-use sealpost_protocol::key::DeviceSecrets;
-use sealpost_protocol::name::DeviceName;
+use sealpost_engine::core::step::{Effect, Push, SessionId};
 
 use super::plan::{Kind, Plan};
 use crate::simulations::Mode;
+use crate::simulations::world::clock::START_MS;
 use crate::simulations::world::disk::Disk;
-
-/// When histories begin: late enough that nothing is before 1970 two months earlier.
-pub(super) const START_MS: u64 = 1_790_812_800_000;
+use crate::simulations::world::network::{Path, Report, Route};
+use crate::simulations::world::relay::{Relay, RelayPlan, relay_address};
+use crate::simulations::world::{Scenario, Verdict, World};
 
 const SESSION: SessionId = SessionId(1);
 
@@ -36,100 +34,83 @@ pub(super) fn disks(plan: &Plan) -> Vec<Disk> {
 }
 
 fn pair_all(modes: &[Mode]) -> Vec<Disk> {
-    let mut pairing = Pairing::new(modes);
-    for joiner in 1..modes.len() {
-        pairing.pair(joiner);
+    let rng = ChaCha8Rng::seed_from_u64(modes.len() as u64);
+    let mut world = World::new(Pairing::default(), rng);
+    let relay = Relay::new(relay_address(), RelayPlan::default());
+    world.relays.push(relay);
+    for (index, mode) in modes.iter().enumerate() {
+        let disk = Disk::generate(index, &mut world.rng);
+        world.install(disk, *mode, 0, vec![Route::new(0)]);
+        world.open_session(world.home(index), SESSION);
+        world.nodes[index].device.handle_inbox_drained(SESSION);
     }
+    (1..modes.len()).for_each(|joiner| world.admit(joiner));
     // A program that closes has its kept copies confirmed without delay.
     for index in 0..modes.len() {
-        pairing.devices[index].handle_closing(START_MS);
-        pairing.settle(index);
+        world.nodes[index].device.handle_closing(START_MS);
+        world.settle(index);
     }
-    pairing.disks
+    world.nodes.into_iter().map(|node| node.disk).collect()
 }
 
-/// Devices on a post that loses nothing.
+/// A scenario in which no time passes, and every push reaches its recipient at once.
+#[derive(Default)]
 struct Pairing {
-    disks: Vec<Disk>,
-    devices: Vec<Device>,
-    rng: ChaCha8Rng,
+    /// The devices that have got an input.
+    due: VecDeque<usize>,
 }
 
-impl Pairing {
-    fn new(modes: &[Mode]) -> Self {
-        let mut rng = ChaCha8Rng::seed_from_u64(modes.len() as u64);
-        let mut disks = Vec::new();
-        let mut devices = Vec::new();
-        for (number, mode) in modes.iter().enumerate() {
-            let secrets = DeviceSecrets::generate(&mut rng);
-            let name = DeviceName::clean(&format!("device {number}"), &secrets.keys().signing);
-            let disk = Disk::new(secrets, name);
-            let mut device = disk.start(*mode, START_MS);
-            device.handle_session_started(SESSION);
-            device.handle_inbox_drained(SESSION);
-            disks.push(disk);
-            devices.push(device);
+impl Scenario for Pairing {
+    type NodeState = ();
+
+    fn run_effect(world: &mut World<Self>, node: usize, effect: Effect) -> Verdict<bool> {
+        match effect {
+            Effect::Push(_) => return world.run_effect(node, effect),
+            Effect::ComputeWords(request) => {
+                let words = ["one", "two", "three", "four"].map(str::to_owned);
+                world.nodes[node].device.handle_words(request.target, words);
+            }
+            Effect::StartHandler { .. } => _ = world.run_effect(node, effect)?,
+            _ => return Ok(false),
         }
-        Self {
-            disks,
-            devices,
-            rng,
-        }
+        world.due.push_back(node);
+        Ok(true)
     }
 
-    fn pair(&mut self, joiner: usize) {
-        let token = self.devices[0]
-            .handle_start_pairing(START_MS, &mut self.rng)
-            .expect("a window can be opened");
-        self.devices[joiner]
-            .handle_join(&token, START_MS)
-            .expect("the token is another's");
+    fn push(world: &mut World<Self>, path: Path, pushes: Vec<Push>) -> Verdict {
+        for push in pushes {
+            world.report(path.node, vec![(push.id, Report::Stored)]);
+            let to = world.node_of(push.recipient);
+            let device = &mut world.nodes[to].device;
+            device.handle_deliver(SESSION, push.id.0, push.envelope);
+            world.due.extend([path.node, to]);
+        }
+        Ok(())
+    }
+}
+
+impl World<Pairing> {
+    fn admit(&mut self, joiner: usize) {
+        let (admitter, now_ms, rng) = self.machine(0);
+        let token = admitter.handle_start_pairing(now_ms, rng);
+        let token = token.expect("a window can be opened");
+        let joined = self.nodes[joiner].device.handle_join(&token, now_ms);
+        joined.expect("the token is another's");
         self.settle(joiner);
-        let window = self.devices[0].pairing().window.expect("it is open");
+        let (admitter, now_ms, rng) = self.machine(0);
+        let window = admitter.pairing().window.expect("it is open");
         let request = window.requests.first().expect("the joiner asked").id;
-        self.devices[0]
-            .handle_accept(request, START_MS, &mut self.rng)
-            .expect("the request is open");
+        let accepted = admitter.handle_accept(request, now_ms, rng);
+        accepted.expect("the request is open");
         self.settle(0);
-        self.devices[joiner].handle_confirm_words();
+        self.nodes[joiner].device.handle_confirm_words();
         self.settle(joiner);
     }
 
     fn settle(&mut self, first: usize) {
-        let mut queue = VecDeque::from([first]);
-        while let Some(index) = queue.pop_front() {
-            let step = self.devices[index].drain(START_MS, &mut self.rng, &self.disks[index]);
-            self.disks[index].commit(step.changes);
-            let pushes = step.batches.into_iter().flat_map(|batch| batch.pushes);
-            for effect in step.effects.into_iter().chain(pushes.map(Effect::Push)) {
-                queue.extend(self.carry(index, effect));
-            }
-        }
-    }
-
-    fn carry(&mut self, index: usize, effect: Effect) -> Vec<usize> {
-        match effect {
-            Effect::Push(push) => {
-                let stored = PushOutcome::Stored;
-                self.devices[index].handle_push_outcome(push.id, stored, START_MS, &mut self.rng);
-                let to = self
-                    .devices
-                    .iter()
-                    .position(|device| device.keys().noise == push.recipient);
-                let Some(to) = to else { return vec![index] };
-                self.devices[to].handle_deliver(SESSION, push.id.0, push.envelope);
-                vec![index, to]
-            }
-            Effect::ComputeWords(request) => {
-                let words = ["one", "two", "three", "four"].map(str::to_owned);
-                self.devices[index].handle_words(request.target, words);
-                vec![index]
-            }
-            Effect::StartHandler { run, .. } => {
-                self.devices[index].handle_handler_outcome(run, Ok(()), START_MS);
-                vec![index]
-            }
-            _ => Vec::new(),
+        self.due.push_back(first);
+        while let Some(index) = self.due.pop_front() {
+            self.run_step(index).expect("nothing is judged");
         }
     }
 }

@@ -11,9 +11,10 @@ use sealpost_protocol::limit::{HELD_BLOBS_MAX, OUTBOX_LIFE_MS, RELAY_LIFE_MS_MAX
 use sealpost_protocol::message_id::MessageId;
 
 use super::blob::tag_of;
-use super::model::{Known, Verdict};
+use super::model::Known;
 use super::mutation::Mutation;
-use super::world::World;
+use super::scenario::{Delivery, RELAY, World};
+use crate::simulations::world::{Scenario as _, Verdict};
 
 /// The relay counts lives in whole seconds, and ends none too early.
 const RELAY_SECOND_MS: u64 = 1_000;
@@ -21,7 +22,7 @@ const RELAY_SECOND_MS: u64 = 1_000;
 impl World {
     /// Compares a step with what the model expects of it.
     pub(super) fn judge(&mut self, index: usize, step: &Step) -> Verdict {
-        let clock_ms = self.clock(index);
+        let clock_ms = self.clock_ms(index);
         let device = self.nodes[index].device_of;
         let mut reported = [0_i32; 2];
         let mut finished = BTreeMap::new();
@@ -68,7 +69,7 @@ impl World {
         mut reported: [i32; 2],
         mut finished: BTreeMap<MessageId, Option<SessionId>>,
     ) -> Verdict {
-        let (clock_ms, version) = (self.clock(index), self.nodes[index].version);
+        let (clock_ms, version) = (self.clock_ms(index), self.nodes[index].version);
         // How many blobs may have been found too old, or not, depending on when they came.
         let mut either = 0;
         for effect in &step.effects {
@@ -93,10 +94,14 @@ impl World {
                 let sent = known.id.and_then(|id| self.model.sent.get(&id));
                 let has_copied_end =
                     sent.is_some_and(|sent| self.has_copied_end(sent.author, index));
-                self.model.note_unreadable(known, has_copied_end)?;
+                self.scenario.model.note_unreadable(known, has_copied_end)?;
                 continue;
             }
-            match self.model.judge_acknowledged(known, version, read_ms)? {
+            match self
+                .scenario
+                .model
+                .judge_acknowledged(known, version, read_ms)?
+            {
                 Some(Unreadable::Expired) => reported[0] -= 1,
                 Some(_) => reported[1] -= 1,
                 None => {}
@@ -133,11 +138,11 @@ impl World {
         let node = &self.nodes[index];
         let count = node.unacknowledged.len();
         let count = count.saturating_sub(node.device.inbox_waiting());
-        if !node.is_up || count <= HELD_BLOBS_MAX {
+        if !node.is_up() || count <= HELD_BLOBS_MAX {
             return Ok(());
         }
         let has_marker = node.unacknowledged.iter().any(|blob| {
-            let known = node.taken.get(&(node.session, *blob));
+            let known = node.taken.get(&(node.session(), *blob));
             known.is_some_and(|known| known.is_marker)
         });
         let count = count - usize::from(has_marker);
@@ -152,7 +157,7 @@ impl World {
     /// The number of a device; one that doesn't exist where nobody is called so.
     pub(super) fn device_called(&self, member: &MemberId) -> usize {
         let mut nodes = self.nodes.iter();
-        let found = nodes.find(|node| node.signing.member_id() == *member);
+        let found = nodes.find(|node| node.keys.signing.member_id() == *member);
         found.map_or(usize::MAX, |node| node.device_of)
     }
 
@@ -160,9 +165,9 @@ impl World {
     pub(super) fn judge_life(&self, index: usize, is_message: bool, sent_at_ms: u64) -> Verdict {
         // With another Replay Window the device was told another time.
         let clock_ms = if self.is(Mutation::OutboxLifeOneDayLonger) {
-            self.clock(index)
+            self.clock_ms(index)
         } else {
-            self.drain_clock(index)
+            Delivery::drain_clock_ms(self, index)
         };
         if is_message && clock_ms >= sent_at_ms.saturating_add(OUTBOX_LIFE_MS) {
             return Err("a message is pushed after its life in the outbox".to_owned());
@@ -186,8 +191,8 @@ impl World {
     /// A session delivers blobs in the order in which the relay accepted them.
     pub(super) fn judge_arrival_order(&mut self, index: usize, envelope: &[u8]) -> Verdict {
         let node = &mut self.nodes[index];
-        let mut later = self.relay.arrivals[node.arrivals_passed..].iter();
-        let skipped = later.position(|(to, arrived)| *to == node.noise && arrived == envelope);
+        let mut later = self.relays[RELAY].arrivals[node.arrivals_passed..].iter();
+        let skipped = later.position(|(to, arrived)| *to == node.keys.noise && arrived == envelope);
         node.arrivals_passed += 1 + skipped.ok_or("a blob overtook one that arrived earlier")?;
         Ok(())
     }

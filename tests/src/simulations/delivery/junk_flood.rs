@@ -11,11 +11,13 @@ use sealpost_protocol::key::{DeviceSecrets, MemberId, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
 
 use super::blob::{set_version, tag_of};
-use super::model::{Known, Sent, Verdict};
+use super::model::{Known, Sent};
 use super::plan::Faults;
-use super::world::World;
+use super::scenario::{RELAY, World};
+use crate::simulations::world::Verdict;
 use crate::simulations::world::disk::Disk;
 use crate::simulations::world::key_log::open;
+use crate::simulations::world::network::Reach;
 use crate::simulations::world::relay::RELAY_KEY;
 
 const SENDER: usize = 0;
@@ -61,8 +63,8 @@ pub(super) struct JunkFlood {
 impl World {
     pub(super) fn draw_flood(&mut self) -> JunkFlood {
         JunkFlood {
-            is_connected: self.hits(500),
-            fills_store: self.hits(400),
+            is_connected: self.hits_per_mille(500),
+            fills_store: self.hits_per_mille(400),
             junk_bytes: [100, 2_000, 8_000][self.below(3)],
         }
     }
@@ -73,20 +75,19 @@ impl World {
         self.model.flooded = Some(VICTIM);
         // Either may have crashed while it first connected.
         for index in [SENDER, VICTIM] {
-            if !self.nodes[index].is_up {
+            if !self.nodes[index].is_up() {
                 self.connect(index)?;
             }
         }
         if !flood.is_connected {
-            self.nodes[VICTIM].is_cut = true;
-            self.cut(VICTIM)?;
+            self.go_offline(VICTIM)?;
         }
         self.tick(Some(flood))?;
         self.pass_text(flood)?;
         self.pass_removal(flood)?;
         self.pass_text(flood)?;
         if !flood.is_connected {
-            self.nodes[VICTIM].is_cut = false;
+            self.set_reach(VICTIM, Reach::Up);
             self.connect(VICTIM)?;
         }
         self.drain_flood()?;
@@ -114,7 +115,7 @@ impl World {
     }
 
     fn pass_removal(&mut self, flood: JunkFlood) -> Verdict {
-        let (flooder, clock_ms) = (self.flooder_id(), self.clock(SENDER));
+        let (flooder, clock_ms) = (self.flooder_id(), self.clock_ms(SENDER));
         let removed = self.nodes[SENDER].device.handle_remove(&flooder, clock_ms);
         removed.map_err(|error| format!("remove fails: {error}"))?;
         self.step(SENDER)?;
@@ -130,7 +131,7 @@ impl World {
 
     fn has_manifest_in_inbox(&self, index: usize) -> bool {
         let node = &self.nodes[index];
-        let inbox = self.relay.waiting(node.noise, self.now_ms);
+        let inbox = self.inbox(index);
         let mut opened = inbox
             .values()
             .filter_map(|blob| open(&node.disk.secrets.noise, blob));
@@ -166,18 +167,17 @@ impl World {
 
     /// The strangers give up their inboxes, and the victim reads all of its own.
     fn drain_flood(&mut self) -> Verdict {
-        let inboxes = self.relay.arrivals.iter().map(|(inbox, _)| *inbox);
+        let inboxes = self.relays[RELAY].arrivals.iter().map(|(inbox, _)| *inbox);
         for inbox in inboxes.collect::<BTreeSet<_>>() {
             if self.device_at(inbox) == usize::MAX {
-                for blob in self.relay.waiting(inbox, self.now_ms).into_keys() {
-                    self.relay.delete(inbox, blob);
+                for blob in self.relays[RELAY].waiting(inbox, self.now_ms).into_keys() {
+                    self.relays[RELAY].delete(inbox, blob);
                 }
             }
         }
-        let victim = self.nodes[VICTIM].noise;
         for _ in 0..1_000 {
             let node = &self.nodes[VICTIM];
-            let is_read = self.relay.next(victim, node.cursor, self.now_ms).is_none();
+            let is_read = self.next_blob(self.home(VICTIM)).is_none();
             if is_read && node.device.inbox_waiting() == 0 && node.runs.is_empty() {
                 return Ok(());
             }
@@ -222,14 +222,16 @@ impl World {
 
     fn push_to_made_up_key(&mut self, bytes: usize) -> bool {
         let mut key = [0x5a; 32];
-        key[..8].copy_from_slice(&(self.relay.arrivals.len() as u64).to_be_bytes());
+        key[..8].copy_from_slice(&(self.relays[RELAY].arrivals.len() as u64).to_be_bytes());
         let key = NoisePublic::from_bytes(key);
-        self.relay.push(key, &vec![0; bytes], self.now_ms).is_ok()
+        self.relays[RELAY]
+            .push(key, &vec![0; bytes], self.now_ms)
+            .is_ok()
     }
 
     /// Pushes a blob that differs from all others to the victim. Returns whether it was stored.
     fn push_junk(&mut self, bytes: usize, token: Option<&DeliveryToken>) -> bool {
-        let (recipient, timestamp_ms) = (self.nodes[VICTIM].noise, self.clock(VICTIM));
+        let (recipient, timestamp_ms) = (self.nodes[VICTIM].keys.noise, self.clock_ms(VICTIM));
         let flooder = self.flooder.as_mut().expect("the history has a flooder");
         flooder.pushes += 1;
         let sequence = flooder.pushes;
@@ -257,12 +259,12 @@ impl World {
             prekey: None,
         };
         self.known.insert(tag_of(&junk).to_vec(), known);
-        let pushed = self.relay.push_with(recipient, &junk, token, self.now_ms);
+        let pushed = self.relays[RELAY].push_with(recipient, &junk, token, self.now_ms);
         pushed.is_ok()
     }
 
     /// Lets device 0 send a text that neither the relay nor a handler refuses.
-    pub(super) fn send_plain_text(&mut self) -> Result<MessageId, String> {
+    pub(super) fn send_plain_text(&mut self) -> Verdict<MessageId> {
         let is_plain =
             |sent: &Sent| !sent.is_large && sent.malformed_at.is_empty() && sent.poison.is_empty();
         let sent = std::iter::repeat_with(|| self.compose(SENDER)).find(is_plain);
@@ -276,6 +278,6 @@ impl World {
 
     fn flooder_token(&self) -> Option<DeliveryToken> {
         let sender = &self.flooder.as_ref()?.secrets.noise;
-        DeliveryToken::to_recipient(sender, &self.nodes[VICTIM].noise, &RELAY_KEY)
+        DeliveryToken::to_recipient(sender, &self.nodes[VICTIM].keys.noise, &RELAY_KEY)
     }
 }

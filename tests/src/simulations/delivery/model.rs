@@ -13,8 +13,7 @@ use sealpost_protocol::limit::{OUTBOX_LIFE_MS, RELAY_LIFE_MS_MAX, REPLAY_WINDOW_
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::wrapper::PrekeyId;
 
-/// What a history did that it mustn't, in words.
-pub(super) type Verdict = Result<(), String>;
+use crate::simulations::world::Verdict;
 
 /// One message of the app, as it was sent.
 #[derive(Clone, Debug)]

@@ -1,21 +1,18 @@
-//! A simulated device: the real state machine, its disk, its clock and the state of its I/O layer.
+//! What the simulation tracks for each device: its handler, its pushes, its backup and what it was
+//! delivered.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use rand_chacha::ChaCha8Rng;
-use sealpost_engine::core::device::Device;
 use sealpost_engine::core::message::Message;
 use sealpost_engine::core::relay_access::AccessPlan;
-use sealpost_engine::core::run_marker::RunMarker;
-use sealpost_engine::core::step::{Change, HandlerRun, Push, SessionId};
-use sealpost_protocol::key::{NoisePublic, SigningPublic};
+use sealpost_engine::core::step::{HandlerRun, Push, SessionId};
 use sealpost_protocol::message_id::MessageId;
-use sealpost_relay::store::BlobId;
 
 use super::model::{Known, Shown};
-use super::mutation::Mutation;
-use crate::simulations::Mode;
+use super::scenario::RELAY;
 use crate::simulations::world::disk::Disk;
+use crate::simulations::world::network::Reach;
+use crate::simulations::world::node::Node;
 
 /// A run of the message handler.
 pub(super) struct Run {
@@ -27,36 +24,21 @@ pub(super) struct Run {
 /// What a restored store goes back to.
 pub(super) struct Backup {
     pub(super) disk: Disk,
-    pub(super) markers: BTreeSet<RunMarker>,
     pub(super) shown: Shown,
     /// The place of the last message sent by then.
     pub(super) place: usize,
 }
 
-pub(super) struct Node {
+#[derive(Default)]
+pub(super) struct NodeState {
     /// Which of the devices that were paired it is; a copy is the same one.
     pub(super) device_of: usize,
-    pub(super) disk: Disk,
-    /// The runs that its store has noted.
-    pub(super) markers: BTreeSet<RunMarker>,
     /// What a crash leaves, where that is less than what was written.
     pub(super) synced: Option<Disk>,
-    pub(super) device: Device,
-    pub(super) noise: NoisePublic,
-    pub(super) signing: SigningPublic,
-    pub(super) rng: ChaCha8Rng,
-    /// How far its clock is from the true time.
-    pub(super) skew_ms: i64,
     /// The End-to-End Version that it speaks.
     pub(super) version: u8,
-    pub(super) mode: Mode,
     /// What the relay was told in the current session.
     pub(super) registered: Option<AccessPlan>,
-    pub(super) session: SessionId,
-    pub(super) is_up: bool,
-    /// Whether the network lets it reach the relay.
-    pub(super) is_cut: bool,
-    pub(super) cursor: BlobId,
     /// How many of the relay's arrivals the deliveries of this session have passed.
     pub(super) arrivals_passed: usize,
     /// Blobs that were delivered in this run.
@@ -81,57 +63,19 @@ pub(super) struct Node {
     pub(super) reused_ms: VecDeque<u64>,
 }
 
-impl Node {
-    pub(super) fn new(
-        device_of: usize,
-        (disk, mode): (Disk, Mode),
-        rng: ChaCha8Rng,
-        skew_ms: i64,
-        now_ms: u64,
-    ) -> Self {
-        let device = disk.start(mode, now_ms.saturating_add_signed(skew_ms));
-        let mut node = Self {
-            device_of,
-            noise: device.keys().noise,
-            signing: device.keys().signing,
-            disk,
-            markers: BTreeSet::new(),
-            synced: None,
-            device,
-            rng,
-            skew_ms,
-            version: 1,
-            mode,
-            registered: None,
-            session: SessionId(0),
-            is_up: false,
-            is_cut: false,
-            cursor: BlobId::START,
-            arrivals_passed: 0,
-            taken: BTreeMap::new(),
-            unacknowledged: BTreeSet::new(),
-            begun: BTreeMap::new(),
-            unrecorded: BTreeSet::new(),
-            is_ahead: false,
-            overtaken: BTreeSet::new(),
-            in_flight: Vec::new(),
-            runs: Vec::new(),
-            chance_failures: BTreeMap::new(),
-            backup: None,
-            sent_at_ms: VecDeque::new(),
-            reused_ms: VecDeque::new(),
-        };
-        node.begin_run(true);
-        node
+impl Node<NodeState> {
+    /// Its latest session.
+    pub(super) fn session(&self) -> SessionId {
+        self.routes[RELAY].session
     }
 
-    /// Marks the run and notes it in the store, as the shell does before it connects.
-    pub(super) fn begin_run(&mut self, is_noted: bool) {
-        let marker = RunMarker::generate(&mut self.rng);
-        self.device.handle_runs(marker, self.markers.clone());
-        if is_noted {
-            self.markers.insert(marker);
-        }
+    pub(super) fn is_up(&self) -> bool {
+        self.routes[RELAY].is_open()
+    }
+
+    /// Whether the network keeps it from the relay.
+    pub(super) fn is_cut(&self) -> bool {
+        self.routes[RELAY].reach == Reach::Cut
     }
 
     /// A commit follows: it is synced, with all before it, or may be lost with the power.
@@ -139,39 +83,19 @@ impl Node {
         if is_synced {
             self.synced = None;
         } else {
-            self.synced.get_or_insert_with(|| self.disk.clone());
+            self.state.synced.get_or_insert_with(|| self.disk.clone());
         }
     }
 
-    /// The process is gone; the next one reads the disk, which may be full at that moment.
-    pub(super) fn restart(&mut self, now_ms: u64, is_full: bool, mutation: Option<Mutation>) {
+    /// Forgets what only the process knew, and what it hadn't synced.
+    pub(super) fn lose_memory(&mut self) {
         if let Some(synced) = self.synced.take() {
             self.disk = synced;
         }
-        let mut late = None;
-        match mutation {
-            Some(Mutation::LeftSendsNotFinished) => drop(self.disk.take_sends_left()),
-            Some(Mutation::LeftSendsFinishedTooLate) => {
-                let left = self.disk.take_sends_left();
-                let numbers = left.keys().map(|number| Change::SequenceSaved(*number));
-                self.disk.commit(numbers.collect());
-                late = Some(left);
-            }
-            // They wait for the next write.
-            _ if is_full => {}
-            _ => self.disk.finish_sends_left(),
-        }
-        self.is_up = false;
-        self.in_flight.clear();
         self.runs.clear();
         self.taken.clear();
         self.begun.clear();
         self.unrecorded.clear();
         self.is_ahead = false;
-        let clock_ms = now_ms.saturating_add_signed(self.skew_ms);
-        self.device = self.disk.start(self.mode, clock_ms);
-        if let Some(late) = late {
-            self.disk.finish_late(late);
-        }
     }
 }

@@ -6,9 +6,12 @@ use sealpost_engine::core::issue::{DeliveryIssue, SendFailure};
 use sealpost_engine::core::message::DeliveryState;
 use sealpost_relay::store::BlobId;
 
-use super::model::{Sent, Verdict};
+use super::model::Sent;
 use super::plan::Faults;
-use super::world::{DAY_MS, World};
+use super::scenario::{RELAY, World};
+use crate::simulations::world::Verdict;
+use crate::simulations::world::clock::DAY_MS;
+use crate::simulations::world::network::Reach;
 
 /// Rounds of a second after which a history that goes on is taken never to end.
 const ROUNDS_MAX: usize = 3_000;
@@ -32,7 +35,7 @@ impl World {
         self.write_promised()?;
         let has_newer = self.nodes.iter().any(|node| node.version > 1);
         for index in 0..self.nodes.len() {
-            self.nodes[index].is_cut = false;
+            self.set_reach(index, Reach::Up);
             if has_newer {
                 self.upgrade(index)?;
             }
@@ -47,7 +50,7 @@ impl World {
         let mut pause_ms = 1_000;
         for round in 0..rounds {
             for index in 0..self.nodes.len() {
-                if !self.nodes[index].is_up {
+                if !self.nodes[index].is_up() {
                     self.connect(index)?;
                 }
                 self.answer(index)?;
@@ -74,7 +77,7 @@ impl World {
     }
 
     fn is_quiet(&self) -> bool {
-        self.relay.late.is_empty()
+        self.late.is_empty()
             && self.nodes.iter().all(|node| {
                 !node.is_ahead
                     && node.in_flight.is_empty()
@@ -83,9 +86,8 @@ impl World {
                     && (node.mode.keeps_copies() || node.disk.entries.is_empty())
                     && !node.disk.has_sends_left()
                     && node.device.inbox_waiting() == 0
-                    && self
-                        .relay
-                        .next(node.noise, BlobId::START, self.now_ms)
+                    && self.relays[RELAY]
+                        .next(node.keys.noise, BlobId::START, self.now_ms)
                         .is_none()
             })
     }
@@ -95,7 +97,10 @@ impl World {
     fn awaits_confirmation(&self) -> bool {
         self.nodes.iter().enumerate().any(|(from, node)| {
             node.disk.entries.keys().any(|(_, recipient)| {
-                let to = self.nodes.iter().position(|node| node.noise == *recipient);
+                let to = self
+                    .nodes
+                    .iter()
+                    .position(|node| node.keys.noise == *recipient);
                 to.is_none_or(|to| {
                     self.nodes[to].mode.has_roster() && !self.has_copied_end(from, to)
                 })

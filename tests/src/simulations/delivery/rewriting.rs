@@ -7,9 +7,10 @@ use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::message_id::MessageId;
 
 use super::events::name;
-use super::model::{Sent, Verdict};
+use super::model::Sent;
 use super::mutation::Mutation;
-use super::world::{World, app_message};
+use super::scenario::{World, app_message};
+use crate::simulations::world::Verdict;
 
 impl World {
     /// Two messages whose calls are settled together: no row goes before the others.
@@ -24,7 +25,7 @@ impl World {
             node.sent_at_ms.push_back(sent.sent_at_ms);
             self.sending.push((id, sent));
         }
-        self.step(index).map(|_| ())
+        self.step(index)
     }
 
     /// Sends a message once more to those at which it failed.
@@ -43,17 +44,17 @@ impl World {
         let recipients: BTreeSet<usize> = self
             .nodes
             .iter()
-            .filter(|node| handle.failed.contains(&node.signing.member_id()))
+            .filter(|node| handle.failed.contains(&node.keys.signing.member_id()))
             .map(|node| node.device_of)
             .collect();
         let mut sent = Sent {
             author: index,
-            sent_at_ms: self.clock(index),
+            sent_at_ms: self.clock_ms(index),
             again: Some((root, recipients)),
             ..self.model.sent[&root].clone()
         };
         // Often the cause is gone by then.
-        if self.hits(700) {
+        if self.hits_per_mille(700) {
             sent.malformed_at.clear();
         }
         if self.is(Mutation::RetryUnderNewAppMessageId) {
@@ -65,9 +66,9 @@ impl World {
             .device
             .handle_retry(handle, sent.sent_at_ms)
             .map_err(|error| format!("retry fails: {error}"))?;
-        self.note(|| format!("{index} sends {} once more as {}", name(&root), name(&id)));
+        self.note(|_| format!("{index} sends {} once more as {}", name(&root), name(&id)));
         self.sending.push((id, sent));
-        self.step(index).map(|_| ())
+        self.step(index)
     }
 
     /// Deletes a message, be it an own one or another's.
@@ -76,7 +77,7 @@ impl World {
         if self.model.is_copied(device) {
             return Ok(());
         }
-        if self.hits(300) {
+        if self.hits_per_mille(300) {
             return self.delete_received(index);
         }
         let Some((position, root)) = self.pick_own(index, false) else {
@@ -90,14 +91,16 @@ impl World {
         if self.is(Mutation::DeletedThoughItLeft) {
             handle.has_left = false;
         }
-        self.note(|| format!("{index} deletes {}, left: {has_left}", name(&root)));
+        self.note(|_| format!("{index} deletes {}, left: {has_left}", name(&root)));
         let node = &mut self.nodes[index];
         node.device.handle_delete_message(handle);
-        if !self.step(index)? {
+        if !self.try_step(index)? {
             return Ok(());
         }
         let node = &self.nodes[index];
-        let is_queued = ids.iter().any(|id| node.disk.is_queued(&node.signing, id));
+        let is_queued = ids
+            .iter()
+            .any(|id| node.disk.is_queued(&node.keys.signing, id));
         // Only the outbox knows that a copy has left which shows as failed by now, or which waits
         // again because its prekey was replaced in flight.
         let mut fates = self.model.fates.iter();
@@ -128,9 +131,9 @@ impl World {
         let Some(handle) = self.nodes[index].disk.message_handle(position) else {
             return Ok(());
         };
-        self.note(|| format!("{index} deletes {}, another's", name(&id)));
+        self.note(|_| format!("{index} deletes {}, another's", name(&id)));
         self.nodes[index].device.handle_delete_message(handle);
-        self.step(index).map(|_| ())
+        self.step(index)
     }
 
     /// Whether the author knows that a copy has left, or may have at this moment.
@@ -146,7 +149,7 @@ impl World {
         };
         // The first part of a split wrapper doesn't reveal its message.
         let is_splitting = |id: &MessageId| {
-            let mut members = self.nodes.iter().map(|to| to.signing.member_id());
+            let mut members = self.nodes.iter().map(|to| to.keys.signing.member_id());
             self.model.sent[id].is_large && members.any(|to| node.device.is_sending(id, &to))
         };
         is_there
@@ -180,7 +183,7 @@ impl World {
     /// The device whose inbox it is.
     pub(super) fn device_at(&self, noise: NoisePublic) -> usize {
         let mut nodes = self.nodes.iter();
-        let found = nodes.find(|node| node.noise == noise);
+        let found = nodes.find(|node| node.keys.noise == noise);
         found.map_or(usize::MAX, |node| node.device_of)
     }
 }

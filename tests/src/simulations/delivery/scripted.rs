@@ -7,11 +7,12 @@ use sealpost_engine::core::issue::DeliveryIssue;
 use sealpost_engine::core::status::Status;
 
 use super::junk_flood::JunkFlood;
-use super::model::Verdict;
 use super::mutation::Mutation;
 use super::plan::{Faults, Kind, Plan, SMALL_STORE_BYTES};
-use super::world::{DAY_MS, World};
+use super::scenario::{RELAY, World};
 use crate::simulations::Mode;
+use crate::simulations::world::Verdict;
+use crate::simulations::world::clock::DAY_MS;
 use crate::simulations::world::relay::RelayPlan;
 
 fn world(kind: Kind, devices: usize, faults: Faults, relay: RelayPlan) -> World {
@@ -29,7 +30,7 @@ fn world_in(mode: Mode, kind: Kind, devices: usize, faults: Faults, relay: Relay
         faults,
         relay,
     };
-    let mut world = World::of_plan(plan, ChaCha8Rng::seed_from_u64(1), None, false);
+    let mut world = World::of_plan(plan, ChaCha8Rng::seed_from_u64(1), None);
     for index in 0..devices {
         world.connect(index).expect("it connects");
     }
@@ -92,15 +93,14 @@ fn end_group_despite_full_inbox(mode: Mode) {
     let mut world = world_in(mode, Kind::Destroyed, 3, Faults::NONE, relay);
     world.mutation = Some(Mutation::NoDeliveryTokens);
     world.is_ending = true;
-    world.nodes[1].is_cut = true;
-    world.cut(1).expect("it is away");
-    let clock_ms = world.clock(0);
+    world.go_offline(1).expect("it is away");
+    let clock_ms = world.clock_ms(0);
     world.nodes[0]
         .device
         .handle_destroy(clock_ms)
         .expect("it is a member");
     world.step(0).expect("it is told");
-    let gone = world.nodes[2].noise;
+    let gone = world.nodes[2].keys.noise;
     for _ in 0..20 {
         for index in [0, 2] {
             world.answer(index).expect("it is stored");
@@ -108,7 +108,10 @@ fn end_group_despite_full_inbox(mode: Mode) {
         }
     }
     assert_eq!(world.nodes[2].device.status(), Status::NotJoined);
-    while world.relay.push(gone, b"to nobody", world.now_ms).is_ok() {}
+    while world.relays[RELAY]
+        .push(gone, b"to nobody", world.now_ms)
+        .is_ok()
+    {}
     let before_ms = world.now_ms;
     world.settle().expect("it ends in the end");
     let days = (world.now_ms - before_ms) / DAY_MS;
@@ -156,7 +159,7 @@ fn a_copy_notices_the_original_whose_clock_is_behind() {
     }
     world.wait(60_000).expect("time passes");
     world.copy(0).expect("it is copied");
-    world.nodes[0].skew_ms -= DAY_MS.cast_signed();
+    world.nodes[0].clock_error_ms -= DAY_MS.cast_signed();
     for _ in 0..20 {
         for index in [2, 0] {
             world.answer(index).expect("it is stored");
@@ -176,7 +179,7 @@ fn delete_half_delivered_text(mutation: Option<Mutation>) -> Verdict {
     let mut world = world(Kind::Busy, 3, Faults::NONE, RelayPlan::default());
     world.mutation = mutation;
     world.send_plain_text()?;
-    let unreached = world.nodes[2].noise;
+    let unreached = world.nodes[2].keys.noise;
     world.nodes[0]
         .in_flight
         .retain(|batch| batch[0].recipient != unreached);

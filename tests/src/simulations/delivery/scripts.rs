@@ -1,18 +1,18 @@
 //! The events that are specific to each kind of history: upgrades, restored and copied stores,
 //! floods, exact age and expiry boundaries, and the end of the group.
 
-use rand_chacha::ChaCha8Rng;
-use rand_core::{RngCore as _, SeedableRng as _};
 use sealpost_engine::core::status::Status;
 use sealpost_protocol::limit::{OUTBOX_LIFE_MS, RELAY_LIFE_MS_MAX, REPLAY_WINDOW_MS};
 
 use super::blob::set_version;
 use super::events::digest_of;
-use super::model::Verdict;
 use super::mutation::Mutation;
-use super::node::{Backup, Node};
+use super::node::Backup;
 use super::plan::Faults;
-use super::world::{DAY_MS, HOUR_MS, World};
+use super::scenario::World;
+use crate::simulations::world::Verdict;
+use crate::simulations::world::clock::{DAY_MS, HOUR_MS};
+use crate::simulations::world::network::Reach;
 
 impl World {
     /// The device's program is replaced by one that speaks the newer version.
@@ -23,7 +23,7 @@ impl World {
         }
         // It reads the same bytes; here they stand for them with the version turned back.
         let mut names = Vec::new();
-        for (_, mut envelope) in self.relay.waiting(node.noise, self.now_ms) {
+        for (_, mut envelope) in self.inbox(index) {
             let held = digest_of(&envelope);
             set_version(&mut envelope, 1);
             names.push((held, digest_of(&envelope)));
@@ -48,20 +48,18 @@ impl World {
             node.sent_at_ms.clear();
             node.backup = Some(Backup {
                 disk: node.disk.clone(),
-                markers: node.markers.clone(),
                 shown,
                 place,
             });
             return Ok(());
         };
-        self.note(|| format!("{index} is restored"));
+        self.note(|_| format!("{index} is restored"));
         // That takes a while: a clock never shows the same millisecond again.
         let ms = 1 + self.below(60_000) as u64;
         self.wait(ms)?;
         self.model.rewind(index, &backup.shown, backup.place);
         let node = &mut self.nodes[index];
         node.disk = backup.disk;
-        node.markers = backup.markers;
         node.synced = None;
         self.crash(index)?;
         if self.is(Mutation::SequenceReusedAfterRestore) {
@@ -94,13 +92,14 @@ impl World {
         let faults = std::mem::replace(&mut self.faults, Faults::NONE);
         let originals = self.fill_mixed_inbox()?;
         for _ in 0..3 {
-            self.faults = if self.hits(500) { faults } else { Faults::NONE };
+            self.faults = if self.hits_per_mille(500) {
+                faults
+            } else {
+                Faults::NONE
+            };
             for _ in 0..60 + self.below(80) {
                 let envelope = &originals[self.below(originals.len())];
-                let recipient = self.nodes[1].noise;
-                if self.relay.push(recipient, envelope, self.now_ms).is_ok() {
-                    self.note_stored(envelope)?;
-                }
+                self.store_blob(self.nodes[1].keys.noise, envelope)?;
             }
             self.read_inbox(1)?;
             match self.below(4) {
@@ -116,7 +115,7 @@ impl World {
 
     /// Puts a run marker, a readable message and newer ones in the inbox of device 1, and
     /// returns their envelopes.
-    fn fill_mixed_inbox(&mut self) -> Result<Vec<Vec<u8>>, String> {
+    fn fill_mixed_inbox(&mut self) -> Verdict<Vec<Vec<u8>>> {
         self.answer(1)?;
         self.send(0)?;
         for _ in 0..2 {
@@ -129,8 +128,7 @@ impl World {
             self.answer(0)?;
             self.answer(0)?;
         }
-        let inbox = self.relay.waiting(self.nodes[1].noise, self.now_ms);
-        Ok(inbox.into_values().collect())
+        Ok(self.inbox(1).into_values().collect())
     }
 
     /// Connects a device, and lets it read its inbox if it sends only after that.
@@ -144,13 +142,11 @@ impl World {
 
     /// Delivers the inbox to a device, and reconnects it once if it isn't connected.
     fn read_inbox(&mut self, index: usize) -> Verdict {
-        if !self.nodes[index].is_up {
+        if !self.nodes[index].is_up() {
             self.connect(index)?;
         }
         loop {
-            let node = &self.nodes[index];
-            let next = self.relay.next(node.noise, node.cursor, self.now_ms);
-            if !node.is_up || next.is_none() {
+            if !self.nodes[index].is_up() || self.next_blob(self.home(index)).is_none() {
                 return self.commit_ahead(index);
             }
             self.deliver(index)?;
@@ -161,9 +157,9 @@ impl World {
     /// Sets a device's clock ahead until its timers have fired, then back.
     fn jump_clock(&mut self, index: usize, ms: u64) -> Verdict {
         self.commit_ahead(index)?;
-        self.nodes[index].skew_ms += ms.cast_signed();
+        self.nodes[index].clock_error_ms += ms.cast_signed();
         self.wait(1)?;
-        self.nodes[index].skew_ms -= ms.cast_signed();
+        self.nodes[index].clock_error_ms -= ms.cast_signed();
         Ok(())
     }
 
@@ -175,25 +171,23 @@ impl World {
         let off_hours = self.below(90) as i64 - 45;
         let age_ms = REPLAY_WINDOW_MS.saturating_add_signed(off_hours * HOUR_MS.cast_signed());
         let skew_ms = age_ms - on_relay_ms - in_outbox_ms;
-        self.nodes[0].skew_ms = self.nodes[1].skew_ms - skew_ms.cast_signed();
+        self.nodes[0].clock_error_ms = self.nodes[1].clock_error_ms - skew_ms.cast_signed();
         let faults = std::mem::replace(&mut self.faults, Faults::NONE);
-        self.nodes[1].is_cut = true;
-        self.cut(1)?;
-        self.nodes[0].is_cut = true;
-        self.cut(0)?;
+        self.go_offline(1)?;
+        self.go_offline(0)?;
         for _ in 0..3 {
             self.send(0)?;
         }
         self.answer(0)?;
         self.wait(in_outbox_ms)?;
-        self.nodes[0].is_cut = false;
+        self.set_reach(0, Reach::Up);
         self.connect_to_send(0)?;
         for _ in 0..12 {
             self.answer(0)?;
             self.wait(100)?;
         }
         self.wait(on_relay_ms)?;
-        self.nodes[1].is_cut = false;
+        self.set_reach(1, Reach::Up);
         self.connect(1)?;
         for _ in 0..6 {
             self.deliver(1)?;
@@ -207,10 +201,9 @@ impl World {
     pub(super) fn destroy(&mut self) -> Verdict {
         self.is_ending = true;
         for index in 0..self.nodes.len() {
-            self.nodes[index].is_cut = true;
-            self.cut(index)?;
+            self.go_offline(index)?;
         }
-        let clock_ms = self.clock(0);
+        let clock_ms = self.clock_ms(0);
         self.nodes[0]
             .device
             .handle_destroy(clock_ms)
@@ -235,18 +228,15 @@ impl World {
         if self.nodes.len() > self.plan.devices {
             return Ok(());
         }
-        self.note(|| format!("{index} is copied"));
+        self.note(|_| format!("{index} is copied"));
         self.model.copy(index);
-        let own = ChaCha8Rng::seed_from_u64(self.rng.next_u64());
-        let original = &self.nodes[index];
-        let (disk, skew_ms) = (original.disk.clone(), original.skew_ms);
-        let (markers, version) = (original.markers.clone(), original.version);
-        let mut copy = Node::new(index, (disk, original.mode), own, skew_ms, self.now_ms);
-        copy.version = version;
-        copy.markers.extend(markers);
-        copy.begin_run(true);
-        self.nodes.push(copy);
-        self.connect(self.nodes.len() - 1)
+        let (original, copy) = (&self.nodes[index], self.nodes.len());
+        let (disk, version) = (original.disk.clone(), original.version);
+        self.add_node(index, disk, original.mode, original.clock_error_ms);
+        self.nodes[copy].version = version;
+        // The copy has had one run of its own before it first connects.
+        self.start(copy);
+        self.connect(copy)
     }
 
     /// Messages that reach the end of a life to the millisecond, and those beside them.
@@ -254,8 +244,7 @@ impl World {
         let faults = std::mem::replace(&mut self.faults, Faults::NONE);
         let beside = |world: &mut Self| world.below(3) as i64 - 1;
         for index in 0..2 {
-            self.nodes[index].is_cut = true;
-            self.cut(index)?;
+            self.go_offline(index)?;
         }
         for _ in 0..3 {
             self.send(0)?;
@@ -271,7 +260,7 @@ impl World {
         let sweep_ms = self.below(7_200_000) as u64;
         self.wait(in_outbox_ms - sweep_ms)?;
         self.wait(sweep_ms)?;
-        self.nodes[0].is_cut = false;
+        self.set_reach(0, Reach::Up);
         self.connect_to_send(0)?;
         for _ in 0..4 {
             self.answer(0)?;
@@ -288,8 +277,8 @@ impl World {
         };
         let lived_ms = in_outbox_ms + 3 + on_relay_ms;
         let behind_ms = age_ms.cast_signed() - lived_ms.cast_signed();
-        self.nodes[1].skew_ms = self.nodes[0].skew_ms + behind_ms;
-        self.nodes[1].is_cut = false;
+        self.nodes[1].clock_error_ms = self.nodes[0].clock_error_ms + behind_ms;
+        self.set_reach(1, Reach::Up);
         self.connect(1)?;
         for _ in 0..4 {
             self.deliver(1)?;

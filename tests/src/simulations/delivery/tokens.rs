@@ -1,12 +1,13 @@
 //! What the engine's registrar does around the machine: it registers delivery tokens, and repeats
 //! a refused push with one.
 
-use sealpost_engine::core::step::{Push, PushOutcome};
+use sealpost_engine::core::step::Push;
 use sealpost_protocol::access::DeliveryToken;
 
-use super::model::Verdict;
 use super::mutation::Mutation;
-use super::world::World;
+use super::scenario::{RELAY, World};
+use crate::simulations::world::Verdict;
+use crate::simulations::world::network::Report;
 use crate::simulations::world::relay::RELAY_KEY;
 
 impl World {
@@ -14,7 +15,7 @@ impl World {
     pub(super) fn register(&mut self, index: usize) -> Verdict {
         let ignores_changes = self.is(Mutation::DeliveryTokenNotRevoked);
         let node = &mut self.nodes[index];
-        if !node.mode.has_roster() || !node.is_up || node.is_cut {
+        if !node.mode.has_roster() || !node.is_up() || node.is_cut() {
             return Ok(());
         }
         let plan = node.device.access_plan(RELAY_KEY);
@@ -23,7 +24,7 @@ impl World {
             return Ok(());
         }
         let tokens = plan.delivery_tokens(&node.device.secrets().noise);
-        let registered = self.relay.set_delivery_tokens(node.noise, &tokens);
+        let registered = self.relays[RELAY].set_delivery_tokens(node.keys.noise, &tokens);
         registered.map_err(|rejection| format!("delivery tokens are rejected: {rejection}"))?;
         node.device.handle_registration(None);
         node.registered = Some(plan);
@@ -36,16 +37,16 @@ impl World {
         &mut self,
         index: usize,
         push: &Push,
-        first: PushOutcome,
-    ) -> Result<Option<PushOutcome>, String> {
+        first: Report,
+    ) -> Verdict<Option<Report>> {
         let node = &self.nodes[index];
-        let is_temporary = matches!(first, PushOutcome::Refused(why) if !why.is_permanent());
+        let is_temporary = matches!(first, Report::Refused(why) if !why.is_permanent());
         if !is_temporary || !node.mode.has_roster() || self.is(Mutation::NoDeliveryTokens) {
             return Ok(None);
         }
         let sender = &node.device.secrets().noise;
         let token = DeliveryToken::to_recipient(sender, &push.recipient, &RELAY_KEY);
         let second = self.outcome(index, push, token.as_ref())?;
-        Ok(Some(second).filter(|outcome| *outcome != PushOutcome::Unanswered))
+        Ok(Some(second).filter(|outcome| *outcome != Report::Unanswered))
     }
 }

@@ -1,8 +1,8 @@
 //! The faults of networks, relays and devices, and their end.
 
-use super::judge::Verdict;
-use super::network::{Path, Reach};
-use super::world::World;
+use super::scenario::World;
+use crate::simulations::world::Verdict;
+use crate::simulations::world::network::{Path, Reach};
 
 /// How long a closing program waits at most for the answers to its last pushes.
 const CLOSING_MS_MAX: u64 = 1_000;
@@ -42,7 +42,8 @@ impl World {
     /// Starts every device and ends every fault, but cuts off the relays that aren't `reachable`.
     pub(super) fn stop_faults(&mut self, reachable: &[usize]) -> Verdict {
         self.note(|_| format!("* the faults stop, with the relays {reachable:?} reachable"));
-        (self.crash_percent, self.announcement_loss_percent) = (0, 0);
+        self.crash_percent = 0;
+        self.announcement_loss_percent = 0;
         for relay in &mut self.relays {
             relay.refusal_percent = 0;
         }
@@ -83,9 +84,7 @@ impl World {
 
     pub(super) fn kill(&mut self, index: usize) -> Verdict {
         self.note(|_| format!("* d{index} stops"));
-        let node = &mut self.nodes[index];
-        node.close_connections();
-        (node.is_running, node.wakeup_ms) = (false, None);
+        self.nodes[index].stop();
         self.apply_reach()
     }
 

@@ -31,11 +31,9 @@ use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::wrapper::WHOLE_OVERHEAD_BYTES_MAX;
 
 pub(super) use self::secrecy::Theft;
-use super::network::Path;
-use super::world::World;
-
-/// The error describes the rule that was broken.
-pub(super) type Verdict<T = ()> = Result<T, String>;
+use super::scenario::World;
+use crate::simulations::world::Verdict;
+use crate::simulations::world::network::Path;
 
 /// A sender and a recipient.
 pub(super) type Pair = (usize, usize);
@@ -93,8 +91,9 @@ impl World {
             Change::RelayListSaved(_) => {
                 let routes = self.nodes[node].device.relay_routes().iter();
                 for route in routes.filter(|route| route.role != RelayRole::Active) {
-                    self.account.ended.insert(self.relay_of(route.key));
-                    self.account.has_dropped |= route.role == RelayRole::Dropped;
+                    let relay = self.relay_of(route.key);
+                    self.scenario.account.ended.insert(relay);
+                    self.scenario.account.has_dropped |= route.role == RelayRole::Dropped;
                 }
             }
             Change::IssueAdded { issue, .. } if !self.has_cause(node, issue) => {
@@ -139,9 +138,8 @@ impl World {
     pub(super) fn judge_pushes(&mut self, path: Path, pushes: &[Push]) -> Verdict {
         let recipient = pushes[0].recipient;
         let to = self.node_of(recipient);
-        self.account
-            .last_push_ms
-            .insert((path.node, to), self.now_ms);
+        let last_push_ms = &mut self.scenario.account.last_push_ms;
+        last_push_ms.insert((path.node, to), self.now_ms);
         let first = self.wiretap.blobs.len();
         for push in pushes {
             self.record_blob((path.node, to), &push.envelope);
@@ -176,8 +174,8 @@ impl World {
             if !self.can_talk(pair, reachable) {
                 continue;
             }
-            let shown = self.account.shown.get(&pair);
-            for (number, text) in &self.account.texts {
+            let shown = self.scenario.account.shown.get(&pair);
+            for (number, text) in &self.scenario.account.texts {
                 if text.author == from && self.is_owed(text, to) {
                     self.history.deliveries += 1;
                     if shown.is_none_or(|shown| !shown.contains(number)) {
@@ -309,7 +307,7 @@ impl World {
     }
 
     fn keeps_copy(&self, (from, to): Pair) -> bool {
-        let mut copies = self.nodes[from].rows.entries.values();
+        let mut copies = self.nodes[from].disk.entries.values();
         copies.any(|recipient| *recipient == self.nodes[to].keys)
     }
 }

@@ -1,13 +1,14 @@
 //! The faults that put prekeys out of step: restored stores, wrong clocks, lost announcements,
 //! stale copies and junk.
 
+use sealpost_engine::core::rows::Rows;
 use sealpost_engine::core::step::Push;
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::wrapper::{PrekeySecret, wrap};
 
-use super::DAY_MS;
-use super::judge::Verdict;
-use super::world::World;
+use super::scenario::World;
+use crate::simulations::world::Verdict;
+use crate::simulations::world::clock::DAY_MS;
 
 /// How wrong a clock can be. A jump of twice as much doesn't yet make the outbox expire.
 const CLOCK_ERROR_MS_MAX: u64 = 10 * DAY_MS;
@@ -33,7 +34,7 @@ impl World {
             8 => {
                 self.note(|_| format!("* r{relay} returns with stale copies"));
                 let count = self.below(STALE_BLOBS_MAX);
-                self.relays[relay].inboxes.repeat_last(count, self.now_ms);
+                self.relays[relay].repeat_last(count, self.now_ms);
             }
             _ => self.push_junk(),
         }
@@ -44,8 +45,8 @@ impl World {
     /// then repeat them, with or without prekeys.
     pub(super) fn back_up(&mut self, index: usize) {
         let node = &mut self.nodes[index];
-        if node.is_current() && node.rows.sequence <= self.now_ms {
-            node.backup = Some(node.rows.clone());
+        if node.is_current() && node.disk.sequence <= self.now_ms {
+            node.backup = Some(Rows::clone(&node.disk));
             self.note(|_| format!("* d{index} is backed up"));
         }
     }
@@ -59,10 +60,10 @@ impl World {
         self.run_for(RESTORE_MS)?;
         self.note(|_| format!("* d{index} is restored"));
         let node = &mut self.nodes[index];
-        (node.rows, node.clock_error_ms) = (backup, 0);
+        (*node.disk, node.clock_error_ms) = (backup, 0);
         // This rules out repeated numbers if the clock is set back before the next message.
-        node.rows.sequence = self.now_ms;
-        node.prekeys_before_restore = self.wiretap.keys.prekeys.len();
+        node.disk.sequence = self.now_ms;
+        node.prekeys_before_restore = self.keys.prekeys.len();
         self.excuse_restore(index);
         self.start(index);
         self.apply_reach()
@@ -95,7 +96,7 @@ impl World {
             for blob in [junk.whole(), junk.split().1] {
                 for relay in &mut self.relays {
                     // A full inbox refuses it.
-                    let _ = relay.inboxes.push(to, &blob, self.now_ms);
+                    let _ = relay.push(to, &blob, self.now_ms);
                 }
             }
         }

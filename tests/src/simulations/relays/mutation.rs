@@ -7,10 +7,10 @@ use sealpost_engine::core::step::{Change, Push};
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::envelope::{MessageTag, OpenedEnvelope, Sealing, seal};
 
-use super::judge::Verdict;
-use super::network::Path;
-use super::world::World;
+use super::scenario::World;
+use crate::simulations::world::Verdict;
 use crate::simulations::world::key_log::open;
+use crate::simulations::world::network::Path;
 
 /// The fields of an app message with which members compare and repair their state.
 const REPAIR_FIELDS: RangeInclusive<usize> = 27..=30;
@@ -54,7 +54,7 @@ impl World {
         let body = without_repair_fields(&opened.body)
             .filter(|body| opened.tag == MessageTag::Sync && *body != opened.body)?;
         let sealing = Sealing {
-            author: &self.nodes[from].rows.secrets.signing,
+            author: &self.nodes[from].disk.secrets.signing,
             recipient: &push.recipient,
             sequence: opened.sequence,
             timestamp_ms: opened.timestamp_ms,
@@ -94,7 +94,7 @@ impl World {
         };
         for node in 0..self.nodes.len() {
             self.nodes[node]
-                .rows
+                .disk
                 .roster
                 .prekeys
                 .values_mut()
@@ -106,7 +106,7 @@ impl World {
 
     /// Alters the changes that a device is about to commit.
     pub(super) fn mutate_changes(&self, node: usize, changes: &mut [Change]) {
-        let stored = &self.nodes[node].rows.roster.prekeys;
+        let stored = &self.nodes[node].disk.roster.prekeys;
         for change in changes {
             if let (Some(Mutation::NeverErases), Change::PrekeysSaved { prekeys, .. }) =
                 (self.mutation, change)

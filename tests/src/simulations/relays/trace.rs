@@ -13,17 +13,11 @@ use sealpost_protocol::internal::repair::RepairFields;
 use sealpost_protocol::manifest::SignedManifest;
 
 use super::judge::number_of;
-use super::wiretap::Wiretap;
-use super::world::{START_MS, World};
+use super::scenario::World;
+use crate::simulations::world::clock::START_MS;
+use crate::simulations::world::key_log::KeyLog;
 
 impl World {
-    pub(super) fn note(&mut self, line: impl FnOnce(&Self) -> String) {
-        if self.is_logged {
-            let line = format!("{:>10} ms  {}", self.now_ms - START_MS, line(self));
-            self.history.log.push(line);
-        }
-    }
-
     pub(super) fn note_change(&mut self, node: usize, change: &Change) {
         match change {
             Change::MessageStored(row) => {
@@ -62,7 +56,7 @@ impl World {
                 });
             }
             let mut kept = vec![Vec::new(); self.nodes.len()];
-            for (sequence, to) in self.nodes[node].rows.entries.keys() {
+            for (sequence, to) in self.nodes[node].disk.entries.keys() {
                 kept[self.node_of(*to)].push(*sequence);
             }
             for (to, kept) in kept.iter().enumerate().filter(|(_, kept)| !kept.is_empty()) {
@@ -73,7 +67,7 @@ impl World {
 
     /// Lists a device's manifests as `version:issuer[members]`.
     fn describe_manifests(&self, node: usize) -> String {
-        let stored = self.nodes[node].rows.membership.iter();
+        let stored = self.nodes[node].disk.membership.iter();
         let known = stored.flat_map(|of| of.manifests.values());
         let mut manifests = Vec::from_iter(known.map(|known| &known.manifest));
         manifests.sort_by_key(|manifest| manifest.version());
@@ -98,7 +92,7 @@ impl World {
         let what = match opened.tag {
             MessageTag::Sync if from == to => "run marker".to_owned(),
             MessageTag::Sync => {
-                describe_body(&Body::decode(&opened.body), &self.wiretap)
+                describe_body(&Body::decode(&opened.body), &self.keys)
                     + &describe_repair(&opened.body)
             }
             MessageTag::GroupManifest => {
@@ -117,7 +111,7 @@ impl World {
     }
 }
 
-fn describe_body(body: &Body, wiretap: &Wiretap) -> String {
+fn describe_body(body: &Body, keys: &KeyLog) -> String {
     match &body.kind {
         BodyKind::Text(_) => format!("text {}", body.id.map_or(0, u128::from_be_bytes)),
         BodyKind::Control(ControlMessage::Copies(CopyControl::Query(sequences, _))) => {
@@ -131,7 +125,7 @@ fn describe_body(body: &Body, wiretap: &Wiretap) -> String {
             )
         }
         BodyKind::Control(ControlMessage::Announcement(stated)) => {
-            let name = |id| wiretap.keys.place_of(id).map(|place| format!("k{place}"));
+            let name = |id| keys.place_of(id).map(|place| format!("k{place}"));
             let offer = stated
                 .prekey
                 .as_ref()

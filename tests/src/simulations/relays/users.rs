@@ -4,17 +4,17 @@
 //! removed device admits and removes nobody, and a remover knows every member.
 
 use sealpost_engine::core::conversation::Receipts;
-use sealpost_engine::core::event::JoinRequestId;
-use sealpost_engine::core::relay_list::{AddedServers, RelayRole};
+use sealpost_engine::core::relay_list::{AddedServers, Hosting, RelayRole};
 use sealpost_engine::core::status::{Connection, Phase};
-use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
-use sealpost_protocol::limit::{BODY_BYTES_LIMIT_MIN, TEXT_BYTES_MAX};
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::key::NoiseSecret;
+use sealpost_protocol::limit::{BODY_BYTES_LIMIT_MIN, BODY_BYTES_MAX, TEXT_BYTES_MAX};
 
-use super::judge::Verdict;
-use super::network::Route;
-use super::node::{Node, Release};
-use super::relay::{Quirk, Relay};
-use super::world::World;
+use super::scenario::{Node, World};
+use crate::simulations::Mode;
+use crate::simulations::world::Verdict;
+use crate::simulations::world::relay::{Relay, RelayPlan};
+use crate::simulations::world::users::SETUP_MS;
 
 const DEVICES_MAX: usize = 5;
 const LATENCY_MS_MAX: u64 = 80;
@@ -25,8 +25,15 @@ const OLD_DEVICE_OF_A_YEAR: usize = 3;
 /// The size of a text that fits the lowest limit of a relay, while its whole wrapper doesn't.
 const MEDIUM_TEXT_BYTES: usize = BODY_BYTES_LIMIT_MIN - 100;
 
-/// Enough time for a pairing or a change of the list while there are no faults.
-const SETUP_MS: u64 = 10_000;
+#[derive(Debug)]
+enum Quirk {
+    /// Refuses pushes temporarily once a few dozen blobs wait.
+    SmallInboxes,
+    /// Has the lowest limit on bodies, and refuses longer texts permanently.
+    SmallBodies,
+    /// Acknowledges every push and stores none.
+    Discards,
+}
 
 impl World {
     /// Pairs the first devices on relay 0, and lists most of the other relays.
@@ -77,8 +84,25 @@ impl World {
             2 | 3 if number > 0 => Some(Quirk::Discards),
             _ => None,
         };
-        let relay = Relay::new(number, host, quirk, &mut self.rng);
-        let batches = relay.has_batches;
+        let mut plan = RelayPlan {
+            body_bytes_max: BODY_BYTES_MAX,
+            ..RelayPlan::default()
+        };
+        match quirk {
+            Some(Quirk::SmallInboxes) => plan.inbox_blobs_max = 40,
+            Some(Quirk::SmallBodies) => plan.body_bytes_max = BODY_BYTES_LIMIT_MIN,
+            Some(Quirk::Discards) => plan.discards = true,
+            None => {}
+        }
+        let name = match host {
+            Some(_) => format!("192.168.1.{}", number + 1),
+            None => format!("relay{number}.example.org"),
+        };
+        let secret = NoiseSecret::generate(&mut self.rng);
+        let address = RelayAddress::new(secret.public(), &name, 7700, 7701).expect("it is valid");
+        let (mut relay, batches) = (Relay::new(address.clone(), plan), self.below(3) > 0);
+        relay.hosting = host.map(|_| Hosting::new(secret, address, None));
+        (relay.host, relay.has_batches) = (host, batches);
         self.note(|_| format!("* r{number}: host {host:?}, quirk {quirk:?}, batches {batches}"));
         self.relays.push(relay);
     }
@@ -86,20 +110,17 @@ impl World {
     pub(super) fn add_node(&mut self, home: usize) -> usize {
         let number = self.nodes.len();
         let is_host = self.relays.iter().any(|relay| relay.host == Some(number));
-        let release = match self.below(10) {
-            _ if self.is_year && number != OLD_DEVICE_OF_A_YEAR => Release::Current,
-            0 if !is_host => Release::V0_1,
-            1 if !is_host => Release::V0_2,
-            _ => Release::Current,
+        let mode = match self.below(10) {
+            _ if self.is_year && number != OLD_DEVICE_OF_A_YEAR => Mode::Shipped,
+            0 if !is_host => Mode::NoRoster,
+            1 if !is_host => Mode::OnDemand,
+            _ => Mode::Shipped,
         };
-        self.note(|_| format!("* d{number}: release {release:?}, home r{home}"));
-        let routes = (0..self.relays.len()).map(|_| Route::new(self.delay_ms(LATENCY_MS_MAX)));
-        let routes = routes.collect();
-        let mut node = Node::new(number, release, home, routes, &mut self.rng);
+        self.note(|_| format!("* d{number}: mode {mode:?}, home r{home}"));
+        self.add_device(mode, home, LATENCY_MS_MAX);
         if self.hits(50) {
-            node.rows.roster.conversation.options.receipts = Receipts::Off;
+            self.nodes[number].disk.roster.conversation.options.receipts = Receipts::Off;
         }
-        self.nodes.push(node);
         number
     }
 
@@ -117,7 +138,7 @@ impl World {
             (3..11, true) => self.change_list(node, relay),
             (3..6, false) => {
                 self.note(|_| format!("* d{node} is upgraded"));
-                self.nodes[node].release = Release::Current;
+                self.nodes[node].mode = Mode::Shipped;
                 self.nodes[node].was_upgraded = true;
                 self.start(node);
             }
@@ -143,19 +164,7 @@ impl World {
             3..6 => MEDIUM_TEXT_BYTES,
             _ => 1,
         };
-        self.write_of_length(node, length);
-    }
-
-    /// Writes a text whose id is a number that grows with each text.
-    pub(super) fn write_of_length(&mut self, node: usize, length: usize) {
-        let message = AppMessage {
-            id: u128::from(self.next_id()).to_be_bytes(),
-            kind: AppMessageKind::Text("a".repeat(length)),
-            via: None,
-        };
-        let (now_ms, device) = (self.clock_ms(node), &mut self.nodes[node].device);
-        let written = device.handle_compose(message.encode(), None, now_ms);
-        written.expect("a member can write");
+        self.write_text(node, length);
     }
 
     /// Flips the switch of the device's own relay, or adds, prefers or retires a server.
@@ -204,30 +213,10 @@ impl World {
         }
     }
 
-    pub(super) fn pair(&mut self, admitter: usize, joiner: usize) -> Verdict {
-        self.note(|_| format!("* d{admitter} invites d{joiner}"));
-        let (now_ms, device) = (self.clock_ms(admitter), &mut self.nodes[admitter].device);
-        let token = device.handle_start_pairing(now_ms, &mut self.rng);
-        let token = token.expect("a member can invite");
-        self.start(joiner);
-        self.drive(joiner)?;
-        let joined = self.nodes[joiner].device.handle_join(&token, self.now_ms);
-        joined.expect("the token is another device's");
-        self.drive(joiner)
-    }
-
-    pub(super) fn accept(&mut self, node: usize, request: JoinRequestId) {
-        if self.is_year || self.members().contains(&node) {
-            let (now_ms, device) = (self.clock_ms(node), &mut self.nodes[node].device);
-            let result = device.handle_accept(request, now_ms, &mut self.rng);
-            self.note(|_| format!("* d{node} accepts the request: {result:?}"));
-        }
-    }
-
     /// Removes another member, unless the dialog warns that no relay would be left.
     pub(super) fn remove(&mut self, node: usize) {
         let mut members = self.members();
-        let has_joined = |member: &usize| self.nodes[*member].rows.phase == Phase::Member;
+        let has_joined = |member: &usize| self.nodes[*member].disk.phase == Phase::Member;
         if members.len() < 3 || self.view_of(node) != members || !members.iter().all(has_joined) {
             return;
         }

@@ -1,4 +1,4 @@
-//! The record of all traffic, and of every prekey that a device has ever stored.
+//! The record of all traffic.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,8 +10,8 @@ use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::wrapper::PrekeySecret;
 
 use super::judge::Pair;
-use super::world::World;
-use crate::simulations::world::key_log::{KeyLog, open};
+use super::scenario::World;
+use crate::simulations::world::key_log::open;
 
 #[derive(Default)]
 pub(super) struct Wiretap {
@@ -20,7 +20,6 @@ pub(super) struct Wiretap {
     /// The announcements with a prekey among them, each with the place of the recipient's prekey
     /// that it confirms.
     pub(super) announcements: BTreeMap<Pair, BTreeSet<(MessageId, Option<usize>)>>,
-    pub(super) keys: KeyLog,
 }
 
 /// A blob that has left its sender, whether or not a relay has stored it.
@@ -28,17 +27,11 @@ pub(super) struct Recorded {
     pub(super) pair: Pair,
     pub(super) bytes: Vec<u8>,
     pub(super) is_text: bool,
-    /// For a wrapper, the place of its prekey in [`KeyLog::prekeys`].
+    /// For a wrapper, the place of its prekey in the key log.
     pub(super) prekey: Option<usize>,
 }
 
 impl World {
-    /// Records the new secrets in a device's store.
-    pub(super) fn record_prekeys(&mut self, node: usize) {
-        let node = &self.nodes[node];
-        self.history.rotations += self.wiretap.keys.record(node.keys.noise, &node.rows);
-    }
-
     /// Records a blob that a device pushes.
     pub(super) fn record_blob(&mut self, pair: Pair, blob: &[u8]) {
         let (opened, prekey) = self.read(pair.1, blob).expect("devices push no junk");
@@ -47,12 +40,12 @@ impl World {
         match kind {
             BodyKind::Control(ControlMessage::Announcement(stated)) if stated.prekey.is_some() => {
                 let uses = stated.prekey_status.uses;
-                let confirms = uses.and_then(|(_, id)| self.wiretap.keys.place_of(id));
+                let confirms = uses.and_then(|(_, id)| self.keys.place_of(id));
                 let announcements = self.wiretap.announcements.entry(pair).or_default();
                 announcements.insert((opened.message_id(), confirms));
             }
             BodyKind::Control(ControlMessage::Encapsulation(first_part)) => {
-                self.wiretap.keys.encapsulations.push(first_part);
+                self.keys.encapsulations.push(first_part);
                 self.history.splits += 1;
             }
             _ => {}
@@ -65,12 +58,6 @@ impl World {
         });
     }
 
-    /// Opens a blob for the device `to`, as [`KeyLog::read`] does.
-    pub(super) fn read(&self, to: usize, blob: &[u8]) -> Option<(OpenedEnvelope, Option<usize>)> {
-        let node = &self.nodes[to];
-        self.wiretap.keys.read(node.keys.noise, &node.secret, blob)
-    }
-
     pub(super) fn open_wrapper(
         &self,
         to: usize,
@@ -78,7 +65,7 @@ impl World {
         author: &SigningPublic,
         secret: &PrekeySecret,
     ) -> Option<OpenedEnvelope> {
-        let (node, wrapper) = (&self.nodes[to], self.wiretap.keys.wrapper(blob)?);
+        let (node, wrapper) = (&self.nodes[to], self.keys.wrapper(blob)?);
         open(
             &node.secret,
             &wrapper.open(secret, &node.keys.noise, author).ok()?,

@@ -13,9 +13,11 @@ mod users;
 use std::collections::{BTreeMap, BTreeSet};
 
 use self::faults::Folder;
-use super::judge::{Pair, Verdict};
-use super::world::{START_MS, World};
-use super::{DAY_MS, History, MINUTE_MS, Mutation, RECOVERY_MS, run_in};
+use super::judge::Pair;
+use super::scenario::World;
+use super::{Mutation, RECOVERY_MS, run_in, world_of};
+use crate::simulations::world::clock::{DAY_MS, MINUTE_MS, START_MS};
+use crate::simulations::world::{History, Verdict};
 
 const YEAR_MS: u64 = 365 * DAY_MS;
 
@@ -70,13 +72,13 @@ pub(super) struct Ledger {
 /// Runs the year of `seed`.
 #[must_use]
 pub fn run(seed: u64) -> History {
-    run_in(World::new(seed), play)
+    run_in(world_of(seed), play)
 }
 
 /// Runs the year of `seed` and keeps its trace.
 #[must_use]
 pub fn run_logged(seed: u64) -> History {
-    let mut world = World::new(seed);
+    let mut world = world_of(seed);
     world.is_logged = true;
     run_in(world, play)
 }
@@ -84,7 +86,7 @@ pub fn run_logged(seed: u64) -> History {
 /// Runs the year of `seed` with devices that break one rule.
 #[must_use]
 pub fn run_mutated(seed: u64, mutation: Mutation) -> History {
-    let mut world = World::new(seed);
+    let mut world = world_of(seed);
     world.mutation = Some(mutation);
     run_in(world, play)
 }
@@ -131,7 +133,7 @@ impl World {
 
     fn write_for_a_day(&mut self) -> Verdict {
         for node in self.able_nodes() {
-            self.write_of_length(node, 1);
+            self.write_text(node, 1);
             self.drive(node)?;
         }
         self.run_for(RECOVERY_MS)?;

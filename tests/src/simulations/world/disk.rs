@@ -1,26 +1,30 @@
 //! The disk of a simulated device: its rows, the fast path of `send`, and what survives a crash.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Deref, DerefMut};
 
+use rand_chacha::ChaCha8Rng;
 use sealpost_engine::core::conversation::Resendable;
 use sealpost_engine::core::device::Device;
 use sealpost_engine::core::message::{AppMessageId, DeliveryState, MessageHandle, NewMessage};
 use sealpost_engine::core::rows::Rows;
+use sealpost_engine::core::run_marker::RunMarker;
 use sealpost_engine::core::step::{
     Change, Lookup, LookupError, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage, StoredContent,
 };
+use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::{DeviceSecrets, MemberId, SigningPublic};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 
-use super::relay::relay_address;
 use crate::simulations::Mode;
 
 /// The rows of one device.
 #[derive(Clone)]
 pub(crate) struct Disk {
     tables: Rows,
+    /// The runs that the store has noted.
+    pub(crate) markers: BTreeSet<RunMarker>,
     /// Messages whose `send` was answered and whose rows aren't written yet.
     sent: BTreeMap<u64, NewMessage>,
     /// Whether ids inside bodies aren't looked up: what a mutation does.
@@ -42,9 +46,13 @@ impl DerefMut for Disk {
 }
 
 impl Disk {
-    pub(crate) const fn new(secrets: DeviceSecrets, name: DeviceName) -> Self {
+    /// Creates the disk of a device with new keys.
+    pub(crate) fn generate(number: usize, rng: &mut ChaCha8Rng) -> Self {
+        let secrets = DeviceSecrets::generate(rng);
+        let name = DeviceName::clean(&format!("device {number}"), &secrets.keys().signing);
         Self {
             tables: Rows::new(secrets, name),
+            markers: BTreeSet::new(),
             sent: BTreeMap::new(),
             forgets_app_ids: false,
         }
@@ -126,14 +134,14 @@ impl Disk {
     }
 
     /// Starts a machine from these rows.
-    pub(crate) fn start(&self, mode: Mode, now_ms: u64) -> Device {
+    pub(crate) fn start(&self, mode: Mode, home: &RelayAddress, now_ms: u64) -> Device {
         if !self.sent.is_empty() {
             // What is left of a `send` is sent, though it isn't written.
             let mut finished = self.clone();
             finished.finish_sends_left();
-            return finished.start(mode, now_ms);
+            return finished.start(mode, home, now_ms);
         }
-        mode.start(&self.tables, &relay_address(), now_ms)
+        mode.start(&self.tables, home, now_ms)
     }
 
     /// Gives every waiting message another number: what a mutation does at a restart.

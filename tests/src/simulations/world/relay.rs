@@ -1,7 +1,7 @@
 //! The simulated relay, which runs the real admission and inbox logic on a simulated clock.
 //!
-//! This module models only the size check and the effect of a crash. Rates, quotas, reserved
-//! shares, arrival order and lifetimes come from `sealpost-relay`.
+//! This module models only the size check. Rates, quotas, reserved shares, arrival order and
+//! lifetimes come from `sealpost-relay`.
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
 
 use bytes::Bytes;
+use sealpost_engine::core::relay_list::Hosting;
 use sealpost_engine::core::step::Push;
 use sealpost_protocol::access::{DeliveryToken, TokenHash};
 use sealpost_protocol::address::RelayAddress;
@@ -35,23 +36,30 @@ pub(crate) struct RelayPlan {
     pub(crate) push_burst: u32,
     pub(crate) body_bytes_max: usize,
     pub(crate) life_ms: u64,
+    /// Whether it acknowledges every push and stores none.
+    pub(crate) discards: bool,
 }
 
-/// What the relay holds, and what is still on its way to it.
 pub(crate) struct Relay {
+    pub(crate) address: RelayAddress,
+    pub(crate) plan: RelayPlan,
+    /// The device that runs it, or `None` for a server.
+    pub(crate) host: Option<usize>,
+    /// What that device reports to its machine while the relay is switched on.
+    pub(crate) hosting: Option<Hosting>,
+    pub(crate) has_batches: bool,
+    /// How many of the pushes it refuses temporarily at the moment.
+    pub(crate) refusal_percent: usize,
     store: Arc<MemoryStore>,
     admission: Admission,
     envelope_bytes_max: usize,
     /// Every push that was accepted, in that order.
     pub(crate) arrivals: Vec<(NoisePublic, Bytes)>,
-    /// Batches whose sender stopped waiting, but which may still arrive.
-    pub(crate) late: Vec<(NoisePublic, Vec<Vec<u8>>)>,
-    /// Answered and not written: there is something here only under a mutation.
-    unwritten: Vec<(NoisePublic, Vec<u8>, u64)>,
 }
 
 impl Relay {
-    pub(crate) fn new(plan: RelayPlan) -> Self {
+    /// Creates an empty server that takes batches.
+    pub(crate) fn new(address: RelayAddress, plan: RelayPlan) -> Self {
         let limits = StoreLimits {
             inbox_blobs_max: plan.inbox_blobs_max,
             total_bytes_max: plan.total_bytes_max,
@@ -71,13 +79,36 @@ impl Relay {
             ..session.push_rate
         };
         Self {
+            address,
+            plan,
+            host: None,
+            hosting: None,
+            has_batches: true,
+            refusal_percent: 0,
             admission: Admission::new(Arc::<MemoryStore>::clone(&store), limits, rate),
             store,
             arrivals: Vec::new(),
             envelope_bytes_max: session.envelope_bytes_max(),
-            late: Vec::new(),
-            unwritten: Vec::new(),
         }
+    }
+
+    pub(crate) fn key(&self) -> NoisePublic {
+        *self.address.public_key()
+    }
+
+    pub(crate) fn lose_store(&mut self) {
+        let empty = Self::new(self.address.clone(), self.plan);
+        (self.store, self.admission) = (empty.store, empty.admission);
+        self.arrivals.clear();
+    }
+
+    /// Takes a device's push, after letting go of what has expired.
+    pub(crate) fn store(&mut self, push: &Push, now_ms: u64) -> Result<(), Rejection> {
+        if self.plan.discards {
+            return Ok(());
+        }
+        self.expire(now_ms);
+        self.push(push.recipient, &push.envelope, now_ms)
     }
 
     /// Takes a push; it is durable on return.
@@ -123,33 +154,6 @@ impl Relay {
         tokens: &[TokenHash],
     ) -> Result<(), Rejection> {
         self.admission.set_delivery_tokens(inbox, tokens)
-    }
-
-    /// Lets a batch arrive later, when its sender has stopped waiting.
-    pub(crate) fn delay(&mut self, batch: &[Push]) {
-        let envelopes = batch.iter().map(|push| push.envelope.clone());
-        self.late.push((batch[0].recipient, envelopes.collect()));
-    }
-
-    /// Takes a push without writing it.
-    pub(crate) fn promise(&mut self, recipient: NoisePublic, envelope: Vec<u8>, now_ms: u64) {
-        self.unwritten.push((recipient, envelope, now_ms));
-    }
-
-    /// Writes what was only promised; returns it.
-    pub(crate) fn write(&mut self) -> Vec<Vec<u8>> {
-        let mut written = Vec::new();
-        for (recipient, envelope, now_ms) in std::mem::take(&mut self.unwritten) {
-            if self.push(recipient, &envelope, now_ms).is_ok() {
-                written.push(envelope);
-            }
-        }
-        written
-    }
-
-    /// The relay stops and starts again.
-    pub(crate) fn crash(&mut self) {
-        self.unwritten.clear();
     }
 
     /// The first blob behind `cursor`.
@@ -205,6 +209,7 @@ impl Default for RelayPlan {
             push_burst: 500,
             body_bytes_max: 8_192,
             life_ms: RELAY_LIFE_MS_MAX,
+            discards: false,
         }
     }
 }

@@ -9,8 +9,8 @@ use sealpost_engine::core::status::Phase;
 use sealpost_protocol::limit::OUTBOX_LIFE_MS;
 
 use super::{Pair, Text, number_of};
-use crate::simulations::relays::node::Release;
-use crate::simulations::relays::world::{Ending, World};
+use crate::simulations::Mode;
+use crate::simulations::relays::scenario::{Ending, World};
 
 impl World {
     pub(super) fn is_owed(&self, text: &Text, to: usize) -> bool {
@@ -42,16 +42,17 @@ impl World {
 
     /// Ends the promise for the texts that a restored device wrote or showed after its backup.
     pub(in crate::simulations::relays) fn excuse_restore(&mut self, node: usize) {
-        self.account.restored.insert(node);
-        let kept: BTreeSet<u128> = self.nodes[node].rows.rows.values().map(number_of).collect();
-        let texts = self.account.texts.iter_mut();
+        let account = &mut self.scenario.account;
+        account.restored.insert(node);
+        let kept: BTreeSet<u128> = self.nodes[node].disk.rows.values().map(number_of).collect();
+        let texts = account.texts.iter_mut();
         for (number, text) in texts.filter(|(number, _)| !kept.contains(number)) {
-            let shown = self.account.shown.get_mut(&(text.author, node));
+            let shown = account.shown.get_mut(&(text.author, node));
             if text.author == node {
                 text.recipients.clear();
             } else if shown.is_some_and(|shown| shown.remove(number)) {
                 text.recipients.retain(|to| *to != node);
-            } else if text.may_be_split || self.account.restored.contains(&text.author) {
+            } else if text.may_be_split || account.restored.contains(&text.author) {
                 // The backup may lack the first part of a split wrapper. It may also bring back an
                 // erased prekey that a restored author uses, after some wrappers were dropped.
                 text.overtaken.push(node);
@@ -63,17 +64,17 @@ impl World {
     fn was_too_large(&self, text: &Text, to: usize) -> bool {
         let member = || self.nodes[to].keys.signing.member_id();
         let failed = Some(DeliveryState::Failed(SendFailure::TooLarge));
-        text.is_long && self.nodes[text.author].rows.delivery(&text.id, &member()) == failed
+        text.is_long && self.nodes[text.author].disk.delivery(&text.id, &member()) == failed
     }
 
     /// Whether a text that is written now is outside the promise: an old device rejects the texts
     /// of authors that it doesn't know yet, and two old devices need the same home.
     pub(super) fn may_be_lost(&self, (from, to): Pair) -> bool {
         let (author, recipient) = (&self.nodes[from], &self.nodes[to]);
-        let defers = match recipient.release {
-            Release::V0_1 => false,
-            Release::V0_2 => recipient.rows.phase == Phase::PendingJoin,
-            Release::Current => true,
+        let defers = match recipient.mode {
+            Mode::NoRoster => false,
+            Mode::OnDemand => recipient.disk.phase == Phase::PendingJoin,
+            _ => true,
         };
         let were_both_old = !self.was_never_old(from) && !self.was_never_old(to);
         (!defers && !self.view_of(to).contains(&from))
@@ -127,7 +128,7 @@ impl World {
             let listed = self.listing(from, relay);
             listed.is_some() && !self.is_serving(relay)
         };
-        let is_mute = self.nodes[to].release == Release::V0_1 || self.account.removed.contains(&to);
+        let is_mute = self.nodes[to].mode == Mode::NoRoster || self.account.removed.contains(&to);
         is_mute && (0..self.relays.len()).any(is_awaited)
     }
 

@@ -12,9 +12,10 @@ use sealpost_engine::core::prekeys::Exchange;
 use sealpost_engine::core::rows::Rows;
 use sealpost_engine::core::status::Phase;
 
-use super::{Pair, Verdict};
+use super::Pair;
+use crate::simulations::relays::scenario::World;
 use crate::simulations::relays::wiretap::Recorded;
-use crate::simulations::relays::world::World;
+use crate::simulations::world::Verdict;
 use crate::simulations::world::key_log::open;
 
 /// A copy of a device's store.
@@ -29,7 +30,7 @@ impl World {
         self.note(|_| "* the stores are stolen".to_owned());
         let mut thefts = Vec::new();
         for node in 0..self.nodes.len() {
-            let rows = self.nodes[node].rows.clone();
+            let rows = Rows::clone(&self.nodes[node].disk);
             let theft = Theft { node, rows };
             for from in 0..self.nodes.len() {
                 self.judge_erasure(&theft, from)?;
@@ -42,7 +43,8 @@ impl World {
     fn judge_erasure(&mut self, theft: &Theft, from: usize) -> Verdict {
         let pair @ (_, to) = (from, theft.node);
         let first_kept = self.first_kept_prekey(pair);
-        for blob in self.wiretap.blobs.iter().filter(|blob| blob.pair == pair) {
+        let blobs = self.scenario.wiretap.blobs.iter();
+        for blob in blobs.filter(|blob| blob.pair == pair) {
             if blob.prekey.is_some_and(|place| place < first_kept) {
                 self.history.locked += 1;
                 if self.opens(theft, blob) {
@@ -56,7 +58,7 @@ impl World {
     /// The place of the oldest prekey for the sender that the recipient may still have.
     fn first_kept_prekey(&self, pair @ (from, to): Pair) -> usize {
         let owner = &self.nodes[to];
-        match owner.rows.phase {
+        match owner.disk.phase {
             Phase::NotJoined => usize::MAX,
             Phase::PendingJoin | Phase::Ending(_) => 0,
             Phase::Member if owner.knows_removal_of(&self.nodes[from]) => usize::MAX,
@@ -71,7 +73,7 @@ impl World {
 
     /// Returns what each announcement with a prekey confirms, if its recipient has handled it.
     fn handled_announcements(&self, pair: Pair) -> impl Iterator<Item = Option<usize>> {
-        let rows = &self.nodes[pair.1].rows;
+        let rows = &self.nodes[pair.1].disk;
         let announcements = self.wiretap.announcements.get(&pair).into_iter().flatten();
         announcements.filter_map(|(id, confirms)| rows.has_arrived(id).then_some(*confirms))
     }

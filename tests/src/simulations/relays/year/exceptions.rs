@@ -6,7 +6,7 @@ use std::iter::successors;
 use sealpost_engine::core::contact::MemberIssue;
 
 use crate::simulations::relays::judge::Pair;
-use crate::simulations::relays::world::World;
+use crate::simulations::relays::scenario::World;
 
 impl World {
     /// Why nothing is promised to these two members, if so.
@@ -68,7 +68,7 @@ impl World {
     fn saw_both_departures(&self, node: usize, former: usize) -> bool {
         let key = &self.nodes[former].keys.signing;
         self.nodes[node]
-            .rows
+            .disk
             .membership
             .as_ref()
             .is_some_and(|known| {

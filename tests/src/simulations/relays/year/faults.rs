@@ -1,15 +1,14 @@
 //! The faults that take months to happen or to show.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use sealpost_engine::core::rows::Rows;
-use sealpost_engine::core::run_marker::RunMarker;
 use sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
 
-use crate::simulations::relays::judge::Verdict;
-use crate::simulations::relays::network::Reach;
-use crate::simulations::relays::world::{START_MS, World};
-use crate::simulations::relays::{DAY_MS, MINUTE_MS};
+use crate::simulations::relays::scenario::World;
+use crate::simulations::world::Verdict;
+use crate::simulations::world::clock::{DAY_MS, MINUTE_MS, START_MS};
+use crate::simulations::world::disk::Disk;
+use crate::simulations::world::network::Reach;
 
 /// On both sides of the life of a copy and of the replay window.
 const CLOCK_ERRORS_MS: [u64; 5] = [
@@ -32,8 +31,7 @@ const FOLDERS_MAX: usize = 3;
 /// A copy of a profile folder. Nothing in it reveals that it is a copy.
 #[derive(Clone)]
 pub(super) struct Folder {
-    rows: Rows,
-    markers: BTreeSet<RunMarker>,
+    disk: Disk,
     stands_in: bool,
     copied_ms: u64,
 }
@@ -48,8 +46,8 @@ impl World {
             0..4 => (self.able_nodes().into_iter()).for_each(|node| self.copy_folder(node)),
             4..9 => self.restore_folder(node)?,
             9..12 => {
-                let away_ms = RELAY_LIFE_MS_MAX + self.delay_ms(OVERSTAY_MS_MAX);
-                self.ledger.returns_ms.insert(node, self.now_ms + away_ms);
+                let return_ms = self.now_ms + RELAY_LIFE_MS_MAX + self.delay_ms(OVERSTAY_MS_MAX);
+                self.ledger.returns_ms.insert(node, return_ms);
                 self.count("absences");
                 self.kill(node)?;
             }
@@ -62,8 +60,8 @@ impl World {
                 self.kill(node)?;
             }
             _ => {
-                let away_ms = self.delay_ms(7 * DAY_MS);
-                self.ledger.returns_ms.insert(node, self.now_ms + away_ms);
+                let return_ms = self.now_ms + self.delay_ms(7 * DAY_MS);
+                self.ledger.returns_ms.insert(node, return_ms);
                 self.kill(node)?;
             }
         }
@@ -87,8 +85,7 @@ impl World {
     pub(super) fn copy_folder(&mut self, index: usize) {
         let node = &self.nodes[index];
         let folder = Folder {
-            rows: node.rows.clone(),
-            markers: node.markers.clone(),
+            disk: node.disk.clone(),
             stands_in: node.stands_in,
             copied_ms: self.now_ms,
         };
@@ -110,8 +107,7 @@ impl World {
         self.note(|_| format!("* d{index} is restored to {copied_ms} ms"));
         self.count("restores");
         let node = &mut self.nodes[index];
-        (node.rows, node.markers) = (folder.rows, folder.markers);
-        node.stands_in = folder.stands_in;
+        (node.disk, node.stands_in) = (folder.disk, folder.stands_in);
         self.start(index);
         Ok(())
     }
@@ -125,7 +121,7 @@ impl World {
         self.count("wrong clocks");
         self.set_clock_error(node, sign * error_ms);
         if self.nodes[node].can_act() && self.hits(50) {
-            self.write_of_length(node, 1);
+            self.write_text(node, 1);
         }
     }
 

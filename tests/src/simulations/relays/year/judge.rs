@@ -14,10 +14,10 @@ use sealpost_engine::core::message::DeliveryState;
 use sealpost_engine::core::relay_list::ListedState;
 use sealpost_engine::core::step::{Change, Push};
 
-use crate::simulations::relays::DAY_MS;
-use crate::simulations::relays::judge::{Pair, Verdict, number_of};
-use crate::simulations::relays::node::Node;
-use crate::simulations::relays::world::World;
+use crate::simulations::relays::judge::{Pair, number_of};
+use crate::simulations::relays::scenario::{Node, World};
+use crate::simulations::world::Verdict;
+use crate::simulations::world::clock::DAY_MS;
 
 /// For how many days an idle group is watched. Whatever is repeated with a backoff shows on each.
 const IDLE_DAYS: usize = 6;
@@ -106,7 +106,7 @@ impl World {
     pub(super) fn judge_texts(&mut self) -> Verdict {
         let pairs = self.judged_pairs();
         for from in self.survivors() {
-            let rows = self.nodes[from].rows.clone();
+            let rows = self.nodes[from].disk.clone();
             let copies = (rows.rows.iter())
                 .flat_map(|(at, row)| row.recipients.iter().map(move |to| (*at, row, to)));
             for (position, row, recipient) in copies {
@@ -173,7 +173,7 @@ impl World {
 
 /// Whether `witness` has the leave of `other`, which stays parked if it has missed the admission.
 fn holds_leave(witness: &Node, other: &Node) -> bool {
-    let (key, known) = (&other.keys.signing, witness.rows.membership.iter());
+    let (key, known) = (&other.keys.signing, witness.disk.membership.iter());
     let mut manifests = known.flat_map(|known| known.manifests.values());
     manifests.any(|of| of.manifest.issuer() == key && !of.manifest.lists(key))
 }

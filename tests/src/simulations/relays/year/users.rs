@@ -6,9 +6,9 @@
 use sealpost_engine::core::conversation::Receipts;
 use sealpost_engine::core::relay_list::AddedServers;
 
-use crate::simulations::relays::MINUTE_MS;
-use crate::simulations::relays::judge::Verdict;
-use crate::simulations::relays::world::World;
+use crate::simulations::relays::scenario::World;
+use crate::simulations::world::Verdict;
+use crate::simulations::world::clock::MINUTE_MS;
 
 const MEMBERS_MIN: usize = 2;
 const MEMBERS_MAX: usize = 4;
@@ -22,7 +22,7 @@ impl World {
         };
         let is_dismissed = self.ledger.dismissed.contains(&node);
         match self.below(24) {
-            _ if !self.nodes[node].is_current() => self.write_of_length(node, 1),
+            _ if !self.nodes[node].is_current() => _ = self.write_text(node, 1),
             0..3 if !is_dismissed => self.admit(node)?,
             3 | 4 if !is_dismissed => {
                 let view = self.view_of(node);
@@ -37,7 +37,7 @@ impl World {
                 }
             }
             8..16 => self.change_setting(node),
-            _ => self.write_of_length(node, 1),
+            _ => _ = self.write_text(node, 1),
         }
         Ok(())
     }

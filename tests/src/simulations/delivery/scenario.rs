@@ -1,5 +1,5 @@
-//! The state of one history: its devices, the relay and the network. It also runs each step's
-//! writes and effects.
+//! The state of one history, and the points at which its faults, judges and mutations enter the
+//! world. The scenario itself chooses when a device steps, and when the relay answers or delivers.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,122 +7,164 @@ use rand_chacha::ChaCha8Rng;
 use rand_core::{RngCore as _, SeedableRng as _};
 use sealpost_engine::core::issue::{DeliveryIssue, Unreadable};
 use sealpost_engine::core::message::Message;
-use sealpost_engine::core::status::Connection;
-use sealpost_engine::core::step::{Change, Effect, HandlerRun, SessionId, Step};
-use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
+use sealpost_engine::core::step::{Change, Effect, HandlerRun, Push, SessionId, Step};
 use sealpost_protocol::body::Body;
+use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::{APP_MESSAGE_ID_BYTES, HANDLER_ATTEMPTS_MAX, REPLAY_WINDOW_MS};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_relay::store::BlobId;
 
-use super::Traffic;
 use super::blob::tag_of;
-use super::group::{START_MS, disks};
+use super::group::disks;
 use super::junk_flood::Flooder;
-use super::model::{Known, Model, Sent, Verdict};
+use super::model::{Known, Model, Sent};
 use super::mutation::Mutation;
-use super::node::{Node, Run};
+use super::node::{NodeState, Run};
 use super::plan::{Faults, Kind, Plan};
 use crate::simulations::Mode;
-use crate::simulations::world::key_log::KeyLog;
-use crate::simulations::world::relay::{RELAY_KEY, Relay};
+use crate::simulations::world::clock::DAY_MS;
+use crate::simulations::world::disk::Disk;
+use crate::simulations::world::network::{Path, Reach, Route};
+use crate::simulations::world::relay::{RELAY_KEY, Relay, relay_address};
+use crate::simulations::world::shell::StepEnd;
+use crate::simulations::world::users::text_body;
+use crate::simulations::world::{self, Fate, Scenario, Verdict};
 
-pub(super) const HOUR_MS: u64 = 3_600_000;
-pub(super) const DAY_MS: u64 = 24 * HOUR_MS;
+/// The number of the only relay.
+pub(super) const RELAY: usize = 0;
 
-pub(super) struct World {
-    pub(super) nodes: Vec<Node>,
-    /// A member beyond `nodes`, in a history with a flood of junk.
+pub(super) type World = world::World<Delivery>;
+
+pub(super) struct Delivery {
+    /// A member beyond the world's devices, in a history with a flood of junk.
     pub(super) flooder: Option<Flooder>,
-    pub(super) relay: Relay,
     pub(super) model: Model,
-    pub(super) rng: ChaCha8Rng,
     pub(super) plan: Plan,
     pub(super) faults: Faults,
     pub(super) mutation: Option<Mutation>,
-    pub(super) now_ms: u64,
-    pub(super) steps: u64,
     pub(super) sent: u64,
     /// What the step under way sends.
     pub(super) sending: Vec<(MessageId, Sent)>,
+    /// Whether the last issue that this step raised is about a held blob that was dropped.
+    drops_held: bool,
     /// Whether the group ends: from here on only its end is judged.
     pub(super) is_ending: bool,
     pub(super) known: BTreeMap<Vec<u8>, Known>,
     pub(super) stored_at_ms: BTreeMap<Vec<u8>, Vec<u64>>,
-    pub(super) keys: KeyLog,
-    pub(super) traffic: Traffic,
-    log: Option<Vec<String>>,
+    /// Batches whose sender stopped waiting, but which may still arrive.
+    pub(super) late: Vec<Vec<Push>>,
+    /// Pushes that the relay has answered and not written, with their times. Only a mutation has any.
+    pub(super) unwritten: Vec<(Push, u64)>,
+}
+
+impl Scenario for Delivery {
+    type NodeState = NodeState;
+
+    fn drain_clock_ms(world: &World, index: usize) -> u64 {
+        let clock_ms = world.clock_ms(index);
+        match world.mutation {
+            Some(Mutation::ReplayWindowOneDayLonger | Mutation::OutboxLifeOneDayLonger) => {
+                clock_ms - DAY_MS
+            }
+            Some(Mutation::ReplayWindowOneDayShorter) => clock_ms + DAY_MS,
+            _ => clock_ms,
+        }
+    }
+
+    fn review(world: &mut World, index: usize, step: &mut Step) -> Verdict<Fate> {
+        world.nodes[index].is_ahead = false;
+        world.nodes[index].unrecorded.clear();
+        world.drops_held = false;
+        world.note(|_| format!("{index} {step:?}"));
+        if world.is(Mutation::AckBeforeCommit) {
+            for effect in &step.effects {
+                if let Effect::Acknowledge { session, blob } = effect {
+                    world.acknowledge(index, *session, *blob)?;
+                }
+            }
+        }
+        if world.crashes_before_commit()? {
+            return Ok(Fate::CrashesBeforeCommit);
+        }
+        if !world.is_ending {
+            world.judge(index, step)?;
+        }
+        Ok(Fate::Survives)
+    }
+
+    fn commit(world: &mut World, index: usize, changes: Vec<Change>) -> Verdict {
+        world.commit(index, changes);
+        world.register(index)
+    }
+
+    fn interrupts(world: &mut World) -> bool {
+        world.hits_per_mille(world.faults.crash / 2)
+    }
+
+    fn crash(world: &mut World, index: usize) -> Verdict {
+        world.crash(index)
+    }
+
+    fn run_effect(world: &mut World, index: usize, effect: Effect) -> Verdict<bool> {
+        world.act(index, effect).map(|()| false)
+    }
+
+    fn push(world: &mut World, path: Path, pushes: Vec<Push>) -> Verdict {
+        world.send_batch(path.node, pushes)
+    }
+
+    fn looks_for_copies(world: &World) -> bool {
+        !world.is(Mutation::NoLookForCopies) && !world.moves_a_life()
+    }
 }
 
 impl World {
-    pub(super) fn new(seed: u64, mode: Mode, mutation: Option<Mutation>, keeps_log: bool) -> Self {
-        let mut rng = ChaCha8Rng::seed_from_u64(seed);
-        let plan = Plan::draw(mode, &mut rng);
-        Self::of_plan(plan, rng, mutation, keeps_log)
-    }
-
     /// The devices and the relay of a plan, before anything happens.
-    pub(super) fn of_plan(
-        mut plan: Plan,
-        mut rng: ChaCha8Rng,
-        mutation: Option<Mutation>,
-        keeps_log: bool,
-    ) -> Self {
+    pub(super) fn of_plan(mut plan: Plan, rng: ChaCha8Rng, mutation: Option<Mutation>) -> Self {
         match mutation {
             Some(Mutation::RelayLifeTooShort) => plan.relay.life_ms -= DAY_MS,
             Some(Mutation::RelayLifeTooLong) => plan.relay.life_ms += DAY_MS,
             _ => {}
         }
         let mut disks = disks(&plan);
-        let flooder = disks.split_off(plan.devices).first().map(Flooder::new);
-        let nodes: Vec<Node> = disks
-            .into_iter()
-            .enumerate()
-            .map(|(device, mut disk)| {
-                disk.forgets_app_ids = mutation == Some(Mutation::AppMessageIdsForgotten);
-                // The group was paired at the true time; for a restored store see `step_clock`.
-                let least = if plan.kind == Kind::Rewound { 0 } else { -5 };
-                let skew_days = i64::from(rng.next_u32() % 11) + least;
-                let skew_ms = skew_days * DAY_MS.cast_signed();
-                let own = ChaCha8Rng::seed_from_u64(rng.next_u64());
-                Node::new(device, (disk, plan.mode_of(device)), own, skew_ms, START_MS)
-            })
-            .collect();
-        let mut keys = KeyLog::default();
-        for node in &nodes {
-            keys.record(node.noise, &node.disk);
-        }
-        Self {
-            nodes,
-            flooder,
-            relay: Relay::new(plan.relay),
+        let scenario = Delivery {
+            flooder: disks.split_off(plan.devices).first().map(Flooder::new),
             model: Model::default(),
-            rng,
-            faults: plan.faults,
             plan,
+            faults: plan.faults,
             mutation,
-            now_ms: START_MS,
-            steps: 0,
             sent: 0,
             sending: Vec::new(),
+            drops_held: false,
             is_ending: false,
             known: BTreeMap::new(),
             stored_at_ms: BTreeMap::new(),
-            keys,
-            traffic: Traffic::default(),
-            log: keeps_log.then(Vec::new),
+            late: Vec::new(),
+            unwritten: Vec::new(),
+        };
+        let mut world = Self::new(scenario, rng);
+        world.history.is_mixed = plan.legacy != 0;
+        world.relays.push(Relay::new(relay_address(), plan.relay));
+        for (device, mut disk) in disks.into_iter().enumerate() {
+            disk.forgets_app_ids = mutation == Some(Mutation::AppMessageIdsForgotten);
+            // The group was paired at the true time; for a restored store see `step_clock`.
+            let least = if plan.kind == Kind::Rewound { 0 } else { -5 };
+            let error_days = world.below(11) as i64 + least;
+            let error_ms = error_days * DAY_MS.cast_signed();
+            world.add_node(device, disk, plan.mode_of(device), error_ms);
         }
+        world
     }
 
-    pub(super) fn take_log(&mut self) -> Vec<String> {
-        self.log.take().unwrap_or_default()
-    }
-
-    pub(super) fn note(&mut self, line: impl FnOnce() -> String) {
-        if let Some(log) = &mut self.log {
-            let line = line();
-            log.push(format!("{} {line}", self.now_ms - START_MS));
-        }
+    /// Starts an instance of the paired `device`, whose clock is ahead by `error_ms`.
+    pub(super) fn add_node(&mut self, device: usize, disk: Disk, mode: Mode, error_ms: i64) {
+        let index = self.install(disk, mode, RELAY, vec![Route::new(0)]);
+        let node = &mut self.nodes[index];
+        node.rng = Some(ChaCha8Rng::seed_from_u64(self.rng.next_u64()));
+        node.clock_error_ms = error_ms;
+        node.device_of = device;
+        node.version = 1;
+        self.start(index);
     }
 
     /// Whether devices decide by another time than they keep: markers would wait for days.
@@ -142,116 +184,40 @@ impl World {
         self.mutation == Some(mutation)
     }
 
-    /// What the device's clock shows.
-    pub(super) fn clock(&self, index: usize) -> u64 {
-        self.now_ms.saturating_add_signed(self.nodes[index].skew_ms)
+    /// Everything that waits on the relay for a device.
+    pub(super) fn inbox(&self, index: usize) -> BTreeMap<u64, Vec<u8>> {
+        self.relays[RELAY].waiting(self.nodes[index].keys.noise, self.now_ms)
     }
 
-    /// What the device is told when it decides.
-    pub(super) fn drain_clock(&self, index: usize) -> u64 {
-        let clock_ms = self.clock(index);
-        match self.mutation {
-            Some(Mutation::ReplayWindowOneDayLonger | Mutation::OutboxLifeOneDayLonger) => {
-                clock_ms - DAY_MS
-            }
-            Some(Mutation::ReplayWindowOneDayShorter) => clock_ms + DAY_MS,
-            _ => clock_ms,
-        }
+    pub(super) fn step(&mut self, index: usize) -> Verdict {
+        self.try_step(index).map(drop)
     }
 
-    pub(super) fn hits(&mut self, per_mille: u32) -> bool {
-        self.rng.next_u32() % 1_000 < per_mille
-    }
-
-    pub(super) fn below(&mut self, count: usize) -> usize {
-        let drawn = usize::try_from(self.rng.next_u32()).expect("32 bits fit");
-        drawn % count.max(1)
-    }
-
-    /// Drains a device, commits and does what it asks for, if it isn't stopped on the way.
-    /// Returns whether the step was committed.
-    pub(super) fn step(&mut self, index: usize) -> Result<bool, String> {
-        self.steps += 1;
+    /// Runs one step of a device, after its sends. Returns whether the step was committed.
+    pub(super) fn try_step(&mut self, index: usize) -> Verdict<bool> {
         if !self.sending.is_empty()
             && let Some(step) = self.nodes[index].device.drain_sends()
             && !self.settle_sends(index, step)?
         {
-            return Ok(false);
+            return self.crash(index).map(|()| false);
         }
-        let clock_ms = self.drain_clock(index);
+        let end = self.run_step(index)?;
         let node = &mut self.nodes[index];
-        node.is_ahead = false;
-        node.unrecorded.clear();
-        let step = node.device.drain(clock_ms, &mut node.rng, &node.disk);
-        self.note(|| format!("{index} {step:?}"));
-        let acks_early = self.is(Mutation::AckBeforeCommit);
-        if acks_early {
-            for effect in &step.effects {
-                if let Effect::Acknowledge { session, blob } = effect {
-                    self.acknowledge(index, *session, *blob)?;
-                }
-            }
-        }
-        let sending = std::mem::take(&mut self.sending);
-        if self.hits(self.faults.crash) {
-            if self.is(Mutation::SendReturnsBeforeCommit) {
-                self.note_sent(sending)?;
-            }
-            self.crash(index)?;
-            return Ok(false);
-        }
-        self.note_sent(sending)?;
-        if !self.is_ending {
-            self.judge(index, &step)?;
-        }
-        self.commit(index, step.changes);
-        self.register(index)?;
-        let mut drops_held = false;
-        for effect in step.effects {
-            if self.hits(self.faults.crash / 2) {
-                self.crash(index)?;
-                return Ok(true);
-            }
-            if let Effect::Raise(issue) = &effect {
-                drops_held = *issue == DeliveryIssue::Unreadable(Unreadable::DroppedWhileHeld);
-            }
-            let evicts = drops_held && matches!(effect, Effect::Acknowledge { .. });
-            if evicts && self.is(Mutation::HeldOverflowDropsNewest) {
-                let newest = self.nodes[index].cursor.as_u64();
-                self.acknowledge(index, self.nodes[index].session, newest)?;
-            } else if !(evicts && self.is(Mutation::HeldOverflowNotAcknowledged)) {
-                self.act(index, effect)?;
-            }
-        }
-        for batch in step.batches {
-            if self.hits(self.faults.crash / 2) {
-                self.crash(index)?;
-                return Ok(true);
-            }
-            self.send_batch(index, batch.pushes)?;
-        }
-        let node = &mut self.nodes[index];
-        if node.is_up && node.device.has_backlog(RELAY_KEY) {
+        if node.is_up() && node.device.has_backlog(RELAY_KEY) {
             node.device.handle_batch_support(RELAY_KEY, true);
         }
         self.judge_unacknowledged(index)?;
-        Ok(true)
+        Ok(end != StepEnd::Lost)
     }
 
     /// Commits what `send` was asked and nothing else waits with, and answers it: by one row
     /// and then the others where it is one message. Returns whether the machine goes on.
-    fn settle_sends(&mut self, index: usize, step: Step) -> Result<bool, String> {
-        self.note(|| format!("{index} sends {step:?}"));
-        let sending = std::mem::take(&mut self.sending);
-        if self.hits(self.faults.crash) {
-            if self.is(Mutation::SendReturnsBeforeCommit) {
-                self.note_sent(sending)?;
-            }
-            self.crash(index)?;
+    fn settle_sends(&mut self, index: usize, step: Step) -> Verdict<bool> {
+        self.note(|_| format!("{index} sends {step:?}"));
+        let is_one = self.sending.len() == 1;
+        if self.crashes_before_commit()? {
             return Ok(false);
         }
-        let is_one = sending.len() == 1;
-        self.note_sent(sending)?;
         if !is_one {
             self.commit(index, step.changes);
             return Ok(true);
@@ -261,18 +227,23 @@ impl World {
         node.write(!is_unsynced);
         node.disk.begin_send(&step.changes);
         // Answered. The rest is synced with the commit after it.
-        if self.hits(self.faults.crash * 2) {
-            self.crash(index)?;
+        if self.hits_per_mille(self.faults.crash * 2) {
             return Ok(false);
         }
         let node = &mut self.nodes[index];
         node.write(false);
         node.disk.finish_sends_left();
-        if self.hits(self.faults.crash) {
-            self.crash(index)?;
-            return Ok(false);
+        Ok(!self.hits_per_mille(self.faults.crash))
+    }
+
+    /// Decides whether the next commit is lost. If it isn't, its messages count as sent.
+    fn crashes_before_commit(&mut self) -> Verdict<bool> {
+        let sending = std::mem::take(&mut self.sending);
+        let crashes = self.hits_per_mille(self.faults.crash);
+        if !crashes || self.is(Mutation::SendReturnsBeforeCommit) {
+            self.note_sent(sending)?;
         }
-        Ok(true)
+        Ok(crashes)
     }
 
     fn note_sent(&mut self, sending: Vec<(MessageId, Sent)>) -> Verdict {
@@ -289,14 +260,13 @@ impl World {
     }
 
     fn commit(&mut self, index: usize, mut changes: Vec<Change>) {
-        let clock_ms = self.clock(index);
+        let clock_ms = self.clock_ms(index);
         if changes.is_empty() {
             // The store writes nothing, and so it syncs nothing either.
             return;
         }
-        let without_sync = self.is(Mutation::CommitWithoutSync) && self.hits(700);
-        let node = &mut self.nodes[index];
-        node.write(!without_sync);
+        let without_sync = self.is(Mutation::CommitWithoutSync) && self.hits_per_mille(700);
+        self.nodes[index].write(!without_sync);
         match self.mutation {
             Some(Mutation::SuccessNotRecorded) => {
                 changes.retain(|change| !matches!(change, Change::MessageHandled { .. }));
@@ -325,17 +295,16 @@ impl World {
             }
             _ => {}
         }
-        node.disk.commit(changes);
-        self.traffic.rotations += self.keys.record(node.noise, &node.disk);
+        self.write_changes(index, changes);
     }
 
     /// The device stops and starts again from its disk.
     pub(super) fn crash(&mut self, index: usize) -> Verdict {
-        self.note(|| format!("{index} stops"));
+        self.note(|_| format!("{index} stops"));
         for batch in std::mem::take(&mut self.nodes[index].in_flight) {
             // What was written to the socket may still arrive.
-            if self.hits(500) {
-                self.relay.delay(&batch);
+            if self.hits_per_mille(500) {
+                self.late.push(batch);
             }
         }
         if self.is(Mutation::NewSequenceAtReseal) {
@@ -346,36 +315,59 @@ impl World {
             self.nodes[index].disk.drop_control();
         }
         // The program alone stops, or the computer, with what it hadn't synced.
-        if self.nodes[index].synced.is_some() && self.hits(300) {
+        if self.nodes[index].synced.is_some() && self.hits_per_mille(300) {
             self.nodes[index].synced = None;
         }
-        let now_ms = self.now_ms;
-        let is_noted = !self.is(Mutation::RunNotNoted);
-        let mutation = self.mutation;
-        let is_full = self.nodes[index].disk.has_sends_left() && self.hits(300);
-        self.nodes[index].restart(now_ms, is_full, mutation);
-        self.nodes[index].begin_run(is_noted);
+        self.restart(index);
         let faults = std::mem::replace(&mut self.faults, Faults::NONE);
         let done = self.step(index);
         self.faults = faults;
-        done.map(|_| ())
+        done
+    }
+
+    /// The process is gone; the next one reads the disk, which may be full at that moment.
+    fn restart(&mut self, index: usize) {
+        let is_full = self.nodes[index].disk.has_sends_left() && self.hits_per_mille(300);
+        self.nodes[index].lose_memory();
+        let (disk, mut late) = (&mut self.nodes[index].disk, None);
+        match self.scenario.mutation {
+            Some(Mutation::LeftSendsNotFinished) => drop(disk.take_sends_left()),
+            Some(Mutation::LeftSendsFinishedTooLate) => {
+                let left = disk.take_sends_left();
+                let numbers = left.keys().map(|number| Change::SequenceSaved(*number));
+                disk.commit(numbers.collect());
+                late = Some(left);
+            }
+            // They wait for the next write.
+            _ if is_full => {}
+            _ => disk.finish_sends_left(),
+        }
+        let markers = disk.markers.clone();
+        self.start(index);
+        if let Some(late) = late {
+            self.nodes[index].disk.finish_late(late);
+        }
+        if self.is(Mutation::RunNotNoted) {
+            self.nodes[index].disk.markers = markers;
+        }
     }
 
     fn act(&mut self, index: usize, effect: Effect) -> Verdict {
         match effect {
-            Effect::Push(push) => self.send_batch(index, vec![push]),
-            Effect::Acknowledge { session, blob } => {
-                if self.is(Mutation::AckBeforeCommit) {
-                    return Ok(());
+            Effect::Push(_) => _ = self.run_effect(index, effect)?,
+            Effect::Acknowledge { session, blob } => match self.mutation {
+                Some(Mutation::AckBeforeCommit) => {}
+                Some(Mutation::HeldOverflowNotAcknowledged) if self.drops_held => {}
+                Some(Mutation::HeldOverflowDropsNewest) if self.drops_held => {
+                    let route = &self.nodes[index].routes[RELAY];
+                    self.acknowledge(index, route.session, route.cursor.as_u64())?;
                 }
-                self.acknowledge(index, session, blob)
-            }
-            Effect::StartHandler { run, message } => self.start_handler(index, run, message),
+                _ => self.acknowledge(index, session, blob)?,
+            },
+            Effect::StartHandler { run, message } => self.start_handler(index, run, message)?,
+            Effect::AbandonHandler(_) if self.is(Mutation::HungRunGoesOn) => {}
             Effect::AbandonHandler(run) => {
-                if self.is(Mutation::HungRunGoesOn) {
-                    return Ok(());
-                }
-                let node = &mut self.nodes[index];
+                let node = &mut self.nodes[index].state;
                 for gone in node.runs.iter().filter(|known| known.run == run) {
                     let id = gone.message.id;
                     node.begun.remove(&id);
@@ -383,23 +375,23 @@ impl World {
                     *node.chance_failures.entry(id).or_default() += 1;
                 }
                 node.runs.retain(|known| known.run != run);
-                Ok(())
             }
             Effect::RestartIdentity => {
+                self.run_effect(index, effect)?;
                 let node = &mut self.nodes[index];
-                node.is_up = false;
-                node.noise = node.device.keys().noise;
-                Ok(())
+                node.keys.noise = node.device.keys().noise;
+                node.secret = node.device.secrets().noise.clone();
             }
-            Effect::RestartSession(_) => Err("a look-up failed".to_owned()),
+            Effect::RestartSession(_) => return Err("a look-up failed".to_owned()),
             Effect::Raise(issue) => {
+                self.drops_held = issue == DeliveryIssue::Unreadable(Unreadable::DroppedWhileHeld);
                 if self.is(Mutation::IssueRecordedAfterAck) {
                     self.nodes[index].disk.issues.push(issue);
                 }
-                Ok(())
             }
-            Effect::ComputeWords(_) | Effect::Tell(_) | Effect::TellMessageStored(_) => Ok(()),
+            Effect::ComputeWords(_) | Effect::Tell(_) | Effect::TellMessageStored(_) => {}
         }
+        Ok(())
     }
 
     fn start_handler(&mut self, index: usize, run: HandlerRun, message: Message) -> Verdict {
@@ -410,9 +402,9 @@ impl World {
         if !self.is_ending && !is_control && !self.model.is_copied(device) {
             self.model.judge_run(message.id, device)?;
         }
-        let is_hung = self.hits(self.faults.hang) && self.may_fail(index, &message.id);
+        let is_hung = self.hits_per_mille(self.faults.hang) && self.may_fail(index, &message.id);
         let runs_one_at_a_time = self.is(Mutation::HungRunGoesOn);
-        let oldest_ms = self.clock(index).saturating_sub(REPLAY_WINDOW_MS);
+        let oldest_ms = self.clock_ms(index).saturating_sub(REPLAY_WINDOW_MS);
         let node = &mut self.nodes[index];
         // One that is tried again may have grown old meanwhile.
         let is_first = !node.begun.contains_key(&message.id)
@@ -426,7 +418,8 @@ impl World {
         if runs_one_at_a_time && node.runs.iter().any(|run| run.is_hung) {
             return Ok(());
         }
-        node.begun.entry(message.id).or_insert(node.session);
+        let session = node.session();
+        node.begun.entry(message.id).or_insert(session);
         node.runs.push(Run {
             run,
             message,
@@ -443,14 +436,14 @@ impl World {
 
     /// Lets the handler run on the next message before what it took is committed. Whether it
     /// does.
-    pub(super) fn run_ahead(&mut self, index: usize) -> Result<bool, String> {
-        let clock_ms = self.drain_clock(index);
+    pub(super) fn run_ahead(&mut self, index: usize) -> Verdict<bool> {
+        let clock_ms = Delivery::drain_clock_ms(self, index);
         let node = &mut self.nodes[index];
         let Some((run, message)) = node.device.run_ahead(clock_ms, &node.disk) else {
             return Ok(false);
         };
         node.is_ahead = true;
-        self.note(|| format!("{index} runs ahead"));
+        self.note(|_| format!("{index} runs ahead"));
         self.start_handler(index, run, message)?;
         Ok(true)
     }
@@ -465,6 +458,15 @@ impl World {
 
     pub(super) fn known(&self, envelope: &[u8]) -> Option<Known> {
         self.known.get(tag_of(envelope)).cloned()
+    }
+
+    /// Pushes a blob past the network's faults. Returns whether the relay has stored it.
+    pub(super) fn store_blob(&mut self, recipient: NoisePublic, envelope: &[u8]) -> Verdict<bool> {
+        let pushed = self.relays[RELAY].push(recipient, envelope, self.now_ms);
+        if pushed.is_ok() {
+            self.note_stored(envelope)?;
+        }
+        Ok(pushed.is_ok())
     }
 
     /// The relay has stored a copy.
@@ -482,17 +484,17 @@ impl World {
 
     /// An acknowledgement on its way to the relay.
     pub(super) fn acknowledge(&mut self, index: usize, session: SessionId, blob: u64) -> Verdict {
-        let is_lost = self.hits(self.faults.lose);
+        let is_lost = self.hits_per_mille(self.faults.lose);
         let node = &mut self.nodes[index];
-        if session == node.session {
+        if session == node.session() {
             node.unacknowledged.remove(&blob);
         }
-        if !node.is_up || node.is_cut || session != node.session || is_lost {
+        if !node.is_up() || node.is_cut() || session != node.session() || is_lost {
             return Ok(());
         }
         let before = BlobId::from_u64(blob.saturating_sub(1));
-        let found = self.relay.next(node.noise, before, self.now_ms);
-        self.relay.delete(node.noise, blob);
+        let found = self.relays[RELAY].next(node.keys.noise, before, self.now_ms);
+        self.relays[RELAY].delete(node.keys.noise, blob);
         let Some((_, envelope)) = found.filter(|(id, _)| id.as_u64() == blob) else {
             return Ok(());
         };
@@ -512,18 +514,15 @@ impl World {
             for index in 0..self.nodes.len() {
                 self.hang_up(index)?;
             }
-            while !self.relay.late.is_empty() {
+            while !self.late.is_empty() {
                 self.arrive_late()?;
             }
         }
         self.pass(ms)?;
         for index in 0..self.nodes.len() {
-            let mut clock_ms = self.clock(index);
-            if self.is(Mutation::OutboxLifeOneDayShorter) {
-                clock_ms += DAY_MS;
-            }
-            let node = &mut self.nodes[index];
-            node.device.handle_wakeup(clock_ms, &mut node.rng);
+            let ahead_ms = DAY_MS * u64::from(self.is(Mutation::OutboxLifeOneDayShorter));
+            let (device, clock_ms, rng) = self.machine(index);
+            device.handle_wakeup(clock_ms + ahead_ms, rng);
             self.step(index)?;
         }
         Ok(())
@@ -533,17 +532,17 @@ impl World {
     fn pass(&mut self, ms: u64) -> Verdict {
         let before_ms = self.now_ms;
         self.now_ms += ms;
-        if self.relay.first_expiry_ms() > self.now_ms {
+        if self.relays[RELAY].first_expiry_ms() > self.now_ms {
             return Ok(());
         }
         let lists_before: Vec<_> = self
             .nodes
             .iter()
-            .map(|node| self.relay.waiting(node.noise, before_ms))
+            .map(|node| self.relays[RELAY].waiting(node.keys.noise, before_ms))
             .collect();
-        self.relay.expire(self.now_ms);
+        self.relays[RELAY].expire(self.now_ms);
         for (index, before) in lists_before.into_iter().enumerate() {
-            let after = self.relay.waiting(self.nodes[index].noise, self.now_ms);
+            let after = self.inbox(index);
             for (blob, envelope) in before {
                 if !after.contains_key(&blob) {
                     self.note_outlived(&envelope)?;
@@ -555,54 +554,53 @@ impl World {
 
     /// A Receive Session comes up, where the network lets it.
     pub(super) fn connect(&mut self, index: usize) -> Verdict {
-        if self.nodes[index].is_cut {
+        if self.nodes[index].is_cut() {
             return Ok(());
         }
-        self.note(|| format!("{index} connects"));
-        let looks_for_copies = !self.is(Mutation::NoLookForCopies) && !self.moves_a_life();
         let node = &mut self.nodes[index];
-        node.is_up = true;
-        node.cursor = BlobId::START;
         node.arrivals_passed = 0;
         node.registered = None;
         node.overtaken.clear();
         node.unacknowledged.clear();
-        node.session.0 += 1;
-        node.device.handle_session_started(node.session);
-        if looks_for_copies {
-            node.device.handle_look_for_copy();
-        }
+        let session = SessionId(node.session().0 + 1);
+        self.open_session(self.home(index), session);
         self.report_if_drained(index);
-        self.step(index).map(|_| ())
+        self.step(index)
     }
 
     pub(super) fn cut(&mut self, index: usize) -> Verdict {
-        let node = &mut self.nodes[index];
-        node.is_up = false;
-        let ended = Connection::Disconnected(None);
-        node.device.handle_session_ended(node.session, ended);
-        self.step(index).map(|_| ())
+        self.end_session(self.home(index));
+        self.step(index)
+    }
+
+    pub(super) fn set_reach(&mut self, index: usize, reach: Reach) {
+        self.nodes[index].routes[RELAY].reach = reach;
+    }
+
+    pub(super) fn go_offline(&mut self, index: usize) -> Verdict {
+        self.set_reach(index, Reach::Cut);
+        self.cut(index)
     }
 
     /// What a device sends, as the model knows it.
     pub(super) fn compose(&mut self, index: usize) -> Sent {
         self.sent += 1;
         let mut text = format!("message {}", self.sent);
-        let is_large = self.hits(20);
+        let is_large = self.hits_per_mille(20);
         if is_large {
             let bytes = self.plan.relay.body_bytes_max + 1_000;
             text.extend(std::iter::repeat_n('.', bytes));
         }
-        let is_malformed = !is_large && self.hits(25);
+        let is_malformed = !is_large && self.hits_per_mille(25);
         // An id in the body would hide that a record is missing, so not all have one.
-        let has_app_id = is_large || is_malformed || self.hits(300);
+        let has_app_id = is_large || is_malformed || self.hits_per_mille(300);
         let mut poison = BTreeSet::new();
         let mut malformed_at = BTreeSet::new();
         for reader in 0..self.plan.devices {
-            if reader != self.nodes[index].device_of && self.hits(30) {
+            if reader != self.nodes[index].device_of && self.hits_per_mille(30) {
                 poison.insert(reader);
             }
-            if is_malformed && self.hits(700) {
+            if is_malformed && self.hits_per_mille(700) {
                 malformed_at.insert(reader);
             }
         }
@@ -614,7 +612,7 @@ impl World {
         Sent {
             author: index,
             place: 0,
-            sent_at_ms: self.clock(index),
+            sent_at_ms: self.clock_ms(index),
             body,
             is_large,
             malformed_at,
@@ -630,13 +628,7 @@ impl World {
 pub(super) fn app_message(number: u64, text: String) -> Vec<u8> {
     let mut id = [0; APP_MESSAGE_ID_BYTES];
     id[..8].copy_from_slice(&number.to_be_bytes());
-    let kind = AppMessageKind::Text(text);
-    AppMessage {
-        id,
-        kind,
-        via: None,
-    }
-    .encode()
+    text_body(id, text)
 }
 
 /// What a mutation leaves of the records that share a commit.

@@ -6,10 +6,12 @@ use sealpost_engine::core::relay_list::RelayRole;
 use sealpost_engine::core::status::{ConnectFailure, Connection};
 use sealpost_engine::core::step::{Push, PushId, PushOutcome, SessionId};
 use sealpost_protocol::extension::Rejection;
+use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::limit::{PUSH_SESSION_MS, RECEIVE_IDLE_MS};
 use sealpost_relay::store::BlobId;
 
-use super::world::{Event, World};
+use super::clock::Event;
+use super::{Scenario, World};
 
 /// How long dialling a silent relay takes, and the longest delay before a redial.
 const DIAL_MS: u64 = 10_000;
@@ -19,9 +21,9 @@ const BLOBS_AT_ONCE_MAX: usize = 6;
 
 /// A device and a relay, by their numbers.
 #[derive(Clone, Copy)]
-pub(super) struct Path {
-    pub(super) node: usize,
-    pub(super) relay: usize,
+pub(crate) struct Path {
+    pub(crate) node: usize,
+    pub(crate) relay: usize,
 }
 
 impl fmt::Display for Path {
@@ -31,7 +33,7 @@ impl fmt::Display for Path {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Reach {
+pub(crate) enum Reach {
     Up,
     /// Connections are closed and refused.
     Cut,
@@ -40,31 +42,34 @@ pub(super) enum Reach {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Session {
+enum State {
     Closed,
-    Dialling(SessionId),
+    Dialling,
     /// Dialling has failed. The retries are left out until one can succeed.
     Failed,
-    Open(SessionId),
+    Open,
 }
 
 /// The state of one [`Path`].
-pub(super) struct Route {
-    pub(super) reach: Reach,
+pub(crate) struct Route {
+    pub(crate) reach: Reach,
     latency_ms: u64,
-    session: Session,
+    /// The latest session, whose state is `state`.
+    pub(crate) session: SessionId,
+    state: State,
     /// The last blob that the open session has delivered.
-    cursor: BlobId,
+    pub(crate) cursor: BlobId,
     is_drained: bool,
     knows_batch_support: bool,
 }
 
 impl Route {
-    pub(super) const fn new(latency_ms: u64) -> Self {
+    pub(crate) const fn new(latency_ms: u64) -> Self {
         Self {
             reach: Reach::Up,
             latency_ms,
-            session: Session::Closed,
+            session: SessionId(0),
+            state: State::Closed,
             cursor: BlobId::START,
             is_drained: false,
             knows_batch_support: false,
@@ -72,15 +77,25 @@ impl Route {
     }
 
     pub(super) const fn close(&mut self) {
-        self.session = Session::Closed;
+        self.state = State::Closed;
         self.knows_batch_support = false;
+    }
+
+    pub(crate) fn is_open(&self) -> bool {
+        self.state == State::Open
+    }
+
+    fn has(&self, session: SessionId, state: State) -> bool {
+        self.session == session && self.state == state
     }
 }
 
 /// What became of a push.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Report {
+pub(crate) enum Report {
     Stored,
+    Refused(Refusal),
+    /// The push was refused, and so was its repetition in an extension session.
     Rejected(Rejection),
     Unanswered,
     /// An earlier push of the batch wasn't stored.
@@ -88,13 +103,19 @@ pub(super) enum Report {
 }
 
 /// Receive Sessions.
-impl World {
-    fn route(&mut self, path: Path) -> &mut Route {
+impl<S: Scenario> World<S> {
+    pub(crate) fn route(&mut self, path: Path) -> &mut Route {
         &mut self.nodes[path.node].routes[path.relay]
     }
 
+    /// The path from a device to its home.
+    pub(crate) fn home(&self, node: usize) -> Path {
+        let relay = self.nodes[node].home;
+        Path { node, relay }
+    }
+
     /// Whether the relay is a server, or its host is running and has it switched on.
-    pub(super) fn is_serving(&self, relay: usize) -> bool {
+    pub(crate) fn is_serving(&self, relay: usize) -> bool {
         let host = self.relays[relay].host.map(|host| &self.nodes[host]);
         host.is_none_or(|host| host.is_running && host.stands_in)
     }
@@ -109,7 +130,7 @@ impl World {
 
     pub(super) fn path_of(&self, node: usize, session: SessionId) -> Option<Path> {
         let mut routes = self.nodes[node].routes.iter();
-        let relay = routes.position(|route| route.session == Session::Open(session))?;
+        let relay = routes.position(|route| route.has(session, State::Open))?;
         Some(Path { node, relay })
     }
 
@@ -129,7 +150,7 @@ impl World {
 
     /// Reports a hosted relay's address or a relay's support for batches, if the machine needs it.
     fn discover(&mut self, path: Path) -> bool {
-        if self.reach(path) != Reach::Up || !self.nodes[path.node].is_current() {
+        if self.reach(path) != Reach::Up || !self.nodes[path.node].mode.keeps_copies() {
             return false;
         }
         let (node, relay) = (&mut self.nodes[path.node], &self.relays[path.relay]);
@@ -153,13 +174,13 @@ impl World {
 
     fn follow_route(&mut self, path: Path) -> bool {
         let (node, key) = (&self.nodes[path.node], self.relays[path.relay].key());
-        let is_wanted = if node.is_current() {
+        let is_wanted = if node.mode.keeps_copies() {
             node.device.listens_on(key)
         } else {
             path.relay == node.home
         };
-        match (self.route(path).session, is_wanted) {
-            (Session::Closed, true) => {
+        match (self.route(path).state, is_wanted) {
+            (State::Closed, true) => {
                 let delay_ms = match self.reach(path) {
                     Reach::Silent => DIAL_MS,
                     Reach::Up | Reach::Cut => 4 * self.route(path).latency_ms,
@@ -167,9 +188,9 @@ impl World {
                 self.dial(path, delay_ms);
                 self.report_connection(path, Connection::Connecting);
             }
-            (Session::Open(session), false) => self.end_session(path, session),
-            (Session::Dialling(_) | Session::Failed, false) => {
-                self.route(path).session = Session::Closed;
+            (State::Open, false) => self.end_session(path),
+            (State::Dialling | State::Failed, false) => {
+                self.route(path).state = State::Closed;
                 self.report_connection(path, Connection::Disconnected(None));
             }
             _ => return false,
@@ -186,46 +207,56 @@ impl World {
 
     fn dial(&mut self, path: Path, delay_ms: u64) {
         let session = SessionId(self.next_id());
-        self.route(path).session = Session::Dialling(session);
+        let route = self.route(path);
+        (route.session, route.state) = (session, State::Dialling);
         self.schedule(path.node, delay_ms, Event::Dialled(path, session));
     }
 
     pub(super) fn finish_dial(&mut self, path: Path, session: SessionId) {
-        if self.route(path).session != Session::Dialling(session) {
+        if !self.route(path).has(session, State::Dialling) {
             return;
         }
         if self.reach(path) != Reach::Up {
-            self.route(path).session = Session::Failed;
+            self.route(path).state = State::Failed;
             let failed = Connection::Disconnected(Some(ConnectFailure::NoAnswer));
             return self.report_connection(path, failed);
         }
-        self.note(|_| format!("{path} connects"));
-        let route = self.route(path);
-        route.session = Session::Open(session);
-        (route.cursor, route.is_drained) = (BlobId::START, false);
-        let device = &mut self.nodes[path.node].device;
-        device.handle_session_started_on(self.relays[path.relay].key(), session);
-        device.handle_look_for_copy();
+        self.open_session(path, session);
         self.schedule_delivery(path);
     }
 
-    pub(super) fn end_session(&mut self, path: Path, session: SessionId) {
+    pub(crate) fn open_session(&mut self, path: Path, session: SessionId) {
+        self.note(|_| format!("{path} connects"));
+        let route = self.route(path);
+        (route.session, route.state) = (session, State::Open);
+        (route.cursor, route.is_drained) = (BlobId::START, false);
+        let looks_for_copies = S::looks_for_copies(self);
+        let device = &mut self.nodes[path.node].device;
+        device.handle_session_started_on(self.relays[path.relay].key(), session);
+        if looks_for_copies {
+            device.handle_look_for_copy();
+        }
+    }
+
+    pub(crate) fn end_session(&mut self, path: Path) {
         self.note(|_| format!("{path} disconnects"));
-        self.route(path).session = Session::Closed;
+        self.route(path).state = State::Closed;
+        let session = self.route(path).session;
         let device = &mut self.nodes[path.node].device;
         device.handle_session_ended(session, Connection::Disconnected(None));
     }
 
     /// Lets a session notice that the relay may have become reachable or unreachable.
-    pub(super) fn follow_reach(&mut self, path: Path) {
-        match (self.route(path).session, self.reach(path)) {
-            (Session::Open(_), Reach::Up) => self.schedule_delivery(path),
-            (Session::Open(session), Reach::Cut) => self.end_session(path, session),
-            (Session::Open(session), Reach::Silent) => {
+    pub(crate) fn follow_reach(&mut self, path: Path) {
+        match (self.route(path).state, self.reach(path)) {
+            (State::Open, Reach::Up) => self.schedule_delivery(path),
+            (State::Open, Reach::Cut) => self.end_session(path),
+            (State::Open, Reach::Silent) => {
+                let session = self.route(path).session;
                 let delay_ms = self.delay_ms(RECEIVE_IDLE_MS);
                 self.schedule(path.node, delay_ms, Event::TimedOut(path, session));
             }
-            (Session::Failed, Reach::Up) => {
+            (State::Failed, Reach::Up) => {
                 let delay_ms = self.delay_ms(DIAL_MS);
                 self.dial(path, delay_ms);
             }
@@ -234,36 +265,39 @@ impl World {
     }
 
     pub(super) fn time_out(&mut self, path: Path, session: SessionId) {
-        if self.route(path).session == Session::Open(session) && self.reach(path) != Reach::Up {
-            self.end_session(path, session);
+        if self.route(path).has(session, State::Open) && self.reach(path) != Reach::Up {
+            self.end_session(path);
         }
     }
 
     fn schedule_delivery(&mut self, path: Path) {
-        if let Session::Open(session) = self.route(path).session {
-            let delay_ms = self.route(path).latency_ms;
+        let route = self.route(path);
+        if route.is_open() {
+            let (session, delay_ms) = (route.session, route.latency_ms);
             self.schedule(path.node, delay_ms, Event::Delivered(path, session));
         }
     }
 
-    pub(super) fn deliver(&mut self, path: Path, session: SessionId) {
-        if self.route(path).session != Session::Open(session) || self.reach(path) != Reach::Up {
+    /// The blob that follows those which the session has delivered.
+    pub(crate) fn next_blob(&self, path: Path) -> Option<(BlobId, Vec<u8>)> {
+        let node = &self.nodes[path.node];
+        let cursor = node.routes[path.relay].cursor;
+        self.relays[path.relay].next(node.keys.noise, cursor, self.now_ms)
+    }
+
+    pub(super) fn deliver_blobs(&mut self, path: Path, session: SessionId) {
+        if !self.route(path).has(session, State::Open) || self.reach(path) != Reach::Up {
             return;
         }
         for _ in 0..=self.below(BLOBS_AT_ONCE_MAX) {
-            let (node, relay) = (&mut self.nodes[path.node], &self.relays[path.relay]);
-            let route = &mut node.routes[path.relay];
-            let next = relay
-                .inboxes
-                .next(node.keys.noise, route.cursor, self.now_ms);
-            let Some((blob, envelope)) = next else {
-                if !std::mem::replace(&mut route.is_drained, true) {
-                    node.device.handle_inbox_drained(session);
+            let Some((blob, envelope)) = self.next_blob(path) else {
+                if !std::mem::replace(&mut self.route(path).is_drained, true) {
+                    self.nodes[path.node].device.handle_inbox_drained(session);
                 }
                 return;
             };
-            route.cursor = blob;
-            self.note(|world| format!("{path} gets {}", world.describe(path.node, &envelope)));
+            self.route(path).cursor = blob;
+            self.note(|world| format!("{path} gets {}", S::describe(world, path.node, &envelope)));
             let device = &mut self.nodes[path.node].device;
             device.handle_deliver(session, blob.as_u64(), envelope);
         }
@@ -272,17 +306,16 @@ impl World {
 
     /// Deletes a blob. The acknowledgement reaches even a silent relay: otherwise a session that
     /// recovers would have lost a frame, which TCP rules out.
-    pub(super) fn acknowledge(&self, node: usize, session: SessionId, blob: u64) {
+    pub(super) fn delete_blob(&self, node: usize, session: SessionId, blob: u64) {
         if let Some(path) = self.path_of(node, session) {
-            let inboxes = &self.relays[path.relay].inboxes;
-            inboxes.delete(self.nodes[node].keys.noise, blob);
+            self.relays[path.relay].delete(self.nodes[node].keys.noise, blob);
         }
     }
 }
 
 /// Pushes.
-impl World {
-    pub(super) fn send_pushes(&mut self, path: Path, pushes: Vec<Push>) {
+impl<S: Scenario> World<S> {
+    pub(crate) fn send_pushes(&mut self, path: Path, pushes: Vec<Push>) {
         let delay_ms = match self.reach(path) {
             // They arrive late, and behind later pushes, if the relay is back by then.
             Reach::Silent => self.delay_ms(PUSH_SESSION_MS),
@@ -315,7 +348,7 @@ impl World {
         };
         let to = self.node_of(pushes[0].recipient);
         for (push, (_, report)) in pushes.iter().zip(&reports) {
-            let what = |world: &Self| world.describe(to, &push.envelope);
+            let what = |world: &Self| S::describe(world, to, &push.envelope);
             self.note(|world| format!("{path} pushes {}: {report:?}", what(world)));
         }
         self.schedule_delivery(Path { node: to, ..path });
@@ -329,21 +362,18 @@ impl World {
         if self.hits(self.relays[path.relay].refusal_percent) {
             return Err(Rejection::Unavailable);
         }
-        if !self.mutation_skips(push) && !self.loses(push) {
-            let mutated = self.mutate_push(path.node, push);
-            self.relays[path.relay].store(mutated.as_ref().unwrap_or(push), self.now_ms)?;
-            self.note_acknowledged(push);
-        }
-        Ok(())
+        S::store(self, path, push)
     }
 
-    pub(super) fn report(&mut self, node: usize, reports: Vec<(PushId, Report)>) {
-        let now_ms = self.clock_ms(node);
-        let (device, rng) = (&mut self.nodes[node].device, &mut self.rng);
+    pub(crate) fn report(&mut self, node: usize, reports: Vec<(PushId, Report)>) {
+        let (device, now_ms, rng) = self.machine(node);
         for (push, report) in reports {
             match report {
                 Report::Stored => {
                     device.handle_push_outcome(push, PushOutcome::Stored, now_ms, rng)
+                }
+                Report::Refused(why) => {
+                    device.handle_push_outcome(push, PushOutcome::Refused(why), now_ms, rng);
                 }
                 Report::Rejected(why) => device.handle_push_rejection(push, why, now_ms, rng),
                 Report::Unanswered => {
@@ -356,7 +386,7 @@ impl World {
 }
 
 /// The reports for a batch whose first `stored` pushes were stored, and whose `next` one wasn't.
-fn reports(pushes: &[Push], stored: usize, next: Report) -> Vec<(PushId, Report)> {
+pub(crate) fn reports(pushes: &[Push], stored: usize, next: Report) -> Vec<(PushId, Report)> {
     let reports = std::iter::repeat_n(Report::Stored, stored)
         .chain([next])
         .chain(std::iter::repeat(Report::Skipped));

@@ -1,0 +1,35 @@
+//! The result of one run.
+
+use std::collections::BTreeMap;
+
+/// What happened in one history.
+///
+/// The counts show which features the history has used. A simulation leaves a count at zero if its
+/// tests don't need it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct History {
+    /// The first rule that was broken, if any.
+    pub violation: Option<String>,
+    /// The trace up to the violation, if it was asked for.
+    pub log: Vec<String>,
+    /// Drains of a device.
+    pub steps: u64,
+    /// Pushes of more than one copy.
+    pub batches: u64,
+    /// Prekeys that were replaced.
+    pub rotations: u64,
+    /// Copies that were pushed in a wrapper.
+    pub wrapped: u64,
+    /// Wrappers that took two pushes.
+    pub splits: u64,
+    /// How often a stolen store was tried on a wrapper to an erased prekey.
+    pub locked: u64,
+    /// How many arrivals of a text at a member the judge demanded.
+    pub deliveries: u64,
+    /// Messages that a recipient showed before the faults stopped.
+    pub shown_under_faults: u64,
+    /// Whether the delivery simulation gave some devices an earlier release than the others.
+    pub is_mixed: bool,
+    /// How often each fault, outcome and exception of a year occurred.
+    pub counts: BTreeMap<&'static str, u64>,
+}
