@@ -68,22 +68,12 @@ const SIMULATIONS: [Simulation; 5] = [
     Simulation {
         name: "receipts",
         weight: 1,
-        run: run_receipts,
-        run_logged: run_receipts,
+        run: receipt::run,
+        run_logged: receipt::run_logged,
     },
 ];
 
 fn of_transfer(history: transfer::History) -> History {
-    History {
-        steps: history.steps,
-        violation: history.violation,
-        log: history.log,
-        ..History::default()
-    }
-}
-
-fn run_receipts(seed: u64) -> History {
-    let history = receipt::run(seed);
     History {
         steps: history.steps,
         violation: history.violation,

@@ -40,7 +40,7 @@ use self::clock::{Events, START_MS};
 pub use self::history::History;
 use self::key_log::KeyLog;
 use self::node::Node;
-use self::relay::Relay;
+use self::relay::{Relay, RelayPlan, relay_address};
 pub(super) use self::scenario::{Fate, Scenario};
 
 /// The error describes the rule that was broken.
@@ -76,6 +76,13 @@ impl<S: Scenario> World<S> {
             events: Events::new(),
             last_id: 0,
         }
+    }
+
+    /// Creates a world with one server, whose key is [`relay::RELAY_KEY`].
+    pub(super) fn with_relay(scenario: S, rng: ChaCha8Rng, plan: RelayPlan) -> Self {
+        let mut world = Self::new(scenario, rng);
+        world.relays.push(Relay::new(relay_address(), plan));
+        world
     }
 
     /// Runs a script, and records the rule that it broke.

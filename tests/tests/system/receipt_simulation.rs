@@ -1,8 +1,8 @@
 //! Receipts on a relay that loses blobs. `make sim` runs further seeds.
 
 use sealpost_testkit::tier::by_tier;
-use sealpost_tests::simulations::Mode;
-use sealpost_tests::simulations::receipt::{Burst, History, burst, run, run_in};
+use sealpost_tests::simulations::receipt::{Burst, burst, run_in, run_logged};
+use sealpost_tests::simulations::{History, Mode};
 
 /// Runs the first histories, and asserts that they lose blobs without a violation.
 fn assert_unbroken(mode: Mode, count: u64) -> Vec<History> {
@@ -86,5 +86,5 @@ fn all_other_pushes_add_at_most_a_fifth_to_a_burst_without_kept_copies() {
 
 #[test]
 fn the_same_seed_gives_the_same_history() {
-    assert_eq!(run(4), run(4));
+    assert_eq!(run_logged(4), run_logged(4));
 }

@@ -12,7 +12,7 @@ use crate::simulations::Mode;
 use crate::simulations::world::clock::START_MS;
 use crate::simulations::world::disk::Disk;
 use crate::simulations::world::network::{Path, Report, Route};
-use crate::simulations::world::relay::{Relay, RelayPlan, relay_address};
+use crate::simulations::world::relay::RelayPlan;
 use crate::simulations::world::{Scenario, Verdict, World};
 
 const SESSION: SessionId = SessionId(1);
@@ -35,9 +35,7 @@ pub(super) fn disks(plan: &Plan) -> Vec<Disk> {
 
 fn pair_all(modes: &[Mode]) -> Vec<Disk> {
     let rng = ChaCha8Rng::seed_from_u64(modes.len() as u64);
-    let mut world = World::new(Pairing::default(), rng);
-    let relay = Relay::new(relay_address(), RelayPlan::default());
-    world.relays.push(relay);
+    let mut world = World::with_relay(Pairing::default(), rng, RelayPlan::default());
     for (index, mode) in modes.iter().enumerate() {
         let disk = Disk::generate(index, &mut world.rng);
         world.install(disk, *mode, 0, vec![Route::new(0)]);

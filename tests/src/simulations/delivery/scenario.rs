@@ -25,7 +25,7 @@ use crate::simulations::Mode;
 use crate::simulations::world::clock::DAY_MS;
 use crate::simulations::world::disk::Disk;
 use crate::simulations::world::network::{Path, Reach, Route};
-use crate::simulations::world::relay::{RELAY_KEY, Relay, relay_address};
+use crate::simulations::world::relay::RELAY_KEY;
 use crate::simulations::world::shell::StepEnd;
 use crate::simulations::world::users::text_body;
 use crate::simulations::world::{self, Fate, Scenario, Verdict};
@@ -142,9 +142,8 @@ impl World {
             late: Vec::new(),
             unwritten: Vec::new(),
         };
-        let mut world = Self::new(scenario, rng);
+        let mut world = Self::with_relay(scenario, rng, plan.relay);
         world.history.is_mixed = plan.legacy != 0;
-        world.relays.push(Relay::new(relay_address(), plan.relay));
         for (device, mut disk) in disks.into_iter().enumerate() {
             disk.forgets_app_ids = mutation == Some(Mutation::AppMessageIdsForgotten);
             // The group was paired at the true time; for a restored store see `step_clock`.
@@ -211,7 +210,7 @@ impl World {
     }
 
     /// Commits what `send` was asked and nothing else waits with, and answers it: by one row
-    /// and then the others where it is one message. Returns whether the machine goes on.
+    /// and then the others where it is one message. Returns `false` if the device crashes.
     fn settle_sends(&mut self, index: usize, step: Step) -> Verdict<bool> {
         self.note(|_| format!("{index} sends {step:?}"));
         let is_one = self.sending.len() == 1;

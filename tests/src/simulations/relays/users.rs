@@ -10,7 +10,7 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::limit::{BODY_BYTES_LIMIT_MIN, BODY_BYTES_MAX, TEXT_BYTES_MAX};
 
-use super::scenario::{Node, World};
+use super::scenario::World;
 use crate::simulations::Mode;
 use crate::simulations::world::Verdict;
 use crate::simulations::world::relay::{Relay, RelayPlan};
@@ -51,15 +51,7 @@ impl World {
             self.add_node(0);
         }
         self.nodes[0].stands_in = true;
-        self.start(0);
-        self.drive(0)?;
-        for joiner in 1..founders {
-            self.pair(0, joiner)?;
-            self.run_for(SETUP_MS)?;
-        }
-        if !self.nodes.iter().all(Node::can_act) {
-            return Err("pairing fails without any fault".to_owned());
-        }
+        self.pair_founders()?;
         for relay in 1..self.relays.len() {
             let node = self.relays[relay]
                 .host

@@ -28,6 +28,10 @@ pub struct History {
     pub deliveries: u64,
     /// Messages that a recipient showed before the faults stopped.
     pub shown_under_faults: u64,
+    /// Blobs that a relay acknowledged and lost.
+    pub lost: u64,
+    /// Copies of messages that were sent again because a receipt lacked them.
+    pub resent: u64,
     /// Whether the delivery simulation gave some devices an earlier release than the others.
     pub is_mixed: bool,
     /// How often each fault, outcome and exception of a year occurred.

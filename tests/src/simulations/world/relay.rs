@@ -24,7 +24,7 @@ use sealpost_relay::{Admission, PushRate, SessionLimits, StoreLimits, Submission
 pub(crate) const RELAY_KEY: NoisePublic = NoisePublic::from_bytes([9; 32]);
 
 /// The address of that relay. Nothing connects to it.
-pub(crate) fn relay_address() -> RelayAddress {
+pub(super) fn relay_address() -> RelayAddress {
     RelayAddress::new(RELAY_KEY, "relay.example.org", 7700, 7701).expect("it is valid")
 }
 

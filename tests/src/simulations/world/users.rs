@@ -6,6 +6,7 @@ use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 
 use super::disk::Disk;
 use super::network::Route;
+use super::node::Node;
 use super::{Scenario, Verdict, World};
 use crate::simulations::Mode;
 
@@ -19,6 +20,20 @@ impl<S: Scenario> World<S> {
         let routes = routes.collect();
         let disk = Disk::generate(self.nodes.len(), &mut self.rng);
         self.install(disk, mode, home, routes)
+    }
+
+    /// Starts the first device and lets it admit all others, one after the other.
+    pub(crate) fn pair_founders(&mut self) -> Verdict {
+        self.start(0);
+        self.drive(0)?;
+        for joiner in 1..self.nodes.len() {
+            self.pair(0, joiner)?;
+            self.run_for(SETUP_MS)?;
+        }
+        if !self.nodes.iter().all(Node::can_act) {
+            return Err("pairing fails without any fault".to_owned());
+        }
+        Ok(())
     }
 
     /// Starts the joiner, which asks to join. The admitter's user answers after a while.
