@@ -2,15 +2,15 @@
 //!
 //! Each row of the table becomes a method on [`Session`] and on [`Connection`], a command for the
 //! window and for JSON-RPC (`docs/api.md`), and a row of `docs/api/methods.md` (`make bindings`).
+//!
+//! [`Connection`]: crate::rpc::Connection
 
 use sealpost_engine::transfer::SendOptions;
-use serde::Serialize;
-use serde::de::DeserializeOwned;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::codes::Which;
 use crate::error::{Error, ErrorCode};
-use crate::rpc::Connection;
+use crate::json::{decode, encode};
 use crate::session::Session;
 use crate::view::*;
 
@@ -36,11 +36,11 @@ macro_rules! methods {
                 let source = $crate::json::Source::new(self, &params);
                 match method {
                     $(stringify!($name) => {
-                        let result = Box::pin(self.$name($($crate::api::decode::<$args>(params)?)?)).await?;
+                        let result = Box::pin(self.$name($($crate::json::decode::<$args>(params)?)?)).await?;
                         $(let result = Box::pin($json(&source, result)).await?;)?
-                        $crate::api::encode(result)
+                        $crate::json::encode(result)
                     })*
-                    _ => Err(Error::new($crate::ErrorCode::InvalidRequest).with_reason("method")),
+                    _ => Err(Error::new($crate::error::ErrorCode::InvalidRequest).with_reason("method")),
                 }
             }
         }
@@ -70,12 +70,18 @@ macro_rules! api {
             }
         }
 
-        impl Connection {
-            $($($(#[$doc])* pub async fn $name(&self $(, $arg: $args)?) -> Result<$result, Error> {
-                let params = [$(encode($arg)?,)? Value::Null];
-                decode(self.call(stringify!($name), &params[0], $repeatable).await?)
-            })*)*
+        /// Gives a type one method for each command, which passes it to the type's own `call`.
+        macro_rules! forward_commands {
+            ($caller:ty) => {
+                impl $caller {
+                    $($($(#[$doc])* pub async fn $name(&self $(, $arg: $args)?) -> Result<$result, Error> {
+                        let params = [$(encode($arg)?,)? Value::Null];
+                        decode(self.call(stringify!($name), &params[0], $repeatable).await?)
+                    })*)*
+                }
+            };
         }
+        pub(crate) use forward_commands;
     };
 }
 
@@ -126,23 +132,6 @@ impl Session {
         }
         self.dispatch(method, params).await
     }
-}
-
-pub(crate) fn encode(value: impl Serialize) -> Result<Value, Error> {
-    serde_json::to_value(value).map_err(|_| ErrorCode::Internal.into())
-}
-
-/// Absent parameters are an empty object.
-pub(crate) fn decode<T: DeserializeOwned>(value: Value) -> Result<T, Error> {
-    let decoded = match value {
-        Value::Null => T::deserialize(value).or_else(|_| T::deserialize(json!({}))),
-        value => T::deserialize(value),
-    };
-    decoded.map_err(|error| {
-        Error::new(ErrorCode::InvalidRequest)
-            .with_word("system", error)
-            .with_reason("params")
-    })
 }
 
 api! {
@@ -317,7 +306,7 @@ api! {
         /// Checks a partly typed short code and suggests words. With `any`, codes of other programs are accepted too.
         read_code(args: ReadCode) -> CodeReading = Ok(this.client.codes.read_code(&args.text, args.any));
         /// Reads a `wormhole-transfer:` link, without connecting.
-        read_code_link(args: ReadInvitation) -> Option<CodeLink> = crate::read_code_link(&args.text);
+        read_code_link(args: ReadInvitation) -> Option<CodeLink> = crate::codes::read_code_link(&args.text);
         /// Returns the offers and the progress of [files by code](../api.md#files-by-code).
         code_details() -> CodeDetails = Ok(this.client.codes.details());
 
@@ -491,11 +480,11 @@ api! {
         /// Writes a backup to a file, with the files that this device has.
         write_backup_with_files(args: BackupFile) -> BackupSummary = this.client.backups.write(args.path.into(), &args.passphrase.passphrase, true).await;
         /// Starts a backup for `read_backup_stream`. It ends with this connection.
-        start_backup_stream(args: StartBackupStream) -> () = this.backup_streams.start_backup(&this.client, args).await;
+        start_backup_stream(args: StartBackupStream) -> () = this.backup_streams.start_backup(&this.client.backups, args).await;
         /// Restores a backup from a file.
         read_backup(args: BackupFile) -> RestoredBackup = this.client.backups.restore(args.path.into(), &args.passphrase.passphrase).await;
         /// Starts a restore for `write_restore_stream`. It ends with this connection.
-        start_restore_stream(args: Passphrase) -> () = this.backup_streams.start_restore(&this.client, args).await;
+        start_restore_stream(args: Passphrase) -> () = this.backup_streams.start_restore(&this.client.backups, args).await;
         /// Returns the messages after a position in the group that `open_export` opened.
         read_export(args: ReadExport) -> Vec<MessageView> = this.export_page(args.after).await => crate::json::exported_messages;
 

@@ -24,10 +24,11 @@ use tokio::time::timeout;
 use zeroize::Zeroizing;
 
 pub(crate) use self::stream::BackupStreams;
-use crate::context::{Context, blocking, lock};
+use crate::context::Context;
 use crate::error::{Error, ErrorCode};
 use crate::groups::{Groups, count_file_messages};
 use crate::passphrase;
+use crate::runtime::{blocking, lock};
 use crate::settings::{PREFERENCES, stored_groups};
 use crate::timeline::{message_view, provenance};
 use crate::view::{

@@ -22,20 +22,21 @@ use std::time::Duration;
 
 use sealpost_engine::backup::clear_unfinished;
 use sealpost_engine::group::OpenError;
-use sealpost_engine::keys::{KeyStore, KeyStoreError};
+use sealpost_engine::keys::KeyStoreError;
 use sealpost_engine::profile::Profile;
 use tokio::time::{sleep, timeout};
 
 use crate::backups::Backups;
 use crate::codes::Codes;
-use crate::context::{Context, Setup, Stage, Unlocked, blocking};
+use crate::context::{Context, Stage, Unlocked};
 use crate::error::Error;
 use crate::event::Event;
 use crate::groups::Groups;
 use crate::links::LinkStore;
 use crate::phones::Phones;
+use crate::profile::setup::Setup;
 use crate::relay::EmbeddedRelay;
-use crate::rpc::{Acquired, Server, acquire};
+use crate::runtime::blocking;
 use crate::settings::{PREFERENCES, stored_groups};
 use crate::view::{DeviceProtection, KeychainTrouble};
 use crate::wormholes::WormholeStore;
@@ -53,10 +54,9 @@ pub(crate) struct Client {
     pub(crate) relay: Arc<EmbeddedRelay>,
     pub(crate) links: Arc<LinkStore>,
     pub(crate) wormholes: WormholeStore,
-    pub(crate) backups: Backups,
+    pub(crate) backups: Arc<Backups>,
     pub(crate) codes: Arc<Codes>,
     pub(crate) phones: Arc<Phones>,
-    pub(crate) server: Server,
     /// For each link or wormhole, a weak handle to the one session that is reading its messages.
     pub(crate) readers: Mutex<BTreeMap<String, Weak<()>>>,
     /// Serialises calls to [`Self::refresh`] and [`Self::update_hosting`].
@@ -70,9 +70,9 @@ impl Client {
         let groups = Groups::new(Arc::clone(&context));
         let relay = EmbeddedRelay::new(Arc::clone(&context));
         let links = LinkStore::new(Arc::clone(&context));
-        let client = Arc::new_cyclic(|this| Self {
+        let client = Arc::new(Self {
             wormholes: WormholeStore::new(Arc::clone(&context)),
-            backups: Backups::new(Arc::clone(&context), Arc::clone(&groups)),
+            backups: Backups::new(Arc::clone(&context), Arc::clone(&groups)).into(),
             codes: Codes::new(
                 Arc::clone(&context),
                 Arc::clone(&groups),
@@ -84,7 +84,6 @@ impl Client {
                 Arc::clone(&relay),
                 Arc::clone(&links),
             ),
-            server: Server::new(this.clone()),
             readers: Mutex::default(),
             refreshing: tokio::sync::Mutex::default(),
             context,
@@ -96,45 +95,8 @@ impl Client {
         client
     }
 
-    /// Acquires the profile's lock and opens it. A failure is reported through the [`Stage`].
-    pub(crate) async fn start(&self) {
-        let _lifecycle = self.context.lifecycle.lock().await;
-        let profile = match acquire(&self.context.setup).await {
-            Ok(Acquired::Profile(profile)) => self.hold(*profile),
-            Ok(Acquired::Held(_, error)) | Err(error) => {
-                return self.context.set_stage(Stage::Failed(error));
-            }
-        };
-        if self.server.listen(profile.directory()).is_err() {
-            tracing::warn!("the local API is not available");
-        }
-        self.open_key_store(profile).await;
-    }
-
-    /// Opens a profile for which the caller already holds the file lock and the key store.
-    pub(crate) async fn start_unlocked(
-        &self,
-        profile: Profile,
-        keys: Arc<dyn KeyStore>,
-    ) -> Result<(), Error> {
-        let _lifecycle = self.context.lifecycle.lock().await;
-        let profile = self.hold(profile);
-        // A short-lived command can run without the API socket. Other processes then wait for the
-        // profile's lock, so this error is only returned to the app and the daemon.
-        let listening = self.server.listen(profile.directory());
-        self.open((profile, keys)).await;
-        match self.context.stage() {
-            Stage::Keychain(trouble) => Err(trouble.into()),
-            Stage::Failed(error) => Err(error),
-            _ if self.context.is_resident() => listening,
-            _ => Ok(()),
-        }
-    }
-
     /// Shuts down all components, flushes their state to disk and releases the profile's lock.
     pub(crate) async fn close(&self) {
-        self.backups.cancel();
-        self.server.shut_down().await;
         // A keychain prompt can hold the lock indefinitely. No store is open then, so proceed.
         let lifecycle = timeout(CLOSE_TIMEOUT, self.context.lifecycle.lock()).await;
         // On failure, the unused phone port or relay stays enabled, which the settings show.
@@ -157,7 +119,8 @@ impl Client {
         Ok([self.groups.protection(group), phones].concat())
     }
 
-    fn hold(&self, profile: Profile) -> Arc<Profile> {
+    /// Takes over a profile whose lock this process has acquired, and applies its settings.
+    pub(crate) fn hold(&self, profile: Profile) -> Arc<Profile> {
         let profile = Arc::new(profile);
         self.context.access().profile = Some(Arc::clone(&profile));
         crate::proxy::apply(&profile);

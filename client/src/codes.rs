@@ -31,10 +31,11 @@ use tokio::time::{sleep, timeout};
 use zeroize::Zeroizing;
 
 pub use self::link::read_code_link;
-use crate::context::{self, Context, lock};
+use crate::context::{self, Context};
 use crate::error::{Error, ErrorCode};
 use crate::groups::Groups;
 use crate::relay::{EmbeddedRelay, web_url};
+use crate::runtime::lock;
 use crate::settings::CODE_BEGUN;
 use crate::view::LostCode;
 

@@ -5,95 +5,19 @@
 //! - Every operation that opens, closes or replaces the profile, the keys, a group or the relay
 //!   holds [`Context::lifecycle`], so that two such operations never interleave.
 
-use std::path::PathBuf;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Mutex, MutexGuard, Weak};
 
-use sealpost_engine::clock::{Clock, SystemClock};
-use sealpost_engine::discovery::{self, Discovery};
-use sealpost_engine::keys::{KeyStore, KeychainStore};
+use sealpost_engine::keys::KeyStore;
 use sealpost_engine::profile::Profile;
-use sealpost_protocol::limit;
-use sealpost_relay::OwnAddress;
 use tokio::sync::watch;
 
 use crate::error::{Error, ErrorCode};
 use crate::event::{Event, Listener};
-use crate::keys::Keychain;
-use crate::profile;
+use crate::profile::setup::{Mode, Setup};
+use crate::runtime::{blocking, lock};
 use crate::settings::{PREFERENCES, Preferences};
-use crate::texts::{CurrentCatalogue, Language};
+use crate::texts::Language;
 use crate::view::{AppView, KeychainTrouble, LanguageChoice};
-
-/// How much of a profile a program opens, and whether it lets another program take over.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mode {
-    /// The app or the daemon. It opens all groups, the relay and the phones, and never hands the
-    /// profile over to another process.
-    Resident,
-    /// A command with in-memory state, such as a pairing. It opens groups on first use, and never
-    /// hands the profile over to another process.
-    Interactive,
-    /// Any other command. It opens groups on first use, and hands the profile over when a
-    /// `Resident` or `Interactive` process asks for it.
-    Command,
-}
-
-/// The configuration and system dependencies of a client.
-#[derive(Clone)]
-pub struct Setup {
-    /// The directory that contains one subdirectory for each profile.
-    pub data_dir: PathBuf,
-    /// The name of the profile.
-    pub profile: String,
-    /// The kind of program, which determines how much of the profile is opened.
-    pub mode: Mode,
-    /// The embedded relay's host in invitations. `None` selects this computer's best local address.
-    pub relay_host: Option<String>,
-    /// Finds the addresses at which other devices can reach this computer, best first.
-    pub local_addresses: Arc<dyn Fn() -> Vec<OwnAddress> + Send + Sync>,
-    /// The mDNS browser that finds relays on the local network.
-    pub discovery: Discovery,
-    /// Whether the embedded relay may advertise itself through mDNS.
-    pub announces: bool,
-    /// The receive and push ports that the embedded relay tries first. Zero selects any free port.
-    pub usual_ports: (u16, u16),
-    /// The web port that the relay tries first to serve short codes. Zero selects any free port.
-    pub usual_web_port: u16,
-    /// The device's name until the user has chosen one.
-    pub suggested_device_name: String,
-    /// The system's keychain.
-    pub keychain: Arc<dyn Keychain>,
-    /// The source of the current time.
-    pub clock: Arc<dyn Clock>,
-    /// The translated user-facing strings.
-    pub catalogue: Arc<CurrentCatalogue>,
-}
-
-impl Setup {
-    /// Creates a setup with the system's defaults. Must be called inside a tokio runtime.
-    pub fn new(data_dir: PathBuf, profile: String, mode: Mode) -> Self {
-        Self {
-            data_dir,
-            profile,
-            mode,
-            relay_host: None,
-            local_addresses: Arc::new(sealpost_relay::own_addresses),
-            discovery: Discovery::idle(),
-            announces: !discovery::is_switched_off(),
-            usual_ports: (limit::RECEIVE_PORT, limit::PUSH_PORT),
-            usual_web_port: limit::WEB_PORT,
-            suggested_device_name: profile::computer_name(),
-            keychain: Arc::new(KeychainStore::new()),
-            clock: Arc::new(SystemClock),
-            catalogue: Arc::new(CurrentCatalogue::new(Language::of_system())),
-        }
-    }
-
-    /// The profile's folder.
-    pub fn directory(&self) -> PathBuf {
-        self.data_dir.join(&self.profile)
-    }
-}
 
 /// The client's lifecycle state, from start-up through unlocking to shutdown.
 #[derive(Clone, Default)]
@@ -255,17 +179,4 @@ impl Context {
     pub(crate) fn watch(&self) -> watch::Receiver<()> {
         self.changes.subscribe()
     }
-}
-
-/// Locks a mutex and ignores poisoning, because the client's state stays usable after a panic.
-pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
-/// Runs blocking work, such as file, keychain or D-Bus access, on tokio's blocking thread pool.
-pub(crate) async fn blocking<T: Send + 'static>(
-    work: impl FnOnce() -> T + Send + 'static,
-) -> Result<T, Error> {
-    let done = tokio::task::spawn_blocking(work).await;
-    done.map_err(|_| ErrorCode::Internal.into())
 }

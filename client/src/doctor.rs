@@ -14,11 +14,12 @@ use sealpost_engine::net;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::interface;
 
-use crate::client::Client;
+use crate::context::Context;
 use crate::error::{Error, ErrorCode, connection_error, session_fault};
 use crate::groups::relays::main_relay;
-use crate::groups::{check_relay, read_address};
+use crate::groups::{Groups, check_relay, read_address};
 use crate::invitation::parse_invitation;
+use crate::relay::EmbeddedRelay;
 use crate::view::{
     RelayCheck, RelayTestCause, RelayTestCommand, RelayTestState, RelayTestStep, RelayTestStepName,
     RelayTestView,
@@ -66,16 +67,18 @@ impl RelayTest {
 
     /// The test of a group's relay, over which a member also delivers to itself.
     pub(crate) async fn of_group(
-        client: &Client,
+        context: &Context,
+        groups: &Groups,
+        embedded: &EmbeddedRelay,
         group: &str,
         web: Option<&str>,
     ) -> Result<Self, Error> {
         let web = web.map(RelayUrl::read_typed).transpose()?;
-        let engine = client.groups.engine(group)?;
+        let engine = groups.engine(group)?;
         let relay = main_relay(&engine)?;
         let is_member = engine.status() == Status::Member;
         if is_member {
-            client.groups.receive(Some(group)).await?;
+            groups.receive(Some(group)).await?;
         }
         let mut witnesses = ClockWitnesses::default();
         for message in engine
@@ -86,17 +89,17 @@ impl RelayTest {
         {
             witnesses.handle(&message.author, message.sent_at_ms, message.stored_at_ms);
         }
-        let is_here = client.relay.public_key() == Some(*relay.public_key());
+        let is_here = embedded.public_key() == Some(*relay.public_key());
         Ok(Self {
             exam: RelayExam {
                 relay,
                 web,
-                messages_off_ms: witnesses.off_ms(client.context.now_ms()),
-                clock: Arc::clone(&client.context.setup.clock),
+                messages_off_ms: witnesses.off_ms(context.now_ms()),
+                clock: Arc::clone(&context.setup.clock),
                 own: is_member.then(|| engine.clone()),
             },
             group: Some(engine),
-            outside_failure: client.relay.view().outside.failure.filter(|_| is_here),
+            outside_failure: embedded.view().outside.failure.filter(|_| is_here),
         })
     }
 

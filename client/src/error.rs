@@ -410,3 +410,19 @@ impl fmt::Display for Error {
 }
 
 impl std::error::Error for Error {}
+
+/// The known troubles with a keychain.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub enum KeychainTrouble {
+    /// There is no keychain on this computer, or it doesn't answer.
+    Missing,
+    /// It is locked.
+    Locked,
+    /// The person dismissed the question for its password.
+    Dismissed,
+    /// The item of this profile is not there any more, or can't be read.
+    Damaged,
+    /// The item belongs to another profile.
+    OtherProfile,
+}

@@ -49,8 +49,9 @@ use sealpost_protocol::key::{MemberId, NoiseSecret};
 use self::device_info::Published;
 use self::issues::IssueState;
 use self::view::StoreSummary;
-use crate::context::{Context, lock};
+use crate::context::Context;
 use crate::error::{Error, ErrorCode};
+use crate::runtime::lock;
 use crate::settings::GROUPS_ON_RELAY_HERE;
 use crate::view::{
     DeviceProtection, DroppedAdmissionView, HistoryTransfer, PairingClosed, StaleRequestView,

@@ -17,11 +17,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::future::{Ready, ready};
 
 use serde::Serialize;
-use serde_json::Value;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
 use ts_rs::{Config, ExportError, TS};
 
-use crate::api::encode;
-use crate::error::Error;
+use crate::error::{Error, ErrorCode};
 use crate::passive_file;
 use crate::session::Session;
 use crate::settings::{AUTO_SAVE_DECLINED_GROUPS, KEEP_LOCATION_GROUPS};
@@ -231,8 +231,8 @@ pub(crate) async fn messages(
         views.iter().filter_map(quoted).collect(),
     );
     let offers = ReadDownloads::new(source.group.clone(), &views);
-    let mut messages = mark_quotes(views, &source.session.provenance(args).await?);
-    for download in source.session.file_downloads(offers).await? {
+    let mut messages = mark_quotes(views, &source.session.client.groups.provenance(args).await?);
+    for download in source.session.client.groups.file_downloads(offers).await? {
         let is_its_offer = |one: &&mut MessageJson| one.message.position == download.position;
         if let Some(offer) = messages.iter_mut().find(is_its_offer) {
             offer.downloads.get_or_insert_default().push(download);
@@ -298,7 +298,7 @@ pub(crate) async fn search_page(
     let mut found = BTreeMap::new();
     for (group, positions) in positions {
         let args = ReadProvenance::new(group.clone(), positions);
-        found.insert(group, source.session.provenance(args).await?);
+        found.insert(group, source.session.client.groups.provenance(args).await?);
     }
     let hits = page.hits.into_iter().map(|hit| SearchHitJson {
         passed_on_by: found
@@ -344,4 +344,21 @@ fn passed_on_by(found: &[Provenance], position: u64) -> Option<String> {
         .find(|one| one.position == position)?
         .passed_on_by
         .clone()
+}
+
+pub(crate) fn encode(value: impl Serialize) -> Result<Value, Error> {
+    serde_json::to_value(value).map_err(|_| ErrorCode::Internal.into())
+}
+
+/// Absent parameters are an empty object.
+pub(crate) fn decode<T: DeserializeOwned>(value: Value) -> Result<T, Error> {
+    let decoded = match value {
+        Value::Null => T::deserialize(value).or_else(|_| T::deserialize(json!({}))),
+        value => T::deserialize(value),
+    };
+    decoded.map_err(|error| {
+        Error::new(ErrorCode::InvalidRequest)
+            .with_word("system", error)
+            .with_reason("params")
+    })
 }

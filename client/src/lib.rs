@@ -34,6 +34,7 @@ pub mod proxy;
 mod qr_code;
 mod relay;
 pub mod rpc;
+mod runtime;
 mod session;
 mod settings;
 mod spools;
@@ -51,7 +52,6 @@ pub use sealpost_engine::net::authority;
 pub use sealpost_engine::{settle_cipher, utc};
 
 pub use self::codes::read_code_link;
-pub use self::context::{Mode, Setup};
 pub use self::error::{Error, ErrorArgument, ErrorCode};
 pub use self::groups::read_address;
 pub use self::invitation::parse_invitation;
@@ -59,7 +59,6 @@ pub use self::invitation::parse_invitation;
 pub use self::json::export_bindings;
 pub use self::keys::Keychain;
 pub use self::links::read_link_code;
+pub use self::profile::setup::{Mode, Setup};
 pub use self::session::Session;
-
-/// The product's name, which is the same in all languages.
-pub const PRODUCT_NAME: &str = "Sealpost";
+pub use self::texts::PRODUCT_NAME;

@@ -41,12 +41,13 @@ use transport::InProcessTransport;
 use self::notifications::Notifiers;
 pub(crate) use self::pairing::PairingRequest;
 use self::port::Port;
-use crate::context::{Context, blocking, lock};
+use crate::context::Context;
 use crate::error::{Error, ErrorCode};
 use crate::event::{Event, Listener};
 use crate::groups::Groups;
 use crate::links::LinkStore;
 use crate::relay::EmbeddedRelay;
+use crate::runtime::{blocking, lock};
 use crate::settings::{PHONES, PhonesSettings};
 use crate::view::{OfPhone, PhonePairingClosed, PhoneSharingView, SetPhoneSharing};
 

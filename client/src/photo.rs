@@ -23,7 +23,7 @@ use image::{
 use sealpost_protocol::limit;
 use sealpost_protocol::transfer::Thumbnail;
 
-use crate::context::lock;
+use crate::runtime::lock;
 
 pub(crate) use self::search::Locations;
 

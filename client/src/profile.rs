@@ -1,5 +1,7 @@
 //! Locates and creates profiles.
 
+pub(crate) mod setup;
+
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
@@ -9,7 +11,7 @@ use sealpost_engine::profile::{KeyStoreKind, Profile, ProfileError};
 use sealpost_protocol::name;
 use zeroize::Zeroizing;
 
-use crate::context::Setup;
+use self::setup::Setup;
 use crate::error::Error;
 use crate::keys;
 use crate::view::KeyStoreChoice;
@@ -39,9 +41,9 @@ pub fn host_name() -> String {
 }
 
 /// This computer's name as a device name, without the domain that some systems append.
-pub(crate) fn computer_name() -> String {
+fn computer_name() -> String {
     let name = host_name().split('.').next().and_then(name::clean);
-    name.unwrap_or_else(|| crate::PRODUCT_NAME.to_owned())
+    name.unwrap_or_else(|| crate::texts::PRODUCT_NAME.to_owned())
 }
 
 /// Checks a profile's name.

@@ -28,9 +28,10 @@ use sealpost_relay::{
 };
 
 use self::outside::Mapping;
-use crate::context::{Context, Unlocked, blocking, lock};
+use crate::context::{Context, Unlocked};
 use crate::error::{Error, ErrorCode};
 use crate::groups::Groups;
+use crate::runtime::{blocking, lock};
 use crate::settings::{GROUPS_ON_RELAY_HERE, RELAY, RELAY_OUTSIDE, RelaySettings};
 use crate::view::{RelayState, RelayView};
 

@@ -15,7 +15,6 @@ use tokio::io::{AsyncRead, AsyncWrite};
 
 use crate::error::{Error, ErrorCode};
 
-pub(crate) use self::connection::{Acquired, acquire};
 pub use self::connection::{Connection, PassphraseSource};
 pub(crate) use self::server::Server;
 pub use self::socket::path as socket_path;

@@ -11,18 +11,19 @@ use sealpost_protocol::limit;
 
 use crate::backups::{BackupStreams, OpenedExport};
 use crate::client::Client;
-use crate::context::{Stage, blocking, lock};
+use crate::context::{Context, Stage};
 use crate::doctor::RelayTest;
 use crate::error::{Error, ErrorCode};
 use crate::event::{Event, Listener};
 use crate::keys::may_choose_passphrase;
 use crate::network::RelayList;
+use crate::runtime::{blocking, lock};
+use crate::settings::ZOOM_STEPS;
 use crate::spools::Spools;
 use crate::view::{
-    AppView, ExportView, KeychainView, MessageView, RelayTestStarted, Screen, SpoolPiece,
-    TestRelay, VersionsView,
+    AppView, ExportView, KeyStoreChoice, KeychainView, MessageView, RelayTestStarted, Screen,
+    SettingsView, SpoolPiece, TestRelay, VersionsView,
 };
-use crate::window::settings_view;
 
 /// A subscriber's handle of a client. Its methods are the API; see [`crate::api`].
 pub struct Session {
@@ -67,7 +68,13 @@ impl Session {
     ) -> Result<RelayTestStarted, Error> {
         let test = match args {
             TestRelay::Group { group, web } => {
-                RelayTest::of_group(&self.client, &group, web.as_deref()).await?
+                let Client {
+                    context,
+                    groups,
+                    relay,
+                    ..
+                } = &*self.client;
+                RelayTest::of_group(context, groups, relay, &group, web.as_deref()).await?
             }
             TestRelay::Address { address, web } => RelayTest::of_address(&address, web.as_deref())?,
         };
@@ -214,5 +221,37 @@ fn keychain_view(stage: &Stage, profile: Option<&Profile>) -> Option<KeychainVie
             may_choose_passphrase: profile.is_some_and(may_choose_passphrase),
         }),
         _ => None,
+    }
+}
+
+/// The settings as the window shows them; the usual ones while no profile is open.
+fn settings_view(context: &Context) -> SettingsView {
+    let profile = context.profile();
+    let chosen = context.preferences();
+    let now_ms = context.now_ms();
+    SettingsView {
+        notifications: chosen.notifications,
+        muted_until_ms: chosen.muted_until_ms.filter(|until| *until > now_ms),
+        start_at_login: chosen.start_at_login,
+        start_hidden: chosen.start_hidden,
+        theme: chosen.theme,
+        zoom_percent: chosen.zoom_step(),
+        zoom_steps: ZOOM_STEPS.to_vec(),
+        language: chosen.language,
+        start_relay_with_app: chosen.start_relay_with_app,
+        announce_relay: chosen.announce_relay,
+        find_relays: chosen.find_relays,
+        auto_lock: chosen.auto_lock,
+        auto_lock_minutes: chosen.auto_lock_minutes,
+        auto_fetch_bytes: chosen.auto_fetch_bytes,
+        receipts: chosen.receipts,
+        tells_screen_lock: cfg!(target_os = "linux"),
+        key_store: KeyStoreChoice::of(profile.as_deref()),
+        data_directory: profile
+            .map(|profile| profile.directory().display().to_string())
+            .unwrap_or_default(),
+        profile: context.setup.profile.clone(),
+        tray_present: false,
+        proxy: crate::proxy::view(),
     }
 }

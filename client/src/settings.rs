@@ -17,7 +17,7 @@ use sealpost_protocol::key::NoisePublic;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::context::lock;
+use crate::runtime::lock;
 use crate::view::{
     AutoLock, LanguageChoice, LostCode, NotificationPrivacy, ReceiptChoice, StatusReason, Theme,
 };
@@ -160,6 +160,9 @@ const AUTO_LOCK_MINUTES: u32 = 15;
 /// The largest transfer that is fetched automatically, until the user chooses otherwise.
 const AUTO_FETCH_BYTES: u64 = 25 << 20;
 
+/// The zooms that can be chosen, in percent. WCAG 2.2, 1.4.4 asks for 200.
+pub(crate) const ZOOM_STEPS: [u16; 8] = [80, 90, 100, 110, 125, 150, 175, 200];
+
 /// What the person chose about the app itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
@@ -192,6 +195,15 @@ pub(crate) struct Preferences {
     pub(crate) auto_fetch_bytes: u64,
     /// Which receipts this device sends.
     pub(crate) receipts: ReceiptChoice,
+}
+
+impl Preferences {
+    /// The step nearest to what is stored, so that no file can make the window unreadable.
+    pub(crate) fn zoom_step(&self) -> u16 {
+        let steps = ZOOM_STEPS.into_iter();
+        let nearest = steps.min_by_key(|step| step.abs_diff(self.zoom_percent));
+        nearest.unwrap_or(self.zoom_percent)
+    }
 }
 
 impl Default for Preferences {

@@ -12,9 +12,9 @@ use sealpost_engine::transfer::{SourceError, Spool};
 use sealpost_protocol::limit::TRANSFER_BYTES_MAX;
 use zeroize::Zeroizing;
 
-use crate::context::lock;
 use crate::error::{Error, ErrorCode, spool_lost, write_error};
 use crate::groups::Groups;
+use crate::runtime::lock;
 use crate::view::{PIECE_BYTES_MAX, SpoolPiece, read_client_id};
 
 /// How many spools a session may have. Each holds a file descriptor.

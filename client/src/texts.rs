@@ -8,8 +8,11 @@ use fluent_bundle::concurrent::FluentBundle;
 use fluent_bundle::{FluentArgs, FluentResource};
 use unic_langid::LanguageIdentifier;
 
-use crate::context::lock;
 use crate::error::{Error, ErrorArgument};
+use crate::runtime::lock;
+
+/// The product's name, which is the same in all languages.
+pub const PRODUCT_NAME: &str = "Sealpost";
 
 const ENGLISH: &str = include_str!("../../locales/en.ftl");
 const GERMAN: &str = include_str!("../../locales/de.ftl");

@@ -36,6 +36,7 @@ use ts_rs::TS;
 
 use crate::error::Error;
 
+pub use crate::error::KeychainTrouble;
 pub use access::*;
 pub use arguments::*;
 pub use backup::*;
@@ -188,22 +189,6 @@ pub struct KeychainView {
     pub kind: KeychainTrouble,
     /// Whether the profile is still without keys, so that a passphrase file may be chosen.
     pub may_choose_passphrase: bool,
-}
-
-/// The known troubles with a keychain.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
-#[serde(rename_all = "camelCase")]
-pub enum KeychainTrouble {
-    /// There is no keychain on this computer, or it doesn't answer.
-    Missing,
-    /// It is locked.
-    Locked,
-    /// The person dismissed the question for its password.
-    Dismissed,
-    /// The item of this profile is not there any more, or can't be read.
-    Damaged,
-    /// The item belongs to another profile.
-    OtherProfile,
 }
 
 /// One group as the window shows it.

@@ -32,7 +32,6 @@ use crate::texts::Language;
 use crate::view::{AppView, FileDrag, MessagesChanged, RelayTestView, Theme, TransferChanged};
 
 pub use self::commands::WINDOW_METHODS;
-pub(crate) use self::preferences::settings_view;
 pub use self::session::WindowSession;
 
 /// The effects of a [`WindowSession`]. All of them return at once.

@@ -16,10 +16,10 @@ use tokio::sync::{Mutex, mpsc};
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
-use crate::client::Client;
-use crate::context::lock;
+use super::Backups;
 use crate::error::{Error, ErrorCode};
 use crate::passphrase;
+use crate::runtime::lock;
 use crate::view::{
     BackupPiece, BackupSummary, DataWork, Passphrase, RestoredBackup, StartBackupStream,
 };
@@ -50,14 +50,13 @@ struct RunningRestore {
 impl BackupStreams {
     pub(crate) async fn start_backup(
         &self,
-        client: &Arc<Client>,
+        backups: &Arc<Backups>,
         args: StartBackupStream,
     ) -> Result<(), Error> {
         let passphrase = passphrase::prepare(&args.passphrase.passphrase)?;
-        let (client, with_files) = (Arc::clone(client), args.with_files);
+        let (backups, with_files) = (Arc::clone(backups), args.with_files);
         let (sender, pieces) = mpsc::channel(1);
         let job = tokio::spawn(async move {
-            let backups = &client.backups;
             let written =
                 backups.run_backup("-".to_owned(), with_files, move |writer, progress| {
                     let to =
@@ -91,18 +90,18 @@ impl BackupStreams {
 
     pub(crate) async fn start_restore(
         &self,
-        client: &Arc<Client>,
+        backups: &Arc<Backups>,
         args: Passphrase,
     ) -> Result<(), Error> {
         // Jobs run one at a time, so a backup that is piped into its own profile would deadlock.
-        let jobs = lock(&client.backups.jobs).clone();
+        let jobs = lock(&backups.jobs).clone();
         if jobs.iter().any(|job| job.0 == DataWork::Backup) {
             return Err(Error::new(ErrorCode::ApiUnavailable).with_reason("backup"));
         }
-        let client = Arc::clone(client);
+        let backups = Arc::clone(backups);
         let (pieces, receiver) = mpsc::channel(1);
         let job = tokio::spawn(async move {
-            let restored = client.backups.run_restore(move |profile, keys, progress| {
+            let restored = backups.run_restore(move |profile, keys, progress| {
                 restore_pieces(profile, keys, receiver, &args.passphrase, progress)
                     .map_err(|error| cancelled_or(error, progress))
             });

@@ -7,10 +7,11 @@ use sealpost_engine::keys::{KeyStore, PassphraseFileStore};
 use sealpost_engine::profile::{KeyStoreKind, Profile};
 
 use super::Client;
-use crate::context::{Stage, blocking};
+use crate::context::Stage;
 use crate::error::{Error, ErrorCode};
 use crate::keys::{self, may_choose_passphrase};
 use crate::passphrase;
+use crate::runtime::blocking;
 use crate::view::{AppView, ChangePassphrase, KeychainTrouble, Passphrase};
 
 impl Client {
@@ -111,7 +112,7 @@ impl Client {
         .await
     }
 
-    pub(super) async fn open_key_store(&self, profile: Arc<Profile>) {
+    pub(crate) async fn open_key_store(&self, profile: Arc<Profile>) {
         let (asked, keychain) = (
             Arc::clone(&profile),
             Arc::clone(&self.context.setup.keychain),

@@ -6,9 +6,9 @@ use sealpost_engine::transfer::by_code::{Exchange, Payload};
 use sealpost_engine::transfer::{Destination, Item};
 
 use super::{Codes, Which, is_offer_open};
-use crate::context::blocking;
 use crate::error::{Error, ErrorCode, destination_not_unicode};
 use crate::groups::absolute;
+use crate::runtime::blocking;
 use crate::view::{ReceivedByCode, SendByCode, TakeCode};
 
 impl Codes {

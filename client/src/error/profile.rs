@@ -4,8 +4,7 @@ use sealpost_engine::backup::{BackupError, GROUPS_MAX};
 use sealpost_engine::keys::KeyStoreError;
 use sealpost_engine::profile::{NotWritable, ProfileError};
 
-use super::{Error, ErrorCode};
-use crate::view::KeychainTrouble;
+use super::{Error, ErrorCode, KeychainTrouble};
 
 impl From<ProfileError> for Error {
     fn from(error: ProfileError) -> Self {

@@ -12,8 +12,9 @@ use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 
 use super::Groups;
 use super::relays::is_home_dropped;
-use crate::context::{Unlocked, blocking};
+use crate::context::Unlocked;
 use crate::error::{Error, ErrorCode};
+use crate::runtime::blocking;
 use crate::settings::RELAY;
 use crate::view::SetAccessToken;
 

@@ -12,9 +12,9 @@ use sealpost_engine::profile::database_path;
 
 use super::Groups;
 use super::files::{discard_saves, files_folder};
-use crate::context::blocking;
 use crate::error::{Error, ErrorCode};
 use crate::event::Event;
+use crate::runtime::blocking;
 use crate::settings::{ENDED_GROUPS, GROUPS_ON_RELAY_HERE};
 use crate::view::InGroup;
 

@@ -9,9 +9,9 @@ use sealpost_engine::discovery::{Discovery, Finder, FoundAgain};
 use sealpost_engine::group::Engine;
 
 use super::{GroupState, Groups};
-use crate::context::blocking;
 use crate::error::{Error, ErrorCode, connection_error};
 use crate::event::Event;
+use crate::runtime::blocking;
 use crate::settings::ENDED_GROUPS;
 use crate::view::{DroppedAdmissionView, DroppedReason, SpentCode, StaleRequestView, StatusReason};
 

@@ -10,8 +10,8 @@ use sealpost_protocol::transfer::{EntrySet, FileOffer, Listing};
 
 use super::Groups;
 use super::messages::message_at;
-use crate::context::blocking;
 use crate::error::{Error, ErrorCode, not_forwarded, write_error};
+use crate::runtime::blocking;
 use crate::spools::SPOOLS_MAX;
 use crate::view::{PIECE_BYTES_MAX, SendMessage, new_client_id, read_client_id};
 

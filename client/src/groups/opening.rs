@@ -13,8 +13,9 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::name;
 
 use super::{Group, GroupState, Groups};
-use crate::context::{Stage, Unlocked, blocking};
+use crate::context::{Stage, Unlocked};
 use crate::error::{Error, ErrorCode};
+use crate::runtime::blocking;
 use crate::settings::{
     ENDED_GROUPS, FETCH_ALL_GROUPS, MUTED_GROUPS, RETIRED_GROUPS, stored_groups,
 };

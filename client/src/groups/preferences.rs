@@ -6,8 +6,8 @@ use sealpost_engine::profile::{Profile, ProfileError};
 use sha2::{Digest as _, Sha256};
 
 use super::Groups;
-use crate::context::blocking;
 use crate::error::Error;
+use crate::runtime::blocking;
 use crate::settings::{
     AUTO_SAVE, AUTO_SAVE_DECLINED_GROUPS, CLIPBOARD_GROUP, CLIPBOARD_SENDERS, FETCH_ALL_GROUPS,
     KEEP_LOCATION_GROUPS, Key, MUTED_GROUPS, STAND_IN_GROUPS,

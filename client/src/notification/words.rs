@@ -7,8 +7,8 @@ use fluent_bundle::FluentArgs;
 use sealpost_protocol::name;
 
 use super::{Subject, Summary};
-use crate::PRODUCT_NAME;
 use crate::texts::Catalogue;
+use crate::texts::PRODUCT_NAME;
 use crate::view::NotificationPrivacy;
 
 /// The longest text of a message in a notification, in characters.

@@ -32,7 +32,8 @@ use super::annotations::outdated;
 use super::erasure::{Vacuum, erase_all, overwrite};
 use super::pairing::is_phone;
 use super::{Phones, Row};
-use crate::context::{Stage, blocking};
+use crate::context::Stage;
+use crate::runtime::blocking;
 use crate::settings::stored_groups;
 use crate::view::{CohesionView, ConnectionState, GroupStatus, GroupView, MarkRead};
 

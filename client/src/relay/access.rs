@@ -15,9 +15,9 @@ use sealpost_relay::StartError;
 use sealpost_relay::store::{AccessError, Operator, Quota, TokenUsage};
 
 use super::{EmbeddedRelay, STORE_FILE};
-use crate::context::blocking;
 use crate::error::{Error, ErrorCode};
 use crate::groups::Groups;
+use crate::runtime::blocking;
 use crate::settings::{RELAY, RELAY_OUTSIDE, RELAY_PRIVATE};
 use crate::view::{AllowedGroup, NewAccessToken, OwnGroups, RelayUsers, SetRelayPrivate};
 

@@ -10,9 +10,9 @@ use sealpost_relay::OwnAddress;
 use tokio::time::{Instant, sleep};
 
 use super::EmbeddedRelay;
-use crate::context::blocking;
 use crate::error::{Error, ErrorCode};
 use crate::groups::OwnRelay;
+use crate::runtime::blocking;
 use crate::settings::{RELAY, RELAY_INTERFACE};
 use crate::view::InterfaceView;
 

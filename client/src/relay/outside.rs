@@ -19,8 +19,8 @@ use tokio_util::sync::CancellationToken;
 
 use super::router::{Lan, MapError, Router};
 use super::{EmbeddedRelay, access};
-use crate::context::blocking;
 use crate::error::{Error, ErrorCode};
+use crate::runtime::blocking;
 use crate::settings::{OutsideSettings, PublicAddress, RELAY_OUTSIDE};
 use crate::view::{OutsideState, OutsideView};
 

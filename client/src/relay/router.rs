@@ -330,7 +330,7 @@ async fn add_upnp(
     wanted: u16,
     is_renewal: bool,
 ) -> Result<u16, MapError> {
-    let (tcp, name) = (PortMappingProtocol::TCP, crate::PRODUCT_NAME);
+    let (tcp, name) = (PortMappingProtocol::TCP, crate::texts::PRODUCT_NAME);
     match gateway
         .add_port(tcp, wanted, own, LEASE_SECONDS, name)
         .await

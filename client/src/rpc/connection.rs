@@ -16,11 +16,15 @@ use zeroize::Zeroizing;
 
 use super::channel::{Channel, End};
 use super::payload::WithPayload;
+use super::server::Server;
 use super::{EVENTS_MAX, socket, unavailable};
 use crate::client::Client;
-use crate::context::{Mode, Setup, blocking};
 use crate::error::{Error, ErrorCode};
 use crate::event::Event;
+use crate::json::{decode, encode};
+use crate::profile::setup::{Mode, Setup};
+use crate::runtime::blocking;
+use crate::view::*;
 use crate::{keys, profile};
 
 /// How long a holder may take to open its socket, or to answer on it.
@@ -49,15 +53,17 @@ pub struct Connection {
 
 struct Route {
     channel: Arc<Channel>,
-    /// The client, if this process is the holder.
-    own: Option<Arc<Client>>,
+    /// The server, if this process is the holder.
+    own: Option<Arc<Server>>,
 }
 
 /// The profile's lock, or a channel to the program that keeps it and the error that names that program.
-pub(crate) enum Acquired {
+pub(super) enum Acquired {
     Profile(Box<Profile>),
     Held(Channel, Error),
 }
+
+crate::api::forward_commands!(Connection);
 
 impl Connection {
     /// Connects to an existing profile, and subscribes to its events.
@@ -72,7 +78,7 @@ impl Connection {
             return Err(ErrorCode::ProfileMissing.into());
         }
         // The cipher takes 3 ms to initialise, which can pass while the profile is opened.
-        tokio::task::spawn_blocking(crate::settle_cipher);
+        tokio::task::spawn_blocking(sealpost_engine::settle_cipher);
         let (events, incoming) = broadcast::channel(EVENTS_MAX);
         let connection = Self {
             setup,
@@ -110,19 +116,19 @@ impl Connection {
     pub async fn close(&self) {
         if let Some(Route {
             channel,
-            own: Some(client),
+            own: Some(server),
         }) = self.route.lock().await.take()
         {
             if self.setup.mode == Mode::Interactive {
                 // This ends an abandoned backup stream, which the others may be queued behind.
                 drop(channel);
-                client.server.until_no_dependents().await;
+                server.until_no_dependents().await;
             }
-            client.close().await;
+            server.close().await;
         }
     }
 
-    pub(crate) async fn call(
+    async fn call(
         &self,
         method: &str,
         params: &Value,
@@ -201,10 +207,10 @@ impl Connection {
                 _ => {}
             }
             if let Some(Route {
-                own: Some(client), ..
+                own: Some(server), ..
             }) = route.take()
             {
-                client.close().await;
+                server.close().await;
             }
             let Some(new) = self.connect(not_before).await? else {
                 continue;
@@ -265,15 +271,15 @@ impl Connection {
             )
         })
         .await?;
-        let (keys, client) = (keys?, Client::new(self.setup.clone()));
-        if let Err(error) = client.start_unlocked(profile, keys).await {
-            client.close().await;
+        let (keys, server) = (keys?, Server::new(Client::new(self.setup.clone())));
+        if let Err(error) = server.start_unlocked(profile, keys).await {
+            server.close().await;
             return Err(error);
         }
-        let channel = Channel::new(client.server.connect(), self.events.clone()).into();
+        let channel = Channel::new(server.connect(), self.events.clone()).into();
         Ok(Some(Route {
             channel,
-            own: Some(client),
+            own: Some(server),
         }))
     }
 
@@ -284,7 +290,7 @@ impl Connection {
 }
 
 /// Takes a profile's lock, from a command if need be, or connects to the program that keeps it.
-pub(crate) async fn acquire(setup: &Setup) -> Result<Acquired, Error> {
+pub(super) async fn acquire(setup: &Setup) -> Result<Acquired, Error> {
     acquire_with(setup, Instant::now(), &broadcast::Sender::new(1)).await
 }
 

@@ -10,9 +10,9 @@ use serde_json::{Value, json};
 use tokio::io::{AsyncRead, AsyncReadExt as _};
 
 use super::Connection;
-use crate::api::{decode, encode};
-use crate::context::blocking;
 use crate::error::{Error, ErrorCode};
+use crate::json::{decode, encode};
+use crate::runtime::blocking;
 use crate::session::Session;
 use crate::view::{BackupPiece, PIECE_BYTES_MAX, ReadFile, RestoredBackup, SpoolPiece};
 

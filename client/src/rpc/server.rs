@@ -11,6 +11,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
+use sealpost_engine::keys::KeyStore;
 use sealpost_engine::profile::{KeyStoreKind, Profile};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -24,16 +25,18 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::task_tracker::{TaskTracker, TaskTrackerToken};
 use zeroize::Zeroizing;
 
+use super::connection::{Acquired, acquire};
 use super::payload::{self, READ_BACKUP, READ_BYTES, SPOOL_BYTES, WRITE_RESTORE, WithPayload};
 use super::socket::{self, Socket};
 use super::{CLOSING, EVENTS_MAX, Stream, frame, unavailable};
-use crate::api::decode;
 use crate::client::Client;
-use crate::context::{Mode, Stage, blocking};
+use crate::context::Stage;
 use crate::error::{Error, ErrorCode};
 use crate::event::{Event, Listener};
-use crate::json::Source;
+use crate::json::{Source, decode};
 use crate::keys;
+use crate::profile::setup::Mode;
+use crate::runtime::blocking;
 use crate::session::Session;
 use crate::view::{MessagesAfter, Passphrase};
 
@@ -52,8 +55,9 @@ const ACCEPT_BACKOFF: Duration = Duration::from_millis(50);
 /// The shortest time between two `changed` events.
 const CHANGED_INTERVAL: Duration = Duration::from_millis(20);
 
+/// A client and the socket that serves it, which open and close together.
 pub(crate) struct Server {
-    client: Weak<Client>,
+    client: Arc<Client>,
     shutdown: CancellationToken,
     tasks: TaskTracker,
     /// The connections of programs whose work lives in this holder's memory.
@@ -66,6 +70,7 @@ pub(crate) struct Server {
 
 /// One connection.
 struct Peer {
+    server: Arc<Server>,
     session: Session,
     /// Whether the caller has given the passphrase, or is this process.
     is_trusted: AtomicBool,
@@ -86,28 +91,73 @@ struct Subscribe {
 }
 
 impl Server {
-    pub(crate) fn new(client: Weak<Client>) -> Self {
-        Self {
+    pub(crate) fn new(client: Arc<Client>) -> Arc<Self> {
+        Arc::new(Self {
             client,
             shutdown: CancellationToken::new(),
             tasks: TaskTracker::new(),
             dependents: TaskTracker::new(),
             is_released: AtomicBool::new(false),
             authenticating: tokio::sync::Mutex::default(),
+        })
+    }
+
+    /// Acquires the profile's lock and opens it. A failure is reported through the [`Stage`].
+    pub(crate) async fn start(self: &Arc<Self>) {
+        let _lifecycle = self.client.context.lifecycle.lock().await;
+        let profile = match acquire(&self.client.context.setup).await {
+            Ok(Acquired::Profile(profile)) => self.client.hold(*profile),
+            Ok(Acquired::Held(_, error)) | Err(error) => {
+                return self.client.context.set_stage(Stage::Failed(error));
+            }
+        };
+        if self.listen(profile.directory()).is_err() {
+            tracing::warn!("the local API is not available");
+        }
+        self.client.open_key_store(profile).await;
+    }
+
+    /// Opens a profile for which the caller already holds the file lock and the key store.
+    pub(super) async fn start_unlocked(
+        self: &Arc<Self>,
+        profile: Profile,
+        keys: Arc<dyn KeyStore>,
+    ) -> Result<(), Error> {
+        let _lifecycle = self.client.context.lifecycle.lock().await;
+        let profile = self.client.hold(profile);
+        // A short-lived command can run without the API socket. Other processes then wait for the
+        // profile's lock, so this error is only returned to the app and the daemon.
+        let listening = self.listen(profile.directory());
+        self.client.open((profile, keys)).await;
+        match self.client.context.stage() {
+            Stage::Keychain(trouble) => Err(trouble.into()),
+            Stage::Failed(error) => Err(error),
+            _ if self.client.context.is_resident() => listening,
+            _ => Ok(()),
         }
     }
 
+    /// Removes the socket, answers the running requests and closes every connection. Then closes
+    /// the client.
+    pub(crate) async fn close(&self) {
+        self.client.backups.cancel();
+        self.shutdown.cancel();
+        self.tasks.close();
+        self.tasks.wait().await;
+        self.client.close().await;
+    }
+
     /// Serves the socket in the folder of the profile that this process holds.
-    pub(crate) fn listen(&self, directory: &Path) -> Result<(), Error> {
+    fn listen(self: &Arc<Self>, directory: &Path) -> Result<(), Error> {
         let socket = Socket::bind(socket::path(directory));
         let socket =
             socket.map_err(|error| unavailable("listen").with_word("system", error.kind()))?;
-        let (client, shutdown) = (self.client.clone(), self.shutdown.clone());
+        let (this, shutdown) = (Arc::downgrade(self), self.shutdown.clone());
         self.tasks.spawn(async move {
             while let Some(accepted) = shutdown.run_until_cancelled(socket.accept()).await {
-                match (accepted, client.upgrade()) {
+                match (accepted, this.upgrade()) {
                     (_, None) => return,
-                    (Ok(stream), Some(client)) => client.server.serve(stream, false),
+                    (Ok(stream), Some(this)) => this.serve(stream, false),
                     (Err(_), _) => sleep(ACCEPT_BACKOFF).await,
                 }
             }
@@ -116,7 +166,7 @@ impl Server {
     }
 
     /// A connection for the holder's own process.
-    pub(super) fn connect(&self) -> DuplexStream {
+    pub(super) fn connect(self: &Arc<Self>) -> DuplexStream {
         let (ours, theirs) = tokio::io::duplex(64 * 1024);
         self.serve(ours, true);
         theirs
@@ -128,19 +178,10 @@ impl Server {
         self.dependents.wait().await;
     }
 
-    /// Removes the socket, answers the running requests and closes every connection.
-    pub(crate) async fn shut_down(&self) {
-        self.shutdown.cancel();
-        self.tasks.close();
-        self.tasks.wait().await;
-    }
-
-    fn serve(&self, stream: impl Stream, is_trusted: bool) {
-        let Some(client) = self.client.upgrade() else {
-            return;
-        };
+    fn serve(self: &Arc<Self>, stream: impl Stream, is_trusted: bool) {
         let peer = Arc::new_cyclic(|this: &Weak<Peer>| Peer {
-            session: Session::new(client, this.clone()),
+            server: Arc::clone(self),
+            session: Session::new(Arc::clone(&self.client), this.clone()),
             is_trusted: is_trusted.into(),
             is_subscribed: false.into(),
             omits_messages: false.into(),
@@ -154,7 +195,7 @@ impl Server {
 
 impl Peer {
     async fn run(self: Arc<Self>, stream: impl Stream) {
-        let server = &self.session.client.server;
+        let server = &self.server;
         let (input, mut output) = tokio::io::split(stream);
         let (sender, mut outgoing) = mpsc::channel::<WithPayload>(REQUESTS_MAX as usize);
         let mut writer = tokio::spawn(async move {
@@ -250,7 +291,6 @@ impl Peer {
     }
 
     async fn call(&self, method: &str, params: WithPayload) -> Result<WithPayload, Error> {
-        let client = &self.session.client;
         if method == "release" {
             return Ok(Value::Bool(self.release()).into());
         }
@@ -259,7 +299,7 @@ impl Peer {
         if method == "authenticate" {
             let given: Passphrase = decode(params.json)?;
             if has_passphrase {
-                let _one_at_a_time = client.server.authenticating.lock().await;
+                let _one_at_a_time = self.server.authenticating.lock().await;
                 blocking(move || keys::open_passphrase_file(&profile, &given.passphrase)).await??;
                 self.is_trusted.store(true, Ordering::SeqCst);
             }
@@ -311,13 +351,12 @@ impl Peer {
 
     /// Closes the client if it only holds the profile for a command.
     fn release(&self) -> bool {
-        let client = Arc::clone(&self.session.client);
-        let yields = client.context.setup.mode == Mode::Command;
+        let server = Arc::clone(&self.server);
+        let yields = server.client.context.setup.mode == Mode::Command;
         if !yields {
-            self.dependent
-                .get_or_init(|| client.server.dependents.token());
-        } else if !client.server.is_released.swap(true, Ordering::SeqCst) {
-            tokio::spawn(async move { client.close().await });
+            self.dependent.get_or_init(|| server.dependents.token());
+        } else if !server.is_released.swap(true, Ordering::SeqCst) {
+            tokio::spawn(async move { server.close().await });
         }
         yields
     }

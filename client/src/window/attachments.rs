@@ -17,9 +17,9 @@ use self::held::{COPIED_BYTES_MAX, Held};
 use super::session::WindowSession;
 use super::view::{Attached, Attachment};
 use super::{Pick, Window};
-use crate::context::blocking;
 use crate::error::{Error, ErrorCode};
 use crate::photo;
+use crate::runtime::blocking;
 use crate::texts::Catalogue;
 use crate::view::{AppView, Place, Screen};
 

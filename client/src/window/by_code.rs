@@ -8,8 +8,8 @@ use sealpost_engine::transfer::remove_abandoned_saves;
 use super::session::WindowSession;
 use super::view::OpenedFile;
 use crate::codes::Which;
-use crate::context::blocking;
 use crate::error::{Error, ErrorCode};
+use crate::runtime::blocking;
 use crate::view::{AppView, LostCode, SavedFile};
 
 impl WindowSession {

@@ -5,8 +5,8 @@ use std::path::PathBuf;
 
 use super::FileProposal;
 use super::session::WindowSession;
-use crate::context::blocking;
 use crate::error::{Error, ErrorCode};
+use crate::runtime::blocking;
 use crate::view::{BackupSummary, ChosenFile, Exported, RestoredBackup, SavedFile};
 use crate::{passphrase, qr_code};
 

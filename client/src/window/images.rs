@@ -6,9 +6,9 @@
 use std::path::PathBuf;
 
 use super::session::WindowSession;
-use crate::context::blocking;
 use crate::error::{Error, ErrorCode};
 use crate::qr_code;
+use crate::runtime::blocking;
 use crate::view::{FileDrag, InvitationText};
 
 /// How many of the dropped files are searched for a QR code.

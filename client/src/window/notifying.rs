@@ -18,9 +18,10 @@ use crate::error::{Error, ErrorCode};
 use crate::event::Event;
 use crate::notification::words::{Words, words};
 use crate::notification::{Change, NEW_MESSAGES_MAX, NewMessage, Subject};
+use crate::passive_file;
+use crate::texts::PRODUCT_NAME;
 use crate::timeline::is_from_elsewhere;
 use crate::view::{AppView, MessageIn, MuteGroup, NotificationPrivacy, Place};
-use crate::{PRODUCT_NAME, passive_file};
 
 /// What the button of a notification about one message does.
 #[derive(Clone, Copy)]

@@ -5,19 +5,15 @@
 
 use super::LoginStart;
 use super::session::WindowSession;
-use crate::context::Context;
 use crate::error::{Error, ErrorCode};
 use crate::settings::Preferences;
-use crate::view::{KeyStoreChoice, SetSettings, SettingsView};
+use crate::view::SetSettings;
 
 /// A moment that never comes, for a mute without an end: the year 9999.
 const MUTED_FOR_GOOD_MS: u64 = 253_402_300_799_000;
 
 /// The fewest and the most minutes after which the app may lock.
 const AUTO_LOCK_MINUTES: std::ops::RangeInclusive<u32> = 1..=24 * 60;
-
-/// The zooms that can be chosen, in percent. WCAG 2.2, 1.4.4 asks for 200.
-const ZOOM_STEPS: [u16; 8] = [80, 90, 100, 110, 125, 150, 175, 200];
 
 impl WindowSession {
     /// Changes some settings; the others stay.
@@ -60,7 +56,7 @@ impl WindowSession {
     pub(super) fn apply_preferences(&self) {
         let chosen = self.context.preferences();
         self.window.set_theme(chosen.theme);
-        self.window.set_zoom(zoom_step(&chosen));
+        self.window.set_zoom(chosen.zoom_step());
         self.state()
             .notifications
             .choose(chosen.notifications, chosen.muted_until_ms);
@@ -141,50 +137,10 @@ fn changed(before: Preferences, args: &SetSettings) -> Preferences {
     }
 }
 
-/// The step nearest to what is stored, so that no file can make the window unreadable.
-fn zoom_step(preferences: &Preferences) -> u16 {
-    let stored = preferences.zoom_percent;
-    let steps = ZOOM_STEPS.into_iter();
-    let nearest = steps.min_by_key(|step| step.abs_diff(stored));
-    nearest.unwrap_or(stored)
-}
-
 fn login_start(preferences: &Preferences) -> LoginStart {
     match (preferences.start_at_login, preferences.start_hidden) {
         (false, _) => LoginStart::Never,
         (true, false) => LoginStart::Shown,
         (true, true) => LoginStart::Hidden,
-    }
-}
-
-/// The settings as the window shows them; the usual ones while no profile is open.
-pub(crate) fn settings_view(context: &Context) -> SettingsView {
-    let profile = context.profile();
-    let chosen = context.preferences();
-    let now_ms = context.now_ms();
-    SettingsView {
-        notifications: chosen.notifications,
-        muted_until_ms: chosen.muted_until_ms.filter(|until| *until > now_ms),
-        start_at_login: chosen.start_at_login,
-        start_hidden: chosen.start_hidden,
-        theme: chosen.theme,
-        zoom_percent: zoom_step(&chosen),
-        zoom_steps: ZOOM_STEPS.to_vec(),
-        language: chosen.language,
-        start_relay_with_app: chosen.start_relay_with_app,
-        announce_relay: chosen.announce_relay,
-        find_relays: chosen.find_relays,
-        auto_lock: chosen.auto_lock,
-        auto_lock_minutes: chosen.auto_lock_minutes,
-        auto_fetch_bytes: chosen.auto_fetch_bytes,
-        receipts: chosen.receipts,
-        tells_screen_lock: cfg!(target_os = "linux"),
-        key_store: KeyStoreChoice::of(profile.as_deref()),
-        data_directory: profile
-            .map(|profile| profile.directory().display().to_string())
-            .unwrap_or_default(),
-        profile: context.setup.profile.clone(),
-        tray_present: false,
-        proxy: crate::proxy::view(),
     }
 }

@@ -11,8 +11,8 @@ use sealpost_protocol::transfer::{FileOffer, OfferItem, safe_item_name};
 
 use super::session::WindowSession;
 use super::view::{ChooseAutoSave, ImageView, MessagesIn, OpenedFile};
-use crate::context::blocking;
 use crate::error::{Error, ErrorCode, destination_not_unicode};
+use crate::runtime::blocking;
 use crate::view::{MessageIn, SavedFile};
 use crate::{passive_file, photo};
 

@@ -17,10 +17,13 @@ use super::notifying::Action;
 use super::suspension::Suspension;
 use super::{Closing, TrayStatus, Window};
 use crate::client::Client;
-use crate::context::{Context, Setup, Stage, blocking, lock};
+use crate::context::{Context, Stage};
 use crate::error::Error;
 use crate::event::{Event, Listener};
 use crate::notification::Notifications;
+use crate::profile::setup::Setup;
+use crate::rpc::Server;
+use crate::runtime::{blocking, lock};
 use crate::session::Session;
 use crate::settings::{ENDING_REPORTED, HIDING_REPORTED};
 use crate::view::AppView;
@@ -28,6 +31,7 @@ use crate::view::AppView;
 /// A client with a window. Dereferences to the [`Session`] with the commands of every front end.
 pub struct WindowSession {
     session: Session,
+    server: Arc<Server>,
     /// For work that goes on in the background.
     pub(super) this: Weak<Self>,
     pub(crate) context: Arc<Context>,
@@ -92,6 +96,7 @@ impl WindowSession {
         let client = Client::new(setup);
         let this = Arc::new_cyclic(|this: &Weak<Self>| Self {
             context: Arc::clone(&client.context),
+            server: Server::new(Arc::clone(&client)),
             session: Session::new(client, this.clone()),
             this: this.clone(),
             window,
@@ -115,7 +120,7 @@ impl WindowSession {
 
     /// Opens the profile and all that is in it, or shows the screen that says why not.
     pub async fn start(&self) {
-        self.client.start().await;
+        self.server.start().await;
         self.repair_login_entry().await;
         self.restore_shortcut().await;
     }
@@ -200,7 +205,7 @@ impl WindowSession {
 
     /// Closes everything, so that all of it is on disk.
     pub async fn close(&self) {
-        self.client.close().await;
+        self.server.close().await;
     }
 
     /// Whether [`Self::close`] has closed the app, or is closing it.

@@ -6,10 +6,10 @@ use std::path::Path;
 use sealpost_engine::transfer::{Item, Outgoing, SendOptions, SourceError, Spool};
 
 use super::absolute;
-use crate::context::blocking;
 use crate::error::{Error, ErrorCode, spool_lost, write_error};
 use crate::groups::Groups;
 use crate::photo::{self, Locations};
+use crate::runtime::blocking;
 use crate::spools::Spools;
 use crate::view::{FileSource, SendFiles, SentFiles, new_client_id, read_client_id};
 

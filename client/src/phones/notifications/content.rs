@@ -11,11 +11,11 @@ use sealpost_protocol::web_push::{Notification, Post, PushHosts, Subscription};
 
 use super::schedule::Due;
 use super::targets::{Channel, Targets};
-use crate::PRODUCT_NAME;
 use crate::notification::words::words;
 use crate::notification::{NEW_MESSAGES_MAX, NewMessage, Subject, summarize};
 use crate::phones::Phones;
 use crate::phones::conversation::marked_by;
+use crate::texts::PRODUCT_NAME;
 use crate::texts::{Catalogue, CurrentCatalogue, Language};
 use crate::view::NotificationPrivacy;
 

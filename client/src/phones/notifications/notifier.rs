@@ -16,8 +16,9 @@ use super::content::Recipient;
 use super::is_linked;
 use super::schedule::{Due, Schedule};
 use super::targets::{Channel, Targets};
-use crate::context::{Context, lock};
+use crate::context::Context;
 use crate::phones::Phones;
+use crate::runtime::lock;
 
 pub(super) struct Notifier {
     phones: Weak<Phones>,

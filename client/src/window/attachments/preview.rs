@@ -5,9 +5,9 @@ use sealpost_protocol::transfer::Thumbnail;
 use tokio::sync::Semaphore;
 
 use super::{SEARCHED_FOLDER_BYTES_MAX, Source};
-use crate::context::blocking;
 use crate::error::{Error, ErrorCode};
 use crate::photo::{self, Locations};
+use crate::runtime::blocking;
 use crate::view::FileChanges;
 use crate::window::WindowSession;
 use crate::window::view::AttachmentPreview;

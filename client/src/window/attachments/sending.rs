@@ -6,10 +6,10 @@ use rand_core::{OsRng, RngCore as _};
 use sealpost_engine::transfer::{Item, Outgoing, SendOptions};
 
 use super::{Held, SEARCHED_FOLDER_BYTES_MAX, Source};
-use crate::context::blocking;
 use crate::error::{Error, ErrorCode, write_error};
 use crate::groups::Groups;
 use crate::photo::{self, Locations};
+use crate::runtime::blocking;
 use crate::window::WindowSession;
 use crate::window::view::{SendAttachments, SendAttachmentsByCode, SentAttachments};
 
