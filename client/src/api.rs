@@ -5,17 +5,20 @@
 //!
 //! [`Connection`]: crate::rpc::Connection
 
+pub(crate) mod json;
+pub(crate) mod session;
+
 use sealpost_engine::transfer::SendOptions;
 use serde_json::Value;
 
+use self::json::{decode, encode};
+use self::session::Session;
 use crate::codes::Which;
 use crate::error::{Error, ErrorCode};
-use crate::json::{decode, encode};
-use crate::session::Session;
 use crate::view::*;
 
 /// Declares commands: their methods on a type, the list of their names, and `dispatch`. A function
-/// after `=>` adds fields to the JSON of the result; see `json.rs`.
+/// after `=>` adds fields to the JSON of the result; see `api/json.rs`.
 macro_rules! methods {
     ($(#[$list_doc:meta])* $list:ident of $target:ty as $this:ident;
      $($(#[$doc:meta])* $name:ident($($arg:ident: $args:ty)?) -> $result:ty = $body:expr $(=> $json:path)?;)*) => {
@@ -33,12 +36,12 @@ macro_rules! methods {
 
             async fn dispatch(&self, method: &str, params: Value) -> Result<Value, Error> {
                 #[allow(unused_variables, reason = "only rows with `=>` use it")]
-                let source = $crate::json::Source::new(self, &params);
+                let source = $crate::api::json::Source::new(self, &params);
                 match method {
                     $(stringify!($name) => {
-                        let result = Box::pin(self.$name($($crate::json::decode::<$args>(params)?)?)).await?;
+                        let result = Box::pin(self.$name($($crate::api::json::decode::<$args>(params)?)?)).await?;
                         $(let result = Box::pin($json(&source, result)).await?;)?
-                        $crate::json::encode(result)
+                        $crate::api::json::encode(result)
                     })*
                     _ => Err(Error::new($crate::error::ErrorCode::InvalidRequest).with_reason("method")),
                 }
@@ -138,7 +141,7 @@ api! {
     this;
     true => {
         /// Returns the profile's whole state, except for messages.
-        state() -> AppView = { this.client.groups.ensure_all_open().await?; Ok(this.snapshot().await) } => crate::json::state;
+        state() -> AppView = { this.client.groups.ensure_all_open().await?; Ok(this.snapshot().await) } => json::state;
         /// Returns this device's name and the kind of its key store.
         profile() -> ProfileView = {
             let profile = this.client.context.opened_data()?.0;
@@ -154,7 +157,7 @@ api! {
         /// Returns the id of the group whose name, number or id is `name`, or of the only group if `name` is absent.
         find_group(args: FindGroup) -> String = this.client.groups.find(args.name.as_deref()).await;
         /// Returns one group's state.
-        group(args: InGroup) -> GroupView = this.client.groups.view(&args.group).await => crate::json::group;
+        group(args: InGroup) -> GroupView = this.client.groups.view(&args.group).await => json::group;
         /// Starts fetching messages and resumes transfers, in one group or in all. The app and the daemon always do this.
         receive(args: Receive) -> () = this.client.groups.receive(args.group.as_deref()).await;
         /// Does the same as `receive`, then waits up to 5 s for the inbox to be empty. Returns whether it is.
@@ -194,9 +197,9 @@ api! {
         /// Queues a text, and returns once it is on disk. `replyTo` is a position. Only a call with an `id` is safe to repeat.
         send_message(args: SendMessage) -> SentMessage = this.client.groups.send_message(args).await;
         /// Returns the latest messages, or those before a position, oldest first.
-        messages(args: ReadMessages) -> MessagePage = this.client.groups.messages(args).await => crate::json::conversation_page;
+        messages(args: ReadMessages) -> MessagePage = this.client.groups.messages(args).await => json::conversation_page;
         /// Returns the messages after a position, oldest first. Pass 0 to start at the beginning.
-        messages_after(args: MessagesAfter) -> Vec<MessageView> = this.client.groups.messages_after(args).await => crate::json::messages;
+        messages_after(args: MessagesAfter) -> Vec<MessageView> = this.client.groups.messages_after(args).await => json::messages;
         /// Returns the full text of a message.
         message_text(args: MessageIn) -> MessageText = this.client.groups.message_text(args).await;
         /// Counts the copies that wait for the relay, and returns the delivery state of the Message ID in `message`.
@@ -204,7 +207,7 @@ api! {
         /// Deletes a message on this device.
         delete_message(args: MessageIn) -> () = this.client.groups.delete_message(args).await;
         /// Returns the message whose Message ID or position is `id`.
-        find_message(args: FindMessage) -> MessageView = this.client.groups.find_message(args).await => crate::json::message;
+        find_message(args: FindMessage) -> MessageView = this.client.groups.find_message(args).await => json::message;
         /// Returns which device passed each message on as history, for up to 1,000 positions. Unknown ones are left out.
         provenance(args: ReadProvenance) -> Vec<Provenance> = this.client.groups.provenance(args).await;
         /// Sets this device's reaction to a message, or removes it if `emoji` is absent.
@@ -220,7 +223,7 @@ api! {
         /// Stores a group's unsent text.
         save_draft(args: SaveDraft) -> () = this.client.groups.save_draft(args).await;
         /// Searches the messages of all groups.
-        search(args: Search) -> SearchPage = this.client.groups.search(args).await => crate::json::search_page;
+        search(args: Search) -> SearchPage = this.client.groups.search(args).await => json::search_page;
         /// Counts the waiting copies for devices that have a full inbox and don't answer.
         stalled_copies(args: InGroup) -> u64 = this.client.groups.stalled_copies(&args.group).await;
         /// Returns the delivery issues of one group or of all, newest first.
@@ -243,7 +246,7 @@ api! {
         /// Names what a transfer's sender left out, and what its last save changed.
         file_changes(args: MessageIn) -> FileChanges = this.client.groups.file_changes(args).await;
         /// Returns the latest messages with files, or those before a position, newest first.
-        files(args: ReadMessages) -> MessagePage = this.client.groups.files(args).await => crate::json::message_page;
+        files(args: ReadMessages) -> MessagePage = this.client.groups.files(args).await => json::message_page;
         /// Returns the state and progress of a message's transfer.
         file_status(args: MessageIn) -> TransferView = this.client.groups.file_status(args).await;
         /// Returns which recipients have downloaded this device's files.
@@ -321,9 +324,9 @@ api! {
         /// Sets whether the router forwards the ports of the embedded relay, which must be private.
         set_relay_outside(args: SetRelayOutside) -> () = this.client.relay.set_outside(args.on).await;
         /// Returns the proxy that outgoing connections use, if there is one.
-        proxy() -> Option<ProxyView> = this.client.context.opened().map(|_| crate::proxy::view());
+        proxy() -> Option<ProxyView> = this.client.context.opened().map(|_| crate::network::proxy::view());
         /// Sets the profile's proxy, or removes it if `url` is absent, and reconnects.
-        set_proxy(args: SetProxy) -> () = crate::proxy::set(&this.client.context, args.url.as_deref());
+        set_proxy(args: SetProxy) -> () = crate::network::proxy::set(&this.client.context, args.url.as_deref());
         /// Returns the groups and access tokens that use the embedded relay.
         relay_users() -> RelayUsers = this.client.relay.usage(&this.client.groups).await;
         /// Makes the embedded relay private or open. `keepDevices` first registers the unknown devices that used it recently.
@@ -486,7 +489,7 @@ api! {
         /// Starts a restore for `write_restore_stream`. It ends with this connection.
         start_restore_stream(args: Passphrase) -> () = this.backup_streams.start_restore(&this.client.backups, args).await;
         /// Returns the messages after a position in the group that `open_export` opened.
-        read_export(args: ReadExport) -> Vec<MessageView> = this.export_page(args.after).await => crate::json::exported_messages;
+        read_export(args: ReadExport) -> Vec<MessageView> = this.export_page(args.after).await => json::exported_messages;
 
         /// Starts pairing a link through the web port at `url`. `links` then returns its code.
         start_link(args: LinkUrl) -> OnLink = this.client.links.start(&args.url).await;

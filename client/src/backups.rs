@@ -27,10 +27,10 @@ pub(crate) use self::stream::BackupStreams;
 use crate::context::Context;
 use crate::error::{Error, ErrorCode};
 use crate::groups::{Groups, count_file_messages};
-use crate::passphrase;
+use crate::profile::passphrase;
+use crate::profile::settings::{PREFERENCES, stored_groups};
 use crate::runtime::{blocking, lock};
-use crate::settings::{PREFERENCES, stored_groups};
-use crate::timeline::{message_view, provenance};
+use crate::view::timeline::{message_view, provenance};
 use crate::view::{
     BackedUp, BackupSummary, DataWork, DataWorkBytes, DataWorkView, ExportView, Exported,
     MessageView, MissingFiles, Provenance, RestoredBackup,

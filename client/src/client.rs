@@ -30,14 +30,14 @@ use crate::backups::Backups;
 use crate::codes::Codes;
 use crate::context::{Context, Stage, Unlocked};
 use crate::error::Error;
-use crate::event::Event;
 use crate::groups::Groups;
 use crate::links::LinkStore;
 use crate::phones::Phones;
+use crate::profile::settings::{PREFERENCES, stored_groups};
 use crate::profile::setup::Setup;
 use crate::relay::EmbeddedRelay;
 use crate::runtime::blocking;
-use crate::settings::{PREFERENCES, stored_groups};
+use crate::view::event::Event;
 use crate::view::{DeviceProtection, KeychainTrouble};
 use crate::wormholes::WormholeStore;
 
@@ -123,7 +123,7 @@ impl Client {
     pub(crate) fn hold(&self, profile: Profile) -> Arc<Profile> {
         let profile = Arc::new(profile);
         self.context.access().profile = Some(Arc::clone(&profile));
-        crate::proxy::apply(&profile);
+        crate::network::proxy::apply(&profile);
         self.context.apply_preferences(PREFERENCES.get(&profile));
         profile
     }

@@ -34,9 +34,9 @@ pub use self::link::read_code_link;
 use crate::context::{self, Context};
 use crate::error::{Error, ErrorCode};
 use crate::groups::Groups;
+use crate::profile::settings::CODE_BEGUN;
 use crate::relay::{EmbeddedRelay, web_url};
 use crate::runtime::lock;
-use crate::settings::CODE_BEGUN;
 use crate::view::LostCode;
 
 /// How long it is waited until the other side could be told.

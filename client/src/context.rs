@@ -12,11 +12,11 @@ use sealpost_engine::profile::Profile;
 use tokio::sync::watch;
 
 use crate::error::{Error, ErrorCode};
-use crate::event::{Event, Listener};
+use crate::profile::settings::{PREFERENCES, Preferences};
 use crate::profile::setup::{Mode, Setup};
 use crate::runtime::{blocking, lock};
-use crate::settings::{PREFERENCES, Preferences};
 use crate::texts::Language;
+use crate::view::event::{Event, Listener};
 use crate::view::{AppView, KeychainTrouble, LanguageChoice};
 
 /// The client's lifecycle state, from start-up through unlocking to shutdown.

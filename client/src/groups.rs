@@ -10,10 +10,11 @@ mod conversation;
 mod deletion;
 mod device_info;
 mod events;
-mod files;
+pub(crate) mod files;
 mod forwarding;
 mod from_phones;
 mod hosting;
+pub(crate) mod invitation;
 mod issues;
 mod joining;
 mod member_issues;
@@ -51,8 +52,8 @@ use self::issues::IssueState;
 use self::view::StoreSummary;
 use crate::context::Context;
 use crate::error::{Error, ErrorCode};
+use crate::profile::settings::GROUPS_ON_RELAY_HERE;
 use crate::runtime::lock;
-use crate::settings::GROUPS_ON_RELAY_HERE;
 use crate::view::{
     DeviceProtection, DroppedAdmissionView, HistoryTransfer, PairingClosed, StaleRequestView,
     StatusReason,

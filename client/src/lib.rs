@@ -12,37 +12,20 @@ mod backups;
 mod client;
 mod codes;
 mod context;
-pub mod doctor;
 mod error;
-pub mod event;
-#[doc(hidden)]
-pub mod fuzzing;
 mod groups;
-mod invitation;
-mod json;
-mod keys;
 mod links;
-pub mod log;
+mod media;
 mod network;
 pub mod notification;
-mod passive_file;
-pub mod passphrase;
 mod phones;
-mod photo;
 pub mod profile;
-pub mod proxy;
-mod qr_code;
 mod relay;
 pub mod rpc;
 mod runtime;
-mod session;
-mod settings;
-mod spools;
-mod support;
 #[cfg(test)]
 mod tests;
 pub mod texts;
-pub mod timeline;
 pub mod view;
 pub mod window;
 mod wormholes;
@@ -51,14 +34,38 @@ pub use sealpost_engine::core::timing::PAIRING_WINDOW_MS;
 pub use sealpost_engine::net::authority;
 pub use sealpost_engine::{settle_cipher, utc};
 
+#[doc(hidden)]
+pub use self::api::json::export_bindings;
+pub use self::api::session::Session;
 pub use self::codes::read_code_link;
 pub use self::error::{Error, ErrorArgument, ErrorCode};
+pub use self::groups::invitation::parse_invitation;
 pub use self::groups::read_address;
-pub use self::invitation::parse_invitation;
-#[doc(hidden)]
-pub use self::json::export_bindings;
-pub use self::keys::Keychain;
 pub use self::links::read_link_code;
+pub use self::network::{doctor, proxy};
+pub use self::profile::keys::Keychain;
 pub use self::profile::setup::{Mode, Setup};
-pub use self::session::Session;
+pub use self::runtime::log;
 pub use self::texts::PRODUCT_NAME;
+
+/// The events that a client sends to subscribers. Each is emitted after its change is committed.
+pub mod event {
+    pub use crate::view::event::*;
+}
+
+/// Normalises passphrases that are typed or read from a file.
+pub mod passphrase {
+    pub use crate::profile::passphrase::prepare;
+}
+
+/// What a message contains, as all front ends display it.
+pub mod timeline {
+    pub use crate::view::timeline::Content;
+}
+
+/// Entry points for the targets in `fuzz/` whose parsers are private. Not part of the API.
+#[doc(hidden)]
+pub mod fuzzing {
+    pub use crate::media::photo::location::patches as location_patches;
+    pub use crate::rpc::fuzzing::{answer_without_running, call_answered_by};
+}

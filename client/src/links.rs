@@ -14,7 +14,7 @@ use sealpost_protocol::link::payload::PayloadId;
 
 use crate::context::Context;
 use crate::error::{Error, ErrorCode};
-use crate::settings::PHONES;
+use crate::profile::settings::PHONES;
 use crate::view::{
     LinkArrived, LinkBody, LinkMessageIds, LinkPairingView, LinkSent, LinkSummary, LinkView,
     LinksView, NotePassedOver, OnLink, PhonePairingStep, RenamePhone, SendLink, SentMessage,

@@ -17,8 +17,8 @@ use std::collections::BTreeMap;
 use sealpost_engine::core::history::StoredMessage;
 use sealpost_protocol::transfer::FileOffer;
 
-use crate::timeline::{Content, sender_name};
 use crate::view::NotificationPrivacy;
+use crate::view::timeline::{Content, sender_name};
 
 /// How many of the newest messages one notification is made from.
 pub(crate) const NEW_MESSAGES_MAX: usize = 500;

@@ -43,12 +43,12 @@ pub(crate) use self::pairing::PairingRequest;
 use self::port::Port;
 use crate::context::Context;
 use crate::error::{Error, ErrorCode};
-use crate::event::{Event, Listener};
 use crate::groups::Groups;
 use crate::links::LinkStore;
+use crate::profile::settings::{PHONES, PhonesSettings};
 use crate::relay::EmbeddedRelay;
 use crate::runtime::{blocking, lock};
-use crate::settings::{PHONES, PhonesSettings};
+use crate::view::event::{Event, Listener};
 use crate::view::{OfPhone, PhonePairingClosed, PhoneSharingView, SetPhoneSharing};
 
 /// Of how many messages of a group it is remembered that they changed, until the phones are

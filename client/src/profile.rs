@@ -1,5 +1,8 @@
 //! Locates and creates profiles.
 
+pub(crate) mod keys;
+pub(crate) mod passphrase;
+pub(crate) mod settings;
 pub(crate) mod setup;
 
 use std::path::{Path, PathBuf};
@@ -13,7 +16,6 @@ use zeroize::Zeroizing;
 
 use self::setup::Setup;
 use crate::error::Error;
-use crate::keys;
 use crate::view::KeyStoreChoice;
 
 /// The name of the data folder, the same as `identifier` in `tauri.conf.json`.

@@ -31,8 +31,8 @@ use self::outside::Mapping;
 use crate::context::{Context, Unlocked};
 use crate::error::{Error, ErrorCode};
 use crate::groups::Groups;
+use crate::profile::settings::{GROUPS_ON_RELAY_HERE, RELAY, RELAY_OUTSIDE, RelaySettings};
 use crate::runtime::{blocking, lock};
-use crate::settings::{GROUPS_ON_RELAY_HERE, RELAY, RELAY_OUTSIDE, RelaySettings};
 use crate::view::{RelayState, RelayView};
 
 /// How long a relay that stops waits for writes in progress: quitting waits for it too.

@@ -1,4 +1,6 @@
-//! Locks and threads, as every part of the client uses them.
+//! Locks, threads and logging, as every part of the client uses them.
+
+pub mod log;
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 

@@ -52,10 +52,10 @@ use std::sync::Mutex;
 
 use sealpost_engine::discovery::Discovery;
 
-use crate::keys::Keychain;
 use crate::notification::Subject;
 use crate::notification::words::Words;
-use crate::settings::{ENDED_GROUPS, PHONES};
+use crate::profile::keys::Keychain;
+use crate::profile::settings::{ENDED_GROUPS, PHONES};
 use crate::texts::CurrentCatalogue;
 use crate::texts::Language;
 use crate::view::*;

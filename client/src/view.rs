@@ -15,6 +15,7 @@ mod backup;
 mod code_files;
 mod codes;
 mod conversation;
+pub(crate) mod event;
 mod file_changes;
 mod files;
 mod history;
@@ -29,6 +30,7 @@ mod relay_test;
 mod relays;
 mod saves;
 mod settings;
+pub(crate) mod timeline;
 mod wormholes;
 
 use serde::{Deserialize, Serialize};

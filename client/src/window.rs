@@ -18,6 +18,7 @@ mod notifying;
 mod preferences;
 mod received;
 mod session;
+mod support;
 mod suspension;
 pub mod view;
 

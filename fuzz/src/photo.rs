@@ -54,8 +54,8 @@ pub(crate) fn seeds() -> Vec<Vec<u8>> {
         .concat(),
         [jpeg, b"8BIM\x04\x04\0\0\0\0\0\x0a\x1c\x02\x5a\0\x05Paris"].concat(),
         [jpeg, b"\xa9xyz\0\x12\x15\xc7+48.8582-002.2945/"].concat(),
-        include_bytes!("../../client/src/photo/samples/compressed.png").to_vec(),
-        include_bytes!("../../client/src/photo/samples/converted.png").to_vec(),
+        include_bytes!("../../client/src/media/photo/samples/compressed.png").to_vec(),
+        include_bytes!("../../client/src/media/photo/samples/converted.png").to_vec(),
     ];
     assert!(seeds.iter().all(|seed| !location_patches(seed).is_empty()));
     seeds

@@ -331,7 +331,7 @@ fn folder_that_is_not_unicode_is_refused_before_it_is_created() {
 
 #[test]
 fn location_is_removed_only_on_request() {
-    const PHOTO: &[u8] = include_bytes!("../../../client/src/photo/samples/located.jpg");
+    const PHOTO: &[u8] = include_bytes!("../../../client/src/media/photo/samples/located.jpg");
     let pair = Pair::new();
     let (photo, album) = (pair.file("photo.jpg", PHOTO), pair.text("album"));
     pair.file("album/2026/inner.jpg", PHOTO);

@@ -18,7 +18,7 @@ use tokio::time::timeout;
 
 use super::Backups;
 use crate::error::{Error, ErrorCode};
-use crate::passphrase;
+use crate::profile::passphrase;
 use crate::runtime::lock;
 use crate::view::{
     BackupPiece, BackupSummary, DataWork, Passphrase, RestoredBackup, StartBackupStream,

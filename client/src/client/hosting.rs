@@ -7,9 +7,9 @@ use crate::context::Unlocked;
 use crate::error::{Error, ErrorCode};
 use crate::groups::read_address;
 use crate::groups::relays::is_home_dropped;
+use crate::media::qr_code;
 use crate::phones::PairingRequest;
-use crate::qr_code;
-use crate::settings::{GROUPS_ON_RELAY_HERE, RELAY, RelaySettings};
+use crate::profile::settings::{GROUPS_ON_RELAY_HERE, RELAY, RelaySettings};
 use crate::view::{RelayChoice, RelayCode, SetRelayPorts, StartPhonePairing};
 
 impl Client {

@@ -6,7 +6,7 @@ use sealpost_protocol::name;
 use super::Client;
 use crate::error::{Error, ErrorCode};
 use crate::groups::{Grant, read_address};
-use crate::settings::GROUPS_ON_RELAY_HERE;
+use crate::profile::settings::GROUPS_ON_RELAY_HERE;
 use crate::view::{
     CreateGroup, JoinGroup, OpenedGroup, RelayChoice, SetGroupRelay, StartCode, StartGroup,
 };

@@ -5,8 +5,8 @@ use sealpost_protocol::address::RelayAddress;
 use super::Client;
 use crate::error::{Error, ErrorCode};
 use crate::profile::host_name;
+use crate::profile::settings::{GROUPS_ON_RELAY_HERE, RELAY};
 use crate::relay::replace_key;
-use crate::settings::{GROUPS_ON_RELAY_HERE, RELAY};
 
 impl Client {
     /// Gives the relay a new key, updates this device's groups, and returns the new address. After

@@ -15,8 +15,8 @@ use tokio::time::timeout;
 
 use super::Client;
 use crate::error::{Error, ErrorCode};
-use crate::invitation::parse_invitation;
-use crate::settings::{STAND_IN_ASKED, STAND_IN_GROUPS};
+use crate::groups::invitation::parse_invitation;
+use crate::profile::settings::{STAND_IN_ASKED, STAND_IN_GROUPS};
 use crate::view::{SetStandIn, StandInOffer, StandInState};
 
 /// How long the form for joining waits for mDNS to name the computer that hosts the group.

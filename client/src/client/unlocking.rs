@@ -9,8 +9,8 @@ use sealpost_engine::profile::{KeyStoreKind, Profile};
 use super::Client;
 use crate::context::Stage;
 use crate::error::{Error, ErrorCode};
-use crate::keys::{self, may_choose_passphrase};
-use crate::passphrase;
+use crate::profile::keys::{self, may_choose_passphrase};
+use crate::profile::passphrase;
 use crate::runtime::blocking;
 use crate::view::{AppView, ChangePassphrase, KeychainTrouble, Passphrase};
 

@@ -10,11 +10,12 @@ use sealpost_engine::transfer::by_code::{FileStage, Server, Status};
 use super::{Codes, HandedOver, Which, is_offer_open, link};
 use crate::error::Error;
 use crate::groups::relays::is_home_dropped;
+use crate::media::passive_file;
+use crate::media::qr_code;
 use crate::view::{
     CodeDetails, CodeFiles, CodeRelayKind, CodeRelayView, CodeStep, CodeView, CodesView, FileItem,
     TransferState, TransferView,
 };
-use crate::{passive_file, qr_code};
 
 impl Codes {
     /// The codes, and where one may be valid; `found` are the relays on the local network.

@@ -14,8 +14,8 @@ use super::Groups;
 use super::relays::is_home_dropped;
 use crate::context::Unlocked;
 use crate::error::{Error, ErrorCode};
+use crate::profile::settings::RELAY;
 use crate::runtime::blocking;
-use crate::settings::RELAY;
 use crate::view::SetAccessToken;
 
 /// A relay's key and an access token for it.

@@ -27,10 +27,10 @@ use self::room::{Room, is_being_saved};
 use super::Groups;
 use super::files::{absolute, file_rows_after};
 use crate::error::{Error, ErrorCode, destination_not_unicode, folder_unusable};
+use crate::profile::settings::{AUTO_SAVE, AUTO_SAVE_DECLINED_GROUPS, AutoSave};
 use crate::runtime::blocking;
-use crate::settings::{AUTO_SAVE, AUTO_SAVE_DECLINED_GROUPS, AutoSave};
-use crate::timeline::is_from_elsewhere;
 use crate::view::AutoSaveView;
+use crate::view::timeline::is_from_elsewhere;
 
 /// The minimum time between two passes over a group's list of pending saves.
 const PASS_INTERVAL: Duration = Duration::from_millis(100);

@@ -15,8 +15,8 @@ use super::Groups;
 use super::files::transfer_view;
 use super::messages::{message_at, too_large};
 use crate::error::{Error, ErrorCode};
-use crate::event::Event;
-use crate::timeline::provenance;
+use crate::view::event::Event;
+use crate::view::timeline::provenance;
 use crate::view::{
     Accepted, EditMessage, FindMessage, HistoryChoice, HistoryTransfer, MessageIn, MessageView,
     Provenance, React, ReadProvenance, ReceiptChoice, SetTimer,

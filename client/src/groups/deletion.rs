@@ -13,10 +13,10 @@ use sealpost_engine::profile::database_path;
 use super::Groups;
 use super::files::{discard_saves, files_folder};
 use crate::error::{Error, ErrorCode};
-use crate::event::Event;
+use crate::profile::settings::{ENDED_GROUPS, GROUPS_ON_RELAY_HERE};
 use crate::runtime::blocking;
-use crate::settings::{ENDED_GROUPS, GROUPS_ON_RELAY_HERE};
 use crate::view::InGroup;
+use crate::view::event::Event;
 
 /// The suffixes of the auxiliary files that SQLite creates next to a database.
 const SQLITE_SUFFIXES: [&str; 3] = ["-wal", "-shm", "-journal"];

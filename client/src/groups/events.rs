@@ -10,9 +10,9 @@ use sealpost_engine::group::Engine;
 
 use super::{GroupState, Groups};
 use crate::error::{Error, ErrorCode, connection_error};
-use crate::event::Event;
+use crate::profile::settings::ENDED_GROUPS;
 use crate::runtime::blocking;
-use crate::settings::ENDED_GROUPS;
+use crate::view::event::Event;
 use crate::view::{DroppedAdmissionView, DroppedReason, SpentCode, StaleRequestView, StatusReason};
 
 impl GroupState {

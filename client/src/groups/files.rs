@@ -7,6 +7,7 @@ mod changes;
 mod reading;
 mod saves;
 mod sending;
+pub(crate) mod spools;
 mod view;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,7 +24,7 @@ use self::reading::file_positions;
 use super::Groups;
 use super::messages::message_at;
 use crate::error::{Error, ErrorCode, destination_not_unicode, no_relay};
-use crate::event::Event;
+use crate::view::event::Event;
 use crate::view::{FileSpace, MessageIn, SaveFile, TransferChanged, TransferView};
 
 pub(crate) use self::reading::count_file_messages;

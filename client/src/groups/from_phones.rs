@@ -7,8 +7,8 @@ use sealpost_engine::group::Engine;
 
 use super::Groups;
 use crate::error::Error;
-use crate::event::Event;
 use crate::view::MarkRead;
+use crate::view::event::Event;
 
 /// The number of recent phone messages whose original timestamps are kept in memory.
 const WRITTEN_MAX: usize = 64;

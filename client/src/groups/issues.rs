@@ -15,8 +15,8 @@ use super::member_issues::{self, MemberIssues};
 use super::membership::page_rows;
 use super::{GroupState, Groups};
 use crate::error::{Error, ErrorArgument};
-use crate::event::Event;
-use crate::timeline::Content;
+use crate::view::event::Event;
+use crate::view::timeline::Content;
 use crate::view::{IssueAction, IssuePage, IssueView, JUNK_CODE, JUNK_ID, ReadIssues};
 
 /// The cached count of a group's delivery issues, and flags that suppress repeated events.

@@ -14,8 +14,8 @@ use sealpost_protocol::token::PairingToken;
 
 use super::{Groups, fingerprint, read_address};
 use crate::error::{Error, ErrorCode};
-use crate::invitation::parse_invitation;
-use crate::settings::{ENDED_GROUPS, SPARE_GROUPS};
+use crate::groups::invitation::parse_invitation;
+use crate::profile::settings::{ENDED_GROUPS, SPARE_GROUPS};
 use crate::view::{InGroup, InvitationPreview};
 
 impl Groups {

@@ -14,7 +14,7 @@ use super::files::{add_files, upload_state};
 use super::membership::page_rows;
 use super::relay_state::views_with_rejections;
 use crate::error::{Error, ErrorCode};
-use crate::timeline::Content;
+use crate::view::timeline::Content;
 use crate::view::{
     DeliveryState, MarkRead, MessageIn, MessagePage, MessageText, MessageView, MessagesAfter,
     OutboxView, ReadMessages, ReadOutbox, RetryMessage, SaveDraft, SendMessage, SentMessage,

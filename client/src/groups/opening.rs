@@ -15,10 +15,10 @@ use sealpost_protocol::name;
 use super::{Group, GroupState, Groups};
 use crate::context::{Stage, Unlocked};
 use crate::error::{Error, ErrorCode};
-use crate::runtime::blocking;
-use crate::settings::{
+use crate::profile::settings::{
     ENDED_GROUPS, FETCH_ALL_GROUPS, MUTED_GROUPS, RETIRED_GROUPS, stored_groups,
 };
+use crate::runtime::blocking;
 use crate::view::GroupView;
 
 const HELD: OpenError = OpenError::Storage(StorageFault::InUse);

@@ -12,7 +12,7 @@ use super::hosting::Hosted;
 use super::relays::{is_home_dropped, main_relay};
 use super::{Group, Groups};
 use crate::error::{Error, ErrorCode};
-use crate::qr_code;
+use crate::media::qr_code;
 use crate::view::{AcceptRequest, Accepted, InGroup, JoinRequestIn, PairingClosed};
 
 /// A pairing link and its QR code, rendered as SVG.

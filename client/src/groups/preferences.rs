@@ -7,11 +7,11 @@ use sha2::{Digest as _, Sha256};
 
 use super::Groups;
 use crate::error::Error;
-use crate::runtime::blocking;
-use crate::settings::{
+use crate::profile::settings::{
     AUTO_SAVE, AUTO_SAVE_DECLINED_GROUPS, CLIPBOARD_GROUP, CLIPBOARD_SENDERS, FETCH_ALL_GROUPS,
     KEEP_LOCATION_GROUPS, Key, MUTED_GROUPS, STAND_IN_GROUPS,
 };
+use crate::runtime::blocking;
 use crate::view::{ClipboardSender, GroupView, MuteGroup, SetFetchAll};
 
 impl Groups {

@@ -14,7 +14,7 @@ use sealpost_protocol::message_id::MessageId;
 use super::Groups;
 use super::files::file_rows_after;
 use crate::error::{Error, ErrorCode};
-use crate::settings::{ENDED_GROUPS, GROUPS_ON_RELAY_HERE};
+use crate::profile::settings::{ENDED_GROUPS, GROUPS_ON_RELAY_HERE};
 use crate::view::{OpenedGroup, RejoinGroup, StatusReason};
 
 /// What a local group would lose if it were deleted.

@@ -14,8 +14,8 @@ use tokio::time::{sleep, timeout};
 use super::Groups;
 use super::relays::main_relay;
 use crate::error::Error;
-use crate::event::Event;
-use crate::timeline::message_view;
+use crate::view::event::Event;
+use crate::view::timeline::message_view;
 use crate::view::{DeliveryState, MessageView, Obstacle, RelayCheck, RelayRejection, WaitingView};
 
 /// How long [`check_relay`] waits for the relay to accept or reject the queued messages.

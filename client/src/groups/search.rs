@@ -10,7 +10,7 @@ use super::Groups;
 use super::files::files_at;
 use super::membership::page_rows;
 use crate::error::Error;
-use crate::timeline::Content;
+use crate::view::timeline::Content;
 use crate::view::{MatchRange, Search, SearchHit, SearchPage};
 
 /// The number of characters that a snippet shows before the first match. Twice as many follow.

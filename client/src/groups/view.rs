@@ -20,7 +20,7 @@ use super::pairing::{DrawnCode, request_text};
 use super::relay_state::waiting_views;
 use super::{Group, GroupState, Groups, fingerprint};
 use crate::error::{Error, ErrorCode, connection_error};
-use crate::timeline::last_message;
+use crate::view::timeline::last_message;
 use crate::view::{
     CohesionView, ConnectReason, ConnectionState, ConnectionView, GroupStatus, GroupView,
     JoinProgress, JoinRefusal, JoinRequestView, JoinView, LastMessage, ManifestView, MemberView,

@@ -33,8 +33,8 @@ use super::erasure::{Vacuum, erase_all, overwrite};
 use super::pairing::is_phone;
 use super::{Phones, Row};
 use crate::context::Stage;
+use crate::profile::settings::stored_groups;
 use crate::runtime::blocking;
-use crate::settings::stored_groups;
 use crate::view::{CohesionView, ConnectionState, GroupStatus, GroupView, MarkRead};
 
 /// The shortest time between two looks: a burst of messages is told together.

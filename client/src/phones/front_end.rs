@@ -12,7 +12,7 @@ use url::Url;
 use super::routes::{PAGE_PATH, route_through};
 use super::{Phones, State};
 use crate::error::{Error, ErrorCode};
-use crate::settings::PHONES;
+use crate::profile::settings::PHONES;
 use crate::view::{PhonePairingClosed, PhoneRoute, SetPhoneAddress};
 
 impl State {

@@ -21,8 +21,8 @@ use super::{Phones, State, sharing_view};
 use crate::error::{Error, ErrorCode};
 use crate::groups::DrawnCode;
 use crate::links::pairing_step;
+use crate::profile::settings::PhoneSettings;
 use crate::relay::web_url;
-use crate::settings::PhoneSettings;
 use crate::view::{
     PhonePairingClosed, PhonePairingStep, PhonePairingView, PhoneRoute, PhoneSharingView,
 };

@@ -17,7 +17,7 @@ use super::Phones;
 use super::files::ChunkRoutes;
 use super::transport::InProcessTransport;
 use crate::error::{Error, ErrorCode};
-use crate::settings::PHONES;
+use crate::profile::settings::PHONES;
 use crate::view::{PhoneDoor, PhonePairingClosed, SetPhonePort, SetPhonesOn};
 
 /// The ports that one is drawn from: high, and below those that systems give to connections.

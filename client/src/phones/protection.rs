@@ -4,7 +4,7 @@ use sealpost_engine::link::Links;
 
 use super::{Phones, phones_in};
 use crate::error::Error;
-use crate::settings::{PHONES, PhonesSettings};
+use crate::profile::settings::{PHONES, PhonesSettings};
 use crate::view::DeviceProtection;
 
 impl Phones {

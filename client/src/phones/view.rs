@@ -10,7 +10,7 @@ use sealpost_engine::net::authority;
 use super::pairing::{is_phone, pairing_view};
 use super::{Phones, State, sharing_view};
 use crate::error::{Error, ErrorCode};
-use crate::settings::PHONES;
+use crate::profile::settings::PHONES;
 use crate::view::{PhoneSettingsView, PhoneState, PhoneTrouble, PhoneView, PhonesView};
 
 impl Phones {

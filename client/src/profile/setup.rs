@@ -10,7 +10,7 @@ use sealpost_protocol::limit;
 use sealpost_relay::OwnAddress;
 
 use super::computer_name;
-use crate::keys::Keychain;
+use crate::profile::keys::Keychain;
 use crate::texts::{CurrentCatalogue, Language};
 
 /// How much of a profile a program opens, and whether it lets another program take over.

@@ -17,8 +17,8 @@ use sealpost_relay::store::{AccessError, Operator, Quota, TokenUsage};
 use super::{EmbeddedRelay, STORE_FILE};
 use crate::error::{Error, ErrorCode};
 use crate::groups::Groups;
+use crate::profile::settings::{RELAY, RELAY_OUTSIDE, RELAY_PRIVATE};
 use crate::runtime::blocking;
-use crate::settings::{RELAY, RELAY_OUTSIDE, RELAY_PRIVATE};
 use crate::view::{AllowedGroup, NewAccessToken, OwnGroups, RelayUsers, SetRelayPrivate};
 
 /// The name of the token that the profile's own groups use.

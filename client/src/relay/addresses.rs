@@ -12,8 +12,8 @@ use tokio::time::{Instant, sleep};
 use super::EmbeddedRelay;
 use crate::error::{Error, ErrorCode};
 use crate::groups::OwnRelay;
+use crate::profile::settings::{RELAY, RELAY_INTERFACE};
 use crate::runtime::blocking;
-use crate::settings::{RELAY, RELAY_INTERFACE};
 use crate::view::InterfaceView;
 
 /// How long a computer without an address is given to get one. Linux can take a second to report

@@ -20,8 +20,8 @@ use tokio_util::sync::CancellationToken;
 use super::router::{Lan, MapError, Router};
 use super::{EmbeddedRelay, access};
 use crate::error::{Error, ErrorCode};
+use crate::profile::settings::{OutsideSettings, PublicAddress, RELAY_OUTSIDE};
 use crate::runtime::blocking;
-use crate::settings::{OutsideSettings, PublicAddress, RELAY_OUTSIDE};
 use crate::view::{OutsideState, OutsideView};
 
 /// How often the router is asked. A restart or a new public address is noticed within this time.

@@ -20,7 +20,7 @@ use igd_next::{AddPortError, GetExternalIpError, PortMappingProtocol, RequestErr
 use sealpost_protocol::interface::{is_local, is_public, is_shared};
 
 use crate::error::{Error, ErrorCode};
-use crate::settings::PublicAddress;
+use crate::profile::settings::PublicAddress;
 
 /// The lifetime that is requested. A mapping outlives a crash by this much at most.
 const LEASE_SECONDS: u32 = 600;

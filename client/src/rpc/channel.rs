@@ -9,10 +9,10 @@ use tokio::sync::{broadcast, oneshot};
 
 use super::payload::{self, WithPayload};
 use super::{CLOSING, Stream, frame};
+use crate::api::json::decode;
 use crate::error::Error;
-use crate::event::Event;
-use crate::json::decode;
 use crate::runtime::lock;
+use crate::view::event::Event;
 
 pub(crate) struct Channel {
     output: tokio::sync::Mutex<Box<dyn tokio::io::AsyncWrite + Send + Unpin>>,

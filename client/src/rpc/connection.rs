@@ -18,14 +18,15 @@ use super::channel::{Channel, End};
 use super::payload::WithPayload;
 use super::server::Server;
 use super::{EVENTS_MAX, socket, unavailable};
+use crate::api::json::{decode, encode};
 use crate::client::Client;
 use crate::error::{Error, ErrorCode};
-use crate::event::Event;
-use crate::json::{decode, encode};
+use crate::profile;
+use crate::profile::keys;
 use crate::profile::setup::{Mode, Setup};
 use crate::runtime::blocking;
+use crate::view::event::Event;
 use crate::view::*;
-use crate::{keys, profile};
 
 /// How long a holder may take to open its socket, or to answer on it.
 const HOLDER_TIMEOUT: Duration = Duration::from_secs(10);

@@ -10,10 +10,10 @@ use serde_json::{Value, json};
 use tokio::io::{AsyncRead, AsyncReadExt as _};
 
 use super::Connection;
+use crate::api::json::{decode, encode};
+use crate::api::session::Session;
 use crate::error::{Error, ErrorCode};
-use crate::json::{decode, encode};
 use crate::runtime::blocking;
-use crate::session::Session;
 use crate::view::{BackupPiece, PIECE_BYTES_MAX, ReadFile, RestoredBackup, SpoolPiece};
 
 pub(super) const SPOOL_BYTES: &str = "spool_bytes";

@@ -29,15 +29,15 @@ use super::connection::{Acquired, acquire};
 use super::payload::{self, READ_BACKUP, READ_BYTES, SPOOL_BYTES, WRITE_RESTORE, WithPayload};
 use super::socket::{self, Socket};
 use super::{CLOSING, EVENTS_MAX, Stream, frame, unavailable};
+use crate::api::json::{Source, decode};
+use crate::api::session::Session;
 use crate::client::Client;
 use crate::context::Stage;
 use crate::error::{Error, ErrorCode};
-use crate::event::{Event, Listener};
-use crate::json::{Source, decode};
-use crate::keys;
+use crate::profile::keys;
 use crate::profile::setup::Mode;
 use crate::runtime::blocking;
-use crate::session::Session;
+use crate::view::event::{Event, Listener};
 use crate::view::{MessagesAfter, Passphrase};
 
 /// The longest request: the longest text of a lasting wormhole with every byte escaped.
@@ -413,7 +413,7 @@ impl Peer {
             let mut page = self.session.messages_after(next).await.unwrap_or_default();
             page.retain(|message| message.position == *position);
             let source = Source::new(&self.session, &notification["params"]);
-            let page = crate::json::messages(&source, page)
+            let page = crate::api::json::messages(&source, page)
                 .await
                 .unwrap_or_default();
             notification["params"]["message"] = json!(page.first());

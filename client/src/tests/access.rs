@@ -5,7 +5,7 @@ use sealpost_testkit::TestRelay;
 use sealpost_testkit::wait::until_some;
 
 use super::*;
-use crate::settings::RELAY_PRIVATE;
+use crate::profile::settings::RELAY_PRIVATE;
 
 async fn start_on(app: &App, address: &str, token: Option<&str>) -> Result<String, ErrorCode> {
     let relay = RelayChoice::Address {

@@ -5,8 +5,8 @@ use std::fs;
 use serde_json::json;
 
 use super::*;
-use crate::photo::tests::{LOCATED_JPEG, VIDEO, reveals_location};
-use crate::timeline::Content;
+use crate::media::photo::tests::{LOCATED_JPEG, VIDEO, reveals_location};
+use crate::view::timeline::Content;
 use crate::window::view::*;
 
 impl App {

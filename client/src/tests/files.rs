@@ -26,10 +26,10 @@ use serde_json::{Value, json};
 
 use self::gate::Gate;
 use super::*;
-use crate::event::Event;
-use crate::photo::tests::LOCATED_JPEG;
+use crate::media::photo::tests::LOCATED_JPEG;
 use crate::rpc::Connection;
-use crate::timeline::Content;
+use crate::view::event::Event;
+use crate::view::timeline::Content;
 
 const MIB: usize = 1 << 20;
 

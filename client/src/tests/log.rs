@@ -22,7 +22,7 @@ async fn write_from_phone(pair: &Pair, text: &str) -> (String, String) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn nothing_that_identifies_anybody_is_logged_at_the_most_verbose_level() {
-    let filter = crate::log::filter(crate::log::LogLevel::Trace);
+    let filter = crate::runtime::log::filter(crate::runtime::log::LogLevel::Trace);
     let Some(log) = CapturedLog::in_subprocess_with(filter) else {
         return;
     };

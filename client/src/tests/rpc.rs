@@ -3,8 +3,8 @@
 use zeroize::Zeroizing;
 
 use super::*;
-use crate::event::Event;
 use crate::rpc::Connection;
+use crate::view::event::Event;
 
 const WORDS: &str = "four plain words";
 

@@ -6,7 +6,7 @@ use ts_rs::TS;
 use super::FilePath;
 use super::MessageView;
 use crate::error::Error;
-use crate::timeline::Content;
+use crate::view::timeline::Content;
 
 /// The name of the event that carries a [`TransferChanged`].
 pub const TRANSFER_EVENT: &str = "transfer";

@@ -5,7 +5,7 @@ use ts_rs::TS;
 
 use super::{Quote, ReactionView, RelayRejection};
 use crate::error::Error;
-use crate::timeline::Content;
+use crate::view::timeline::Content;
 
 /// Tells that rows of a group's messages are new or changed.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]

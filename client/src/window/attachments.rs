@@ -18,7 +18,7 @@ use super::session::WindowSession;
 use super::view::{Attached, Attachment};
 use super::{Pick, Window};
 use crate::error::{Error, ErrorCode};
-use crate::photo;
+use crate::media::photo;
 use crate::runtime::blocking;
 use crate::texts::Catalogue;
 use crate::view::{AppView, Place, Screen};

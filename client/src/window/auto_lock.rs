@@ -6,7 +6,7 @@ use std::time::Duration;
 use tokio::time::sleep;
 
 use super::session::WindowSession;
-use crate::settings::Preferences;
+use crate::profile::settings::Preferences;
 use crate::view::AutoLock;
 
 /// Locks the app, ends a mute and frees a hidden page when their time has come, until the app is gone.

@@ -16,11 +16,11 @@ use super::received::{image_bytes, single_file};
 use super::session::WindowSession;
 use super::view::{ClipboardSettings, SendAttachments};
 use crate::error::{Error, ErrorCode};
+use crate::media::photo;
 use crate::notification::words::turns_direction;
-use crate::photo;
+use crate::profile::settings::{CLIPBOARD_GROUP, CLIPBOARD_SHORTCUT, KEEP_LOCATION_GROUPS};
 use crate::runtime::blocking;
-use crate::settings::{CLIPBOARD_GROUP, CLIPBOARD_SHORTCUT, KEEP_LOCATION_GROUPS};
-use crate::timeline::sender_name;
+use crate::view::timeline::sender_name;
 use crate::view::{ClipboardSender, MessageIn, Place, SendMessage};
 
 /// How long after it was written a message may still land on the clipboard. The clocks of the two

@@ -5,11 +5,11 @@ use serde_json::Value;
 use super::Pick;
 use super::session::WindowSession;
 use super::view::*;
+use crate::api::json::decode;
 use crate::api::methods;
+use crate::api::session::Session;
 use crate::error::Error;
-use crate::json::decode;
-use crate::qr_code;
-use crate::session::Session;
+use crate::media::qr_code;
 use crate::view::*;
 
 /// The commands that count as using the app, for the automatic lock. What the window
@@ -43,7 +43,7 @@ impl WindowSession {
             self.note_use();
         }
         match method {
-            "view" => crate::json::app_view(self, self.view().await),
+            "view" => crate::api::json::app_view(self, self.view().await),
             "quit" => {
                 self.quit().await;
                 Ok(Value::Null)

@@ -14,8 +14,8 @@ use tokio::time::sleep;
 
 use super::session::WindowSession;
 use super::{TrayStatus, TrayView};
-use crate::event::Event;
 use crate::texts::Language;
+use crate::view::event::Event;
 use crate::view::{AppView, ConnectionState, GroupView, MessagesChanged, RelayState, Screen};
 
 /// The shortest time between two views.
@@ -123,7 +123,7 @@ impl WindowSession {
         self.announce_code_outcomes(&view);
         self.clean_up_lost_code(&view);
         self.lead_to_handed(&view);
-        if let Ok(json) = crate::json::app_view(self, view.clone())
+        if let Ok(json) = crate::api::json::app_view(self, view.clone())
             && last.as_ref() != Some(&json)
         {
             self.window.emit_view_json(&view, &json);

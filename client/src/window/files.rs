@@ -6,9 +6,10 @@ use std::path::PathBuf;
 use super::FileProposal;
 use super::session::WindowSession;
 use crate::error::{Error, ErrorCode};
+use crate::media::qr_code;
+use crate::profile::passphrase;
 use crate::runtime::blocking;
 use crate::view::{BackupSummary, ChosenFile, Exported, RestoredBackup, SavedFile};
-use crate::{passphrase, qr_code};
 
 impl WindowSession {
     pub(super) async fn save_backup(

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 
 use super::session::WindowSession;
 use crate::error::{Error, ErrorCode};
-use crate::qr_code;
+use crate::media::qr_code;
 use crate::runtime::blocking;
 use crate::view::{FileDrag, InvitationText};
 

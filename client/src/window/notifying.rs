@@ -15,12 +15,12 @@ use tokio::time::timeout;
 use super::received::single_file;
 use super::session::{State, WindowSession};
 use crate::error::{Error, ErrorCode};
-use crate::event::Event;
+use crate::media::passive_file;
 use crate::notification::words::{Words, words};
 use crate::notification::{Change, NEW_MESSAGES_MAX, NewMessage, Subject};
-use crate::passive_file;
 use crate::texts::PRODUCT_NAME;
-use crate::timeline::is_from_elsewhere;
+use crate::view::event::Event;
+use crate::view::timeline::is_from_elsewhere;
 use crate::view::{AppView, MessageIn, MuteGroup, NotificationPrivacy, Place};
 
 /// What the button of a notification about one message does.

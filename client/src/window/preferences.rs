@@ -6,7 +6,7 @@
 use super::LoginStart;
 use super::session::WindowSession;
 use crate::error::{Error, ErrorCode};
-use crate::settings::Preferences;
+use crate::profile::settings::Preferences;
 use crate::view::SetSettings;
 
 /// A moment that never comes, for a mute without an end: the year 9999.

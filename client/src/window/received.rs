@@ -12,9 +12,10 @@ use sealpost_protocol::transfer::{FileOffer, OfferItem, safe_item_name};
 use super::session::WindowSession;
 use super::view::{ChooseAutoSave, ImageView, MessagesIn, OpenedFile};
 use crate::error::{Error, ErrorCode, destination_not_unicode};
+use crate::media::passive_file;
+use crate::media::photo;
 use crate::runtime::blocking;
 use crate::view::{MessageIn, SavedFile};
-use crate::{passive_file, photo};
 
 impl WindowSession {
     /// An image for the viewer or, at most `side` pixels long, for the list of messages.

@@ -16,17 +16,17 @@ use super::emission::ChangedRows;
 use super::notifying::Action;
 use super::suspension::Suspension;
 use super::{Closing, TrayStatus, Window};
+use crate::api::session::Session;
 use crate::client::Client;
 use crate::context::{Context, Stage};
 use crate::error::Error;
-use crate::event::{Event, Listener};
 use crate::notification::Notifications;
+use crate::profile::settings::{ENDING_REPORTED, HIDING_REPORTED};
 use crate::profile::setup::Setup;
 use crate::rpc::Server;
 use crate::runtime::{blocking, lock};
-use crate::session::Session;
-use crate::settings::{ENDING_REPORTED, HIDING_REPORTED};
 use crate::view::AppView;
+use crate::view::event::{Event, Listener};
 
 /// A client with a window. Dereferences to the [`Session`] with the commands of every front end.
 pub struct WindowSession {

@@ -5,7 +5,7 @@ use std::path::Path;
 use sealpost_engine::transfer::{Failure, State, Status, Transfers, Wait};
 
 use crate::error::Error;
-use crate::settings::AutoSave;
+use crate::profile::settings::AutoSave;
 
 /// The amount of disk space that automatic saving always leaves free.
 const RESERVED_BYTES: u64 = 1 << 30;

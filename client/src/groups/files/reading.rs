@@ -9,7 +9,7 @@ use sealpost_protocol::transfer::{Entry, safe_name};
 use crate::error::Error;
 use crate::groups::Groups;
 use crate::groups::membership::page_rows;
-use crate::timeline::Content;
+use crate::view::timeline::Content;
 use crate::view::{
     EntryPage, FileDownload, FileEntry, FilePiece, MessagePage, PIECE_BYTES_MAX, ReadDownloads,
     ReadEntries, ReadFile, ReadMessages,

@@ -8,9 +8,9 @@ use sealpost_engine::transfer::{Item, Outgoing, SendOptions, SourceError, Spool}
 use super::absolute;
 use crate::error::{Error, ErrorCode, spool_lost, write_error};
 use crate::groups::Groups;
-use crate::photo::{self, Locations};
+use crate::groups::files::spools::Spools;
+use crate::media::photo::{self, Locations};
 use crate::runtime::blocking;
-use crate::spools::Spools;
 use crate::view::{FileSource, SendFiles, SentFiles, new_client_id, read_client_id};
 
 impl Groups {

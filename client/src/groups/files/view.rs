@@ -10,9 +10,9 @@ use sealpost_engine::transfer::{State, Status, TransferError, Transfers, Wait};
 use sealpost_protocol::transfer::{FileOffer, Thumbnail};
 
 use crate::error::{Error, ErrorCode};
-use crate::photo;
+use crate::media::photo;
 use crate::runtime::blocking;
-use crate::timeline::Content;
+use crate::view::timeline::Content;
 use crate::view::{
     DeliveryState, DeliveryView, FailureReason, FileItem, FilesView, MessageView, ThumbnailView,
     TransferState, TransferView, TransferWait,

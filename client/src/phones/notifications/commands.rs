@@ -10,7 +10,7 @@ use super::notifier::Notifier;
 use super::targets::Channel;
 use crate::error::{Error, ErrorCode};
 use crate::phones::Phones;
-use crate::settings::PHONES;
+use crate::profile::settings::PHONES;
 use crate::view::{OfPhone, PhoneNotifications, SetPhoneNtfy, SetPushHosts};
 
 impl Phones {

@@ -92,9 +92,11 @@ pub(super) fn types() -> Types {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
     let views = fs::read_dir(folder.join("view")).unwrap();
     let views = views.map(|entry| format!("view/{}", entry.unwrap().file_name().display()));
-    let others = ["error.rs", "json.rs", "timeline.rs", "view.rs"].map(str::to_owned);
+    let others = ["error.rs", "api/json.rs", "view.rs"].map(str::to_owned);
     let mut types = Types::new();
-    for file in views.chain(others).filter(|file| file.ends_with(".rs")) {
+    // Events have their own page, which isn't generated.
+    let has_types = |file: &String| file.ends_with(".rs") && file != "view/event.rs";
+    for file in views.chain(others).filter(has_types) {
         let text = fs::read_to_string(folder.join(&file)).unwrap();
         for declaration in text.split("\n#[derive(").skip(1) {
             let (derives, rest) = declaration.split_once(")]\n").unwrap();

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::groups::auto_save::room::Room;
-use crate::settings::{AUTO_SAVE, AutoSave};
+use crate::profile::settings::{AUTO_SAVE, AutoSave};
 
 impl Device {
     async fn save_automatically(&self, folder: Option<&Path>) {

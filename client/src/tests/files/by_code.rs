@@ -143,7 +143,7 @@ async fn received_file_is_marked_and_opens_only_if_it_is_passive() {
 async fn photo_loses_its_location() {
     let both = Strangers::new().await;
     let saved = fs::read(both.transfer("home.jpg", LOCATED_JPEG).await).unwrap();
-    assert!(saved != LOCATED_JPEG && saved == crate::photo::location::erased(LOCATED_JPEG));
+    assert!(saved != LOCATED_JPEG && saved == crate::media::photo::location::erased(LOCATED_JPEG));
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -8,7 +8,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use super::Source;
-use crate::photo;
+use crate::media::photo;
 
 /// The memory for the copies of all attachments.
 pub(super) const COPIED_BYTES_MAX: u64 = 128 << 20;

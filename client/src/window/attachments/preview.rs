@@ -6,7 +6,7 @@ use tokio::sync::Semaphore;
 
 use super::{SEARCHED_FOLDER_BYTES_MAX, Source};
 use crate::error::{Error, ErrorCode};
-use crate::photo::{self, Locations};
+use crate::media::photo::{self, Locations};
 use crate::runtime::blocking;
 use crate::view::FileChanges;
 use crate::window::WindowSession;

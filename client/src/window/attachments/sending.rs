@@ -8,7 +8,7 @@ use sealpost_engine::transfer::{Item, Outgoing, SendOptions};
 use super::{Held, SEARCHED_FOLDER_BYTES_MAX, Source};
 use crate::error::{Error, ErrorCode, write_error};
 use crate::groups::Groups;
-use crate::photo::{self, Locations};
+use crate::media::photo::{self, Locations};
 use crate::runtime::blocking;
 use crate::window::WindowSession;
 use crate::window::view::{SendAttachments, SendAttachmentsByCode, SentAttachments};

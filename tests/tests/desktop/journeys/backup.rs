@@ -13,7 +13,7 @@ use super::input::WHEEL_DOWN;
 use super::joining::join_again;
 use super::phone_files::{open_phone, pair_phone, pick};
 
-const PHOTO: &[u8] = include_bytes!("../../../../client/src/photo/samples/located.jpg");
+const PHOTO: &[u8] = include_bytes!("../../../../client/src/media/photo/samples/located.jpg");
 
 const PASSPHRASE: &str = "four unrelated long words";
 

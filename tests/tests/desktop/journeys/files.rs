@@ -19,7 +19,7 @@ use super::computer::{Computer, LOOPBACK};
 use super::phone_files::{open_phone, pair_phone};
 
 /// 48 by 32 pixels, to be turned clockwise, with a position and the city "Secretville".
-const PHOTO: &[u8] = include_bytes!("../../../../client/src/photo/samples/located.jpg");
+const PHOTO: &[u8] = include_bytes!("../../../../client/src/media/photo/samples/located.jpg");
 
 /// Sets the size of the large transfer, in MiB.
 const SIZE_VARIABLE: &str = "SEALPOST_JOURNEY_FILE_MIB";

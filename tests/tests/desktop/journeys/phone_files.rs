@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use super::computer::Computer;
 
 /// 48 by 32 pixels, to be turned clockwise, with a position and the city "Secretville".
-const PHOTO: &[u8] = include_bytes!("../../../../client/src/photo/samples/located.jpg");
+const PHOTO: &[u8] = include_bytes!("../../../../client/src/media/photo/samples/located.jpg");
 
 /// Holds back the upload of chunk `stopAt` until `release()`, so that a fault hits mid-transfer.
 const HOLD_CHUNKS: &str = r#"

@@ -9,7 +9,7 @@ import { type Location, removeLocation } from "./location";
 const png = PNG.sync.write(new PNG({ width: 3, height: 2 }));
 const photo = (block: Buffer): Buffer => withSegments(jpegHeader(40, 30), segment(0xe1, "Exif\0\0", block));
 const sample = (name: string): Buffer =>
-  readFileSync(new URL(`../../../../client/src/photo/samples/${name}`, import.meta.url));
+  readFileSync(new URL(`../../../../client/src/media/photo/samples/${name}`, import.meta.url));
 const latin1 = (text: string): Buffer => Buffer.from(text, "latin1");
 const webp = (rest: Buffer): Buffer =>
   Buffer.concat([latin1("RIFF\0\0\0\0WEBPVP8X\x0a\0\0\0\x08\0\0\0\x27\0\0\x1d\0\0"), rest]);

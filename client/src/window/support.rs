@@ -5,8 +5,8 @@
 
 use std::fmt::Write as _;
 
+use crate::api::session::Session;
 use crate::error::Error;
-use crate::session::Session;
 use crate::view::{
     AppView, ConnectionState, GroupView, IssueView, PhonesView, ReadIssues, SupportBundle,
 };

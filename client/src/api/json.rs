@@ -21,11 +21,11 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use ts_rs::{Config, ExportError, TS};
 
+use crate::api::session::Session;
 use crate::error::{Error, ErrorCode};
-use crate::passive_file;
-use crate::session::Session;
-use crate::settings::{AUTO_SAVE_DECLINED_GROUPS, KEEP_LOCATION_GROUPS};
-use crate::timeline::Content;
+use crate::media::passive_file;
+use crate::profile::settings::{AUTO_SAVE_DECLINED_GROUPS, KEEP_LOCATION_GROUPS};
+use crate::view::timeline::Content;
 use crate::view::{
     AppView, AutoSaveView, ClipboardSender, CodeDetails, DeviceProtection, FileDownload,
     GroupRelaysView, GroupView, MessagePage, MessageView, Provenance, Quote, ReadDownloads,

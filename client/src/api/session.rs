@@ -12,14 +12,14 @@ use sealpost_protocol::limit;
 use crate::backups::{BackupStreams, OpenedExport};
 use crate::client::Client;
 use crate::context::{Context, Stage};
-use crate::doctor::RelayTest;
 use crate::error::{Error, ErrorCode};
-use crate::event::{Event, Listener};
-use crate::keys::may_choose_passphrase;
-use crate::network::RelayList;
+use crate::groups::files::spools::Spools;
+use crate::network::doctor::RelayTest;
+use crate::network::nearby::RelayList;
+use crate::profile::keys::may_choose_passphrase;
+use crate::profile::settings::ZOOM_STEPS;
 use crate::runtime::{blocking, lock};
-use crate::settings::ZOOM_STEPS;
-use crate::spools::Spools;
+use crate::view::event::{Event, Listener};
 use crate::view::{
     AppView, ExportView, KeyStoreChoice, KeychainView, MessageView, RelayTestStarted, Screen,
     SettingsView, SpoolPiece, TestRelay, VersionsView,
@@ -252,6 +252,6 @@ fn settings_view(context: &Context) -> SettingsView {
             .unwrap_or_default(),
         profile: context.setup.profile.clone(),
         tray_present: false,
-        proxy: crate::proxy::view(),
+        proxy: crate::network::proxy::view(),
     }
 }

@@ -7,7 +7,7 @@ use sealpost_engine::profile::Profile;
 
 use crate::context::Context;
 use crate::error::{Error, ErrorCode};
-use crate::settings::PROXY;
+use crate::profile::settings::PROXY;
 use crate::view::ProxyView;
 
 /// Applies the proxy of the profile in `directory` to this process, without holding the profile.

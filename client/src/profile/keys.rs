@@ -12,8 +12,8 @@ use sealpost_engine::keys::{
 use sealpost_engine::profile::{KeyStoreKind, Profile};
 
 use crate::error::{Error, ErrorCode};
-use crate::passphrase;
-use crate::settings::{RELAY, RETIRED_GROUPS};
+use crate::profile::passphrase;
+use crate::profile::settings::{RELAY, RETIRED_GROUPS};
 use crate::view::KeyStoreChoice;
 
 /// The keychain of the system: a key store that can be asked whether it is of any use.

@@ -16,9 +16,9 @@ use sealpost_protocol::interface;
 
 use crate::context::Context;
 use crate::error::{Error, ErrorCode, connection_error, session_fault};
+use crate::groups::invitation::parse_invitation;
 use crate::groups::relays::main_relay;
 use crate::groups::{Groups, check_relay, read_address};
-use crate::invitation::parse_invitation;
 use crate::relay::EmbeddedRelay;
 use crate::view::{
     RelayCheck, RelayTestCause, RelayTestCommand, RelayTestState, RelayTestStep, RelayTestStepName,

@@ -90,8 +90,8 @@ pub(crate) fn erased(photo: &[u8]) -> Vec<u8> {
     edited
 }
 
-/// Patches in ascending order that don't overlap.
-pub(crate) fn patches(photo: &[u8]) -> Vec<Patch> {
+/// The changes that remove a photo's location, in ascending order and without overlaps.
+pub fn patches(photo: &[u8]) -> Vec<Patch> {
     let edited = erased(photo);
     if edited == photo {
         return Vec::new();
