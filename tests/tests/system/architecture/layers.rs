@@ -21,11 +21,24 @@ const ENGINE_LAYERS: [&[&str]; 7] = [
     &["core", "macros"],
 ];
 
+/// The client's modules, in the same way.
+const CLIENT_LAYERS: [&[&str]; 8] = [
+    &["window", "rpc"],
+    &["api"],
+    &["client"],
+    &["phones", "codes", "backups", "network"],
+    &["groups", "relay", "links", "wormholes"],
+    &["context", "notification"],
+    &["profile", "texts", "media"],
+    &["view", "error", "runtime"],
+];
+
 #[test]
-fn relay_and_engine_modules_have_no_import_cycle() {
+fn modules_have_no_import_cycle() {
     for (folder, user, used) in [
         ("relay/src", "relay", "store"),
         ("engine/src", "group", "db"),
+        ("client/src", "groups", "context"),
     ] {
         let imports = imports_in(folder);
         assert!(imports[user].contains(used));
@@ -38,18 +51,34 @@ fn relay_and_engine_modules_have_no_import_cycle() {
 }
 
 #[test]
-fn engine_modules_import_nothing_from_a_higher_layer() {
-    // A re-export such as `crate::Engine` would hide its module, so it is refused too.
-    let layer = |name: &str| {
-        let found = ENGINE_LAYERS.iter().position(|layer| layer.contains(&name));
-        found.unwrap_or_else(|| panic!("`crate::{name}` is not a module in ENGINE_LAYERS"))
-    };
-    for (module, used) in imports_in("engine/src") {
-        let own_layer = layer(&module);
-        for other in used {
-            assert!(layer(&other) >= own_layer, "{module} imports {other}");
+fn modules_import_nothing_from_a_higher_layer() {
+    for (folder, layers) in [
+        ("engine/src", &ENGINE_LAYERS[..]),
+        ("client/src", &CLIENT_LAYERS[..]),
+    ] {
+        // A re-export such as `crate::Error` would hide its module, so it is refused too.
+        let layer = |name: &str| {
+            let found = layers.iter().position(|layer| layer.contains(&name));
+            found.unwrap_or_else(|| {
+                panic!("`crate::{name}` is not a module in the layers of {folder}")
+            })
+        };
+        for (module, used) in imports_in(folder) {
+            let own_layer = layer(&module);
+            for other in used {
+                assert!(
+                    layer(&other) >= own_layer,
+                    "{folder}: {module} imports {other}"
+                );
+            }
         }
     }
+}
+
+#[test]
+fn every_name_in_a_list_of_imports_is_seen() {
+    let code = "use crate::{a::{x, y}, b,\n Error,\n}; fn f(_: crate::c::Z, _: u8) {}";
+    assert_eq!(imported_modules(code), ["a", "b", "Error", "c"]);
 }
 
 #[test]
@@ -114,9 +143,25 @@ fn product_files(folder: &str) -> Vec<PathBuf> {
     files
 }
 
-/// The first name of every path that starts with `crate::`.
-fn imported_modules(code: &str) -> impl Iterator<Item = String> {
+/// The first name of every path that starts with `crate::`, also in a list such as `crate::{a, b}`.
+fn imported_modules(code: &str) -> Vec<String> {
     let is_part = |c: &char| c.is_alphanumeric() || *c == '_';
     let paths = code.split("crate::").skip(1);
-    paths.map(move |path| path.chars().take_while(is_part).collect())
+    paths
+        .flat_map(|path| path.strip_prefix('{').map_or(vec![path], list_items))
+        .map(|path| path.trim_start().chars().take_while(is_part).collect())
+        .collect()
+}
+
+/// The items of a list, from after its opening brace. A nested list stays within its item.
+fn list_items(list: &str) -> Vec<&str> {
+    let mut depth = 1;
+    let items = list.split(|c| {
+        if depth > 0 {
+            depth += i32::from(c == '{') - i32::from(c == '}');
+        }
+        depth == 0 || (depth == 1 && c == ',')
+    });
+    // Every character after the closing brace is a separator, and so yields only empty items.
+    items.filter(|item| !item.trim().is_empty()).collect()
 }
