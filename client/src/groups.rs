@@ -11,15 +11,12 @@ mod deletion;
 mod device_info;
 mod events;
 pub(crate) mod files;
-mod forwarding;
 mod from_phones;
 mod hosting;
 pub(crate) mod invitation;
 mod issues;
 mod joining;
-mod member_issues;
 mod membership;
-mod messages;
 mod opening;
 mod pairing;
 mod preferences;
@@ -60,9 +57,9 @@ use crate::view::{
 };
 
 pub(crate) use self::access::Grant;
+pub(crate) use self::conversation::message_at;
 pub(crate) use self::files::{absolute, count_file_messages};
 pub(crate) use self::hosting::OwnRelay;
-pub(crate) use self::messages::message_at;
 pub(crate) use self::pairing::DrawnCode;
 pub(crate) use self::relay_state::check_relay;
 

@@ -10,8 +10,8 @@ use sealpost_engine::core::history::StoredMessage;
 use sealpost_engine::group::Engine;
 
 use super::Groups;
+use super::conversation::message_at;
 use super::files::file_rows_after;
-use super::messages::message_at;
 use crate::error::Error;
 
 /// The longest time between two photos of an album.

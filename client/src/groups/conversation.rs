@@ -2,6 +2,9 @@
 //!
 //! These commands publish no events, because the engine reports both local and remote changes.
 
+mod forwarding;
+mod messages;
+
 use sealpost_engine::core::conversation::{ConversationError, ConversationEvent, Receipts};
 use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::history::PAGE_ROWS_MAX;
@@ -11,9 +14,9 @@ use sealpost_engine::transfer::TransferError;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::message_id::MessageId;
 
+use self::messages::too_large;
 use super::Groups;
 use super::files::transfer_view;
-use super::messages::{message_at, too_large};
 use crate::error::{Error, ErrorCode};
 use crate::view::event::Event;
 use crate::view::timeline::provenance;
@@ -21,6 +24,9 @@ use crate::view::{
     Accepted, EditMessage, FindMessage, HistoryChoice, HistoryTransfer, MessageIn, MessageView,
     Provenance, React, ReadProvenance, ReceiptChoice, SetTimer,
 };
+
+pub(super) use self::messages::max_text_bytes;
+pub(crate) use self::messages::message_at;
 
 const MONTH_MS: u64 = 30 * 24 * 60 * 60 * 1_000;
 

@@ -22,7 +22,7 @@ use tokio::sync::{mpsc, watch};
 
 use self::reading::file_positions;
 use super::Groups;
-use super::messages::message_at;
+use super::conversation::message_at;
 use crate::error::{Error, ErrorCode, destination_not_unicode, no_relay};
 use crate::view::event::Event;
 use crate::view::{FileSpace, MessageIn, SaveFile, TransferChanged, TransferView};

@@ -4,6 +4,8 @@
 //! version that no member has announced. A group's junk therefore yields one entry and one event.
 //! So do its *held* envelopes, which have a newer version that a member has announced.
 
+mod members;
+
 use std::collections::BTreeMap;
 
 use sealpost_engine::core::history::{PAGE_ROWS_MAX, StoredIssue};
@@ -11,7 +13,7 @@ use sealpost_engine::core::issue::{DeliveryIssue, SendFailure};
 use sealpost_engine::group::{Engine, IssueSummary};
 use sealpost_protocol::key::MemberId;
 
-use super::member_issues::{self, MemberIssues};
+use self::members::MemberIssues;
 use super::membership::page_rows;
 use super::{GroupState, Groups};
 use crate::error::{Error, ErrorArgument};
@@ -78,7 +80,7 @@ impl IssueState {
 
     fn update(&mut self, summary: &IssueSummary) {
         let repeated = [&summary.junk, &summary.held].map(|entry| u64::from(entry.is_some()));
-        let members = member_issues::members(&self.member_issues, summary).len() as u64;
+        let members = members::members(&self.member_issues, summary).len() as u64;
         self.count =
             summary.individual - summary.attributed + members + repeated.iter().sum::<u64>();
         self.announced_version = summary.announced_version;
@@ -232,8 +234,8 @@ impl Groups {
 /// Dismisses the member's entry with this id, or all for `None`. Returns whether there was any.
 async fn dismiss_member_entries(engine: &Engine, id: Option<u64>) -> Result<bool, Error> {
     let (issues, summary) = tokio::try_join!(engine.member_issues(), engine.issue_summary())?;
-    let mut members = member_issues::members(&issues, &summary);
-    members.retain(|member| id.is_none_or(|id| id == member_issues::entry_id(member)));
+    let mut members = members::members(&issues, &summary);
+    members.retain(|member| id.is_none_or(|id| id == members::entry_id(member)));
     for member in &members {
         engine.dismiss_member_issue((*member).clone()).await?;
     }
@@ -268,7 +270,7 @@ async fn entries(
     now_ms: u64,
 ) -> Result<Vec<Entry>, Error> {
     let (issues, summary) = tokio::try_join!(engine.member_issues(), engine.issue_summary())?;
-    let members = member_issues::views(group, engine, &issues, &summary, now_ms);
+    let members = members::views(group, engine, &issues, &summary, now_ms);
     let IssueSummary { junk, held, .. } = summary;
     let repeated = [(junk, true), (held, false)].into_iter();
     let repeated = repeated.filter_map(|(issue, is_junk)| {

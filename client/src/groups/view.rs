@@ -14,8 +14,8 @@ use sealpost_engine::group::Engine;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::{Capabilities, RefusalReason};
 
+use super::conversation::max_text_bytes;
 use super::membership::known_members;
-use super::messages::max_text_bytes;
 use super::pairing::{DrawnCode, request_text};
 use super::relay_state::waiting_views;
 use super::{Group, GroupState, Groups, fingerprint};

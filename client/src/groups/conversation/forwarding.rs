@@ -8,9 +8,9 @@ use std::ops::Range;
 use sealpost_engine::transfer::{Item, Outgoing, SendOptions, Spool, Transfers};
 use sealpost_protocol::transfer::{EntrySet, FileOffer, Listing};
 
-use super::Groups;
 use super::messages::message_at;
 use crate::error::{Error, ErrorCode, not_forwarded, write_error};
+use crate::groups::Groups;
 use crate::groups::files::spools::SPOOLS_MAX;
 use crate::runtime::blocking;
 use crate::view::{PIECE_BYTES_MAX, SendMessage, new_client_id, read_client_id};

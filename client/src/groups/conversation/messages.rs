@@ -9,11 +9,11 @@ use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::message_id::MessageId;
 
-use super::Groups;
-use super::files::{add_files, upload_state};
-use super::membership::page_rows;
-use super::relay_state::views_with_rejections;
 use crate::error::{Error, ErrorCode};
+use crate::groups::Groups;
+use crate::groups::files::{add_files, upload_state};
+use crate::groups::membership::page_rows;
+use crate::groups::relay_state::views_with_rejections;
 use crate::view::timeline::Content;
 use crate::view::{
     DeliveryState, MarkRead, MessageIn, MessagePage, MessageText, MessageView, MessagesAfter,
@@ -48,7 +48,7 @@ pub(super) fn too_large(
 }
 
 /// The size limit of a text in this group, in bytes of UTF-8.
-pub(super) fn max_text_bytes(engine: &Engine) -> usize {
+pub(in crate::groups) fn max_text_bytes(engine: &Engine) -> usize {
     engine
         .max_payload_bytes()
         .saturating_sub(TEXT_OVERHEAD_BYTES)
