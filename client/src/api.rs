@@ -195,74 +195,74 @@ api! {
         set_stand_in(args: SetStandIn) -> () = this.client.set_stand_in(args).await;
 
         /// Queues a text, and returns once it is on disk. `replyTo` is a position. Only a call with an `id` is safe to repeat.
-        send_message(args: SendMessage) -> SentMessage = this.client.groups.send_message(args).await;
+        send_message(args: SendMessage) -> SentMessage = this.client.groups.get(&args.group)?.conversation.send(args).await;
         /// Returns the latest messages, or those before a position, oldest first.
-        messages(args: ReadMessages) -> MessagePage = this.client.groups.messages(args).await => json::conversation_page;
+        messages(args: ReadMessages) -> MessagePage = this.client.groups.get(&args.group)?.conversation.page(args).await => json::conversation_page;
         /// Returns the messages after a position, oldest first. Pass 0 to start at the beginning.
-        messages_after(args: MessagesAfter) -> Vec<MessageView> = this.client.groups.messages_after(args).await => json::messages;
+        messages_after(args: MessagesAfter) -> Vec<MessageView> = this.client.groups.get(&args.group)?.conversation.after(args).await => json::messages;
         /// Returns the full text of a message.
-        message_text(args: MessageIn) -> MessageText = this.client.groups.message_text(args).await;
+        message_text(args: MessageIn) -> MessageText = this.client.groups.get(&args.group)?.conversation.text(args.position).await;
         /// Counts the copies that wait for the relay, and returns the delivery state of the Message ID in `message`.
-        outbox(args: ReadOutbox) -> OutboxView = this.client.groups.outbox(args).await;
+        outbox(args: ReadOutbox) -> OutboxView = this.client.groups.get(&args.group)?.conversation.outbox(args).await;
         /// Deletes a message on this device.
-        delete_message(args: MessageIn) -> () = this.client.groups.delete_message(args).await;
+        delete_message(args: MessageIn) -> () = this.client.groups.get(&args.group)?.conversation.delete(args.position).await;
         /// Returns the message whose Message ID or position is `id`.
-        find_message(args: FindMessage) -> MessageView = this.client.groups.find_message(args).await => json::message;
+        find_message(args: FindMessage) -> MessageView = this.client.groups.get(&args.group)?.conversation.find(args).await => json::message;
         /// Returns which device passed each message on as history, for up to 1,000 positions. Unknown ones are left out.
-        provenance(args: ReadProvenance) -> Vec<Provenance> = this.client.groups.provenance(args).await;
+        provenance(args: ReadProvenance) -> Vec<Provenance> = this.client.groups.get(&args.group)?.conversation.provenance(args).await;
         /// Sets this device's reaction to a message, or removes it if `emoji` is absent.
-        react(args: React) -> () = this.client.groups.react(args).await;
+        react(args: React) -> () = this.client.groups.get(&args.group)?.conversation.react(args).await;
         /// Replaces the text of a message that this device wrote, for all members.
-        edit_message(args: EditMessage) -> () = this.client.groups.edit_message(args).await;
+        edit_message(args: EditMessage) -> () = this.client.groups.get(&args.group)?.conversation.edit(args).await;
         /// Sets how long every member keeps a group's future messages. Without `seconds`, they don't expire.
-        set_timer(args: SetTimer) -> () = this.client.groups.set_timer(args).await;
+        set_timer(args: SetTimer) -> () = this.client.groups.get(&args.group)?.conversation.set_timer(args).await;
         /// Sets which receipts this device sends.
         set_receipts(args: SetReceipts) -> () = this.client.groups.set_receipts(args.receipts).await;
         /// Marks all messages up to a position as read.
         mark_read(args: MarkRead) -> () = this.client.groups.mark_read(args).await;
         /// Stores a group's unsent text.
-        save_draft(args: SaveDraft) -> () = this.client.groups.save_draft(args).await;
+        save_draft(args: SaveDraft) -> () = this.client.groups.get(&args.group)?.conversation.save_draft(args.text).await;
         /// Searches the messages of all groups.
         search(args: Search) -> SearchPage = this.client.groups.search(args).await => json::search_page;
         /// Counts the waiting copies for devices that have a full inbox and don't answer.
-        stalled_copies(args: InGroup) -> u64 = this.client.groups.stalled_copies(&args.group).await;
+        stalled_copies(args: InGroup) -> u64 = this.client.groups.get(&args.group)?.conversation.stalled_copies().await;
         /// Returns the delivery issues of one group or of all, newest first.
         delivery_issues(args: ReadIssues) -> IssuePage = this.client.groups.delivery_issues(args).await;
         /// Dismisses all delivery issues of a group.
         dismiss_all_issues(args: InGroup) -> () = this.client.groups.dismiss_issues(&args.group, None).await.map(drop);
 
         /// Fails if a group's relay is known not to accept files.
-        check_files(args: InGroup) -> () = this.client.groups.check_files(&args.group).await;
+        check_files(args: InGroup) -> () = this.client.groups.get(&args.group)?.files.check_relay().await;
         /// Fails if a group's relay is known to be unable to carry earlier messages to a new device.
-        check_history(args: InGroup) -> () = this.client.groups.check_history(&args.group).await;
+        check_history(args: InGroup) -> () = this.client.groups.get(&args.group)?.files.check_history().await;
         /// Appends up to 4 MiB to a temporary file that this session can pass to `send_files`. Choose 32 hex digits as `spool`.
         spool(args: SpoolPiece) -> () = this.append_to_spool(args).await;
         /// Queues files and folders, and returns before they are uploaded. Only a call with an `id` is safe to repeat.
-        send_files(args: SendFiles) -> SentFiles = this.client.groups.send_files(args, SendOptions::default(), this.spools.clone()).await;
+        send_files(args: SendFiles) -> SentFiles = this.client.groups.get(&args.group)?.files.send(args, SendOptions::default(), this.spools.clone()).await;
         /// Does the same as `send_files`, as a reply to the message at the position `replyTo`.
-        reply_with_files(args: ReplyWithFiles) -> SentFiles = this.client.groups.send_files(args.files, SendOptions::new(Some(args.reply_to)), this.spools.clone()).await;
+        reply_with_files(args: ReplyWithFiles) -> SentFiles = this.client.groups.get(&args.files.group)?.files.send(args.files, SendOptions::new(Some(args.reply_to)), this.spools.clone()).await;
         /// Does the same as `send_files`, but leaves out what can't be read or has no Unicode name.
-        send_readable_files(args: SendReadableFiles) -> SentFiles = this.client.groups.send_files(args.files, SendOptions::new(args.reply_to).skipping_unreadable(true), this.spools.clone()).await;
+        send_readable_files(args: SendReadableFiles) -> SentFiles = this.client.groups.get(&args.files.group)?.files.send(args.files, SendOptions::new(args.reply_to).skipping_unreadable(true), this.spools.clone()).await;
         /// Names what a transfer's sender left out, and what its last save changed.
-        file_changes(args: MessageIn) -> FileChanges = this.client.groups.file_changes(args).await;
+        file_changes(args: MessageIn) -> FileChanges = this.client.groups.get(&args.group)?.files.changes(args.position).await;
         /// Returns the latest messages with files, or those before a position, newest first.
-        files(args: ReadMessages) -> MessagePage = this.client.groups.files(args).await => json::message_page;
+        files(args: ReadMessages) -> MessagePage = this.client.groups.get(&args.group)?.conversation.file_messages(args).await => json::message_page;
         /// Returns the state and progress of a message's transfer.
-        file_status(args: MessageIn) -> TransferView = this.client.groups.file_status(args).await;
+        file_status(args: MessageIn) -> TransferView = this.client.groups.get(&args.group)?.files.status(args.position).await;
         /// Returns which recipients have downloaded this device's files.
-        file_downloads(args: ReadDownloads) -> Vec<FileDownload> = this.client.groups.file_downloads(args).await;
+        file_downloads(args: ReadDownloads) -> Vec<FileDownload> = this.client.groups.get(&args.group)?.files.downloads(args).await;
         /// Lists the files and folders of a transfer whose contents are on this device.
-        file_entries(args: ReadEntries) -> EntryPage = this.client.groups.file_entries(args).await;
+        file_entries(args: ReadEntries) -> EntryPage = this.client.groups.get(&args.group)?.files.entries(args).await;
         /// Returns up to 4 MiB of a transfer whose contents are on this device. `file_entries` has each file's offset.
-        read_file(args: ReadFile) -> FilePiece = this.client.groups.read_file(args).await;
+        read_file(args: ReadFile) -> FilePiece = this.client.groups.get(&args.group)?.files.read(args).await;
         /// Starts downloading a transfer into the profile, where it stays encrypted.
-        fetch_file(args: MessageIn) -> () = this.client.groups.fetch_file(args).await;
+        fetch_file(args: MessageIn) -> () = this.client.groups.get(&args.group)?.files.fetch(args.position).await;
         /// Starts saving a transfer in a folder, and downloads it if necessary. `name` and `replace` apply to a single item.
-        save_file(args: SaveFile) -> () = this.client.groups.save_file(args).await;
+        save_file(args: SaveFile) -> () = this.client.groups.get(&args.group)?.files.save(args).await;
         /// Returns the latest completed save to each of a transfer's last 16 destinations, newest first.
-        file_saves(args: MessageIn) -> Vec<FileSave> = this.client.groups.file_saves(args).await;
+        file_saves(args: MessageIn) -> Vec<FileSave> = this.client.groups.get(&args.group)?.files.saves(args.position).await;
         /// Returns whether the files of a save in `file_saves` are still there and unchanged, judging by their metadata.
-        check_save(args: CheckSave) -> bool = this.client.groups.check_save(args).await;
+        check_save(args: CheckSave) -> bool = this.client.groups.get(&args.group)?.files.check_save(args).await;
         /// Pauses a transfer until `resume_file`.
         pause_file(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.pause(args.position).await?);
         /// Continues a paused transfer, or retries a failed one.
@@ -282,9 +282,9 @@ api! {
         /// Sets whether a group's files are fetched whatever their size.
         set_fetch_all(args: SetFetchAll) -> () = this.client.groups.set_fetch_all(args).await;
         /// Returns the folder in which a group's files are saved automatically, or null if that is off.
-        auto_save(args: InGroup) -> Option<AutoSaveView> = this.client.groups.engine(&args.group).map(|_| this.client.groups.auto_save(&args.group));
+        auto_save(args: InGroup) -> Option<AutoSaveView> = Ok(this.client.groups.get(&args.group)?.auto_save.view());
         /// Sets an existing folder in which the app and the daemon save a group's new files. Omit `folder` to stop that.
-        set_auto_save(args: SetAutoSave) -> () = this.client.groups.set_auto_save(&args.group, args.folder.map(Into::into), None).await;
+        set_auto_save(args: SetAutoSave) -> () = this.client.groups.get(&args.group)?.auto_save.set(args.folder.map(Into::into), None).await;
 
         /// Returns a group's membership changes, newest first.
         membership_history(args: ReadHistory) -> HistoryPage = this.client.groups.membership_history(args).await;
@@ -299,7 +299,7 @@ api! {
         /// Opens an invitation, unless one is open. The group's state then has it, and the requests to join.
         start_pairing(args: InGroup) -> () = this.client.start_pairing(&args.group).await;
         /// Closes the open invitation.
-        cancel_pairing(args: InGroup) -> () = this.client.groups.cancel_pairing(args).await;
+        cancel_pairing(args: InGroup) -> () = this.client.groups.get(&args.group)?.invitations.cancel().await;
         /// Parses an invitation and returns its relay, without connecting.
         read_invitation(args: ReadInvitation) -> InvitationPreview = this.client.groups.read_invitation(&args.text);
         /// Fails if `join_group` would refuse an invitation.
@@ -395,13 +395,13 @@ api! {
         /// Removes a group from the list if this device isn't a member and the group has no messages.
         discard_group(args: InGroup) -> () = this.client.groups.discard(&args.group).await;
         /// Deletes a message that this device wrote, for all members.
-        delete_for_everyone(args: MessageIn) -> () = this.client.groups.delete_for_everyone(args).await;
+        delete_for_everyone(args: MessageIn) -> () = this.client.groups.get(&args.group)?.conversation.delete_for_everyone(args.position).await;
         /// Deletes all messages of a group on this device.
         clear_history(args: InGroup) -> () = this.client.groups.clear_history(&args.group).await;
         /// Admits a device that asked to join, and passes on the earlier messages that `history` selects.
-        accept_request(args: AcceptRequest) -> Accepted = this.client.groups.accept_request(args).await;
+        accept_request(args: AcceptRequest) -> Accepted = this.client.groups.get(&args.group)?.invitations.accept(args).await;
         /// Declines a request to join.
-        dismiss_request(args: JoinRequestIn) -> () = this.client.groups.dismiss_request(args).await;
+        dismiss_request(args: JoinRequestIn) -> () = this.client.groups.get(&args.group)?.invitations.dismiss(&args.request).await;
         /// Removes a member, and drops its relay and the servers that it added.
         remove_member(args: MemberIn) -> () = this.client.remove_member_with(RemoveMember::new(args.group, args.member)).await;
         /// Does the same as `remove_member`, but can keep those servers, or start the embedded relay first.
@@ -417,7 +417,7 @@ api! {
         /// Sets the databases of damaged groups aside, and continues without them.
         retire_damaged_groups() -> () = this.client.groups.retire_damaged().await;
         /// Resends the message with the Message ID `id` to the recipients for whom it failed.
-        retry_message(args: RetryMessage) -> () = this.client.groups.retry_message(args).await;
+        retry_message(args: RetryMessage) -> () = this.client.groups.get(&args.group)?.conversation.retry(args).await;
         /// Dismisses a delivery issue, and returns whether it existed.
         dismiss_issue(args: IssueIn) -> bool = this.client.groups.dismiss_issues(&args.group, Some(args.issue)).await;
 

@@ -79,7 +79,7 @@ impl OpenedExport {
             Self::Live(groups, group) => {
                 let engine = groups.engine(group)?;
                 let rows = engine.messages_after(position, PAGE_ROWS_MAX).await?;
-                groups.message_views(group, rows).await
+                groups.get(group)?.conversation.views(rows).await
             }
             Self::Copy(copy) => {
                 let export = &mut lock(copy).0;

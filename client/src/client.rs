@@ -113,10 +113,10 @@ impl Client {
 
     /// Returns the protection of a group's other members, and of the own phones that see it.
     pub(crate) async fn protection(&self, group: &str) -> Result<Vec<DeviceProtection>, Error> {
-        let engine = self.groups.engine(group)?;
-        self.groups.read_protection(group, &engine).await;
+        let devices = &self.groups.get(group)?.devices;
+        devices.read_protection().await;
         let phones = self.phones.load_protection(group).await?;
-        Ok([self.groups.protection(group), phones].concat())
+        Ok([devices.protection(), phones].concat())
     }
 
     /// Takes over a profile whose lock this process has acquired, and applies its settings.

@@ -9,9 +9,10 @@ use std::sync::{Arc, Mutex, MutexGuard, Weak};
 
 use sealpost_engine::keys::KeyStore;
 use sealpost_engine::profile::Profile;
+use sealpost_engine::transfer::Spool;
 use tokio::sync::watch;
 
-use crate::error::{Error, ErrorCode};
+use crate::error::{Error, ErrorCode, write_error};
 use crate::profile::settings::{PREFERENCES, Preferences};
 use crate::profile::setup::{Mode, Setup};
 use crate::runtime::{blocking, lock};
@@ -178,5 +179,11 @@ impl Context {
     /// Subscribes to [`Self::changed`]. Calls are coalesced, and the channel closes on drop.
     pub(crate) fn watch(&self) -> watch::Receiver<()> {
         self.changes.subscribe()
+    }
+
+    /// Creates a spool (an encrypted temporary file) in the profile's directory. Blocks briefly.
+    pub(crate) fn new_spool(&self) -> Result<Spool, Error> {
+        let (profile, _) = self.opened()?;
+        Spool::new(profile.directory()).map_err(write_error)
     }
 }

@@ -1,7 +1,8 @@
-//! The groups of a profile, each with its engine, its file transfers and some cached state.
+//! The groups of a profile.
 //!
-//! The engine implements delivery, pairing and membership. Each submodule adapts one of the
-//! engine's topics to the client's API.
+//! The engine implements delivery, pairing and membership. [`Groups`] opens, joins and closes
+//! groups, and passes each engine's events to the parts of its [`Group`], which adapt one topic each
+//! to the client's API.
 
 mod access;
 mod albums;
@@ -20,11 +21,11 @@ mod membership;
 mod opening;
 mod pairing;
 mod preferences;
-mod protection;
 mod receiving;
 mod rejoin;
 mod relay_state;
 pub(crate) mod relays;
+mod scope;
 mod search;
 #[cfg(test)]
 pub(crate) mod tests;
@@ -38,23 +39,26 @@ use sealpost_engine::core::message::AppMessageId;
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::discovery::Finder;
 use sealpost_engine::group::{Engine, OpenError};
-use sealpost_engine::transfer::Transfers;
+use sealpost_engine::profile::Profile;
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::control_message::DeviceInfo;
 use sealpost_protocol::invitation::extract_link;
-use sealpost_protocol::key::{MemberId, NoiseSecret};
+use sealpost_protocol::key::MemberId;
+use tokio::sync::watch;
 
-use self::device_info::Published;
-use self::issues::IssueState;
-use self::view::StoreSummary;
+use self::access::RelayAccess;
+use self::auto_save::AutoSaver;
+use self::conversation::Conversation;
+use self::device_info::Devices;
+use self::files::Files;
+use self::issues::Issues;
+use self::pairing::Invitations;
+use self::preferences::GroupPreferences;
+use self::scope::Scope;
 use crate::context::Context;
 use crate::error::{Error, ErrorCode};
 use crate::profile::settings::GROUPS_ON_RELAY_HERE;
 use crate::runtime::lock;
-use crate::view::{
-    DeviceProtection, DroppedAdmissionView, HistoryTransfer, PairingClosed, StaleRequestView,
-    StatusReason,
-};
+use crate::view::{HistoryTransfer, StatusReason};
 
 pub(crate) use self::access::Grant;
 pub(crate) use self::conversation::message_at;
@@ -68,6 +72,7 @@ const SHORT_KEY_BYTES: usize = 8;
 
 pub(crate) struct Groups {
     context: Arc<Context>,
+    pub(crate) access: RelayAccess,
     this: Weak<Self>,
     state: Mutex<State>,
     /// Held during [`Self::save_ends`], so that a concurrent call also waits for the write.
@@ -80,7 +85,7 @@ pub(crate) struct Groups {
 #[derive(Default)]
 struct State {
     /// The open groups, keyed by id. Ids sort in the order of creation.
-    open: BTreeMap<String, Group>,
+    open: BTreeMap<String, Arc<Group>>,
     /// The groups that couldn't be opened, and why.
     unopened: BTreeMap<Namespace, OpenError>,
     /// The reasons why this device's memberships ended, by group, until [`Groups::save_ends`]
@@ -88,64 +93,72 @@ struct State {
     unsaved_ends: BTreeMap<String, Option<StatusReason>>,
     /// Recently joined groups, whose duplicates from a restored backup still have to be deleted.
     newly_joined: Vec<String>,
-    /// The embedded relay's keys and its owner's access token, cached from the key store.
-    owner: Option<(Grant, Arc<NoiseSecret>)>,
     /// The times at which recent messages were written on paired phones, by the phones' clocks.
     written_on_phones: VecDeque<(AppMessageId, u64)>,
 }
 
-struct Group {
-    engine: Engine,
-    transfers: Transfers,
-    state: GroupState,
+/// An open group. Each part owns its state, and uses only the parts that are declared before it.
+pub(crate) struct Group {
+    scope: Arc<Scope>,
+    pub(crate) files: Arc<Files>,
+    pub(crate) auto_save: Arc<AutoSaver>,
+    pub(crate) conversation: Conversation,
+    pub(crate) invitations: Invitations,
+    pub(crate) issues: Issues,
+    pub(crate) devices: Devices,
+    pub(crate) preferences: GroupPreferences,
+    state: Mutex<GroupState>,
 }
 
 impl Group {
+    fn new(scope: Arc<Scope>, profile: &Profile, state: GroupState) -> Self {
+        let saves_due = watch::Sender::new(());
+        let files = Files::open(Arc::clone(&scope), profile, saves_due.clone());
+        Self {
+            auto_save: AutoSaver::new(Arc::clone(&scope), Arc::clone(&files), saves_due),
+            conversation: Conversation::new(Arc::clone(&scope), Arc::clone(&files)),
+            invitations: Invitations::new(Arc::clone(&scope), Arc::clone(&files)),
+            issues: Issues::new(Arc::clone(&scope)),
+            devices: Devices::new(Arc::clone(&scope)),
+            preferences: GroupPreferences::new(Arc::clone(&scope), profile),
+            state: Mutex::new(state),
+            files,
+            scope,
+        }
+    }
+
+    fn state(&self) -> MutexGuard<'_, GroupState> {
+        lock(&self.state)
+    }
+
     /// Stops the transfers and the engine. All of the group's state is on disk when this returns.
     async fn close(&self) {
-        self.transfers.close().await;
-        self.engine.flush_receipts().await;
-        self.engine.close().await;
+        self.files.transfers().close().await;
+        self.scope.engine.flush_receipts().await;
+        self.scope.engine.close().await;
     }
 }
 
-/// The client's in-memory state for an open group, much of it cached for building views.
+/// The state of an open group's relay connection and membership, much of it cached for its view.
 #[derive(Default)]
 struct GroupState {
     /// The task that searches for the relay while it is unreachable, and whether it uses mDNS.
     finder: Option<(Finder, bool)>,
     /// The host at which the relay was rediscovered, kept until the user dismisses the notice.
     found_again: Option<String>,
-    /// The reason why the group last stopped accepting join requests.
-    pairing_closed: Option<PairingClosed>,
     /// The reason for the latest change of this device's membership status.
     status_reason: Option<StatusReason>,
     hosted: hosting::Hosted,
-    /// The current invitation's QR code, cached so that it is rendered only once.
-    drawn_code: Option<DrawnCode>,
-    /// The latest join request that was made with an already used or closed invitation.
-    stale_request: Option<StaleRequestView>,
-    /// The latest device that this one admitted but that didn't end up as a member.
-    dropped_admission: Option<DroppedAdmissionView>,
     /// Estimates the error of this computer's clock from the timestamps of received messages.
     clock: ClockWitnesses,
     /// Whether the latest view warned that this computer's clock is wrong.
     shows_clock_warning: bool,
-    /// Whether `draft` and `device_infos` have been loaded from the store.
+    /// Whether the draft and the device infos have been loaded from the store.
     has_details: bool,
-    draft: String,
-    /// The unread counts, the newest message and other values cached from the group's store.
-    summary: StoreSummary,
-    /// Whether `summary` is up to date. If not, building the next view reloads it.
-    summary_is_current: bool,
-    issues: IssueState,
     /// For each member, who added it and when, and the time of its latest message.
     members: BTreeMap<MemberId, KnownMember>,
     /// Whether `members` is up to date. If not, building the next view reloads it.
     members_are_current: bool,
-    device_infos: BTreeMap<MemberId, DeviceInfo>,
-    /// The device info that this process last sent, kept to avoid sending it again unchanged.
-    published: Option<Published>,
     /// The position of the first message that was stored since the view was last built.
     stored_from: Option<u64>,
     /// The engine handle for the message handler. The engine owns the handler, which therefore
@@ -153,33 +166,12 @@ struct GroupState {
     receiver: Option<Arc<Engine>>,
     /// Whether messages and files are fetched even if there is nothing to send.
     is_receiving: bool,
-    /// The features that each member has announced.
-    features: BTreeMap<MemberId, u64>,
-    /// Whether each other member has forward secrecy with this device.
-    protection: Vec<DeviceProtection>,
     /// Incremented whenever the membership history may have changed, so that the UI can reload it.
     history_revision: u32,
     /// The transfer of chat history to a new member that this device is sending or receiving.
     history_transfer: Option<HistoryTransfer>,
-    /// Wakes the task that cleans up transfers after a message is deleted or a member is removed.
-    transfer_cleanup: Option<tokio::sync::watch::Sender<()>>,
-    /// Whether incoming files are downloaded automatically regardless of their size.
-    fetches_all_files: bool,
-    /// Whether notifications are suppressed for this group.
-    is_muted: bool,
-    /// Wakes the task that checks for new files to download. It is set once the group is receiving.
-    transfer_refresh: Option<tokio::sync::watch::Sender<()>>,
-    auto_save: auto_save::Progress,
     /// When this device finished reading its inbox, or `None` while it is offline or catching up.
     caught_up_at_ms: Option<u64>,
-}
-
-impl GroupState {
-    fn has_announced(&self, member: &MemberId, feature: u64) -> bool {
-        self.features
-            .get(member)
-            .is_some_and(|features| features & feature != 0)
-    }
 }
 
 /// A member's details for the members panel, derived from the membership and message histories.
@@ -193,6 +185,7 @@ struct KnownMember {
 impl Groups {
     pub(crate) fn new(context: Arc<Context>) -> Arc<Self> {
         Arc::new_cyclic(|this| Self {
+            access: RelayAccess::new(Arc::clone(&context)),
             context,
             this: this.clone(),
             state: Mutex::default(),
@@ -201,20 +194,25 @@ impl Groups {
         })
     }
 
+    /// Returns an open group, or fails with `group-unknown`.
+    pub(crate) fn get(&self, group: &str) -> Result<Arc<Group>, Error> {
+        let found = self.state().open.get(group).cloned();
+        found.ok_or_else(|| ErrorCode::GroupUnknown.into())
+    }
+
+    pub(crate) fn all(&self) -> Vec<Arc<Group>> {
+        self.state().open.values().cloned().collect()
+    }
+
     pub(crate) fn engine(&self, group: &str) -> Result<Engine, Error> {
-        let engine = self
-            .state()
-            .open
-            .get(group)
-            .map(|group| group.engine.clone());
-        engine.ok_or_else(|| ErrorCode::GroupUnknown.into())
+        Ok(self.get(group)?.scope.engine.clone())
     }
 
     pub(crate) fn engines(&self) -> Vec<(String, Engine)> {
         let state = self.state();
         let groups = state.open.iter();
         groups
-            .map(|(id, group)| (id.clone(), group.engine.clone()))
+            .map(|(id, group)| (id.clone(), group.scope.engine.clone()))
             .collect()
     }
 
@@ -230,7 +228,7 @@ impl Groups {
         is_embedded: bool,
     ) -> Result<(), Error> {
         let (profile, _) = self.context.opened()?;
-        self.move_engine(&self.engine(group)?, relay).await?;
+        self.access.move_engine(&self.engine(group)?, relay).await?;
         self.context.changed();
         GROUPS_ON_RELAY_HERE.update(&profile, |groups| match is_embedded {
             true => groups.insert(group.to_owned()),
@@ -239,17 +237,22 @@ impl Groups {
         Ok(())
     }
 
-    /// Calls `access` with the group's state. Returns `None` if the group isn't open.
-    fn with<T>(&self, group: &str, access: impl FnOnce(&mut GroupState) -> T) -> Option<T> {
-        self.state()
-            .open
-            .get_mut(group)
-            .map(|group| access(&mut group.state))
+    /// Takes a group off the list of open groups. The caller closes it.
+    fn remove(&self, group: &str) -> Option<Arc<Group>> {
+        let removed = self.state().open.remove(group);
+        removed.inspect(|group| group.scope.mark_closed())
     }
 
-    /// Sets a flag in an open group's state. Returns `true` if the flag wasn't already set.
-    fn set_flag(&self, group: &str, flag: fn(&mut GroupState) -> &mut bool) -> bool {
-        self.with(group, |group| std::mem::replace(flag(group), true)) == Some(false)
+    /// Calls `access` with the group, if it is open.
+    fn visit(&self, group: &str, access: impl FnOnce(&Group)) {
+        if let Ok(group) = self.get(group) {
+            access(&group);
+        }
+    }
+
+    /// Calls `access` with the group's state. Returns `None` if the group isn't open.
+    fn with<T>(&self, group: &str, access: impl FnOnce(&mut GroupState) -> T) -> Option<T> {
+        Some(access(&mut self.get(group).ok()?.state()))
     }
 
     fn state(&self) -> MutexGuard<'_, State> {

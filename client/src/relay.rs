@@ -172,7 +172,7 @@ impl EmbeddedRelay {
             .context
             .profile()
             .map(|profile| GROUPS_ON_RELAY_HERE.get(&profile));
-        let key = self.public_key().or_else(|| groups.own_relay_key());
+        let key = self.public_key().or_else(|| groups.access.own_relay_key());
         let mut engines = groups.engines();
         engines.retain(|(id, engine)| {
             listed.as_ref().is_some_and(|listed| listed.contains(id))

@@ -24,7 +24,6 @@ use ts_rs::{Config, ExportError, TS};
 use crate::api::session::Session;
 use crate::error::{Error, ErrorCode};
 use crate::media::passive_file;
-use crate::profile::settings::{AUTO_SAVE_DECLINED_GROUPS, KEEP_LOCATION_GROUPS};
 use crate::view::timeline::Content;
 use crate::view::{
     AppView, AutoSaveView, ClipboardSender, CodeDetails, DeviceProtection, FileDownload,
@@ -101,21 +100,24 @@ pub(crate) struct GroupJson {
 impl GroupJson {
     fn new(session: &Session, group: GroupView) -> Self {
         let groups = &session.client.groups;
-        let from_phones = groups.unread_from_phones(&group.id);
-        let mut protection = groups.protection(&group.id);
+        let open = groups.get(&group.id).ok();
+        let open = open.as_deref();
+        let summary = open
+            .map(|open| open.conversation.summary())
+            .unwrap_or_default();
+        let mut protection = open
+            .map(|open| open.devices.protection())
+            .unwrap_or_default();
         protection.extend(session.client.phones.protection(&group.id));
+        let senders = open.map(|open| open.preferences.clipboard_senders(&group));
         Self {
-            unread_from_phones: Some(from_phones.count).filter(|count| *count > 0),
-            first_unread_from_phones: from_phones.first,
-            auto_save: groups.auto_save(&group.id),
-            auto_save_declined: groups
-                .is_on(AUTO_SAVE_DECLINED_GROUPS, &group.id)
-                .then_some(true),
-            keeps_location: groups
-                .is_on(KEEP_LOCATION_GROUPS, &group.id)
-                .then_some(true),
-            clipboard_senders: Some(groups.clipboard_senders(&group)).filter(|all| !all.is_empty()),
-            last_passed_on_by: groups.last_passed_on_by(&group.id),
+            unread_from_phones: Some(summary.from_phones.count).filter(|count| *count > 0),
+            first_unread_from_phones: summary.from_phones.first,
+            auto_save: open.and_then(|open| open.auto_save.view()),
+            auto_save_declined: open.and_then(|open| open.auto_save.is_declined().then_some(true)),
+            keeps_location: open.and_then(|open| open.preferences.keeps_location().then_some(true)),
+            clipboard_senders: senders.filter(|all| !all.is_empty()),
+            last_passed_on_by: summary.last_passed_on_by,
             inbox_overdue: groups.is_inbox_overdue(&group.id).then_some(true),
             relays: session.client.group_relays(&group.id).ok(),
             stand_in_offer: session.client.group_stand_in_offer(&group.id),
@@ -231,8 +233,9 @@ pub(crate) async fn messages(
         views.iter().filter_map(quoted).collect(),
     );
     let offers = ReadDownloads::new(source.group.clone(), &views);
-    let mut messages = mark_quotes(views, &source.session.client.groups.provenance(args).await?);
-    for download in source.session.client.groups.file_downloads(offers).await? {
+    let group = source.session.client.groups.get(&source.group)?;
+    let mut messages = mark_quotes(views, &group.conversation.provenance(args).await?);
+    for download in group.files.downloads(offers).await? {
         let is_its_offer = |one: &&mut MessageJson| one.message.position == download.position;
         if let Some(offer) = messages.iter_mut().find(is_its_offer) {
             offer.downloads.get_or_insert_default().push(download);
@@ -298,7 +301,8 @@ pub(crate) async fn search_page(
     let mut found = BTreeMap::new();
     for (group, positions) in positions {
         let args = ReadProvenance::new(group.clone(), positions);
-        found.insert(group, source.session.client.groups.provenance(args).await?);
+        let open = source.session.client.groups.get(&group)?;
+        found.insert(group, open.conversation.provenance(args).await?);
     }
     let hits = page.hits.into_iter().map(|hit| SearchHitJson {
         passed_on_by: found

@@ -124,8 +124,8 @@ impl Session {
     }
 
     pub(crate) async fn append_to_spool(&self, piece: SpoolPiece) -> Result<(), Error> {
-        let (spools, groups) = (self.spools.clone(), Arc::clone(&self.client.groups));
-        blocking(move || spools.append(&piece, &groups)).await?
+        let (spools, context) = (self.spools.clone(), Arc::clone(&self.client.context));
+        blocking(move || spools.append(&piece, &context)).await?
     }
 
     /// Deletes the copy that an export reads.

@@ -50,7 +50,7 @@ impl Client {
         let relay = read_address(&args.address)?;
         let name = name::clean(&args.name).ok_or(EngineError::GroupNameEmpty)?;
         let token = args.access_token.as_deref();
-        let grant = self.groups.check_token(&relay, token, true).await?;
+        let grant = self.groups.access.check_token(&relay, token, true).await?;
         self.add_group(async {
             let group = self.groups.create(name, relay).await?;
             self.groups.grant(&group, grant).await?;
@@ -113,7 +113,10 @@ impl Client {
             return Ok(None);
         };
         let (relay, token) = (read_address(address)?, access_token.as_deref());
-        self.groups.check_token(&relay, token, is_required).await
+        self.groups
+            .access
+            .check_token(&relay, token, is_required)
+            .await
     }
 
     /// Stores the device's name and updates the embedded relay's mDNS announcement, which uses it.

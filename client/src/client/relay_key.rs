@@ -21,7 +21,7 @@ impl Client {
         let users = self.relay.users(&self.groups);
         GROUPS_ON_RELAY_HERE.update(&unlocked.0, |groups| groups.extend(users.clone()))?;
         replace_key(&unlocked).await?;
-        self.groups.forget_owner_grant();
+        self.groups.access.forget_owner_grant();
         let was_running = self.relay.public_key().is_some();
         self.stop_relay().await;
         // This also revokes the owner's token, which is derived from the old key.

@@ -60,14 +60,16 @@ impl Client {
         }
         // A relay that doesn't run may have lost its key, so don't keep asking the keychain for it.
         if self.relay.public_key().is_some() {
-            self.groups.owner_grant(&unlocked).await;
+            self.groups.access.owner_grant(&unlocked).await;
         }
         let secret = self
             .groups
+            .access
             .own_relay_secret()
             .ok_or(ErrorCode::KeychainUnusable)?;
         let relay = self
             .groups
+            .access
             .own_relay_key()
             .and_then(|key| self.relay.own_relay(key));
         let relay = relay.ok_or(ErrorCode::RelayNeeded)?;
@@ -88,7 +90,11 @@ impl Client {
     /// The offer for a group that depends on another member's app. A profile is asked only once.
     pub(crate) fn group_stand_in_offer(&self, group: &str) -> Option<StandInOffer> {
         let (engine, profile) = (self.groups.engine(group).ok()?, self.context.profile()?);
-        let host = self.groups.relay_owner(group)?;
+        let host = self
+            .groups
+            .get(group)
+            .ok()
+            .and_then(|group| group.devices.relay_owner())?;
         let is_due = !STAND_IN_ASKED.get(&profile)
             && engine.status() == Status::Member
             && engine.pairing().join.is_none()
@@ -127,7 +133,7 @@ impl Client {
         let is_nearby =
             relay.ip().is_some_and(is_local) || relay.host().rsplit('.').next() == Some("local");
         is_nearby
-            && self.groups.own_relay_key() != Some(*relay.public_key())
+            && self.groups.access.own_relay_key() != Some(*relay.public_key())
             && self.stand_in_obstacle(None).is_none()
     }
 
@@ -161,6 +167,6 @@ impl Client {
             .engine(group)
             .ok()
             .and_then(|engine| engine.relay());
-        home.is_some_and(|home| Some(*home.public_key()) == self.groups.own_relay_key())
+        home.is_some_and(|home| Some(*home.public_key()) == self.groups.access.own_relay_key())
     }
 }

@@ -74,18 +74,18 @@ async fn tick(this: Weak<Client>) {
                 engine.reconnect();
             }
         }
-        // Poll the members' capabilities, because the engine emits no event when they change.
-        for (group, engine) in client.groups.engines() {
-            client.groups.read_capabilities(&group, &engine).await;
+        // The engine emits no event when capabilities change or an invitation expires.
+        for group in client.groups.all() {
+            group.devices.read_capabilities().await;
+            group.invitations.close_if_expired().await;
         }
-        client.groups.close_expired_windows().await;
         client.relay.refresh_stats();
         if slept || tick == 0 {
             client.refresh_addresses().await;
-            client.groups.poll();
-            for (group, engine) in client.groups.engines() {
-                client.groups.read_protection(&group, &engine).await;
-                client.groups.read_member_issues(&group, &engine).await;
+            for group in client.groups.all() {
+                group.poll();
+                group.devices.read_protection().await;
+                group.issues.read_members().await;
             }
         }
         drop(client);
@@ -98,7 +98,9 @@ impl Client {
     pub(crate) async fn refresh(&self) {
         let _refreshing = self.refreshing.lock().await;
         self.codes.end_stale_invitation();
-        self.groups.dismiss_stale_issues().await;
+        for group in self.groups.all() {
+            group.issues.dismiss_stale().await;
+        }
         self.groups.save_ends().await;
         self.groups.delete_copies_of_joined_groups();
         // Only the app and the daemon send device info. A CLI command doesn't load the phones or
@@ -117,7 +119,9 @@ impl Client {
                 let info = DeviceInfo::new(key, phones.iter().map(String::as_str));
                 Some(info.with_public_address(public))
             };
-            self.groups.publish_device_info(info).await;
+            for group in self.groups.all() {
+                group.devices.publish(info).await;
+            }
             self.phones.wake_feed();
         }
     }

@@ -64,7 +64,12 @@ impl Codes {
             .into_iter()
             .filter_map(|(id, engine)| {
                 let relay = engine.relay().filter(|_| !is_home_dropped(&engine))?;
-                let (kind, name) = match self.groups.relay_owner(&id) {
+                let (kind, name) = match self
+                    .groups
+                    .get(&id)
+                    .ok()
+                    .and_then(|group| group.devices.relay_owner())
+                {
                     Some(owner) => (CodeRelayKind::Member, owner),
                     None => (
                         CodeRelayKind::Group,

@@ -1,6 +1,6 @@
 //! The access tokens of groups on private relays.
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use sealpost_engine::group::Engine;
 use sealpost_engine::keys::KeyItemName;
@@ -12,16 +12,28 @@ use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 
 use super::Groups;
 use super::relays::is_home_dropped;
-use crate::context::Unlocked;
+use crate::context::{Context, Unlocked};
 use crate::error::{Error, ErrorCode};
 use crate::profile::settings::RELAY;
-use crate::runtime::blocking;
+use crate::runtime::{blocking, lock};
 use crate::view::SetAccessToken;
 
 /// A relay's key and an access token for it.
 pub(crate) type Grant = (NoisePublic, AccessToken);
 
-impl Groups {
+/// Checks access tokens, and gives the embedded relay's own one to the groups that use it.
+pub(crate) struct RelayAccess {
+    context: Arc<Context>,
+    /// The embedded relay's keys and its owner's access token, cached from the key store.
+    owner: Mutex<Option<(Grant, Arc<NoiseSecret>)>>,
+}
+
+impl RelayAccess {
+    pub(super) fn new(context: Arc<Context>) -> Self {
+        let owner = Mutex::default();
+        Self { context, owner }
+    }
+
     /// Parses an access token and asks the relay whether it is valid. An unreachable relay is not
     /// an error, because the group's status will show any rejection later.
     ///
@@ -51,25 +63,6 @@ impl Groups {
         }
     }
 
-    pub(crate) async fn set_access_token(&self, args: &SetAccessToken) -> Result<(), Error> {
-        let engine = self.engine(&args.group)?;
-        // Checking the token would reveal it to a removed device.
-        if is_home_dropped(&engine) {
-            return Err(Error::new(ErrorCode::RelayNeeded).with_reason("dropped"));
-        }
-        let relay = engine.relay_places().ok_or(ErrorCode::RelayNeeded)?;
-        AccessToken::parse(&args.access_token)?;
-        let grant = self.check_token(relay.current(), Some(&args.access_token), true);
-        self.grant(&args.group, grant.await?).await
-    }
-
-    pub(crate) async fn grant(&self, group: &str, grant: Option<Grant>) -> Result<(), Error> {
-        if let Some((relay, token)) = grant {
-            self.engine(group)?.set_access_token(relay, token).await?;
-        }
-        Ok(())
-    }
-
     /// Switches an engine to `relay`, and gives it the owner's token if that is the embedded relay.
     pub(super) async fn move_engine(
         &self,
@@ -93,7 +86,7 @@ impl Groups {
 
     /// Returns the embedded relay's key and its owner's token, or `None` if the relay never ran.
     pub(crate) async fn owner_grant(&self, (profile, keys): &Unlocked) -> Option<Grant> {
-        let cached = self.state().owner.clone().map(|(grant, _)| grant);
+        let cached = lock(&self.owner).clone().map(|(grant, _)| grant);
         if cached.is_some() || RELAY.get(profile).is_none() {
             return cached;
         }
@@ -106,23 +99,46 @@ impl Groups {
         };
         let secret = blocking(load).await.ok()??;
         let grant = (secret.public(), AccessToken::of_owner(&secret));
-        self.state().owner = Some((grant.clone(), Arc::new(secret)));
+        *lock(&self.owner) = Some((grant.clone(), Arc::new(secret)));
         Some(grant)
     }
 
     /// Makes [`Self::owner_grant`] read the key store again.
     pub(crate) fn forget_owner_grant(&self) {
-        self.state().owner = None;
+        *lock(&self.owner) = None;
     }
 
     /// Returns the embedded relay's public key from the cache, which opening any group fills.
     pub(crate) fn own_relay_key(&self) -> Option<NoisePublic> {
-        self.state().owner.as_ref().map(|((key, _), _)| *key)
+        lock(&self.owner).as_ref().map(|((key, _), _)| *key)
     }
 
     /// Returns the embedded relay's secret key from the same cache.
     pub(crate) fn own_relay_secret(&self) -> Option<Arc<NoiseSecret>> {
-        self.state().owner.clone().map(|(_, secret)| secret)
+        lock(&self.owner).clone().map(|(_, secret)| secret)
+    }
+}
+
+impl Groups {
+    pub(crate) async fn set_access_token(&self, args: &SetAccessToken) -> Result<(), Error> {
+        let engine = self.engine(&args.group)?;
+        // Checking the token would reveal it to a removed device.
+        if is_home_dropped(&engine) {
+            return Err(Error::new(ErrorCode::RelayNeeded).with_reason("dropped"));
+        }
+        let relay = engine.relay_places().ok_or(ErrorCode::RelayNeeded)?;
+        AccessToken::parse(&args.access_token)?;
+        let grant = self
+            .access
+            .check_token(relay.current(), Some(&args.access_token), true);
+        self.grant(&args.group, grant.await?).await
+    }
+
+    pub(crate) async fn grant(&self, group: &str, grant: Option<Grant>) -> Result<(), Error> {
+        if let Some((relay, token)) = grant {
+            self.engine(group)?.set_access_token(relay, token).await?;
+        }
+        Ok(())
     }
 }
 

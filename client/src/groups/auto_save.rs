@@ -13,22 +13,22 @@
 pub(crate) mod room;
 
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use sealpost_engine::group::Engine;
 use sealpost_engine::transfer::{
     Destination, Failure, State, Status, TransferError, Transfers, Wait,
 };
-use tokio::sync::{Mutex, OwnedMutexGuard, watch};
+use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
 use self::room::{Room, is_being_saved};
-use super::Groups;
-use super::files::{absolute, file_rows_after};
+use super::files::{Files, absolute, file_rows_after};
+use super::scope::Scope;
 use crate::error::{Error, ErrorCode, destination_not_unicode, folder_unusable};
 use crate::profile::settings::{AUTO_SAVE, AUTO_SAVE_DECLINED_GROUPS, AutoSave};
-use crate::runtime::blocking;
+use crate::runtime::{blocking, lock};
 use crate::view::AutoSaveView;
 use crate::view::timeline::is_from_elsewhere;
 
@@ -38,23 +38,16 @@ const PASS_INTERVAL: Duration = Duration::from_millis(100);
 /// How often a folder that couldn't be used is tried again.
 const RETRY_INTERVAL: Duration = Duration::from_secs(10);
 
-/// A group's in-memory auto-save state. The persistent state is in [`AutoSave`].
-#[derive(Default)]
-pub(super) struct Progress {
-    /// Wakes the group's auto-save task. Dropping the sender stops the task.
-    requests: Option<watch::Sender<()>>,
+/// One group's automatic saving. The persistent state is in [`AutoSave`].
+pub(crate) struct AutoSaver {
+    scope: Arc<Scope>,
+    files: Arc<Files>,
+    /// Wakes the auto-save task. [`Files`] does so too, when a transfer changes.
+    due: watch::Sender<()>,
     /// Held while the list of pending saves is read, processed and written back. Each group has its
     /// own lock, because a folder on a network drive may block for minutes.
-    list_lock: Arc<Mutex<()>>,
-    trouble: Option<FolderProblem>,
-}
-
-impl Progress {
-    pub(super) fn wake(&self) {
-        if let Some(requests) = &self.requests {
-            requests.send_replace(());
-        }
-    }
+    list_lock: tokio::sync::Mutex<()>,
+    trouble: Mutex<Option<FolderProblem>>,
 }
 
 /// A problem with the destination folder that delays saving.
@@ -87,31 +80,40 @@ struct Pass<'a> {
     trouble: Option<FolderProblem>,
 }
 
-impl Groups {
-    pub(crate) fn auto_save(&self, group: &str) -> Option<AutoSaveView> {
-        let list = self.auto_save_list(group)?;
-        let trouble = self.with(group, |group| group.auto_save.trouble).flatten();
+impl AutoSaver {
+    pub(super) fn new(scope: Arc<Scope>, files: Arc<Files>, due: watch::Sender<()>) -> Arc<Self> {
+        Arc::new(Self {
+            scope,
+            files,
+            due,
+            list_lock: tokio::sync::Mutex::default(),
+            trouble: Mutex::default(),
+        })
+    }
+
+    pub(crate) fn view(&self) -> Option<AutoSaveView> {
+        let list = self.list()?;
         Some(AutoSaveView {
             folder: list.folder.display().to_string(),
             waiting: list.waiting.len() as u64,
-            trouble: trouble.map(Error::from),
+            trouble: lock(&self.trouble).map(Error::from),
         })
     }
 
     /// Sets the auto-save folder, or turns auto-save off if it is `None`. Pending saves are kept.
     /// When first enabled, saving starts at position `from`, or else with the next message.
-    pub(crate) async fn set_auto_save(
+    pub(crate) async fn set(
         &self,
-        group: &str,
         folder: Option<PathBuf>,
         from: Option<u64>,
     ) -> Result<(), Error> {
-        let _saving = self.lock_auto_save_list(group).await?;
-        let newest = self.engine(group)?.messages_before(None, 1).await?.pop();
+        let _saving = self.list_lock.lock().await;
+        self.scope.check_open()?;
+        let newest = self.scope.engine.messages_before(None, 1).await?.pop();
         let list = match folder {
             None => None,
             Some(folder) => {
-                let mut list = self.auto_save_list(group).unwrap_or_else(|| AutoSave {
+                let mut list = self.list().unwrap_or_else(|| AutoSave {
                     seen_to: from.map_or(newest.map_or(0, |row| row.position), |from| {
                         from.saturating_sub(1)
                     }),
@@ -121,27 +123,29 @@ impl Groups {
                 Some(list)
             }
         };
-        self.save_switch(AUTO_SAVE_DECLINED_GROUPS, group, list.is_none())
+        self.scope
+            .save_switch(AUTO_SAVE_DECLINED_GROUPS, list.is_none())
             .await?;
-        self.store_auto_save_list(group, list).await?;
-        self.with(group, |group| {
-            group.auto_save.trouble = None;
-            group.auto_save.wake();
-        });
-        self.context.changed();
+        self.store_list(list).await?;
+        *lock(&self.trouble) = None;
+        self.due.send_replace(());
+        self.scope.context.changed();
         Ok(())
     }
 
-    /// Spawns the group's auto-save task, which runs until the group is closed.
-    pub(super) fn start_auto_save(&self, group: &str) {
-        let (sender, mut requests) = watch::channel(());
-        self.with(group, |group| group.auto_save.requests = Some(sender));
-        let (this, group) = (self.this.clone(), group.to_owned());
+    /// Whether the user has turned automatic saving off, or declined the offer of it.
+    pub(crate) fn is_declined(&self) -> bool {
+        self.scope.is_on(AUTO_SAVE_DECLINED_GROUPS)
+    }
+
+    /// Spawns the auto-save task, which runs until the group is closed.
+    pub(super) fn start(self: &Arc<Self>) {
+        let (this, mut requests) = (Arc::downgrade(self), self.due.subscribe());
         tokio::spawn(async move {
             let mut retries = true;
-            while let Some(groups) = this.upgrade() {
-                let has_trouble = groups.save_due_files(&group, retries).await.unwrap_or(true);
-                drop(groups);
+            while let Some(saver) = this.upgrade() {
+                let has_trouble = saver.save_due_files(retries).await.unwrap_or(true);
+                drop(saver);
                 sleep(PASS_INTERVAL).await;
                 let wait = if has_trouble {
                     RETRY_INTERVAL
@@ -156,31 +160,23 @@ impl Groups {
         });
     }
 
-    /// Wakes the auto-save task when a transfer changes, unless the change is only progress.
-    pub(super) fn note_transfer_for_auto_save(&self, group: &str, status: &Status) {
-        if !matches!(status.state, State::Downloading | State::Saving) {
-            self.with(group, |group| group.auto_save.wake());
-        }
-    }
-
     /// Requests the pending saves. Returns whether a problem with the folder is delaying any.
-    async fn save_due_files(&self, group: &str, retries: bool) -> Result<bool, Error> {
-        let _saving = self.lock_auto_save_list(group).await?;
-        let (Some(mut list), Some(transfers)) =
-            (self.auto_save_list(group), self.with_fetch_limit(group))
-        else {
+    async fn save_due_files(&self, retries: bool) -> Result<bool, Error> {
+        let _saving = self.list_lock.lock().await;
+        let Some(mut list) = self.list().filter(|_| self.scope.check_open().is_ok()) else {
             return Ok(false);
         };
+        let transfers = self.files.with_fetch_limit();
         let before = list.clone();
-        add_arrivals(&self.engine(group)?, &mut list).await?;
-        let known = self.with(group, |group| group.auto_save.trouble).flatten();
+        add_arrivals(&self.scope.engine, &mut list).await?;
+        let known = *lock(&self.trouble);
         let mut trouble = None;
         if !list.waiting.is_empty() || !list.running.is_empty() {
-            let (folder, profile) = (list.folder.clone(), self.context.setup.directory());
+            let (folder, profile) = (list.folder.clone(), self.scope.context.setup.directory());
             let on_disk = blocking(move || Room::on_disk(&folder, &profile));
-            let room = Room::unclaimed(&transfers, &list, on_disk).await?;
+            let room = Room::unclaimed(transfers, &list, on_disk).await?;
             let pass = Pass {
-                transfers: &transfers,
+                transfers,
                 list: &mut list,
                 room,
                 retries,
@@ -191,31 +187,26 @@ impl Groups {
         // Keep reporting an unwritable folder during a retry, because the retry may still fail.
         let is_unproven = known == Some(FolderProblem::Unwritable) && !list.running.is_empty();
         let trouble = trouble.or(known.filter(|_| is_unproven));
-        self.with(group, |group| group.auto_save.trouble = trouble);
+        *lock(&self.trouble) = trouble;
         if trouble != known || (trouble.is_some() && list.waiting != before.waiting) {
-            self.context.changed();
+            self.scope.context.changed();
         }
         if list != before {
-            self.store_auto_save_list(group, Some(list)).await?;
+            self.store_list(Some(list)).await?;
         }
         Ok(trouble.is_some())
     }
 
-    async fn lock_auto_save_list(&self, group: &str) -> Result<OwnedMutexGuard<()>, Error> {
-        let lock = self.with(group, |group| Arc::clone(&group.auto_save.list_lock));
-        Ok(lock.ok_or(ErrorCode::GroupUnknown)?.lock_owned().await)
+    fn list(&self) -> Option<AutoSave> {
+        AUTO_SAVE
+            .get(&*self.scope.context.profile()?)
+            .remove(&self.scope.id)
     }
 
-    fn auto_save_list(&self, group: &str) -> Option<AutoSave> {
-        AUTO_SAVE.get(&*self.context.profile()?).remove(group)
-    }
-
-    async fn store_auto_save_list(&self, group: &str, list: Option<AutoSave>) -> Result<(), Error> {
-        // Fail if the group was deleted meanwhile. Otherwise, a new group that reuses its id would
-        // inherit the list.
-        self.engine(group)?;
-        let profile = self.context.profile().ok_or(ErrorCode::Closed)?;
-        let group = group.to_owned();
+    async fn store_list(&self, list: Option<AutoSave>) -> Result<(), Error> {
+        self.scope.check_open()?;
+        let profile = self.scope.context.profile().ok_or(ErrorCode::Closed)?;
+        let group = self.scope.id.clone();
         blocking(move || {
             AUTO_SAVE.update(&profile, |all| match list {
                 Some(list) => all.insert(group, list),

@@ -3,6 +3,7 @@
 //! The data is deleted before its key. A crash in between therefore leaves an unused key, rather
 //! than a database that can't be decrypted.
 
+use std::sync::Arc;
 use std::{fs, io};
 
 use sealpost_engine::core::namespace::Namespace;
@@ -11,7 +12,7 @@ use sealpost_engine::keys::KeyItemName;
 use sealpost_engine::profile::database_path;
 
 use super::Groups;
-use super::files::{discard_saves, files_folder};
+use super::files::files_folder;
 use crate::error::{Error, ErrorCode};
 use crate::profile::settings::{ENDED_GROUPS, GROUPS_ON_RELAY_HERE};
 use crate::runtime::blocking;
@@ -39,12 +40,11 @@ impl Groups {
             );
         }
         let namespace = Namespace::parse(&group).map_err(|_| ErrorCode::GroupUnknown)?;
-        let transfers = self.transfers(&group)?;
-        discard_saves(&engine, &transfers).await;
-        transfers.close().await;
+        let files = Arc::clone(&self.get(&group)?.files);
+        files.discard_saves().await;
+        files.transfers().close().await;
         engine.close().await;
-        let removed = self.state().open.remove(&group);
-        drop(removed);
+        drop((files, self.remove(&group)));
         self.state().unsaved_ends.remove(&group);
         self.context.publish(&Event::GroupDeleted {
             group: group.clone(),
@@ -66,6 +66,15 @@ impl Groups {
         })
         .await??;
         self.context.changed();
+        Ok(())
+    }
+
+    pub(crate) async fn clear_history(&self, group: &str) -> Result<(), Error> {
+        let group = self.get(group)?;
+        group.scope.engine.clear_history().await?;
+        group.files.transfers().clean_up().await;
+        group.state().members_are_current = false;
+        group.conversation.invalidate_summary();
         Ok(())
     }
 }

@@ -1,7 +1,9 @@
 //! Exchanges device info with the other members: which phones are paired with each computer, whose
-//! app hosts the group's relay, and which features each member supports.
+//! app hosts the group's relay, which features each member supports, and who has forward secrecy.
 
-use sealpost_engine::core::message::Message;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard};
+
 use sealpost_engine::core::relay_list::RelayKind;
 use sealpost_engine::core::status::Status;
 use sealpost_engine::group::Engine;
@@ -9,108 +11,135 @@ use sealpost_protocol::control_message::{Capabilities, DeviceInfo};
 use sealpost_protocol::key::MemberId;
 
 use super::relays::listed;
-use super::{Group, GroupState, Groups};
+use super::scope::Scope;
+use crate::runtime::lock;
+use crate::view::DeviceProtection;
 
-/// The device info that was last sent, and the group's members at that time. The list includes this
-/// device, whose id changes when it rejoins, so that rejoining sends the info again.
-pub(crate) type Published = (DeviceInfo, Vec<MemberId>);
+/// What the devices of one group have announced about themselves.
+pub(crate) struct Devices {
+    scope: Arc<Scope>,
+    state: Mutex<State>,
+}
 
-impl Groups {
-    /// Sends this device's info to each group in which the info or the member list has changed.
-    /// Groups for which `info_of` returns `None` are skipped.
-    pub(crate) async fn publish_device_info(
-        &self,
-        info_of: impl Fn(&str, &Engine) -> Option<DeviceInfo>,
-    ) {
-        for (group, engine) in self.engines() {
-            let is_member = engine.status() == Status::Member;
-            let Some(info) = info_of(&group, &engine).filter(|_| is_member) else {
-                continue;
-            };
-            let others = engine.members().into_iter().map(|one| one.id);
-            let due = Some((info.clone(), others.chain([engine.me().id]).collect()));
-            // Record only a successful send, so that the next call retries a failed one.
-            if self.with(&group, |group| group.published != due) == Some(true)
-                && engine.publish_device_info(info).await.is_ok()
-            {
-                self.with(&group, |group| group.published = due);
-            }
+#[derive(Default)]
+struct State {
+    infos: BTreeMap<MemberId, DeviceInfo>,
+    features: BTreeMap<MemberId, u64>,
+    protection: Vec<DeviceProtection>,
+    /// The device info that was last sent, and the group's members at that time. The list includes
+    /// this device, whose id changes when it rejoins, so that rejoining sends the info again.
+    published: Option<(DeviceInfo, Vec<MemberId>)>,
+}
+
+impl Devices {
+    pub(super) fn new(scope: Arc<Scope>) -> Self {
+        let state = Mutex::default();
+        Self { scope, state }
+    }
+
+    /// Sends this device's info if it or the member list has changed, unless `info_of` has none.
+    pub(crate) async fn publish(&self, info_of: impl Fn(&str, &Engine) -> Option<DeviceInfo>) {
+        let engine = &self.scope.engine;
+        let is_member = engine.status() == Status::Member && self.scope.check_open().is_ok();
+        let Some(info) = info_of(&self.scope.id, engine).filter(|_| is_member) else {
+            return;
+        };
+        let others = engine.members().into_iter().map(|one| one.id);
+        let due = Some((info.clone(), others.chain([engine.me().id]).collect()));
+        // Record only a successful send, so that the next call retries a failed one.
+        if self.state().published != due && engine.publish_device_info(info).await.is_ok() {
+            self.state().published = due;
         }
     }
 
-    /// The name of the other member whose app runs a group's relay, if one does.
-    pub(crate) fn relay_owner(&self, group: &str) -> Option<String> {
-        self.state().open.get(group)?.relay_owner()
-    }
-
-    /// Stores the sender's device info if `message` contains one. Errors are ignored, because the
-    /// info isn't needed for delivery and must not block the inbox.
-    pub(crate) async fn record_device_info(&self, group: &str, engine: &Engine, message: Message) {
-        if engine.record_device_info(message).await == Ok(true) {
-            self.load_device_infos(group, engine).await;
+    pub(super) async fn load_infos(&self) {
+        if let Ok(infos) = self.scope.engine.device_infos().await {
+            self.state().infos = infos;
         }
+        self.scope.context.changed();
     }
 
     /// Reloads the members' features, unless all of them are known to support `CONVERSATION`.
-    pub(crate) async fn read_capabilities(&self, group: &str, engine: &Engine) {
-        let members = engine.members();
-        let is_known = |group: &mut GroupState| {
-            members
-                .iter()
-                .all(|one| group.has_announced(&one.id, Capabilities::CONVERSATION))
-        };
-        if self.with(group, is_known) != Some(false) {
+    pub(crate) async fn read_capabilities(&self) {
+        let mut members = self.scope.engine.members().into_iter();
+        if members.all(|one| self.has_announced(&one.id, Capabilities::CONVERSATION)) {
             return;
         }
-        let Ok(announced) = engine.capabilities().await else {
+        let Ok(announced) = self.scope.engine.capabilities().await else {
             return;
         };
-        let features = announced
-            .into_iter()
-            .map(|(id, one)| (id, one.features))
-            .collect();
-        let replace = |group: &mut GroupState| {
-            std::mem::replace(&mut group.features, features) != group.features
-        };
-        if self.with(group, replace) == Some(true) {
-            self.context.changed();
-        }
+        let features = announced.into_iter().map(|(id, one)| (id, one.features));
+        self.update(|state| &mut state.features, features.collect());
     }
 
-    pub(crate) async fn load_device_infos(&self, group: &str, engine: &Engine) {
-        if let Ok(infos) = engine.device_infos().await {
-            self.with(group, |group| group.device_infos = infos);
-        }
-        self.context.changed();
+    /// Reloads the members' protection, which changes without an event.
+    pub(crate) async fn read_protection(&self) {
+        let engine = &self.scope.engine;
+        let members = engine.protection().await.unwrap_or_default().into_iter();
+        let unanswering = engine.unanswering_members().await.unwrap_or_default();
+        let current = members.map(|(id, one)| DeviceProtection {
+            silent_since_ms: unanswering.get(&id).copied(),
+            ..DeviceProtection::of_member(id.as_str().to_owned(), one)
+        });
+        self.update(|state| &mut state.protection, current.collect());
     }
-}
 
-impl Group {
-    pub(crate) fn relay_owner(&self) -> Option<String> {
-        let home = self.engine.relay()?;
-        let key = *home.public_key();
-        // A member that stands in names its relay only in the list, and an old one only in its
-        // info.
-        let hosted = listed(&self.engine, &home).filter(|relay| relay.kind == RelayKind::Hosted);
-        let host = hosted.and_then(|relay| relay.member);
-        let hosts = |info: &DeviceInfo| info.hosted_relay == Some(key);
-        let mut members = self.engine.members().into_iter();
-        let owner = members.find(|one| match &host {
-            Some(host) => one.id == host.id,
-            None => self.state.device_infos.get(&one.id).is_some_and(hosts),
-        })?;
-        Some(owner.name.as_str().to_owned())
+    /// Returns each other member's protection, as [`Self::read_protection`] last found it.
+    pub(crate) fn protection(&self) -> Vec<DeviceProtection> {
+        self.state().protection.clone()
     }
-}
 
-impl GroupState {
+    pub(super) fn has_announced(&self, member: &MemberId, feature: u64) -> bool {
+        let features = self.state().features.get(member).copied();
+        features.is_some_and(|features| features & feature != 0)
+    }
+
+    /// Whether any member's relay can be reached from outside its network.
+    pub(super) fn has_public_relay(&self) -> bool {
+        let state = self.state();
+        state
+            .infos
+            .values()
+            .any(|info| info.public_address.is_some())
+    }
+
     /// Returns the names of the phones that `member` has reported as paired with it.
-    pub(crate) fn phones_of(&self, member: &MemberId) -> Vec<String> {
-        let phones = self
-            .device_infos
+    pub(super) fn phones_of(&self, member: &MemberId) -> Vec<String> {
+        let state = self.state();
+        let phones = state
+            .infos
             .get(member)
             .into_iter()
             .flat_map(|info| &info.phones);
         phones.map(|name| name.as_str().to_owned()).collect()
+    }
+
+    /// The name of the other member whose app runs the group's relay, if one does.
+    pub(crate) fn relay_owner(&self) -> Option<String> {
+        let engine = &self.scope.engine;
+        let home = engine.relay()?;
+        let key = *home.public_key();
+        // A member that stands in names its relay only in the list, and an old one only in its
+        // info.
+        let hosted = listed(engine, &home).filter(|relay| relay.kind == RelayKind::Hosted);
+        let host = hosted.and_then(|relay| relay.member);
+        let hosts = |info: &DeviceInfo| info.hosted_relay == Some(key);
+        let owner = engine.members().into_iter().find(|one| match &host {
+            Some(host) => one.id == host.id,
+            None => self.state().infos.get(&one.id).is_some_and(hosts),
+        })?;
+        Some(owner.name.as_str().to_owned())
+    }
+
+    /// Stores a value, and marks the subscribers' views as stale if it has changed.
+    fn update<T: PartialEq>(&self, field: fn(&mut State) -> &mut T, value: T) {
+        let mut state = self.state();
+        if std::mem::replace(field(&mut state), value) != *field(&mut state) {
+            self.scope.context.changed();
+        }
+    }
+
+    fn state(&self) -> MutexGuard<'_, State> {
+        lock(&self.state)
     }
 }

@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
+use sealpost_engine::core::conversation::ConversationEvent;
 use sealpost_engine::core::event::{AdmissionDropped, Event as EngineEvent, Spent};
 use sealpost_engine::core::status::Connection;
 use sealpost_engine::core::status::StatusReason as EngineReason;
 use sealpost_engine::discovery::{Discovery, Finder, FoundAgain};
 use sealpost_engine::group::Engine;
 
-use super::{GroupState, Groups};
+use super::{Group, GroupState, Groups};
 use crate::error::{Error, ErrorCode, connection_error};
 use crate::profile::settings::ENDED_GROUPS;
 use crate::runtime::blocking;
@@ -23,17 +24,18 @@ impl GroupState {
 }
 
 impl Groups {
-    pub(super) fn listen(&self, group: &str, engine: &Engine) {
+    pub(super) fn listen(&self, open: &Group) {
+        let (group, engine) = (&open.scope.id, &open.scope.engine);
         // The subscription handles can be dropped: callbacks stay active until the engine closes.
         engine.on_event(self.callback(group, Self::handle_event));
         engine.on_conversation_event(self.callback(group, Self::handle_conversation_event));
         engine.on_delivery_issue(self.callback(group, Self::handle_issue));
         self.follow_relay_state(group, engine);
         self.follow_relays(engine);
-        self.start_transfer_cleanup(group);
+        open.files.start_cleanup();
         if self.context.is_resident() {
-            self.start_receiving(group, engine);
-            self.start_auto_save(group);
+            open.start_receiving();
+            open.auto_save.start();
         }
         self.handle_messages(group, engine);
     }
@@ -82,12 +84,11 @@ impl Groups {
 
     fn handle_relay_found(&self, id: &str, found: FoundAgain) {
         let host = found.places.current().host().to_owned();
-        self.with(id, |group| {
+        self.visit(id, |group| {
             // Show no notice if the relay has a public address, because switching between that and
             // its local address is routine.
-            let mut infos = group.device_infos.values();
-            let has_public = infos.any(|info| info.public_address.is_some());
-            group.found_again = (!has_public).then(|| host.clone());
+            let has_public = group.devices.has_public_relay();
+            group.state().found_again = (!has_public).then(|| host.clone());
         });
         self.context.publish(&Event::RelayFound {
             group: id.to_owned(),
@@ -108,11 +109,11 @@ impl Groups {
         let group = id.to_owned();
         let event = match event {
             EngineEvent::MessageStored { position } => {
-                self.with(id, |group| {
-                    group.summary_is_current = false;
-                    group.stored_from.get_or_insert(position);
+                self.visit(id, |group| {
+                    group.state().stored_from.get_or_insert(position);
+                    group.conversation.expire_summary();
+                    group.files.refresh();
                 });
-                self.refresh_transfers(id);
                 Event::Message { group, position }
             }
             EngineEvent::MessageChanged { id } => Event::MessageChanged {
@@ -124,9 +125,11 @@ impl Groups {
                 if let Some(reason) = reason {
                     self.note_status_reason(id, reason);
                 }
-                self.clean_up_transfers(id);
-                // A group restored from a backup has no relay until it rejoins, so check again.
-                self.refresh_transfers(id);
+                self.visit(id, |group| {
+                    group.files.clean_up();
+                    // A group restored from a backup has no relay until it rejoins, so check again.
+                    group.files.refresh();
+                });
                 Event::Status {
                     group,
                     status: status.into(),
@@ -139,9 +142,9 @@ impl Groups {
                     name: name.as_str().to_owned(),
                     spent: spent.into(),
                 };
-                self.with(id, |group| {
+                self.visit(id, |group| {
                     group.issues.expect_stale();
-                    group.stale_request = Some(request.clone());
+                    group.invitations.note_stale_request(request.clone());
                 });
                 Event::StaleRequest { group, request }
             }
@@ -150,24 +153,61 @@ impl Groups {
                     name: name.as_str().to_owned(),
                     reason: reason.into(),
                 };
-                self.with(id, |group| {
-                    group.dropped_admission = Some(admission.clone())
+                self.visit(id, |group| {
+                    group.invitations.note_dropped_admission(admission.clone());
                 });
                 Event::AdmissionDropped { group, admission }
             }
             EngineEvent::MembersChanged(_) => {
-                self.with(id, |group| {
-                    group.members_are_current = false;
-                    group.history_revision = group.history_revision.wrapping_add(1);
-                    group.issues.is_counted = false;
-                });
-                self.clean_up_transfers(id);
-                return self.invalidate_summary(id);
+                self.visit(id, Group::handle_members_changed);
+                return self.context.changed();
             }
             EngineEvent::PairingChanged
             | EngineEvent::JoinRequested(_)
             | EngineEvent::GroupRenamed => return self.context.changed(),
         };
+        self.context.publish(&event);
+    }
+
+    fn handle_conversation_event(&self, id: &str, event: ConversationEvent) {
+        let group = id.to_owned();
+        let event = match event {
+            ConversationEvent::Deleted {
+                position,
+                id: message,
+                ..
+            } => {
+                // Clean up even after deleting a text, because a pending transfer of the chat
+                // history to a new member may contain it.
+                self.visit(id, |group| group.files.clean_up());
+                Event::MessageDeleted {
+                    group,
+                    position,
+                    id: message.to_text(),
+                }
+            }
+            ConversationEvent::Edited(position) => Event::MessageEdited { group, position },
+            ConversationEvent::Reacted(position) => Event::MessageReacted { group, position },
+            ConversationEvent::Confirmed(position) => {
+                return self
+                    .context
+                    .notify(&Event::MessageConfirmed { group, position });
+            }
+            ConversationEvent::PassedOn(from) => {
+                self.visit(id, |group| group.files.revisit(from));
+                Event::HistoryAdded { group, from }
+            }
+            ConversationEvent::FileRequestsChanged => {
+                self.visit(id, |group| group.files.clean_up());
+                return self.visit(id, |group| group.files.refresh());
+            }
+            ConversationEvent::FileRequestAnswered(_) => return,
+            _ => {
+                self.visit(id, |group| group.files.refresh());
+                return self.context.changed();
+            }
+        };
+        self.visit(id, |group| group.conversation.expire_summary());
         self.context.publish(&event);
     }
 
@@ -199,6 +239,17 @@ impl Groups {
             })
             .await;
         }
+    }
+}
+
+impl Group {
+    fn handle_members_changed(&self) {
+        let mut state = self.state();
+        state.members_are_current = false;
+        state.history_revision = state.history_revision.wrapping_add(1);
+        self.issues.invalidate();
+        self.conversation.expire_summary();
+        self.files.clean_up();
     }
 }
 

@@ -17,14 +17,12 @@ impl Groups {
     /// Marks messages up to a position as read, except those written on this device's phones.
     pub(crate) async fn mark_read_on_phone(&self, args: MarkRead) -> Result<(), Error> {
         let MarkRead { group, position } = args;
-        let engine = self.engine(&group)?;
-        engine.mark_read(position).await?;
+        let open = self.get(&group)?;
+        open.scope.engine.mark_read(position).await?;
         // Listeners of `Event::Read` read the cached unread count. Hold the lock, so that a
         // concurrent reload can't overwrite the count with an older value.
         let _counting = self.counting.lock().await;
-        let left = engine.unread_from_phones().await?;
-        self.with(&group, |group| group.summary.from_phones = left);
-        self.invalidate_summary(&group);
+        open.conversation.recount_from_phones().await?;
         self.context.publish(&Event::Read { group, position });
         Ok(())
     }
@@ -49,7 +47,8 @@ impl Groups {
 
     /// Returns the cached count and first position of unread messages from this device's phones.
     pub(crate) fn unread_from_phones(&self, group: &str) -> UnreadFromPhones {
-        self.with(group, |group| group.summary.from_phones)
+        self.get(group)
+            .map(|group| group.conversation.summary().from_phones)
             .unwrap_or_default()
     }
 
@@ -72,5 +71,12 @@ impl Groups {
             .iter()
             .find(|(id, _)| Some(*id) == row.app_id);
         found.map(|(_, at_ms)| *at_ms)
+    }
+
+    /// Marks all messages up to a position as read. Fails with `group-unknown` or `storage`.
+    pub(crate) async fn mark_read(&self, args: MarkRead) -> Result<(), Error> {
+        let engine = self.engine(&args.group)?;
+        engine.mark_read_from_phones(args.position).await?;
+        self.mark_read_on_phone(args).await
     }
 }

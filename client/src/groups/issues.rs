@@ -7,6 +7,7 @@
 mod members;
 
 use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use sealpost_engine::core::history::{PAGE_ROWS_MAX, StoredIssue};
 use sealpost_engine::core::issue::{DeliveryIssue, SendFailure};
@@ -14,20 +15,28 @@ use sealpost_engine::group::{Engine, IssueSummary};
 use sealpost_protocol::key::MemberId;
 
 use self::members::MemberIssues;
+use super::Groups;
 use super::membership::page_rows;
-use super::{GroupState, Groups};
+use super::scope::Scope;
 use crate::error::{Error, ErrorArgument};
+use crate::runtime::lock;
 use crate::view::event::Event;
 use crate::view::timeline::Content;
 use crate::view::{IssueAction, IssuePage, IssueView, JUNK_CODE, JUNK_ID, ReadIssues};
 
+/// One group's delivery issues.
+pub(crate) struct Issues {
+    scope: Arc<Scope>,
+    state: Mutex<IssueState>,
+}
+
 /// The cached count of a group's delivery issues, and flags that suppress repeated events.
 #[derive(Default)]
-pub(crate) struct IssueState {
+struct IssueState {
     /// The number of entries in the group's list of issues.
-    pub(super) count: u64,
+    count: u64,
     /// Whether `count` is up to date.
-    pub(super) is_counted: bool,
+    is_counted: bool,
     /// The highest end-to-end protocol version that any member had announced at the last count.
     announced_version: u32,
     is_junk_reported: bool,
@@ -44,17 +53,6 @@ pub(crate) struct IssueState {
 }
 
 impl IssueState {
-    /// Records that the next `Unauthorized` issue comes from a request with an outdated invitation.
-    pub(super) const fn expect_stale(&mut self) {
-        self.stale_expected = self.stale_expected.saturating_add(1);
-    }
-
-    /// Invalidates the count if any junk may need reclassifying, and returns whether it did so.
-    pub(super) const fn expire_held_junk(&mut self) -> bool {
-        self.is_counted &= !self.has_held_junk;
-        self.has_held_junk
-    }
-
     /// Records an issue. Returns `Some(is_junk)` if it needs an event, or `None` for a repeat.
     fn note(&mut self, issue: &DeliveryIssue) -> Option<bool> {
         let (is_junk, was_reported) = match issue {
@@ -92,36 +90,136 @@ impl IssueState {
     }
 }
 
-impl Groups {
-    pub(crate) fn handle_issue(&self, group: &str, issue: DeliveryIssue) {
-        if let Some(Some(is_junk)) = self.with(group, |group| group.issues.note(&issue)) {
-            self.context.publish(&Event::Issue {
-                group: group.to_owned(),
+impl Issues {
+    pub(super) fn new(scope: Arc<Scope>) -> Self {
+        let state = Mutex::default();
+        Self { scope, state }
+    }
+
+    /// The number of entries in the list, as [`Self::recount`] last found it.
+    pub(super) fn count(&self) -> u64 {
+        self.state().count
+    }
+
+    /// Makes the next [`Self::recount`] query the store.
+    pub(super) fn invalidate(&self) {
+        self.state().is_counted = false;
+    }
+
+    /// Records that the next `Unauthorized` issue comes from a request with an outdated invitation.
+    pub(super) fn expect_stale(&self) {
+        let mut state = self.state();
+        state.stale_expected = state.stale_expected.saturating_add(1);
+    }
+
+    /// Invalidates the count if any junk may need reclassifying, and returns whether it did so.
+    pub(super) fn expire_held_junk(&self) -> bool {
+        let mut state = self.state();
+        state.is_counted &= !state.has_held_junk;
+        state.has_held_junk
+    }
+
+    fn handle(&self, issue: &DeliveryIssue) {
+        let noted = self.state().note(issue);
+        if let Some(is_junk) = noted {
+            self.scope.context.publish(&Event::Issue {
+                group: self.scope.id.clone(),
                 code: issue.code().to_owned(),
                 message_id: issue.message().map(|id| id.to_text()),
-                needs_attention: !is_junk && issue != DeliveryIssue::Unauthorized,
+                needs_attention: !is_junk && *issue != DeliveryIssue::Unauthorized,
                 is_junk,
             });
         }
     }
 
     /// Dismisses the `Unauthorized` issues caused by join requests with outdated invitations.
-    pub(crate) async fn dismiss_stale_issues(&self) {
-        for (group, engine) in self.engines() {
-            self.dismiss_stale(&group, &engine).await;
+    pub(crate) async fn dismiss_stale(&self) {
+        let count = std::mem::take(&mut self.state().stale_stored);
+        if count > 0 {
+            // If this fails, the issues are merely listed as junk.
+            let _ = self.scope.engine.dismiss_unauthorized(count).await;
+            self.invalidate();
+            self.scope.context.changed();
         }
     }
 
-    async fn dismiss_stale(&self, group: &str, engine: &Engine) {
-        let stored = self.with(group, |group| {
-            std::mem::take(&mut group.issues.stale_stored)
-        });
-        if let Some(count @ 1..) = stored {
-            // If this fails, the issues are merely listed as junk.
-            let _ = engine.dismiss_unauthorized(count).await;
-            self.with(group, |group| group.issues.is_counted = false);
-            self.context.changed();
+    async fn dismiss(&self, issue: Option<u64>) -> Result<bool, Error> {
+        let engine = &self.scope.engine;
+        let was_member_entry = dismiss_member_entries(engine, issue).await?;
+        let was_there = match issue {
+            Some(_) if was_member_entry => true,
+            Some(JUNK_ID) => engine.dismiss_junk().await?,
+            Some(issue) => engine.dismiss_with_repeats(issue).await?,
+            None => engine.dismiss_all_issues().await.map(|()| true)?,
+        };
+        let (mut state, is_junk_gone) = (self.state(), issue.is_none_or(|id| id == JUNK_ID));
+        state.is_junk_reported &= !is_junk_gone;
+        state.has_held_junk &= !is_junk_gone;
+        (state.is_held_reported, state.is_counted) = (false, false);
+        Ok(was_there)
+    }
+
+    /// Reloads the members' issues, which change without an event.
+    pub(crate) async fn read_members(&self) {
+        let engine = &self.scope.engine;
+        let Ok((current, unanswering)) =
+            tokio::try_join!(engine.member_issues(), engine.unanswering_members())
+        else {
+            return;
+        };
+        let members = engine.members().into_iter().map(|member| member.id);
+        let answering = members
+            .map(|id| (id.clone(), !unanswering.contains_key(&id)))
+            .collect::<BTreeMap<_, _>>();
+        let mut state = self.state();
+        if state.member_issues != current || state.answering != answering {
+            (state.member_issues, state.answering) = (current, answering);
+            state.is_counted = false;
+            drop(state);
+            self.scope.context.changed();
         }
+    }
+
+    /// Counts the issues if they have changed. The caller holds the counting lock.
+    pub(super) async fn recount(&self) {
+        self.dismiss_stale().await;
+        self.read_members().await;
+        let was_counted = std::mem::replace(&mut self.state().is_counted, true);
+        if !was_counted && let Ok(summary) = self.scope.engine.issue_summary().await {
+            self.state().update(&summary);
+        }
+    }
+
+    async fn entries(&self, limit: usize) -> Result<Vec<Entry>, Error> {
+        let (engine, now_ms) = (&self.scope.engine, self.scope.context.now_ms());
+        let (issues, summary) = tokio::try_join!(engine.member_issues(), engine.issue_summary())?;
+        let members = members::views(&self.scope.id, engine, &issues, &summary, now_ms);
+        let IssueSummary { junk, held, .. } = summary;
+        let repeated = [(junk, true), (held, false)].into_iter();
+        let repeated = repeated.filter_map(|(issue, is_junk)| {
+            issue.map(|issue| (issue.newest, Some(issue.count), is_junk))
+        });
+        let individual = engine.unattributed_issues(limit).await?.into_iter();
+        let all = repeated.chain(individual.map(|stored| (stored, None, false)));
+        Ok(all
+            .map(|(stored, count, is_junk)| StoredEntry {
+                stored,
+                count,
+                is_junk,
+            })
+            .map(Entry::Stored)
+            .chain(members.into_iter().map(Entry::Member))
+            .collect())
+    }
+
+    fn state(&self) -> MutexGuard<'_, IssueState> {
+        lock(&self.state)
+    }
+}
+
+impl Groups {
+    pub(crate) fn handle_issue(&self, group: &str, issue: DeliveryIssue) {
+        self.visit(group, |group| group.issues.handle(&issue));
     }
 
     /// Returns a page of the delivery issues of one or all groups, newest first. Fails with
@@ -129,32 +227,25 @@ impl Groups {
     pub(crate) async fn delivery_issues(&self, args: ReadIssues) -> Result<IssuePage, Error> {
         let skipped = usize::try_from(args.before.unwrap_or_default()).unwrap_or(PAGE_ROWS_MAX);
         let end = skipped.saturating_add(page_rows(args.limit));
-        let mut found: Vec<(String, Engine, Entry)> = Vec::new();
+        let mut found: Vec<(Arc<Scope>, Entry)> = Vec::new();
         if args.group.is_none() {
             self.ensure_all_open().await?;
         }
-        let mut engines = self.engines();
-        engines.retain(|(id, _)| args.group.as_ref().is_none_or(|group| group == id));
-        for (group, engine) in engines {
-            self.dismiss_stale(&group, &engine).await;
-            for entry in entries(
-                &group,
-                &engine,
-                end.saturating_add(1),
-                self.context.now_ms(),
-            )
-            .await?
-            {
-                found.push((group.clone(), engine.clone(), entry));
+        let mut groups = self.all();
+        groups.retain(|group| args.group.as_ref().is_none_or(|id| *id == group.scope.id));
+        for group in groups {
+            group.issues.dismiss_stale().await;
+            for entry in group.issues.entries(end.saturating_add(1)).await? {
+                found.push((Arc::clone(&group.scope), entry));
             }
         }
         // Sort newest first, using the id to order issues that have the same timestamp.
-        found.sort_by_key(|(_, _, one)| std::cmp::Reverse(one.time_and_id()));
+        found.sort_by_key(|(_, one)| std::cmp::Reverse(one.time_and_id()));
         let next = (found.len() > end).then(|| u64::try_from(end).unwrap_or(u64::MAX));
         let mut issues = Vec::new();
-        for (group, engine, issue) in found.into_iter().take(end).skip(skipped) {
+        for (scope, issue) in found.into_iter().take(end).skip(skipped) {
             issues.push(match issue {
-                Entry::Stored(entry) => entry_view(group, &engine, &entry).await,
+                Entry::Stored(entry) => entry_view(scope.id.clone(), &scope.engine, &entry).await,
                 Entry::Member(view) => view,
             });
         }
@@ -167,67 +258,16 @@ impl Groups {
         group: &str,
         issue: Option<u64>,
     ) -> Result<bool, Error> {
-        let engine = self.engine(group)?;
-        let was_member_entry = dismiss_member_entries(&engine, issue).await?;
-        let was_there = match issue {
-            Some(_) if was_member_entry => true,
-            Some(JUNK_ID) => engine.dismiss_junk().await?,
-            Some(issue) => engine.dismiss_with_repeats(issue).await?,
-            None => engine.dismiss_all_issues().await.map(|()| true)?,
-        };
-        self.with(group, |GroupState { issues, .. }| {
-            let is_junk_gone = issue.is_none_or(|id| id == JUNK_ID);
-            issues.is_junk_reported &= !is_junk_gone;
-            issues.has_held_junk &= !is_junk_gone;
-            (issues.is_held_reported, issues.is_counted) = (false, false);
-        });
+        let was_there = self.get(group)?.issues.dismiss(issue).await?;
         let _counting = self.counting.lock().await;
-        for (id, engine) in self.engines() {
-            self.count_issues(&id, &engine).await;
+        for group in self.all() {
+            group.issues.recount().await;
         }
-        if self
-            .state()
-            .open
-            .values()
-            .all(|group| group.state.issues.count == 0)
-        {
+        if self.all().iter().all(|group| group.issues.count() == 0) {
             self.context.publish(&Event::IssuesCleared);
         }
         self.context.changed();
         Ok(was_there)
-    }
-
-    /// Reloads the members' issues, which change without an event.
-    pub(crate) async fn read_member_issues(&self, group: &str, engine: &Engine) {
-        let Ok((current, unanswering)) =
-            tokio::try_join!(engine.member_issues(), engine.unanswering_members())
-        else {
-            return;
-        };
-        let members = engine.members().into_iter().map(|member| member.id);
-        let answering = members
-            .map(|id| (id.clone(), !unanswering.contains_key(&id)))
-            .collect::<BTreeMap<_, _>>();
-        let has_changed = self.with(group, |GroupState { issues, .. }| {
-            let has_changed = issues.member_issues != current || issues.answering != answering;
-            (issues.member_issues, issues.answering) = (current, answering);
-            issues.is_counted &= !has_changed;
-            has_changed
-        });
-        if has_changed == Some(true) {
-            self.context.changed();
-        }
-    }
-
-    /// Counts a group's issues if they have changed. The caller holds the counting lock.
-    pub(super) async fn count_issues(&self, group: &str, engine: &Engine) {
-        self.dismiss_stale(group, engine).await;
-        self.read_member_issues(group, engine).await;
-        if self.set_flag(group, |group| &mut group.issues.is_counted)
-            && let Ok(summary) = engine.issue_summary().await
-        {
-            self.with(group, |group| group.issues.update(&summary));
-        }
     }
 }
 
@@ -261,32 +301,6 @@ struct StoredEntry {
     stored: StoredIssue,
     count: Option<u64>,
     is_junk: bool,
-}
-
-async fn entries(
-    group: &str,
-    engine: &Engine,
-    limit: usize,
-    now_ms: u64,
-) -> Result<Vec<Entry>, Error> {
-    let (issues, summary) = tokio::try_join!(engine.member_issues(), engine.issue_summary())?;
-    let members = members::views(group, engine, &issues, &summary, now_ms);
-    let IssueSummary { junk, held, .. } = summary;
-    let repeated = [(junk, true), (held, false)].into_iter();
-    let repeated = repeated.filter_map(|(issue, is_junk)| {
-        issue.map(|issue| (issue.newest, Some(issue.count), is_junk))
-    });
-    let individual = engine.unattributed_issues(limit).await?.into_iter();
-    let all = repeated.chain(individual.map(|stored| (stored, None, false)));
-    Ok(all
-        .map(|(stored, count, is_junk)| StoredEntry {
-            stored,
-            count,
-            is_junk,
-        })
-        .map(Entry::Stored)
-        .chain(members.into_iter().map(Entry::Member))
-        .collect())
 }
 
 async fn entry_view(group: String, engine: &Engine, entry: &StoredEntry) -> IssueView {

@@ -40,7 +40,7 @@ impl Groups {
         let waiting = self.waiting_for(&token);
         let group = match &waiting {
             Some(group) => {
-                self.move_engine(&self.engine(group)?, relay).await?;
+                self.access.move_engine(&self.engine(group)?, relay).await?;
                 group.clone()
             }
             None => self.open_new(relay).await?,
@@ -179,7 +179,7 @@ impl Groups {
         self.state()
             .open
             .values()
-            .any(|group| group.engine.me().keys == token.keys())
+            .any(|group| group.scope.engine.me().keys == token.keys())
     }
 
     /// Returns whether this device is already in the group that `token` invites to. A device has
@@ -224,8 +224,7 @@ impl Groups {
     }
 
     async fn close_group(&self, group: &str) {
-        let open = self.state().open.remove(group);
-        if let Some(open) = open {
+        if let Some(open) = self.remove(group) {
             open.close().await;
         }
         self.context.changed();

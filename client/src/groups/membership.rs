@@ -121,6 +121,18 @@ impl Groups {
         let code = compare_code(&engine.me().keys, &member.keys);
         Ok(CompareCode { code })
     }
+
+    /// Renames this device in every group. If the name is taken in any group, nothing changes.
+    pub(crate) async fn rename_device(&self, name: &str) -> Result<(), Error> {
+        self.ensure_all_open().await?;
+        for (_, engine) in self.engines() {
+            engine.check_device_name(name.to_owned()).await?;
+        }
+        for (_, engine) in self.engines() {
+            engine.rename_device(name.to_owned()).await?;
+        }
+        Ok(())
+    }
 }
 
 /// The number of recent membership records, and of messages, that [`known_members`] scans.

@@ -12,12 +12,11 @@ use sealpost_engine::group::{Engine, OpenError, OpenOptions};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::name;
 
+use super::scope::Scope;
 use super::{Group, GroupState, Groups};
 use crate::context::{Stage, Unlocked};
 use crate::error::{Error, ErrorCode};
-use crate::profile::settings::{
-    ENDED_GROUPS, FETCH_ALL_GROUPS, MUTED_GROUPS, RETIRED_GROUPS, stored_groups,
-};
+use crate::profile::settings::{ENDED_GROUPS, RETIRED_GROUPS, stored_groups};
 use crate::runtime::blocking;
 use crate::view::GroupView;
 
@@ -150,28 +149,20 @@ impl Groups {
             max_payload_bytes: None,
         };
         let engine = Engine::builder(options).receive_on_demand().open().await?;
-        self.grant_as_owner(unlocked, &engine).await;
+        self.access.grant_as_owner(unlocked, &engine).await;
         // Ignore a failure, so that the group opens on a full disk with its old receipt setting.
         let _ = self.apply_receipts(&engine).await;
         let state = GroupState {
             status_reason: ENDED_GROUPS.get(profile).remove(&id),
             finder: Some(self.finder(&id, &engine)),
-            fetches_all_files: FETCH_ALL_GROUPS.get(profile).contains(&id),
-            is_muted: MUTED_GROUPS.get(profile).contains(&id),
             ..GroupState::default()
         };
-        let transfers = self.open_transfers(profile, &id, &engine);
-        self.state().open.insert(
-            id.clone(),
-            Group {
-                engine: engine.clone(),
-                transfers,
-                state,
-            },
-        );
-        self.listen(&id, &engine);
+        let scope = Scope::new(Arc::clone(&self.context), id.clone(), engine);
+        let group = Arc::new(Group::new(scope, profile, state));
+        self.state().open.insert(id, Arc::clone(&group));
+        self.listen(&group);
         if self.context.is_resident() {
-            self.load_details(&id, &engine).await;
+            group.load_details().await;
         }
         self.context.changed();
         Ok(())
@@ -180,8 +171,9 @@ impl Groups {
     /// Closes every group. All of their state is on disk when this returns.
     pub(crate) async fn close(&self) {
         self.state().unopened.clear();
-        self.state().owner = None;
+        self.access.forget_owner_grant();
         let groups = std::mem::take(&mut self.state().open);
+        groups.values().for_each(|group| group.scope.mark_closed());
         for group in groups.into_values() {
             group.close().await;
         }

@@ -3,17 +3,150 @@
 //! The window closes after ten minutes, when a device is accepted, or when the user leaves the
 //! pairing screen. This module records the reason for the UI. The engine validates join requests.
 
-use sealpost_engine::core::event::{JoinRequestId, PairingWindow};
+use std::sync::{Arc, Mutex};
+
+use sealpost_engine::core::event::{JoinRequest, JoinRequestId, PairingWindow};
 use sealpost_engine::group::Engine;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::invitation::Invitation;
 
+use super::files::Files;
 use super::hosting::Hosted;
 use super::relays::{is_home_dropped, main_relay};
+use super::scope::Scope;
 use super::{Group, Groups};
 use crate::error::{Error, ErrorCode};
 use crate::media::qr_code;
-use crate::view::{AcceptRequest, Accepted, InGroup, JoinRequestIn, PairingClosed};
+use crate::runtime::lock;
+use crate::view::{
+    AcceptRequest, Accepted, DroppedAdmissionView, JoinRequestView, PairingClosed, PairingView,
+    StaleRequestView,
+};
+
+/// One group's invitations, and the requests to join that answer them.
+pub(crate) struct Invitations {
+    scope: Arc<Scope>,
+    files: Arc<Files>,
+    outcome: Mutex<Outcome>,
+    /// The current invitation's QR code, cached so that it is rendered only once.
+    drawn: Mutex<Option<DrawnCode>>,
+}
+
+/// What became of the latest invitation.
+#[derive(Clone, Default)]
+pub(super) struct Outcome {
+    /// The reason why the group last stopped accepting join requests.
+    pub(super) closed: Option<PairingClosed>,
+    /// The latest join request that was made with an already used or closed invitation.
+    pub(super) stale_request: Option<StaleRequestView>,
+    /// The latest device that this one admitted but that didn't end up as a member.
+    pub(super) dropped_admission: Option<DroppedAdmissionView>,
+}
+
+impl Invitations {
+    pub(super) fn new(scope: Arc<Scope>, files: Arc<Files>) -> Self {
+        Self {
+            scope,
+            files,
+            outcome: Mutex::default(),
+            drawn: Mutex::default(),
+        }
+    }
+
+    async fn open(&self) -> Result<(), Error> {
+        let (engine, now_ms) = (&self.scope.engine, self.scope.context.now_ms());
+        let window = engine.pairing().window;
+        if window.is_none_or(|window| window.is_over(now_ms)) {
+            engine.start_pairing().await?;
+        }
+        *lock(&self.outcome) = Outcome::default();
+        self.scope.context.changed();
+        Ok(())
+    }
+
+    /// Stops accepting join requests, because the user cancelled or left the pairing screen.
+    pub(crate) async fn cancel(&self) -> Result<(), Error> {
+        if self.scope.engine.pairing().window.is_some() {
+            self.close_window(PairingClosed::Cancelled).await?;
+        }
+        Ok(())
+    }
+
+    /// Admits the device that made a join request, and sends it the chosen part of the history.
+    /// Fails with `request-unknown`, `pairing-closed`, `removed-before`, `keys-mismatch` or
+    /// `group-full`.
+    pub(crate) async fn accept(&self, args: AcceptRequest) -> Result<Accepted, Error> {
+        let engine = &self.scope.engine;
+        let member = engine.admit(request_id(engine, &args.request)?).await?;
+        if engine.pairing().window.is_none() {
+            self.note_closed(PairingClosed::Accepted);
+        }
+        Ok(match member {
+            Some(member) => self.files.send_history(member, args.history).await,
+            None => Accepted::default(),
+        })
+    }
+
+    /// Declines a join request. Fails with `request-unknown`.
+    pub(crate) async fn dismiss(&self, request: &str) -> Result<(), Error> {
+        let engine = &self.scope.engine;
+        engine.dismiss(request_id(engine, request)?).await?;
+        self.scope.context.changed();
+        Ok(())
+    }
+
+    /// Ends the pairing if its invitation has expired, even if it is from before a restart.
+    pub(crate) async fn close_if_expired(&self) {
+        let window = self.scope.engine.pairing().window;
+        if window.is_some_and(|window| window.is_over(self.scope.context.now_ms())) {
+            // Ignore the error of a closed engine, which accepts no join requests anyway.
+            let _ = self.close_window(PairingClosed::Expired).await;
+        }
+    }
+
+    pub(super) fn note_stale_request(&self, request: StaleRequestView) {
+        lock(&self.outcome).stale_request = Some(request);
+    }
+
+    pub(super) fn note_dropped_admission(&self, admission: DroppedAdmissionView) {
+        lock(&self.outcome).dropped_admission = Some(admission);
+    }
+
+    pub(super) fn outcome(&self) -> Outcome {
+        lock(&self.outcome).clone()
+    }
+
+    /// Builds the view of an open pairing. The QR code is rendered again only if the link has changed.
+    pub(super) fn view(
+        &self,
+        window: &PairingWindow,
+        relay: Option<RelayAddress>,
+    ) -> Option<PairingView> {
+        let link = DrawnCode::link(window, relay)?;
+        let mut drawn = lock(&self.drawn);
+        if drawn.as_ref().is_none_or(|drawn| drawn.link != link) {
+            *drawn = DrawnCode::new(link);
+        }
+        let drawn = drawn.as_ref()?;
+        Some(PairingView {
+            link: drawn.link.clone(),
+            qr_svg: drawn.svg.clone(),
+            expires_at_ms: window.closes_at_ms(),
+            requests: window.requests.iter().map(request_view).collect(),
+        })
+    }
+
+    async fn close_window(&self, reason: PairingClosed) -> Result<(), Error> {
+        self.scope.engine.cancel_pairing().await?;
+        self.note_closed(reason);
+        Ok(())
+    }
+
+    fn note_closed(&self, reason: PairingClosed) {
+        lock(&self.outcome).closed = Some(reason);
+        self.scope.context.changed();
+    }
+}
 
 /// A pairing link and its QR code, rendered as SVG.
 pub(crate) struct DrawnCode {
@@ -40,15 +173,15 @@ impl DrawnCode {
 impl Group {
     /// The current address of the relay that the invitation names.
     pub(super) fn invitation_relay(&self) -> Option<RelayAddress> {
-        let mut chosen = self.engine.invitation_relay()?;
-        if is_home_dropped(&self.engine) && self.engine.dial_address(*chosen.public_key()).is_none()
-        {
+        let engine = &self.scope.engine;
+        let mut chosen = engine.invitation_relay()?;
+        if is_home_dropped(engine) && engine.dial_address(*chosen.public_key()).is_none() {
             // A received address is named only once the engine has connected to it.
-            let successor = main_relay(&self.engine).ok();
+            let successor = main_relay(engine).ok();
             chosen = successor.filter(|relay| !relay.is_public_only())?;
         }
         let is_chosen = |relay: &RelayAddress| relay.public_key() == chosen.public_key();
-        match (self.engine.relay().filter(is_chosen), &self.state.hosted) {
+        match (engine.relay().filter(is_chosen), &self.state().hosted) {
             (Some(home), _) => Some(home),
             // The engine knows the embedded relay only by its loopback address.
             (None, Hosted::At(own)) if is_chosen(&own.local) => own.shared.clone(),
@@ -58,40 +191,6 @@ impl Group {
 }
 
 impl Groups {
-    /// Stops accepting join requests, because the user cancelled or left the pairing screen. Fails
-    /// with `group-unknown`.
-    pub(crate) async fn cancel_pairing(&self, args: InGroup) -> Result<(), Error> {
-        let engine = self.engine(&args.group)?;
-        if engine.pairing().window.is_some() {
-            self.close_window(&args.group, &engine, PairingClosed::Cancelled)
-                .await?;
-        }
-        Ok(())
-    }
-
-    /// Admits the device that made a join request, and sends it the chosen part of the history.
-    /// Fails with `group-unknown`, `request-unknown`, `pairing-closed`, `removed-before`,
-    /// `keys-mismatch` or `group-full`.
-    pub(crate) async fn accept_request(&self, args: AcceptRequest) -> Result<Accepted, Error> {
-        let engine = self.engine(&args.group)?;
-        let member = engine.admit(request_id(&engine, &args.request)?).await?;
-        if engine.pairing().window.is_none() {
-            self.note_closed(&args.group, PairingClosed::Accepted);
-        }
-        Ok(match member {
-            Some(member) => self.send_history(&args.group, member, args.history).await,
-            None => Accepted::default(),
-        })
-    }
-
-    /// Declines a join request. Fails with `group-unknown` or `request-unknown`.
-    pub(crate) async fn dismiss_request(&self, args: JoinRequestIn) -> Result<(), Error> {
-        let engine = self.engine(&args.group)?;
-        engine.dismiss(request_id(&engine, &args.request)?).await?;
-        self.context.changed();
-        Ok(())
-    }
-
     /// Returns the group's current invitation link. Fails if no pairing is in progress.
     pub(crate) fn invitation(&self, group: &str) -> Result<String, Error> {
         let engine = self.engine(group)?;
@@ -101,64 +200,21 @@ impl Groups {
     }
 
     pub(crate) fn invitation_relay(&self, group: &str) -> Option<RelayAddress> {
-        self.state().open.get(group)?.invitation_relay()
+        self.get(group).ok()?.invitation_relay()
     }
 
     /// Starts accepting join requests. A valid invitation is kept, because it may have been shared.
-    pub(crate) async fn start_pairing(&self, group: &str) -> Result<(), Error> {
-        let engine = self.engine(group)?;
+    pub(crate) async fn start_pairing(&self, id: &str) -> Result<(), Error> {
+        let group = self.get(id)?;
+        let engine = &group.scope.engine;
         if engine.relays().relays.len() > 1 {
             // Find out which relays answer now, so that the invitation names one of those.
-            self.prepare_to_write(group).await?;
+            self.prepare_to_write(id).await?;
         }
-        if is_home_dropped(&engine) {
-            main_relay(&engine)?;
+        if is_home_dropped(engine) {
+            main_relay(engine)?;
         }
-        let now_ms = self.context.now_ms();
-        let window = engine.pairing().window;
-        if window.is_none_or(|window| window.is_over(now_ms)) {
-            engine.start_pairing().await?;
-        }
-        self.with(group, |group| {
-            group.pairing_closed = None;
-            group.stale_request = None;
-            group.dropped_admission = None;
-        });
-        self.context.changed();
-        Ok(())
-    }
-
-    /// Ends the pairings whose invitations have expired, including those from before a restart.
-    pub(crate) async fn close_expired_windows(&self) {
-        let now_ms = self.context.now_ms();
-        let is_over = |engine: &Engine| {
-            let window = engine.pairing().window;
-            window.is_some_and(|window| window.is_over(now_ms))
-        };
-        for (group, engine) in self.engines() {
-            if is_over(&engine) {
-                // Ignore the error of a closed engine, which accepts no join requests anyway.
-                let _ = self
-                    .close_window(&group, &engine, PairingClosed::Expired)
-                    .await;
-            }
-        }
-    }
-
-    async fn close_window(
-        &self,
-        group: &str,
-        engine: &Engine,
-        reason: PairingClosed,
-    ) -> Result<(), Error> {
-        engine.cancel_pairing().await?;
-        self.note_closed(group, reason);
-        Ok(())
-    }
-
-    fn note_closed(&self, group: &str, reason: PairingClosed) {
-        self.with(group, |group| group.pairing_closed = Some(reason));
-        self.context.changed();
+        group.invitations.open().await
     }
 }
 
@@ -176,6 +232,18 @@ fn request_id(engine: &Engine, text: &str) -> Result<JoinRequestId, Error> {
         .ok_or_else(|| ErrorCode::RequestUnknown.into())
 }
 
-pub(crate) fn request_text(id: JoinRequestId) -> String {
+fn request_text(id: JoinRequestId) -> String {
     id.0.to_string()
+}
+
+fn request_view(request: &JoinRequest) -> JoinRequestView {
+    JoinRequestView {
+        id: request_text(request.id),
+        name: request.name.as_str().to_owned(),
+        words: request.words.to_vec(),
+        looks_like: request
+            .looks_like
+            .as_ref()
+            .map(|name| name.as_str().to_owned()),
+    }
 }

@@ -1,63 +1,68 @@
-//! Per-group preferences. They are local to this device and never sent to other members.
+//! The preferences that apply to groups. They are local to this device and never sent to others.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
+use sealpost_engine::core::conversation::Receipts;
+use sealpost_engine::core::error::EngineError;
+use sealpost_engine::group::Engine;
 use sealpost_engine::profile::{Profile, ProfileError};
 use sha2::{Digest as _, Sha256};
 
 use super::Groups;
+use super::scope::Scope;
 use crate::error::Error;
 use crate::profile::settings::{
     AUTO_SAVE, AUTO_SAVE_DECLINED_GROUPS, CLIPBOARD_GROUP, CLIPBOARD_SENDERS, FETCH_ALL_GROUPS,
-    KEEP_LOCATION_GROUPS, Key, MUTED_GROUPS, STAND_IN_GROUPS,
+    KEEP_LOCATION_GROUPS, MUTED_GROUPS, STAND_IN_GROUPS,
 };
 use crate::runtime::blocking;
-use crate::view::{ClipboardSender, GroupView, MuteGroup, SetFetchAll};
+use crate::view::{ClipboardSender, GroupView, MuteGroup, ReceiptChoice, SetFetchAll};
 
-impl Groups {
-    pub(crate) async fn set_fetch_all(&self, args: SetFetchAll) -> Result<(), Error> {
-        let _lifecycle = self.context.lifecycle.lock().await;
-        let SetFetchAll { group, on } = args;
-        self.save_switch(FETCH_ALL_GROUPS, &group, on).await?;
-        self.with(&group, |group| group.fetches_all_files = on);
-        self.refresh_transfers(&group);
-        self.context.changed();
+/// One group's preferences for notifications, photos and the clipboard.
+pub(crate) struct GroupPreferences {
+    scope: Arc<Scope>,
+    /// Whether notifications are suppressed.
+    is_muted: AtomicBool,
+}
+
+impl GroupPreferences {
+    pub(super) fn new(scope: Arc<Scope>, profile: &Profile) -> Self {
+        let is_muted = MUTED_GROUPS.get(profile).contains(&scope.id).into();
+        Self { scope, is_muted }
+    }
+
+    pub(super) fn is_muted(&self) -> bool {
+        self.is_muted.load(Ordering::SeqCst)
+    }
+
+    async fn set_muted(&self, on: bool) -> Result<(), Error> {
+        self.scope.save_switch(MUTED_GROUPS, on).await?;
+        self.is_muted.store(on, Ordering::SeqCst);
+        self.scope.context.changed();
         Ok(())
     }
 
-    pub(crate) async fn set_muted(&self, args: &MuteGroup) -> Result<(), Error> {
-        let _lifecycle = self.context.lifecycle.lock().await;
-        self.save_switch(MUTED_GROUPS, &args.group, args.on).await?;
-        self.with(&args.group, |group| group.is_muted = args.on);
-        self.context.changed();
-        Ok(())
+    pub(crate) fn keeps_location(&self) -> bool {
+        self.scope.is_on(KEEP_LOCATION_GROUPS)
     }
 
-    pub(crate) fn is_muted(&self, group: &str) -> bool {
-        self.with(group, |group| group.is_muted) == Some(true)
-    }
-
-    /// Returns whether the per-group setting `key` is enabled for `group`.
-    pub(crate) fn is_on(&self, key: Key<BTreeSet<String>>, group: &str) -> bool {
-        let profile = self.context.profile();
-        profile.is_some_and(|profile| key.get(&profile).contains(group))
-    }
-
-    pub(crate) async fn set_keeps_location(&self, group: &str, on: bool) -> Result<(), Error> {
-        self.save_switch(KEEP_LOCATION_GROUPS, group, on).await?;
-        self.context.changed();
+    pub(crate) async fn set_keeps_location(&self, on: bool) -> Result<(), Error> {
+        self.scope.save_switch(KEEP_LOCATION_GROUPS, on).await?;
+        self.scope.context.changed();
         Ok(())
     }
 
     /// Sets whether new messages from `sender` are copied to the clipboard automatically.
     pub(crate) async fn set_clipboard_sender(
         &self,
-        group: String,
         sender: &ClipboardSender,
         on: bool,
     ) -> Result<(), Error> {
-        self.engine(&group)?;
-        let (profile, digest) = (self.context.opened()?.0, digest(sender));
+        self.scope.check_open()?;
+        let group = self.scope.id.clone();
+        let (profile, digest) = (self.scope.context.opened()?.0, digest(sender));
         blocking(move || {
             CLIPBOARD_SENDERS.update(&profile, |all| match on {
                 true => all.entry(group).or_default().insert(digest),
@@ -65,32 +70,18 @@ impl Groups {
             })
         })
         .await??;
-        self.context.changed();
+        self.scope.context.changed();
         Ok(())
     }
 
-    /// Stops copying messages from this device's phone `name` to the clipboard. Messages identify a
-    /// phone only by name, so a new phone with that name would otherwise inherit the permission.
-    pub(crate) async fn forget_clipboard_phone(&self, name: &str) -> Result<(), Error> {
-        for (group, engine) in self.engines() {
-            let sender = ClipboardSender {
-                member: engine.me().id.as_str().to_owned(),
-                phone: Some(name.to_owned()),
-            };
-            if self.is_clipboard_sender(&group, &sender) {
-                self.set_clipboard_sender(group, &sender, false).await?;
-            }
-        }
-        Ok(())
+    pub(crate) fn is_clipboard_sender(&self, sender: &ClipboardSender) -> bool {
+        self.clipboard_digests().contains(&digest(sender))
     }
 
-    pub(crate) fn is_clipboard_sender(&self, group: &str, sender: &ClipboardSender) -> bool {
-        self.clipboard_digests(group).contains(&digest(sender))
-    }
-
-    fn clipboard_digests(&self, group: &str) -> BTreeSet<String> {
-        let profile = self.context.profile();
-        let chosen = profile.and_then(|profile| CLIPBOARD_SENDERS.get(&profile).remove(group));
+    fn clipboard_digests(&self) -> BTreeSet<String> {
+        let profile = self.scope.context.profile();
+        let chosen =
+            profile.and_then(|profile| CLIPBOARD_SENDERS.get(&profile).remove(&self.scope.id));
         chosen.unwrap_or_default()
     }
 
@@ -103,28 +94,69 @@ impl Groups {
                 phone,
             })
         });
-        let chosen = self.clipboard_digests(&group.id);
+        let chosen = self.clipboard_digests();
         devices
             .filter(|one| chosen.contains(&digest(one)))
             .collect()
     }
+}
 
-    /// Enables or disables a per-group setting. `key` stores the set of groups that have it on.
-    pub(super) async fn save_switch(
-        &self,
-        key: Key<BTreeSet<String>>,
-        group: &str,
-        on: bool,
-    ) -> Result<(), Error> {
-        self.engine(group)?;
-        let (profile, group) = (self.context.opened()?.0, group.to_owned());
-        blocking(move || {
-            key.update(&profile, |all| match on {
-                true => all.insert(group),
-                false => all.remove(&group),
-            })
-        })
-        .await??;
+impl Groups {
+    pub(crate) async fn set_fetch_all(&self, args: SetFetchAll) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        self.get(&args.group)?.files.set_fetch_all(args.on).await
+    }
+
+    pub(crate) async fn set_muted(&self, args: &MuteGroup) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        self.get(&args.group)?.preferences.set_muted(args.on).await
+    }
+
+    pub(crate) fn is_muted(&self, group: &str) -> bool {
+        self.get(group)
+            .is_ok_and(|group| group.preferences.is_muted())
+    }
+
+    /// Stops copying messages from this device's phone `name` to the clipboard. Messages identify a
+    /// phone only by name, so a new phone with that name would otherwise inherit the permission.
+    pub(crate) async fn forget_clipboard_phone(&self, name: &str) -> Result<(), Error> {
+        for group in self.all() {
+            let sender = ClipboardSender {
+                member: group.scope.engine.me().id.as_str().to_owned(),
+                phone: Some(name.to_owned()),
+            };
+            if group.preferences.is_clipboard_sender(&sender) {
+                group
+                    .preferences
+                    .set_clipboard_sender(&sender, false)
+                    .await?;
+            }
+        }
+        Ok(())
+    }
+
+    pub(crate) async fn set_receipts(&self, receipts: ReceiptChoice) -> Result<(), Error> {
+        let _lifecycle = self.context.lifecycle.lock().await;
+        let mut chosen = self.context.preferences();
+        chosen.receipts = receipts;
+        self.context.save_preferences(chosen).await?;
+        self.load_all().await?;
+        for (_, engine) in self.engines() {
+            self.apply_receipts(&engine).await?;
+        }
+        Ok(())
+    }
+
+    /// Applies the profile's receipt setting to a group's engine.
+    pub(super) async fn apply_receipts(&self, engine: &Engine) -> Result<(), EngineError> {
+        let receipts = match self.context.preferences().receipts {
+            ReceiptChoice::Off => Receipts::Off,
+            ReceiptChoice::Delivery => Receipts::Delivery,
+            ReceiptChoice::Read => Receipts::Read,
+        };
+        if engine.options().receipts != receipts {
+            engine.set_receipts(receipts).await?;
+        }
         Ok(())
     }
 }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use sealpost_engine::core::catch_up::InboxState;
 use sealpost_engine::group::Engine;
 
-use super::Groups;
+use super::{Group, Groups};
 use crate::error::Error;
 use crate::view::Freshness;
 
@@ -16,11 +16,11 @@ impl Groups {
     /// Fetches messages and files from the relay for one group, or for all.
     pub(crate) async fn receive(&self, group: Option<&str>) -> Result<(), Error> {
         match group {
-            Some(group) => self.start_receiving(group, &self.engine(group)?),
+            Some(group) => self.get(group)?.start_receiving(),
             None => {
                 self.ensure_all_open().await?;
-                for (group, engine) in self.engines() {
-                    self.start_receiving(&group, &engine);
+                for group in self.all() {
+                    group.start_receiving();
                 }
             }
         }
@@ -81,13 +81,6 @@ impl Groups {
         }
     }
 
-    pub(super) fn start_receiving(&self, group: &str, engine: &Engine) {
-        if self.set_flag(group, |group| &mut group.is_receiving) {
-            engine.keep_receiving();
-            self.start_transfers(group);
-        }
-    }
-
     /// Registers the message handler, which doesn't start receiving yet.
     pub(super) fn handle_messages(&self, group: &str, engine: &Engine) {
         let strong = Arc::new(engine.clone());
@@ -101,11 +94,24 @@ impl Groups {
             Box::pin(async move {
                 // Use the handler's own engine handle. A group that is closing has already been
                 // removed from the open groups, but its engine may still receive messages.
-                if let (Some(this), Some(engine)) = (this.upgrade(), receiver.upgrade()) {
-                    this.record_device_info(&group, &engine, message).await;
+                // Errors are ignored, because delivery doesn't need the info.
+                if let (Some(this), Some(engine)) = (this.upgrade(), receiver.upgrade())
+                    && engine.record_device_info(message).await == Ok(true)
+                    && let Ok(group) = this.get(&group)
+                {
+                    group.devices.load_infos().await;
                 }
                 Ok(())
             })
         });
+    }
+}
+
+impl Group {
+    pub(super) fn start_receiving(&self) {
+        if !std::mem::replace(&mut self.state().is_receiving, true) {
+            self.scope.engine.keep_receiving();
+            self.files.start_fetching();
+        }
     }
 }

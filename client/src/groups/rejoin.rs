@@ -64,7 +64,7 @@ impl Groups {
             let (profile, _) = self.context.opened()?;
             GROUPS_ON_RELAY_HERE.update(&profile, |all| all.remove(&group))?;
         }
-        self.move_engine(&engine, relay).await?;
+        self.access.move_engine(&engine, relay).await?;
         engine.join(token).await?;
         self.context.changed();
         Ok(OpenedGroup { group })

@@ -47,7 +47,7 @@ impl Groups {
     pub(crate) async fn add_relay(&self, args: &AddRelay) -> Result<GroupRelayView, Error> {
         let (engine, address) = (self.engine(&args.group)?, read_address(&args.address)?);
         let key = *address.public_key();
-        if self.own_relay_key() == Some(key) {
+        if self.access.own_relay_key() == Some(key) {
             return Err(RelayListError::Hosted.into());
         }
         if let Some(error) = connection_error(probe_relay(&address).await, Some(&address)) {
@@ -55,7 +55,9 @@ impl Groups {
         }
         // The group is already registered on a private server that it uses.
         let is_new = !listed(&engine, &address).is_some_and(|relay| is_active(&relay));
-        let grant = self.check_token(&address, args.access_token.as_deref(), is_new);
+        let grant = self
+            .access
+            .check_token(&address, args.access_token.as_deref(), is_new);
         let token = grant.await?.map(|(_, token)| token);
         engine.add_server(address.clone(), token).await?;
         self.follow_home(&engine, &address).await?;
@@ -89,8 +91,8 @@ impl Groups {
     async fn follow_home(&self, engine: &Engine, address: &RelayAddress) -> Result<(), Error> {
         let key = *address.public_key();
         let has_moved = |home: RelayAddress| *home.public_key() == key && home != *address;
-        if engine.relay().is_some_and(has_moved) && self.own_relay_key() != Some(key) {
-            self.move_engine(engine, address.clone()).await?;
+        if engine.relay().is_some_and(has_moved) && self.access.own_relay_key() != Some(key) {
+            self.access.move_engine(engine, address.clone()).await?;
         }
         Ok(())
     }

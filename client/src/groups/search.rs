@@ -7,7 +7,6 @@ use std::ops::Range;
 use sealpost_engine::core::history::{PAGE_ROWS_MAX, SearchHit as Found};
 
 use super::Groups;
-use super::files::files_at;
 use super::membership::page_rows;
 use crate::error::Error;
 use crate::view::timeline::Content;
@@ -38,10 +37,13 @@ impl Groups {
         let shown = found.into_iter().take(end).skip(skipped);
         let hits = shown.map(|(group, name, hit)| hit_view(group, name, hit));
         let mut hits: Vec<_> = hits.collect();
-        for (group, transfers) in self.all_transfers() {
-            let mut hits: Vec<_> = hits.iter_mut().filter(|hit| hit.group == group).collect();
+        for group in self.all() {
+            let mut hits: Vec<_> = hits
+                .iter_mut()
+                .filter(|hit| hit.group == group.scope.id)
+                .collect();
             let positions = hits.iter().map(|hit| hit.position).collect();
-            let mut found = files_at(&self.engine(&group)?, &transfers, positions).await?;
+            let mut found = group.files.views_at(positions).await?;
             for hit in &mut hits {
                 hit.files = found.remove(&hit.position).map(|(files, _)| files);
             }

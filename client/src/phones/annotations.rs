@@ -30,8 +30,8 @@ impl Phones {
         group: &str,
         rows: &[StoredMessage],
     ) -> Option<Annotations> {
-        let views = self.groups.message_views(group, rows.iter().cloned());
-        let views = views.await.ok()?;
+        let open = self.groups.get(group).ok()?;
+        let views = open.conversation.views(rows.iter().cloned()).await.ok()?;
         let quoted = views.iter().filter_map(|view| match view.reply_to {
             Some(Quote::Message { position, .. }) => Some(position),
             _ => None,
@@ -39,7 +39,7 @@ impl Phones {
         let engine = self.groups.engine(group).ok()?;
         let quoted = engine.details(quoted.collect()).await.ok()?;
         let offers = ReadDownloads::new(group.to_owned(), &views);
-        let downloads = self.groups.file_downloads(offers).await.ok()?;
+        let downloads = open.files.downloads(offers).await.ok()?;
         let mut annotations = Annotations::default();
         let positions = rows.iter().map(|row| row.position).collect();
         annotations.files = self.files_of(group, positions).await?;

@@ -16,7 +16,7 @@ use super::Phones;
 use super::feed::Asked;
 use crate::error::{Error, ErrorCode};
 use crate::groups::message_at;
-use crate::view::{EditMessage, MessageIn, React};
+use crate::view::{EditMessage, React};
 
 impl Phones {
     /// Does or refuses a request; `None` if it has to wait.
@@ -107,16 +107,19 @@ impl Phones {
                     position,
                     text,
                 };
-                groups.edit_message(edit).await
+                groups.get(&edit.group)?.conversation.edit(edit).await
             }
             ConversationAction::Delete { position } => {
-                unless_gone(groups.delete_message(MessageIn { group, position }).await)
+                unless_gone(groups.get(&group)?.conversation.delete(position).await)
             }
             ConversationAction::DeleteForEveryone { position } => {
                 let deleted = async {
                     self.check_author(asked, &group, position).await?;
-                    let message = MessageIn { group, position };
-                    groups.delete_for_everyone(message).await
+                    groups
+                        .get(&group)?
+                        .conversation
+                        .delete_for_everyone(position)
+                        .await
                 };
                 unless_gone(deleted.await)
             }
@@ -133,7 +136,7 @@ impl Phones {
         if own.map(|reaction| &reaction.emoji) == args.emoji.as_ref() {
             return Ok(());
         }
-        self.groups.react(args).await
+        self.groups.get(&args.group)?.conversation.react(args).await
     }
 
     /// Fails unless the message was written on the phone that asks.

@@ -70,8 +70,8 @@ pub(super) async fn serve_spool(
 ) -> Result<WithPayload, Error> {
     let WithPayload { json, payload } = params;
     let SpoolBytes { spool, offset } = decode(json)?;
-    let (spools, groups) = (session.spools.clone(), session.client.groups.clone());
-    blocking(move || spools.append_bytes(&spool, offset, &payload, &groups)).await??;
+    let (spools, context) = (session.spools.clone(), session.client.context.clone());
+    blocking(move || spools.append_bytes(&spool, offset, &payload, &context)).await??;
     Ok(Value::Null.into())
 }
 

@@ -18,7 +18,7 @@ use super::view::{ClipboardSettings, SendAttachments};
 use crate::error::{Error, ErrorCode};
 use crate::media::photo;
 use crate::notification::words::turns_direction;
-use crate::profile::settings::{CLIPBOARD_GROUP, CLIPBOARD_SHORTCUT, KEEP_LOCATION_GROUPS};
+use crate::profile::settings::{CLIPBOARD_GROUP, CLIPBOARD_SHORTCUT};
 use crate::runtime::blocking;
 use crate::view::timeline::sender_name;
 use crate::view::{ClipboardSender, MessageIn, Place, SendMessage};
@@ -66,8 +66,6 @@ impl WindowSession {
         }
         if let Some(text) = attached.text {
             match self
-                .client
-                .groups
                 .send_message(SendMessage::plain(group, text.clone()))
                 .await
             {
@@ -82,7 +80,11 @@ impl WindowSession {
             group: group.to_owned(),
             ids: ids.clone(),
             caption: String::new(),
-            keep_location: self.client.groups.is_on(KEEP_LOCATION_GROUPS, group),
+            keep_location: self
+                .client
+                .groups
+                .get(group)
+                .is_ok_and(|group| group.preferences.keeps_location()),
         };
         let sent = self.send_held(args, None).await;
         self.state().attachments.remove(&ids);
@@ -126,7 +128,7 @@ impl WindowSession {
     }
 
     pub(super) async fn copy_message_text(&self, args: MessageIn) -> Result<(), Error> {
-        let text = self.client.groups.message_text(args).await?.text;
+        let text = self.message_text(args).await?.text;
         self.on_desktop(move |window| window.copy_text(&text))
             .await?
     }
@@ -160,11 +162,11 @@ impl WindowSession {
     async fn fetch_pixels(&self, args: &MessageIn) -> Result<Option<image::RgbaImage>, Error> {
         // This check comes first, so that an unsuitable file isn't downloaded.
         image_bytes(&self.offer(args).await?)?;
-        let status = self.client.groups.file_status(args.clone()).await?;
+        let status = self.file_status(args.clone()).await?;
         if !status.is_readable && !status.saved.is_empty() {
             return Err(ErrorCode::ImageNotViewable.into());
         }
-        self.client.groups.fetch_file(args.clone()).await?;
+        self.fetch_file(args.clone()).await?;
         if self
             .until_transfer(args, |status| status.is_readable)
             .await?
@@ -258,7 +260,9 @@ impl WindowSession {
         let (groups, unlocked_at_ms) = (&self.client.groups, self.state().unlocked_at_ms);
         let is_fresh = |written_ms| is_fresh(written_ms, unlocked_at_ms, self.context.now_ms());
         groups.written_at_ms(row).is_some_and(is_fresh)
-            && groups.is_clipboard_sender(group, &sender)
+            && groups
+                .get(group)
+                .is_ok_and(|group| group.preferences.is_clipboard_sender(&sender))
     }
 
     /// Whether an image is known to be one of several photos. A PNG file counts as a screenshot

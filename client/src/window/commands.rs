@@ -105,7 +105,7 @@ methods! {
     /// Changes that.
     set_clipboard_settings(args: ClipboardSettings) -> () = this.change_clipboard_settings(args).await;
     /// Sets whether a device's new texts and images land on the clipboard.
-    set_clipboard_sender(args: SetClipboardSender) -> () = this.client.groups.set_clipboard_sender(args.group, &args.sender, args.on).await;
+    set_clipboard_sender(args: SetClipboardSender) -> () = this.client.groups.get(&args.group)?.preferences.set_clipboard_sender(&args.sender, args.on).await;
     /// Opens an http or https URL in the browser.
     open_link(args: OpenLink) -> () = this.open_in_browser(args).await;
     /// Reads the QR code in an image that the user opened.
@@ -139,9 +139,9 @@ methods! {
     /// Sends attachments as the answer to a message.
     reply_with_attachments(args: ReplyWithAttachments) -> SentAttachments = this.send_held(args.attachments, Some(args.reply_to)).await;
     /// Sets whether the preview proposes to send a group's photos with their location.
-    set_keeps_location(args: SetKeepsLocation) -> () = this.client.groups.set_keeps_location(&args.group, args.on).await;
+    set_keeps_location(args: SetKeepsLocation) -> () = this.client.groups.get(&args.group)?.preferences.set_keeps_location(args.on).await;
     /// Sends messages again, to any group.
-    forward_messages(args: ForwardMessages) -> () = this.client.groups.forward(&args.messages.group, args.messages.positions, &args.to).await;
+    forward_messages(args: ForwardMessages) -> () = this.client.groups.get(&args.messages.group)?.conversation.forward(args.messages.positions, &this.client.groups.get(&args.to)?.conversation).await;
     /// A message's image, for the viewer.
     view_image(args: MessageIn) -> ImageView = this.render_image(&args, None).await;
     /// A message's image, for the list of messages.
@@ -157,7 +157,7 @@ methods! {
     /// Saves a group's files automatically, in a folder that the user chooses.
     choose_auto_save(args: ChooseAutoSave) -> () = this.choose_auto_save_folder(args).await;
     /// Turns that off, or declines the offer of it.
-    stop_auto_save(args: InGroup) -> () = this.client.groups.set_auto_save(&args.group, None, None).await;
+    stop_auto_save(args: InGroup) -> () = this.client.groups.get(&args.group)?.auto_save.set(None, None).await;
     /// Starts to save a message's files where the user chooses.
     save_as(args: MessageIn) -> SavedFile = this.save_where_chosen(&args).await;
     /// Starts to save a message's files in the downloads folder, under free names.

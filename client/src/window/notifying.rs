@@ -111,12 +111,8 @@ impl WindowSession {
     /// Announces, once each time, that a group's folder for automatic saving can't be used.
     pub(super) fn announce_folder_trouble(&self, view: &AppView) {
         for group in &view.groups {
-            match self
-                .client
-                .groups
-                .auto_save(&group.id)
-                .and_then(|save| save.trouble)
-            {
+            let open = self.client.groups.get(&group.id).ok();
+            match open.and_then(|open| open.auto_save.view()?.trouble) {
                 Some(trouble) if self.state().announced_folders.insert(group.id.clone()) => {
                     self.announce_error(Some(&group.id), &trouble);
                 }

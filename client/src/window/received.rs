@@ -149,14 +149,10 @@ impl WindowSession {
             return Ok(SavedFile { saved: false });
         };
         let mut outcome = Ok(());
+        let group = self.client.groups.get(&args.group)?;
         for position in args.positions {
             let destination = into_folder(folder.clone());
-            let saved = self
-                .client
-                .groups
-                .save_to(&args.group, position, destination)
-                .await;
-            outcome = outcome.and(saved);
+            outcome = outcome.and(group.files.save_to(position, destination).await);
         }
         outcome.map(|()| SavedFile { saved: true })
     }
@@ -168,10 +164,8 @@ impl WindowSession {
             .await?
         {
             Some(folder) => {
-                self.client
-                    .groups
-                    .set_auto_save(&args.group, Some(folder), args.from)
-                    .await
+                let group = self.client.groups.get(&args.group)?;
+                group.auto_save.set(Some(folder), args.from).await
             }
             None => Ok(()),
         }
@@ -222,10 +216,8 @@ impl WindowSession {
     }
 
     async fn save_to(&self, args: &MessageIn, destination: Destination) -> Result<(), Error> {
-        let groups = &self.client.groups;
-        groups
-            .save_to(&args.group, args.position, destination)
-            .await
+        let group = self.client.groups.get(&args.group)?;
+        group.files.save_to(args.position, destination).await
     }
 
     pub(super) async fn offer(&self, args: &MessageIn) -> Result<FileOffer, Error> {

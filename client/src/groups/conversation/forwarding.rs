@@ -8,31 +8,25 @@ use std::ops::Range;
 use sealpost_engine::transfer::{Item, Outgoing, SendOptions, Spool, Transfers};
 use sealpost_protocol::transfer::{EntrySet, FileOffer, Listing};
 
-use super::messages::message_at;
+use super::{Conversation, message_at};
 use crate::error::{Error, ErrorCode, not_forwarded, write_error};
-use crate::groups::Groups;
 use crate::groups::files::spools::SPOOLS_MAX;
 use crate::runtime::blocking;
 use crate::view::{PIECE_BYTES_MAX, SendMessage, new_client_id, read_client_id};
 
-impl Groups {
+impl Conversation {
     /// Forwards the messages at `positions`, oldest first. All are checked before any is sent.
     ///
     /// Fails with `message-unknown`, with any error of sending, or with `file-unavailable` if a
     /// message has a folder, too many files, or files that aren't on this device.
-    pub(crate) async fn forward(
-        &self,
-        from: &str,
-        mut positions: Vec<u64>,
-        to: &str,
-    ) -> Result<(), Error> {
-        let (engine, transfers) = (self.engine(from)?, self.transfers(from)?);
+    pub(crate) async fn forward(&self, mut positions: Vec<u64>, to: &Self) -> Result<(), Error> {
+        let (engine, transfers) = (&self.scope.engine, self.files.transfers());
         positions.sort_unstable();
         positions.dedup();
         let mut offers = engine.file_offers(positions.clone()).await?;
         let mut texts = Vec::new();
         for &position in &positions {
-            let row = message_at(&engine, position).await?;
+            let row = message_at(engine, position).await?;
             texts.push(
                 row.content
                     .text()
@@ -40,17 +34,17 @@ impl Groups {
                     .to_owned(),
             );
             if offers.contains_key(&position) {
-                forwardable(&transfers, position).await?;
+                forwardable(transfers, position).await?;
             }
         }
         for (position, text) in positions.into_iter().zip(texts) {
             if let Some(offer) = offers.remove(&position) {
                 let mut options = SendOptions::default();
                 options.is_private = offer.attributes.private != EntrySet::default();
-                let outgoing = self.copy_of(&transfers, position, offer).await?;
-                self.send_outgoing(to, outgoing, options).await?;
+                let outgoing = self.copy_of(transfers, position, offer).await?;
+                to.files.send_outgoing(outgoing, options).await?;
             } else {
-                self.send_message(SendMessage::plain(to, text)).await?;
+                to.send(SendMessage::plain(&to.scope.id, text)).await?;
             }
         }
         Ok(())
@@ -65,7 +59,13 @@ impl Groups {
         let (mut items, mut start) = (Vec::new(), 0);
         for entry in forwardable(transfers, position).await?.entries() {
             let end = start + entry.size.unwrap_or(0);
-            let spool = fill(self.new_spool()?, transfers, position, start..end).await?;
+            let spool = fill(
+                self.scope.context.new_spool()?,
+                transfers,
+                position,
+                start..end,
+            )
+            .await?;
             items.push(Item::Spooled {
                 name: entry.name.clone(),
                 spool,

@@ -9,16 +9,15 @@ use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::message_id::MessageId;
 
+use super::Conversation;
 use crate::error::{Error, ErrorCode};
-use crate::groups::Groups;
-use crate::groups::files::{add_files, upload_state};
+use crate::groups::files::upload_state;
 use crate::groups::membership::page_rows;
 use crate::groups::relay_state::views_with_rejections;
 use crate::view::timeline::Content;
 use crate::view::{
-    DeliveryState, MarkRead, MessageIn, MessagePage, MessageText, MessageView, MessagesAfter,
-    OutboxView, ReadMessages, ReadOutbox, RetryMessage, SaveDraft, SendMessage, SentMessage,
-    read_client_id,
+    DeliveryState, MessagePage, MessageText, MessageView, MessagesAfter, OutboxView, ReadMessages,
+    ReadOutbox, RetryMessage, SendMessage, SentMessage, read_client_id,
 };
 
 /// The bytes that the id and the field headers add to a text of 16 KiB or more.
@@ -73,14 +72,13 @@ impl SendMessage {
     }
 }
 
-impl Groups {
-    pub(crate) async fn message_views(
+impl Conversation {
+    pub(crate) async fn views(
         &self,
-        group: &str,
         rows: impl IntoIterator<Item = StoredMessage>,
     ) -> Result<Vec<MessageView>, Error> {
-        let (engine, transfers) = (self.engine(group)?, self.transfers(group)?);
-        let mut views = views_with_rejections(&engine, rows);
+        let engine = &self.scope.engine;
+        let mut views = views_with_rejections(engine, rows);
         let received = views.iter().filter(|view| !view.own);
         let received: Vec<u64> = received.map(|view| view.position).collect();
         if !received.is_empty() {
@@ -101,17 +99,17 @@ impl Groups {
             let details = details.remove(&view.position).unwrap_or_default();
             view.add_details(details, Some(&me), sends_receipts);
         }
-        add_files(&engine, &transfers, &mut views).await?;
+        self.files.add_to(&mut views).await?;
         Ok(views)
     }
 
     /// Queues a text for every other member, or only stores it if nobody has joined the group yet.
-    /// Fails with `message-empty`, `message-too-large`, `not-member`, `group-unknown` or `storage`.
-    pub(crate) async fn send_message(&self, args: SendMessage) -> Result<SentMessage, Error> {
+    /// Fails with `message-empty`, `message-too-large`, `not-member` or `storage`.
+    pub(crate) async fn send(&self, args: SendMessage) -> Result<SentMessage, Error> {
         if args.text.trim().is_empty() {
             return Err(ErrorCode::MessageEmpty.into());
         }
-        let engine = self.engine(&args.group)?;
+        let engine = &self.scope.engine;
         let size = args.text.len();
         let mut message = AppMessage::new(AppMessageKind::Text(args.text), &mut OsRng);
         if let Some(id) = &args.id {
@@ -122,15 +120,14 @@ impl Groups {
             None => engine.write_once(message).await.map_err(Into::into),
         };
         let id =
-            written.map_err(|error| too_large(error, size, &engine, args.reply_to.is_some()))?;
+            written.map_err(|error| too_large(error, size, engine, args.reply_to.is_some()))?;
         Ok(SentMessage { id: id.to_text() })
     }
 
-    /// Returns a page of the messages before a position, oldest first. Fails with `group-unknown`
-    /// or `storage`.
-    pub(crate) async fn messages(&self, args: ReadMessages) -> Result<MessagePage, Error> {
+    /// Returns a page of the messages before a position, oldest first. Fails with `storage`.
+    pub(crate) async fn page(&self, args: ReadMessages) -> Result<MessagePage, Error> {
         let limit = page_rows(args.limit);
-        let engine = self.engine(&args.group)?;
+        let engine = &self.scope.engine;
         // Fetch one extra row to find out whether there is another page.
         let mut rows = engine.messages_before(args.before, limit + 1).await?;
         let more = rows.len() > limit;
@@ -138,26 +135,23 @@ impl Groups {
             rows.remove(0);
         }
         Ok(MessagePage {
-            messages: self.message_views(&args.group, rows).await?,
+            messages: self.views(rows).await?,
             more,
         })
     }
 
     /// The messages after a position, oldest first.
-    pub(crate) async fn messages_after(
-        &self,
-        args: MessagesAfter,
-    ) -> Result<Vec<MessageView>, Error> {
-        let engine = self.engine(&args.group)?;
+    pub(crate) async fn after(&self, args: MessagesAfter) -> Result<Vec<MessageView>, Error> {
+        let engine = &self.scope.engine;
         let rows = engine
             .messages_after(args.after, page_rows(args.limit))
             .await?;
-        self.message_views(&args.group, rows).await
+        self.views(rows).await
     }
 
     /// Returns the outbox's size, any reason why it is stalled, and optionally one message's state.
     pub(crate) async fn outbox(&self, args: ReadOutbox) -> Result<OutboxView, Error> {
-        let engine = self.engine(&args.group)?;
+        let engine = &self.scope.engine;
         let message = async {
             match args.message.as_deref().and_then(MessageId::parse) {
                 Some(id) => engine.message(id).await,
@@ -165,7 +159,7 @@ impl Groups {
             }
         };
         let (message, copies) = tokio::try_join!(message, engine.outbox_copies())?;
-        let view = self.message_views(&args.group, message).await?.pop();
+        let view = self.views(message).await?.pop();
         Ok(OutboxView {
             copies,
             is_kept: engine.is_group_of_one(),
@@ -175,15 +169,15 @@ impl Groups {
         })
     }
 
-    pub(crate) async fn stalled_copies(&self, group: &str) -> Result<u64, Error> {
-        Ok(self.engine(group)?.stalled_copies().await?)
+    pub(crate) async fn stalled_copies(&self) -> Result<u64, Error> {
+        Ok(self.scope.engine.stalled_copies().await?)
     }
 
     /// Returns a message's full text, for copying. Fails with `message-unknown` if the message was
-    /// deleted or is of an unknown kind, `group-unknown` or `storage`.
-    pub(crate) async fn message_text(&self, args: MessageIn) -> Result<MessageText, Error> {
-        let engine = self.engine(&args.group)?;
-        let content = Content::from(message_at(&engine, args.position).await?.content);
+    /// deleted or is of an unknown kind or `storage`.
+    pub(crate) async fn text(&self, position: u64) -> Result<MessageText, Error> {
+        let engine = &self.scope.engine;
+        let content = Content::from(message_at(engine, position).await?.content);
         let text = content
             .plain_text()
             .ok_or(ErrorCode::MessageUnknown)?
@@ -194,10 +188,10 @@ impl Groups {
     /// Resends a message to the recipients for which it failed, and retries a failed upload.
     ///
     /// Fails with `message-unknown` if the message was deleted or there is nothing to retry, and
-    /// otherwise with `group-unknown`, `not-member` or `storage`.
-    pub(crate) async fn retry_message(&self, args: RetryMessage) -> Result<(), Error> {
+    /// otherwise with `not-member` or `storage`.
+    pub(crate) async fn retry(&self, args: RetryMessage) -> Result<(), Error> {
         let id = MessageId::parse(&args.id).ok_or(ErrorCode::MessageUnknown)?;
-        let (engine, transfers) = (self.engine(&args.group)?, self.transfers(&args.group)?);
+        let (engine, transfers) = (&self.scope.engine, self.files.transfers());
         let message = engine.message(id).await?;
         let position = message.ok_or(ErrorCode::MessageUnknown)?.position;
         let upload = transfers.status(position).await.ok();
@@ -210,32 +204,25 @@ impl Groups {
             Err(EngineError::MemberNotFound) => return Err(ErrorCode::MessageUnknown.into()),
             retried => drop(retried?),
         }
-        self.context.changed();
+        self.scope.context.changed();
         Ok(())
     }
 
-    /// Stores the text that the user has typed but not sent. Fails with `group-unknown` or
-    /// `storage`.
-    pub(crate) async fn save_draft(&self, args: SaveDraft) -> Result<(), Error> {
-        let engine = self.engine(&args.group)?;
-        engine.set_draft(args.text).await?;
-        self.load_draft(&args.group, &engine).await;
-        Ok(())
-    }
-
-    /// Caches the draft from the engine, which may have truncated it.
-    pub(crate) async fn load_draft(&self, group: &str, engine: &Engine) {
-        let Ok(draft) = engine.draft().await else {
-            return;
-        };
-        self.with(group, |group| group.draft = draft);
-        self.context.changed();
-    }
-
-    /// Marks all messages up to a position as read. Fails with `group-unknown` or `storage`.
-    pub(crate) async fn mark_read(&self, args: MarkRead) -> Result<(), Error> {
-        let engine = self.engine(&args.group)?;
-        engine.mark_read_from_phones(args.position).await?;
-        self.mark_read_on_phone(args).await
+    /// The file messages before a position, newest first.
+    pub(crate) async fn file_messages(&self, args: ReadMessages) -> Result<MessagePage, Error> {
+        let (engine, limit) = (&self.scope.engine, page_rows(args.limit));
+        let (mut messages, mut before) = (Vec::new(), args.before);
+        // Fetch one extra message to detect another page. Malformed offers are shown as texts and
+        // filtered out here, so this may take several queries.
+        while messages.len() <= limit {
+            let rows = engine.file_messages(before, limit + 1).await?;
+            let Some(oldest) = rows.last() else { break };
+            before = Some(oldest.position);
+            let views = self.views(rows).await?.into_iter();
+            messages.extend(views.filter(|view| matches!(view.content, Content::Files(_))));
+        }
+        let more = messages.len() > limit;
+        messages.truncate(limit);
+        Ok(MessagePage { messages, more })
     }
 }

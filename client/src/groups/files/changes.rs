@@ -3,14 +3,13 @@
 use sealpost_engine::transfer::Changes;
 use serde_json::json;
 
+use super::Files;
 use crate::error::Error;
-use crate::groups::Groups;
-use crate::view::{FileChange, FileChanges, MessageIn};
+use crate::view::{FileChange, FileChanges};
 
-impl Groups {
-    pub(crate) async fn file_changes(&self, args: MessageIn) -> Result<FileChanges, Error> {
-        let transfers = self.transfers(&args.group)?;
-        Ok(transfers.changes(args.position).await?.into())
+impl Files {
+    pub(crate) async fn changes(&self, position: u64) -> Result<FileChanges, Error> {
+        Ok(self.transfers.changes(position).await?.into())
     }
 }
 

@@ -6,39 +6,17 @@ use sealpost_engine::core::history::{PAGE_ROWS_MAX, StoredMessage};
 use sealpost_engine::group::Engine;
 use sealpost_protocol::transfer::{Entry, safe_name};
 
+use super::Files;
 use crate::error::Error;
-use crate::groups::Groups;
 use crate::groups::membership::page_rows;
-use crate::view::timeline::Content;
 use crate::view::{
-    EntryPage, FileDownload, FileEntry, FilePiece, MessagePage, PIECE_BYTES_MAX, ReadDownloads,
-    ReadEntries, ReadFile, ReadMessages,
+    EntryPage, FileDownload, FileEntry, FilePiece, PIECE_BYTES_MAX, ReadDownloads, ReadEntries,
+    ReadFile,
 };
 
-impl Groups {
-    /// The file messages before a position, newest first.
-    pub(crate) async fn files(&self, args: ReadMessages) -> Result<MessagePage, Error> {
-        let (engine, limit) = (self.engine(&args.group)?, page_rows(args.limit));
-        let (mut messages, mut before) = (Vec::new(), args.before);
-        // Fetch one extra message to detect another page. Malformed offers are shown as texts and
-        // filtered out here, so this may take several queries.
-        while messages.len() <= limit {
-            let rows = engine.file_messages(before, limit + 1).await?;
-            let Some(oldest) = rows.last() else { break };
-            before = Some(oldest.position);
-            let views = self.message_views(&args.group, rows).await?.into_iter();
-            messages.extend(views.filter(|view| matches!(view.content, Content::Files(_))));
-        }
-        let more = messages.len() > limit;
-        messages.truncate(limit);
-        Ok(MessagePage { messages, more })
-    }
-
-    pub(crate) async fn file_downloads(
-        &self,
-        args: ReadDownloads,
-    ) -> Result<Vec<FileDownload>, Error> {
-        let (engine, mut found) = (self.engine(&args.group)?, Vec::new());
+impl Files {
+    pub(crate) async fn downloads(&self, args: ReadDownloads) -> Result<Vec<FileDownload>, Error> {
+        let (engine, mut found) = (&self.scope.engine, Vec::new());
         for page in args.positions.chunks(PAGE_ROWS_MAX) {
             for (position, details) in engine.details(page.to_vec()).await? {
                 for (member, at_ms) in details.downloads {
@@ -54,8 +32,8 @@ impl Groups {
         Ok(found)
     }
 
-    pub(crate) async fn file_entries(&self, args: ReadEntries) -> Result<EntryPage, Error> {
-        let listing = self.transfers(&args.group)?.listing(args.position).await?;
+    pub(crate) async fn entries(&self, args: ReadEntries) -> Result<EntryPage, Error> {
+        let listing = self.transfers.listing(args.position).await?;
         let all = listing.entries();
         let from = usize::try_from(args.from.unwrap_or(0)).unwrap_or(usize::MAX);
         let end = from.saturating_add(page_rows(args.limit));
@@ -74,8 +52,8 @@ impl Groups {
         Ok(EntryPage { entries, next })
     }
 
-    pub(crate) async fn read_file(&self, args: ReadFile) -> Result<FilePiece, Error> {
-        let transfers = self.transfers(&args.group)?;
+    pub(crate) async fn read(&self, args: ReadFile) -> Result<FilePiece, Error> {
+        let transfers = &self.transfers;
         let total = transfers.status(args.position).await?.total_bytes;
         let start = args.offset.min(total);
         let end = total.min(start + args.length.min(PIECE_BYTES_MAX as u64));

@@ -1,13 +1,12 @@
 //! Lists and checks the completed saves of a transfer.
 
+use super::Files;
 use crate::error::Error;
-use crate::groups::Groups;
-use crate::view::{CheckSave, FileSave, MessageIn};
+use crate::view::{CheckSave, FileSave};
 
-impl Groups {
-    pub(crate) async fn file_saves(&self, args: MessageIn) -> Result<Vec<FileSave>, Error> {
-        let transfers = self.transfers(&args.group)?;
-        let saves = transfers.finished_saves(args.position).await?;
+impl Files {
+    pub(crate) async fn saves(&self, position: u64) -> Result<Vec<FileSave>, Error> {
+        let saves = self.transfers.finished_saves(position).await?;
         let views = saves.iter().map(|save| FileSave {
             id: save.id.clone(),
             folder: save.destination.folder.display().to_string(),
@@ -21,8 +20,7 @@ impl Groups {
     }
 
     pub(crate) async fn check_save(&self, args: CheckSave) -> Result<bool, Error> {
-        let transfers = self.transfers(&args.group)?;
-        let saves = transfers.finished_saves(args.position).await?;
+        let saves = self.transfers.finished_saves(args.position).await?;
         let Some(save) = saves.into_iter().find(|save| save.id == args.id) else {
             return Ok(false);
         };

@@ -1,26 +1,32 @@
-//! Prepares files for sending, which includes making a thumbnail and removing location data.
+//! Prepares files for sending, which includes making a thumbnail and removing location data, and
+//! passes the history on to a new device.
 
 use std::io;
 use std::path::Path;
 
-use sealpost_engine::transfer::{Item, Outgoing, SendOptions, SourceError, Spool};
+use sealpost_engine::transfer::{Item, Outgoing, SendOptions, SourceError};
+use sealpost_protocol::key::MemberId;
 
-use super::absolute;
-use crate::error::{Error, ErrorCode, spool_lost, write_error};
-use crate::groups::Groups;
-use crate::groups::files::spools::Spools;
+use super::spools::Spools;
+use super::{Files, absolute, transfer_view};
+use crate::error::{Error, ErrorCode, spool_lost};
 use crate::media::photo::{self, Locations};
 use crate::runtime::blocking;
-use crate::view::{FileSource, SendFiles, SentFiles, new_client_id, read_client_id};
+use crate::view::{
+    Accepted, FileSource, HistoryChoice, HistoryTransfer, SendFiles, SentFiles, new_client_id,
+    read_client_id,
+};
 
-impl Groups {
+const MONTH_MS: u64 = 30 * 24 * 60 * 60 * 1_000;
+
+impl Files {
     /// Fails if the group's relay is known not to accept files.
-    pub(crate) async fn check_files(&self, group: &str) -> Result<(), Error> {
-        Ok(self.transfers(group)?.check_relay().await?)
+    pub(crate) async fn check_relay(&self) -> Result<(), Error> {
+        Ok(self.transfers.check_relay().await?)
     }
 
     /// Queues files for the other members. `spools` holds the data that the caller has uploaded.
-    pub(crate) async fn send_files(
+    pub(crate) async fn send(
         &self,
         args: SendFiles,
         options: SendOptions,
@@ -30,7 +36,7 @@ impl Groups {
         let (sources, remove_location) = (args.items, args.remove_location);
         if remove_location {
             // Check the relay first, because searching for location data reads every photo.
-            self.check_files(&args.group).await?;
+            self.check_relay().await?;
         }
         let (items, thumbnail) = blocking(move || -> Result<_, Error> {
             let items = read_sources(sources, &spools, remove_location, options.skips_unreadable)?;
@@ -50,7 +56,7 @@ impl Groups {
             caption: args.caption,
             thumbnail,
         };
-        match self.send_outgoing(&args.group, outgoing, options).await {
+        match self.send_outgoing(outgoing, options).await {
             Err(error) if is_spool_lost && error.code == ErrorCode::FileSourceUnusable => {
                 Err(spool_lost())
             }
@@ -61,12 +67,10 @@ impl Groups {
     /// Queues prepared files for sending. The request is durable when this returns.
     pub(crate) async fn send_outgoing(
         &self,
-        group: &str,
         outgoing: Outgoing,
         options: SendOptions,
     ) -> Result<SentFiles, Error> {
-        let transfers = self.transfers(group)?;
-        let sent = transfers.send_with(outgoing, options).await?;
+        let sent = self.transfers.send_with(outgoing, options).await?;
         Ok(SentFiles {
             id: sent.id.to_text(),
             position: sent.position,
@@ -74,10 +78,37 @@ impl Groups {
         })
     }
 
-    /// Creates a spool (an encrypted temporary file) in the profile's directory. Blocks briefly.
-    pub(crate) fn new_spool(&self) -> Result<Spool, Error> {
-        let (profile, _) = self.context.opened()?;
-        Spool::new(profile.directory()).map_err(write_error)
+    pub(crate) async fn check_history(&self) -> Result<(), Error> {
+        Ok(self.transfers.check_history().await?)
+    }
+
+    /// Sends earlier messages to a device that this one has just admitted.
+    pub(in crate::groups) async fn send_history(
+        &self,
+        to: MemberId,
+        choice: HistoryChoice,
+    ) -> Accepted {
+        let since_ms = match choice {
+            HistoryChoice::None => return Accepted::default(),
+            HistoryChoice::Month => self.scope.context.now_ms().saturating_sub(MONTH_MS),
+            HistoryChoice::All => 0,
+        };
+        let sent = self.transfers.send_history(to, since_ms).await;
+        Accepted {
+            history_messages: sent.as_ref().copied().unwrap_or(0),
+            history_error: sent.err().map(Error::from),
+        }
+    }
+
+    /// Returns the oldest unfinished transfer of chat history to or from this device.
+    pub(in crate::groups) async fn history_transfer(&self) -> Option<HistoryTransfer> {
+        let histories = self.transfers.histories().await.ok()?;
+        histories.into_iter().next().map(|history| HistoryTransfer {
+            own: history.transfer.is_own,
+            name: history.name.as_str().to_owned(),
+            messages: history.messages,
+            transfer: transfer_view(history.transfer),
+        })
     }
 }
 

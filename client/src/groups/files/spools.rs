@@ -12,8 +12,8 @@ use sealpost_engine::transfer::{SourceError, Spool};
 use sealpost_protocol::limit::TRANSFER_BYTES_MAX;
 use zeroize::Zeroizing;
 
+use crate::context::Context;
 use crate::error::{Error, ErrorCode, spool_lost, write_error};
-use crate::groups::Groups;
 use crate::runtime::lock;
 use crate::view::{PIECE_BYTES_MAX, SpoolPiece, read_client_id};
 
@@ -31,10 +31,10 @@ struct Filling {
 
 impl Spools {
     /// Appends a piece, unless the spool has it already. A spool that can't take it is dropped.
-    pub(crate) fn append(&self, piece: &SpoolPiece, groups: &Groups) -> Result<(), Error> {
+    pub(crate) fn append(&self, piece: &SpoolPiece, context: &Context) -> Result<(), Error> {
         let bytes = STANDARD.decode(&piece.bytes_base64);
         let bytes = Zeroizing::new(bytes.map_err(|_| invalid("base64"))?);
-        self.append_bytes(&piece.spool, piece.offset, &bytes, groups)
+        self.append_bytes(&piece.spool, piece.offset, &bytes, context)
     }
 
     /// Like [`Self::append`], for a piece that isn't encoded.
@@ -43,7 +43,7 @@ impl Spools {
         spool: &str,
         offset: u64,
         bytes: &[u8],
-        groups: &Groups,
+        context: &Context,
     ) -> Result<(), Error> {
         let id = read_client_id(spool)?;
         if bytes.len() > PIECE_BYTES_MAX {
@@ -58,7 +58,7 @@ impl Spools {
                 return Err(invalid("spools").with_number("max", SPOOLS_MAX));
             }
             Entry::Vacant(new) => new.insert(Filling {
-                spool: groups.new_spool()?,
+                spool: context.new_spool()?,
                 bytes: 0,
             }),
         };

@@ -5,10 +5,10 @@ use std::path::PathBuf;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use sealpost_engine::group::Engine;
-use sealpost_engine::transfer::{State, Status, TransferError, Transfers, Wait};
+use sealpost_engine::transfer::{State, Status, TransferError, Wait};
 use sealpost_protocol::transfer::{FileOffer, Thumbnail};
 
+use super::Files;
 use crate::error::{Error, ErrorCode};
 use crate::media::photo;
 use crate::runtime::blocking;
@@ -21,55 +21,52 @@ use crate::view::{
 /// The end of the year 9999. Untrusted expiry times are capped here, for front ends' date types.
 const DATE_MS_MAX: u64 = 253_402_300_799_000;
 
-/// Replaces the plain-text content of each file message in `views` with its file details.
-pub(crate) async fn add_files(
-    engine: &Engine,
-    transfers: &Transfers,
-    views: &mut [MessageView],
-) -> Result<(), Error> {
-    let positions = views.iter().map(|view| view.position).collect();
-    let mut found = files_at(engine, transfers, positions).await?;
-    for view in views {
-        let Some((files, upload)) = found.remove(&view.position) else {
-            continue;
-        };
-        view.content = Content::Files(files);
-        if let Some((delivery, upload)) = view.delivery.as_mut().zip(upload) {
-            cap_at_upload_state(delivery, upload);
-        }
-    }
-    Ok(())
-}
-
-/// Returns the view and the [`upload_state`] of each file message among `positions`.
-pub(in crate::groups) async fn files_at(
-    engine: &Engine,
-    transfers: &Transfers,
-    positions: Vec<u64>,
-) -> Result<BTreeMap<u64, (Box<FilesView>, Option<DeliveryState>)>, Error> {
-    let mut found = Vec::new();
-    if !positions.is_empty() {
-        for (position, offer) in engine.file_offers(positions).await? {
-            match transfers.status(position).await {
-                Ok(status) => found.push((position, offer, status)),
-                // The message was deleted after its offer was read.
-                Err(TransferError::Unknown) => {}
-                Err(error) => return Err(error.into()),
+impl Files {
+    /// Replaces the plain-text content of each file message in `views` with its file details.
+    pub(in crate::groups) async fn add_to(&self, views: &mut [MessageView]) -> Result<(), Error> {
+        let positions = views.iter().map(|view| view.position).collect();
+        let mut found = self.views_at(positions).await?;
+        for view in views {
+            let Some((files, upload)) = found.remove(&view.position) else {
+                continue;
+            };
+            view.content = Content::Files(files);
+            if let Some((delivery, upload)) = view.delivery.as_mut().zip(upload) {
+                cap_at_upload_state(delivery, upload);
             }
         }
+        Ok(())
     }
-    if found.is_empty() {
-        return Ok(BTreeMap::new());
+
+    /// Returns the view and the [`upload_state`] of each file message among `positions`.
+    pub(in crate::groups) async fn views_at(
+        &self,
+        positions: Vec<u64>,
+    ) -> Result<BTreeMap<u64, (Box<FilesView>, Option<DeliveryState>)>, Error> {
+        let mut found = Vec::new();
+        if !positions.is_empty() {
+            for (position, offer) in self.scope.engine.file_offers(positions).await? {
+                match self.transfers.status(position).await {
+                    Ok(status) => found.push((position, offer, status)),
+                    // The message was deleted after its offer was read.
+                    Err(TransferError::Unknown) => {}
+                    Err(error) => return Err(error.into()),
+                }
+            }
+        }
+        if found.is_empty() {
+            return Ok(BTreeMap::new());
+        }
+        // Use a blocking thread, because validating a thumbnail decodes the JPEG.
+        blocking(move || {
+            let views = found.into_iter().map(|(position, offer, status)| {
+                let upload = upload_state(&status);
+                (position, (files_view(offer, status).into(), upload))
+            });
+            views.collect()
+        })
+        .await
     }
-    // Use a blocking thread, because validating a thumbnail decodes the JPEG.
-    blocking(move || {
-        let views = found.into_iter().map(|(position, offer, status)| {
-            let upload = upload_state(&status);
-            (position, (files_view(offer, status).into(), upload))
-        });
-        views.collect()
-    })
-    .await
 }
 
 fn files_view(offer: FileOffer, status: Status) -> FilesView {
@@ -106,7 +103,7 @@ fn thumbnail_view(thumbnail: &Thumbnail) -> Option<ThumbnailView> {
     })
 }
 
-pub(crate) fn transfer_view(status: Status) -> TransferView {
+pub(super) fn transfer_view(status: Status) -> TransferView {
     let (mut wait, mut failure) = (None, None);
     let state = match status.state {
         State::Offered => TransferState::Offered,

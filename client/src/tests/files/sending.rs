@@ -250,8 +250,8 @@ async fn only_a_small_jpeg_is_shown_as_a_thumbnail() {
                 height: 16,
             }),
         };
-        let groups = &sender.api().client.groups;
-        let sent = groups.send_outgoing(&sender.group, outgoing, SendOptions::default());
+        let group = sender.api().client.groups.get(&sender.group).unwrap();
+        let sent = group.files.send_outgoing(outgoing, SendOptions::default());
         let sent = sent.await.unwrap();
         let position = scene.recipient.arrival(&sent.id).await;
         let message = scene.recipient.message(position).await;

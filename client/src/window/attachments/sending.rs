@@ -6,8 +6,8 @@ use rand_core::{OsRng, RngCore as _};
 use sealpost_engine::transfer::{Item, Outgoing, SendOptions};
 
 use super::{Held, SEARCHED_FOLDER_BYTES_MAX, Source};
+use crate::context::Context;
 use crate::error::{Error, ErrorCode, write_error};
-use crate::groups::Groups;
 use crate::media::photo::{self, Locations};
 use crate::runtime::blocking;
 use crate::window::WindowSession;
@@ -65,9 +65,9 @@ impl WindowSession {
         let held = |id: &u32| self.state().attachments.get(*id);
         let sources: Vec<Held> = args.ids.iter().map(held).collect::<Result<_, _>>()?;
         let skips_unreadable = sources.iter().any(|held| held.skips_unreadable);
-        let (groups, keep_location) = (Arc::clone(&self.client.groups), args.keep_location);
+        let (context, keep_location) = (Arc::clone(&self.context), args.keep_location);
         let items = blocking(move || -> Result<Vec<Item>, Error> {
-            let item = |source: Source| source.into_item(&groups, keep_location, skips_unreadable);
+            let item = |source: Source| source.into_item(&context, keep_location, skips_unreadable);
             sources
                 .into_iter()
                 .map(Held::into_source)
@@ -97,7 +97,7 @@ impl WindowSession {
                 _ => None,
             };
             let item =
-                |source: Source| source.into_item(&client.groups, keep_location, skips_unreadable);
+                |source: Source| source.into_item(&client.context, keep_location, skips_unreadable);
             let items: Result<Vec<Item>, Error> = sources.into_iter().map(item).collect();
             (thumbnail, items)
         })
@@ -110,11 +110,8 @@ impl WindowSession {
             caption: caption.to_owned(),
             thumbnail,
         };
-        let sent = self
-            .client
-            .groups
-            .send_outgoing(&args.group, outgoing, options);
-        sent.await.map(drop)
+        let group = self.client.groups.get(&args.group)?;
+        group.files.send_outgoing(outgoing, options).await.map(drop)
     }
 }
 
@@ -128,7 +125,7 @@ impl Source {
 
     fn into_item(
         self,
-        groups: &Groups,
+        context: &Context,
         keep_location: bool,
         skips_unreadable: bool,
     ) -> Result<Item, Error> {
@@ -141,7 +138,7 @@ impl Source {
                 )
             }
             Self::Memory { name, bytes } => {
-                let mut spool = groups.new_spool()?;
+                let mut spool = context.new_spool()?;
                 let appended = match keep_location {
                     true => spool.append(&bytes),
                     false => spool.append(&photo::location::erased(&bytes)),
