@@ -52,14 +52,29 @@ macro_rules! methods {
 pub(crate) use methods;
 
 /// Declares the API. A `repeatable` command can safely be sent again if its answer was lost.
+///
+/// `[wait_for_inbox]` marks a command whose recipients or content depend on what waits in the group's
+/// inbox. Destroying doesn't wait, because the inbox may hold this device's removal by a thief.
 macro_rules! api {
     ($this:ident; $($repeatable:literal => {
-        $($(#[$doc:meta])* $name:ident($($arg:ident: $args:ty)?) -> $result:ty = $body:expr $(=> $json:path)?;)*
+        $($(#[$doc:meta])* $([$wait:ident])? $name:ident($($arg:ident: $args:ty)?) -> $result:ty = $body:expr $(=> $json:path)?;)*
     })*) => {
         methods! {
             /// The names of all commands of the API.
             METHODS of Session as $this;
             $($($(#[$doc])* $name($($arg: $args)?) -> $result = $body $(=> $json)?;)*)*
+        }
+
+        impl Session {
+            /// Like [`Self::call`], but a command that writes first waits for the group's inbox. The
+            /// window doesn't wait: it queues at once, and the engine holds the copies.
+            pub(crate) async fn call_caught_up(&self, method: &str, params: Value) -> Result<Value, Error> {
+                match (method, params.get("group").and_then(Value::as_str)) {
+                    $($($((stringify!($name), Some(group)) => self.client.groups.$wait(group).await?,)?)*)*
+                    _ => {}
+                }
+                self.call(method, params).await
+            }
         }
 
         /// Decodes a command's parameters and encodes them again. For fuzzing.
@@ -88,42 +103,7 @@ macro_rules! api {
     };
 }
 
-/// The commands whose recipients or content depend on what waits in the group's inbox. Destroying
-/// isn't among them, because the inbox may hold this device's removal by a thief.
-const WRITING_METHODS: &[&str] = &[
-    "send_message",
-    "send_files",
-    "reply_with_files",
-    "send_readable_files",
-    "resume_file",
-    "retry_message",
-    "react",
-    "edit_message",
-    "delete_for_everyone",
-    "set_timer",
-    "rename_group",
-    "accept_request",
-    "add_relay",
-    "prefer_relay",
-    "retire_relay",
-    "removal_preview",
-    "remove_member",
-    "remove_member_with",
-    "leave_group",
-];
-
 impl Session {
-    /// Like [`Self::call`], but a command that writes first waits for the group's inbox. The window
-    /// doesn't wait: it queues at once, and the engine holds the copies.
-    pub(crate) async fn call_caught_up(&self, method: &str, params: Value) -> Result<Value, Error> {
-        if WRITING_METHODS.contains(&method)
-            && let Some(group) = params.get("group").and_then(Value::as_str)
-        {
-            self.client.groups.wait_for_inbox(group).await?;
-        }
-        self.call(method, params).await
-    }
-
     /// Runs a command by its name. Opens the group that `params.group` names first.
     ///
     /// # Errors
@@ -165,7 +145,7 @@ api! {
         /// Fetches the messages that wait on the relay, for up to 30 s, without starting downloads or timers.
         prepare_to_write(args: InGroup) -> Freshness = this.client.groups.prepare_to_write(&args.group).await;
         /// Renames a group for every member.
-        rename_group(args: RenameGroup) -> () = this.client.groups.rename_group(args).await;
+        [wait_for_inbox] rename_group(args: RenameGroup) -> () = this.client.groups.rename_group(args).await;
         /// Changes the relay that this device uses for a group.
         set_group_relay(args: SetGroupRelay) -> () = this.client.set_group_relay(args).await;
         /// Checks and stores an access token for a group's private relay.
@@ -180,11 +160,11 @@ api! {
         /// Does the same as `group_relays`, but first probes the relays that aren't connected.
         check_relays(args: InGroup) -> GroupRelaysView = this.client.check_relays(&args.group).await;
         /// Tests a server and its access token, then adds it for every member.
-        add_relay(args: AddRelay) -> GroupRelayView = this.client.groups.add_relay(&args).await;
+        [wait_for_inbox] add_relay(args: AddRelay) -> GroupRelayView = this.client.groups.add_relay(&args).await;
         /// Makes every member try a server first. `relay` is its name, address or key.
-        prefer_relay(args: RelayIn) -> GroupRelayView = this.client.groups.prefer_relay(&args).await;
+        [wait_for_inbox] prefer_relay(args: RelayIn) -> GroupRelayView = this.client.groups.prefer_relay(&args).await;
         /// Retires a server, or the embedded relay, for every member.
-        retire_relay(args: RelayIn) -> GroupRelayView = this.client.retire_relay(args).await;
+        [wait_for_inbox] retire_relay(args: RelayIn) -> GroupRelayView = this.client.retire_relay(args).await;
         /// Lets this device connect to a listed relay whose address it can't check, or at the address in `relay`.
         approve_relay(args: RelayIn) -> GroupRelayView = this.client.groups.approve_relay(&args).await;
         /// Returns the latest changes to a group's relays, newest first.
@@ -195,7 +175,7 @@ api! {
         set_stand_in(args: SetStandIn) -> () = this.client.set_stand_in(args).await;
 
         /// Queues a text, and returns once it is on disk. `replyTo` is a position. Only a call with an `id` is safe to repeat.
-        send_message(args: SendMessage) -> SentMessage = this.client.groups.get(&args.group)?.conversation.send(args).await;
+        [wait_for_inbox] send_message(args: SendMessage) -> SentMessage = this.client.groups.get(&args.group)?.conversation.send(args).await;
         /// Returns the latest messages, or those before a position, oldest first.
         messages(args: ReadMessages) -> MessagePage = this.client.groups.get(&args.group)?.conversation.page(args).await => json::conversation_page;
         /// Returns the messages after a position, oldest first. Pass 0 to start at the beginning.
@@ -211,11 +191,11 @@ api! {
         /// Returns which device passed each message on as history, for up to 1,000 positions. Unknown ones are left out.
         provenance(args: ReadProvenance) -> Vec<Provenance> = this.client.groups.get(&args.group)?.conversation.provenance(args).await;
         /// Sets this device's reaction to a message, or removes it if `emoji` is absent.
-        react(args: React) -> () = this.client.groups.get(&args.group)?.conversation.react(args).await;
+        [wait_for_inbox] react(args: React) -> () = this.client.groups.get(&args.group)?.conversation.react(args).await;
         /// Replaces the text of a message that this device wrote, for all members.
-        edit_message(args: EditMessage) -> () = this.client.groups.get(&args.group)?.conversation.edit(args).await;
+        [wait_for_inbox] edit_message(args: EditMessage) -> () = this.client.groups.get(&args.group)?.conversation.edit(args).await;
         /// Sets how long every member keeps a group's future messages. Without `seconds`, they don't expire.
-        set_timer(args: SetTimer) -> () = this.client.groups.get(&args.group)?.conversation.set_timer(args).await;
+        [wait_for_inbox] set_timer(args: SetTimer) -> () = this.client.groups.get(&args.group)?.conversation.set_timer(args).await;
         /// Sets which receipts this device sends.
         set_receipts(args: SetReceipts) -> () = this.client.groups.set_receipts(args.receipts).await;
         /// Marks all messages up to a position as read.
@@ -238,11 +218,11 @@ api! {
         /// Appends up to 4 MiB to a temporary file that this session can pass to `send_files`. Choose 32 hex digits as `spool`.
         spool(args: SpoolPiece) -> () = this.append_to_spool(args).await;
         /// Queues files and folders, and returns before they are uploaded. Only a call with an `id` is safe to repeat.
-        send_files(args: SendFiles) -> SentFiles = this.client.groups.get(&args.group)?.files.send(args, SendOptions::default(), this.spools.clone()).await;
+        [wait_for_inbox] send_files(args: SendFiles) -> SentFiles = this.client.groups.get(&args.group)?.files.send(args, SendOptions::default(), this.spools.clone()).await;
         /// Does the same as `send_files`, as a reply to the message at the position `replyTo`.
-        reply_with_files(args: ReplyWithFiles) -> SentFiles = this.client.groups.get(&args.files.group)?.files.send(args.files, SendOptions::new(Some(args.reply_to)), this.spools.clone()).await;
+        [wait_for_inbox] reply_with_files(args: ReplyWithFiles) -> SentFiles = this.client.groups.get(&args.files.group)?.files.send(args.files, SendOptions::new(Some(args.reply_to)), this.spools.clone()).await;
         /// Does the same as `send_files`, but leaves out what can't be read or has no Unicode name.
-        send_readable_files(args: SendReadableFiles) -> SentFiles = this.client.groups.get(&args.files.group)?.files.send(args.files, SendOptions::new(args.reply_to).skipping_unreadable(true), this.spools.clone()).await;
+        [wait_for_inbox] send_readable_files(args: SendReadableFiles) -> SentFiles = this.client.groups.get(&args.files.group)?.files.send(args.files, SendOptions::new(args.reply_to).skipping_unreadable(true), this.spools.clone()).await;
         /// Names what a transfer's sender left out, and what its last save changed.
         file_changes(args: MessageIn) -> FileChanges = this.client.groups.get(&args.group)?.files.changes(args.position).await;
         /// Returns the latest messages with files, or those before a position, newest first.
@@ -266,7 +246,7 @@ api! {
         /// Pauses a transfer until `resume_file`.
         pause_file(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.pause(args.position).await?);
         /// Continues a paused transfer, or retries a failed one.
-        resume_file(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.resume(args.position).await?);
+        [wait_for_inbox] resume_file(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.resume(args.position).await?);
         /// Cancels a download or a save. If this device sent the transfer, it is deleted on the relay.
         cancel_file(args: MessageIn) -> () = Ok(this.client.groups.transfers(&args.group)?.cancel(args.position).await?);
         /// Cancels a download or a save, but never deletes the transfer on the relay.
@@ -293,7 +273,7 @@ api! {
         /// Returns whether each other member, and each own phone that sees the group, has forward secrecy with this computer.
         protection(args: InGroup) -> Vec<DeviceProtection> = this.client.protection(&args.group).await;
         /// Reports which relays a member's removal would drop, and whom that would cut off.
-        removal_preview(args: MemberIn) -> RemovalPreview = this.client.removal_preview(&args).await;
+        [wait_for_inbox] removal_preview(args: MemberIn) -> RemovalPreview = this.client.removal_preview(&args).await;
         /// Reports a recent admission that could be lost if this device left the group now.
         leaving_warning(args: InGroup) -> LeavingWarning = this.client.groups.leaving_warning(args).await;
         /// Opens an invitation, unless one is open. The group's state then has it, and the requests to join.
@@ -395,19 +375,19 @@ api! {
         /// Removes a group from the list if this device isn't a member and the group has no messages.
         discard_group(args: InGroup) -> () = this.client.groups.discard(&args.group).await;
         /// Deletes a message that this device wrote, for all members.
-        delete_for_everyone(args: MessageIn) -> () = this.client.groups.get(&args.group)?.conversation.delete_for_everyone(args.position).await;
+        [wait_for_inbox] delete_for_everyone(args: MessageIn) -> () = this.client.groups.get(&args.group)?.conversation.delete_for_everyone(args.position).await;
         /// Deletes all messages of a group on this device.
         clear_history(args: InGroup) -> () = this.client.groups.clear_history(&args.group).await;
         /// Admits a device that asked to join, and passes on the earlier messages that `history` selects.
-        accept_request(args: AcceptRequest) -> Accepted = this.client.groups.get(&args.group)?.invitations.accept(args).await;
+        [wait_for_inbox] accept_request(args: AcceptRequest) -> Accepted = this.client.groups.get(&args.group)?.invitations.accept(args).await;
         /// Declines a request to join.
         dismiss_request(args: JoinRequestIn) -> () = this.client.groups.get(&args.group)?.invitations.dismiss(&args.request).await;
         /// Removes a member, and drops its relay and the servers that it added.
-        remove_member(args: MemberIn) -> () = this.client.remove_member_with(RemoveMember::new(args.group, args.member)).await;
+        [wait_for_inbox] remove_member(args: MemberIn) -> () = this.client.remove_member_with(RemoveMember::new(args.group, args.member)).await;
         /// Does the same as `remove_member`, but can keep those servers, or start the embedded relay first.
-        remove_member_with(args: RemoveMember) -> () = this.client.remove_member_with(args).await;
+        [wait_for_inbox] remove_member_with(args: RemoveMember) -> () = this.client.remove_member_with(args).await;
         /// Leaves a group.
-        leave_group(args: InGroup) -> () = this.client.groups.leave_group(args).await;
+        [wait_for_inbox] leave_group(args: InGroup) -> () = this.client.groups.leave_group(args).await;
         /// Ends a group for all its members.
         destroy_group(args: InGroup) -> () = this.client.groups.destroy_group(args).await;
         /// Finishes leaving or destroying a group without waiting for the relay, so the others may not be notified.
@@ -417,7 +397,7 @@ api! {
         /// Sets the databases of damaged groups aside, and continues without them.
         retire_damaged_groups() -> () = this.client.groups.retire_damaged().await;
         /// Resends the message with the Message ID `id` to the recipients for whom it failed.
-        retry_message(args: RetryMessage) -> () = this.client.groups.get(&args.group)?.conversation.retry(args).await;
+        [wait_for_inbox] retry_message(args: RetryMessage) -> () = this.client.groups.get(&args.group)?.conversation.retry(args).await;
         /// Dismisses a delivery issue, and returns whether it existed.
         dismiss_issue(args: IssueIn) -> bool = this.client.groups.dismiss_issues(&args.group, Some(args.issue)).await;
 

@@ -74,6 +74,7 @@ pub(super) fn methods() -> Vec<Method> {
         } else if let Some(text) = line.strip_prefix("/// ") {
             comment.push(text);
         } else if !comment.is_empty() {
+            let line = line.trim_start_matches("[wait_for_inbox] ");
             let (name, rest) = line.split_once('(').unwrap();
             let (parameters, rest) = rest.split_once(") -> ").unwrap();
             methods.push(Method {
