@@ -12,6 +12,7 @@
 //! - A new exchange replaces a text in its direction, but never unfinished files.
 //! - Accepted files need no key of the profile, so they outlast a lock. Nothing shows them meanwhile.
 
+pub(crate) mod exchange;
 mod files;
 mod invitation;
 mod link;
@@ -22,7 +23,6 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
 
-use sealpost_engine::clock::Clock;
 use sealpost_engine::core::hand_over::{Parcel, Stage};
 use sealpost_engine::core::wormhole::timing::CODE_LIFE_MS;
 use sealpost_engine::transfer::by_code::{Exchange, FileStage, Server, Status};
@@ -30,6 +30,7 @@ use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 use zeroize::Zeroizing;
 
+use self::exchange::CodeRequest;
 pub use self::link::read_code_link;
 use crate::context::{self, Context};
 use crate::error::{Error, ErrorCode};
@@ -213,7 +214,7 @@ impl Codes {
         place: Place,
         window: Option<OfWindow>,
         until_ms: u64,
-        begin: impl FnOnce(Server, Option<u64>, Arc<dyn Clock>) -> Exchange,
+        request: CodeRequest,
     ) -> WaitedFor {
         let Place {
             server,
@@ -221,7 +222,7 @@ impl Codes {
             is_here,
         } = place;
         let life_ms = until_ms.saturating_sub(self.context.now_ms());
-        let exchange = begin(server, Some(life_ms), Arc::clone(&self.context.setup.clock));
+        let exchange = request.begin(server, life_ms, Arc::clone(&self.context.setup.clock));
         let status = exchange.watch();
         let hold = watch::Sender::new(());
         let one = HandedOver {

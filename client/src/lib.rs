@@ -69,3 +69,13 @@ pub mod fuzzing {
     pub use crate::media::photo::location::patches as location_patches;
     pub use crate::rpc::fuzzing::{answer_without_running, call_answered_by};
 }
+
+/// Items that only Sealpost's own crates use. They are outside the promise of compatibility and can
+/// change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use sealpost_engine::core::wormhole::timing::CODE_LIFE_MS;
+    pub use sealpost_engine::transfer::by_code::Server as CodeServer;
+
+    pub use crate::codes::exchange::{CodeExchange, CodeProgress, CodeRequest};
+}

@@ -4,10 +4,12 @@
 //! another. What a relay calls itself proves nothing, and need not: at a wrong one nobody knows
 //! the code.
 
+use sealpost_client::Error;
 use sealpost_engine::link::RelayUrl;
+use sealpost_engine::probe_web_url;
+use sealpost_protocol::invitation::Invitation;
 use serde_json::{Value, json};
 
-use super::hand_over::read_url;
 use crate::failure::{Exit, Failure};
 use crate::input::Lines;
 use crate::interrupt::interrupted;
@@ -57,6 +59,18 @@ pub(super) async fn choose(
         chosen = ask => chosen,
         () = interrupted() => Err(needed()),
     }
+}
+
+/// Where an invitation's code is made: at `web`, or else at the web port of its relay.
+pub(super) async fn of_invitation(link: &str, web: Option<&str>) -> Result<RelayUrl, Failure> {
+    match (web, Invitation::parse(link).map_err(Error::from)?.relay) {
+        (None, Some(relay)) => Ok(probe_web_url(&relay).await.map_err(Error::from)?),
+        _ => read_url(web.unwrap_or_default()),
+    }
+}
+
+pub(super) fn read_url(typed: &str) -> Result<RelayUrl, Failure> {
+    Ok(RelayUrl::read_typed(typed).map_err(Error::from)?)
 }
 
 fn question(candidates: &[Candidate]) -> String {

@@ -5,21 +5,14 @@
 mod files;
 mod server;
 
-use std::sync::Arc;
-
+use sealpost_client::internal::{CODE_LIFE_MS, CodeExchange, CodeProgress, CodeRequest};
 use sealpost_client::view::CodeFiles;
-use sealpost_client::{Error, read_code_link};
-use sealpost_engine::clock::SystemClock;
-use sealpost_engine::core::hand_over::{Contents, HandOverEnd, Parcel, Stage};
-use sealpost_engine::core::wormhole::timing::CODE_LIFE_MS;
-use sealpost_engine::link::{LinkFailure, RelayUrl};
-use sealpost_engine::probe_web_url;
-use sealpost_engine::transfer::by_code::{Exchange, Server, Status};
-use sealpost_protocol::invitation::Invitation;
+use sealpost_client::{Error, ErrorCode, read_code_link};
 use sealpost_protocol::wormhole::WormholeCode;
 use sealpost_protocol::wormhole::code::{CodeError, TypedCode};
 use zeroize::Zeroizing;
 
+use super::code_relay;
 use crate::arguments::{AtServer, Join, WormholeReceive, WormholeSend};
 use crate::failure::{Exit, Failure};
 use crate::input::{self, Lines};
@@ -31,15 +24,13 @@ use crate::report::Report;
 
 /// A hand-over, and what has been printed of it.
 pub(super) struct HandOver {
-    exchange: Exchange,
-    server: Server,
+    exchange: CodeExchange,
     output: Output,
     role: Role,
     is_code_printed: bool,
     is_contact_printed: bool,
     printed_files: Option<CodeFiles>,
     progress: Progress,
-    trouble: Option<LinkFailure>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -53,12 +44,12 @@ enum Role {
 /// `wormhole send`.
 pub(super) async fn send(args: &WormholeSend, output: Output) -> Result<(), Failure> {
     let server = server::named(&args.server)?;
-    let (life_ms, clock) = (Some(life_ms(&args.server)), Arc::new(SystemClock));
-    let exchange = match &args.text {
-        Some(text) => Exchange::give(read_text(text)?, server.mailbox().clone(), life_ms, clock),
-        None => Exchange::send(files::scan(args)?, server.clone(), life_ms, clock),
+    let request = match &args.text {
+        Some(text) => CodeRequest::text(input::exact(text)?)?,
+        None => files::scan(args)?,
     };
-    let hand_over = HandOver::new(exchange, server, Role::Sender, output);
+    let exchange = CodeExchange::begin(request, server, life_ms(&args.server));
+    let hand_over = HandOver::new(exchange, Role::Sender, output);
     hand_over.run(HandOver::finish).await?;
     output.print(Report::WormholeReceived)
 }
@@ -76,20 +67,14 @@ pub(super) async fn receive(args: &WormholeReceive, output: Output) -> Result<()
         Some(link) => server::of_link(link, &args.server, &mut lines, output).await?,
         None => server::named(&args.server)?,
     };
-    let (life_ms, clock) = (Some(life_ms(&args.server)), Arc::new(SystemClock));
-    let exchange = match destination {
-        Some(_) => Exchange::receive(code, server.clone(), life_ms, clock),
-        None => Exchange::take(
-            Contents::Text,
-            code,
-            server.mailbox().clone(),
-            life_ms,
-            clock,
-        ),
+    let request = match destination {
+        Some(_) => CodeRequest::TakeAny(code),
+        None => CodeRequest::TakeText(code),
     };
+    let exchange = CodeExchange::begin(request, server, life_ms(&args.server));
     let work = async |this: &mut HandOver| {
-        if let Some(parcel) = this.arrival().await? {
-            let text = parcel.text().to_owned();
+        if let Some(text) = this.arrival().await? {
+            let text = text.to_string();
             output.print(Report::WormholeText { text })?;
             this.exchange.keep();
         } else if let Some(destination) = destination {
@@ -100,7 +85,7 @@ pub(super) async fn receive(args: &WormholeReceive, output: Output) -> Result<()
         }
         this.finish().await
     };
-    let hand_over = HandOver::new(exchange, server, Role::Recipient, output);
+    let hand_over = HandOver::new(exchange, Role::Recipient, output);
     hand_over.run(work).await
 }
 
@@ -112,27 +97,20 @@ pub(super) async fn take_invitation(
     lines: &mut Option<Lines>,
 ) -> Result<Zeroizing<String>, Failure> {
     let code = understood(WormholeCode::read_typed(typed), cli.output)?;
-    let url = args.web.as_deref().map(read_url).transpose()?;
+    let url = args.web.as_deref().map(code_relay::read_url).transpose()?;
     // A code is valid once, so it isn't tried before the profile is known to open.
     cli.api().await?;
     let url = match url {
         Some(url) => url,
-        None => super::code_relay::choose((!args.yes).then_some(lines), cli.output).await?,
+        None => code_relay::choose((!args.yes).then_some(lines), cli.output).await?,
     };
-    let exchange = Exchange::take(
-        Contents::Invitation,
-        code,
-        url.clone(),
-        Some(CODE_LIFE_MS),
-        Arc::new(SystemClock),
-    );
+    let exchange = CodeExchange::begin(CodeRequest::TakeInvitation(code), url.into(), CODE_LIFE_MS);
     let work = async |this: &mut HandOver| {
-        let parcel = this.arrival().await?;
-        let link = Zeroizing::new(parcel.as_ref().map_or("", Parcel::text).to_owned());
+        let link = this.arrival().await?.unwrap_or_default();
         this.exchange.keep();
         this.finish().await.map(|()| link)
     };
-    let hand_over = HandOver::new(exchange, url.into(), Role::Joiner, cli.output);
+    let hand_over = HandOver::new(exchange, Role::Joiner, cli.output);
     hand_over.run(work).await
 }
 
@@ -148,18 +126,6 @@ pub(super) fn understood(
         })?;
     }
     Ok(typed.code)
-}
-
-pub(super) fn read_url(typed: &str) -> Result<RelayUrl, Failure> {
-    Ok(RelayUrl::read_typed(typed).map_err(Error::from)?)
-}
-
-fn read_text(argument: &str) -> Result<Parcel, Failure> {
-    let text = Parcel::Text(Zeroizing::new(input::exact(argument)?));
-    match text.is_too_large() {
-        true => Err(Error::from(HandOverEnd::TooLarge).into()),
-        false => Ok(text),
-    }
 }
 
 /// A wrong command line, which the text `id` explains.
@@ -180,14 +146,9 @@ impl HandOver {
         web: Option<&str>,
         output: Output,
     ) -> Result<Self, Failure> {
-        let url = match (web, Invitation::parse(link).map_err(Error::from)?.relay) {
-            (None, Some(relay)) => probe_web_url(&relay).await.map_err(Error::from)?,
-            _ => read_url(web.unwrap_or_default())?,
-        };
-        let parcel = Parcel::Invitation(Zeroizing::new(link.to_owned()));
-        let clock = Arc::new(SystemClock);
-        let exchange = Exchange::give(parcel, url.clone(), Some(CODE_LIFE_MS), clock);
-        Ok(Self::new(exchange, url.into(), Role::Inviter, output))
+        let server = code_relay::of_invitation(link, web).await?.into();
+        let exchange = CodeExchange::begin(CodeRequest::invitation(link), server, CODE_LIFE_MS);
+        Ok(Self::new(exchange, Role::Inviter, output))
     }
 
     /// Follows an invitation's code to its end, which leaves the invitation valid. Never returns
@@ -198,7 +159,7 @@ impl HandOver {
         };
         match this.finish().await {
             Ok(()) => this.output.print(Report::CodeUsed)?,
-            Err(failure) if this.exchange.status().standing.end().is_some() => {
+            Err(failure) if this.exchange.is_over() => {
                 this.output.warn(&failure, "link-still-valid")
             }
             Err(failure) => return Err(failure),
@@ -214,17 +175,15 @@ impl HandOver {
         self.exchange.close().await;
     }
 
-    const fn new(exchange: Exchange, server: Server, role: Role, output: Output) -> Self {
+    const fn new(exchange: CodeExchange, role: Role, output: Output) -> Self {
         Self {
             exchange,
-            server,
             output,
             role,
             is_code_printed: false,
             is_contact_printed: false,
             printed_files: None,
             progress: Progress::at(output, None),
-            trouble: None,
         }
     }
 
@@ -241,74 +200,56 @@ impl HandOver {
             () = terminal_closed(), if ends_command => None,
         };
         self.close().await;
-        outcome.ok_or_else(|| Error::from(HandOverEnd::Cancelled))?
+        outcome.ok_or_else(|| Error::new(ErrorCode::CodeCancelled))?
     }
 
     /// Waits for what the other side gives. Returns `None` for an offer of files.
-    async fn arrival(&mut self) -> Result<Option<Parcel>, Failure> {
+    async fn arrival(&mut self) -> Result<Option<Zeroizing<String>>, Failure> {
         loop {
             let status = self.next().await?;
-            if status.standing.arrived.is_some() || status.files.is_some() {
-                return Ok(status.standing.arrived);
+            if status.arrived.is_some() || status.files.is_some() {
+                return Ok(status.arrived);
             }
         }
     }
 
     /// Waits for the end. Cancel safe.
     async fn finish(&mut self) -> Result<(), Failure> {
-        while self.next().await?.standing.end().is_none() {}
+        while !self.next().await?.is_over {}
         Ok(())
     }
 
     /// Prints and returns the next status, or fails if the exchange has failed. Cancel safe.
-    async fn next(&mut self) -> Result<Status, Failure> {
-        let status = self.exchange.changed().await;
-        let status = status.ok_or_else(|| Error::from(HandOverEnd::Cancelled))?;
+    async fn next(&mut self) -> Result<CodeProgress, Failure> {
+        let mut status = self.exchange.changed().await?;
         self.print(&status)?;
-        if let Some(failure) = status.standing.relay_failure() {
-            return Err(self.unreached(failure));
+        let gives = matches!(self.role, Role::Inviter | Role::Sender);
+        match (status.relay_failure.take(), status.failure.take()) {
+            (Some(error), _) => Err(error.into()),
+            (None, Some(error)) => Err(Failure::from(error).with("gives", gives)),
+            (None, None) => Ok(status),
         }
-        match Error::of_exchange(&status) {
-            Some(error) => Err(Failure::from(error).with("gives", self.gives())),
-            None => Ok(status),
-        }
     }
 
-    fn gives(&self) -> bool {
-        matches!(self.role, Role::Inviter | Role::Sender)
-    }
-
-    fn unreached(&self, failure: LinkFailure) -> Failure {
-        let error = Error::from(failure);
-        error.at_web_port(self.server.mailbox()).into()
-    }
-
-    fn print(&mut self, status: &Status) -> Result<(), Failure> {
-        let standing = &status.standing;
-        if standing.stage == Stage::Passing
-            && !std::mem::replace(&mut self.is_contact_printed, true)
-        {
+    fn print(&mut self, status: &CodeProgress) -> Result<(), Failure> {
+        if status.is_passing && !std::mem::replace(&mut self.is_contact_printed, true) {
             self.output.print(Report::WormholeConfirmed)?;
         }
-        if let Some(files) = CodeFiles::of(status, self.gives()) {
-            self.print_files(&files)?;
+        if let Some(files) = &status.files {
+            self.print_files(files)?;
         }
-        if let Some(code) = &standing.code
-            && self.gives()
+        if let Some(code) = &status.code
             && !std::mem::replace(&mut self.is_code_printed, true)
         {
             self.output.print(Report::WormholeCode {
-                code: code.to_text().to_string(),
+                code: code.to_string(),
             })?;
             if self.role == Role::Sender && !self.output.json {
-                print_status(&server::instructions(&code.to_text(), &self.server));
+                print_status(&server::instructions(code, self.exchange.server()));
             }
         }
-        if std::mem::replace(&mut self.trouble, standing.trouble) != standing.trouble
-            && let Some(trouble) = standing.trouble
-            && standing.end().is_none()
-        {
-            self.output.warn(&self.unreached(trouble), "plain");
+        if let Some(trouble) = status.new_trouble.clone() {
+            self.output.warn(&trouble.into(), "plain");
         }
         Ok(())
     }

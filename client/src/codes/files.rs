@@ -2,9 +2,10 @@
 
 use std::path::PathBuf;
 
-use sealpost_engine::transfer::by_code::{Exchange, Payload};
-use sealpost_engine::transfer::{Destination, Item};
+use sealpost_engine::transfer::Item;
+use sealpost_engine::transfer::by_code::Payload;
 
+use super::exchange::{CodeRequest, into_folder};
 use super::{Codes, Which, is_offer_open};
 use crate::error::{Error, ErrorCode, destination_not_unicode};
 use crate::groups::absolute;
@@ -32,14 +33,13 @@ impl Codes {
     ) -> Result<(), Error> {
         let payload = blocking(move || Payload::scan(items, skips_unreadable)).await??;
         self.context.opened_data()?;
-        let begin = |server, life_ms, clock| Exchange::send(payload, server, life_ms, clock);
-        self.offer(relay, begin).await
+        self.offer(relay, CodeRequest::Offer(payload.into())).await
     }
 
     /// Waits for a text or an offer of files. Fails with `closed` while the app is locked.
     pub(crate) async fn receive_any(&self, args: TakeCode) -> Result<ReceivedByCode, Error> {
         self.context.opened_data()?;
-        self.receive(&args, Exchange::receive).await
+        self.receive(&args, CodeRequest::TakeAny).await
     }
 
     /// Accepts the open offer, and starts to save it in `folder`.
@@ -58,11 +58,7 @@ impl Codes {
             let end = Error::of_exchange(&status);
             return Err(end.unwrap_or_else(|| ErrorCode::CodeCancelled.into()));
         }
-        exchange.accept(Destination {
-            folder,
-            name: None,
-            replace: false,
-        });
+        exchange.accept(into_folder(folder));
         Ok(())
     }
 

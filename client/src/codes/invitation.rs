@@ -1,17 +1,15 @@
 //! Sends and receives a group invitation through a short code.
 
-use sealpost_engine::core::hand_over::{Contents, Parcel};
 use sealpost_engine::discovery::FoundRelay;
 use sealpost_engine::link::RelayUrl;
 use sealpost_engine::net;
-use sealpost_engine::transfer::by_code::{Exchange, Server};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::invitation::Invitation;
 use sealpost_protocol::wormhole::WormholeCode;
 use sealpost_protocol::wormhole::code::{self, CodeError};
 use zeroize::Zeroizing;
 
-use super::{Codes, OfWindow, Place, Which};
+use super::{CodeRequest, Codes, OfWindow, Place, Which};
 use crate::error::{Error, ErrorCode};
 use crate::view::{CodeReading, StartCode, TakeCode, TakenInvitation};
 
@@ -47,15 +45,12 @@ impl Codes {
                 .ok_or(ErrorCode::RelayAddressInvalid)?,
         };
         let until_ms = window.closes_at_ms().min(self.expiry_ms());
-        let parcel = Parcel::Invitation(link.clone());
-        let begin = |server: Server, life_ms, clock| {
-            Exchange::give(parcel, server.mailbox().clone(), life_ms, clock)
-        };
+        let request = CodeRequest::invitation(&link);
         let of = OfWindow {
             group: args.group,
             invitation: link,
         };
-        self.hand_over(Which::Given, place, Some(of), until_ms, begin);
+        self.hand_over(Which::Given, place, Some(of), until_ms, request);
         // It may have closed meanwhile, and said so before there was a code to end.
         if self.end_stale_invitation() {
             return Err(ErrorCode::PairingClosed.into());
@@ -82,12 +77,10 @@ impl Codes {
     pub(crate) async fn take_code(&self, args: TakeCode) -> Result<TakenInvitation, Error> {
         let typed = WormholeCode::read_typed(&args.code)?;
         let url = RelayUrl::read_typed(&args.relay)?;
-        let place = Place::remote(url.clone());
         let host = url.host().to_owned();
-        let begin = |_, life_ms, clock| {
-            Exchange::take(Contents::Invitation, typed.code, url, life_ms, clock)
-        };
-        let waited_for = self.hand_over(Which::Taken, place, None, self.expiry_ms(), begin);
+        let place = Place::remote(url);
+        let request = CodeRequest::TakeInvitation(typed.code);
+        let waited_for = self.hand_over(Which::Taken, place, None, self.expiry_ms(), request);
         let parcel = self.arrival(Which::Taken, &waited_for).await?;
         let parcel = parcel.ok_or(ErrorCode::CodeUnusable)?;
         self.confirm_taken(Which::Taken, &waited_for).await?;

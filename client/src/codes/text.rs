@@ -3,15 +3,9 @@
 //! The text is never stored. A received text is acknowledged only after it has been shown. Files
 //! start in the same way, through [`Codes::offer`] and [`Codes::receive`].
 
-use std::sync::Arc;
-
-use sealpost_engine::clock::Clock;
-use sealpost_engine::core::hand_over::{Contents, Parcel};
-use sealpost_engine::transfer::by_code::{Exchange, Server};
 use sealpost_protocol::wormhole::WormholeCode;
-use zeroize::Zeroizing;
 
-use super::{Codes, WaitedFor, Which, link, read_place};
+use super::{CodeRequest, Codes, WaitedFor, Which, link, read_place};
 use crate::error::{Error, ErrorCode};
 use crate::view::{ReceivedByCode, ReceivedText, SendText, TakeCode};
 
@@ -28,14 +22,8 @@ impl Codes {
         if args.text.is_empty() {
             return Err(ErrorCode::MessageEmpty.into());
         }
-        let parcel = Parcel::Text(Zeroizing::new(args.text.clone()));
-        if parcel.is_too_large() {
-            return Err(ErrorCode::CodeTextTooLarge.into());
-        }
-        let begin = |server: Server, life_ms, clock| {
-            Exchange::give(parcel, server.mailbox().clone(), life_ms, clock)
-        };
-        self.offer(args.relay.as_deref(), begin).await
+        let request = CodeRequest::text(args.text.clone())?;
+        self.offer(args.relay.as_deref(), request).await
     }
 
     /// Starts to send at `relay`, or else at the relay on this computer.
@@ -47,7 +35,7 @@ impl Codes {
     pub(super) async fn offer(
         &self,
         relay: Option<&str>,
-        begin: impl FnOnce(Server, Option<u64>, Arc<dyn Clock>) -> Exchange,
+        request: CodeRequest,
     ) -> Result<(), Error> {
         let _lifecycle = self.context.lifecycle.lock().await;
         self.check_ready(Which::TextGiven)?;
@@ -58,22 +46,17 @@ impl Codes {
                 self.code_place_here()?
             }
         };
-        self.hand_over(Which::TextGiven, place, None, self.expiry_ms(), begin);
+        self.hand_over(Which::TextGiven, place, None, self.expiry_ms(), request);
         Ok(())
     }
 
     /// Like [`Self::receive`], but refuses files.
     pub(crate) async fn receive_text(&self, args: TakeCode) -> Result<ReceivedText, Error> {
-        let begin = |code, server: Server, life_ms, clock| {
-            Exchange::take(
-                Contents::Text,
-                code,
-                server.mailbox().clone(),
-                life_ms,
-                clock,
-            )
-        };
-        let text = self.receive(&args, begin).await?.text.take();
+        let text = self
+            .receive(&args, CodeRequest::TakeText)
+            .await?
+            .text
+            .take();
         let text = text.ok_or(ErrorCode::CodeNotAText)?;
         Ok(ReceivedText { text })
     }
@@ -87,7 +70,7 @@ impl Codes {
     pub(super) async fn receive(
         &self,
         args: &TakeCode,
-        begin: impl FnOnce(WormholeCode, Server, Option<u64>, Arc<dyn Clock>) -> Exchange,
+        request: fn(WormholeCode) -> CodeRequest,
     ) -> Result<ReceivedByCode, Error> {
         let code = link::read_code(&args.code)?;
         let waited_for = {
@@ -97,8 +80,13 @@ impl Codes {
                 typed => read_place(typed)?,
             };
             self.check_ready(Which::TextTaken)?;
-            let begin = |server, life_ms, clock| begin(code, server, life_ms, clock);
-            self.hand_over(Which::TextTaken, place, None, self.expiry_ms(), begin)
+            self.hand_over(
+                Which::TextTaken,
+                place,
+                None,
+                self.expiry_ms(),
+                request(code),
+            )
         };
         let parcel = self.arrival(Which::TextTaken, &waited_for).await?;
         let text = parcel.map(|parcel| parcel.text().to_owned());

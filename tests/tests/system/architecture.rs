@@ -116,11 +116,8 @@ impl CrateRule {
 
 /// The only files of a front end that may use the engine: commands that need no profile, and the
 /// test that goes through the engine's errors.
-const ENGINE_USERS: [&str; 6] = [
+const ENGINE_USERS: [&str; 3] = [
     "cli/src/command/code_relay.rs",
-    "cli/src/command/hand_over.rs",
-    "cli/src/command/hand_over/files.rs",
-    "cli/src/command/hand_over/server.rs",
     "cli/src/command/relays.rs",
     "cli/src/tests/failures.rs",
 ];

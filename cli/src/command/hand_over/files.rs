@@ -3,10 +3,9 @@
 use std::io::{self, IsTerminal as _};
 use std::path::{Path, PathBuf};
 
+use sealpost_client::internal::CodeRequest;
 use sealpost_client::view::{CodeFiles, TransferState};
 use sealpost_client::{Error, ErrorCode};
-use sealpost_engine::transfer::by_code::Payload;
-use sealpost_engine::transfer::{Destination, Item};
 
 use super::{HandOver, usage};
 use crate::arguments::{WormholeReceive, WormholeSend, is_stream};
@@ -20,10 +19,12 @@ use crate::report::Report;
 const ACCEPT: Question = Question::new("files");
 
 /// Lists the files to send. Blocks.
-pub(super) fn scan(args: &WormholeSend) -> Result<Payload, Failure> {
-    let item = |path: &PathBuf| resolve(not_a_stream(path)?).map(Item::unpatched);
-    let items = args.file.iter().map(item).collect::<Result<_, _>>()?;
-    Ok(Payload::scan(items, args.skip_unreadable).map_err(Error::from)?)
+pub(super) fn scan(args: &WormholeSend) -> Result<CodeRequest, Failure> {
+    let paths = args.file.iter().map(|path| resolve(not_a_stream(path)?));
+    Ok(CodeRequest::files(
+        paths.collect::<Result<_, _>>()?,
+        args.skip_unreadable,
+    )?)
 }
 
 /// Whether an offer of files is considered at all. A script that expects a text is never asked,
@@ -34,7 +35,7 @@ pub(super) fn are_wanted(args: &WormholeReceive, output: Output) -> bool {
 }
 
 /// Where files are saved. Call it before the code is tried, since that works only once.
-pub(super) fn destination(args: &WormholeReceive) -> Result<Destination, Failure> {
+pub(super) fn destination(args: &WormholeReceive) -> Result<PathBuf, Failure> {
     let unusable =
         |error: io::Error| Failure::from(Error::new(ErrorCode::FileNotSaved)).with_system(&error);
     let folder = not_a_stream(args.to.as_deref().unwrap_or(Path::new(".")))?;
@@ -42,11 +43,7 @@ pub(super) fn destination(args: &WormholeReceive) -> Result<Destination, Failure
     if folder.ancestors().any(Path::is_file) {
         return Err(unusable(io::ErrorKind::NotADirectory.into()));
     }
-    Ok(Destination {
-        folder,
-        name: None,
-        replace: false,
-    })
+    Ok(folder)
 }
 
 fn not_a_stream(path: &Path) -> Result<&Path, Failure> {

@@ -1,8 +1,8 @@
 //! Which server a code is used at. The public one is used only if the user has chosen it.
 
 use sealpost_client::Error;
+use sealpost_client::internal::CodeServer as Server;
 use sealpost_client::view::CodeLink;
-use sealpost_engine::transfer::by_code::Server;
 use serde_json::json;
 
 use super::usage;
