@@ -8,7 +8,6 @@
 pub(crate) mod json;
 pub(crate) mod session;
 
-use sealpost_engine::transfer::SendOptions;
 use serde_json::Value;
 
 use self::json::{decode, encode};
@@ -21,10 +20,13 @@ use crate::view::*;
 /// after `=>` adds fields to the JSON of the result; see `api/json.rs`.
 macro_rules! methods {
     ($(#[$list_doc:meta])* $list:ident of $target:ty as $this:ident;
-     $($(#[$doc:meta])* $name:ident($($arg:ident: $args:ty)?) -> $result:ty = $body:expr $(=> $json:path)?;)*) => {
+     $($(#[$section:meta])* {
+        $($(#[$doc:meta])* $name:ident($($arg:ident: $args:ty)?) -> $result:ty = $body:expr $(=> $json:path)?;)*
+    })*) => {
         $(#[$list_doc])*
-        pub const $list: &[&str] = &[$(stringify!($name)),*];
+        pub const $list: &[&str] = &[$($(stringify!($name),)*)*];
 
+        $($(#[$section])*
         #[expect(clippy::allow_attributes, reason = "only some rows need it")]
         #[allow(clippy::unused_async, clippy::unit_arg, reason = "all commands have one signature")]
         impl $target {
@@ -33,16 +35,19 @@ macro_rules! methods {
                 let $this = self;
                 $body
             })*
+        })*
 
+        #[expect(clippy::allow_attributes, reason = "only some tables need it")]
+        impl $target {
             async fn dispatch(&self, method: &str, params: Value) -> Result<Value, Error> {
                 #[allow(unused_variables, reason = "only rows with `=>` use it")]
                 let source = $crate::api::json::Source::new(self, &params);
                 match method {
-                    $(stringify!($name) => {
+                    $($(stringify!($name) => {
                         let result = Box::pin(self.$name($($crate::api::json::decode::<$args>(params)?)?)).await?;
                         $(let result = Box::pin($json(&source, result)).await?;)?
                         $crate::api::json::encode(result)
-                    })*
+                    })*)*
                     _ => Err(Error::new($crate::error::ErrorCode::InvalidRequest).with_reason("method")),
                 }
             }
@@ -56,13 +61,13 @@ pub(crate) use methods;
 /// `[wait_for_inbox]` marks a command whose recipients or content depend on what waits in the group's
 /// inbox. Destroying doesn't wait, because the inbox may hold this device's removal by a thief.
 macro_rules! api {
-    ($this:ident; $($repeatable:literal => {
+    ($this:ident; $($(#[$section:meta])* $($repeatable:literal => {
         $($(#[$doc:meta])* $([$wait:ident])? $name:ident($($arg:ident: $args:ty)?) -> $result:ty = $body:expr $(=> $json:path)?;)*
-    })*) => {
+    })+;)*) => {
         methods! {
             /// The names of all commands of the API.
             METHODS of Session as $this;
-            $($($(#[$doc])* $name($($arg: $args)?) -> $result = $body $(=> $json)?;)*)*
+            $($(#[$section])* { $($($(#[$doc])* $name($($arg: $args)?) -> $result = $body $(=> $json)?;)*)* })*
         }
 
         impl Session {
@@ -70,7 +75,7 @@ macro_rules! api {
             /// window doesn't wait: it queues at once, and the engine holds the copies.
             pub(crate) async fn call_caught_up(&self, method: &str, params: Value) -> Result<Value, Error> {
                 match (method, params.get("group").and_then(Value::as_str)) {
-                    $($($((stringify!($name), Some(group)) => self.client.groups.$wait(group).await?,)?)*)*
+                    $($($($((stringify!($name), Some(group)) => self.client.groups.$wait(group).await?,)?)*)*)*
                     _ => {}
                 }
                 self.call(method, params).await
@@ -80,10 +85,10 @@ macro_rules! api {
         /// Decodes a command's parameters and encodes them again. For fuzzing.
         pub(crate) fn echo_params(method: &str, params: Value) -> Result<Value, Error> {
             match method {
-                $($(stringify!($name) => {
+                $($($(stringify!($name) => {
                     let [echo, ..] = [$(encode(decode::<$args>(params)?)?,)? Value::Null];
                     Ok(echo)
-                })*)*
+                })*)*)*
                 _ => Err(Error::new(ErrorCode::InvalidRequest).with_reason("method")),
             }
         }
@@ -91,12 +96,12 @@ macro_rules! api {
         /// Gives a type one method for each command, which passes it to the type's own `call`.
         macro_rules! forward_commands {
             ($caller:ty) => {
-                impl $caller {
+                $($(#[$section])* impl $caller {
                     $($($(#[$doc])* pub async fn $name(&self $(, $arg: $args)?) -> Result<$result, Error> {
                         let params = [$(encode($arg)?,)? Value::Null];
                         decode(self.call(stringify!($name), &params[0], $repeatable).await?)
                     })*)*
-                }
+                })*
             };
         }
         pub(crate) use forward_commands;
@@ -215,14 +220,10 @@ api! {
         check_files(args: InGroup) -> () = this.client.groups.get(&args.group)?.files.check_relay().await;
         /// Fails if a group's relay is known to be unable to carry earlier messages to a new device.
         check_history(args: InGroup) -> () = this.client.groups.get(&args.group)?.files.check_history().await;
-        /// Appends up to 4 MiB to a temporary file that this session can pass to `send_files`. Choose 32 hex digits as `spool`.
+        /// Appends up to 4 MiB to a temporary file that this session can pass to `send_transfer`. Choose 32 hex digits as `spool`.
         spool(args: SpoolPiece) -> () = this.append_to_spool(args).await;
-        /// Queues files and folders, and returns before they are uploaded. Only a call with an `id` is safe to repeat.
-        [wait_for_inbox] send_files(args: SendFiles) -> SentFiles = this.client.groups.get(&args.group)?.files.send(args, SendOptions::default(), this.spools.clone()).await;
-        /// Does the same as `send_files`, as a reply to the message at the position `replyTo`.
-        [wait_for_inbox] reply_with_files(args: ReplyWithFiles) -> SentFiles = this.client.groups.get(&args.files.group)?.files.send(args.files, SendOptions::new(Some(args.reply_to)), this.spools.clone()).await;
-        /// Does the same as `send_files`, but leaves out what can't be read or has no Unicode name.
-        [wait_for_inbox] send_readable_files(args: SendReadableFiles) -> SentFiles = this.client.groups.get(&args.files.group)?.files.send(args.files, SendOptions::new(args.reply_to).skipping_unreadable(true), this.spools.clone()).await;
+        /// Queues files and folders, and returns before they are uploaded. `replyTo` is a position. `skipUnreadable` leaves out what can't be read or has no Unicode name. Only a call with an `id` is safe to repeat.
+        [wait_for_inbox] send_transfer(args: SendTransfer) -> SentFiles = this.client.groups.get(&args.files.group)?.files.send(args, this.spools.clone()).await;
         /// Names what a transfer's sender left out, and what its last save changed.
         file_changes(args: MessageIn) -> FileChanges = this.client.groups.get(&args.group)?.files.changes(args.position).await;
         /// Returns the latest messages with files, or those before a position, newest first.
@@ -316,10 +317,8 @@ api! {
         /// Starts a connection test, which reports its progress in `relay_test` events.
         test_relay(args: TestRelay) -> RelayTestStarted = this.start_relay_test(args).await;
 
-        /// Returns the progress of the running backup, restore or export.
-        data_work() -> Option<DataWorkView> = Ok(this.client.backups.view());
-        /// Returns the progress of the running backup or restore with its files, if it has any.
-        data_work_bytes() -> Option<DataWorkBytes> = Ok(this.client.backups.file_bytes());
+        /// Returns the progress of the running backup, restore or export, and of its files if it has any.
+        data_progress() -> Option<DataProgress> = Ok(this.client.backups.progress());
         /// Cancels the running backup, restore or export.
         cancel_data_work() -> () = Ok(this.client.backups.cancel());
         /// Opens the group `id` for `read_export`, even if its database is damaged.
@@ -382,10 +381,8 @@ api! {
         [wait_for_inbox] accept_request(args: AcceptRequest) -> Accepted = this.client.groups.get(&args.group)?.invitations.accept(args).await;
         /// Declines a request to join.
         dismiss_request(args: JoinRequestIn) -> () = this.client.groups.get(&args.group)?.invitations.dismiss(&args.request).await;
-        /// Removes a member, and drops its relay and the servers that it added.
-        [wait_for_inbox] remove_member(args: MemberIn) -> () = this.client.remove_member_with(RemoveMember::new(args.group, args.member)).await;
-        /// Does the same as `remove_member`, but can keep those servers, or start the embedded relay first.
-        [wait_for_inbox] remove_member_with(args: RemoveMember) -> () = this.client.remove_member_with(args).await;
+        /// Removes a member, and drops its relay and the servers that it added. It can keep those servers, or start the embedded relay first.
+        [wait_for_inbox] remove_member_with(args: RemoveMember) -> () = this.client.remove_member(args).await;
         /// Leaves a group.
         [wait_for_inbox] leave_group(args: InGroup) -> () = this.client.groups.leave_group(args).await;
         /// Ends a group for all its members.
@@ -458,10 +455,8 @@ api! {
         /// Starts again without any phones, after their stored data has become unusable.
         start_phones_anew() -> () = this.client.phones.start_phones_anew().await;
 
-        /// Writes a backup to a file, without the contents of files.
-        write_backup(args: BackupFile) -> BackedUp = Ok(this.client.backups.write(args.path.into(), &args.passphrase.passphrase, false).await?.backup);
-        /// Writes a backup to a file, with the files that this device has.
-        write_backup_with_files(args: BackupFile) -> BackupSummary = this.client.backups.write(args.path.into(), &args.passphrase.passphrase, true).await;
+        /// Writes a backup to a file. `withFiles` includes the contents of the files that this device has.
+        create_backup(args: CreateBackup) -> BackupSummary = this.client.backups.write(args.file.path.into(), &args.file.passphrase.passphrase, args.with_files).await;
         /// Starts a backup for `read_backup_stream`. It ends with this connection.
         start_backup_stream(args: StartBackupStream) -> () = this.backup_streams.start_backup(&this.client.backups, args).await;
         /// Restores a backup from a file.
@@ -488,5 +483,29 @@ api! {
         acknowledge_wormhole(args: AcknowledgeWormhole) -> () = this.client.wormholes.acknowledge(args).await;
         /// Ends a wormhole, or removes one that has ended. With `forget`, the other side isn't notified.
         end_wormhole(args: EndWormhole) -> () = this.client.wormholes.end(args).await;
+    };
+
+    /// # Shorthands from earlier releases
+    ///
+    /// Each is a special case of the command that it names. An older app or daemon has only these.
+    true => {
+        /// `send_transfer` without `replyTo` and `skipUnreadable`.
+        [wait_for_inbox] send_files(args: SendFiles) -> SentFiles = this.send_transfer(SendTransfer::new(args)).await;
+        /// `send_transfer` with `replyTo`.
+        [wait_for_inbox] reply_with_files(args: ReplyWithFiles) -> SentFiles = this.send_transfer(SendTransfer { reply_to: Some(args.reply_to), ..SendTransfer::new(args.files) }).await;
+        /// `send_transfer` with `skipUnreadable`.
+        [wait_for_inbox] send_readable_files(args: SendReadableFiles) -> SentFiles = this.send_transfer(SendTransfer { files: args.files, reply_to: args.reply_to, skip_unreadable: true }).await;
+        /// `data_progress` without `fileBytes`.
+        data_work() -> Option<DataWorkView> = Ok(this.data_progress().await?.map(|progress| progress.work));
+        /// The `fileBytes` of `data_progress`.
+        data_work_bytes() -> Option<DataWorkBytes> = Ok(this.data_progress().await?.and_then(|progress| progress.file_bytes));
     }
+    false => {
+        /// `remove_member_with` without `keepServers` and `standIn`.
+        [wait_for_inbox] remove_member(args: MemberIn) -> () = this.remove_member_with(RemoveMember::new(args.group, args.member)).await;
+        /// `create_backup` without `withFiles`.
+        write_backup(args: BackupFile) -> BackedUp = Ok(this.create_backup(CreateBackup::new(args)).await?.backup);
+        /// `create_backup` with `withFiles`.
+        write_backup_with_files(args: BackupFile) -> BackupSummary = this.create_backup(CreateBackup { file: args, with_files: true }).await;
+    };
 }

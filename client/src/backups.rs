@@ -32,8 +32,8 @@ use crate::profile::settings::{PREFERENCES, stored_groups};
 use crate::runtime::{blocking, lock};
 use crate::view::timeline::{message_view, provenance};
 use crate::view::{
-    BackedUp, BackupSummary, DataWork, DataWorkBytes, DataWorkView, ExportView, Exported,
-    MessageView, MissingFiles, Provenance, RestoredBackup,
+    BackedUp, BackupSummary, DataProgress, DataWork, DataWorkBytes, DataWorkView, ExportView,
+    Exported, MessageView, MissingFiles, Provenance, RestoredBackup,
 };
 
 /// How often subscribers see a job's progress.
@@ -286,21 +286,14 @@ impl Backups {
         lock(&self.jobs).iter().for_each(|job| job.1.cancel());
     }
 
-    /// The job that runs.
-    pub(crate) fn view(&self) -> Option<DataWorkView> {
+    pub(crate) fn progress(&self) -> Option<DataProgress> {
         let job = Arc::clone(lock(&self.jobs).first()?);
-        let (done, total) = job.1.so_far();
-        Some(DataWorkView {
-            kind: job.0,
-            done,
-            total,
+        let (kind, (done, total)) = (job.0, job.1.so_far());
+        let file_bytes = job.1.file_bytes();
+        Some(DataProgress {
+            work: DataWorkView { kind, done, total },
+            file_bytes: file_bytes.map(|(done, total)| DataWorkBytes { done, total }),
         })
-    }
-
-    /// The running job's progress with files, if it has any.
-    pub(crate) fn file_bytes(&self) -> Option<DataWorkBytes> {
-        let (done, total) = lock(&self.jobs).first()?.1.file_bytes()?;
-        Some(DataWorkBytes { done, total })
     }
 
     fn open_engines(&self) -> Vec<Engine> {

@@ -323,12 +323,14 @@ fn the_window_is_allowed_every_command_and_no_other() {
 fn the_window_may_not_name_a_path() {
     for command in [
         "accept_by_code",
+        "create_backup",
         "read_backup",
         "reply_with_files",
         "save_file",
         "send_by_code",
         "send_files",
         "send_readable_files",
+        "send_transfer",
         "set_auto_save",
         "write_backup",
         "write_backup_with_files",

@@ -197,7 +197,7 @@ impl Session {
             has_tray: false,
             settings: settings_view(context),
             destination: None,
-            data_work: backups.view(),
+            data_work: backups.progress().map(|progress| progress.work),
             is_data_open: context.opened_data().is_ok(),
         }
     }

@@ -50,7 +50,7 @@ impl Client {
 
     /// Removes a member. This computer's relay is listed first, so that the others learn of it
     /// before they drop the member's.
-    pub(crate) async fn remove_member_with(&self, args: RemoveMember) -> Result<(), Error> {
+    pub(crate) async fn remove_member(&self, args: RemoveMember) -> Result<(), Error> {
         let member = MemberIn {
             group: args.group,
             member: args.member,

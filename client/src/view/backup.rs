@@ -90,6 +90,41 @@ pub struct DataWorkBytes {
     pub total: u64,
 }
 
+/// The answer of `data_progress`.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct DataProgress {
+    /// What is running, and how far it is with the messages.
+    #[serde(flatten)]
+    pub work: DataWorkView,
+    /// How far it is with the files, if it has any.
+    pub file_bytes: Option<DataWorkBytes>,
+}
+
+/// The arguments of `create_backup`.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct CreateBackup {
+    /// Where to write it, and its passphrase.
+    #[serde(flatten)]
+    pub file: BackupFile,
+    /// Whether to include the contents of files.
+    #[serde(default)]
+    pub with_files: bool,
+}
+
+impl CreateBackup {
+    /// Writes to `file`, without the contents of files.
+    pub const fn new(file: BackupFile) -> Self {
+        Self {
+            file,
+            with_files: false,
+        }
+    }
+}
+
 /// The arguments of `start_backup_stream`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]

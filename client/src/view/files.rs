@@ -141,7 +141,33 @@ pub struct TransferChanged {
     pub transfer: TransferView,
 }
 
-/// The arguments of `send_files`.
+/// The arguments of `send_transfer`.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct SendTransfer {
+    /// What to send.
+    #[serde(flatten)]
+    pub files: SendFiles,
+    /// The position of the message that it answers, if any.
+    pub reply_to: Option<u64>,
+    /// Whether to leave out what can't be read or has no Unicode name, instead of failing.
+    #[serde(default)]
+    pub skip_unreadable: bool,
+}
+
+impl SendTransfer {
+    /// Sends all of `files`, and not as a reply.
+    pub const fn new(files: SendFiles) -> Self {
+        Self {
+            files,
+            reply_to: None,
+            skip_unreadable: false,
+        }
+    }
+}
+
+/// What `send_transfer` sends, and the arguments of `send_files`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SendFiles {

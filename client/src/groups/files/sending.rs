@@ -13,7 +13,7 @@ use crate::error::{Error, ErrorCode, spool_lost};
 use crate::media::photo::{self, Locations};
 use crate::runtime::blocking;
 use crate::view::{
-    Accepted, FileSource, HistoryChoice, HistoryTransfer, SendFiles, SentFiles, new_client_id,
+    Accepted, FileSource, HistoryChoice, HistoryTransfer, SendTransfer, SentFiles, new_client_id,
     read_client_id,
 };
 
@@ -28,10 +28,11 @@ impl Files {
     /// Queues files for the other members. `spools` holds the data that the caller has uploaded.
     pub(crate) async fn send(
         &self,
-        args: SendFiles,
-        options: SendOptions,
+        args: SendTransfer,
         spools: Spools,
     ) -> Result<SentFiles, Error> {
+        let options = SendOptions::new(args.reply_to).skipping_unreadable(args.skip_unreadable);
+        let args = args.files;
         let id = read_client_id(&args.id.unwrap_or_else(new_client_id))?;
         let (sources, remove_location) = (args.items, args.remove_location);
         if remove_location {

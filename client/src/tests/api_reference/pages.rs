@@ -10,8 +10,8 @@ const NOTICE: &str = "<!-- Generated from client/src by `make bindings`. Do not 
 const METHODS_INTRODUCTION: &str = "\
 # Local API: methods
 
-These are all the methods of [the local API](../api.md). See also their [types](types.md), and
-[errors and events](../wire/local-api.md).
+These are the methods of [the local API](../api.md). See also their [types](types.md),
+[errors and events](../wire/local-api.md), and the [shorthands](shorthands.md) from earlier releases.
 
 - `?` marks a parameter that can be left out.
 - `group` is a group's id, from `list_groups` or `find_group`. `position` is a message's place in
@@ -32,6 +32,16 @@ These are all the methods of [the local API](../api.md). See also their [types](
 | `write_restore_stream` † | Passes the next raw bytes after `start_restore_stream`. Returns null while more are expected. Wait for each answer. | `isLast`: boolean<br>`payloadBytes?`: integer | [RestoredBackup](types.md#restoredbackup) or null |
 ";
 
+const SHORTHANDS_INTRODUCTION: &str = "\
+# Local API: shorthands from earlier releases
+
+Each of these is a special case of one of [the methods](methods.md), and keeps working. Use them with
+an app or daemon of release 0.3, which lacks `send_transfer`, `create_backup` and `data_progress`.
+
+";
+
+const TABLE_HEADER: &str = "| Method | Description | Parameters | Result |\n|---|---|---|---|\n";
+
 const TYPES_INTRODUCTION: &str = "\
 # Local API: types
 
@@ -47,6 +57,7 @@ This page continues [the types](types.md) of [the methods](methods.md), in the s
 ";
 
 const METHODS_PAGE: &str = "methods.md";
+const SHORTHANDS_PAGE: &str = "shorthands.md";
 const TYPES_PAGE: &str = "types.md";
 const RELAY_TYPES_PAGE: &str = "relay-types.md";
 
@@ -75,19 +86,21 @@ const SECTIONS: &[(&str, &[&str])] = &[
     ),
     ("Short codes", &["read_code", "start_code"]),
     ("Relays and proxies", &["relay_code", "allow_group"]),
-    ("Backups and exports", &["data_work", "write_backup"]),
+    ("Backups and exports", &["data_progress", "create_backup"]),
     ("Phones", &["rename_phone", "start_phone_pairing"]),
     ("Links", &["links", "start_link"]),
     ("Lasting wormholes", &["wormholes", "open_wormhole"]),
 ];
 
 /// Returns the file name and the text of each page.
-pub(super) fn render(methods: &[Method], types: &Types) -> [(&'static str, String); 3] {
+pub(super) fn render(methods: &[Method], types: &Types) -> [(&'static str, String); 4] {
     let mut renderer = Renderer {
         types,
         linked: BTreeSet::new(),
         page: METHODS_PAGE,
     };
+    let shorthands = methods.iter().filter(|method| method.is_shorthand);
+    let shorthands: String = shorthands.map(|method| renderer.row(method)).collect();
     let methods = renderer.methods(methods);
     let sections = renderer.linked_types();
     let types_page = |page, introduction| {
@@ -101,6 +114,10 @@ pub(super) fn render(methods: &[Method], types: &Types) -> [(&'static str, Strin
         (
             METHODS_PAGE,
             [NOTICE, METHODS_INTRODUCTION, &methods].concat(),
+        ),
+        (
+            SHORTHANDS_PAGE,
+            [NOTICE, SHORTHANDS_INTRODUCTION, TABLE_HEADER, &shorthands].concat(),
         ),
         types_page(TYPES_PAGE, TYPES_INTRODUCTION),
         types_page(RELAY_TYPES_PAGE, RELAY_TYPES_INTRODUCTION),
@@ -130,30 +147,32 @@ struct Renderer<'a> {
 
 impl Renderer<'_> {
     fn methods(&mut self, methods: &[Method]) -> String {
-        let header = "| Method | Description | Parameters | Result |\n|---|---|---|---|\n";
         let sections = SECTIONS
             .iter()
-            .map(|(title, _)| format!("\n## {title}\n\n{header}"));
+            .map(|(title, _)| format!("\n## {title}\n\n{TABLE_HEADER}"));
         let (mut sections, mut current) = (Vec::from_iter(sections), 0);
-        for method in methods {
-            let Method {
-                name, description, ..
-            } = method;
+        for method in methods.iter().filter(|method| !method.is_shorthand) {
             let started = SECTIONS
                 .iter()
-                .position(|(_, first)| first.contains(&name.as_str()));
+                .position(|(_, first)| first.contains(&method.name.as_str()));
             current = started.unwrap_or(current);
-            let mark = if method.is_repeatable { "" } else { " †" };
-            let parameters = match method.parameters.as_ref().map(|name| &self.types[name]) {
-                Some(item) if item.is_enum => self.variants(item).join(" or<br>"),
-                Some(item) => self.fields(item).join("<br>"),
-                None => String::new(),
-            };
-            let result = self.json_type(&method.result);
-            sections[current] +=
-                &format!("| `{name}`{mark} | {description} | {parameters} | {result} |\n");
+            sections[current] += &self.row(method);
         }
         sections.concat()
+    }
+
+    fn row(&mut self, method: &Method) -> String {
+        let Method {
+            name, description, ..
+        } = method;
+        let mark = if method.is_repeatable { "" } else { " †" };
+        let parameters = match method.parameters.as_ref().map(|name| &self.types[name]) {
+            Some(item) if item.is_enum => self.variants(item).join(" or<br>"),
+            Some(item) => self.fields(item).join("<br>"),
+            None => String::new(),
+        };
+        let result = self.json_type(&method.result);
+        format!("| `{name}`{mark} | {description} | {parameters} | {result} |\n")
     }
 
     fn page_of(&self, name: &str) -> &'static str {

@@ -27,6 +27,7 @@ pub(super) struct Method {
     pub(super) parameters: Option<String>,
     pub(super) result: String,
     pub(super) is_repeatable: bool,
+    pub(super) is_shorthand: bool,
 }
 
 /// A struct, an enum, a variant or a field.
@@ -68,12 +69,14 @@ pub(super) type Types = BTreeMap<String, Item>;
 pub(super) fn methods() -> Vec<Method> {
     let (_, table) = include_str!("../../api.rs").split_once("\napi! {").unwrap();
     let (mut methods, mut comment, mut is_repeatable) = (Vec::new(), Vec::new(), true);
+    let mut is_shorthand = false;
     for line in table.lines().map(str::trim) {
-        if line == "false => {" {
-            is_repeatable = false;
+        if let Some(block) = line.strip_suffix(" => {") {
+            is_repeatable = block == "true";
+            is_shorthand |= take(&mut comment).contains(&"# Shorthands from earlier releases");
         } else if let Some(text) = line.strip_prefix("/// ") {
             comment.push(text);
-        } else if !comment.is_empty() {
+        } else if !comment.is_empty() && line != "///" {
             let line = line.trim_start_matches("[wait_for_inbox] ");
             let (name, rest) = line.split_once('(').unwrap();
             let (parameters, rest) = rest.split_once(") -> ").unwrap();
@@ -83,6 +86,7 @@ pub(super) fn methods() -> Vec<Method> {
                 parameters: parameters.split_once(": ").map(|(_, name)| name.to_owned()),
                 result: rest.split_once(" = ").unwrap().0.to_owned(),
                 is_repeatable,
+                is_shorthand,
             });
         }
     }

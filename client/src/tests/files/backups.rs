@@ -99,7 +99,10 @@ async fn restore_that_waits_for_its_stream_can_be_cancelled() {
         assert!(streams.write(bytes.into(), false).await.unwrap().is_none());
     }
     api.cancel_data_work().await.unwrap();
-    until("the end of the job", || api.client.backups.view().is_none()).await;
+    until("the end of the job", || {
+        api.client.backups.progress().is_none()
+    })
+    .await;
     let ended = streams.write(Vec::new(), true).await.unwrap();
     assert!(!ended.unwrap().is_done);
 }
