@@ -1,11 +1,44 @@
-//! The API to a Sealpost profile (its keys, groups, phones and relay) that all front ends share.
+//! A whole Sealpost profile (its keys, groups, phones and relay) behind the API that the app and the
+//! command line use.
 //!
-//! The desktop app uses a [`window::WindowSession`]. Other programs use an [`rpc::Connection`],
-//! which connects to the process that has the profile open, or else opens the profile itself. Both
-//! provide the commands in [`api`], which use the types in [`view`] and fail with [`Error`].
+//! # Start here
+//!
+//! | To | Use |
+//! |---|---|
+//! | find or create a profile | [`profile::default_data_dir`], [`profile::create`] |
+//! | open it, or reach the program that has it open | [`rpc::Connection::open`] with a [`Setup`] |
+//! | list groups; send a text or files | [`list_groups`]; [`send_message`], [`send_transfer`] |
+//! | follow what arrives | [`next_event`], then [`messages_after`] |
+//! | look up arguments and results; handle a failure | [`view`]; [`Error`] and its [`ErrorCode`] |
+//! | build a desktop front end | [`window::WindowSession`] and the [`window::Window`] trait |
+//!
+//! ```no_run
+//! use sealpost_client::rpc::Connection;
+//! use sealpost_client::view::{FindGroup, SendMessage};
+//! use sealpost_client::{Error, Mode, Setup};
+//!
+//! async fn greet(data_dir: std::path::PathBuf) -> Result<(), Error> {
+//!     let setup = Setup::new(data_dir, "default".into(), Mode::Command);
+//!     let api = Connection::open(setup, Box::new(|| None)).await?;
+//!     let group = api.find_group(FindGroup { name: None }).await?;
+//!     let text = "Hello!".into();
+//!     api.send_message(SendMessage { group, text, id: None, reply_to: None }).await?;
+//!     // The text is on disk now, and goes out while any program has the profile open.
+//!     api.close().await;
+//!     Ok(())
+//! }
+//! ```
+//!
+//! `examples/echo_bot.rs` is a complete program, and `docs/api.md` explains the API.
 //!
 //! The rules for delivery, pairing, membership and storage are in the engine and relay crates. This
 //! crate never logs anything that identifies a user or a device.
+//!
+//! [`list_groups`]: rpc::Connection::list_groups
+//! [`send_message`]: rpc::Connection::send_message
+//! [`send_transfer`]: rpc::Connection::send_transfer
+//! [`next_event`]: rpc::Connection::next_event
+//! [`messages_after`]: rpc::Connection::messages_after
 
 pub mod api;
 mod backups;
