@@ -111,4 +111,5 @@ pub mod internal {
     pub use sealpost_engine::transfer::by_code::Server as CodeServer;
 
     pub use crate::codes::exchange::{CodeExchange, CodeProgress, CodeRequest};
+    pub use crate::relay::{KEY_FILE, STORE_FILE};
 }

@@ -39,10 +39,10 @@ use crate::view::{RelayState, RelayView};
 const DRAIN: Duration = Duration::from_secs(2);
 
 /// The file of the relay's store in its folder.
-const STORE_FILE: &str = "inbox.db";
+pub const STORE_FILE: &str = "inbox.db";
 
 /// Where `sealpost relay run`, which uses the same store, keeps its key.
-const KEY_FILE: &str = "keypair.hex";
+pub const KEY_FILE: &str = "keypair.hex";
 
 pub(crate) struct EmbeddedRelay {
     context: Arc<Context>,

@@ -6,6 +6,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use sealpost_client::internal::{KEY_FILE, STORE_FILE};
 use sealpost_client::{Error, authority};
 use sealpost_relay::{
     Config, Options, Relay, SystemClock, TlsFiles, WebConfig, everywhere, key_file,
@@ -21,10 +22,6 @@ use crate::report::Report;
 
 /// The folder of the relay in that of the profile, as in the app.
 const FOLDER: &str = "relay";
-/// The relay's key in its folder.
-const KEY_FILE: &str = "keypair.hex";
-/// The relay's store in its folder.
-const STORE_FILE: &str = "inbox.db";
 
 pub(super) async fn run(cli: &Invocation, run: &RelayRun) -> Result<(), Failure> {
     let (setup, output, end) = (cli.setup()?, cli.output, interrupted());
