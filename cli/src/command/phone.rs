@@ -4,7 +4,7 @@ mod pairing;
 
 use sealpost_client::Error;
 use sealpost_client::rpc::Connection;
-use sealpost_client::view::{self, PhoneDoor, PhoneSettingsView, PhoneSharingView};
+use sealpost_client::view::{self, AppView, PhoneDoor, PhoneSettingsView, PhoneSharingView};
 use serde_json::Value;
 
 use crate::arguments::{Phone, PhoneAddress, PhoneNotify, PhoneShare, PhoneUnpair, PushHosts};
@@ -30,10 +30,10 @@ struct Phones<'a> {
 }
 
 pub(super) async fn run(cli: &Invocation, command: &Phone) -> Result<(), Failure> {
-    let phones = Phones::connect(cli).await?;
+    let (phones, settings) = Phones::connect(cli).await?;
     match command {
         Phone::Pair(args) => pairing::run(phones, args).await,
-        Phone::List => phones.list().await,
+        Phone::List => phones.list(&settings).await,
         Phone::Share(args) => phones.share(args).await,
         Phone::Unpair(args) => phones.unpair(args).await,
         Phone::Address(args) => phones.address(args).await,
@@ -43,24 +43,27 @@ pub(super) async fn run(cli: &Invocation, command: &Phone) -> Result<(), Failure
 }
 
 impl<'a> Phones<'a> {
-    async fn connect(cli: &'a Invocation) -> Result<Self, Failure> {
+    /// Connects, and returns the settings as they are before the command.
+    async fn connect(cli: &'a Invocation) -> Result<(Self, PhoneSettingsView), Failure> {
         let (api, output) = (cli.api().await?, cli.output);
         // This call fails if only a command holds the profile.
-        let is_old = match api.phone_settings().await {
-            Ok(_) => false,
-            Err(error) if error.is_unknown_method() => true,
+        let (is_old, settings) = match api.phone_settings().await {
+            Ok(settings) => (false, settings),
+            Err(error) if error.is_unknown_method() => (true, PhoneSettingsView::default()),
             Err(error) => return Err(error.into()),
         };
-        Ok(Self {
+        let phones = Self {
             api,
             output,
             is_old,
-        })
+        };
+        Ok((phones, settings))
     }
 
-    async fn list(self) -> Result<(), Failure> {
-        let (all, phones) = (self.all().await?, self.api.state().await?.phones);
-        let has_front_end = self.settings().await?.https_address.is_some();
+    async fn list(self, settings: &PhoneSettingsView) -> Result<(), Failure> {
+        let state = self.api.state().await?;
+        let (all, phones) = (reports(&state, settings)?, state.phones);
+        let has_front_end = settings.https_address.is_some();
         let needs_port = phones
             .phones
             .iter()
@@ -177,15 +180,7 @@ impl<'a> Phones<'a> {
     }
 
     async fn all(self) -> Result<Vec<PhoneReport>, Error> {
-        let (state, settings) = (self.api.state().await?, self.settings().await?);
-        // Any failure but the port's means that the phones can't be read, not that there are none.
-        if state.phones.door != PhoneDoor::Failed
-            && let Some(error) = state.phones.failure
-        {
-            return Err(error);
-        }
-        let report = |phone| PhoneReport::new(phone, &state.groups, &settings);
-        Ok(state.phones.phones.into_iter().map(report).collect())
+        reports(&self.api.state().await?, &self.settings().await?)
     }
 
     async fn find(self, wanted: &str) -> Result<PhoneReport, Failure> {
@@ -204,4 +199,15 @@ impl<'a> Phones<'a> {
         }
         Ok(ids)
     }
+}
+
+fn reports(state: &AppView, settings: &PhoneSettingsView) -> Result<Vec<PhoneReport>, Error> {
+    // Any failure but the port's means that the phones can't be read, not that there are none.
+    if state.phones.door != PhoneDoor::Failed
+        && let Some(error) = &state.phones.failure
+    {
+        return Err(error.clone());
+    }
+    let report = |phone| PhoneReport::new(phone, &state.groups, settings);
+    Ok(state.phones.phones.iter().cloned().map(report).collect())
 }
