@@ -47,9 +47,10 @@ impl Phones {
         if !self.context.is_resident() {
             return Err(Error::new(ErrorCode::PhonesNeedRelay).with_reason("notResident"));
         }
+        let settings = PHONES.get(&profile);
         Ok(PhoneSettingsView {
-            https_address: PHONES.get(&profile).https_address,
-            push_hosts: self.push_hosts(),
+            push_hosts: settings.allowed_push_hosts(),
+            https_address: settings.https_address,
             notifications: self.notifications(),
         })
     }

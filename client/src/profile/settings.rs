@@ -14,6 +14,7 @@ use sealpost_engine::core::phone_feed::Sharing;
 use sealpost_engine::profile::{Profile, ProfileError, stored_setting};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoisePublic;
+use sealpost_protocol::web_push::PushHosts;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -242,6 +243,14 @@ pub(crate) struct PhonesSettings {
     pub(crate) push_hosts: Option<Vec<String>>,
     /// The phones, by what their links are called on this computer.
     pub(crate) phones: BTreeMap<String, PhoneSettings>,
+}
+
+impl PhonesSettings {
+    /// The push services that this computer posts to.
+    pub(crate) fn allowed_push_hosts(&self) -> Vec<String> {
+        let chosen = self.push_hosts.clone();
+        chosen.unwrap_or_else(|| PushHosts::default().entries())
+    }
 }
 
 /// What is kept of one phone.

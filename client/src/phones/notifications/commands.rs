@@ -10,17 +10,9 @@ use super::notifier::Notifier;
 use super::targets::Channel;
 use crate::error::{Error, ErrorCode};
 use crate::phones::Phones;
-use crate::profile::settings::PHONES;
 use crate::view::{OfPhone, PhoneNotifications, SetPhoneNtfy, SetPushHosts};
 
 impl Phones {
-    /// The push services that this computer posts to.
-    pub(crate) fn push_hosts(&self) -> Vec<String> {
-        let profile = self.context.profile();
-        let chosen = profile.and_then(|profile| PHONES.get(&profile).push_hosts);
-        chosen.unwrap_or_else(|| PushHosts::default().entries())
-    }
-
     /// Replaces the list of push services. It also applies to existing subscriptions.
     pub(crate) async fn set_push_hosts(&self, args: SetPushHosts) -> Result<(), Error> {
         let hosts = args.hosts.as_deref().map(normalized_hosts).transpose()?;

@@ -140,7 +140,7 @@ impl Recipient<'_> {
 impl Phones {
     /// Checks a subscription against the current list of hosts. An unreadable list allows none.
     pub(super) fn subscription(&self, push: &PushSettings) -> Result<Subscription, PushOutcome> {
-        let hosts = PushHosts::parse(&self.push_hosts());
+        let hosts = PushHosts::parse(&self.state().settings.allowed_push_hosts());
         Subscription::new(push, &hosts.map_err(|_| PushOutcome::HostNotAllowed)?)
     }
 }
