@@ -235,6 +235,8 @@ impl Pass<'_> {
 
     /// Starts or checks one message's save, and puts it back on the list unless the save has ended.
     async fn advance(&mut self, position: u64, was_requested: bool) -> Result<(), TransferError> {
+        // The status that `Room` read is too old by now. A slow disk may have blocked for minutes,
+        // and a request would then replace a save that the user has started since.
         let status = self.transfers.status(position).await?;
         let could_not_write = status.state == State::Failed(Failure::Destination);
         if !status.saved.is_empty() {
