@@ -10,7 +10,8 @@
 //! Codes, nameplates, side ids, addresses and texts are never logged.
 
 mod actor;
-pub(crate) mod courier;
+mod courier;
+pub(crate) mod course;
 mod error;
 mod event;
 mod info;
@@ -22,7 +23,8 @@ mod store;
 pub(crate) mod transit;
 mod wormholes;
 
-pub use courier::{Courier, Standing};
+pub use courier::Courier;
+pub use course::Standing;
 pub use error::{WormholesError, WormholesOpenError};
 pub use event::{WormholesEvent, WormholesEvents};
 pub use info::{WormholeArrived, WormholeInfo, WormholeState, WormholesTrouble};

@@ -25,7 +25,7 @@ use crate::core::relay_url::RelayUrl;
 use crate::core::wormhole::Start;
 use crate::os::clock::Clock;
 pub use crate::wormhole::Server;
-use crate::wormhole::courier::Course;
+use crate::wormhole::course::Course;
 
 /// One side of an exchange, which runs in the background. Dropping it cancels the exchange.
 ///

@@ -16,7 +16,7 @@ use crate::core::wormhole::WormholeEnd;
 use crate::net::vetting::Scope;
 use crate::transfer::payload::{Payload, PayloadWriter, check_limits};
 use crate::transfer::{Changes, Destination, blocking, joined};
-use crate::wormhole::courier::{Course, Input};
+use crate::wormhole::course::{Course, Input};
 use crate::wormhole::transit::Transit;
 use crate::wormhole::{MeetingEvent, Server, nap};
 
