@@ -96,7 +96,7 @@ impl Exchange {
     fn spawn(course: Course, files: Option<Files>) -> Self {
         let (calls, inbox) = mpsc::unbounded_channel();
         let (reports, status) = watch::channel(Status {
-            standing: course.standing(),
+            standing: course.standing().clone(),
             files: files.as_ref().and_then(Files::outgoing_status),
         });
         let task = tokio::spawn(driver::run(course, files, inbox, reports));

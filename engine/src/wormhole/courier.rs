@@ -12,6 +12,9 @@ use crate::core::wormhole::Start;
 use crate::os::clock::Clock;
 
 /// A handle of a hand-over. Dropping it gives the hand-over up.
+///
+/// New programs should use [`Exchange`](crate::transfer::by_code::Exchange), which runs the same
+/// driver and also carries files.
 pub struct Courier {
     calls: mpsc::UnboundedSender<Input>,
     standing: watch::Receiver<Standing>,
@@ -45,12 +48,20 @@ impl Courier {
         Self::spawn(Course::begin(role, Start::Code(code), url, life_ms, clock))
     }
 
-    fn spawn(course: Course) -> Self {
-        let (calls, inbox) = mpsc::unbounded_channel();
+    fn spawn(mut course: Course) -> Self {
+        let (calls, mut inbox) = mpsc::unbounded_channel();
+        let (reports, standing) = watch::channel(course.standing().clone());
+        let task = tokio::spawn(async move {
+            let report = |new| {
+                reports.send_if_modified(|old| std::mem::replace(old, new) != *old);
+            };
+            course.run(&mut inbox, |_, _| false, report).await;
+            course.meeting.wait().await;
+        });
         Self {
             calls,
-            standing: course.standing_sender.subscribe(),
-            task: tokio::spawn(course.run(inbox)),
+            standing,
+            task,
         }
     }
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use sealpost_protocol::wormhole::WormholeCode;
-use tokio::sync::{mpsc, watch};
+use tokio::sync::mpsc;
 
 use super::meeting::{Meeting, MeetingEvent, nap};
 use crate::core::hand_over::{Action, HandOver, HandOverEnd, Parcel, Role, Stage};
@@ -48,12 +48,12 @@ impl Standing {
     }
 }
 
-/// Connects a [`HandOver`] to its [`Meeting`].
+/// Connects a [`HandOver`] to its [`Meeting`], for both a courier and an exchange.
 pub(crate) struct Course {
     hand_over: HandOver,
     pub(crate) meeting: Meeting,
     pub(crate) clock: Arc<dyn Clock>,
-    pub(super) standing_sender: watch::Sender<Standing>,
+    standing: Standing,
 }
 
 /// A call, event or timer for a [`Course`].
@@ -77,62 +77,64 @@ impl Course {
             Start::Code(code) => Some(code.clone()),
             Start::Allocate | Start::Seed(_) => None,
         };
-        let standing_sender = watch::Sender::new(Standing {
+        let standing = Standing {
             stage: Stage::Reaching,
             since_ms: now_ms,
             code,
             trouble: None,
             arrived: None,
-        });
+        };
         let app = role.contents().application();
         let deadline_ms = life_ms.map(|life_ms| now_ms.saturating_add(life_ms));
         Self {
             hand_over: HandOver::new(role, deadline_ms),
             meeting: Meeting::begin(url, app, start, life_ms, Arc::clone(&clock)),
             clock,
-            standing_sender,
+            standing,
         }
     }
 
-    pub(super) async fn run(mut self, mut calls: mpsc::UnboundedReceiver<Input>) {
-        while !matches!(self.stage(), Stage::Over(_)) {
+    /// Runs the hand-over until it ends, or until `takes_over` claims an input. `report` gets the
+    /// status after each other input. Calls that convert to `None` are ignored.
+    pub(crate) async fn run(
+        &mut self,
+        calls: &mut mpsc::UnboundedReceiver<impl Into<Option<Input>>>,
+        mut takes_over: impl FnMut(&Self, &Input) -> bool,
+        report: impl Fn(Standing),
+    ) {
+        while self.standing.end().is_none() {
             let input = tokio::select! {
-                call = calls.recv() => call.unwrap_or(Input::Cancel),
-                input = self.next_input() => input,
+                call = calls.recv() => call.map_or(Some(Input::Cancel), Into::into),
+                event = self.meeting.next() => Some(event.map_or(Input::Cancel, Input::Event)),
+                () = nap(self.hand_over.next_timer(), self.clock.now_ms()) => Some(Input::Timer),
             };
+            let Some(input) = input else { continue };
+            if takes_over(self, &input) {
+                return;
+            }
             self.handle(input).await;
-        }
-        self.meeting.wait().await;
-    }
-
-    pub(crate) const fn stage(&self) -> Stage {
-        self.hand_over.stage()
-    }
-
-    pub(crate) fn standing(&self) -> Standing {
-        self.standing_sender.borrow().clone()
-    }
-
-    /// Waits for the next event or timer. Cancel safe.
-    pub(crate) async fn next_input(&mut self) -> Input {
-        tokio::select! {
-            event = self.meeting.next() => event.map_or(Input::Cancel, Input::Event),
-            () = nap(self.hand_over.next_timer(), self.clock.now_ms()) => Input::Timer,
+            report(self.standing.clone());
         }
     }
 
-    pub(crate) async fn handle(&mut self, input: Input) {
-        let was_reaching = self.stage() == Stage::Reaching;
+    pub(crate) const fn standing(&self) -> &Standing {
+        &self.standing
+    }
+
+    async fn handle(&mut self, input: Input) {
         let actions = self.wake(input);
         // The time can run out before the first attempt to connect has failed.
-        if was_reaching && self.stage() == Stage::Over(HandOverEnd::TimedOut) {
-            self.standing_sender.send_if_modified(|standing| {
-                standing.trouble.get_or_insert(LinkFailure::NoAnswer);
-                false
-            });
+        if self.standing.stage == Stage::Reaching
+            && self.hand_over.stage() == Stage::Over(HandOverEnd::TimedOut)
+        {
+            self.standing.trouble.get_or_insert(LinkFailure::NoAnswer);
         }
         self.run_effects(actions).await;
-        self.emit();
+        if self.standing.stage != self.hand_over.stage() {
+            self.standing.stage = self.hand_over.stage();
+            self.standing.since_ms = self.clock.now_ms();
+            self.standing.arrived = self.hand_over.arrived().cloned();
+        }
     }
 
     fn wake(&mut self, input: Input) -> Vec<Action> {
@@ -141,33 +143,22 @@ impl Course {
             Input::Cancel => self.hand_over.cancel(),
             Input::Event(MeetingEvent::Reached) => {
                 self.hand_over.handle_connection(true, self.clock.now_ms());
-                self.note_trouble(None);
+                self.standing.trouble = None;
                 Vec::new()
             }
             Input::Event(MeetingEvent::Unreached(failure)) => {
                 self.hand_over.handle_connection(false, self.clock.now_ms());
-                self.note_trouble(Some(failure));
+                self.standing.trouble = Some(failure);
                 Vec::new()
             }
             Input::Event(MeetingEvent::Said(event)) => {
                 if let WormholeEvent::Code(code) = &event {
-                    self.standing_sender.send_if_modified(|standing| {
-                        standing.code = Some(code.clone());
-                        false
-                    });
+                    self.standing.code = Some(code.clone());
                 }
                 self.hand_over.handle_event(&event)
             }
             Input::Timer => self.hand_over.handle_timer(self.clock.now_ms()),
         }
-    }
-
-    fn note_trouble(&self, trouble: Option<LinkFailure>) {
-        self.standing_sender.send_if_modified(|standing| {
-            let is_news = standing.trouble != trouble;
-            standing.trouble = trouble;
-            is_news
-        });
     }
 
     async fn run_effects(&mut self, actions: Vec<Action>) {
@@ -182,20 +173,5 @@ impl Course {
                 Action::Leave(end) => self.meeting.leave(end),
             }
         }
-    }
-
-    /// Tells how it stands, if that is news.
-    fn emit(&self) {
-        let stage = self.hand_over.stage();
-        let now_ms = self.clock.now_ms();
-        self.standing_sender.send_if_modified(|standing| {
-            if standing.stage == stage {
-                return false;
-            }
-            standing.stage = stage;
-            standing.since_ms = now_ms;
-            standing.arrived = self.hand_over.arrived().cloned();
-            true
-        });
     }
 }

@@ -27,6 +27,16 @@ pub(super) enum Call {
     Cancel,
 }
 
+impl From<Call> for Option<Input> {
+    fn from(call: Call) -> Self {
+        match call {
+            Call::Keep => Some(Input::Keep),
+            Call::Cancel => Some(Input::Cancel),
+            Call::Accept(_) | Call::Decline => None,
+        }
+    }
+}
+
 type Calls = mpsc::UnboundedReceiver<Call>;
 
 pub(super) async fn run(
@@ -35,29 +45,15 @@ pub(super) async fn run(
     mut calls: Calls,
     status: watch::Sender<Status>,
 ) {
-    while !matches!(course.stage(), Stage::Over(_)) {
-        let input = tokio::select! {
-            call = calls.recv() => match call {
-                Some(Call::Keep) => Input::Keep,
-                Some(Call::Cancel) | None => Input::Cancel,
-                Some(Call::Accept(_) | Call::Decline) => continue,
-            },
-            input = course.next_input() => input,
-        };
-        if let Some(files) = files.take_if(|files| files.takes_over(&course, &input)) {
-            files.run(&mut course, calls, &status).await;
-            break;
-        }
-        course.handle(input).await;
-        let standing = course.standing();
-        status.send_if_modified(|status| {
-            let is_changed = status.standing != standing;
-            if let Some(end) = standing.end() {
-                status.set_outcome(Ok(end), standing.since_ms);
-            }
-            status.standing = standing;
-            is_changed
-        });
+    let takes_over = |course: &Course, input: &Input| {
+        (files.as_mut()).is_some_and(|files| files.takes_over(course, input))
+    };
+    let report = |standing| {
+        status.send_if_modified(|status| status.set_standing(standing));
+    };
+    course.run(&mut calls, takes_over, report).await;
+    if let Some(files) = files.filter(|_| course.standing().end().is_none()) {
+        files.run(&mut course, calls, &status).await;
     }
     course.meeting.wait().await;
 }
@@ -98,7 +94,7 @@ impl Files {
     /// Shows an input of the hand-over to the machine, unless a text has already arrived.
     fn takes_over(&mut self, course: &Course, input: &Input) -> bool {
         if let Input::Event(MeetingEvent::Said(event)) = input
-            && course.stage() != Stage::Arrived
+            && course.standing().stage != Stage::Arrived
         {
             self.machine.handle_event(event, course.clock.now_ms());
         }

@@ -27,6 +27,16 @@ impl Status {
         self.files.as_ref()?.failure
     }
 
+    /// Adopts the state of the hand-over, and returns whether that has changed.
+    pub(super) fn set_standing(&mut self, standing: Standing) -> bool {
+        let is_changed = self.standing != standing;
+        if let Some(end) = standing.end() {
+            self.set_outcome(Ok(end), standing.since_ms);
+        }
+        self.standing = standing;
+        is_changed
+    }
+
     pub(super) fn set_outcome(&mut self, outcome: Outcome, now_ms: u64) {
         self.standing.since_ms = now_ms;
         self.standing.stage = Stage::Over(match outcome {
