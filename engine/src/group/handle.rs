@@ -27,7 +27,7 @@ use crate::actor::subscription::Subscription;
 use crate::core::device::Device;
 use crate::core::error::EngineError;
 use crate::core::event::{Event, JoinRequestId, Member, PairingState};
-use crate::core::history::{PAGE_ROWS_MAX, StoredIssue, StoredMessage, StoredNote};
+use crate::core::history::{StoredIssue, StoredMessage, StoredNote};
 use crate::core::issue::{DeliveryIssue, HandlerError};
 use crate::core::membership::Cohesion;
 use crate::core::message::Message;
@@ -94,7 +94,7 @@ redacted_debug!(LeavingWarning(..));
 /// with [`Self::start_pairing`] and [`Self::join`], then send with [`Self::write_text`].
 ///
 /// Each stored message has a *position*, which orders the history on this device only. Methods that
-/// list messages cap their `limit` at [`PAGE_ROWS_MAX`].
+/// list messages cap their `limit` at [`PAGE_ROWS_MAX`](crate::core::history::PAGE_ROWS_MAX).
 ///
 /// The group closes when [`Self::close`] is called or the last clone is dropped, which blocks
 /// until the store is closed. A message handler that holds a clone keeps it open.
@@ -557,22 +557,7 @@ impl Engine {
     ///
     /// [`EngineError::Storage`] or [`EngineError::Closed`].
     pub async fn delivery_issues(&self, limit: usize) -> Result<Vec<StoredIssue>, EngineError> {
-        let mut found: Vec<StoredIssue> = Vec::new();
-        while let missing = limit.saturating_sub(found.len())
-            && missing > 0
-        {
-            let before = found.last().map(|issue| issue.id);
-            let page = self
-                .actor
-                .query(move |store, _| store.issues(before, missing));
-            let page = page.await?;
-            let is_last = page.len() < missing.min(PAGE_ROWS_MAX);
-            found.extend(page);
-            if is_last {
-                break;
-            }
-        }
-        Ok(found)
+        self.read_issues(Store::issues, limit).await
     }
 
     /// Returns up to `limit` entries before `position` (`None`: the newest) from this device's log

@@ -49,7 +49,7 @@ impl Engine {
         self.read_issues(Store::unattributed_issues, limit).await
     }
 
-    async fn read_issues(
+    pub(super) async fn read_issues(
         &self,
         read_page: ReadPage,
         limit: usize,
