@@ -6,9 +6,11 @@ use tokio::time::{sleep, timeout};
 
 use super::Engine;
 use crate::core::catch_up::InboxState;
+use crate::core::device::Device;
 use crate::core::error::EngineError;
 use crate::core::status::{ConnectFailure, Connection, Status};
 use crate::core::timing::CATCH_UP_MS_MAX;
+use crate::group::store::Store;
 use crate::net::timing::probe_timeout;
 
 /// Catching up has to poll, because a blob that doesn't become a message emits no event.
@@ -103,17 +105,20 @@ impl Engine {
             }
             sleep(POLL_INTERVAL).await;
         }
-        while self
-            .actor
-            .query(|_, device| Ok(device.inbox_waiting()))
-            .await?
-            > 0
-        {
-            sleep(POLL_INTERVAL).await;
-        }
+        self.wait_until(|device| device.inbox_waiting() == 0)
+            .await?;
         // Reading only this device's own relay doesn't count, unless other members use it.
         let view = self.actor.view();
         Ok(view.relays.len() < 2 || view.connection == Connection::Connected)
+    }
+
+    /// Polls the state machine until `is_done` holds. The caller applies a timeout.
+    pub(super) async fn wait_until(&self, is_done: fn(&Device) -> bool) -> Result<(), EngineError> {
+        let check = move |_: &Store, device: &Device| Ok(is_done(device));
+        while !self.actor.query(check).await? {
+            sleep(POLL_INTERVAL).await;
+        }
+        Ok(())
     }
 }
 

@@ -10,7 +10,7 @@ use sealpost_protocol::app_message::AppMessage;
 use sealpost_protocol::conversation::MessageRef;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::message_id::MessageId;
-use tokio::time::{sleep, timeout};
+use tokio::time::timeout;
 
 use super::Engine;
 use crate::actor::subscription::Subscription;
@@ -25,7 +25,6 @@ use crate::group::store::Store;
 
 /// How long [`Engine::flush_receipts`] waits for the relay.
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(1);
-const POLL_INTERVAL: Duration = Duration::from_millis(2);
 
 impl Engine {
     /// Registers a listener of reactions, edits, deletions and receipts. It runs on the same thread
@@ -224,19 +223,12 @@ impl Engine {
             let _ = states
                 .wait_for(|state| state.inbox != InboxState::Fetching)
                 .await;
-            if self
+            let flushed = self
                 .actor
-                .call(|device, _, _| Ok(device.handle_flush_receipts()))
-                .await?
-            {
-                while self
-                    .actor
-                    .query(|_, device| Ok(device.untracked_pushes()))
-                    .await?
-                    > 0
-                {
-                    sleep(POLL_INTERVAL).await;
-                }
+                .call(|device, _, _| Ok(device.handle_flush_receipts()));
+            if flushed.await? {
+                self.wait_until(|device| device.untracked_pushes() == 0)
+                    .await?;
             }
             Ok::<(), EngineError>(())
         };
