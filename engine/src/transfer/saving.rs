@@ -21,7 +21,8 @@ impl Transfer {
         &self,
         destination: &Destination,
     ) -> Result<FolderWriter, TransferError> {
-        let (access, label) = (&self.offer.access, &self.record().partial_label);
+        let record = self.record();
+        let (access, label) = (&self.offer.access, &record.partial_label);
         // Always redo the last chunk: resuming removes trailing empty files and folders, and only
         // writing the last chunk creates them again.
         let saved = self.live().saved.min(access.layout().chunks() - 1);
@@ -35,7 +36,7 @@ impl Transfer {
             };
         let (writer, offset) = match writer {
             Some(writer) => (writer, offset),
-            None => (self.start_folder(destination, label)?, 0),
+            None => (self.start_folder(destination, &record)?, 0),
         };
         // Chunks written after the last checkpoint may already occupy disk space.
         let missing = (access.content_bytes() - offset).saturating_sub(if offset > 0 {
@@ -51,20 +52,20 @@ impl Transfer {
     fn start_folder(
         &self,
         destination: &Destination,
-        label: &str,
+        record: &Record,
     ) -> Result<FolderWriter, TransferError> {
         self.storage
             .set_count(Count::Saved, 0)
             .map_err(TransferError::storage)?;
         self.live().saved = 0;
-        let (listing, recorded) = (self.listing()?, self.record().naming);
+        let (listing, label) = (self.listing()?, &record.partial_label);
         // Each attempt probes again, because another drive may be mounted there by now.
         let naming = if listing.entries().iter().any(|entry| entry.size.is_none()) {
             folder::probe_naming(destination, label).map_err(TransferError::destination)?
         } else {
-            recorded
+            record.naming
         };
-        if naming != recorded {
+        if naming != record.naming {
             self.update(|record| record.naming = naming)?;
         }
         let names = Arc::new(UniqueNames::new(listing, naming));
