@@ -73,7 +73,7 @@ impl Transfers {
         let had_files = |one: &Status| !one.is_readable && (one.is_own || !one.saved.is_empty());
         if status.as_ref().is_some_and(had_files) {
             let was_loaded = self.find_loaded(position).is_some();
-            if_readable(self.recheck_files(position).await)?;
+            if_readable(self.load_rechecked(position).await)?;
             self.free_after_reading(position, was_loaded).await;
             status = if_readable(self.status(position).await)?;
         }

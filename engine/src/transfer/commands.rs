@@ -100,8 +100,7 @@ impl Transfers {
 
     /// Loads a transfer that the user wants, and looks afresh at where it could come from.
     async fn load_for_download(&self, position: u64) -> Result<Arc<Transfer>, TransferError> {
-        let transfer = self.load(position).await?;
-        self.recheck_files(position).await?;
+        let transfer = self.load_rechecked(position).await?;
         transfer.forget_refusals().await?;
         let (plan, held) = transfer.plan();
         // Refuse an impossible download now, or it would mark a saved transfer as failed.

@@ -41,7 +41,8 @@ impl Transfers {
     ///
     /// [`TransferError::NotHere`] if the listing isn't downloaded. Also fails if it is damaged.
     pub async fn listing(&self, position: u64) -> Result<Listing, TransferError> {
-        self.read_locally(position, Transfer::listing).await
+        self.read_locally(self.load(position).await?, Transfer::listing)
+            .await
     }
 
     /// Returns the decrypted bytes in `range` of the concatenated files, clipped to their end.
@@ -50,8 +51,8 @@ impl Transfers {
     ///
     /// [`TransferError::NotHere`] if the range isn't downloaded. Also fails if it is unreadable.
     pub async fn read(&self, position: u64, range: Range<u64>) -> Result<Vec<u8>, TransferError> {
-        self.read_locally(position, |transfer| transfer.read_content(range))
-            .await
+        let read = |transfer: &Transfer| transfer.read_content(range);
+        self.read_locally(self.load(position).await?, read).await
     }
 
     /// Returns a sealed chunk to forward to a phone, or `None` if this device doesn't have it.
@@ -63,35 +64,40 @@ impl Transfers {
         let mut chunk = Vec::new();
         let read =
             move |transfer: &Transfer| transfer.read_sealed(index, &mut chunk).map(|()| chunk);
-        match self.read_locally(position, read).await {
+        match self.read_locally(self.load(position).await?, read).await {
             Err(TransferError::NotHere) => Ok(None),
             chunk => chunk.map(Some),
         }
     }
 
-    /// Reads one chunk of the source or the saved files, to learn whether they have gone or are back.
-    pub(super) async fn recheck_files(&self, position: u64) -> Result<(), TransferError> {
-        let (plan, held) = self.load(position).await?.plan();
+    /// Loads a transfer, and reads one chunk of its source or saved files to learn whether they have
+    /// gone or are back.
+    pub(super) async fn load_rechecked(
+        &self,
+        position: u64,
+    ) -> Result<Arc<Transfer>, TransferError> {
+        let transfer = self.load(position).await?;
+        let (plan, held) = transfer.plan();
         if plan.has_files() && !held.is_kept() {
-            let read = self
-                .chunk(position, plan.unreadable_chunk.unwrap_or(0))
-                .await;
-            if plan.unreadable_chunk.is_some() && matches!(read, Ok(Some(_))) {
+            let index = plan.unreadable_chunk.unwrap_or(0);
+            let read = move |transfer: &Transfer| transfer.read_sealed(index, &mut Vec::new());
+            let read = self.read_locally(Arc::clone(&transfer), read).await;
+            if plan.unreadable_chunk.is_some() && read.is_ok() {
                 self.change(position, |transfer| transfer.set_files_readable(true))
                     .await?;
             }
         }
-        Ok(())
+        Ok(transfer)
     }
 
     /// Runs `read` on a thread that may block. If it finds the source or the saved files changed or
     /// missing, the transfer no longer counts as readable, so that it can be downloaded again.
     async fn read_locally<T: Send + 'static>(
         &self,
-        position: u64,
+        transfer: Arc<Transfer>,
         read: impl FnOnce(&Transfer) -> Result<T, TransferError> + Send + 'static,
     ) -> Result<T, TransferError> {
-        let transfer = self.load(position).await?;
+        let position = transfer.position;
         let is_uploaded = transfer.plan().0.upload == UploadState::Done;
         let outcome = blocking(move || read(&transfer)).await;
         match outcome.as_ref().err().cloned().map(Fault::from) {
