@@ -127,28 +127,21 @@ impl Setup {
             supplied_key,
             ..
         } = settings;
-        if store_path_is_set && let Some(key_path) = key_path {
+        let key_path_is_default = key_path.is_none() && place.data_dir.is_none();
+        let key_path = match key_path {
             // Whoever names a folder to get away from a damaged store must not get that store.
-            if place.data_dir.is_some() {
+            Some(_) if store_path_is_set && place.data_dir.is_some() => {
                 return Err(Explanation::data_folder_is_of_no_use());
             }
-            return Ok(Self {
-                config,
-                options,
-                cluster,
-                config_path,
-                key_path,
-                key_path_is_default: false,
-                supplied_key,
-                sources,
-            });
-        }
-        let folder = data_folder(place)?;
-        if !store_path_is_set {
-            config.store_path = folder.join("inbox.db");
-        }
-        let key_path_is_default = key_path.is_none() && place.data_dir.is_none();
-        let key_path = key_path.unwrap_or_else(|| folder.join("keypair.hex"));
+            Some(key_path) if store_path_is_set => key_path,
+            key_path => {
+                let folder = data_folder(place)?;
+                if !store_path_is_set {
+                    config.store_path = folder.join("inbox.db");
+                }
+                key_path.unwrap_or_else(|| folder.join("keypair.hex"))
+            }
+        };
         Ok(Self {
             config,
             options,
