@@ -19,7 +19,7 @@ use sealpost_engine::{Engine, OpenOptions};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::token::PairingToken;
-use sealpost_relay::{Config, Relay, key_file};
+use sealpost_relay::{Config, Options, Relay, key_file};
 use tokio::sync::mpsc;
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
@@ -60,7 +60,8 @@ async fn start_relay(folder: &Path) -> Result<Relay> {
         ..Config::default()
     };
     let key = key_file::load_or_create(&folder.join("relay.key"))?;
-    Ok(Relay::start(config, key, Arc::new(sealpost_relay::SystemClock)).await?)
+    let clock = Arc::new(sealpost_relay::SystemClock);
+    Ok(Relay::start_with(config, Options::default(), key, clock).await?)
 }
 
 async fn open(folder: &Path, name: &str, relay: &RelayAddress) -> Result<(Profile, Engine)> {
@@ -112,7 +113,7 @@ async fn pair(inviter: &Engine, joiner: &Engine) -> Result<()> {
         return Err("the pairing words differ".into());
     }
 
-    inviter.accept(request.id).await?;
+    inviter.admit(request.id).await?;
     joiner.confirm_words().await?;
     wait_for(async || (joiner.status() == Status::Member).then_some(())).await
 }

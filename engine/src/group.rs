@@ -6,6 +6,7 @@
 pub(crate) mod actor;
 mod handle;
 mod notices;
+mod shorthands;
 pub(crate) mod store;
 
 pub use self::actor::open::{OpenError, OpenOptions};

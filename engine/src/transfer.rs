@@ -466,6 +466,20 @@ impl Transfers {
     }
 }
 
+/// # Shorthands from earlier releases
+impl Transfers {
+    /// [`Self::send_with`] with the default options.
+    pub async fn send(&self, outgoing: Outgoing) -> Result<Sent, TransferError> {
+        self.send_with(outgoing, SendOptions::default()).await
+    }
+
+    /// [`Self::send_with`], as a reply to the message at `position`.
+    pub async fn reply(&self, position: u64, outgoing: Outgoing) -> Result<Sent, TransferError> {
+        self.send_with(outgoing, SendOptions::new(Some(position)))
+            .await
+    }
+}
+
 impl Group {
     async fn read_stored(self: &Arc<Self>, position: u64) -> Result<Transfer, TransferError> {
         let found = self

@@ -54,13 +54,7 @@ pub enum Frame<'a> {
 }
 
 impl<'a> Frame<'a> {
-    /// Encodes the frame as plaintext bytes, using Sealpost's refusal codes.
-    #[must_use]
-    pub fn encode(&self) -> Vec<u8> {
-        self.encode_in(Dialect::Sealpost)
-    }
-
-    /// Encodes the frame, using the refusal codes of `dialect` (Sealpost or TrueSeal).
+    /// Encodes the frame as plaintext, using the refusal codes of `dialect` (Sealpost or TrueSeal).
     #[must_use]
     pub fn encode_in(&self, dialect: Dialect) -> Vec<u8> {
         match self {
@@ -133,6 +127,15 @@ impl<'a> Frame<'a> {
             HEARTBEAT | ACK => Err(wrong_body),
             _ => Err(FrameError::UnknownTag { tag }),
         }
+    }
+}
+
+/// # Shorthands from earlier releases
+impl Frame<'_> {
+    /// [`Self::encode_in`] with Sealpost's refusal codes.
+    #[must_use]
+    pub fn encode(&self) -> Vec<u8> {
+        self.encode_in(Dialect::Sealpost)
     }
 }
 

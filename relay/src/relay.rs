@@ -115,19 +115,6 @@ impl Relay {
     /// # Errors
     ///
     /// Fails on invalid settings, or if a port or the store won't open. Nothing is left running.
-    pub async fn start(
-        config: Config,
-        key: NoiseSecret,
-        clock: Arc<dyn Clock>,
-    ) -> Result<Self, StartError> {
-        Self::start_with(config, Options::default(), key, clock).await
-    }
-
-    /// Starts a relay with `options` and returns once it listens.
-    ///
-    /// # Errors
-    ///
-    /// Fails in the same cases as [`Self::start`].
     pub async fn start_with(
         config: Config,
         options: Options,
@@ -155,7 +142,7 @@ impl Relay {
     ///
     /// # Errors
     ///
-    /// Fails like [`Self::start`], or if the database can't be used. The first relay of a cluster
+    /// Fails like [`Self::start_with`], or if the database can't be used. The first relay of a cluster
     /// sets the cluster's key, and a relay with another key is refused.
     pub async fn start_in(
         cluster: Cluster,
@@ -194,19 +181,11 @@ impl Relay {
 
     /// Opens the web port and returns its number. Inside an app, claim the mailboxes of all known
     /// links first: a phone that connects before that would conclude that its link is lost.
+    /// `files`, if given, answers the phones' chunk requests.
     ///
     /// # Errors
     ///
     /// Fails if the port can't be opened, or with [`StartError::WebOpen`] if it is already open.
-    pub fn open_web(&self, config: WebConfig) -> Result<u16, StartError> {
-        self.open_web_with_files(config, None)
-    }
-
-    /// Opens the web port like [`Self::open_web`], and passes phones' chunk requests to `files`.
-    ///
-    /// # Errors
-    ///
-    /// Fails in the same cases as [`Self::open_web`].
     pub fn open_web_with_files(
         &self,
         config: WebConfig,
@@ -474,6 +453,23 @@ impl Relay {
             tracing::error!(%error, "the store did not close cleanly");
         }
         tracing::info!("relay stopped");
+    }
+}
+
+/// # Shorthands from earlier releases
+impl Relay {
+    /// [`Self::start_with`] with the default options.
+    pub async fn start(
+        config: Config,
+        key: NoiseSecret,
+        clock: Arc<dyn Clock>,
+    ) -> Result<Self, StartError> {
+        Self::start_with(config, Options::default(), key, clock).await
+    }
+
+    /// [`Self::open_web_with_files`] without `files`.
+    pub fn open_web(&self, config: WebConfig) -> Result<u16, StartError> {
+        self.open_web_with_files(config, None)
     }
 }
 

@@ -62,17 +62,7 @@ pub struct MissingTransfer {
     pub names: Vec<String>,
 }
 
-/// Writes a backup to `path`, in place of a backup of that name. On an error that one stays.
-/// Nothing else is ever replaced, and nothing by a backup in which groups are missing. Blocks,
-/// and takes about a second and 64 MiB for the passphrase; needs the runtime that the groups
-/// run in.
-///
-/// # Errors
-///
-/// [`BackupError::Occupied`], [`BackupError::WouldReplaceWhole`], [`BackupError::TooManyGroups`],
-/// [`BackupError::Full`], [`BackupError::Unwritable`], [`BackupError::Storage`],
-/// [`BackupError::Closed`], [`BackupError::NoMemory`] or [`BackupError::Cancelled`];
-/// [`BackupError::NotSynced`] when the backup stands there all the same.
+/// Shorthand for [`BackupWriter::write_file`], for a backup without files.
 pub fn make(
     contents: &Contents,
     path: &Path,
@@ -85,7 +75,7 @@ pub fn make(
     Ok(writer.write_file(path, passphrase, rng)?.counts)
 }
 
-/// Writes a backup like [`make`], and can also include files or write to a stream.
+/// Writes a backup, with or without files, to a file or a stream.
 pub struct BackupWriter<'a> {
     contents: &'a Contents,
     transfers: &'a [Transfers],
@@ -113,11 +103,16 @@ impl<'a> BackupWriter<'a> {
         }
     }
 
-    /// Writes the backup to `path`, by the rules of [`make`]. Blocks.
+    /// Writes the backup to `path`, in place of a backup of that name. On an error that one stays.
+    /// Nothing else is ever replaced, and nothing by a backup in which groups are missing. Blocks,
+    /// and takes about a second and 64 MiB for the passphrase.
     ///
     /// # Errors
     ///
-    /// As [`make`].
+    /// [`BackupError::Occupied`], [`BackupError::WouldReplaceWhole`], [`BackupError::TooManyGroups`],
+    /// [`BackupError::Full`], [`BackupError::Unwritable`], [`BackupError::Storage`],
+    /// [`BackupError::Closed`], [`BackupError::NoMemory`] or [`BackupError::Cancelled`];
+    /// [`BackupError::NotSynced`] when the backup stands there all the same.
     pub fn write_file(
         self,
         path: &Path,
@@ -142,7 +137,7 @@ impl<'a> BackupWriter<'a> {
     ///
     /// # Errors
     ///
-    /// As [`make`]. A restore refuses the part that was written before an error.
+    /// As [`Self::write_file`]. A restore refuses the part that was written before an error.
     pub fn write_stream(
         mut self,
         to: impl Write,

@@ -50,7 +50,7 @@ mod relays;
 mod roster;
 mod search;
 mod several_relays;
-mod text;
+pub(super) mod text;
 mod unread_from_phones;
 
 /// The versions of this crate and of its two protocols, which are numbered independently.
@@ -255,7 +255,7 @@ impl Engine {
     /// Opens a pairing window, during which other devices can ask to join, and returns the token
     /// that they pass to [`Self::join`]. Each request arrives as [`Event::JoinRequested`].
     ///
-    /// The window replaces any open one. It has no timeout: [`Self::accept`] or
+    /// The window replaces any open one. It has no timeout: [`Self::admit`] or
     /// [`Self::cancel_pairing`] closes it.
     ///
     /// # Errors
@@ -275,6 +275,9 @@ impl Engine {
     /// Admits the device that made a join request, and closes the pairing window. The user should
     /// first check that both devices show the same four pairing words.
     ///
+    /// Returns the new member, for [`send_history`](crate::transfer::Transfers::send_history), or
+    /// `None` if the device was a member already.
+    ///
     /// # Errors
     ///
     /// [`EngineError::PairingClosed`], [`EngineError::RemovedBefore`],
@@ -282,10 +285,14 @@ impl Engine {
     /// [`EngineError::GroupWornOut`], [`EngineError::NotListed`],
     /// [`EngineError::ManifestAwaited`], [`EngineError::VersionsExhausted`],
     /// [`EngineError::Storage`] or [`EngineError::Closed`].
-    pub async fn accept(&self, request: JoinRequestId) -> Result<(), EngineError> {
-        self.actor
-            .call(move |device, now_ms, rng| device.handle_accept(request, now_ms, rng))
-            .await
+    pub async fn admit(&self, request: JoinRequestId) -> Result<Option<MemberId>, EngineError> {
+        let admitted = self.actor.call(move |device, now_ms, rng| {
+            let before = device.members();
+            device.handle_accept(request, now_ms, rng)?;
+            let mut members = device.members().into_iter().map(|member| member.id);
+            Ok(members.find(|id| before.iter().all(|known| known.id != *id)))
+        });
+        admitted.await
     }
 
     /// Rejects a join request, and sends the requesting device a refusal.
@@ -356,20 +363,6 @@ impl Engine {
     pub async fn refuse_words(&self) -> Result<(), EngineError> {
         self.actor
             .call(|device, now_ms, rng| device.handle_refuse_words(now_ms, rng))
-            .await
-    }
-
-    /// Removes a member from the group.
-    ///
-    /// # Errors
-    ///
-    /// [`EngineError::MemberNotFound`], [`EngineError::NotMember`],
-    /// [`EngineError::NotListed`], [`EngineError::ManifestAwaited`],
-    /// [`EngineError::VersionsExhausted`], [`EngineError::Storage`] or
-    /// [`EngineError::Closed`].
-    pub async fn remove(&self, member: MemberId) -> Result<(), EngineError> {
-        self.actor
-            .call(move |device, now_ms, _| device.handle_remove(&member, now_ms))
             .await
     }
 

@@ -115,26 +115,8 @@ impl Transfers {
     /// # Errors
     ///
     /// As [`Self::check_relay`], before any file is read. Also fails if an item can't be sent, a
-    /// limit is exceeded, the disk is full, or the group refuses the message.
-    pub async fn send(&self, outgoing: Outgoing) -> Result<Sent, TransferError> {
-        self.send_with(outgoing, SendOptions::default()).await
-    }
-
-    /// Like [`Self::send`], as a reply to the message at `position`.
-    ///
-    /// # Errors
-    ///
-    /// [`TransferError::RepliedMessageUnknown`], or as [`Self::send`].
-    pub async fn reply(&self, position: u64, outgoing: Outgoing) -> Result<Sent, TransferError> {
-        self.send_with(outgoing, SendOptions::new(Some(position)))
-            .await
-    }
-
-    /// Like [`Self::send`], with options.
-    ///
-    /// # Errors
-    ///
-    /// As [`Self::reply`].
+    /// limit is exceeded, the disk is full, the group refuses the message, or the message to reply
+    /// to is [unknown](TransferError::RepliedMessageUnknown).
     pub async fn send_with(
         &self,
         outgoing: Outgoing,
@@ -166,7 +148,7 @@ impl Transfers {
     ///
     /// # Errors
     ///
-    /// As [`Self::send`]. [`Failure::Damaged`] if `offer` doesn't belong to `seed`.
+    /// As [`Self::send_with`]. [`Failure::Damaged`] if `offer` doesn't belong to `seed`.
     pub async fn relay_for_phone(
         &self,
         id: AppMessageId,

@@ -62,11 +62,7 @@ impl From<snow::Error> for HandshakeError {
     }
 }
 
-/// Starts a Push Session. The returned bytes are the version prefix and first handshake message.
-///
-/// # Errors
-///
-/// Fails if the relay's key is a low-order point.
+/// Shorthand for [`push_start_with`] with Sealpost's prefix, which begins the returned bytes.
 pub fn push_start(
     relay: &NoisePublic,
     rng: &mut (impl RngCore + CryptoRng),
@@ -112,11 +108,7 @@ impl ExpectPushReply {
     }
 }
 
-/// Starts a Receive Session. The returned bytes are the version prefix and first handshake message.
-///
-/// # Errors
-///
-/// Fails if the relay's key is a low-order point.
+/// Shorthand for [`receive_start_with`] with Sealpost's prefix, which begins the returned bytes.
 pub fn receive_start(
     device: &NoiseSecret,
     relay: &NoisePublic,
@@ -186,23 +178,11 @@ pub struct ExpectPushHello {
 }
 
 impl ExpectPushHello {
-    /// Creates the relay's handshake state for a device that has sent Sealpost's version prefix.
-    ///
-    /// # Errors
-    ///
-    /// Fails only if the Noise library rejects its fixed parameters, which would be a bug.
-    pub fn new(
-        relay: &NoiseSecret,
-        rng: &mut (impl RngCore + CryptoRng),
-    ) -> Result<Self, HandshakeError> {
-        Self::with_prefix(Prefix::SEALPOST, relay, rng)
-    }
-
     /// Creates the relay's handshake state for a device that has sent the version prefix `prefix`.
     ///
     /// # Errors
     ///
-    /// See [`Self::new`].
+    /// Fails only if the Noise library rejects its fixed parameters, which would be a bug.
     pub fn with_prefix(
         prefix: Prefix,
         relay: &NoiseSecret,
@@ -227,6 +207,17 @@ impl ExpectPushHello {
     }
 }
 
+/// # Shorthands from earlier releases
+impl ExpectPushHello {
+    /// [`Self::with_prefix`] for Sealpost's version prefix.
+    pub fn new(
+        relay: &NoiseSecret,
+        rng: &mut (impl RngCore + CryptoRng),
+    ) -> Result<Self, HandshakeError> {
+        Self::with_prefix(Prefix::SEALPOST, relay, rng)
+    }
+}
+
 /// A relay in a Receive Session, waiting for the first message.
 pub struct ExpectReceiveHello {
     state: HandshakeState,
@@ -234,23 +225,11 @@ pub struct ExpectReceiveHello {
 }
 
 impl ExpectReceiveHello {
-    /// Creates the relay's handshake state for a device that has sent Sealpost's version prefix.
-    ///
-    /// # Errors
-    ///
-    /// Fails only if the Noise library rejects its fixed parameters, which would be a bug.
-    pub fn new(
-        relay: &NoiseSecret,
-        rng: &mut (impl RngCore + CryptoRng),
-    ) -> Result<Self, HandshakeError> {
-        Self::with_prefix(Prefix::SEALPOST, relay, rng)
-    }
-
     /// Creates the relay's handshake state for a device that has sent the version prefix `prefix`.
     ///
     /// # Errors
     ///
-    /// See [`Self::new`].
+    /// Fails only if the Noise library rejects its fixed parameters, which would be a bug.
     pub fn with_prefix(
         prefix: Prefix,
         relay: &NoiseSecret,
@@ -276,6 +255,17 @@ impl ExpectReceiveHello {
         write(&mut self.state, &mut bytes)?;
         let Self { state, prefix } = self;
         Ok((ExpectReceiveFinish { state, prefix }, bytes))
+    }
+}
+
+/// # Shorthands from earlier releases
+impl ExpectReceiveHello {
+    /// [`Self::with_prefix`] for Sealpost's version prefix.
+    pub fn new(
+        relay: &NoiseSecret,
+        rng: &mut (impl RngCore + CryptoRng),
+    ) -> Result<Self, HandshakeError> {
+        Self::with_prefix(Prefix::SEALPOST, relay, rng)
     }
 }
 

@@ -174,16 +174,7 @@ struct WireAck {
 }
 
 impl Payload {
-    /// The payload as bytes.
-    ///
-    /// # Errors
-    ///
-    /// It doesn't fit an envelope.
-    pub fn encode(&self) -> Result<Vec<u8>, PayloadError> {
-        self.encode_with_epoch(None)
-    }
-
-    /// Like [`Self::encode`], and announces the epoch that the sender reads.
+    /// The payload as bytes, which announce the `epoch` that the sender reads, if one is given.
     ///
     /// # Errors
     ///
@@ -197,15 +188,6 @@ impl Payload {
             return Err(PayloadError::TooLong { bytes });
         }
         Ok(payload)
-    }
-
-    /// Reads a payload.
-    ///
-    /// # Errors
-    ///
-    /// The bytes are no payload.
-    pub fn decode(bytes: &[u8]) -> Result<Self, PayloadError> {
-        Self::decode_with_epoch(bytes).map(|(payload, _)| payload)
     }
 
     /// Reads a payload, and the epoch that its sender reads if it announces one.
@@ -224,6 +206,19 @@ impl Payload {
         let (header, epoch) = Header::decode(header)?;
         let body = fields.rest().to_vec();
         Ok((Self { header, body }, epoch))
+    }
+}
+
+/// # Shorthands from earlier releases
+impl Payload {
+    /// [`Self::encode_with_epoch`] without an epoch.
+    pub fn encode(&self) -> Result<Vec<u8>, PayloadError> {
+        self.encode_with_epoch(None)
+    }
+
+    /// [`Self::decode_with_epoch`], ignoring the epoch.
+    pub fn decode(bytes: &[u8]) -> Result<Self, PayloadError> {
+        Self::decode_with_epoch(bytes).map(|(payload, _)| payload)
     }
 }
 

@@ -9,17 +9,7 @@ use super::{
     WebConfig, WormholeConfig,
 };
 
-/// Every setting of the file and its value, as TOML.
-pub fn effective_toml(config: &Config, key_path: &Path) -> String {
-    effective_toml_with(config, &Options::default(), key_path)
-}
-
-/// As [`effective_toml`], for a relay that is started with `options`.
-pub fn effective_toml_with(config: &Config, options: &Options, key_path: &Path) -> String {
-    effective_toml_in(None, config, options, key_path)
-}
-
-/// As [`effective_toml_with`], for a relay that may be in a cluster. The DSN is not shown.
+/// Every setting of the file and its value, as TOML. The DSN of a cluster is not shown.
 pub fn effective_toml_in(
     cluster: Option<&ClusterConfig>,
     config: &Config,
@@ -58,6 +48,16 @@ pub fn effective_toml_in(
         section("store", &store_values),
     ];
     sections.join("\n")
+}
+
+/// Shorthand for [`effective_toml_in`], without a cluster and with the default options.
+pub fn effective_toml(config: &Config, key_path: &Path) -> String {
+    effective_toml_with(config, &Options::default(), key_path)
+}
+
+/// Shorthand for [`effective_toml_in`], without a cluster.
+pub fn effective_toml_with(config: &Config, options: &Options, key_path: &Path) -> String {
+    effective_toml_in(None, config, options, key_path)
 }
 
 fn section(name: &str, values: &[(&str, String)]) -> String {

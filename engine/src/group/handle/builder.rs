@@ -1,4 +1,4 @@
-//! The ways to open a group: the builder, and the constructors that forward to it.
+//! The builder that opens a group.
 
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
@@ -55,12 +55,12 @@ impl EngineBuilder {
         Ok(Engine { actor, clock })
     }
 
-    const fn receiving(mut self, receiving: Receiving) -> Self {
+    pub(in crate::group) const fn receiving(mut self, receiving: Receiving) -> Self {
         self.mode.receiving = receiving;
         self
     }
 
-    const fn delivery(mut self, delivery: Delivery) -> Self {
+    pub(in crate::group) const fn delivery(mut self, delivery: Delivery) -> Self {
         self.mode.delivery = delivery;
         self
     }
@@ -79,53 +79,5 @@ impl Engine {
     pub fn builder(options: OpenOptions) -> EngineBuilder {
         let mode = Mode::default();
         EngineBuilder { options, mode }
-    }
-
-    /// Opens the group with one relay and without forward secrecy, unless it has prekeys already.
-    /// New programs should use [`Self::builder`].
-    ///
-    /// Without a message handler, the engine sends without reading its inbox, and so never learns
-    /// that a member was removed. [`Self::open_on_demand`] always reads the inbox first.
-    ///
-    /// Must be called inside a tokio runtime: the sessions and handlers run there.
-    ///
-    /// # Errors
-    ///
-    /// Any [`OpenError`].
-    pub async fn open(options: OpenOptions) -> Result<Self, OpenError> {
-        let builder = Self::builder(options).receiving(Receiving::WithHandler);
-        builder.delivery(Delivery::OneRelay).open().await
-    }
-
-    /// Like [`Self::open`], but no message is sent before the inbox has been read, so the caller
-    /// must register a handler. It [receives on demand](EngineBuilder::receive_on_demand).
-    ///
-    /// # Errors
-    ///
-    /// Any [`OpenError`].
-    pub async fn open_on_demand(options: OpenOptions) -> Result<Self, OpenError> {
-        let builder = Self::builder(options).receive_on_demand();
-        builder.delivery(Delivery::OneRelay).open().await
-    }
-
-    /// Like [`Self::open_with_forward_secrecy`], but doesn't start using prekeys.
-    ///
-    /// # Errors
-    ///
-    /// Any [`OpenError`].
-    pub async fn open_with_several_relays(options: OpenOptions) -> Result<Self, OpenError> {
-        let builder = Self::builder(options).receive_on_demand();
-        builder.delivery(Delivery::SeveralRelays).open().await
-    }
-
-    /// Opens the group as [`Self::builder`] does with [`EngineBuilder::receive_on_demand`].
-    ///
-    /// Once a group has prekeys, it uses them however it is opened.
-    ///
-    /// # Errors
-    ///
-    /// Any [`OpenError`].
-    pub async fn open_with_forward_secrecy(options: OpenOptions) -> Result<Self, OpenError> {
-        Self::builder(options).receive_on_demand().open().await
     }
 }

@@ -8,7 +8,6 @@ use std::time::Duration;
 
 use sealpost_protocol::app_message::AppMessage;
 use sealpost_protocol::conversation::MessageRef;
-use sealpost_protocol::key::MemberId;
 use sealpost_protocol::message_id::MessageId;
 use tokio::time::timeout;
 
@@ -18,7 +17,6 @@ use crate::core::catch_up::InboxState;
 use crate::core::conversation::{ConversationError, ConversationEvent, Options, Receipts};
 use crate::core::device::Device;
 use crate::core::error::{EngineError, StorageFault};
-use crate::core::event::JoinRequestId;
 use crate::core::history::Details;
 use crate::core::message::{AppMessageId, MessageHandle};
 use crate::group::store::Store;
@@ -234,23 +232,6 @@ impl Engine {
         };
         // A failure is harmless, because an author requests any receipt that doesn't arrive.
         let _ = timeout(FLUSH_TIMEOUT, flush).await;
-    }
-
-    /// Like [`Self::accept`], and returns the new member, for
-    /// [`Transfers::send_history`](crate::transfer::Transfers::send_history). `None` if the device
-    /// was a member already.
-    ///
-    /// # Errors
-    ///
-    /// As [`Self::accept`].
-    pub async fn admit(&self, request: JoinRequestId) -> Result<Option<MemberId>, EngineError> {
-        let admitted = self.actor.call(move |device, now_ms, rng| {
-            let before = device.members();
-            device.handle_accept(request, now_ms, rng)?;
-            let mut members = device.members().into_iter().map(|member| member.id);
-            Ok(members.find(|id| before.iter().all(|known| known.id != *id)))
-        });
-        admitted.await
     }
 
     /// Checks whether [`Self::rename_device`] would accept `name`, without changing anything.

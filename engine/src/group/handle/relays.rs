@@ -110,12 +110,15 @@ impl Engine {
             .await
     }
 
-    /// Like [`Self::remove`], but can keep the servers that the member added. To replace the
-    /// member's relay with this program's, call [`Self::set_hosting`] first.
+    /// Removes a member from the group, and drops or keeps the servers that it added. To replace
+    /// the member's relay with this program's, call [`Self::set_hosting`] first.
     ///
     /// # Errors
     ///
-    /// As [`Self::remove`].
+    /// [`EngineError::MemberNotFound`], [`EngineError::NotMember`],
+    /// [`EngineError::NotListed`], [`EngineError::ManifestAwaited`],
+    /// [`EngineError::VersionsExhausted`], [`EngineError::Storage`] or
+    /// [`EngineError::Closed`].
     pub async fn remove_with(
         &self,
         member: MemberId,

@@ -9,7 +9,6 @@
 use rand_core::OsRng;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::message_id::MessageId;
-use sealpost_protocol::name::DeviceName;
 
 use super::Engine;
 use crate::core::error::EngineError;
@@ -20,16 +19,6 @@ impl Engine {
     #[must_use]
     pub fn is_group_of_one(&self) -> bool {
         self.actor().view().is_group_of_one
-    }
-
-    /// Queues a text without a request for receipts. Use [`Self::write_text`] instead: this text is
-    /// never confirmed, and isn't resent if the relay loses it.
-    ///
-    /// # Errors
-    ///
-    /// As [`Self::send`].
-    pub async fn send_text(&self, text: &str) -> Result<MessageId, EngineError> {
-        self.send(body_of(text)).await
     }
 
     /// Sends a text to the group. This is the method to use for texts.
@@ -47,25 +36,6 @@ impl Engine {
         self.actor()
             .call(move |device, now_ms, _| device.handle_compose(body, None, now_ms))
             .await
-    }
-
-    /// Shorthand for [`Self::write_once`] with a text that was written on `phone`.
-    ///
-    /// # Errors
-    ///
-    /// As [`Self::send`].
-    pub async fn write_phone_text(
-        &self,
-        id: AppMessageId,
-        phone: &str,
-        text: String,
-    ) -> Result<MessageId, EngineError> {
-        self.write_once(AppMessage {
-            id,
-            kind: AppMessageKind::Text(text),
-            via: DeviceName::of_phone(phone),
-        })
-        .await
     }
 
     /// Like [`Self::write_text`], with an id that the caller chooses so that it can retry after a
@@ -97,6 +67,6 @@ impl Engine {
     }
 }
 
-fn body_of(text: &str) -> Vec<u8> {
+pub(in crate::group) fn body_of(text: &str) -> Vec<u8> {
     AppMessage::new(AppMessageKind::Text(text.to_owned()), &mut OsRng).encode()
 }
