@@ -1,5 +1,6 @@
-//! Items that only Sealpost's own crates use. They can change in any release, but their wire
-//! formats can't.
+//! Items that only Sealpost's own crates use. They are outside the promise of compatibility
+//! and can change in any release, but their wire formats can't.
 
+pub mod copy_control;
 pub mod repair;
 pub mod signed_record;
