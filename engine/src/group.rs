@@ -4,7 +4,7 @@
 //! [`Device`](crate::core::device::Device), the state machine, and commits its changes to the store.
 
 pub(crate) mod actor;
-mod handle;
+pub(crate) mod handle;
 mod notices;
 mod shorthands;
 pub(crate) mod store;

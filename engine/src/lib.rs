@@ -54,6 +54,13 @@ pub use self::net::probe::{probe_relay, probe_web_url};
 pub use self::net::relay_info::{RelayInfoError, relay_info};
 pub use self::os::{clock, utc};
 
+/// Items that only Sealpost's own crates use. They are outside the promise of compatibility and can
+/// change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::group::handle::member_issues::MemberIssuesExt;
+}
+
 // The paths that these modules had in releases 0.1 and 0.2. See `docs/compatibility.md`.
 pub use self::actor::subscription;
 pub use self::core::{history, namespace};

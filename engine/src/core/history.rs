@@ -305,7 +305,7 @@ pub struct IssueSummary {
     /// All other issues, which [`crate::Engine::individual_issues`] lists.
     pub individual: u64,
     /// How many of those report a message that expired because a member didn't read its inbox.
-    /// [`crate::Engine::unattributed_issues`] lists the rest.
+    /// The client lists only the rest one by one.
     pub attributed: u64,
     /// The attributed issues by member, except for former members and those whose silence is
     /// dismissed.

@@ -41,7 +41,7 @@ mod conversation;
 mod device_info;
 mod forward_secrecy;
 mod junk;
-mod member_issues;
+pub(crate) mod member_issues;
 mod offers;
 mod own_delivery;
 mod relay_access;

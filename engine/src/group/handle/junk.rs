@@ -40,15 +40,6 @@ impl Engine {
         self.read_issues(Store::individual_issues, limit).await
     }
 
-    /// Like [`Self::individual_issues`], without those counted in [`IssueSummary::attributed`].
-    ///
-    /// # Errors
-    ///
-    /// [`EngineError::Storage`] or [`EngineError::Closed`].
-    pub async fn unattributed_issues(&self, limit: usize) -> Result<Vec<StoredIssue>, EngineError> {
-        self.read_issues(Store::unattributed_issues, limit).await
-    }
-
     pub(super) async fn read_issues(
         &self,
         read_page: ReadPage,
