@@ -1,8 +1,36 @@
 //! End-to-end encrypted messages and files between the devices of a small group.
 //!
 //! An [`Engine`] is one device in one group. It keeps the keys, an encrypted history and an outbox,
-//! and exchanges messages through a relay that can't read them. `docs/sdk.md` shows how to open one,
-//! pair it and send, and `examples/two_devices.rs` is a complete program.
+//! and exchanges messages through a relay that can't read them.
+//!
+//! # Start here
+//!
+//! | To | Use |
+//! |---|---|
+//! | keep a device's data and keys | [`profile::Profile`], and a store from [`keys`] |
+//! | open a group | [`Engine::builder`] with [`OpenOptions`] |
+//! | receive | [`Engine::on_message`], which pairing and sending need too |
+//! | pair two devices | [`Engine::start_pairing`], [`Engine::join`], [`Engine::admit`] |
+//! | send a text; read the history | [`Engine::write_text`]; [`Engine::messages_after`] |
+//! | send files to the group; by a short code | [`transfer::Transfers`]; [`transfer::by_code`] |
+//!
+//! ```
+//! use sealpost_engine::{Engine, OpenOptions};
+//!
+//! async fn greet(options: OpenOptions) -> Result<(), Box<dyn std::error::Error>> {
+//!     let engine = Engine::builder(options).open().await?;
+//!     engine.on_message(|message| {
+//!         println!("a message from {}", message.from.name.as_str());
+//!         Box::pin(async { Ok(()) })
+//!     })?;
+//!     engine.write_text("Hello!").await?;
+//!     engine.close().await;
+//!     Ok(())
+//! }
+//! ```
+//!
+//! `examples/two_devices.rs` is a complete program that also pairs, and `docs/sdk.md` explains it.
+//! The rest of this page is about how the crate is built.
 //!
 //! # Layers
 //!

@@ -1,5 +1,22 @@
 //! Sealpost's wire formats, identifiers, limits and cryptography, including the Noise channel.
 //!
+//! # Start here
+//!
+//! A program that uses `sealpost-engine` (see `docs/sdk.md`) needs only a few of these types:
+//!
+//! | To | Use |
+//! |---|---|
+//! | name a relay | [`address::RelayAddress`] |
+//! | pass an invitation to another device | [`token::PairingToken`] |
+//! | read a received message | [`body::Body`] and its [`body::BodyKind`] |
+//! | write a message with an id of your own | [`app_message::AppMessage`] |
+//! | identify a member or a message | [`key::MemberId`], [`message_id::MessageId`] |
+//!
+//! Another implementation of the protocol starts at [`envelope`], as in the [example](#examples),
+//! and at [`channel`]. The byte formats are described in `docs/wire/`, one page each.
+//!
+//! # Design
+//!
 //! This crate performs no I/O. It never opens a socket or a file, reads a clock or uses the system
 //! RNG. The time and the RNG are passed in as arguments, so every result is reproducible. The one
 //! exception is the ECDSA signature in [`web_push`], whose nonce AWS-LC draws itself.
@@ -12,8 +29,6 @@
 //! - Secrets are zeroized on drop.
 //! - Validated data has its own type, which only the validating function returns
 //!   ([`manifest::SignedManifest`], [`envelope::OpenedEnvelope`], [`name::DeviceName`]).
-//!
-//! The byte formats are described in `docs/wire/`, one page each.
 //!
 //! # Examples
 //!

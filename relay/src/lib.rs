@@ -2,9 +2,21 @@
 //! stored message is a *blob*, and the blobs for one device are its *inbox*. The relay never
 //! decrypts a blob.
 //!
-//! This crate is both the server program `sealpost-relay` and the relay embedded in the app. A
-//! [`Relay`] is started with a [`Config`], a key (see [`key_file`]) and a [`Clock`], and runs on
-//! the tokio runtime that started it.
+//! This crate is both the server program `sealpost-relay` and the relay embedded in the app.
+//!
+//! # Start here
+//!
+//! | To | Use |
+//! |---|---|
+//! | choose ports, paths and limits | [`Config`] and [`Options`] |
+//! | keep the relay's key | [`key_file::load_or_create`] |
+//! | start it on the current tokio runtime | [`Relay::start_with`], with the [`SystemClock`] |
+//! | tell devices where it is | [`Relay::address`] |
+//! | shut it down | [`Relay::stop`] |
+//!
+//! `examples/embedded_relay.rs` is a complete program with these steps.
+//!
+//! # Design
 //!
 //! A message enters through `endpoints::native`, is checked by `admission` against `limits`, and is
 //! committed by [`store`]. File transfers are in `files`. Phones use `endpoints::web` and
