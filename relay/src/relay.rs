@@ -19,7 +19,7 @@ use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
-use self::startup::{Listeners, Setup};
+use self::startup::Setup;
 use crate::announcer::{self, AnnounceError, Announcer};
 use crate::authority::Authority;
 use crate::backend::{Inboxes, local};
@@ -122,14 +122,10 @@ impl Relay {
         clock: Arc<dyn Clock>,
     ) -> Result<Self, StartError> {
         let starting = async {
-            let listeners = Listeners::open(&config, &options)?;
-            let backend = local::open(&config, &options, Arc::clone(&clock)).await?;
+            let setup = Setup::open(config, options)?;
+            let (config, options) = (&setup.config, &setup.options);
+            let backend = local::open(config, options, Arc::clone(&clock)).await?;
             let store_path = Some(config.store_path.clone());
-            let setup = Setup {
-                config,
-                options,
-                listeners,
-            };
             Ok(Self::serve(setup, key, clock, backend, store_path))
         };
         starting
@@ -152,14 +148,10 @@ impl Relay {
         clock: Arc<dyn Clock>,
     ) -> Result<Self, ClusterError> {
         let starting = async {
-            let listeners = Listeners::open(&config, &options)?;
-            let joining = cluster.into_backend(&config, &options, key.public(), Arc::clone(&clock));
+            let setup = Setup::open(config, options)?;
+            let (config, options) = (&setup.config, &setup.options);
+            let joining = cluster.into_backend(config, options, key.public(), Arc::clone(&clock));
             let backend = joining.await?;
-            let setup = Setup {
-                config,
-                options,
-                listeners,
-            };
             Ok(Self::serve(setup, key, clock, backend, None))
         };
         starting

@@ -21,8 +21,10 @@ use crate::limits::HealthLimits;
 use crate::listener::{listen, local_port};
 use crate::start_error::{Port, StartError};
 
-/// The sockets of a relay that is about to start.
-pub(super) struct Listeners {
+/// The validated settings of a relay, and the sockets that were bound for them.
+pub(super) struct Setup {
+    pub(super) config: Config,
+    pub(super) options: Options,
     receive: TcpListener,
     push: TcpListener,
     health: Option<TcpListener>,
@@ -30,10 +32,10 @@ pub(super) struct Listeners {
     ports: Ports,
 }
 
-impl Listeners {
+impl Setup {
     /// Validates the settings, and then binds the configured ports.
-    pub(super) fn open(config: &Config, options: &Options) -> Result<Self, StartError> {
-        options.check(config)?;
+    pub(super) fn open(config: Config, options: Options) -> Result<Self, StartError> {
+        options.check(&config)?;
         let receive = listen(Port::Receive, config.listen_receive)?;
         let push = listen(Port::Push, config.listen_push)?;
         let health = (config.listen_health).map(|address| listen(Port::Health, address));
@@ -50,15 +52,10 @@ impl Listeners {
             push,
             health,
             web: config.web.clone().map(WebPort::open).transpose()?,
+            config,
+            options,
         })
     }
-}
-
-/// The validated settings of a relay, and the sockets that were bound for them.
-pub(super) struct Setup {
-    pub(super) config: Config,
-    pub(super) options: Options,
-    pub(super) listeners: Listeners,
 }
 
 impl Relay {
@@ -70,15 +67,11 @@ impl Relay {
         backend: Backend,
         store_path: Option<PathBuf>,
     ) -> Self {
-        let Setup {
-            config,
-            options,
-            listeners,
-        } = setup;
+        let (config, options) = (setup.config, setup.options);
         let links = Arc::clone(&backend.links);
         let mut relay = Self {
             public_key: key.public(),
-            ports: listeners.ports,
+            ports: setup.ports,
             drain: config.shutdown_drain,
             endpoint: NativeEndpoint::new(key, &backend, Arc::clone(&clock), config.sessions),
             store: Arc::clone(&backend.inboxes),
@@ -97,7 +90,7 @@ impl Relay {
             tasks: Vec::new(),
         };
         relay.tasks = upkeep::spawn(&relay, backend.transfers, config.reap_interval);
-        if let Some(listener) = listeners.health {
+        if let Some(listener) = setup.health {
             let source = Source {
                 endpoint: Arc::clone(&relay.endpoint),
                 store: backend.inboxes,
@@ -117,12 +110,10 @@ impl Relay {
             let serving = health::serve(listener, health, HealthLimits::default(), stopped);
             relay.tasks.push(tokio::spawn(serving));
         }
-        relay
-            .endpoint
-            .serve(SessionKind::Receive, listeners.receive);
-        relay.endpoint.serve(SessionKind::Push, listeners.push);
+        relay.endpoint.serve(SessionKind::Receive, setup.receive);
+        relay.endpoint.serve(SessionKind::Push, setup.push);
         tracing::info!("relay started");
-        *relay.web() = listeners.web.map(|port| relay.serve_port(port));
+        *relay.web() = setup.web.map(|port| relay.serve_port(port));
         // A failed announcement isn't fatal, because devices that have the address can connect.
         if config.announce
             && let Err(error) = relay.announce(config.announce_name.as_deref())
