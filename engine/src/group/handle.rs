@@ -25,7 +25,7 @@ use super::store::Store;
 use crate::actor::BoxFuture;
 use crate::actor::subscription::Subscription;
 use crate::core::device::Device;
-use crate::core::error::EngineError;
+use crate::core::error::{EngineError, StorageFault};
 use crate::core::event::{Event, JoinRequestId, Member, PairingState};
 use crate::core::history::{StoredIssue, StoredMessage, StoredNote};
 use crate::core::issue::{DeliveryIssue, HandlerError};
@@ -410,11 +410,7 @@ impl Engine {
         position: u64,
         limit: usize,
     ) -> Result<Vec<StoredMessage>, EngineError> {
-        self.actor
-            .query(move |store, device| {
-                let found = store.messages_after(position, limit)?;
-                with_sending(found, store, device)
-            })
+        self.read_messages(move |store| store.messages_after(position, limit))
             .await
     }
 
@@ -428,11 +424,7 @@ impl Engine {
         position: Option<u64>,
         limit: usize,
     ) -> Result<Vec<StoredMessage>, EngineError> {
-        self.actor
-            .query(move |store, device| {
-                let found = store.messages_before(position, limit)?;
-                with_sending(found, store, device)
-            })
+        self.read_messages(move |store| store.messages_before(position, limit))
             .await
     }
 
@@ -442,12 +434,7 @@ impl Engine {
     ///
     /// [`EngineError::Storage`] or [`EngineError::Closed`].
     pub async fn message(&self, id: MessageId) -> Result<Option<StoredMessage>, EngineError> {
-        self.actor
-            .query(move |store, device| {
-                let found = store.message(&id)?;
-                with_sending(found, store, device)
-            })
-            .await
+        self.read_messages(move |store| store.message(&id)).await
     }
 
     /// Returns up to `before` messages before `position` and up to `after` starting at it, oldest
@@ -462,11 +449,20 @@ impl Engine {
         before: usize,
         after: usize,
     ) -> Result<Vec<StoredMessage>, EngineError> {
+        self.read_messages(move |store| store.messages_around(position, before, after))
+            .await
+    }
+
+    /// Reads stored messages, and marks the deliveries whose push is in flight.
+    async fn read_messages<M: Send + 'static>(
+        &self,
+        read: impl FnOnce(&Store) -> Result<M, StorageFault> + Send + 'static,
+    ) -> Result<M, EngineError>
+    where
+        for<'a> &'a mut M: IntoIterator<Item = &'a mut StoredMessage>,
+    {
         self.actor
-            .query(move |store, device| {
-                let found = store.messages_around(position, before, after)?;
-                with_sending(found, store, device)
-            })
+            .query(|store, device| with_sending::<M>(read(store)?, store, device))
             .await
     }
 

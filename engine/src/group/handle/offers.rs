@@ -7,7 +7,6 @@ use sealpost_protocol::transfer::FileOffer;
 use super::Engine;
 use crate::core::error::EngineError;
 use crate::core::history::StoredMessage;
-use crate::group::actor::with_sending;
 
 impl Engine {
     /// Returns the file offers in the messages at `positions`. Other messages are skipped.
@@ -41,10 +40,7 @@ impl Engine {
         position: Option<u64>,
         limit: usize,
     ) -> Result<Vec<StoredMessage>, EngineError> {
-        self.actor
-            .query(move |store, device| {
-                with_sending(store.offers_before(position, limit)?, store, device)
-            })
+        self.read_messages(move |store| store.offers_before(position, limit))
             .await
     }
 }
