@@ -1,7 +1,7 @@
 //! Discovers relays on the local network, and finds a relay again when it stops answering.
 //!
 //! [`Discovery`] is the mDNS browser, and [`Finder`] the search built on it. The rules are in
-//! [`crate::core::neighbourhood`] and [`crate::core::finding`]. This module never connects to an
+//! [`crate::core::discovery::neighbourhood`] and [`crate::core::discovery::finding`]. This module never connects to an
 //! address that wasn't announced, never sends anything to a relay that hasn't proven its key, and
 //! never logs an address, a key or a name.
 //!
@@ -23,9 +23,9 @@ use tokio::sync::watch;
 use tokio::task::AbortHandle;
 
 pub use self::finder::{Finder, FoundAgain};
-pub use crate::core::finding::{Look, RelayPlaces};
-use crate::core::neighbourhood::AnnouncedService;
-pub use crate::core::neighbourhood::FoundRelay;
+pub use crate::core::discovery::finding::{Look, RelayPlaces};
+use crate::core::discovery::neighbourhood::AnnouncedService;
+pub use crate::core::discovery::neighbourhood::FoundRelay;
 use crate::core::timing::QUIET_AFTER_MS;
 use crate::os::mutex::lock;
 

@@ -6,7 +6,7 @@
 //! no group state. The test leaves nothing on the relay, never retries and fixes nothing.
 //!
 //! Each step is reported when it ends, with its duration and, if it failed, the likely cause from
-//! [`crate::core::diagnosis`]. A step that depends on a failed one is reported as skipped. All
+//! [`crate::core::discovery::diagnosis`]. A step that depends on a failed one is reported as skipped. All
 //! ports are probed concurrently, so that a single fault is diagnosed within 15 s. No conclusion is
 //! drawn from a closed port until a relay has proven its key at the other one.
 //!
@@ -40,11 +40,11 @@ use tokio::time::{Instant, timeout};
 
 use self::ports::{PortsProbe, Target};
 use self::web::WebProbe;
-pub use crate::core::diagnosis::{
+pub use crate::core::discovery::diagnosis::{
     Cause, ClockOf, Door, Mend, MendedAt, Program, RelayStep, RelayStepFailure, System,
 };
-use crate::core::diagnosis::{ClockFacts, Facts, PortFact, diagnose, mends};
-use crate::core::relay_url::RelayUrl;
+use crate::core::discovery::diagnosis::{ClockFacts, Facts, PortFact, diagnose, mends};
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::status::ConnectFailure;
 use crate::core::timing::{RELAY_TEST_GREETING_MS, RELAY_TEST_STEP_MS};
 use crate::group::Engine;

@@ -12,9 +12,9 @@ use rand_core::{CryptoRng, OsRng, RngCore};
 
 use crate::backup::{BackupError, Place, Progress, Unfinished};
 
-use crate::core::history::{Details, PAGE_ROWS_MAX, StoredMessage};
+use crate::core::group::history::{Details, PAGE_ROWS_MAX, StoredMessage};
+use crate::core::group::members::roster::{MemberChange, MemberChangeKind};
 use crate::core::namespace::Namespace;
-use crate::core::roster::{MemberChange, MemberChangeKind};
 use crate::group::OpenError;
 use crate::group::store::{Store, salvage};
 use crate::keys::{GroupKeys, IdentityId, KeyItemName, KeyStore};
@@ -267,7 +267,7 @@ mod tests {
     use sealpost_protocol::message_id::MessageId;
 
     use super::*;
-    use crate::core::history::Content;
+    use crate::core::group::history::Content;
 
     #[test]
     fn no_line_of_a_message_looks_like_another_message() {

@@ -11,10 +11,10 @@ use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 use sealpost_protocol::name::{self, DeviceName};
 
 use crate::backup::{BackupError, restore_plaintext};
-use crate::core::conversation::HiddenMessage;
-use crate::core::event::Member;
-use crate::core::history::{Details, PAGE_ROWS_MAX, StoredMessage};
-use crate::core::step::Change;
+use crate::core::group::conversation::HiddenMessage;
+use crate::core::group::event::Member;
+use crate::core::group::history::{Details, PAGE_ROWS_MAX, StoredMessage};
+use crate::core::group::step::Change;
 use crate::group::store::{Store, TIME_MS_MAX};
 use crate::keys::{GroupKeys, IdentityId, KeyItemName, KeyStore as _, MemoryStore};
 use crate::profile::{Profile, database_path};

@@ -28,6 +28,6 @@ pub use info::{
 pub use links::{Links, LinksOptions, PairingOptions};
 pub use transport::{LinkAddress, LinkTransport, WatchSink};
 
+pub use crate::core::discovery::relay_url::{RelayUrl, RelayUrlError};
 pub use crate::core::link::LinkName;
-pub use crate::core::relay_url::{RelayUrl, RelayUrlError};
 pub use crate::net::LinkFailure;

@@ -73,9 +73,9 @@ pub use self::sending::{Outgoing, SendOptions, Sent};
 use self::slots::Slots;
 pub use self::source::{Item, Measure, Patch, SourceError, Spool, measure, survey};
 use crate::actor::subscription::Subscription;
-use crate::core::conversation::ConversationEvent;
-use crate::core::event::Member;
-use crate::core::history::PAGE_ROWS_MAX;
+use crate::core::group::conversation::ConversationEvent;
+use crate::core::group::event::Member;
+use crate::core::group::history::PAGE_ROWS_MAX;
 pub use crate::core::transfer::{Failure, State, Wait};
 use crate::group::Engine;
 use crate::group::store::offers::OfferRow;
@@ -252,7 +252,7 @@ impl Transfers {
     }
 
     /// Makes the next [`Self::refresh`] rescan the offers from `position` on. Call it after a
-    /// [`PassedOn`](crate::core::conversation::ConversationEvent::PassedOn) event.
+    /// [`PassedOn`](crate::core::group::conversation::ConversationEvent::PassedOn) event.
     pub fn revisit(&self, position: u64) {
         self.scan_from.fetch_min(position, Ordering::Relaxed);
     }

@@ -3,7 +3,7 @@
 //! This module connects the state machines of [`crate::core::wormhole`] to a mailbox server.
 //!
 //! - A [`Meeting`] is an in-memory wormhole. Its caller stores or shows the data that it receives.
-//! - A [`Courier`] transfers a single item, following [`crate::core::hand_over`].
+//! - A [`Courier`] transfers a single item, following [`crate::core::wormhole::hand_over`].
 //! - [`Wormholes`] are a profile's lasting wormholes, which are stored and share one actor thread.
 //! - `transit` is the connection that carries files, which a [`Server`] helps to set up.
 //!

@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { issueKey, issueText, missingText } from "./delivery_issues";
 
-const engine = readFileSync(fileURLToPath(new URL("../../engine/src/core/issue.rs", import.meta.url)), "utf8");
+const engine = readFileSync(fileURLToPath(new URL("../../engine/src/core/group/issue.rs", import.meta.url)), "utf8");
 const codes = [...(/CODES[^=]*= \[([^\]]*)\]/.exec(engine)?.[1] ?? "").matchAll(/"([\w.]+)"/g)].map((hit) => hit[1] ?? "");
 
 describe("delivery issues", () => {

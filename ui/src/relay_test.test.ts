@@ -14,7 +14,7 @@ function codesOf(path: string, name: string): string[] {
 
 describe("the test of a relay", () => {
   it("has words of its own for each failure of the engine", () => {
-    const codes = [...codesOf("core/status.rs", "ConnectFailure"), ...codesOf("core/diagnosis.rs", "RelayStepFailure")]
+    const codes = [...codesOf("core/status.rs", "ConnectFailure"), ...codesOf("core/discovery/diagnosis.rs", "RelayStepFailure")]
       // The two that can't come up in a test, which has a relay and no handler.
       .filter((code) => code !== "noRelay" && code !== "noHandler");
     expect(codes.length).toBeGreaterThanOrEqual(14);
@@ -40,7 +40,7 @@ describe("the test of a relay", () => {
   });
 
   it("has words of its own, and something to do, for each cause of the engine", () => {
-    const codes = codesOf("core/diagnosis/cause.rs", "Cause").filter((code) => !["here", "relay"].includes(code));
+    const codes = codesOf("core/discovery/diagnosis/cause.rs", "Cause").filter((code) => !["here", "relay"].includes(code));
     expect(codes.length).toBe(21);
     const texts = codes.map((code) => stepTrouble({ name: "push", state: "failed", ms: 1, code: "noAnswer", cause: plainCause(code) }));
     expect(new Set(texts.map((text) => text?.why)).size).toBe(codes.length);

@@ -20,13 +20,13 @@ use tokio::runtime::Handle;
 
 use super::*;
 use crate::core::error::EngineError;
-use crate::core::event::Member;
-use crate::core::group_name::GroupName;
-use crate::core::issue::{DeliveryIssue, SendFailure};
-use crate::core::message::{DeliveryState, NewMessage};
+use crate::core::group::event::Member;
+use crate::core::group::group_name::GroupName;
+use crate::core::group::issue::{DeliveryIssue, SendFailure};
+use crate::core::group::message::{DeliveryState, NewMessage};
+use crate::core::group::step::Change;
 use crate::core::namespace::Namespace;
 use crate::core::status::Status;
-use crate::core::step::Change;
 use crate::group::store::Store;
 use crate::group::{Engine, OpenOptions};
 use crate::keys::{GroupKeys, KeyItemName, KeyStore, MemoryStore};

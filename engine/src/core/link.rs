@@ -26,6 +26,7 @@ mod machine;
 mod name;
 mod outbox;
 pub mod pairing;
+pub mod phone_feed;
 mod receiving;
 mod retry;
 mod sending;

@@ -1,6 +1,6 @@
 //! A device's membership status, and the state of its connection to the relay.
 //!
-//! Each value has a stable code for storage and display. The transitions are in [`super::device`].
+//! Each value has a stable code for storage and display. The transitions are in [`super::group::device`].
 
 use std::fmt;
 

@@ -19,6 +19,8 @@
 //! the peer has it; a code allows only one attempt.
 
 mod connection;
+pub(crate) mod file_exchange;
+pub mod hand_over;
 mod kept;
 mod lasting;
 pub mod machine;

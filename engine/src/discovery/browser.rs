@@ -15,7 +15,7 @@ use tokio::task::AbortHandle;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
 
 use super::{Heard, Look, Most};
-use crate::core::neighbourhood::{AnnouncedAddress, Neighbourhood};
+use crate::core::discovery::neighbourhood::{AnnouncedAddress, Neighbourhood};
 use crate::net::monitor::{self, fact};
 
 /// The interval, in seconds, at which `mdns-sd` checks the interfaces just after a network change.

@@ -4,8 +4,8 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoisePublic;
 
 use super::Discovery;
-use crate::core::finding::is_near;
-use crate::core::neighbourhood::AnnouncedService;
+use crate::core::discovery::finding::is_near;
+use crate::core::discovery::neighbourhood::AnnouncedService;
 use crate::group::Engine;
 use crate::net::monitor::fact;
 use crate::net::vetting::{Scope, own_networks};

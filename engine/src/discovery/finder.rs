@@ -1,6 +1,6 @@
 //! Searches mDNS announcements for a group's relay when the relay stops answering.
 //!
-//! This task does the I/O for [`crate::core::finding`], which makes the decisions. It feeds events
+//! This task does the I/O for [`crate::core::discovery::finding`], which makes the decisions. It feeds events
 //! to that state machine, probes candidate addresses, and has the group store the one that works.
 
 use std::sync::Arc;
@@ -14,8 +14,8 @@ use tokio::time::{sleep, timeout};
 
 use super::candidates::{announced, outside, public_addresses};
 use super::{Discovery, Wish, stand_ins};
-use crate::core::finding::{Finding, Look, RelayPlaces};
-use crate::core::relay_list::RelayRole;
+use crate::core::discovery::finding::{Finding, Look, RelayPlaces};
+use crate::core::group::relays::relay_list::RelayRole;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::timing::FINDING_RECHECK_MS;
 use crate::group::Engine;

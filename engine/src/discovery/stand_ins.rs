@@ -15,8 +15,8 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 use super::Discovery;
 use super::candidates::announced;
-use crate::core::finding::{Look, StandInFinding};
-use crate::core::relay_list::{RelayRole, RelayRoute};
+use crate::core::discovery::finding::{Look, StandInFinding};
+use crate::core::group::relays::relay_list::{RelayRole, RelayRoute};
 use crate::core::status::Connection;
 use crate::core::timing::{FINDING_LOCAL_TRIAL_MS, FINDING_STAND_IN_MS};
 use crate::group::Engine;

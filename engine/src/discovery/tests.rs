@@ -12,9 +12,9 @@ use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
 
 use super::*;
+use crate::core::group::relays::relay_list::Hosting;
 use crate::core::namespace::Namespace;
 use crate::core::profile_id::ProfileId;
-use crate::core::relay_list::Hosting;
 use crate::core::status::Connection;
 use crate::group::{Engine, OpenOptions};
 use crate::keys::MemoryStore;

@@ -5,7 +5,7 @@
 
 use std::net::IpAddr;
 
-use crate::core::diagnosis::Neighbour;
+use crate::core::discovery::diagnosis::Neighbour;
 
 /// What is known of a computer that something was just to be sent to.
 #[cfg(target_os = "linux")]

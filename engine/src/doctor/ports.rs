@@ -10,7 +10,9 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout};
 
 use super::{PortFact, at_port, neighbour};
-use crate::core::diagnosis::{InterfaceLook, Neighbour, NetworkFacts, Place, System, most_telling};
+use crate::core::discovery::diagnosis::{
+    InterfaceLook, Neighbour, NetworkFacts, Place, System, most_telling,
+};
 use crate::core::status::ConnectFailure;
 use crate::core::timing::{RELAY_TEST_PORT_MS, RELAY_TEST_STEP_MS};
 use crate::net::Transport;

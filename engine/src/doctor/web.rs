@@ -6,8 +6,8 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::time::{Instant, timeout};
 
 use super::{Program, RelayExam, RelayStepFailure};
-use crate::core::diagnosis::PortFact;
-use crate::core::relay_url::RelayUrl;
+use crate::core::discovery::diagnosis::PortFact;
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::status::ConnectFailure;
 use crate::core::timing::RELAY_TEST_WEB_MS;
 use crate::net;

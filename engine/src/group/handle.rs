@@ -24,13 +24,13 @@ use super::actor::{ActorHandle, with_sending};
 use super::store::Store;
 use crate::actor::BoxFuture;
 use crate::actor::subscription::Subscription;
-use crate::core::device::Device;
 use crate::core::error::{EngineError, StorageFault};
-use crate::core::event::{Event, JoinRequestId, Member, PairingState};
-use crate::core::history::{StoredIssue, StoredMessage, StoredNote};
-use crate::core::issue::{DeliveryIssue, HandlerError};
-use crate::core::membership::Cohesion;
-use crate::core::message::Message;
+use crate::core::group::device::Device;
+use crate::core::group::event::{Event, JoinRequestId, Member, PairingState};
+use crate::core::group::history::{StoredIssue, StoredMessage, StoredNote};
+use crate::core::group::issue::{DeliveryIssue, HandlerError};
+use crate::core::group::membership::Cohesion;
+use crate::core::group::message::Message;
 use crate::core::status::{ConnectFailure, Connection, Status};
 use crate::core::timing;
 use crate::os::clock::Clock;
@@ -94,7 +94,7 @@ redacted_debug!(LeavingWarning(..));
 /// with [`Self::start_pairing`] and [`Self::join`], then send with [`Self::write_text`].
 ///
 /// Each stored message has a *position*, which orders the history on this device only. Methods that
-/// list messages cap their `limit` at [`PAGE_ROWS_MAX`](crate::core::history::PAGE_ROWS_MAX).
+/// list messages cap their `limit` at [`PAGE_ROWS_MAX`](crate::core::group::history::PAGE_ROWS_MAX).
 ///
 /// The group closes when [`Self::close`] is called or the last clone is dropped, which blocks
 /// until the store is closed. A message handler that holds a clone keeps it open.
@@ -528,7 +528,7 @@ impl Engine {
 
     /// Saves a draft, truncated to [`DRAFT_BYTES_MAX`] bytes. It is deleted when the group ends.
     ///
-    /// [`DRAFT_BYTES_MAX`]: crate::core::history::DRAFT_BYTES_MAX
+    /// [`DRAFT_BYTES_MAX`]: crate::core::group::history::DRAFT_BYTES_MAX
     ///
     /// # Errors
     ///

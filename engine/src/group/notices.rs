@@ -19,9 +19,9 @@ use sealpost_protocol::message_id::MessageId;
 
 use super::store::Applied;
 use crate::actor::subscription::Subscription;
-use crate::core::conversation::ConversationEvent;
-use crate::core::event::Event;
-use crate::core::issue::DeliveryIssue;
+use crate::core::group::conversation::ConversationEvent;
+use crate::core::group::event::Event;
+use crate::core::group::issue::DeliveryIssue;
 use crate::os::mutex::lock;
 
 type Listener<T> = Arc<dyn Fn(T) + Send + Sync>;

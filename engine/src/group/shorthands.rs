@@ -11,12 +11,12 @@ use super::actor::Delivery;
 use super::handle::text::body_of;
 use super::store::Query;
 use super::{Engine, OpenError, OpenOptions};
-use crate::core::catch_up::Receiving;
 use crate::core::error::EngineError;
-use crate::core::event::JoinRequestId;
-use crate::core::history::SearchHit;
-use crate::core::message::AppMessageId;
-use crate::core::relay_list::AddedServers;
+use crate::core::group::event::JoinRequestId;
+use crate::core::group::history::SearchHit;
+use crate::core::group::message::AppMessageId;
+use crate::core::group::relays::relay_list::AddedServers;
+use crate::core::group::sessions::catch_up::Receiving;
 
 /// # Shorthands from earlier releases
 ///

@@ -1,7 +1,7 @@
 //! The encrypted database of one group.
 //!
 //! This module contains the group's migrations and all its SQL. It makes no decisions: it writes
-//! the state machine's [`Change`](crate::core::step::Change)s and a few local settings.
+//! the state machine's [`Change`](crate::core::group::step::Change)s and a few local settings.
 //!
 //! The schema is in `store/schema_*.sql`. [`encrypted`] describes the file's settings.
 //!
@@ -63,10 +63,10 @@ pub(crate) use self::backup::{HistoryWriter, RestoreFault, TIME_MS_MAX};
 pub(crate) use self::passed_on::HistoryOffer;
 pub(crate) use self::schema::FLOOR;
 pub(crate) use self::search::Query;
-use crate::core::conversation::Resendable;
 use crate::core::error::StorageFault;
-use crate::core::message::AppMessageId;
-use crate::core::step::{Lookup, LookupError, StoredContent};
+use crate::core::group::conversation::Resendable;
+use crate::core::group::message::AppMessageId;
+use crate::core::group::step::{Lookup, LookupError, StoredContent};
 #[cfg(test)]
 use crate::db::encrypted::key_text;
 use crate::db::encrypted::{configure, connect};

@@ -17,9 +17,9 @@ use zeroize::Zeroizing;
 
 use super::KeyStoreError;
 use super::layout::{CHECK_BYTES, check, checked, take};
+use crate::core::group::sessions::run_marker::RunMarker;
 use crate::core::namespace::Namespace;
 use crate::core::profile_id::ProfileId;
-use crate::core::run_marker::RunMarker;
 
 const MAGIC: &[u8; 3] = b"SPK";
 const FORMAT: u8 = 2;

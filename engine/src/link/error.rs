@@ -2,8 +2,8 @@
 
 use sealpost_protocol::link::code::CodeError;
 
+use crate::core::discovery::relay_url::RelayUrlError;
 use crate::core::error::StorageFault;
-use crate::core::relay_url::RelayUrlError;
 use crate::db::OpenFault;
 use crate::keys::KeyStoreError;
 

@@ -6,10 +6,10 @@ use sealpost_protocol::link::key::Role;
 use sealpost_protocol::link::payload::PayloadId;
 use zeroize::Zeroizing;
 
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::error::StorageFault;
 use crate::core::link::pairing::{PairingFailure, PairingPhase};
 use crate::core::link::{LinkName, RowFailure};
-use crate::core::relay_url::RelayUrl;
 use crate::net::LinkFailure;
 
 /// Where the mailbox of a link is.

@@ -7,7 +7,7 @@ use sealpost_protocol::limit::{PUSH_SESSION_PATH, WORMHOLE_FRAME_BYTES_MAX};
 use super::http::get;
 use super::websocket::{self, UpgradeError};
 use super::{LinkFailure, path_fault};
-use crate::core::relay_url::RelayUrl;
+use crate::core::discovery::relay_url::RelayUrl;
 
 /// Checks that a relay answers at `url`, and that WebSocket upgrades reach it.
 ///

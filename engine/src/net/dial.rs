@@ -16,7 +16,7 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 use super::monitor;
 use super::timing::{DIAL_ADDRESSES_MAX, ROUTE_CHECK_FIRST, ROUTE_CHECK_INTERVAL, Timing};
 use super::vetting::Scope;
-use crate::core::dialling::Attempts;
+use crate::core::discovery::dialling::Attempts;
 use crate::core::status::ConnectFailure;
 use crate::net::Connected;
 

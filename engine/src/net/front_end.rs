@@ -13,7 +13,7 @@ use tokio_tungstenite::tungstenite::handshake::client::generate_key;
 
 use super::LinkFailure;
 use super::http::ConnectionPool;
-use crate::core::relay_url::RelayUrl;
+use crate::core::discovery::relay_url::RelayUrl;
 
 /// How long the user waits for the check.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(10);

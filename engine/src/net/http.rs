@@ -18,7 +18,7 @@ use tokio::time::timeout;
 
 use super::timing::{HTTP_IDLE_CONNECTIONS_MAX, HTTP_REQUEST_TIMEOUT, HTTP_RESPONSE_BYTES_MAX};
 use super::{LinkFailure, web};
-use crate::core::relay_url::RelayUrl;
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::net;
 use crate::os::mutex::lock;
 

@@ -2,7 +2,7 @@
 //!
 //! A single thread polls the network interfaces and the clock for as long as there are subscribers.
 //! It wakes them only on a change, so an idle program with many groups polls no more often than one
-//! with a single group. [`crate::core::uplink`] decides what a change means for connections.
+//! with a single group. [`crate::core::discovery::uplink`] decides what a change means for connections.
 //! Addresses are neither passed to subscribers nor logged.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 use sealpost_protocol::interface::{DEFAULT_ROUTE_PROBES, InterfaceFact};
 use tokio::sync::watch;
 
-use crate::core::uplink::{NetworkChange, RouteChanges, Uplink, Uplinks};
+use crate::core::discovery::uplink::{NetworkChange, RouteChanges, Uplink, Uplinks};
 use crate::os::clock::Clock;
 use crate::os::mutex::lock;
 

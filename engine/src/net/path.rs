@@ -14,7 +14,7 @@ use hyper::header::{HeaderMap, LOCATION};
 use sealpost_protocol::address::RelayAddress;
 use tokio::time::Instant;
 
-use crate::core::relay_url::{RelayUrl, RelayUrlError};
+use crate::core::discovery::relay_url::{RelayUrl, RelayUrlError};
 use crate::os::mutex::lock;
 
 /// How many hosts are remembered.

@@ -21,7 +21,7 @@ use tokio_util::task::AbortOnDropHandle;
 use super::http::{Request, not_http};
 use super::timing::{POST_HEAD_BYTES_MAX, POST_RETRY_AFTER_MAX_MS, POST_TIMEOUT};
 use super::{LinkFailure, PRODUCT, Stream, web};
-use crate::core::relay_url::RelayUrl;
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::os::utc;
 
 /// The result of [`post`].

@@ -14,7 +14,7 @@ use super::session::dialect::in_either_dialect;
 use super::session::fallback::{Port, has_fallback};
 use super::session::handshake::{HandshakeFault, open_push, probe};
 use super::timing::{Timing, probe_timeout};
-use crate::core::relay_url::{RelayUrl, RelayUrlError};
+use crate::core::discovery::relay_url::{RelayUrl, RelayUrlError};
 use crate::core::status::{ConnectFailure, Connection};
 use crate::net;
 

@@ -39,9 +39,9 @@ use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use tokio::sync::OwnedSemaphorePermit;
 
-use crate::core::inbox::ReadOutcome;
+use crate::core::group::inbox::ReadOutcome;
+use crate::core::group::step::{PushId, PushOutcome, SessionId};
 use crate::core::status::{ConnectFailure, Connection};
-use crate::core::step::{PushId, PushOutcome, SessionId};
 
 /// An event that a session task sends to the group's actor.
 pub(crate) enum Report {

@@ -11,7 +11,7 @@ use tokio_tungstenite::tungstenite::Message;
 
 use super::dial::{IpRoute, moved};
 use super::timing::{HTTP_REQUEST_TIMEOUT, WEBSOCKET_CLOSE_TIMEOUT};
-use crate::core::relay_url::RelayUrl;
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::net::websocket::{self, UpgradeError, WebSocket};
 
 /// What a socket accepts from its server.

@@ -14,8 +14,8 @@ use super::dial::look_up;
 use super::is_proxied;
 use super::probe::probe_relay;
 use super::timing::probe_timeout;
-use crate::core::finding::{OwnNetwork, is_outside};
-use crate::core::relay_url::RelayUrl;
+use crate::core::discovery::finding::{OwnNetwork, is_outside};
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::status::{ConnectFailure, Connection};
 
 /// The hosts to which a connection may lead.

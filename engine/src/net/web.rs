@@ -5,7 +5,7 @@ use tokio::time::timeout;
 use super::LinkFailure;
 use super::timing::{HTTP_CONNECT_TIMEOUT, Timing};
 use super::vetting::Scope;
-use crate::core::relay_url::RelayUrl;
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::net::{self, Connected, tls};
 
 /// Connects to `url` within [`HTTP_CONNECT_TIMEOUT`], which is extended if a proxy is set.

@@ -17,7 +17,7 @@ use tokio_tungstenite::{WebSocketStream, client_async_with_config};
 use super::dial::{IpRoute, moved};
 use super::path::{note_no_response, note_response};
 use super::{Connected, LinkFailure, PRODUCT, Stream, web};
-use crate::core::relay_url::RelayUrl;
+use crate::core::discovery::relay_url::RelayUrl;
 
 /// How long the server may take to answer an upgrade.
 const UPGRADE_TIMEOUT: Duration = Duration::from_secs(30);

@@ -12,8 +12,8 @@ use tokio::time::timeout;
 
 use super::handle::Transfer;
 use super::{TransferError, Transfers};
-use crate::core::catch_up::InboxState;
-use crate::core::event::Member;
+use crate::core::group::event::Member;
+use crate::core::group::sessions::catch_up::InboxState;
 use crate::core::timing::MEMBER_WAIT_MS;
 use crate::core::transfer::{Asking, AskingStep, Failure, Fault, RequestState, SentRequest, Task};
 use crate::os::mutex::lock;

@@ -14,7 +14,7 @@ use super::storage::{self, Record, Storage};
 use super::{Status, TransferError, Transfers};
 use crate::core::backup_record::MessagePart;
 use crate::core::error::EngineError;
-use crate::core::message::AppMessageId;
+use crate::core::group::message::AppMessageId;
 use crate::core::transfer::Plan;
 
 impl Transfers {

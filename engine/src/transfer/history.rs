@@ -16,9 +16,9 @@ use tokio::time::sleep;
 use super::sending::{Prepared, SendOptions};
 use super::{Item, Spool, State, Status, TransferError, Transfers, blocking, joined, storage};
 use crate::core::backup_record::MessagePart;
-use crate::core::conversation::PassedMessages;
 use crate::core::error::EngineError;
-use crate::core::roster::MemberChangeKind;
+use crate::core::group::conversation::PassedMessages;
+use crate::core::group::members::roster::MemberChangeKind;
 use crate::core::transfer::Failure;
 use crate::group::store::HistoryOffer;
 

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use super::handle::{Live, Transfer};
 use super::{Group, TransferError, Transfers, ignore_unknown};
-use crate::core::roster::MemberChangeKind;
+use crate::core::group::members::roster::MemberChangeKind;
 use crate::core::status::Status;
 use crate::core::transfer::{Failure, UploadState};
 use crate::group::store::offers::{Departure, OfferRow};

@@ -18,7 +18,7 @@ use super::source::Source;
 use super::storage::{self, Record, Storage};
 use super::{Group, Item, SMALL_BYTES_MAX, TransferError, Transfers, blocking, joined};
 use crate::core::error::EngineError;
-use crate::core::message::AppMessageId;
+use crate::core::group::message::AppMessageId;
 use crate::core::status::Status;
 use crate::core::transfer::{Failure, Fault, UploadState};
 use crate::net::timing::probe_timeout;

@@ -17,7 +17,7 @@ use super::placing::UploadSpec;
 use super::slots::Origin;
 use super::upload::Purpose;
 use super::{Group, TransferError, Transfers, blocking};
-use crate::core::catch_up::InboxState;
+use crate::core::group::sessions::catch_up::InboxState;
 use crate::core::transfer::{Failure, Fault, Next, Retries, Task, UploadState};
 use crate::group::store::file_requests::ReceivedRequest;
 

@@ -30,7 +30,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::file_name::Naming;
 use super::{Changes, Destination, FinishedSave, TransferError};
-use crate::core::message::AppMessageId;
+use crate::core::group::message::AppMessageId;
 use crate::core::transfer::Plan;
 use crate::os::durable_file;
 

@@ -35,7 +35,7 @@ use super::error::WormholesError;
 use super::name::WormholeName;
 use super::store::WormholeStore;
 use crate::actor::{Backoff, timeout_until};
-use crate::core::uplink::NetworkChange;
+use crate::core::discovery::uplink::NetworkChange;
 use crate::core::wormhole::Wormhole;
 use crate::net::LinkFailure;
 use crate::net::monitor::{ClockJumps, MonitorGuard};

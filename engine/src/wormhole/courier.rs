@@ -6,9 +6,9 @@ use sealpost_protocol::wormhole::WormholeCode;
 use tokio::sync::{mpsc, watch};
 
 use super::course::{Course, Input, Standing};
-use crate::core::hand_over::{Contents, Parcel, Role};
-use crate::core::relay_url::RelayUrl;
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::wormhole::Start;
+use crate::core::wormhole::hand_over::{Contents, Parcel, Role};
 use crate::os::clock::Clock;
 
 /// A handle of a hand-over. Dropping it gives the hand-over up.

@@ -6,8 +6,8 @@ use sealpost_protocol::wormhole::WormholeCode;
 use tokio::sync::mpsc;
 
 use super::meeting::{Meeting, MeetingEvent, nap};
-use crate::core::hand_over::{Action, HandOver, HandOverEnd, Parcel, Role, Stage};
-use crate::core::relay_url::RelayUrl;
+use crate::core::discovery::relay_url::RelayUrl;
+use crate::core::wormhole::hand_over::{Action, HandOver, HandOverEnd, Parcel, Role, Stage};
 use crate::core::wormhole::{Start, WormholeEvent};
 use crate::net::LinkFailure;
 use crate::os::clock::Clock;

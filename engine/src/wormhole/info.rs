@@ -4,8 +4,8 @@ use sealpost_protocol::wormhole::WormholeCode;
 use zeroize::Zeroizing;
 
 use super::name::WormholeName;
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::error::StorageFault;
-use crate::core::relay_url::RelayUrl;
 use crate::core::wormhole::{WormholeEnd, WormholeTrouble};
 use crate::net::LinkFailure;
 

@@ -13,7 +13,7 @@ use zeroize::Zeroizing;
 
 use super::socket::{TOO_LARGE, connect};
 use crate::actor::BoxFuture;
-use crate::core::relay_url::RelayUrl;
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::wormhole::{
     SendError, Start, Wormhole, WormholeEffect, WormholeEnd, WormholeEvent,
 };

@@ -7,7 +7,7 @@ use sealpost_protocol::wormhole::transit::Role;
 
 use super::meeting::TransitSetup;
 use super::transit::{Transit, own_addresses};
-use crate::core::relay_url::{RelayUrl, RelayUrlError};
+use crate::core::discovery::relay_url::{RelayUrl, RelayUrlError};
 
 /// A mailbox server, and the transit relay that belongs to it.
 #[derive(Clone, PartialEq, Eq)]

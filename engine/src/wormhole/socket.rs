@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use sealpost_protocol::limit::WORMHOLE_FRAME_BYTES_MAX;
 
-use crate::core::relay_url::RelayUrl;
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::net::LinkFailure;
 use crate::net::text_socket::{Limits, Socket};
 

@@ -19,7 +19,7 @@
 //! Then the faults stop, and the [`model`] checks the outcome.
 //!
 //! This simulation uses only the engine's public API. Pairing and removal under the same faults are
-//! simulated in `engine/src/core/simulation`.
+//! simulated in `engine/src/core/group/tests/simulation`.
 
 mod blob;
 mod events;

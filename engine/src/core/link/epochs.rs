@@ -7,7 +7,7 @@ use sealpost_protocol::link::key::LinkKeys;
 
 use super::machine::Link;
 use super::timing;
-use crate::core::prekeys::Protection;
+use crate::core::group::prekeys::Protection;
 
 /// How far the two devices are in agreeing to move their keys.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]

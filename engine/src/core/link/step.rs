@@ -1,6 +1,6 @@
 //! The input and output types of a link's state machine.
 //!
-//! As for groups ([`crate::core::step`]), the shell feeds one input, drains the [`LinkStep`],
+//! As for groups ([`crate::core::group::step`]), the shell feeds one input, drains the [`LinkStep`],
 //! commits all its [`LinkChange`]s in **one** transaction and then runs its [`LinkEffect`]s in
 //! order. Nothing is sent or emitted before the commit. In particular, no PUT is sent before the
 //! sequence floor that it needs is durable.

@@ -3,7 +3,7 @@
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoisePublic;
 
-use crate::core::relay_list::{RelayRole, RelayRoute};
+use crate::core::group::relays::relay_list::{RelayRole, RelayRoute};
 use crate::core::status::{ConnectFailure, Connection};
 
 /// A relay that may hold a group's transfers.

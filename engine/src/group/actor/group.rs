@@ -10,13 +10,13 @@ use sealpost_protocol::key::DeviceSecrets;
 use sealpost_protocol::name::DeviceName;
 
 use super::open::{OpenError, OpenOptions};
-use crate::core::device::{Device, Settings};
+use crate::core::discovery::finding::RelayPlaces;
 use crate::core::error::StorageFault;
-use crate::core::finding::RelayPlaces;
-use crate::core::issue::DeliveryIssue;
+use crate::core::group::device::{Device, Settings};
+use crate::core::group::issue::DeliveryIssue;
+use crate::core::group::sessions::run_marker::RunMarker;
+use crate::core::group::step::{Change, Step};
 use crate::core::profile_id::ProfileId;
-use crate::core::run_marker::RunMarker;
-use crate::core::step::{Change, Step};
 use crate::db::{self, OpenFault};
 use crate::group::store::{Applied, FLOOR, Store, salvage};
 use crate::keys::{GroupKeys, IdentityId, KeyItemName, KeyStore, KeyStoreError};

@@ -11,12 +11,12 @@ use tokio::sync::{Notify, oneshot, watch};
 use tokio::task::AbortHandle;
 
 use super::call::{Input, Shared};
-use crate::core::catch_up::RelaySlot;
-use crate::core::device::Device;
-use crate::core::relay_access::AccessPlan;
-use crate::core::relay_list::RelayRoute;
+use crate::core::group::device::Device;
+use crate::core::group::relays::relay_access::AccessPlan;
+use crate::core::group::relays::relay_list::RelayRoute;
+use crate::core::group::sessions::catch_up::RelaySlot;
+use crate::core::group::step::{Push, SessionId};
 use crate::core::status::ConnectFailure;
-use crate::core::step::{Push, SessionId};
 use crate::net::dial::Dialler;
 use crate::net::session::backoff::Failures;
 use crate::net::session::push::Pusher;

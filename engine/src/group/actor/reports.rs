@@ -8,9 +8,9 @@ use tokio::sync::oneshot;
 
 use super::call::Input;
 use super::{Actor, End};
-use crate::core::catch_up::RelaySlot;
+use crate::core::group::sessions::catch_up::RelaySlot;
+use crate::core::group::step::PushOutcome;
 use crate::core::status::{ConnectFailure, Connection};
-use crate::core::step::PushOutcome;
 use crate::net::session::Report;
 use crate::net::vetting::VetError;
 

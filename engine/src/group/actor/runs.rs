@@ -7,9 +7,9 @@ use tokio::runtime::Handle;
 use tokio::task::AbortHandle;
 
 use super::call::{Input, MessageHandler, Shared};
-use crate::core::issue::HandlerError;
-use crate::core::message::Message;
-use crate::core::step::HandlerRun;
+use crate::core::group::issue::HandlerError;
+use crate::core::group::message::Message;
+use crate::core::group::step::HandlerRun;
 
 /// The runs that have neither finished nor been abandoned.
 #[derive(Default)]

@@ -12,11 +12,11 @@ use tokio::sync::oneshot;
 use super::call::Shared;
 use super::relay_tasks::{RelayTasks, Spawner, Target, timing_of};
 use super::vetting::Vetting;
-use crate::core::catch_up::{InboxState, RelaySlot};
-use crate::core::device::Device;
-use crate::core::relay_list::RelayRoute;
+use crate::core::group::device::Device;
+use crate::core::group::relays::relay_list::RelayRoute;
+use crate::core::group::sessions::catch_up::{InboxState, RelaySlot};
+use crate::core::group::step::{Push, PushOutcome, SessionId};
 use crate::core::status::{ConnectFailure, Connection};
-use crate::core::step::{Push, PushOutcome, SessionId};
 use crate::net::session::Report;
 use crate::net::session::receive::ReceiveCommand;
 

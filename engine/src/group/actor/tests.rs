@@ -14,7 +14,7 @@ use super::*;
 use crate::actor::backoff::BACKOFF_MAX_MS;
 use crate::actor::handle::INPUT_TIMEOUT_MAX;
 use crate::actor::subscription::Subscription;
-use crate::core::issue::Unreadable;
+use crate::core::group::issue::Unreadable;
 use crate::core::namespace::Namespace;
 use crate::core::profile_id::ProfileId;
 use crate::core::status::{Connection, Status};
@@ -369,7 +369,7 @@ async fn wake_runs_the_timers_that_are_due() {
     drop(store);
     let actor = home.open().await.unwrap();
     let is_handled = |store: &Store| {
-        use crate::core::step::Lookup;
+        use crate::core::group::step::Lookup;
         let id = sealpost_protocol::message_id::MessageId::from_bytes([1; 32]);
         store.is_handled(&id).map_err(|_| StorageFault::Unavailable)
     };
@@ -547,7 +547,7 @@ async fn words_are_computed_one_at_a_time_and_again_after_a_failure() {
     // These requests belong to no current join, so they must never be computed.
     let effects = (7..12).map(|number| {
         Effect::ComputeWords(WordsRequest {
-            target: crate::core::step::WordsTarget::Join(number),
+            target: crate::core::group::step::WordsTarget::Join(number),
             admitter: other,
             joiner: other,
             secret: secret.clone(),
@@ -686,7 +686,7 @@ async fn idle_group_indexes_its_texts_and_truncates_the_wal() {
     assert_eq!(std::fs::metadata(&log).unwrap().len(), 0);
     // A query that writes, such as marking messages as read, schedules the maintenance too.
     let (done, is_done) = mpsc::channel();
-    let query = move |store: &Store, _: &crate::core::device::Device| {
+    let query = move |store: &Store, _: &crate::core::group::device::Device| {
         done.send(store.mark_read(1)).unwrap();
         None
     };

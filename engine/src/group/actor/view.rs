@@ -6,15 +6,15 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::manifest::ManifestHash;
 
-use crate::core::conversation::Options;
-use crate::core::device::Device;
+use crate::core::discovery::finding::RelayPlaces;
 use crate::core::error::StorageFault;
-use crate::core::event::{Member, PairingState};
-use crate::core::finding::RelayPlaces;
-use crate::core::history::{Delivery, StoredMessage};
-use crate::core::keyring::Keyring;
-use crate::core::message::DeliveryState;
-use crate::core::relay_list::RelayRoute;
+use crate::core::group::conversation::Options;
+use crate::core::group::device::Device;
+use crate::core::group::event::{Member, PairingState};
+use crate::core::group::history::{Delivery, StoredMessage};
+use crate::core::group::message::DeliveryState;
+use crate::core::group::prekeys::keyring::Keyring;
+use crate::core::group::relays::relay_list::RelayRoute;
 use crate::core::status::{ConnectFailure, Connection, Status};
 use crate::group::store::Store;
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::Engine;
-use crate::core::catch_up::Receiving;
+use crate::core::group::sessions::catch_up::Receiving;
 use crate::group::actor::{self, Delivery, Mode};
 use crate::group::{OpenError, OpenOptions};
 

@@ -5,9 +5,9 @@ use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
 use super::Engine;
-use crate::core::catch_up::InboxState;
-use crate::core::device::Device;
 use crate::core::error::EngineError;
+use crate::core::group::device::Device;
+use crate::core::group::sessions::catch_up::InboxState;
 use crate::core::status::{ConnectFailure, Connection, Status};
 use crate::core::timing::CATCH_UP_MS_MAX;
 use crate::group::store::Store;

@@ -13,12 +13,12 @@ use tokio::time::timeout;
 
 use super::Engine;
 use crate::actor::subscription::Subscription;
-use crate::core::catch_up::InboxState;
-use crate::core::conversation::{ConversationError, ConversationEvent, Options, Receipts};
-use crate::core::device::Device;
 use crate::core::error::{EngineError, StorageFault};
-use crate::core::history::Details;
-use crate::core::message::{AppMessageId, MessageHandle};
+use crate::core::group::conversation::{ConversationError, ConversationEvent, Options, Receipts};
+use crate::core::group::device::Device;
+use crate::core::group::history::Details;
+use crate::core::group::message::{AppMessageId, MessageHandle};
+use crate::core::group::sessions::catch_up::InboxState;
 use crate::group::store::Store;
 
 /// How long [`Engine::flush_receipts`] waits for the relay.

@@ -9,7 +9,7 @@ use sealpost_protocol::key::MemberId;
 
 use super::Engine;
 use crate::core::error::EngineError;
-use crate::core::message::Message;
+use crate::core::group::message::Message;
 
 impl Engine {
     /// Sends this device's info to the other members, unless all of them have it already. Call it

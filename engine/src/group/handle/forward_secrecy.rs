@@ -6,7 +6,7 @@ use sealpost_protocol::key::MemberId;
 
 use super::Engine;
 use crate::core::error::EngineError;
-use crate::core::prekeys::Protection;
+use crate::core::group::prekeys::Protection;
 
 impl Engine {
     /// Returns for each other member whether the messages to and from it have forward secrecy.

@@ -6,9 +6,9 @@
 use sealpost_protocol::limit::END_TO_END_VERSION;
 
 use super::Engine;
-use crate::core::device::Device;
 use crate::core::error::{EngineError, StorageFault};
-use crate::core::history::{IssueSummary, PAGE_ROWS_MAX, StoredIssue};
+use crate::core::group::device::Device;
+use crate::core::group::history::{IssueSummary, PAGE_ROWS_MAX, StoredIssue};
 use crate::group::store::Store;
 
 type ReadPage = fn(&Store, Option<u64>, usize) -> Result<Vec<StoredIssue>, StorageFault>;

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use sealpost_protocol::key::MemberId;
 
 use super::Engine;
-use crate::core::contact::MemberIssue;
 use crate::core::error::EngineError;
-use crate::core::history::StoredIssue;
+use crate::core::group::contact::MemberIssue;
+use crate::core::group::history::StoredIssue;
 use crate::group::store::Store;
 
 impl Engine {

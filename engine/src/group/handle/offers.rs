@@ -6,7 +6,7 @@ use sealpost_protocol::transfer::FileOffer;
 
 use super::Engine;
 use crate::core::error::EngineError;
-use crate::core::history::StoredMessage;
+use crate::core::group::history::StoredMessage;
 
 impl Engine {
     /// Returns the file offers in the messages at `positions`. Other messages are skipped.

@@ -9,7 +9,7 @@ use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
 use super::Engine;
-use crate::core::diagnosis::RelayStepFailure;
+use crate::core::discovery::diagnosis::RelayStepFailure;
 use crate::core::status::{ConnectFailure, Connection};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(20);

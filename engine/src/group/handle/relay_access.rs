@@ -7,7 +7,7 @@ use tokio::time::timeout;
 
 use super::Engine;
 use crate::core::error::EngineError;
-use crate::core::relay_access::RelayState;
+use crate::core::group::relays::relay_access::RelayState;
 use crate::net::timing::probe_timeout;
 
 impl Engine {

@@ -3,8 +3,8 @@
 use sealpost_protocol::address::RelayAddress;
 
 use super::Engine;
+use crate::core::discovery::finding::RelayPlaces;
 use crate::core::error::EngineError;
-use crate::core::finding::RelayPlaces;
 
 impl Engine {
     /// Returns the relay address to display and share, if the group has a relay.

@@ -9,7 +9,9 @@ use tokio::sync::watch;
 
 use super::Engine;
 use crate::core::error::EngineError;
-use crate::core::relay_list::{AddedServers, GroupRelays, Hosting, RelayListError, RemovalImpact};
+use crate::core::group::relays::relay_list::{
+    AddedServers, GroupRelays, Hosting, RelayListError, RemovalImpact,
+};
 
 impl Engine {
     /// Returns the group's relays, and the members that are too old to follow them.

@@ -7,7 +7,7 @@ use sealpost_protocol::key::MemberId;
 
 use super::Engine;
 use crate::core::error::EngineError;
-use crate::core::roster::MemberChange;
+use crate::core::group::members::roster::MemberChange;
 
 impl Engine {
     /// Returns the features that each other member supports. A member without an entry runs release
@@ -24,7 +24,7 @@ impl Engine {
 
     /// Up to `limit` changes and attempted changes of members' keys and names, but a page at
     /// most, newest first. Each new one is followed by an
-    /// [`Event::MembersChanged`](crate::core::event::Event::MembersChanged).
+    /// [`Event::MembersChanged`](crate::core::group::event::Event::MembersChanged).
     ///
     /// # Errors
     ///

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use super::Engine;
-use crate::core::device::Device;
 use crate::core::error::EngineError;
-use crate::core::history::{PAGE_ROWS_MAX, SearchHit};
+use crate::core::group::device::Device;
+use crate::core::group::history::{PAGE_ROWS_MAX, SearchHit};
 use crate::group::store::{Query, Store};
 
 impl Engine {

@@ -12,7 +12,7 @@ use sealpost_protocol::message_id::MessageId;
 
 use super::Engine;
 use crate::core::error::EngineError;
-use crate::core::message::AppMessageId;
+use crate::core::group::message::AppMessageId;
 
 impl Engine {
     /// Returns whether this device has never been in a group with another, and isn't joining one.

@@ -5,7 +5,7 @@
 
 use super::Engine;
 use crate::core::error::EngineError;
-use crate::core::history::UnreadFromPhones;
+use crate::core::group::history::UnreadFromPhones;
 
 impl Engine {
     /// The unread messages from this device's phones.

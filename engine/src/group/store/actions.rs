@@ -13,10 +13,10 @@ use sealpost_protocol::message_id::MessageId;
 use super::apply::Applied;
 use super::history::member;
 use super::{erasure, receipts, search};
-use crate::core::conversation::{ConversationEvent, HiddenMessage};
-use crate::core::edit;
 use crate::core::error::StorageFault;
-use crate::core::message::AppMessageId;
+use crate::core::group::conversation::edit;
+use crate::core::group::conversation::{ConversationEvent, HiddenMessage};
+use crate::core::group::message::AppMessageId;
 use crate::db::{Queries as _, fault, integer, number};
 
 /// The per-sender limits on actions whose target message hasn't arrived, as a count and in bytes.

@@ -11,11 +11,13 @@ use super::{
     Store, actions, audience, erasure, file_notices, issues, membership, passed_on, receipts,
     roster, search, wipe,
 };
-use crate::core::conversation::ConversationEvent;
-use crate::core::edit;
 use crate::core::error::StorageFault;
-use crate::core::message::{DeliveryState, NewMessage};
-use crate::core::step::{Change, HeldBlob, JoinRecord, OutboxBody, OutboxKind, OutboxMessage};
+use crate::core::group::conversation::ConversationEvent;
+use crate::core::group::conversation::edit;
+use crate::core::group::message::{DeliveryState, NewMessage};
+use crate::core::group::step::{
+    Change, HeldBlob, JoinRecord, OutboxBody, OutboxKind, OutboxMessage,
+};
 use crate::db::{Queries, begin, fault, integer, number};
 use crate::keys::IdentityId;
 

@@ -15,9 +15,9 @@ use sealpost_protocol::key::{MemberId, SigningPublic};
 
 use super::Store;
 use super::history::member;
-use crate::core::conversation::MissedAction;
 use crate::core::error::StorageFault;
-use crate::core::message::AppMessageId;
+use crate::core::group::conversation::MissedAction;
+use crate::core::group::message::AppMessageId;
 use crate::core::timing::{RESEND_HISTORY_MAX, RESENDS_AT_ONCE_MAX};
 use crate::db::{Queries as _, fault, integer, number};
 

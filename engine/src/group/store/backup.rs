@@ -17,10 +17,10 @@ use crate::core::backup_record::{
     DeliveryPart, IssuePart, Kind, MessagePart, NotePart, ReactionPart, TombstonePart,
 };
 use crate::core::error::StorageFault;
-use crate::core::group_name::GroupName;
-use crate::core::history::{Delivery, Receipt};
-use crate::core::issue::{DeliveryIssue, HandlerError};
-use crate::core::message::DeliveryState;
+use crate::core::group::group_name::GroupName;
+use crate::core::group::history::{Delivery, Receipt};
+use crate::core::group::issue::{DeliveryIssue, HandlerError};
+use crate::core::group::message::DeliveryState;
 use crate::db::{OpenFault, Queries as _, fault, integer, number};
 use crate::keys::IdentityId;
 use crate::os::durable_file;

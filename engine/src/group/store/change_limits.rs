@@ -7,7 +7,7 @@ use rusqlite::{Connection, params};
 use sealpost_protocol::key::SigningPublic;
 
 use crate::core::error::StorageFault;
-use crate::core::history::PAGE_ROWS_MAX;
+use crate::core::group::history::PAGE_ROWS_MAX;
 use crate::db::Queries as _;
 
 /// How many routine lines are kept about one member, and how many warnings of each kind.

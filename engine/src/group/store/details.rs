@@ -10,7 +10,7 @@ use sealpost_protocol::key::MemberId;
 use super::Store;
 use super::history::{COLUMNS, member, read_message};
 use crate::core::error::StorageFault;
-use crate::core::history::{Details, Reaction, Receipt, StoredMessage};
+use crate::core::group::history::{Details, Reaction, Receipt, StoredMessage};
 use crate::db::{Queries as _, fault, integer, number};
 
 impl Store {

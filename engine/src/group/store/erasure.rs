@@ -15,8 +15,8 @@ use sealpost_protocol::message_id::MessageId;
 use super::apply::Applied;
 use super::offers::IS_OFFER;
 use super::{Store, content_keys, search};
-use crate::core::conversation::ConversationEvent;
 use crate::core::error::StorageFault;
+use crate::core::group::conversation::ConversationEvent;
 use crate::db::{Queries as _, fault, integer, number};
 
 /// How many messages are cleared in one transaction.

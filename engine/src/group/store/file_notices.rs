@@ -7,8 +7,8 @@ use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::transfer::TransferId;
 
 use super::apply::Applied;
-use crate::core::conversation::{ConversationEvent, StoredFileNotice};
 use crate::core::error::StorageFault;
+use crate::core::group::conversation::{ConversationEvent, StoredFileNotice};
 use crate::core::transfer::RequestState;
 use crate::db::{Queries as _, integer, number};
 
@@ -195,7 +195,7 @@ mod tests {
     use sealpost_protocol::conversation::{FileNotice, MessageRef};
 
     use super::*;
-    use crate::core::step::Change;
+    use crate::core::group::step::Change;
     use crate::group::store::actions::tests::text;
     use crate::group::store::tests::{Home, member};
 

@@ -12,7 +12,7 @@ use sealpost_protocol::message_id::MessageId;
 use super::Store;
 use super::apply::Applied;
 use crate::core::error::StorageFault;
-use crate::core::message::NewMessage;
+use crate::core::group::message::NewMessage;
 use crate::db::{Queries as _, integer};
 
 /// Returns a message's lifetime plus the maximum delay for its files, or `None` without a lifetime.

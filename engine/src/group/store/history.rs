@@ -7,11 +7,13 @@ use sealpost_protocol::key::MemberId;
 use sealpost_protocol::message_id::MessageId;
 
 use super::Store;
-use crate::core::edit;
 use crate::core::error::StorageFault;
-use crate::core::history::{Content, DRAFT_BYTES_MAX, Delivery, PAGE_ROWS_MAX, StoredMessage};
-use crate::core::issue::SendFailure;
-use crate::core::message::{AppMessageId, DeliveryState, MessageHandle};
+use crate::core::group::conversation::edit;
+use crate::core::group::history::{
+    Content, DRAFT_BYTES_MAX, Delivery, PAGE_ROWS_MAX, StoredMessage,
+};
+use crate::core::group::issue::SendFailure;
+use crate::core::group::message::{AppMessageId, DeliveryState, MessageHandle};
 use crate::db::{Queries as _, fault, integer, number};
 
 pub(super) const COLUMNS: &str =

@@ -12,8 +12,8 @@ use sealpost_protocol::message_id::MessageId;
 
 use super::Store;
 use crate::core::error::StorageFault;
-use crate::core::history::{IssueSummary, PAGE_ROWS_MAX, RepeatedIssue, StoredIssue};
-use crate::core::issue::DeliveryIssue;
+use crate::core::group::history::{IssueSummary, PAGE_ROWS_MAX, RepeatedIssue, StoredIssue};
+use crate::core::group::issue::DeliveryIssue;
 use crate::db::{Queries as _, fault, integer, number};
 
 const ISSUES_MAX: i64 = 10_000;

@@ -7,7 +7,7 @@ use rusqlite::{Connection, params};
 use sealpost_protocol::key::NoisePublic;
 
 use crate::core::error::StorageFault;
-use crate::core::marks::Marks;
+use crate::core::group::outbox::marks::Marks;
 use crate::db::Queries as _;
 
 pub(super) fn save(
@@ -43,7 +43,7 @@ pub(super) fn read(connection: &Connection) -> Result<BTreeMap<NoisePublic, Mark
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::core::step::Change;
+    use crate::core::group::step::Change;
     use crate::group::store::Store;
     use crate::keys::IdentityId;
 

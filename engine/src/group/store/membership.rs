@@ -9,11 +9,11 @@ use sealpost_protocol::name::DeviceName;
 
 use super::Store;
 use crate::core::error::StorageFault;
-use crate::core::history::{PAGE_ROWS_MAX, StoredNote};
-use crate::core::membership::{
+use crate::core::group::history::{PAGE_ROWS_MAX, StoredNote};
+use crate::core::group::membership::{
     Attribution, KnownManifest, MembershipChange, MembershipSnapshot, Tomb,
 };
-use crate::core::step::MembershipNote;
+use crate::core::group::step::MembershipNote;
 use crate::db::{Queries as _, fault, integer, number};
 
 pub(super) fn write(

@@ -8,8 +8,8 @@ use sealpost_protocol::transfer::FileOffer;
 use super::Store;
 use super::history::{COLUMNS, member};
 use crate::core::error::StorageFault;
-use crate::core::history::{PAGE_ROWS_MAX, StoredMessage};
-use crate::core::message::AppMessageId;
+use crate::core::group::history::{PAGE_ROWS_MAX, StoredMessage};
+use crate::core::group::message::AppMessageId;
 use crate::db::{Queries as _, fault, integer, number};
 
 /// The condition of the index `message_offers`, which a query must repeat to use it. It tests for

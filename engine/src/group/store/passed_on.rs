@@ -16,10 +16,10 @@ use super::backup::{clamp_time, clean_name};
 use super::offers::Departure;
 use super::{Store, actions, erasure, receipts, roster, search};
 use crate::core::backup_record::MessagePart;
-use crate::core::conversation::{ConversationEvent, HiddenMessage};
-use crate::core::edit;
 use crate::core::error::StorageFault;
-use crate::core::roster::{MemberChange, MemberChangeKind};
+use crate::core::group::conversation::edit;
+use crate::core::group::conversation::{ConversationEvent, HiddenMessage};
+use crate::core::group::members::roster::{MemberChange, MemberChangeKind};
 use crate::db::{Queries as _, fault, integer, number};
 
 /// A history that is being sent or received.

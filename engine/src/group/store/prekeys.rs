@@ -7,8 +7,8 @@ use sealpost_protocol::wrapper::{Encapsulation, Prekey, PrekeySecret};
 use zeroize::{Zeroize as _, Zeroizing};
 
 use crate::core::error::StorageFault;
-use crate::core::marks::relay_key;
-use crate::core::prekeys::{Exchange, OwnPrekey, Prekeys};
+use crate::core::group::outbox::marks::relay_key;
+use crate::core::group::prekeys::{Exchange, OwnPrekey, Prekeys};
 use crate::db::Queries as _;
 
 pub(super) fn save(connection: &Connection, prekeys: &Prekeys) -> Result<(), StorageFault> {
@@ -145,7 +145,7 @@ mod tests {
     use sealpost_testkit::sqlcipher;
 
     use super::*;
-    use crate::core::step::Change;
+    use crate::core::group::step::Change;
     use crate::group::store::tests::{Home, KEY};
 
     fn exchange(member: u8) -> (SigningPublic, Exchange) {

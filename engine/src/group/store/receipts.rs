@@ -11,11 +11,11 @@ use sealpost_protocol::message_id::MessageId;
 use super::Store;
 use super::apply::Applied;
 use super::history::member;
-use crate::core::conversation::{
+use crate::core::error::StorageFault;
+use crate::core::group::conversation::{
     Confirmation, Conversation, ConversationEvent, Options, Receipts, Resendable, counted,
 };
-use crate::core::error::StorageFault;
-use crate::core::receipts::Peer;
+use crate::core::group::receipts::Peer;
 use crate::core::timing::{READ_RECEIPT_MESSAGES_MAX, RESEND_HISTORY_MAX};
 use crate::db::{Queries as _, fault, integer, number};
 
@@ -228,9 +228,9 @@ mod tests {
     use sealpost_protocol::conversation::{Attributes, Serial};
 
     use super::*;
-    use crate::core::issue::SendFailure;
-    use crate::core::message::DeliveryState;
-    use crate::core::step::{Change, Lookup as _};
+    use crate::core::group::issue::SendFailure;
+    use crate::core::group::message::DeliveryState;
+    use crate::core::group::step::{Change, Lookup as _};
     use crate::group::store::actions::tests::text;
     use crate::group::store::tests::{Home, member};
 

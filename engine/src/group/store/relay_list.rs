@@ -8,7 +8,7 @@ use sealpost_protocol::relay_statement::{HostedRelay, ServerChoice, ServerState}
 
 use super::Store;
 use crate::core::error::StorageFault;
-use crate::core::relay_list::{Departure, Entry, Listing, MemberRecord, RelayList};
+use crate::core::group::relays::relay_list::{Departure, Entry, Listing, MemberRecord, RelayList};
 use crate::db::{Queries as _, fault, integer};
 
 pub(super) fn clear(connection: &Connection) -> Result<(), StorageFault> {
@@ -214,7 +214,7 @@ mod tests {
     use sealpost_protocol::control_message::{ControlMessage, DeviceInfo};
 
     use super::*;
-    use crate::core::step::Change;
+    use crate::core::group::step::Change;
     use crate::group::store::tests::{Home, keys};
 
     #[test]

@@ -10,7 +10,7 @@ use rusqlite::Connection;
 
 use super::{Store, configure, connect, issues, schema};
 use crate::core::error::StorageFault;
-use crate::core::issue::DeliveryIssue;
+use crate::core::group::issue::DeliveryIssue;
 use crate::db::encrypted::is_outdated;
 use crate::db::{OpenFault, Queries, begin, fault};
 use crate::keys::IdentityId;

@@ -10,12 +10,12 @@ use sealpost_protocol::token::PairingSecret;
 use super::apply::{KIND_GROUP_MANIFEST, KIND_PAIR, KIND_REVOKE, KIND_SYNC};
 use super::{Store, membership};
 use crate::core::error::StorageFault;
-use crate::core::group_name::GroupName;
-use crate::core::issue::SendFailure;
-use crate::core::status::Phase;
-use crate::core::step::{
+use crate::core::group::group_name::GroupName;
+use crate::core::group::issue::SendFailure;
+use crate::core::group::step::{
     BufferedManifest, HeldBlob, JoinRecord, OutboxEntry, OutboxKind, OutboxMessage, Snapshot,
 };
+use crate::core::status::Phase;
 use crate::db::{Queries as _, fault, number};
 
 impl Store {

@@ -11,9 +11,9 @@ use sealpost_protocol::name::DeviceName;
 
 use super::{Store, change_limits};
 use crate::core::error::StorageFault;
-use crate::core::history::PAGE_ROWS_MAX;
-use crate::core::repair::RepairState;
-use crate::core::roster::{MemberChange, MemberChangeKind, Pin, Roster};
+use crate::core::group::history::PAGE_ROWS_MAX;
+use crate::core::group::members::roster::{MemberChange, MemberChangeKind, Pin, Roster};
+use crate::core::group::repair::RepairState;
 use crate::db::{Queries as _, fault, integer, number};
 
 pub(super) fn save_pin(transaction: &Transaction<'_>, pin: &Pin) -> Result<(), StorageFault> {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::Store;
 use crate::core::error::StorageFault;
-use crate::core::run_marker::RunMarker;
+use crate::core::group::sessions::run_marker::RunMarker;
 use crate::db::Queries as _;
 
 /// How many run markers are kept. If the device restarts more often than this while one of its

@@ -22,8 +22,8 @@ use rusqlite::{Connection, params_from_iter};
 
 use super::{FLOOR, Store, connect, schema};
 use crate::core::error::StorageFault;
-use crate::core::issue::DeliveryIssue;
-use crate::core::step::Change;
+use crate::core::group::issue::DeliveryIssue;
+use crate::core::group::step::Change;
 use crate::db::encrypted::is_outdated;
 use crate::db::file::{beside, copy, next_damaged_path, put, remove};
 use crate::db::{OpenFault, Queries, fault, io_fault};

@@ -37,7 +37,7 @@ CREATE TABLE counted (
 ) STRICT;
 CREATE INDEX counted_of ON counted (position) WHERE position IS NOT NULL;
 
--- The state of receipts with each other member (core/receipts.rs).
+-- The state of receipts with each other member (core/group/receipts.rs).
 CREATE TABLE peer (
     member BLOB PRIMARY KEY NOT NULL,
     state  BLOB NOT NULL

@@ -4,7 +4,7 @@
 ALTER TABLE transfer_request ADD COLUMN answered_by TEXT NOT NULL DEFAULT '';
 
 -- The relay list. These three tables hold `Listing`, `Entry` and `MemberRecord` of
--- core/relay_list.rs, which describes the columns. `member` is a signing key.
+-- core/group/relays/relay_list.rs, which describes the columns. `member` is a signing key.
 CREATE TABLE relay_listing (
     relay        BLOB    NOT NULL,
     place        INTEGER NOT NULL,
@@ -46,7 +46,7 @@ CREATE TABLE relay_member (
 -- The address of the server that a member added, preferred or retired.
 ALTER TABLE member_change ADD COLUMN server TEXT;
 
--- Which relays hold each recipient's unconfirmed copies (core/marks.rs).
+-- Which relays hold each recipient's unconfirmed copies (core/group/outbox/marks.rs).
 CREATE TABLE outbox_marks (
     recipient BLOB PRIMARY KEY NOT NULL CHECK (length(recipient) = 32),
     marks     BLOB NOT NULL

@@ -19,8 +19,8 @@ use rusqlite::{Connection, Row, params};
 use super::Store;
 use super::history::{COLUMNS, read_message};
 use crate::core::error::StorageFault;
-use crate::core::folding::Folded;
-use crate::core::history::{PAGE_ROWS_MAX, SearchHit, StoredMessage};
+use crate::core::group::history::folding::Folded;
+use crate::core::group::history::{PAGE_ROWS_MAX, SearchHit, StoredMessage};
 use crate::db::{Queries as _, fault, integer, number};
 
 /// The maximum rows and text bytes per indexing step, which bound how long it blocks other calls.

@@ -21,9 +21,11 @@ use sealpost_protocol::name::DeviceName;
 use super::Store;
 use super::apply::Applied;
 use crate::core::error::StorageFault;
-use crate::core::event::Member;
-use crate::core::message::NewMessage;
-use crate::core::step::{Change, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage, Snapshot};
+use crate::core::group::event::Member;
+use crate::core::group::message::NewMessage;
+use crate::core::group::step::{
+    Change, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage, Snapshot,
+};
 use crate::db::{Queries as _, fault, integer, io_fault, number};
 use crate::os::durable_file;
 

@@ -10,18 +10,18 @@ use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::token::PairingSecret;
 
 use super::*;
-use crate::core::event::Member;
-use crate::core::group_name::GroupName;
-use crate::core::issue::{DeliveryIssue, SendFailure, Unreadable};
-use crate::core::membership::{
+use crate::core::group::event::Member;
+use crate::core::group::group_name::GroupName;
+use crate::core::group::issue::{DeliveryIssue, SendFailure, Unreadable};
+use crate::core::group::membership::{
     Attribution, KnownManifest, MembershipChange, MembershipSnapshot, Tomb,
 };
-use crate::core::message::{DeliveryState, NewMessage};
-use crate::core::status::{Ending, Phase};
-use crate::core::step::{
+use crate::core::group::message::{DeliveryState, NewMessage};
+use crate::core::group::step::{
     BufferedManifest, Change, HeldBlob, JoinRecord, MembershipNote, OutboxBody, OutboxEntry,
     OutboxKind, OutboxMessage, Snapshot,
 };
+use crate::core::status::{Ending, Phase};
 use crate::db;
 
 pub(super) const KEY: [u8; 32] = [7; 32];
@@ -409,7 +409,7 @@ fn pages_are_in_order_from_both_ends() {
         .map(|number| Change::MessageStored(message(number, number == 3, &[2])))
         .collect();
     store.apply(&changes, None).unwrap();
-    let positions = |found: Vec<crate::core::history::StoredMessage>| -> Vec<u64> {
+    let positions = |found: Vec<crate::core::group::history::StoredMessage>| -> Vec<u64> {
         found.iter().map(|message| message.position).collect()
     };
     assert_eq!(positions(store.messages_after(0, 2).unwrap()), [1, 2]);

@@ -41,8 +41,8 @@ impl Store {
 mod tests {
     use sealpost_protocol::conversation::{Attributes, Serial};
 
-    use crate::core::message::DeliveryState;
-    use crate::core::step::Change;
+    use crate::core::group::message::DeliveryState;
+    use crate::core::group::step::Change;
     use crate::group::store::Query;
     use crate::group::store::actions::tests::text;
     use crate::group::store::tests::{Home, member};

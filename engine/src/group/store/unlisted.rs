@@ -46,7 +46,7 @@ impl Store {
 mod tests {
     use sealpost_protocol::conversation::{Attributes, Serial};
 
-    use crate::core::step::Change;
+    use crate::core::group::step::Change;
     use crate::group::store::actions::tests::text;
     use crate::group::store::tests::Home;
 

@@ -5,7 +5,7 @@ use sealpost_protocol::body::Body;
 
 use super::Store;
 use crate::core::error::StorageFault;
-use crate::core::history::UnreadFromPhones;
+use crate::core::group::history::UnreadFromPhones;
 use crate::db::{Queries as _, integer, number};
 
 /// Records the own message at `position` as unread, if it was written on a phone.

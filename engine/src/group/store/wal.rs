@@ -38,8 +38,8 @@ mod tests {
 
     use super::super::{configure, connect, schema};
     use super::*;
-    use crate::core::group_name::GroupName;
-    use crate::core::step::Change;
+    use crate::core::group::group_name::GroupName;
+    use crate::core::group::step::Change;
     use crate::keys::IdentityId;
 
     const KEY: [u8; 32] = [7; 32];

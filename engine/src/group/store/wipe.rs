@@ -10,7 +10,7 @@ use rusqlite::{Transaction, params};
 use super::offers::IS_OFFER;
 use super::{Store, erasure, membership};
 use crate::core::error::StorageFault;
-use crate::core::message::DeliveryState;
+use crate::core::group::message::DeliveryState;
 use crate::db::{Queries as _, fault};
 
 /// How many rows one step removes or changes. A body has up to 60 KiB.

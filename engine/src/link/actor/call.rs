@@ -8,8 +8,8 @@ use tokio::sync::oneshot;
 
 use super::Actor;
 use crate::actor::{ActorRef, Control};
+use crate::core::group::prekeys::Protection;
 use crate::core::link::{Answer, LinkName, RequestId, WatchEvent};
-use crate::core::prekeys::Protection;
 use crate::link::error::LinksError;
 use crate::link::event::{LinksEvents, Listeners};
 use crate::link::info::LinkInfo;

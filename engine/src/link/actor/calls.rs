@@ -10,9 +10,9 @@ use sealpost_protocol::name;
 use super::entry::{Entry, Machine};
 use super::pairing::PairingEntry;
 use super::{Actor, LINKS_MAX};
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::link::pairing::{LinkPairing, PairingPhase};
 use crate::core::link::{LinkName, QueueError, RowKind, RowProgress, timing};
-use crate::core::relay_url::RelayUrl;
 use crate::link::error::LinksError;
 use crate::link::event::LinksEvent;
 use crate::link::info::{

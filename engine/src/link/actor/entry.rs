@@ -3,10 +3,10 @@
 use sealpost_protocol::link::key::{LinkKeys, Role};
 
 use super::traffic::Traffic;
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::error::StorageFault;
+use crate::core::group::prekeys::Protection;
 use crate::core::link::{Link, LinkCondition, LinkError};
-use crate::core::prekeys::Protection;
-use crate::core::relay_url::RelayUrl;
 use crate::link::error::LinksError;
 use crate::link::info::{LinkEnd, LinkInfo, LinkPlace, LinkState, LinkTrouble};
 use crate::link::store::Of;

@@ -262,7 +262,8 @@ async fn there_are_only_so_many_links() {
     let begin = |actor: &mut Actor| {
         actor.start_pairing(&crate::link::links::PairingOptions {
             place: crate::link::info::LinkPlace::Here,
-            shown_url: crate::core::relay_url::RelayUrl::parse("http://192.0.2.1:7703").unwrap(),
+            shown_url: crate::core::discovery::relay_url::RelayUrl::parse("http://192.0.2.1:7703")
+                .unwrap(),
             my_name: "Desk".to_owned(),
         })
     };

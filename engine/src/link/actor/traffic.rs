@@ -12,8 +12,8 @@ use tokio::sync::watch;
 use tokio::task::AbortHandle;
 
 use super::call::{Input, Shared};
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::link::{LinkRequest, RequestId};
-use crate::core::relay_url::RelayUrl;
 use crate::link::http::HttpTransport;
 use crate::link::transport::{LinkAddress, LinkTransport};
 use crate::net::LinkFailure;

@@ -3,8 +3,8 @@
 use sealpost_protocol::extension::{Batch, Rejection, Response};
 
 use super::{Report, Reporter};
+use crate::core::group::step::{Push, PushId, PushOutcome};
 use crate::core::status::ConnectFailure;
-use crate::core::step::{Push, PushId, PushOutcome};
 
 /// Returns an anonymous batch, or `None` if there are no pushes.
 pub(super) fn of(pushes: &[Push]) -> Option<Batch> {

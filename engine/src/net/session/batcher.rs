@@ -18,8 +18,8 @@ use super::extension::ExtensionSession;
 use super::push::{PushFailure, Pusher};
 use super::registrar::Job;
 use super::{Report, Reporter, SessionFault, batch};
+use crate::core::group::step::{Push, PushOutcome};
 use crate::core::status::ConnectFailure;
-use crate::core::step::{Push, PushOutcome};
 use crate::net::dial::{Dialler, moved};
 use crate::net::timing::Timing;
 

@@ -13,7 +13,7 @@ use tokio::time::timeout;
 
 use super::SessionFault;
 use super::handshake::HandshakeFault;
-use crate::core::relay_url::RelayUrl;
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::status::ConnectFailure;
 use crate::net::dial::{Dialler, IpRoute, RawConnection, Reader, Writer};
 use crate::net::timing::{FALLBACK_DELAY, FALLBACK_TIMEOUT, Timing};

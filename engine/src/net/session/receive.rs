@@ -20,9 +20,9 @@ use super::fallback::Port;
 use super::handshake::{HandshakeFault, Open, open_receive};
 use super::record::RecordReader;
 use super::{QueuePermit, ReceiveGoal, Report, Reporter, Route, SessionFault};
-use crate::core::inbox;
+use crate::core::group::inbox;
+use crate::core::group::step::SessionId;
 use crate::core::status::{ConnectFailure, Connection};
-use crate::core::step::SessionId;
 use crate::net::dial::{Dialler, IpRoute, Reader, Writer, moved};
 use crate::net::timing::{QUEUE_BYTES_MAX, QUEUE_FRAMES_MAX, Timing, liveness_timeout};
 

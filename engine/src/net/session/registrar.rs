@@ -17,9 +17,9 @@ use tokio::time::{Instant, sleep_until};
 use super::backoff::{Backoff, Failures};
 use super::extension::ExtensionSession;
 use super::{Report, Reporter, Route, SessionFault, batch};
-use crate::core::relay_access::AccessPlan;
+use crate::core::group::relays::relay_access::AccessPlan;
+use crate::core::group::step::{Push, PushOutcome};
 use crate::core::status::ConnectFailure;
-use crate::core::step::{Push, PushOutcome};
 use crate::net::dial::Dialler;
 use crate::net::timing::Timing;
 

@@ -10,9 +10,9 @@ use tokio_util::sync::CancellationToken;
 
 use super::job::{Content, Job, failure_of};
 use super::status::{FileStatus, Status};
-use crate::core::file_exchange::{Action, FileExchange, FileFailure, State};
-use crate::core::hand_over::Stage;
 use crate::core::wormhole::WormholeEnd;
+use crate::core::wormhole::file_exchange::{Action, FileExchange, FileFailure, State};
+use crate::core::wormhole::hand_over::Stage;
 use crate::net::vetting::Scope;
 use crate::transfer::payload::{Payload, PayloadWriter, check_limits};
 use crate::transfer::{Changes, Destination, blocking, joined};

@@ -11,8 +11,8 @@ use tokio::task::{spawn_blocking, yield_now};
 use tokio_util::sync::CancellationToken;
 
 use super::status::{FileStage, FileStatus, Status};
-use crate::core::file_exchange::FileFailure;
 use crate::core::transfer::{Failure, Speed};
+use crate::core::wormhole::file_exchange::FileFailure;
 use crate::os::clock::Clock;
 use crate::transfer::payload::{Payload, PayloadWriter};
 use crate::transfer::{TransferError, blocking, joined};

@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use sealpost_protocol::transfer::safe_item_name;
 use sealpost_protocol::wormhole::files::Offer;
 
-use crate::core::file_exchange::{FileFailure, Outcome};
-use crate::core::hand_over::{HandOverEnd, Stage};
+use crate::core::wormhole::file_exchange::{FileFailure, Outcome};
+use crate::core::wormhole::hand_over::{HandOverEnd, Stage};
 use crate::transfer::Changes;
 use crate::wormhole::Standing;
 

@@ -6,7 +6,7 @@ use sealpost_protocol::wormhole::Application;
 
 use super::entry::{Entry, Machine};
 use super::{Actor, WORMHOLES_MAX};
-use crate::core::relay_url::RelayUrl;
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::wormhole::{Start, Wormhole, WormholeEnd, timing};
 use crate::wormhole::error::WormholesError;
 use crate::wormhole::info::WormholeArrived;

@@ -10,8 +10,8 @@ use super::Actor;
 use super::connection::Connection;
 use super::entry::{Entry, Machine};
 use crate::actor::Backoff;
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::error::StorageFault;
-use crate::core::relay_url::RelayUrl;
 use crate::core::wormhole::{
     Start, Wormhole, WormholeChange, WormholeEffect, WormholeEnd, WormholeEvent, WormholeStep,
 };

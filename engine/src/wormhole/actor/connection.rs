@@ -12,7 +12,7 @@ use tokio::time::timeout;
 
 use super::Actor;
 use super::call::{Input, Shared, room_of};
-use crate::core::relay_url::RelayUrl;
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::net::text_socket::{Incoming, Socket};
 use crate::net::timing::WEBSOCKET_CLOSE_TIMEOUT;
 use crate::wormhole::socket::{TOO_LARGE, connect};

@@ -4,8 +4,8 @@ use rand_core::OsRng;
 
 use super::connection::Connection;
 use super::{ARRIVED_BYTES_MAX, ARRIVED_ROWS_MAX};
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::error::StorageFault;
-use crate::core::relay_url::RelayUrl;
 use crate::core::wormhole::{Wormhole, WormholeEnd};
 use crate::net::LinkFailure;
 use crate::wormhole::error::WormholesError;

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use super::*;
+use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::error::StorageFault;
 use crate::core::profile_id::ProfileId;
-use crate::core::relay_url::RelayUrl;
 use crate::core::wormhole::{Start, Wormhole, WormholeChange, WormholeEnd, timing};
 use crate::keys::{KeyItemName, KeyStore as _, MemoryStore};
 use crate::os::clock::{SteppedClock, SystemClock};

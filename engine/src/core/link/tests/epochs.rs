@@ -6,7 +6,7 @@ use sealpost_protocol::link::payload::{Kind, Payload};
 
 use super::super::{LinkSnapshot, WatchClose, timing};
 use super::rig::{DAY_MS, HOUR_MS, MINUTE_MS, Rig};
-use crate::core::prekeys::Protection;
+use crate::core::group::prekeys::Protection;
 
 const ROLES: [Role; 2] = [Role::A, Role::B];
 

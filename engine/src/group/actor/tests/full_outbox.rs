@@ -5,9 +5,9 @@ use sealpost_protocol::message_id::MessageId;
 use sealpost_testkit::tier::by_tier;
 
 use super::*;
-use crate::core::issue::SendFailure;
-use crate::core::message::{DeliveryState, NewMessage};
-use crate::core::step::{OutboxBody, OutboxEntry, OutboxKind, OutboxMessage};
+use crate::core::group::issue::SendFailure;
+use crate::core::group::message::{DeliveryState, NewMessage};
+use crate::core::group::step::{OutboxBody, OutboxEntry, OutboxKind, OutboxMessage};
 use crate::core::timing::COPIES_REMOVED_AT_ONCE_MAX;
 
 const BODY_BYTES: usize = 3_000;

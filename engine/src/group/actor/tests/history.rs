@@ -3,14 +3,14 @@
 use sealpost_protocol::frame::Refusal;
 
 use super::*;
-use crate::core::history::PAGE_ROWS_MAX;
-use crate::core::message::{DeliveryState, MessageHandle};
-use crate::core::step::{PushId, PushOutcome};
+use crate::core::group::history::PAGE_ROWS_MAX;
+use crate::core::group::message::{DeliveryState, MessageHandle};
+use crate::core::group::step::{PushId, PushOutcome};
 use crate::group::Engine;
 
 /// A call on the first message of the history, as `delete_message` and `retry` make it.
 fn stored_call(
-    run: fn(&mut crate::core::device::Device, MessageHandle, u64) -> Result<(), EngineError>,
+    run: fn(&mut crate::core::group::device::Device, MessageHandle, u64) -> Result<(), EngineError>,
 ) -> (Input, Receiver<Result<(), EngineError>>) {
     let (answered, answer) = mpsc::channel();
     let call = Input::StoredCall(Box::new(move |store, device, now_ms| {

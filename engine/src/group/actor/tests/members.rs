@@ -6,9 +6,9 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoisePublic;
 
 use super::*;
-use crate::core::prekeys::Protection;
-use crate::core::rig::words;
-use crate::core::step::{Push, PushOutcome, SessionId};
+use crate::core::group::prekeys::Protection;
+use crate::core::group::step::{Push, PushOutcome, SessionId};
+use crate::core::group::tests::rig::words;
 use crate::core::timing::RECEIPT_INTERVAL_MS;
 
 pub(super) const SESSION: SessionId = SessionId(1);

@@ -6,9 +6,9 @@ use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::pair::PairBody;
 
 use super::*;
-use crate::core::event::JoinRequestId;
-use crate::core::rig::words;
-use crate::core::step::WordsTarget;
+use crate::core::group::event::JoinRequestId;
+use crate::core::group::step::WordsTarget;
+use crate::core::group::tests::rig::words;
 
 /// An actor with an open window and a request that can be accepted.
 fn actor_with_request(home: &Home) -> Actor {

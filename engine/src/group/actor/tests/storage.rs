@@ -9,9 +9,9 @@ use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 
 use super::*;
-use crate::core::device::Device;
-use crate::core::event::Member;
-use crate::core::message::NewMessage;
+use crate::core::group::device::Device;
+use crate::core::group::event::Member;
+use crate::core::group::message::NewMessage;
 
 /// Exactly one page of the history.
 const MESSAGES: u64 = 1_000;

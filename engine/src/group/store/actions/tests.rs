@@ -5,8 +5,8 @@ use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::conversation::{Attributes, MessageRef};
 
 use super::*;
-use crate::core::message::NewMessage;
-use crate::core::step::Change;
+use crate::core::group::message::NewMessage;
+use crate::core::group::step::Change;
 use crate::group::store::Store;
 use crate::group::store::tests::{Home, keys, member};
 
@@ -80,7 +80,7 @@ struct Shown {
 type Conversation = BTreeMap<MessageId, Shown>;
 
 fn shown(store: &Store) -> Conversation {
-    let show = |row: crate::core::history::StoredMessage| {
+    let show = |row: crate::core::group::history::StoredMessage| {
         let details = store
             .details([row.position])
             .unwrap()

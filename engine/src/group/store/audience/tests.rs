@@ -1,7 +1,7 @@
 use sealpost_protocol::conversation::{Attributes, Serial};
 
 use super::*;
-use crate::core::step::Change;
+use crate::core::group::step::Change;
 use crate::group::store::actions::tests::{action, delete, edit, text};
 use crate::group::store::schema::MIGRATIONS;
 use crate::group::store::tests::{Home, keys, member};

@@ -4,8 +4,8 @@ use sealpost_protocol::transfer::{Entry, FileOffer, Listing, TransferAccess, Tra
 use sealpost_testkit::sqlcipher;
 
 use super::*;
-use crate::core::conversation::Options;
-use crate::core::step::Change;
+use crate::core::group::conversation::Options;
+use crate::core::group::step::Change;
 use crate::group::store::Query;
 use crate::group::store::actions::tests::{action, delete, edit, text};
 use crate::group::store::tests::{Home, KEY};

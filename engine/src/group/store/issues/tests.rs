@@ -1,7 +1,7 @@
 use super::*;
-use crate::core::issue::{SendFailure, Unreadable};
-use crate::core::message::DeliveryState;
-use crate::core::step::Change;
+use crate::core::group::issue::{SendFailure, Unreadable};
+use crate::core::group::message::DeliveryState;
+use crate::core::group::step::Change;
 use crate::group::store::tests::{Home, member, message};
 
 #[test]

@@ -3,8 +3,8 @@ use sealpost_protocol::conversation::{Attributes, hidden_body, with_text};
 use sealpost_testkit::sqlcipher;
 
 use super::*;
-use crate::core::message::NewMessage;
-use crate::core::step::{Change, Lookup as _};
+use crate::core::group::message::NewMessage;
+use crate::core::group::step::{Change, Lookup as _};
 use crate::group::store::actions::tests::{action, delete, edit, text};
 use crate::group::store::tests::{Home, KEY, member};
 
@@ -44,7 +44,7 @@ fn import(store: &Store, offer: &HistoryOffer, parts: &[MessagePart]) {
 fn shown(store: &Store) -> Vec<(String, bool)> {
     let rows = store.messages_after(0, 100).unwrap();
     let details = store.details(rows.iter().map(|row| row.position)).unwrap();
-    let show = |row: &crate::core::history::StoredMessage| {
+    let show = |row: &crate::core::group::history::StoredMessage| {
         (
             row.content.text().unwrap().to_owned(),
             details[&row.position].passed_on_by.is_some(),

@@ -1,7 +1,7 @@
 use sealpost_protocol::control_message::MemberAnnouncement;
 
 use super::*;
-use crate::core::step::Change;
+use crate::core::group::step::Change;
 use crate::group::store::tests::{Home, keys};
 
 fn name(text: &str) -> DeviceName {

@@ -5,9 +5,9 @@ use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 
 use super::*;
-use crate::core::event::Member;
-use crate::core::message::NewMessage;
-use crate::core::step::{Change, Lookup as _};
+use crate::core::group::event::Member;
+use crate::core::group::message::NewMessage;
+use crate::core::group::step::{Change, Lookup as _};
 use crate::group::store::FLOOR;
 
 const KEY: [u8; 32] = [7; 32];

@@ -1,7 +1,7 @@
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 
 use super::*;
-use crate::core::step::Change;
+use crate::core::group::step::Change;
 use crate::group::store::actions::tests::text;
 use crate::group::store::tests::message;
 use crate::keys::IdentityId;

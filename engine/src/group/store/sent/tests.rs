@@ -1,6 +1,6 @@
 use super::*;
-use crate::core::history::StoredMessage;
-use crate::core::step::Snapshot;
+use crate::core::group::history::StoredMessage;
+use crate::core::group::step::Snapshot;
 use crate::group::store::tests::{Home, message, snapshot};
 
 /// Returns the changes of one send to `recipients`.
@@ -19,7 +19,7 @@ fn outcome(store: &Store) -> (Vec<StoredMessage>, String, Vec<Option<Vec<u8>>>) 
         ..
     } = snapshot(store);
     let bodies = (0..10).map(|sequence| {
-        use crate::core::step::Lookup as _;
+        use crate::core::group::step::Lookup as _;
         store.outbox_body(sequence).unwrap()
     });
     let bodies = bodies.collect();
@@ -148,7 +148,7 @@ fn ids(store: &Store) -> Vec<MessageId> {
 
 #[test]
 fn pending_send_is_finished_before_any_other_write_or_fails_it() {
-    let issue = crate::core::issue::DeliveryIssue::Unauthorized;
+    let issue = crate::core::group::issue::DeliveryIssue::Unauthorized;
     let others = [
         vec![Change::IssueAdded { at_ms: 1, issue }],
         vec![Change::MessageStored(message(9, false, &[]))],

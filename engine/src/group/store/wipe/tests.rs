@@ -1,8 +1,10 @@
 use std::fs;
 
 use super::*;
-use crate::core::message::NewMessage;
-use crate::core::step::{Change, Lookup as _, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage};
+use crate::core::group::message::NewMessage;
+use crate::core::group::step::{
+    Change, Lookup as _, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage,
+};
 use crate::group::store::tests::{Home, keys, message, snapshot};
 
 const ROWS: u64 = 6_000;

@@ -15,7 +15,7 @@ use tokio::time::{Instant, sleep};
 
 use super::slow_line::RelayEnd;
 use super::*;
-use crate::core::step::Push;
+use crate::core::group::step::Push;
 use crate::net::dial::{Dialler, RawConnection};
 use crate::net::session::extension::ExtensionSession;
 use crate::net::session::push::{PushFailure, Pusher};
@@ -251,7 +251,7 @@ async fn refused_rest_is_repeated_with_the_delivery_token() {
     assert_eq!(session.command(&reserve).await, Ok(None));
 
     let mut rig = Rig::new(relay.clone(), Dialler::Network);
-    let plan = crate::core::rig::Rig::new(1, "Anna")
+    let plan = crate::core::group::tests::rig::Rig::new(1, "Anna")
         .device
         .access_plan(key);
     let target = Box::new((Route { relay, device }, plan));

@@ -11,7 +11,7 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use super::*;
-use crate::core::step::Push;
+use crate::core::group::step::Push;
 use crate::net::dial::{Dialler, IpRoute, RawConnection};
 use crate::net::session::push::{PushFailure, Pusher};
 use crate::net::timing::ROUTE_CHECK_FIRST;

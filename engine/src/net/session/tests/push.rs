@@ -5,7 +5,7 @@ use tokio::sync::mpsc::UnboundedSender;
 use tokio::sync::watch;
 
 use super::*;
-use crate::core::step::Push;
+use crate::core::group::step::Push;
 use crate::net::dial::Dialler;
 use crate::net::session::push::{PushFailure, Pusher};
 

@@ -1,0 +1,47 @@
+//! One device in one group: [`device::Device`], and the parts that it coordinates.
+//!
+//! A part owns its state, and adds its writes and effects to the pending [`step::Step`]. The basic
+//! parts form the `Context`, which the device lends to the others.
+//!
+//! | In the context | Owns |
+//! |---|---|
+//! | `features` | which protocol features the shell has enabled |
+//! | `identity`, `lifecycle` | the keys and sequence numbers; the phase |
+//! | `members` | the [`membership`] machine, and each member's pinned key and name |
+//! | `inbox`, `outbox` | the delivered blobs; the copies to push, with their relays |
+//!
+//! | Other parts | Own |
+//! |---|---|
+//! | `relays`, `sessions` | the list of relays and its routes; the connections, and reading before sending |
+//! | `pairing` | the open invitation; this device's join |
+//! | [`prekeys`] | forward secrecy |
+//! | [`receipts`] | receipts, the members' clocks, and resending |
+//! | [`conversation`], [`group_name`] | the timer and the other options; the name |
+//! | [`repair`] | comparing the members' state, and repairing it |
+
+pub mod contact;
+mod context;
+pub mod conversation;
+pub mod device;
+pub mod event;
+mod features;
+pub mod group_name;
+pub mod history;
+mod identity;
+pub(crate) mod inbox;
+pub mod issue;
+mod lifecycle;
+pub(crate) mod members;
+pub mod membership;
+pub mod message;
+pub(crate) mod outbox;
+mod pairing;
+pub mod prekeys;
+pub mod receipts;
+pub(crate) mod relays;
+pub mod repair;
+pub mod rows;
+pub(crate) mod sessions;
+pub mod step;
+#[cfg(test)]
+pub(crate) mod tests;

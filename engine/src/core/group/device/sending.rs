@@ -1,0 +1,182 @@
+//! Sending: queues this device's messages in the outbox. A message without recipients is only
+//! stored.
+//!
+//! The rules are in `docs/wire/delivery.md`.
+
+use sealpost_protocol::body::{Body, BodyKind};
+use sealpost_protocol::control_message::ControlMessage;
+use sealpost_protocol::key::{DeviceKeys, MemberId};
+use sealpost_protocol::message_id::MessageId;
+
+use super::Device;
+use crate::core::error::EngineError;
+use crate::core::group::conversation::Resendable;
+use crate::core::group::event::Event;
+use crate::core::group::group_name::GroupName;
+use crate::core::group::message::{MessageHandle, NewMessage};
+use crate::core::group::step::{Change, Effect, OutboxKind};
+
+/// Sending.
+impl Device {
+    /// Stores a message in the history and queues a copy for every other member.
+    ///
+    /// # Errors
+    ///
+    /// `payloadTooLarge`, `notMember`, or `storage` when the sequence numbers are used up.
+    pub fn handle_send(&mut self, body: Vec<u8>, now_ms: u64) -> Result<MessageId, EngineError> {
+        self.check_size(&body)?;
+        self.cx.lifecycle.require_member()?;
+        self.handle_write(body, now_ms)
+    }
+
+    /// Stores a message in the history of a group that never had another member. It is never sent.
+    /// It still uses up a sequence number, so that its id stays unique; sequence numbers follow the
+    /// clock and have gaps anyway.
+    ///
+    /// # Errors
+    ///
+    /// `payloadTooLarge`; `notMember` unless [`Device::is_group_of_one`]; `storage` when the
+    /// sequence numbers are used up.
+    pub fn handle_keep(&mut self, body: Vec<u8>, now_ms: u64) -> Result<MessageId, EngineError> {
+        self.check_size(&body)?;
+        match self.is_group_of_one() {
+            true => self.handle_write(body, now_ms),
+            false => Err(self.cx.lifecycle.not_member()),
+        }
+    }
+
+    /// Acts like [`Device::handle_keep`] in a group of one, and like [`Device::handle_send`]
+    /// otherwise.
+    ///
+    /// # Errors
+    ///
+    /// As [`Device::handle_send`].
+    pub fn handle_write(&mut self, body: Vec<u8>, now_ms: u64) -> Result<MessageId, EngineError> {
+        self.check_size(&body)?;
+        self.cx.lifecycle.require_member_or_alone()?;
+        let sequence = self.cx.take_sequence(now_ms)?;
+        let (id, me) = (self.cx.identity.message_id(sequence), self.me());
+        let decoded = Body::decode(&body);
+        let row = NewMessage {
+            id,
+            own: true,
+            author: me.id,
+            author_name: me.name,
+            app_id: decoded.id,
+            body: body.clone(),
+            sent_at_ms: now_ms,
+            stored_at_ms: now_ms,
+            recipients: self.members(),
+        };
+        self.store_message(row, &me.keys, &decoded.kind);
+        let kind = OutboxKind::Sync { sent_at_ms: now_ms };
+        let recipients = self.cx.members.other_keys();
+        self.cx.queue(sequence, kind, None, body, &recipients);
+        Ok(id)
+    }
+
+    /// Resends a message from the history to the recipients for which it failed. The id in its body
+    /// stays the same, so that no device shows it twice.
+    ///
+    /// # Errors
+    ///
+    /// `notMember`; `memberNotFound` if the message failed for none of the current members;
+    /// `storage` when the sequence numbers are used up.
+    pub fn handle_retry(
+        &mut self,
+        message: MessageHandle,
+        now_ms: u64,
+    ) -> Result<MessageId, EngineError> {
+        let cx = &mut self.cx;
+        cx.lifecycle.require_member()?;
+        let mut recipients = cx.members.other_keys();
+        recipients.retain(|to| message.failed.contains(&to.signing.member_id()));
+        if recipients.is_empty() {
+            return Err(EngineError::MemberNotFound);
+        }
+        let (position, body) = (Some(message.position), message.body);
+        let sequence = cx.resend(Resendable { position, body }, &recipients, now_ms)?;
+        for id in message.ids {
+            cx.emit(Event::MessageChanged { id });
+        }
+        Ok(cx.identity.message_id(sequence))
+    }
+
+    /// Deletes a message from the local history. Its queued copies are withdrawn only if none has
+    /// been pushed yet, so that the message reaches either all of its recipients or none. Kept
+    /// copies are erased.
+    pub fn handle_delete_message(&mut self, message: MessageHandle) {
+        let (cx, position) = (&mut self.cx, message.position);
+        cx.save(Change::MessageDeleted { position });
+        if !message.has_left {
+            cx.outbox.cancel(&message.ids, &mut cx.step);
+        }
+        cx.outbox.erase_kept(&message.ids, &mut cx.step);
+        for id in message.ids {
+            cx.emit(Event::MessageChanged { id });
+        }
+    }
+
+    /// Erases the kept copies of these outbox messages. Their waiting copies are still sent.
+    pub(crate) fn erase_kept_copies(&mut self, sequences: &[u64]) {
+        let ids = Vec::from_iter(sequences.iter().map(|of| self.cx.identity.message_id(*of)));
+        self.cx.outbox.erase_kept(&ids, &mut self.cx.step);
+    }
+
+    /// Returns whether a copy of `message` for `member` is being pushed. The store still records it
+    /// as `Waiting`, so callers use this to show [`crate::core::group::message::DeliveryState::Sending`].
+    #[must_use]
+    pub fn is_sending(&self, message: &MessageId, member: &MemberId) -> bool {
+        let member = member
+            .signing_key()
+            .and_then(|key| self.cx.members.get(&key));
+        member.is_some_and(|listed| self.cx.outbox.is_in_flight(message, &listed.keys.noise))
+    }
+
+    /// Counts the copies that haven't reached a relay where their recipient can be expected.
+    /// Those for an old member whose relay is dropped never will, and are left out. So are those
+    /// for a member that another one calls removed.
+    #[must_use]
+    pub fn waiting_copies(&self) -> u64 {
+        let counts = |to: &DeviceKeys| !self.comparisons.is_reported_removed(&to.signing);
+        self.cx.outbox.waiting_copies(counts) as u64
+    }
+
+    /// Counts the waiting copies that aren't worth waiting for. An ending group skips them itself.
+    pub(crate) fn stalled_copies(&self) -> u64 {
+        let is_reported = |to: &DeviceKeys| self.comparisons.is_reported_removed(&to.signing);
+        let counts = |to: &DeviceKeys| self.cx.is_member() && !is_reported(to);
+        self.cx.outbox.stalled_copies(counts) as u64
+    }
+
+    pub(super) const fn check_size(&self, body: &[u8]) -> Result<(), EngineError> {
+        let max = self.body_bytes_max;
+        if body.len() > max {
+            return Err(EngineError::PayloadTooLarge { max });
+        }
+        Ok(())
+    }
+
+    /// Adds a visible message to the history, or applies a group name or a claim to a relay.
+    /// Ignores other kinds.
+    pub(super) fn store_message(&mut self, row: NewMessage, author: &DeviceKeys, kind: &BodyKind) {
+        let (cx, now_ms) = (&mut self.cx, row.stored_at_ms);
+        match kind {
+            BodyKind::GroupName { name, version } if !row.own => {
+                if let Some(name) = GroupName::received_at(name, *version, now_ms) {
+                    self.naming.receive(cx, &author.signing, name);
+                }
+            }
+            BodyKind::Control(ControlMessage::DeviceInfo(info)) => {
+                if let Some(relay) = info.hosted_relay {
+                    self.relays.receive_claim(cx, author.signing, relay, now_ms);
+                }
+            }
+            kind if kind.is_shown() => {
+                cx.step.effects.push(Effect::TellMessageStored(row.id));
+                cx.save(Change::MessageStored(row));
+            }
+            _ => {}
+        }
+    }
+}

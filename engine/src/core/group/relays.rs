@@ -1,0 +1,336 @@
+//! The device's relays: turns the [relay list](self::relay_list) into routes.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use sealpost_protocol::access::{AccessToken, MemberToken};
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::control_message::Capabilities;
+use sealpost_protocol::interface::is_public;
+use sealpost_protocol::key::{NoisePublic, SigningPublic};
+use sealpost_protocol::limit::{GROUP_HOSTS_MAX, GROUP_SERVERS_MAX};
+
+pub(in crate::core) use self::overview::Overview;
+pub(in crate::core) use self::registrations::Registrations;
+use self::relay_list::{Hosting, ListedState, RelayList, RelayRole, RelayRoute, Selected};
+use super::context::Context;
+use super::features::Features;
+use super::sessions::catch_up::RelaySlot;
+use super::step::Change;
+use crate::core::timing::UNANNOUNCED_MEMBER_MS;
+
+mod choices;
+mod overview;
+mod registrations;
+pub mod relay_access;
+pub mod relay_list;
+mod routing;
+mod statements;
+#[cfg(test)]
+mod tests;
+
+/// How many retired relays are routes at a time besides the retained ones, and how many dropped.
+const ENDED_RELAYS_MAX: usize = GROUP_SERVERS_MAX + GROUP_HOSTS_MAX;
+
+/// What a device knows about its relays.
+#[derive(Default)]
+pub(in crate::core) struct Relays {
+    list: RelayList,
+    /// The stored list, until the shell enables several relays. Meanwhile `list` is empty.
+    unused_list: Option<RelayList>,
+    /// The access token for home. It is also kept outside the list, where it outlives the group.
+    access: Option<(NoisePublic, AccessToken)>,
+    home: Option<RelayAddress>,
+    hosting: Option<Hosting>,
+    /// The time of the last update, for the inputs and queries that aren't given one.
+    now_ms: u64,
+    /// When the statements were last compared with those sent, or `None` if that is due.
+    shared_ms: Option<u64>,
+    /// The devices admitted in this step, to which the relays are yet to be passed on.
+    newcomers: Vec<NoisePublic>,
+    /// The members removed in this step, whose removals may have to be forwarded.
+    newly_removed: Vec<SigningPublic>,
+    selected: Vec<Selected>,
+    routes: Vec<RelayRoute>,
+    /// The relays whose shared address has failed vetting.
+    refused: BTreeSet<NoisePublic>,
+}
+
+/// Inputs.
+impl Relays {
+    pub(crate) fn restore(
+        list: RelayList,
+        access: Option<(NoisePublic, AccessToken)>,
+        now_ms: u64,
+    ) -> Self {
+        Self {
+            unused_list: Some(list),
+            access,
+            now_ms,
+            ..Self::default()
+        }
+    }
+
+    /// Starts to use the stored list, if the device now has that feature.
+    pub(crate) fn follow_features(&mut self, cx: &Context) {
+        let is_enabled = cx.features.has(Features::SEVERAL_RELAYS);
+        if let Some(list) = self.unused_list.take_if(|_| is_enabled) {
+            self.list = list;
+        }
+        self.update_routes(cx);
+    }
+
+    /// Adopts the inputs that the shell gave to the machine that this one replaces.
+    pub(crate) fn take_over(&mut self, cx: &Context, last: &Self) {
+        self.home.clone_from(&last.home);
+        self.hosting.clone_from(&last.hosting);
+        self.follow_features(cx);
+    }
+
+    /// Clears the list in memory, as [`Change::GroupWiped`] does in the store.
+    pub(crate) fn wipe(&mut self, cx: &Context) {
+        *self.stored_list() = RelayList::NEW;
+        self.refused.clear();
+        self.update_routes(cx);
+    }
+
+    pub(crate) fn set_home(&mut self, cx: &mut Context, home: Option<&RelayAddress>) {
+        if self.home.as_ref() != home {
+            self.home = home.cloned();
+            cx.members.schedule_announcement();
+            self.schedule_statement();
+            self.update_routes(cx);
+        }
+    }
+
+    pub(crate) fn handle_found(&mut self, cx: &mut Context, address: RelayAddress) {
+        self.change(cx, self.now_ms, |list| {
+            if let Some(listing) = list.relays.get_mut(address.public_key()) {
+                listing.trusted = Some(address).filter(|address| !address.is_public_only());
+            }
+        });
+    }
+
+    pub(crate) fn set_refused(&mut self, relay: NoisePublic, is_refused: bool) {
+        match is_refused {
+            true => self.refused.insert(relay),
+            false => self.refused.remove(&relay),
+        };
+    }
+
+    /// Saves an access token with its relay's listing, and as home's if it is or has no listing.
+    pub(crate) fn save_token(&mut self, cx: &mut Context, relay: NoisePublic, token: AccessToken) {
+        self.change_if_used(cx, self.now_ms, |list| {
+            if let Some(listing) = list.relays.get_mut(&relay) {
+                listing.access = Some(token.clone());
+            }
+        });
+        let is_other = self.list.relays.contains_key(&relay) && self.home() != Some(relay);
+        let access = (relay, token);
+        if !is_other && self.access.as_ref() != Some(&access) && cx.features != Features::PLAIN {
+            cx.save(Change::AccessTokenSaved(access.clone()));
+            self.access = Some(access);
+            cx.members.schedule_announcement();
+            cx.outbox.clear_backoff();
+        }
+    }
+
+    /// Runs `change` on the stored list, saves the result if it differs, and updates the routes.
+    pub(crate) fn change<T>(
+        &mut self,
+        cx: &mut Context,
+        now_ms: u64,
+        change: impl FnOnce(&mut RelayList) -> T,
+    ) -> T {
+        let home = self.home();
+        let list = self.stored_list();
+        let before = list.clone();
+        let result = change(list);
+        list.discard_fatal_claims(home);
+        list.place_activated(&before, home);
+        list.note_ends(home, now_ms);
+        if *list != before {
+            let changes = &mut cx.step.changes;
+            changes.retain(|change| !matches!(change, Change::RelayListSaved(_)));
+            changes.push(Change::RelayListSaved(list.clone()));
+            self.schedule_statement();
+        }
+        self.now_ms = now_ms;
+        self.update_routes(cx);
+        result
+    }
+
+    /// Like [`Self::change`], but leaves a list alone that isn't in use.
+    fn change_if_used(
+        &mut self,
+        cx: &mut Context,
+        now_ms: u64,
+        change: impl FnOnce(&mut RelayList),
+    ) {
+        if self.uses_list() {
+            self.change(cx, now_ms, change);
+        }
+    }
+
+    fn stored_list(&mut self) -> &mut RelayList {
+        self.unused_list.as_mut().unwrap_or(&mut self.list)
+    }
+}
+
+/// Queries.
+impl Relays {
+    pub(crate) const fn list(&self) -> &RelayList {
+        &self.list
+    }
+
+    pub(crate) fn home(&self) -> Option<NoisePublic> {
+        self.home.as_ref().map(|home| *home.public_key())
+    }
+
+    pub(crate) fn home_slot(&self, cx: &Context) -> RelaySlot {
+        cx.features.slot_of(self.home()?)
+    }
+
+    pub(crate) fn routes(&self) -> &[RelayRoute] {
+        &self.routes
+    }
+
+    pub(crate) fn route(&self, relay: NoisePublic) -> Option<&RelayRoute> {
+        self.routes.iter().find(|route| route.key == relay)
+    }
+
+    /// The routes that get sessions and kept copies under their own keys. Without any, the device
+    /// has one unnamed relay.
+    pub(crate) fn named_routes(&self) -> &[RelayRoute] {
+        if self.uses_list() { &self.routes } else { &[] }
+    }
+
+    /// Whether a present or former member is served on all relays, and not only on home.
+    pub(crate) fn serves_everywhere(
+        &self,
+        cx: &Context,
+        member: &SigningPublic,
+        now_ms: u64,
+    ) -> bool {
+        let is_recent = || {
+            let record = self.list.members.get(member);
+            record.is_none_or(|of| now_ms.saturating_sub(of.since_ms) < UNANNOUNCED_MEMBER_MS)
+        };
+        let announced = cx.members.has_feature(member, Capabilities::SEVERAL_RELAYS);
+        self.uses_list() && cx.members.pin(member).is_some() && announced.unwrap_or_else(is_recent)
+    }
+
+    /// Whether the relay has been out of use for so long that no copy can be left on it.
+    pub(crate) fn has_lapsed(&self, relay: NoisePublic) -> bool {
+        let listing = self.list.relays.get(&relay);
+        listing.is_some_and(|listing| listing.has_lapsed(self.now_ms))
+    }
+
+    /// The relay's key and the token for the other members, if this device has an access token.
+    pub(crate) fn own_member_token(&self, cx: &Context) -> Option<(NoisePublic, MemberToken)> {
+        let home = self.home().filter(|home| self.token(*home).is_some());
+        let relay = home.or_else(|| Some(self.access.as_ref()?.0))?;
+        Some((relay, self.member_token(cx, relay)?))
+    }
+
+    fn member_token(&self, cx: &Context, relay: NoisePublic) -> Option<MemberToken> {
+        let token = self.token(relay)?;
+        Some(token.member_token(&cx.identity.keys().noise, cx.members.removed()))
+    }
+
+    fn token(&self, relay: NoisePublic) -> Option<&AccessToken> {
+        let listed = self.list.relays.get(&relay);
+        listed.and_then(|of| of.access.as_ref()).or_else(|| {
+            let (of, token) = self.access.as_ref()?;
+            (*of == relay).then_some(token)
+        })
+    }
+
+    fn selected(&self, key: NoisePublic) -> Option<&Selected> {
+        self.selected.iter().find(|relay| relay.key == key)
+    }
+
+    const fn uses_list(&self) -> bool {
+        self.unused_list.is_none()
+    }
+}
+
+/// Deriving the routes.
+impl Relays {
+    fn update_routes(&mut self, cx: &Context) {
+        let mut selected = self.list.select(self.home());
+        let has_active = selected
+            .iter()
+            .any(|relay| relay.state <= ListedState::Active);
+        // A member that has announced nothing may have joined through any of the retired relays.
+        let has_unannounced = cx.members.others().any(|member| {
+            let pin = cx.members.pin(&member.keys.signing);
+            pin.is_some_and(|pin| pin.announcement.is_none())
+        });
+        let mut ended = BTreeMap::<ListedState, usize>::new();
+        selected.retain(|relay| {
+            if !relay.state.has_ended() || self.keeps_route(relay.key) {
+                return true;
+            }
+            let may_be_a_home = has_unannounced && relay.state == ListedState::Retired;
+            let is_recent = !has_active || may_be_a_home || !self.has_lapsed(relay.key);
+            let count = ended.entry(relay.state).or_default();
+            *count += usize::from(is_recent);
+            is_recent && *count <= ENDED_RELAYS_MAX
+        });
+        let route = |relay| Some(self.route_to(cx, relay, self.role_of(cx, relay, has_active)?));
+        let mut routes: Vec<RelayRoute> = selected.iter().filter_map(route).collect();
+        routes.sort_by_key(|route| route.role);
+        (self.selected, self.routes) = (selected, routes);
+    }
+
+    /// Whether `relay` has a route whatever the members state.
+    fn keeps_route(&self, relay: NoisePublic) -> bool {
+        self.home() == Some(relay) || self.list.is_retained(relay)
+    }
+
+    fn role_of(&self, cx: &Context, relay: &Selected, has_active: bool) -> Option<RelayRole> {
+        if !cx.phase().has_group() {
+            return (self.home() == Some(relay.key)).then_some(RelayRole::Active);
+        }
+        Some(match relay.state {
+            ListedState::Preferred | ListedState::Active => RelayRole::Active,
+            ListedState::Standby => self.keeps_route(relay.key).then_some(RelayRole::Fallback)?,
+            // Concurrent retirements must not take the group's last relay.
+            ListedState::Retired if !has_active => RelayRole::Active,
+            ListedState::Retired => RelayRole::Fallback,
+            ListedState::Dropped => RelayRole::Dropped,
+        })
+    }
+
+    fn route_to(&self, cx: &Context, relay: &Selected, role: RelayRole) -> RelayRoute {
+        let has_key = |address: &&RelayAddress| *address.public_key() == relay.key;
+        let home = self.home.as_ref().filter(has_key);
+        let local = self.hosting.as_ref().map(|own| &own.local).filter(has_key);
+        let is_own = local.is_some() || relay.host == Some(cx.own_key());
+        let listing = self.list.relays.get(&relay.key).filter(|_| !is_own);
+        let trusted = home.or(local).or_else(|| listing?.trusted.as_ref());
+        let shared = listing.and_then(|listing| {
+            let shared = if relay.is_owned {
+                &relay.stated
+            } else {
+                &listing.pinned
+            };
+            shared
+                .as_ref()
+                .filter(|address| address.ip().is_none_or(is_public))
+        });
+        // Home always has a route, but a removed device must not be dialled for ever.
+        let is_given_up = role == RelayRole::Dropped && self.has_lapsed(relay.key);
+        RelayRoute {
+            key: relay.key,
+            address: trusted.or(shared).filter(|_| !is_given_up).cloned(),
+            is_address_trusted: trusted.is_some(),
+            shared_address: shared.cloned(),
+            role,
+            is_preferred: relay.state == ListedState::Preferred,
+            is_home: home.is_some(),
+            is_own,
+            host: is_own.then_some(cx.own_key()).or(relay.host),
+        }
+    }
+}

@@ -1,0 +1,126 @@
+//! Describes the relays for the user, and what removing a member would do to them.
+
+use sealpost_protocol::control_message::Capabilities;
+use sealpost_protocol::key::{MemberId, NoisePublic};
+
+use super::relay_list::{
+    AddedServers, GroupRelay, GroupRelays, ListedState, RelayKind, RelayRole, RemovalImpact,
+    Selected,
+};
+use super::{Registrations, Relays};
+use crate::core::group::context::Context;
+use crate::core::group::event::Member;
+use crate::core::status::Connection;
+
+/// The relays, together with what the device has seen of each.
+pub(in crate::core) struct Overview<'a, F> {
+    pub(crate) cx: &'a Context,
+    pub(crate) relays: &'a Relays,
+    pub(crate) registrations: &'a Registrations,
+    pub(crate) connection: F,
+}
+
+impl<F: Fn(NoisePublic) -> Connection> Overview<'_, F> {
+    pub(crate) fn group_relays(&self) -> GroupRelays {
+        let (cx, relays) = (self.cx, self.relays);
+        let (unannounced_members, old_members) = self
+            .home_bound_members()
+            .partition(|of| relays.serves_everywhere(cx, &of.keys.signing, relays.now_ms));
+        GroupRelays {
+            relays: relays.selected.iter().map(|of| self.describe(of)).collect(),
+            old_members,
+            unannounced_members,
+        }
+    }
+
+    pub(crate) fn removal_impact(&self, member: &MemberId, servers: AddedServers) -> RemovalImpact {
+        let Some(key) = member.signing_key() else {
+            return RemovalImpact::default();
+        };
+        let home = self.relays.home();
+        let [without_servers, chosen] = [AddedServers::Drop, servers].map(|servers| {
+            let mut list = self.relays.list.clone();
+            list.remove(self.cx.own_key(), key, servers, self.relays.home.as_ref());
+            list.select(home)
+        });
+        let dropped = || self.dropped_in(&without_servers);
+        let describe = |relay| self.describe(relay);
+        let hosted = dropped().map(describe);
+        let hosted = hosted.filter(|of| of.kind == RelayKind::Hosted).collect();
+        let servers = dropped().filter(|of| !of.is_owned).map(describe).collect();
+        let drops_home = self.dropped_in(&chosen).any(|of| Some(of.key) == home);
+        let stranded = self
+            .home_bound_members()
+            .filter(|old| drops_home && old.id != *member);
+        RemovalImpact {
+            hosted,
+            servers,
+            stranded: stranded.collect(),
+            leaves_no_relay: self.leaves_no_relay(&chosen),
+        }
+    }
+
+    /// The other members that haven't announced that they use several relays.
+    fn home_bound_members(&self) -> impl Iterator<Item = Member> {
+        let members = &self.cx.members;
+        members.others().map(Member::of).filter(|member| {
+            let announced = members.has_feature(&member.keys.signing, Capabilities::SEVERAL_RELAYS);
+            self.relays.uses_list() && announced != Some(true)
+        })
+    }
+
+    fn describe(&self, relay: &Selected) -> GroupRelay {
+        let route = self.relays.route_to(self.cx, relay, RelayRole::Active);
+        let connection = (self.connection)(relay.key);
+        let is_refused = !route.is_address_trusted && self.relays.refused.contains(&relay.key);
+        let is_new = relay.stated != route.address && relay.stated != route.shared_address;
+        let is_wanted = relay.state <= ListedState::Active && connection != Connection::Connected;
+        let is_local = route.is_home || route.is_own;
+        let needs_approval =
+            is_wanted && !is_local && relay.stated.is_some() && (is_refused || is_new);
+        let member = route.host.or(relay.adder);
+        let member = member.and_then(|member| match self.cx.members.pin(&member) {
+            Some(pin) => Some(Member::of(&pin.member)),
+            None => (member == self.cx.own_key()).then(|| self.cx.me()),
+        });
+        GroupRelay {
+            key: relay.key,
+            rejection: self.registrations.rejection(&route),
+            address: route
+                .address
+                .filter(|_| !needs_approval)
+                .or_else(|| relay.stated.clone()),
+            kind: route.host.map_or(RelayKind::Server, |_| RelayKind::Hosted),
+            member,
+            state: relay.state,
+            is_home: route.is_home,
+            is_own: route.is_own,
+            connection,
+            needs_approval,
+        }
+    }
+
+    /// Whether the list `later` drops a relay and has none left that can be expected to work.
+    fn leaves_no_relay(&self, later: &[Selected]) -> bool {
+        let answers = |relay: &Selected| (self.connection)(relay.key) == Connection::Connected;
+        // A server's silence means nothing while this device may be offline, and a member's
+        // computer is often off. But a server that was retired has probably been shut down.
+        let loses_connection = self.dropped_in(later).any(answers);
+        let works = |relay: &Selected| {
+            let now = self.relays.selected(relay.key);
+            let was_in_use = now.is_some_and(|now| !now.state.has_ended());
+            answers(relay) || relay.is_owned || (was_in_use && !loses_connection)
+        };
+        self.dropped_in(later).next().is_some()
+            && !later.iter().filter(|of| !of.state.has_ended()).any(works)
+    }
+
+    /// The relays that are dropped in `later`, but not yet.
+    fn dropped_in(&self, later: &[Selected]) -> impl Iterator<Item = &Selected> {
+        self.relays.selected.iter().filter(move |relay| {
+            let is_dropped =
+                |of: &Selected| of.key == relay.key && of.state == ListedState::Dropped;
+            !is_dropped(relay) && later.iter().any(is_dropped)
+        })
+    }
+}

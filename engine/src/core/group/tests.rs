@@ -1,0 +1,4 @@
+//! The fixtures for the tests of a group's parts, and a simulation of whole devices.
+
+pub(crate) mod rig;
+mod simulation;
