@@ -61,6 +61,7 @@ mod relays;
 mod repairing;
 mod sending;
 mod sessions;
+mod shorthands;
 #[cfg(test)]
 mod tests;
 
@@ -117,22 +118,7 @@ impl std::fmt::Debug for Device {
 
 /// Construction.
 impl Device {
-    /// Builds the machine from stored state. The first drain resumes any interrupted work. Unlike
-    /// with [`Device::restore_with`], the machine sends no announcements and pins no member's key.
-    ///
-    /// # Errors
-    ///
-    /// If the rows contradict each other.
-    pub fn restore(
-        snapshot: Snapshot,
-        settings: Settings,
-        now_ms: u64,
-    ) -> Result<Self, RestoreError> {
-        let roster = Roster::default();
-        Self::build(snapshot, roster, Features::PLAIN, settings, now_ms)
-    }
-
-    /// Like [`Device::restore`], for a shell that also stores the [`Roster`].
+    /// Builds the machine from stored state. The first drain resumes any interrupted work.
     ///
     /// # Errors
     ///

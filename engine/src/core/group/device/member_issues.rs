@@ -33,7 +33,7 @@ impl Device {
     /// Returns the members that have left a copy unanswered for a day, each with the time since
     /// which it hasn't been heard, in Unix ms.
     #[must_use]
-    pub fn unanswering_members(&self) -> BTreeMap<MemberId, u64> {
+    pub(crate) fn unanswering_members(&self) -> BTreeMap<MemberId, u64> {
         self.contacts()
             .filter_map(|(member, contact)| Some((member.member_id(), contact.unheard_since_ms()?)))
             .collect()

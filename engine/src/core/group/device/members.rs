@@ -26,20 +26,12 @@ struct OutgoingManifest {
 
 /// Membership.
 impl Device {
-    /// Removes another member, and drops the relays that it hosts or added.
+    /// Removes another member, and drops the relays that it hosts. `servers` says what becomes of
+    /// the servers that it added.
     ///
     /// # Errors
     ///
     /// `notMember` outside a group; `memberNotFound` for an unknown id or this device's own.
-    pub fn handle_remove(&mut self, member: &MemberId, now_ms: u64) -> Result<(), EngineError> {
-        self.handle_remove_with(member, AddedServers::Drop, now_ms)
-    }
-
-    /// Like [`Device::handle_remove`], but can keep the servers that the member added.
-    ///
-    /// # Errors
-    ///
-    /// As [`Device::handle_remove`].
     pub fn handle_remove_with(
         &mut self,
         member: &MemberId,

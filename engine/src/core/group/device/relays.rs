@@ -167,13 +167,7 @@ impl Device {
         self.relays.save_token(&mut self.cx, relay, token);
     }
 
-    /// Reports the relay's answer to an [`AccessPlan`]. Success after a rejection clears backoffs.
-    pub fn handle_registration(&mut self, rejection: Option<Rejection>) {
-        self.registrations
-            .handle_answer(None, rejection, &mut self.cx.outbox);
-    }
-
-    /// Like [`Device::handle_registration`], for any of the group's relays.
+    /// Reports a relay's answer to an [`AccessPlan`]. Success after a rejection clears backoffs.
     pub fn handle_registration_on(&mut self, relay: NoisePublic, rejection: Option<Rejection>) {
         let other = self.home().filter(|home| *home != relay).map(|_| relay);
         self.registrations

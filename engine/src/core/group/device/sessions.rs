@@ -29,25 +29,13 @@ impl Device {
         self.cx.outbox.clear_backoff();
     }
 
-    /// Reports the state of the connection to the configured relay while no session is up. See
-    /// [`Device::handle_session_started`].
-    pub fn handle_connection(&mut self, connection: Connection) {
-        self.handle_no_session(self.home_slot(), connection);
-    }
-
-    /// Like [`Device::handle_connection`], for any relay.
+    /// Reports the state of the connection to `relay` while no session is up.
     pub fn handle_connection_on(&mut self, relay: NoisePublic, connection: Connection) {
         self.handle_no_session(self.cx.features.slot_of(relay), connection);
     }
 
-    /// Reports a new Receive Session with the configured relay. That relay is evidently reachable,
-    /// so its backoffs are cleared.
-    pub fn handle_session_started(&mut self, session: SessionId) {
-        self.handle_new_session(self.home_slot(), session);
-    }
-
-    /// Like [`Device::handle_session_started`], for any relay. The session replaces that relay's
-    /// earlier one, and its id must be unique across all relays.
+    /// Reports a new Receive Session with `relay`, and so clears that relay's backoffs. The session
+    /// replaces the relay's earlier one, and its id must be unique across all relays.
     pub fn handle_session_started_on(&mut self, relay: NoisePublic, session: SessionId) {
         self.handle_new_session(self.cx.features.slot_of(relay), session);
     }
