@@ -3,6 +3,7 @@
 //! An actor is a thread that owns a store and its state machines, and takes calls from a channel.
 
 pub(crate) mod backoff;
+pub(crate) mod channel;
 pub(crate) mod handle;
 pub(crate) mod listeners;
 pub mod subscription;

@@ -30,7 +30,7 @@ use sealpost_protocol::link::key::Direction;
 use tokio::sync::oneshot;
 
 pub(super) use self::call::ActorHandle;
-use self::call::{Input, Shared};
+use self::call::LinkInput;
 use self::entry::Entry;
 use self::erasing::Erasing;
 use self::pairing::PairingEntry;
@@ -38,6 +38,7 @@ pub(super) use self::start::start;
 use self::traffic::{Traffic, Transports};
 use super::store::LinkStore;
 use super::transport::LinkTransport;
+use crate::actor::channel::{Input, Shared};
 use crate::actor::{Backoff, timeout_until};
 use crate::core::discovery::uplink::NetworkChange;
 use crate::core::link::pairing::LinkPairing;
@@ -58,8 +59,8 @@ pub(super) const LINKS_MAX: usize = 24;
 
 /// The owner of the links.
 pub(super) struct Actor {
-    inputs: Receiver<Input>,
-    shared: Arc<Shared>,
+    inputs: Receiver<Input<Self>>,
+    shared: Arc<Shared<Self>>,
     clock: Arc<dyn Clock>,
     store: LinkStore,
     transports: Transports,
@@ -118,7 +119,7 @@ impl Actor {
 
     /// Takes an input and those that wait behind it, and what is due. Returns who closes the
     /// links, if somebody does.
-    fn turn(&mut self, first: Option<Input>) -> Option<Option<oneshot::Sender<()>>> {
+    fn turn(&mut self, first: Option<Input<Self>>) -> Option<Option<oneshot::Sender<()>>> {
         let mut next = first;
         let mut taken = 0;
         while let Some(input) = next {
@@ -126,7 +127,19 @@ impl Actor {
             match input {
                 Input::Close(closed) => return Some(Some(closed)),
                 Input::Abandon => return Some(None),
-                input => self.take(input),
+                Input::Call(call) => {
+                    // Somebody who asks is worth a try at any time.
+                    self.backoff = None;
+                    self.revive();
+                    call(self);
+                }
+                Input::Hurry => self.hurry(),
+                Input::Network(notice) => match notice.network {
+                    Some(NetworkChange::Renew) => self.renew(),
+                    Some(NetworkChange::Hurry) => self.hurry(),
+                    None => {}
+                },
+                Input::Own(input) => self.take(input),
             }
             self.shared.listeners.publish();
             taken += 1;
@@ -158,28 +171,15 @@ impl Actor {
         self.renew();
     }
 
-    fn take(&mut self, input: Input) {
+    fn take(&mut self, input: LinkInput) {
         match input {
-            Input::Call(call) => {
-                // Somebody who asks is worth a try at any time.
-                self.backoff = None;
-                self.revive();
-                call(self);
-            }
-            Input::Answered { run, id, outcome } => self.take_answer(run, id, outcome),
-            Input::Watched { watch, event } => self.take_watch(watch, event),
-            Input::WatchEnded { watch } => {
+            LinkInput::Answered { run, id, outcome } => self.take_answer(run, id, outcome),
+            LinkInput::Watched { watch, event } => self.take_watch(watch, event),
+            LinkInput::WatchEnded { watch } => {
                 self.take_watch(watch, WatchEvent::Closed(WatchClose::Other));
             }
-            Input::Here(transport) => self.set_here(transport),
-            Input::Hurry => self.hurry(),
-            Input::Network(notice) => match notice.network {
-                Some(NetworkChange::Renew) => self.renew(),
-                Some(NetworkChange::Hurry) => self.hurry(),
-                None => {}
-            },
-            Input::Watching(is_watching) => self.set_watching(is_watching),
-            Input::Close(_) | Input::Abandon => {}
+            LinkInput::Here(transport) => self.set_here(transport),
+            LinkInput::Watching(is_watching) => self.set_watching(is_watching),
         }
     }
 

@@ -16,6 +16,3 @@ pub enum LinksEvent {
 
 /// The events for one listener, from the call on that made this.
 pub type LinksEvents = listeners::Events<LinksEvent>;
-
-/// Who listens.
-pub(super) type Listeners = listeners::Listeners<LinksEvent>;

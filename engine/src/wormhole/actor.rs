@@ -25,15 +25,16 @@ use std::time::{Duration, Instant};
 
 use rand_core::OsRng;
 use tokio::runtime::Handle;
-use tokio::sync::oneshot;
+use tokio::sync::{Semaphore, oneshot};
 
 pub(super) use self::call::ActorHandle;
-use self::call::{Input, Shared};
+use self::call::WormholeInput;
 use self::entry::{Entry, Machine};
 pub(super) use self::start::start;
 use super::error::WormholesError;
 use super::name::WormholeName;
 use super::store::WormholeStore;
+use crate::actor::channel::{Input, Shared};
 use crate::actor::{Backoff, timeout_until};
 use crate::core::discovery::uplink::NetworkChange;
 use crate::core::wormhole::Wormhole;
@@ -58,10 +59,12 @@ const ARRIVED_BYTES_MAX: u64 = 32 << 20;
 
 /// The owner of the wormholes.
 pub(super) struct Actor {
-    inputs: Receiver<Input>,
-    shared: Arc<Shared>,
+    inputs: Receiver<Input<Self>>,
+    shared: Arc<Shared<Self>>,
     clock: Arc<dyn Clock>,
     runtime: Handle,
+    /// Room for frames that weren't looked at yet.
+    room: Arc<Semaphore>,
     store: WormholeStore,
     wormholes: BTreeMap<WormholeName, Entry>,
     /// The counter that numbers machines and connections, so that stale reports can be recognised.
@@ -110,7 +113,7 @@ impl Actor {
 
     /// Takes an input and those that wait behind it, and what is due, and commits all of it.
     /// Returns who closes the wormholes, if somebody does.
-    fn turn(&mut self, first: Option<Input>) -> Option<Option<oneshot::Sender<()>>> {
+    fn turn(&mut self, first: Option<Input<Self>>) -> Option<Option<oneshot::Sender<()>>> {
         self.read_clock();
         let mut next = first;
         let mut taken = 0;
@@ -121,7 +124,22 @@ impl Actor {
                     return Some(Some(closed));
                 }
                 Input::Abandon => return Some(None),
-                input => self.take(input),
+                Input::Call(call) => {
+                    // Somebody who asks is worth a try at any time.
+                    self.backoff = None;
+                    self.revive();
+                    // What was fed before is committed before: a call's failure is its own.
+                    self.commit_all();
+                    call(self);
+                    self.commit_all();
+                }
+                Input::Hurry => self.hurry(),
+                Input::Network(notice) => match notice.network {
+                    Some(NetworkChange::Renew) => self.renew(),
+                    Some(NetworkChange::Hurry) => self.hurry(),
+                    None => {}
+                },
+                Input::Own(input) => self.take(input),
             }
             taken += 1;
             let has_room = taken < INPUTS_AT_ONCE_MAX;
@@ -133,18 +151,9 @@ impl Actor {
         None
     }
 
-    fn take(&mut self, input: Input) {
+    fn take(&mut self, input: WormholeInput) {
         match input {
-            Input::Call(call) => {
-                // Somebody who asks is worth a try at any time.
-                self.backoff = None;
-                self.revive();
-                // What was fed before is committed before: a call's failure is its own.
-                self.commit_all();
-                call(self);
-                self.commit_all();
-            }
-            Input::Send { name, body, answer } => match self.feed_send(&name, &body) {
+            WormholeInput::Send { name, body, answer } => match self.feed_send(&name, &body) {
                 Ok(number) => self.sends.push(Sent {
                     name,
                     number,
@@ -152,24 +161,17 @@ impl Actor {
                 }),
                 Err(error) => drop(answer.send(Err(error))),
             },
-            Input::Opened { run } => self.feed(run, |machine, now_ms| {
+            WormholeInput::Opened { run } => self.feed(run, |machine, now_ms| {
                 machine.failure = None;
                 machine.wormhole.handle_connected(now_ms);
             }),
-            Input::Frame { run, text } => {
-                self.shared.room.add_permits(call::room_of(&text));
+            WormholeInput::Frame { run, text } => {
+                self.room.add_permits(connection::room_of(&text));
                 self.feed(run, |machine, now_ms| {
                     machine.wormhole.handle_frame(&text, now_ms, &mut OsRng);
                 });
             }
-            Input::Lost { run, failure } => self.lost(run, failure),
-            Input::Hurry => self.hurry(),
-            Input::Network(notice) => match notice.network {
-                Some(NetworkChange::Renew) => self.renew(),
-                Some(NetworkChange::Hurry) => self.hurry(),
-                None => {}
-            },
-            Input::Close(_) | Input::Abandon => {}
+            WormholeInput::Lost { run, failure } => self.lost(run, failure),
         }
     }
 

@@ -19,6 +19,3 @@ pub enum WormholesEvent {
 
 /// The events for one listener, from the call on that made this.
 pub type WormholesEvents = listeners::Events<WormholesEvent>;
-
-/// Who listens.
-pub(super) type Listeners = listeners::Listeners<WormholesEvent>;

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::mpsc::{self, Receiver, Sender};
 use std::time::Instant;
 
 use tokio::runtime::Handle;
 
 use super::Actor;
-use super::call::{ActorHandle, Input, Shared};
+use super::call::ActorHandle;
 use super::traffic::Transports;
 use crate::actor::Control as _;
+use crate::actor::channel::Shared;
 use crate::db;
 use crate::keys::{KeyItem, KeyItemName, database_key};
 use crate::link::error::LinksOpenError;
@@ -20,22 +20,16 @@ use crate::net::monitor::ClockJumps;
 
 /// Opens the links on a thread of their own and returns its handle.
 pub(in crate::link) async fn start(options: LinksOptions) -> Result<ActorHandle, LinksOpenError> {
-    let (inputs, inputs_of) = mpsc::channel();
     let runtime = Handle::current();
     ActorHandle::spawn("sealpost-links", move || {
-        let actor = Actor::open(options, runtime, inputs, inputs_of)?;
+        let actor = Actor::open(options, runtime)?;
         Ok((Arc::clone(&actor.shared), move || actor.run()))
     })
     .await
 }
 
 impl Actor {
-    fn open(
-        options: LinksOptions,
-        runtime: Handle,
-        inputs: Sender<Input>,
-        inputs_of: Receiver<Input>,
-    ) -> Result<Self, LinksOpenError> {
+    fn open(options: LinksOptions, runtime: Handle) -> Result<Self, LinksOpenError> {
         let path = store::path(&options.directory);
         let profile = &options.profile_id;
         let key = database_key(
@@ -47,11 +41,11 @@ impl Actor {
         )?;
         let key = key.ok_or(LinksOpenError::KeyMissing)?;
         let store = LinkStore::open(&path, &key)?;
-        let shared = Arc::new(Shared::new(inputs));
+        let (shared, inputs) = Shared::channel();
         let now_ms = options.clock.now_ms();
         let monitor = shared.monitor(&options.clock);
         let mut actor = Self {
-            inputs: inputs_of,
+            inputs,
             transports: Transports::new(runtime, Arc::clone(&shared)),
             shared,
             clock: options.clock,

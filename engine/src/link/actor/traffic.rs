@@ -11,7 +11,9 @@ use tokio::runtime::Handle;
 use tokio::sync::watch;
 use tokio::task::AbortHandle;
 
-use super::call::{Input, Shared};
+use super::Actor;
+use super::call::LinkInput;
+use crate::actor::channel::Shared;
 use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::link::{LinkRequest, RequestId};
 use crate::link::http::HttpTransport;
@@ -21,7 +23,7 @@ use crate::net::LinkFailure;
 /// The transports to the relays.
 pub(super) struct Transports {
     runtime: Handle,
-    shared: Arc<Shared>,
+    shared: Arc<Shared<Actor>>,
     here: Option<Arc<dyn LinkTransport>>,
     over_http: BTreeMap<String, Arc<dyn LinkTransport>>,
     /// Changes whenever what is under way over the network is given up.
@@ -81,7 +83,7 @@ pub(super) struct Requester<'a> {
 }
 
 impl Transports {
-    pub(super) fn new(runtime: Handle, shared: Arc<Shared>) -> Self {
+    pub(super) fn new(runtime: Handle, shared: Arc<Shared<Actor>>) -> Self {
         Self {
             runtime,
             shared,
@@ -132,7 +134,7 @@ impl Transports {
         Ok(transport)
     }
 
-    /// Sends a request in a new task. The actor gets the response as [`Input::Answered`].
+    /// Sends a request in a new task. The actor gets the response as [`LinkInput::Answered`].
     pub(super) fn ask(
         &mut self,
         from: Requester<'_>,
@@ -158,7 +160,7 @@ impl Transports {
                 },
                 Err(failure) => Err(failure),
             };
-            shared.input(Input::Answered { run, id, outcome });
+            shared.input(LinkInput::Answered { run, id, outcome });
         });
         traffic.requests.retain(|task| !task.is_finished());
         traffic.requests.push(task.abort_handle());
@@ -178,12 +180,12 @@ impl Transports {
         let transport = self.to(relay);
         let task = self.runtime.spawn(async move {
             let reporter = Arc::clone(&shared);
-            let sink = Arc::new(move |event| reporter.input(Input::Watched { watch, event }));
+            let sink = Arc::new(move |event| reporter.input(LinkInput::Watched { watch, event }));
             if let Ok(transport) = transport {
                 transport.watch(address, direction, sink).await;
             }
             // Whatever the transport reported, and if it reported nothing.
-            shared.input(Input::WatchEnded { watch });
+            shared.input(LinkInput::WatchEnded { watch });
         });
         traffic
             .watches

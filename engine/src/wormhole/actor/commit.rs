@@ -7,7 +7,7 @@ use sealpost_protocol::name;
 use sealpost_protocol::wormhole::Application;
 
 use super::Actor;
-use super::connection::Connection;
+use super::connection::{Connection, Reporter};
 use super::entry::{Entry, Machine};
 use crate::actor::Backoff;
 use crate::core::discovery::relay_url::RelayUrl;
@@ -131,14 +131,10 @@ impl Actor {
         };
         match effect {
             WormholeEffect::Connect => {
-                let shared = Arc::clone(&self.shared);
+                let (shared, room) = (Arc::clone(&self.shared), Arc::clone(&self.room));
+                let (url, reporter) = (entry.url.clone(), Reporter { run, shared, room });
                 machine.run = run;
-                machine.connection = Some(Connection::open(
-                    &self.runtime,
-                    entry.url.clone(),
-                    run,
-                    shared,
-                ));
+                machine.connection = Some(Connection::open(&self.runtime, url, reporter));
             }
             WormholeEffect::Disconnect => machine.connection = None,
             WormholeEffect::Send(frame) => {

@@ -5,17 +5,26 @@
 use std::sync::Arc;
 
 use rand_core::OsRng;
+use sealpost_protocol::limit::WORMHOLE_FRAME_BYTES_MAX;
 use sealpost_protocol::wormhole::frame::ClientFrame;
 use tokio::runtime::Handle;
+use tokio::sync::Semaphore;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::time::timeout;
 
 use super::Actor;
-use super::call::{Input, Shared, room_of};
+use super::call::WormholeInput;
+use crate::actor::channel::{Input, Shared};
 use crate::core::discovery::relay_url::RelayUrl;
 use crate::net::text_socket::{Incoming, Socket};
 use crate::net::timing::WEBSOCKET_CLOSE_TIMEOUT;
 use crate::wormhole::socket::{TOO_LARGE, connect};
+
+/// Frames that came and weren't looked at yet may take so much together.
+pub(super) const ROOM_BYTES: usize = 4 * WORMHOLE_FRAME_BYTES_MAX;
+
+/// What a frame takes of it at least, so that small ones are bounded too.
+const FRAME_BYTES_MIN: usize = 4_096;
 
 /// How many frames are written before they are flushed.
 const FRAMES_AT_ONCE_MAX: usize = 256;
@@ -28,10 +37,10 @@ pub(super) struct Connection {
 }
 
 impl Connection {
-    /// Opens a connection; what becomes of it is reported under `run`.
-    pub(super) fn open(runtime: &Handle, url: RelayUrl, run: u64, shared: Arc<Shared>) -> Self {
+    /// Opens a connection; what becomes of it goes to `reporter`.
+    pub(super) fn open(runtime: &Handle, url: RelayUrl, reporter: Reporter) -> Self {
         let (out, outbox) = unbounded_channel();
-        runtime.spawn(keep(url, run, shared, outbox));
+        runtime.spawn(keep(url, reporter, outbox));
         Self { out, frames: 0 }
     }
 
@@ -42,23 +51,24 @@ impl Connection {
     }
 }
 
-async fn keep(url: RelayUrl, run: u64, shared: Arc<Shared>, mut out: UnboundedReceiver<String>) {
+async fn keep(url: RelayUrl, reporter: Reporter, mut out: UnboundedReceiver<String>) {
+    let (run, shared) = (reporter.run, &reporter.shared);
     let mut socket = match connect(&url).await {
         Ok(socket) => socket,
         Err(failure) => {
             let failure = Some(failure);
-            return shared.input(Input::Lost { run, failure });
+            return shared.input(WormholeInput::Lost { run, failure });
         }
     };
-    shared.input(Input::Opened { run });
+    shared.input(WormholeInput::Opened { run });
     let mut frames = Vec::new();
     loop {
         tokio::select! {
             heard = socket.next() => match heard {
-                Incoming::Text(text) => if !pass_on(text, run, &shared).await {
+                Incoming::Text(text) => if !reporter.pass_on(text).await {
                     break;
                 },
-                Incoming::Closed { code: TOO_LARGE, .. } => return too_large(run, &shared),
+                Incoming::Closed { code: TOO_LARGE, .. } => return reporter.too_large(),
                 Incoming::Closed { .. } | Incoming::Lost => break,
             },
             count = out.recv_many(&mut frames, FRAMES_AT_ONCE_MAX) => {
@@ -67,10 +77,10 @@ async fn keep(url: RelayUrl, run: u64, shared: Arc<Shared>, mut out: UnboundedRe
                 }
                 if !socket.send(frames.drain(..)).await {
                     // What was said before, and perhaps why, is still to be read.
-                    let reading = read_until_closed(&mut socket, run, &shared);
+                    let reading = read_until_closed(&mut socket, &reporter);
                     let end = timeout(WEBSOCKET_CLOSE_TIMEOUT, reading).await;
                     if let Ok(Incoming::Closed { code: TOO_LARGE, .. }) = end {
-                        return too_large(run, &shared);
+                        return reporter.too_large();
                     }
                     break;
                 }
@@ -78,34 +88,51 @@ async fn keep(url: RelayUrl, run: u64, shared: Arc<Shared>, mut out: UnboundedRe
         }
     }
     let failure = None;
-    shared.input(Input::Lost { run, failure });
+    shared.input(WormholeInput::Lost { run, failure });
 }
 
-async fn read_until_closed(socket: &mut Socket, run: u64, shared: &Shared) -> Incoming {
+async fn read_until_closed(socket: &mut Socket, reporter: &Reporter) -> Incoming {
     loop {
         match socket.next().await {
             Incoming::Text(text) => {
-                pass_on(text, run, shared).await;
+                reporter.pass_on(text).await;
             }
             end => return end,
         }
     }
 }
 
-/// Gives a frame to the thread once there is room for it; false when there never is.
-async fn pass_on(text: String, run: u64, shared: &Shared) -> bool {
-    let room = u32::try_from(room_of(&text)).unwrap_or(u32::MAX);
-    let Ok(room) = shared.room.acquire_many(room).await else {
-        return false;
-    };
-    // The thread gives it back.
-    room.forget();
-    shared.input(Input::Frame { run, text });
-    true
+/// What a frame takes of the room.
+pub(super) fn room_of(text: &str) -> usize {
+    text.len().clamp(FRAME_BYTES_MIN, ROOM_BYTES)
 }
 
-fn too_large(run: u64, shared: &Shared) {
-    shared.input(Input::Call(Box::new(move |actor| actor.too_large(run))));
+/// Reports to the actor for the connection with the number `run`.
+pub(super) struct Reporter {
+    pub(super) run: u64,
+    pub(super) shared: Arc<Shared<Actor>>,
+    pub(super) room: Arc<Semaphore>,
+}
+
+impl Reporter {
+    /// Gives a frame to the thread once there is room for it; false when there never is.
+    async fn pass_on(&self, text: String) -> bool {
+        let room = u32::try_from(room_of(&text)).unwrap_or(u32::MAX);
+        let Ok(room) = self.room.acquire_many(room).await else {
+            return false;
+        };
+        // The thread gives it back.
+        room.forget();
+        let run = self.run;
+        self.shared.input(WormholeInput::Frame { run, text });
+        true
+    }
+
+    fn too_large(&self) {
+        let run = self.run;
+        let call = move |actor: &mut Actor| actor.too_large(run);
+        self.shared.send(Input::Call(Box::new(call)));
+    }
 }
 
 impl Actor {

@@ -2,14 +2,16 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::mpsc::{self, Receiver, Sender};
 use std::time::Instant;
 
 use tokio::runtime::Handle;
+use tokio::sync::Semaphore;
 
 use super::Actor;
-use super::call::{ActorHandle, Input, Shared};
+use super::call::ActorHandle;
+use super::connection::ROOM_BYTES;
 use crate::actor::Control as _;
+use crate::actor::channel::Shared;
 use crate::db;
 use crate::keys::{KeyItem, KeyItemName, database_key};
 use crate::net::monitor::ClockJumps;
@@ -21,22 +23,16 @@ use crate::wormhole::wormholes::WormholesOptions;
 pub(in crate::wormhole) async fn start(
     options: WormholesOptions,
 ) -> Result<ActorHandle, WormholesOpenError> {
-    let (inputs, inputs_of) = mpsc::channel();
     let runtime = Handle::current();
     ActorHandle::spawn("sealpost-wormholes", move || {
-        let actor = Actor::open(options, runtime, inputs, inputs_of)?;
+        let actor = Actor::open(options, runtime)?;
         Ok((Arc::clone(&actor.shared), move || actor.run()))
     })
     .await
 }
 
 impl Actor {
-    pub(super) fn open(
-        options: WormholesOptions,
-        runtime: Handle,
-        inputs: Sender<Input>,
-        inputs_of: Receiver<Input>,
-    ) -> Result<Self, WormholesOpenError> {
+    fn open(options: WormholesOptions, runtime: Handle) -> Result<Self, WormholesOpenError> {
         let path = store::path(&options.directory);
         let profile = &options.profile_id;
         let key = database_key(
@@ -49,13 +45,14 @@ impl Actor {
         let key = key.ok_or(WormholesOpenError::KeyMissing)?;
         let store = WormholeStore::open(&path, &key)?;
         let now_ms = options.clock.now_ms();
-        let shared = Arc::new(Shared::new(inputs));
+        let (shared, inputs) = Shared::channel();
         let monitor = shared.monitor(&options.clock);
         let mut actor = Self {
-            inputs: inputs_of,
+            inputs,
             shared,
             clock: options.clock,
             runtime,
+            room: Arc::new(Semaphore::new(ROOM_BYTES)),
             store,
             wormholes: BTreeMap::new(),
             counted: 0,
