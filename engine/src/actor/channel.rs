@@ -108,4 +108,14 @@ impl<A: Interface> ActorRef<Shared<A>> {
         })));
         answer.await.unwrap_or(Err(A::CLOSED))
     }
+
+    /// Like [`Self::call`], for a call on the link or wormhole `name`.
+    pub(crate) async fn call_on<Name: Clone + Send + 'static, T: Send + 'static>(
+        &self,
+        name: &Name,
+        run: impl FnOnce(&mut A, &Name) -> Result<T, A::Error> + Send + 'static,
+    ) -> Result<T, A::Error> {
+        let name = name.clone();
+        self.call(move |actor| run(actor, &name)).await
+    }
 }

@@ -15,7 +15,7 @@ use std::sync::Arc;
 use sealpost_protocol::link::key::MailboxId;
 use sealpost_protocol::link::payload::PayloadId;
 
-use super::actor::{self, ActorHandle};
+use super::actor::{self, Actor, ActorHandle};
 use super::error::{LinksError, LinksOpenError};
 use super::event::LinksEvents;
 use super::info::{Arrived, LinkContent, LinkInfo, LinkPlace, LinkState, PairingStarted, SentRow};
@@ -131,10 +131,7 @@ impl Links {
     ///
     /// As [`Self::set_app_data`].
     pub async fn announce_epochs(&self, name: &LinkName) -> Result<(), LinksError> {
-        let name = name.clone();
-        self.actor
-            .call(move |actor| actor.announce_epochs(&name))
-            .await
+        self.actor.call_on(name, Actor::announce_epochs).await
     }
 
     /// The paired link that has `mailbox`.
@@ -232,10 +229,7 @@ impl Links {
     /// [`LinksError::UnknownLink`], [`LinksError::NotPairing`], [`LinksError::NoDigits`],
     /// [`LinksError::Storage`] or [`LinksError::Closed`].
     pub async fn confirm_digits(&self, name: &LinkName) -> Result<(), LinksError> {
-        let name = name.clone();
-        self.actor
-            .call(move |actor| actor.confirm_digits(&name))
-            .await
+        self.actor.call_on(name, Actor::confirm_digits).await
     }
 
     /// The person said that the digits differ, or wants no pairing any more. The mailbox is
@@ -246,10 +240,7 @@ impl Links {
     /// [`LinksError::UnknownLink`], [`LinksError::NotPairing`], [`LinksError::Storage`] or
     /// [`LinksError::Closed`].
     pub async fn cancel_pairing(&self, name: &LinkName) -> Result<(), LinksError> {
-        let name = name.clone();
-        self.actor
-            .call(move |actor| actor.cancel_pairing(&name))
-            .await
+        self.actor.call_on(name, Actor::cancel_pairing).await
     }
 
     /// Calls the other device something else, on this one.
@@ -272,8 +263,7 @@ impl Links {
     /// [`LinksError::UnknownLink`], [`LinksError::StillPairing`], [`LinksError::Storage`] or
     /// [`LinksError::Closed`].
     pub async fn app_data(&self, name: &LinkName) -> Result<Option<Vec<u8>>, LinksError> {
-        let name = name.clone();
-        self.actor.call(move |actor| actor.app_data(&name)).await
+        self.actor.call_on(name, Actor::app_data).await
     }
 
     /// Stores one opaque value with a link, until either side ends the link. It is never sent.
@@ -288,9 +278,10 @@ impl Links {
         name: &LinkName,
         value: Option<Vec<u8>>,
     ) -> Result<(), LinksError> {
-        let name = name.clone();
         self.actor
-            .call(move |actor| actor.set_app_data(&name, value.as_deref()))
+            .call_on(name, move |actor, name| {
+                actor.set_app_data(name, value.as_deref())
+            })
             .await
     }
 
@@ -301,8 +292,7 @@ impl Links {
     ///
     /// [`LinksError::UnknownLink`], [`LinksError::Storage`] or [`LinksError::Closed`].
     pub async fn unpair(&self, name: &LinkName) -> Result<(), LinksError> {
-        let name = name.clone();
-        self.actor.call(move |actor| actor.unpair(&name)).await
+        self.actor.call_on(name, Actor::unpair).await
     }
 
     /// Takes a link off the list that ended by itself, with what had arrived.
@@ -312,8 +302,7 @@ impl Links {
     /// [`LinksError::UnknownLink`], [`LinksError::StillPairing`], [`LinksError::NotEnded`],
     /// [`LinksError::Storage`] or [`LinksError::Closed`].
     pub async fn dismiss(&self, name: &LinkName) -> Result<(), LinksError> {
-        let name = name.clone();
-        self.actor.call(move |actor| actor.dismiss(&name)).await
+        self.actor.call_on(name, Actor::dismiss).await
     }
 
     /// Queues something for the other device; it is in the outbox on return. `id` names it
@@ -331,9 +320,8 @@ impl Links {
         body: Vec<u8>,
         id: Option<PayloadId>,
     ) -> Result<PayloadId, LinksError> {
-        let name = name.clone();
         self.actor
-            .call(move |actor| actor.send(&name, content, body, id))
+            .call_on(name, move |actor, name| actor.send(name, content, body, id))
             .await
     }
 
@@ -361,7 +349,7 @@ impl Links {
     ///
     /// [`LinksError::Storage`] or [`LinksError::Closed`].
     pub async fn vacuum(&self) -> Result<(), LinksError> {
-        self.actor.call(|actor| actor.vacuum()).await
+        self.actor.call(Actor::vacuum).await
     }
 
     /// What arrived after `position` and wasn't handled yet, oldest first, up to `limit`.
@@ -375,9 +363,10 @@ impl Links {
         position: u64,
         limit: usize,
     ) -> Result<Vec<Arrived>, LinksError> {
-        let name = name.clone();
         self.actor
-            .call(move |actor| actor.arrived(&name, position, limit))
+            .call_on(name, move |actor, name| {
+                actor.arrived(name, position, limit)
+            })
             .await
     }
 
@@ -387,9 +376,8 @@ impl Links {
     ///
     /// [`LinksError::UnknownLink`], [`LinksError::Storage`] or [`LinksError::Closed`].
     pub async fn handled(&self, name: &LinkName, id: PayloadId) -> Result<(), LinksError> {
-        let name = name.clone();
         self.actor
-            .call(move |actor| actor.handled(&name, &id))
+            .call_on(name, move |actor, name| actor.handled(name, &id))
             .await
     }
 
@@ -400,8 +388,7 @@ impl Links {
     ///
     /// [`LinksError::UnknownLink`], [`LinksError::Storage`] or [`LinksError::Closed`].
     pub async fn outbox(&self, name: &LinkName) -> Result<Vec<SentRow>, LinksError> {
-        let name = name.clone();
-        self.actor.call(move |actor| actor.outbox(&name)).await
+        self.actor.call_on(name, Actor::outbox).await
     }
 
     /// Takes something that failed off the list. Returns whether it was there.
@@ -410,9 +397,8 @@ impl Links {
     ///
     /// [`LinksError::UnknownLink`], [`LinksError::Storage`] or [`LinksError::Closed`].
     pub async fn dismiss_failed(&self, name: &LinkName, id: PayloadId) -> Result<bool, LinksError> {
-        let name = name.clone();
         self.actor
-            .call(move |actor| actor.dismiss_failed(&name, &id))
+            .call_on(name, move |actor, name| actor.dismiss_failed(name, &id))
             .await
     }
 
@@ -423,9 +409,8 @@ impl Links {
     /// [`LinksError::UnknownLink`], [`LinksError::StillPairing`], [`LinksError::Ended`],
     /// [`LinksError::Storage`] or [`LinksError::Closed`].
     pub async fn note_passed_over(&self, name: &LinkName, count: u64) -> Result<(), LinksError> {
-        let name = name.clone();
         self.actor
-            .call(move |actor| actor.note_passed_over(&name, count))
+            .call_on(name, move |actor, name| actor.note_passed_over(name, count))
             .await
     }
 

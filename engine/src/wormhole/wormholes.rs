@@ -17,7 +17,7 @@ use sealpost_protocol::wormhole::WormholeCode;
 use tokio::time::sleep;
 use zeroize::Zeroizing;
 
-use super::actor::{self, ActorHandle};
+use super::actor::{self, Actor, ActorHandle};
 use super::error::{WormholesError, WormholesOpenError};
 use super::event::WormholesEvents;
 use super::info::{WormholeArrived, WormholeInfo};
@@ -151,7 +151,7 @@ impl Wormholes {
         own_name: &str,
     ) -> Result<WormholeName, WormholesError> {
         let own_name = own_name.to_owned();
-        let begin = move |actor: &mut actor::Actor| actor.begin(relay, start, &own_name);
+        let begin = move |actor: &mut Actor| actor.begin(relay, start, &own_name);
         self.actor.call(begin).await
     }
 
@@ -184,9 +184,8 @@ impl Wormholes {
         after: Option<u64>,
         limit: usize,
     ) -> Result<Vec<WormholeArrived>, WormholesError> {
-        let name = name.clone();
         self.actor
-            .call(move |actor| actor.arrived(&name, after, limit))
+            .call_on(name, move |actor, name| actor.arrived(name, after, limit))
             .await
     }
 
@@ -197,9 +196,8 @@ impl Wormholes {
     ///
     /// As for [`Self::arrived`].
     pub async fn handled(&self, name: &WormholeName, through: u64) -> Result<(), WormholesError> {
-        let name = name.clone();
         self.actor
-            .call(move |actor| actor.handled(&name, through))
+            .call_on(name, move |actor, name| actor.handled(name, through))
             .await
     }
 
@@ -210,9 +208,8 @@ impl Wormholes {
     ///
     /// As for [`Self::arrived`].
     pub async fn missed_told(&self, name: &WormholeName, count: u64) -> Result<(), WormholesError> {
-        let name = name.clone();
         self.actor
-            .call(move |actor| actor.missed_told(&name, count))
+            .call_on(name, move |actor, name| actor.missed_told(name, count))
             .await
     }
 
@@ -280,8 +277,7 @@ impl Wormholes {
     /// [`WormholesError::Unknown`], [`WormholesError::Ended`], [`WormholesError::Stopped`],
     /// [`WormholesError::Storage`] or [`WormholesError::Closed`].
     pub async fn end(&self, name: &WormholeName) -> Result<(), WormholesError> {
-        let name = name.clone();
-        self.actor.call(move |actor| actor.end(&name)).await
+        self.actor.call_on(name, Actor::end).await
     }
 
     /// Deletes a wormhole without notifying the peer. Its seed and its queued and received messages
@@ -292,8 +288,7 @@ impl Wormholes {
     /// [`WormholesError::Unknown`], [`WormholesError::Storage`] or
     /// [`WormholesError::Closed`].
     pub async fn forget(&self, name: &WormholeName) -> Result<(), WormholesError> {
-        let name = name.clone();
-        self.actor.call(move |actor| actor.forget(&name)).await
+        self.actor.call_on(name, Actor::forget).await
     }
 
     /// Takes one off the list that ended by itself, with what had arrived.
@@ -303,8 +298,7 @@ impl Wormholes {
     /// [`WormholesError::Unknown`], [`WormholesError::NotEnded`] or
     /// [`WormholesError::Closed`].
     pub async fn dismiss(&self, name: &WormholeName) -> Result<(), WormholesError> {
-        let name = name.clone();
-        self.actor.call(move |actor| actor.dismiss(&name)).await
+        self.actor.call_on(name, Actor::dismiss).await
     }
 
     /// Tries one again that has stopped.
@@ -314,8 +308,7 @@ impl Wormholes {
     /// [`WormholesError::Unknown`], [`WormholesError::NotMade`],
     /// [`WormholesError::Storage`] or [`WormholesError::Closed`].
     pub async fn try_again(&self, name: &WormholeName) -> Result<(), WormholesError> {
-        let name = name.clone();
-        self.actor.call(move |actor| actor.try_again(&name)).await
+        self.actor.call_on(name, Actor::try_again).await
     }
 
     /// The relay is reached under another address from now on.
@@ -329,9 +322,8 @@ impl Wormholes {
         name: &WormholeName,
         relay: RelayUrl,
     ) -> Result<(), WormholesError> {
-        let name = name.clone();
         self.actor
-            .call(move |actor| actor.move_to(&name, relay))
+            .call_on(name, move |actor, name| actor.move_to(name, relay))
             .await
     }
 }
