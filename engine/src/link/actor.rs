@@ -208,14 +208,14 @@ impl Actor {
 
     fn whose(&self, run: u64) -> Whose {
         let mut links = self.links.iter();
-        if let Some((name, _)) = links.find(|(_, entry)| entry.run == run) {
+        if let Some((name, _)) = links.find(|(_, entry)| entry.traffic.run == run) {
             return Whose::Link(name.clone());
         }
         let mut pairings = self.pairings.iter();
-        if let Some((name, _)) = pairings.find(|(_, entry)| entry.run == run) {
+        if let Some((name, _)) = pairings.find(|(_, entry)| entry.traffic.run == run) {
             return Whose::Pairing(name.clone());
         }
-        let place = self.erasing.iter().position(|one| one.run == run);
+        let place = self.erasing.iter().position(|one| one.traffic.run == run);
         place.map_or(Whose::Nobody, Whose::Erasing)
     }
 

@@ -7,7 +7,7 @@ use super::Actor;
 use super::call::View;
 use super::entry::{Entry, Machine, address};
 use super::pairing::PairingEntry;
-use super::traffic::{Requester, Traffic};
+use super::traffic::Traffic;
 use crate::actor::Backoff;
 use crate::core::error::StorageFault;
 use crate::core::link::pairing::{HELLO_BODY, HELLO_KEY, LinkPairing};
@@ -55,9 +55,8 @@ impl Actor {
             },
             role: record.role,
             peer_name: record.peer_name,
-            run: self.transports.count(),
             machine,
-            traffic: Traffic::default(),
+            traffic: Traffic::new(self.transports.count()),
             failure: None,
             arrived,
         };
@@ -164,13 +163,9 @@ impl Actor {
             };
             match (effect, &mut entry.machine) {
                 (LinkEffect::Request { id, request }, Machine::Link(link)) => {
-                    let from = Requester {
-                        traffic: &mut entry.traffic,
-                        relay: entry.of.relay.as_deref(),
-                        run: entry.run,
-                    };
-                    let address = address(link.keys());
-                    self.transports.ask(from, address, id, request);
+                    let (relay, address) = (entry.of.relay.as_deref(), address(link.keys()));
+                    self.transports
+                        .ask(&mut entry.traffic, relay, address, id, request);
                 }
                 (LinkEffect::OpenWatch(direction), Machine::Link(link)) => {
                     let (relay, address) = (entry.of.relay.as_deref(), address(link.keys()));
@@ -208,7 +203,7 @@ impl Actor {
             EndRecord::WhatArrived => {
                 if let Some(entry) = self.links.get_mut(name) {
                     entry.machine = Machine::Ended(LinkEnd::ByPeer);
-                    entry.traffic = Traffic::default();
+                    entry.traffic.end();
                 }
             }
         }
@@ -232,8 +227,7 @@ impl Actor {
     fn fall(&mut self, name: &LinkName, fault: StorageFault) {
         if let Some(entry) = self.links.get_mut(name) {
             entry.machine = Machine::Stale(fault);
-            entry.traffic = Traffic::default();
-            entry.run = self.transports.count();
+            entry.traffic = Traffic::new(self.transports.count());
         }
         self.backoff = Some(Backoff::after(self.failures, self.now_ms));
         self.failures = self.failures.saturating_add(1);

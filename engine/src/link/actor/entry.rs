@@ -18,8 +18,6 @@ pub(super) struct Entry {
     pub(super) of: Of,
     pub(super) role: Role,
     pub(super) peer_name: String,
-    /// Of the machine: what was asked for an earlier one is dropped when it is answered.
-    pub(super) run: u64,
     pub(super) machine: Machine,
     pub(super) traffic: Traffic,
     /// Why the relay gave no answer last.

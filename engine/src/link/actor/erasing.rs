@@ -3,17 +3,16 @@
 use rand_core::OsRng;
 
 use super::Actor;
-use super::traffic::{Requester, Traffic};
+use super::traffic::Traffic;
 use crate::core::link::{Answer, ClockJump, EraseRow, Erasure, LinkChange, LinkEffect, RequestId};
 use crate::link::transport::LinkAddress;
 
 /// A mailbox that is to be erased.
 pub(super) struct Erasing {
-    pub(super) run: u64,
     pub(super) relay: Option<String>,
     address: LinkAddress,
     erasure: Erasure,
-    traffic: Traffic,
+    pub(super) traffic: Traffic,
     is_over: bool,
 }
 
@@ -34,11 +33,10 @@ impl Actor {
         self.erasing
             .retain(|erasing| erasing.address.mailbox != address.mailbox);
         self.erasing.push(Erasing {
-            run: self.transports.count(),
             relay,
             address,
             erasure: Erasure::start(row, self.now_ms),
-            traffic: Traffic::default(),
+            traffic: Traffic::new(self.transports.count()),
             is_over: false,
         });
         self.commit_erasing(self.erasing.len().saturating_sub(1));
@@ -104,16 +102,11 @@ impl Actor {
         }
         for effect in step.effects {
             match effect {
-                LinkEffect::Request { id, request } => self.transports.ask(
-                    Requester {
-                        traffic: &mut erasing.traffic,
-                        relay: erasing.relay.as_deref(),
-                        run: erasing.run,
-                    },
-                    erasing.address.clone(),
-                    id,
-                    request,
-                ),
+                LinkEffect::Request { id, request } => {
+                    let (relay, address) = (erasing.relay.as_deref(), erasing.address.clone());
+                    let traffic = &mut erasing.traffic;
+                    self.transports.ask(traffic, relay, address, id, request);
+                }
                 LinkEffect::Forget => erasing.is_over = true,
                 LinkEffect::OpenWatch(_) | LinkEffect::CloseWatch(_) | LinkEffect::Tell(_) => {}
             }

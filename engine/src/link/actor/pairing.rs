@@ -9,7 +9,7 @@ use sealpost_protocol::link::key::Role;
 
 use super::Actor;
 use super::entry::{address, not_reached, place};
-use super::traffic::{Requester, Traffic};
+use super::traffic::Traffic;
 use crate::core::error::StorageFault;
 use crate::core::link::pairing::{
     LinkPairing, PairingEffect, PairingFailure, PairingMailbox, PairingPhase, PairingStep,
@@ -25,7 +25,6 @@ use crate::net::LinkFailure;
 pub(super) struct PairingEntry {
     pub(super) of: Of,
     pub(super) role: Role,
-    pub(super) run: u64,
     pub(super) machine: LinkPairing,
     pub(super) traffic: Traffic,
     pub(super) failure: Option<LinkFailure>,
@@ -47,9 +46,8 @@ impl PairingEntry {
         Self {
             of,
             role,
-            run,
             machine,
-            traffic: Traffic::default(),
+            traffic: Traffic::new(run),
             failure: None,
             url,
             is_claimed: false,
@@ -188,7 +186,7 @@ impl Actor {
     fn fail_pairing(&mut self, name: &LinkName, fault: StorageFault) {
         if let Some(entry) = self.pairings.get_mut(name) {
             entry.end = Some(LinkEnd::Storage(fault));
-            entry.traffic = Traffic::default();
+            entry.traffic.end();
         }
         self.emit_changed(name);
         self.erase_code(name);
@@ -209,13 +207,9 @@ impl Actor {
                     let Some(keys) = entry.machine.keys(mailbox) else {
                         continue;
                     };
-                    let address = address(keys);
-                    let from = Requester {
-                        traffic: &mut entry.traffic,
-                        relay: entry.of.relay.as_deref(),
-                        run: entry.run,
-                    };
-                    self.transports.ask(from, address, id, request);
+                    let (relay, address) = (entry.of.relay.as_deref(), address(keys));
+                    let traffic = &mut entry.traffic;
+                    self.transports.ask(traffic, relay, address, id, request);
                 }
                 PairingEffect::OpenWatch(direction) => {
                     if let Some(keys) = entry.machine.keys(PairingMailbox::Code) {
@@ -248,7 +242,7 @@ impl Actor {
         let Some(entry) = self.pairings.get_mut(name) else {
             return;
         };
-        entry.traffic = Traffic::default();
+        entry.traffic.end();
         let view = entry.machine.view();
         match view.phase {
             // The person knows.

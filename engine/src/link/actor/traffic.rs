@@ -9,7 +9,7 @@ use futures_util::future::OptionFuture;
 use sealpost_protocol::link::key::Direction;
 use tokio::runtime::Handle;
 use tokio::sync::watch;
-use tokio::task::AbortHandle;
+use tokio_util::task::AbortOnDropHandle;
 
 use super::Actor;
 use super::call::LinkInput;
@@ -33,23 +33,28 @@ pub(super) struct Transports {
 }
 
 /// What is under way for one machine. Ended when this is dropped.
-#[derive(Default)]
 pub(super) struct Traffic {
-    requests: Vec<AbortHandle>,
-    watches: BTreeMap<Direction, (u64, AbortHandle)>,
-}
-
-impl Drop for Traffic {
-    fn drop(&mut self) {
-        let watches = self.watches.values().map(|(_, task)| task);
-        self.requests
-            .iter()
-            .chain(watches)
-            .for_each(AbortHandle::abort);
-    }
+    /// The machine's number, by which the actor routes a response back to it. A response for an
+    /// earlier machine is dropped.
+    pub(super) run: u64,
+    requests: Vec<AbortOnDropHandle<()>>,
+    watches: BTreeMap<Direction, (u64, AbortOnDropHandle<()>)>,
 }
 
 impl Traffic {
+    pub(super) const fn new(run: u64) -> Self {
+        Self {
+            run,
+            requests: Vec::new(),
+            watches: BTreeMap::new(),
+        }
+    }
+
+    /// Ends every request and watch.
+    pub(super) fn end(&mut self) {
+        *self = Self::new(self.run);
+    }
+
     /// The direction of a watch that is open.
     pub(super) fn watched(&self, watch: u64) -> Option<Direction> {
         let mut watches = self.watches.iter();
@@ -58,28 +63,13 @@ impl Traffic {
 
     /// Ends every watch, and says on which directions there were any.
     pub(super) fn close_watches(&mut self) -> Vec<Direction> {
-        let directions: Vec<_> = self.watches.keys().copied().collect();
-        for direction in &directions {
-            self.close_watch(*direction);
-        }
-        directions
+        std::mem::take(&mut self.watches).into_keys().collect()
     }
 
     /// Ends the watch on a direction, if it is open.
     pub(super) fn close_watch(&mut self, direction: Direction) {
-        if let Some((_, task)) = self.watches.remove(&direction) {
-            task.abort();
-        }
+        self.watches.remove(&direction);
     }
-}
-
-/// The state machine on whose behalf a request is sent.
-pub(super) struct Requester<'a> {
-    pub(super) traffic: &'a mut Traffic,
-    /// The URL of the machine's relay, or `None` for the embedded relay.
-    pub(super) relay: Option<&'a str>,
-    /// The machine's number, by which the actor routes the response back to it.
-    pub(super) run: u64,
 }
 
 impl Transports {
@@ -137,16 +127,13 @@ impl Transports {
     /// Sends a request in a new task. The actor gets the response as [`LinkInput::Answered`].
     pub(super) fn ask(
         &mut self,
-        from: Requester<'_>,
+        traffic: &mut Traffic,
+        relay: Option<&str>,
         address: LinkAddress,
         id: RequestId,
         request: LinkRequest,
     ) {
-        let Requester {
-            traffic,
-            relay,
-            run,
-        } = from;
+        let run = traffic.run;
         let transport = self.to(relay);
         let shared = Arc::clone(&self.shared);
         let mut given_up = relay.map(|_| self.given_up.subscribe());
@@ -163,7 +150,7 @@ impl Transports {
             shared.input(LinkInput::Answered { run, id, outcome });
         });
         traffic.requests.retain(|task| !task.is_finished());
-        traffic.requests.push(task.abort_handle());
+        traffic.requests.push(AbortOnDropHandle::new(task));
     }
 
     /// Watches a direction, in place of an earlier watch on it.
@@ -187,8 +174,7 @@ impl Transports {
             // Whatever the transport reported, and if it reported nothing.
             shared.input(LinkInput::WatchEnded { watch });
         });
-        traffic
-            .watches
-            .insert(direction, (watch, task.abort_handle()));
+        let task = AbortOnDropHandle::new(task);
+        traffic.watches.insert(direction, (watch, task));
     }
 }
