@@ -80,14 +80,6 @@ pub(super) struct Actor {
     _monitor: MonitorGuard,
 }
 
-/// Whose number a report carries.
-enum Whose {
-    Link(LinkName),
-    Pairing(LinkName),
-    Erasing(usize),
-    Nobody,
-}
-
 impl Actor {
     /// Runs until the links are closed.
     fn run(mut self) {
@@ -189,34 +181,22 @@ impl Actor {
             Ok(answer) => (None, answer),
             Err(failure) => (Some(failure), Answer::NoAnswer),
         };
-        match self.whose(run) {
-            Whose::Link(name) => {
-                let Some(entry) = self.links.get_mut(&name) else {
-                    return;
-                };
-                entry.failure = failure;
-                if let Some(link) = entry.machine.link() {
-                    link.handle_answer(id, answer, now_ms, &mut OsRng);
-                }
-                self.commit_or_back_off(&name);
-            }
-            Whose::Pairing(name) => self.answer_pairing(&name, id, answer, failure),
-            Whose::Erasing(place) => self.take_erased(place, id, answer),
-            Whose::Nobody => {}
+        let has_run = |traffic: &Traffic| traffic.run == run;
+        if let Some(entry) = self.links.values_mut().find(|one| has_run(&one.traffic)) {
+            entry.failure = failure;
+            let name = entry.of.name.clone();
+            self.feed_link(&name, |link| {
+                link.handle_answer(id, answer, now_ms, &mut OsRng)
+            });
+        } else if let Some(entry) = self.pairings.values_mut().find(|one| has_run(&one.traffic)) {
+            entry.failure = failure;
+            let name = entry.of.name.clone();
+            self.feed_pairing(&name, |pairing, now_ms| {
+                pairing.handle_answer(id, answer, now_ms, &mut OsRng);
+            });
+        } else if let Some(place) = self.erasing.iter().position(|one| has_run(&one.traffic)) {
+            self.take_erased(place, id, answer);
         }
-    }
-
-    fn whose(&self, run: u64) -> Whose {
-        let mut links = self.links.iter();
-        if let Some((name, _)) = links.find(|(_, entry)| entry.traffic.run == run) {
-            return Whose::Link(name.clone());
-        }
-        let mut pairings = self.pairings.iter();
-        if let Some((name, _)) = pairings.find(|(_, entry)| entry.traffic.run == run) {
-            return Whose::Pairing(name.clone());
-        }
-        let place = self.erasing.iter().position(|one| one.traffic.run == run);
-        place.map_or(Whose::Nobody, Whose::Erasing)
     }
 
     fn take_watch(&mut self, watch: u64, event: WatchEvent) {
@@ -282,13 +262,9 @@ impl Actor {
                 self.feed_watch(&name, direction, gone);
             }
         }
-        let names: Vec<_> = self.pairings.keys().cloned().collect();
-        for name in names {
-            let Some(entry) = self.pairings.get_mut(&name) else {
-                continue;
-            };
-            let is_meant = is_meant(entry.of.relay.as_deref());
-            if is_meant && !entry.traffic.close_watches().is_empty() {
+        for name in self.pairings_where(|entry| is_meant(entry.of.relay.as_deref())) {
+            let entry = self.pairings.get_mut(&name);
+            if entry.is_some_and(|entry| !entry.traffic.close_watches().is_empty()) {
                 self.watch_pairing(&name, gone);
             }
         }
@@ -314,10 +290,7 @@ impl Actor {
         for name in self.names_where(|entry| is_meant(entry.relay())) {
             self.feed_link(&name, |link| link.handle_online(now_ms, &mut OsRng));
         }
-        let pairings = self.pairings.iter();
-        let meant = pairings.filter(|(_, entry)| is_meant(entry.of.relay.as_deref()));
-        let names: Vec<_> = meant.map(|(name, _)| name.clone()).collect();
-        for name in names {
+        for name in self.pairings_where(|entry| is_meant(entry.of.relay.as_deref())) {
             self.feed_pairing(&name, LinkPairing::handle_online);
         }
         self.hurry_erasing(|erasing| is_meant(erasing.relay.as_deref()));
@@ -335,14 +308,11 @@ impl Actor {
 
     fn fire_timers(&mut self) {
         let now_ms = self.now_ms;
-        let is_due = |entry: &Entry| entry.next_timer().is_some_and(|due| due <= now_ms);
-        for name in self.names_where(is_due) {
+        let is_due = |timer: Option<u64>| timer.is_some_and(|due| due <= now_ms);
+        for name in self.names_where(|entry| is_due(entry.next_timer())) {
             self.feed_link(&name, |link| link.handle_timer(now_ms, &mut OsRng));
         }
-        let pairings = self.pairings.iter();
-        let due = pairings.filter(|(_, entry)| entry.next_timer().is_some_and(|due| due <= now_ms));
-        let names: Vec<_> = due.map(|(name, _)| name.clone()).collect();
-        for name in names {
+        for name in self.pairings_where(|entry| is_due(entry.next_timer())) {
             self.feed_pairing(&name, LinkPairing::handle_timer);
         }
         self.fire_erasure_timers(now_ms);
@@ -350,6 +320,11 @@ impl Actor {
 
     fn names_where(&self, is_meant: impl Fn(&Entry) -> bool) -> Vec<LinkName> {
         let meant = self.links.iter().filter(|(_, entry)| is_meant(entry));
+        meant.map(|(name, _)| name.clone()).collect()
+    }
+
+    fn pairings_where(&self, is_meant: impl Fn(&PairingEntry) -> bool) -> Vec<LinkName> {
+        let meant = self.pairings.iter().filter(|(_, entry)| is_meant(entry));
         meant.map(|(name, _)| name.clone()).collect()
     }
 }

@@ -14,7 +14,7 @@ use crate::core::error::StorageFault;
 use crate::core::link::pairing::{
     LinkPairing, PairingEffect, PairingFailure, PairingMailbox, PairingPhase, PairingStep,
 };
-use crate::core::link::{Answer, LinkChange, LinkName, RequestId, WatchEvent};
+use crate::core::link::{LinkChange, LinkName, WatchEvent};
 use crate::link::error::LinksError;
 use crate::link::info::{LinkEnd, LinkInfo, LinkState, PairingInfo, PairingUrl};
 use crate::link::store::{EndRecord, Of};
@@ -134,21 +134,6 @@ impl Actor {
         };
         feed(&mut entry.machine, now_ms);
         self.commit_pairing(name)
-    }
-
-    pub(super) fn answer_pairing(
-        &mut self,
-        name: &LinkName,
-        id: RequestId,
-        answer: Answer,
-        failure: Option<LinkFailure>,
-    ) {
-        if let Some(entry) = self.pairings.get_mut(name) {
-            entry.failure = failure;
-        }
-        self.feed_pairing(name, |pairing, now_ms| {
-            pairing.handle_answer(id, answer, now_ms, &mut OsRng);
-        });
     }
 
     pub(super) fn watch_pairing(&mut self, name: &LinkName, event: WatchEvent) {
