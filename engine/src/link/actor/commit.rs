@@ -37,7 +37,7 @@ impl Actor {
     }
 
     /// Puts what is stored of a link on the thread.
-    pub(super) fn enter(&mut self, record: LinkRecord) -> Result<LinkName, StorageFault> {
+    pub(super) fn enter(&mut self, record: LinkRecord) -> Result<(), StorageFault> {
         let now_ms = self.now_ms;
         let link = self.store.machine(&record, now_ms)?;
         let arrived = self.store.arrived_count(record.position)?;
@@ -60,8 +60,8 @@ impl Actor {
             failure: None,
             arrived,
         };
-        self.links.insert(name.clone(), entry);
-        Ok(name)
+        self.links.insert(name, entry);
+        Ok(())
     }
 
     /// Lets a machine begin.
@@ -74,14 +74,9 @@ impl Actor {
     }
 
     /// A pairing has made this link.
-    pub(super) fn begin_link(&mut self, position: i64) {
-        let entered = self.store.links().and_then(|links| {
-            let record = links.into_iter().find(|link| link.position == position);
-            record.map(|record| self.enter(record)).transpose()
-        });
-        match entered {
-            Ok(Some(name)) => self.start_link(&name),
-            Ok(None) => {}
+    pub(super) fn begin_link(&mut self, name: &LinkName) {
+        match self.rebuild(name) {
+            Ok(()) => self.start_link(name),
             // It is there at the next start.
             Err(fault) => tracing::warn!(%fault, "a new link can't be read back"),
         }
@@ -253,7 +248,7 @@ impl Actor {
     fn rebuild(&mut self, name: &LinkName) -> Result<(), StorageFault> {
         let mut records = self.store.links()?.into_iter();
         match records.find(|record| record.name == *name) {
-            Some(record) => self.enter(record).map(drop),
+            Some(record) => self.enter(record),
             None => {
                 self.links.remove(name);
                 Ok(())

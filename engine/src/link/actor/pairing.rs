@@ -151,17 +151,13 @@ impl Actor {
         let applied = self
             .store
             .apply(&entry.of, &step.changes, &[], EndRecord::Nothing);
-        let position = match applied {
-            Ok(position) => position,
-            Err(fault) => {
-                self.fail_pairing(name, fault);
-                return Err(fault.into());
-            }
-        };
+        if let Err(fault) = applied {
+            self.fail_pairing(name, fault);
+            return Err(fault.into());
+        }
         entry.is_claimed |= entry.machine.view().phase != PairingPhase::Claiming
             && !matches!(entry.machine.view().phase, PairingPhase::Failed(_));
-        let is_added = step.changes.iter().any(is_link_added);
-        self.run_pairing_effects(name, step, position.filter(|_| is_added));
+        self.run_pairing_effects(name, step);
         self.show();
         Ok(())
     }
@@ -178,7 +174,8 @@ impl Actor {
         self.show();
     }
 
-    fn run_pairing_effects(&mut self, name: &LinkName, step: PairingStep, link: Option<i64>) {
+    fn run_pairing_effects(&mut self, name: &LinkName, step: PairingStep) {
+        let is_added = step.changes.iter().any(is_link_added);
         for effect in step.effects {
             let Some(entry) = self.pairings.get_mut(name) else {
                 return;
@@ -205,11 +202,8 @@ impl Actor {
                 }
                 PairingEffect::CloseWatch(direction) => entry.traffic.close_watch(direction),
                 PairingEffect::Changed => self.emit_changed(name),
-                PairingEffect::Begin => {
-                    if let Some(position) = link {
-                        self.begin_link(position);
-                    }
-                }
+                PairingEffect::Begin if is_added => self.begin_link(name),
+                PairingEffect::Begin => {}
                 // The link was there already, and the other device won't come over to it.
                 PairingEffect::Withdraw => {
                     if let Err(error) = self.end_link(name) {

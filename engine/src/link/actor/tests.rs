@@ -134,8 +134,8 @@ impl Side {
                 row: LinkRow::default(),
                 outbox: Vec::new(),
             }));
-            let position = actor.store.apply(&of, &[link], &[], EndRecord::Nothing)?;
-            actor.begin_link(position.unwrap());
+            actor.store.apply(&of, &[link], &[], EndRecord::Nothing)?;
+            actor.begin_link(&of.name);
             Ok(())
         };
         actor.call(add).await.unwrap();
