@@ -5,8 +5,8 @@ use std::sync::{Arc, OnceLock};
 use rand_core::OsRng;
 use sealpost_protocol::address::RelayAddress;
 use tokio::sync::Notify;
-use tokio::task::AbortHandle;
 use tokio::time::timeout;
+use tokio_util::task::AbortOnDropHandle;
 
 use super::call::Input;
 use super::relay_tasks::Spawner;
@@ -21,7 +21,7 @@ pub(super) struct Vetting {
     received: RelayAddress,
     vetted: Arc<OnceLock<RelayAddress>>,
     hurry: Arc<Notify>,
-    task: AbortHandle,
+    _task: AbortOnDropHandle<()>,
 }
 
 impl Vetting {
@@ -38,7 +38,7 @@ impl Vetting {
             received: received.clone(),
             vetted,
             hurry,
-            task: spawner.runtime.spawn(task).abort_handle(),
+            _task: AbortOnDropHandle::new(spawner.runtime.spawn(task)),
         }
     }
 
@@ -54,12 +54,6 @@ impl Vetting {
     /// Repeats a failed check now, skipping the backoff.
     pub(super) fn hurry(&self) {
         self.hurry.notify_one();
-    }
-}
-
-impl Drop for Vetting {
-    fn drop(&mut self) {
-        self.task.abort();
     }
 }
 
