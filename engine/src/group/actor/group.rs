@@ -19,7 +19,7 @@ use crate::core::group::step::{Change, Step};
 use crate::core::profile_id::ProfileId;
 use crate::db::{self, OpenFault};
 use crate::group::store::{Applied, FLOOR, Store, salvage};
-use crate::keys::{GroupKeys, IdentityId, KeyItemName, KeyStore, KeyStoreError};
+use crate::keys::{GroupKeys, Identity, IdentityId, KeyItemName, KeyStore, KeyStoreError};
 use crate::os::durable_file;
 use crate::profile::database_path;
 
@@ -29,9 +29,7 @@ pub(super) struct Group {
     keys: GroupKeys,
     identity: IdentityId,
     home: KeyLocation,
-    path: PathBuf,
-    name: String,
-    settings: Settings,
+    opening: Opening,
     repair: Repair,
     /// Whether opening reset a store that was too old to migrate, which also replaces the identity.
     pub(super) is_reset: bool,
@@ -89,20 +87,18 @@ impl Group {
             profile: options.profile_id,
         };
         let mut keys = find_keys(&home, &path)?;
-        let name = options.device_name.clone();
         let settings = Settings {
             max_payload_bytes: options.max_payload_bytes,
         };
         let opening = Opening {
             floor,
-            path: &path,
-            name: &name,
+            path,
+            name: options.device_name.clone(),
             settings,
-            now_ms,
         };
-        let (opened, is_reset) = match opening.open_or_repair(&keys) {
-            Err(OpenFailure::Outdated) => (opening.reset(&home, &mut keys)?, true),
-            opened => (opened?, false),
+        let (opened, is_reset) = match opening.open_or_repair(&keys, now_ms)? {
+            Some(opened) => (opened, false),
+            None => (opening.reset(&home, &mut keys, now_ms)?, true),
         };
         let (mut store, identity, mut device) = opened;
         // An interrupted identity change leaves an unused identity in the key store, so remove it.
@@ -126,9 +122,7 @@ impl Group {
             keys,
             identity,
             home,
-            path,
-            name,
-            settings,
+            opening,
             repair: Repair::NotTried,
             is_reset,
         })
@@ -137,7 +131,7 @@ impl Group {
     /// Requests a repair of the damaged store. It runs when the state machine is rebuilt or, if a
     /// repair was already tried since opening, at the next start.
     pub(super) fn request_repair(&mut self) {
-        salvage::want(&self.path);
+        salvage::want(&self.opening.path);
         if self.repair == Repair::NotTried {
             self.repair = Repair::Wanted;
         }
@@ -145,27 +139,23 @@ impl Group {
 
     /// Repairs and reopens the store, if a repair was requested.
     pub(super) fn repair(&mut self, now_ms: u64) -> Result<(), StorageFault> {
-        let key = self.keys.database_key();
+        let (path, key) = (&self.opening.path, self.keys.database_key());
         if self.repair == Repair::Wanted {
             self.store.close_file()?;
             self.repair = Repair::Closed;
-            let is_usable =
-                |store: &Store| build_from(store, &self.keys, &self.name, self.settings, now_ms);
-            let repaired =
-                salvage::repair(FLOOR, &self.path, key, &self.identity, now_ms, |store| {
-                    is_usable(store).is_ok_and(|(identity, _)| identity == self.identity)
-                });
+            let is_usable = |store: &Store| {
+                let built = self.opening.build(store, &self.keys, now_ms);
+                built.is_ok_and(|(identity, _)| identity == self.identity)
+            };
+            let repaired = salvage::repair(FLOOR, path, key, &self.identity, now_ms, is_usable);
             tracing::info!(is_repaired = repaired.is_ok(), "a repair while open");
         }
         if self.repair == Repair::Closed {
-            salvage::finish(&self.path)?;
-            self.store =
-                Store::open(&self.path, key, &self.identity).map_err(|fault| match fault {
-                    OpenFault::Storage(fault) => fault,
-                    OpenFault::TooNew { .. } | OpenFault::Outdated { .. } => {
-                        StorageFault::Unavailable
-                    }
-                })?;
+            salvage::finish(path)?;
+            self.store = Store::open(path, key, &self.identity).map_err(|fault| match fault {
+                OpenFault::Storage(fault) => fault,
+                OpenFault::TooNew { .. } | OpenFault::Outdated { .. } => StorageFault::Unavailable,
+            })?;
             self.repair = Repair::Tried;
         }
         Ok(())
@@ -232,104 +222,99 @@ impl Group {
     /// Rebuilds the state machine from the store, carrying over the state that is never persisted.
     pub(super) fn restore(&mut self, now_ms: u64) -> Result<(), StorageFault> {
         self.store.finish_pending_sends()?;
-        let secrets = self
-            .keys
-            .identity(&self.identity)
-            .ok_or(StorageFault::Damaged)?;
-        let secrets = secrets.secrets.clone();
-        let mut device = build(&self.store, secrets, &self.name, self.settings, now_ms)?;
+        let own = self.keys.identity(&self.identity);
+        let own = own.ok_or(StorageFault::Damaged)?;
+        let mut device = self.opening.device(&self.store, own, now_ms)?;
         device.take_over(&mut self.device);
         self.device = device;
         Ok(())
     }
 }
 
-/// The parameters for opening a group, apart from its keys.
-struct Opening<'a> {
+/// The parameters for opening a group and for rebuilding its state machine, apart from its keys.
+struct Opening {
     floor: u32,
-    path: &'a Path,
-    name: &'a str,
+    path: PathBuf,
+    name: String,
     settings: Settings,
-    now_ms: u64,
 }
 
 type Opened = (Store, IdentityId, Device);
 
-enum OpenFailure {
-    /// The store is too old to migrate and must be reset.
-    Outdated,
-    Failed(OpenError),
-}
-
-impl From<OpenError> for OpenFailure {
-    fn from(error: OpenError) -> Self {
-        Self::Failed(error)
-    }
-}
-
-impl From<OpenFailure> for OpenError {
-    fn from(failure: OpenFailure) -> Self {
-        match failure {
-            // This is reached only if the store is still outdated after a reset.
-            OpenFailure::Outdated => StorageFault::Unavailable.into(),
-            OpenFailure::Failed(error) => error,
-        }
-    }
-}
-
-impl Opening<'_> {
-    fn open_or_repair(&self, keys: &GroupKeys) -> Result<Opened, OpenFailure> {
-        salvage::finish(self.path).map_err(OpenError::from)?;
-        if salvage::is_wanted(self.path) {
+impl Opening {
+    /// Like [`Self::open`], but repairs the store if that was requested or it is damaged.
+    fn open_or_repair(&self, keys: &GroupKeys, now_ms: u64) -> Result<Option<Opened>, OpenError> {
+        salvage::finish(&self.path)?;
+        if salvage::is_wanted(&self.path) {
             // A failed repair can be ignored here, because `open` below reports any remaining
             // fault.
-            let repaired = self.repair(keys);
+            let repaired = self.repair(keys, now_ms);
             tracing::info!(is_repaired = repaired.is_ok(), "a repair was wanted");
         }
-        match self.open(keys) {
-            Err(OpenFailure::Failed(OpenError::Storage(StorageFault::Damaged))) => {
-                self.repair(keys)?;
-                self.open(keys)
+        match self.open(keys, now_ms) {
+            Err(OpenError::Storage(StorageFault::Damaged)) => {
+                self.repair(keys, now_ms)?;
+                self.open(keys, now_ms)
             }
             opened => opened,
         }
     }
 
-    fn open(&self, keys: &GroupKeys) -> Result<Opened, OpenFailure> {
+    /// Returns `None` if the store is too old to migrate and must be reset.
+    fn open(&self, keys: &GroupKeys, now_ms: u64) -> Result<Option<Opened>, OpenError> {
         let first = first_of(keys)?;
-        salvage::finish(self.path).map_err(OpenError::from)?;
-        let opened = Store::open_above(self.floor, self.path, keys.database_key(), &first);
-        let store = opened.map_err(|fault| match fault {
-            OpenFault::Outdated { .. } => OpenFailure::Outdated,
-            fault => OpenError::from(fault).into(),
-        })?;
-        let (identity, device) = self.build(&store, keys)?;
-        Ok((store, identity, device))
+        salvage::finish(&self.path)?;
+        let store = match Store::open_above(self.floor, &self.path, keys.database_key(), &first) {
+            Err(OpenFault::Outdated { .. }) => return Ok(None),
+            opened => opened?,
+        };
+        let (identity, device) = self.build(&store, keys, now_ms)?;
+        Ok(Some((store, identity, device)))
     }
 
-    fn build(&self, store: &Store, keys: &GroupKeys) -> Result<(IdentityId, Device), OpenError> {
-        build_from(store, keys, self.name, self.settings, self.now_ms)
+    /// Builds the state machine for the identity that the store names.
+    fn build(
+        &self,
+        store: &Store,
+        keys: &GroupKeys,
+        now_ms: u64,
+    ) -> Result<(IdentityId, Device), OpenError> {
+        let identity = store.identity()?;
+        let found = keys.identity(&identity).ok_or(KeyStoreError::Damaged)?;
+        Ok((identity, self.device(store, found, now_ms)?))
     }
 
-    fn repair(&self, keys: &GroupKeys) -> Result<(), OpenError> {
-        let is_usable = |store: &Store| self.build(store, keys).is_ok();
+    fn device(&self, store: &Store, own: &Identity, now_ms: u64) -> Result<Device, StorageFault> {
+        let name = DeviceName::clean(&self.name, &own.secrets.keys().signing);
+        let snapshot = store.snapshot(own.secrets.clone(), name)?;
+        Device::restore_with(snapshot, store.roster()?, self.settings, now_ms)
+            .map_err(|_| StorageFault::Damaged)
+    }
+
+    fn repair(&self, keys: &GroupKeys, now_ms: u64) -> Result<(), OpenError> {
+        let is_usable = |store: &Store| self.build(store, keys, now_ms).is_ok();
         let (key, first) = (keys.database_key(), first_of(keys)?);
-        salvage::repair(self.floor, self.path, key, &first, self.now_ms, is_usable)
+        salvage::repair(self.floor, &self.path, key, &first, now_ms, is_usable)
             .map_err(OpenError::from)
     }
 
     /// Resets a store that is too old to migrate, and gives the device a new identity. The writes
     /// have the same crash-safe order as in [`Group::commit_identity`].
-    fn reset(&self, home: &KeyLocation, keys: &mut GroupKeys) -> Result<Opened, OpenError> {
+    fn reset(
+        &self,
+        home: &KeyLocation,
+        keys: &mut GroupKeys,
+        now_ms: u64,
+    ) -> Result<Opened, OpenError> {
         let in_use = first_of(keys)?;
         let fresh = keys.add_identity(&in_use, DeviceSecrets::generate(&mut OsRng), &mut OsRng);
         keys.forget_last_run();
         home.save(keys)?;
-        let key = keys.database_key();
-        Store::reset(self.floor, self.path, key, &fresh, self.now_ms).map_err(OpenError::from)?;
+        Store::reset(self.floor, &self.path, keys.database_key(), &fresh, now_ms)?;
         keys.keep_only(&fresh);
         home.save(keys)?;
-        Ok(self.open(keys)?)
+        // A store that is still outdated after a reset can't be used.
+        Ok(self.open(keys, now_ms)?.ok_or(StorageFault::Unavailable)?)
     }
 }
 
@@ -386,36 +371,4 @@ fn begin_run(
             None
         }
     }
-}
-
-fn secrets_of(keys: &GroupKeys, identity: &IdentityId) -> Result<DeviceSecrets, OpenError> {
-    let found = keys.identity(identity).ok_or(KeyStoreError::Damaged)?;
-    Ok(found.secrets.clone())
-}
-
-/// Builds the state machine for the identity that the store names.
-fn build_from(
-    store: &Store,
-    keys: &GroupKeys,
-    name: &str,
-    settings: Settings,
-    now_ms: u64,
-) -> Result<(IdentityId, Device), OpenError> {
-    let identity = store.identity()?;
-    let secrets = secrets_of(keys, &identity)?;
-    let device = build(store, secrets, name, settings, now_ms)?;
-    Ok((identity, device))
-}
-
-fn build(
-    store: &Store,
-    secrets: DeviceSecrets,
-    name: &str,
-    settings: Settings,
-    now_ms: u64,
-) -> Result<Device, StorageFault> {
-    let name = DeviceName::clean(name, &secrets.keys().signing);
-    let snapshot = store.snapshot(secrets, name)?;
-    Device::restore_with(snapshot, store.roster()?, settings, now_ms)
-        .map_err(|_| StorageFault::Damaged)
 }
