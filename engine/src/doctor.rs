@@ -48,7 +48,7 @@ use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::status::ConnectFailure;
 use crate::core::timing::{RELAY_TEST_GREETING_MS, RELAY_TEST_STEP_MS};
 use crate::group::Engine;
-use crate::net::dial::{RawConnection, Reader, Writer};
+use crate::net::dial::RawConnection;
 use crate::net::relay_info::relay_info;
 use crate::net::session::SessionFault;
 use crate::net::session::dialect::in_either_dialect;
@@ -172,9 +172,6 @@ pub async fn test_relay(
 /// How long a connection that says nothing is good for: relays end one after ten seconds.
 const CONNECTION_FRESH: Duration = Duration::from_secs(4);
 
-/// A session over a socket.
-type Session = Open<Reader, Writer>;
-
 /// A device that exists for one test.
 struct RelayTest<'a, F> {
     exam: &'a RelayExam,
@@ -277,11 +274,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
     }
 
     /// Sees that it is a relay, and the right one.
-    async fn handshake(
-        &mut self,
-        target: &Target,
-        stream: Option<RawConnection>,
-    ) -> Option<Session> {
+    async fn handshake(&mut self, target: &Target, stream: Option<RawConnection>) -> Option<Open> {
         let greeted = self.greet(target, stream).await;
         if !self.may_begin(RelayStep::Key) {
             return None;
@@ -299,7 +292,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         &mut self,
         target: &Target,
         mut stream: Option<RawConnection>,
-    ) -> Option<Greeted<Reader, Writer>> {
+    ) -> Option<Greeted> {
         if !self.may_begin(RelayStep::Protocol) {
             return None;
         }
@@ -312,7 +305,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
                     Some(raw) => raw,
                     None => target.connect(&timing, relay, Port::Receive).await?,
                 };
-                greet(device, peer, raw.reader, raw.writer).await
+                greet(device, peer, raw).await
             }
         };
         let greeted = async {
@@ -364,7 +357,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         &mut self,
         target: &Target,
         connection: Option<(RawConnection, Instant)>,
-        session: Option<Session>,
+        session: Option<Open>,
     ) {
         let envelope = self.envelope();
         if self.may_begin(RelayStep::Push) {
@@ -404,7 +397,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
                 Some((raw, at)) if at.elapsed() < CONNECTION_FRESH => raw,
                 _ => target.connect(&timing, relay, Port::Push).await?,
             };
-            let opened = open_push(&timing, peer, raw.reader, raw.writer).await;
+            let opened = open_push(&timing, peer, raw).await;
             // The relay is there, as its receive port has shown, and nothing shows that it is
             // what has this port.
             opened.map_err(|fault| explain(fault, ConnectFailure::SomethingElse))
@@ -560,7 +553,7 @@ fn at_port(addresses: &[SocketAddr], port: u16) -> Vec<SocketAddr> {
 
 /// Pushes `envelope` to `device` and waits for the relay's answer.
 async fn push(
-    mut open: Session,
+    mut open: Open,
     device: &DeviceSecrets,
     envelope: &[u8],
 ) -> Result<(), RelayStepFailure> {
@@ -581,7 +574,7 @@ async fn push(
 
 /// Waits for `envelope`, acknowledges it, and waits until the relay has read that: it reads
 /// in order, so the echo of a heartbeat shows it.
-async fn receive_back(mut session: Session, envelope: &[u8]) -> Result<(), RelayStepFailure> {
+async fn receive_back(mut session: Open, envelope: &[u8]) -> Result<(), RelayStepFailure> {
     let mut acknowledged = false;
     loop {
         let record = session.records.next().await?;
@@ -603,7 +596,7 @@ async fn receive_back(mut session: Session, envelope: &[u8]) -> Result<(), Relay
     }
 }
 
-async fn send_frame(open: &mut Session, frame: &Frame<'_>) -> Result<(), RelayStepFailure> {
+async fn send_frame(open: &mut Open, frame: &Frame<'_>) -> Result<(), RelayStepFailure> {
     let record = open.sealer.seal(frame).map_err(|_| ConnectFailure::Lost)?;
     let written = open.writer.write_all(&record).await;
     written.map_err(|_| ConnectFailure::Lost.into())

@@ -97,8 +97,7 @@ async fn other_endpoint(
             let is_push_port = is_push_port(timing, raw, relay).await;
             return is_push_port.then_some(Program::OtherDoor);
         }
-        let (reader, writer) = (raw.reader, raw.writer);
-        match probe(timing, Peer::new(*relay, Dialect::Sealpost), reader, writer).await {
+        match probe(timing, Peer::new(*relay, Dialect::Sealpost), raw).await {
             Ok(()) => Some(Program::OtherDoor),
             Err(fault) if fault == HandshakeFault::from(ConnectFailure::WrongKey) => {
                 Some(Program::OtherRelay)
@@ -111,9 +110,8 @@ async fn other_endpoint(
 
 /// Whether it is the push port of the relay with this key.
 pub(super) async fn is_push_port(timing: &Timing, raw: RawConnection, relay: &NoisePublic) -> bool {
-    let (reader, writer) = (raw.reader, raw.writer);
     let peer = Peer::new(*relay, Dialect::Sealpost);
-    let opened = timeout(probe_timeout(), open_push(timing, peer, reader, writer)).await;
+    let opened = timeout(probe_timeout(), open_push(timing, peer, raw)).await;
     opened.is_ok_and(|opened| opened.is_ok())
 }
 

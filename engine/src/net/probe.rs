@@ -61,7 +61,7 @@ async fn with_timeout(probing: impl Future<Output = Result<(), SessionFault>>) -
 async fn probe_receive(address: &RelayAddress) -> Result<(), HandshakeFault> {
     let timing = &Timing::default();
     let open = |peer| {
-        let handshake = move |reader, writer| probe(timing, peer, reader, writer);
+        let handshake = move |raw| probe(timing, peer, raw);
         Dialler::Network.open(timing, address, Port::Receive, handshake)
     };
     in_either_dialect(*address.public_key(), Dialect::Sealpost, open)
@@ -72,7 +72,7 @@ async fn probe_receive(address: &RelayAddress) -> Result<(), HandshakeFault> {
 async fn probe_push(address: &RelayAddress) -> Result<(), HandshakeFault> {
     let timing = &Timing::default();
     let open = |peer| {
-        let handshake = move |reader, writer| open_push(timing, peer, reader, writer);
+        let handshake = move |raw| open_push(timing, peer, raw);
         Dialler::Network.open(timing, address, Port::Push, handshake)
     };
     in_either_dialect(*address.public_key(), Dialect::Sealpost, open)

@@ -13,14 +13,14 @@ use super::activity::Activity;
 use super::fallback::Port;
 use super::handshake::{HandshakeFault, Open, Peer, open_push};
 use crate::core::status::ConnectFailure;
-use crate::net::dial::{Dialler, IpRoute, Reader, Writer};
+use crate::net::dial::{Dialler, IpRoute, Writer};
 use crate::net::timing::Timing;
 
 pub(crate) struct ExtensionSession {
     /// The relay's answer to `Info`, if the session's user has cached it.
     pub(crate) info: Option<RelayInfo>,
     pub(super) ip_route: Option<IpRoute>,
-    open: Open<Reader, Writer>,
+    open: Open,
     opened_at: Instant,
     response_timeout: Duration,
     idle_timeout: Duration,
@@ -39,11 +39,11 @@ impl ExtensionSession {
         relay: &RelayAddress,
     ) -> Result<Option<Self>, SessionFault> {
         let peer = Peer::extension(*relay.public_key());
-        let handshake = |reader, writer| open_push(timing, peer, reader, writer);
+        let handshake = |raw| open_push(timing, peer, raw);
         match dialler.open(timing, relay, Port::Push, handshake).await {
-            Ok((open, ip_route)) => Ok(Some(Self {
+            Ok(open) => Ok(Some(Self {
                 info: None,
-                ip_route,
+                ip_route: open.ip_route,
                 open,
                 opened_at: Instant::now(),
                 response_timeout: timing.handshake,

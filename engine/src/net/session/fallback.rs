@@ -15,7 +15,7 @@ use super::SessionFault;
 use super::handshake::HandshakeFault;
 use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::status::ConnectFailure;
-use crate::net::dial::{Dialler, IpRoute, RawConnection, Reader, Writer};
+use crate::net::dial::{Dialler, RawConnection};
 use crate::net::timing::{FALLBACK_DELAY, FALLBACK_TIMEOUT, Timing};
 use crate::net::vetting::Scope;
 use crate::net::{self, Transport, websocket};
@@ -50,8 +50,8 @@ impl Dialler {
         timing: &Timing,
         relay: &RelayAddress,
         port: Port,
-        handshake: impl Fn(Reader, Writer) -> F,
-    ) -> Result<(T, Option<IpRoute>), HandshakeFault>
+        handshake: impl Fn(RawConnection) -> F,
+    ) -> Result<T, HandshakeFault>
     where
         F: Future<Output = Result<T, HandshakeFault>>,
     {
@@ -63,7 +63,7 @@ impl Dialler {
                     #[cfg(test)]
                     Self::Mock(mock) => mock()?,
                 };
-                Ok((handshake(raw.reader, raw.writer).await?, raw.ip_route))
+                handshake(raw).await
             })
         };
         if !(matches!(self, Self::Network) && has_fallback(relay)) {

@@ -8,18 +8,20 @@ use sealpost_protocol::channel::{
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use sealpost_protocol::limit::HASH_BYTES;
 use sealpost_protocol::version::{Dialect, PREFIX_ACCEPTED, Prefix};
-use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::timeout;
 
 use super::SessionFault;
 use super::record::RecordReader;
 use crate::core::status::ConnectFailure;
+use crate::net::dial::{IpRoute, RawConnection, Reader, Writer};
 use crate::net::timing::Timing;
 
 /// A connection whose handshake is complete, with the cipher state for each direction.
-pub(crate) struct Open<R, W> {
-    pub(crate) records: RecordReader<R>,
-    pub(crate) writer: W,
+pub(crate) struct Open {
+    pub(crate) records: RecordReader<Reader>,
+    pub(crate) writer: Writer,
+    pub(crate) ip_route: Option<IpRoute>,
     pub(crate) sealer: Sealer,
     pub(crate) opener: Opener,
     pub(crate) handshake_hash: [u8; HASH_BYTES],
@@ -80,20 +82,14 @@ impl HandshakeFault {
 }
 
 /// Opens a Push Session or an extension session.
-pub(crate) async fn open_push<R, W>(
+pub(crate) async fn open_push(
     timing: &Timing,
     relay: Peer,
-    reader: R,
-    writer: W,
-) -> Result<Open<R, W>, HandshakeFault>
-where
-    R: AsyncRead + Unpin,
-    W: AsyncWrite + Unpin,
-{
+    mut raw: RawConnection,
+) -> Result<Open, HandshakeFault> {
     with_timeout(timing, async {
         let (expect, hello) = channel::push_start_with(relay.prefix, &relay.key, &mut OsRng)?;
-        let mut exchange = Exchange { reader, writer };
-        let (message, rest) = exchange
+        let (message, rest) = raw
             .round_trip(relay.prefix, &hello, PUSH_REPLY_BYTES)
             .await?;
         let channel = expect.handle_reply(&message).map_err(|error| match error {
@@ -101,25 +97,20 @@ where
             HandshakeError::Decryption => ConnectFailure::WrongKey.into(),
             error => HandshakeFault::from(error),
         })?;
-        Ok(exchange.finish(channel, rest))
+        Ok(raw.finish(channel, rest))
     })
     .await
 }
 
 /// Opens a Receive Session.
-pub(crate) async fn open_receive<R, W>(
+pub(crate) async fn open_receive(
     timing: &Timing,
     device: &NoiseSecret,
     relay: Peer,
-    reader: R,
-    writer: W,
-) -> Result<Open<R, W>, HandshakeFault>
-where
-    R: AsyncRead + Unpin,
-    W: AsyncWrite + Unpin,
-{
+    raw: RawConnection,
+) -> Result<Open, HandshakeFault> {
     with_timeout(timing, async {
-        let greeted = greet(device, relay, reader, writer).await?;
+        let greeted = greet(device, relay, raw).await?;
         greeted.prove().await
     })
     .await
@@ -127,24 +118,18 @@ where
 
 /// Runs the first round trip of a Receive Session handshake, which shows that the server supports
 /// this version. The caller must apply a timeout.
-pub(crate) async fn greet<R, W>(
+pub(crate) async fn greet(
     device: &NoiseSecret,
     relay: Peer,
-    reader: R,
-    writer: W,
-) -> Result<Greeted<R, W>, HandshakeFault>
-where
-    R: AsyncRead + Unpin,
-    W: AsyncWrite + Unpin,
-{
+    mut raw: RawConnection,
+) -> Result<Greeted, HandshakeFault> {
     let (expect, hello) =
         channel::receive_start_with(relay.prefix, device, &relay.key, &mut OsRng)?;
-    let mut exchange = Exchange { reader, writer };
-    let (message, rest) = exchange
+    let (message, rest) = raw
         .round_trip(relay.prefix, &hello, RECEIVE_REPLY_BYTES)
         .await?;
     Ok(Greeted {
-        exchange,
+        raw,
         expect,
         message,
         rest,
@@ -152,19 +137,19 @@ where
 }
 
 /// A half-finished Receive Session handshake: the relay has replied, but its key is unverified.
-pub(crate) struct Greeted<R, W> {
-    exchange: Exchange<R, W>,
+pub(crate) struct Greeted {
+    raw: RawConnection,
     expect: ExpectReceiveReply,
     message: Vec<u8>,
     rest: RecordBuffer,
 }
 
-impl<R: AsyncRead + Unpin, W: AsyncWrite + Unpin> Greeted<R, W> {
+impl Greeted {
     /// Verifies the relay's key, and only then sends the device's key to finish the handshake.
-    pub(crate) async fn prove(mut self) -> Result<Open<R, W>, HandshakeFault> {
+    pub(crate) async fn prove(mut self) -> Result<Open, HandshakeFault> {
         let (channel, finish) = self.expect.handle_reply(&self.message)?;
-        self.exchange.write(&finish).await?;
-        Ok(self.exchange.finish(channel, self.rest))
+        self.raw.write(&finish).await?;
+        Ok(self.raw.finish(channel, self.rest))
     }
 }
 
@@ -173,12 +158,11 @@ impl<R: AsyncRead + Unpin, W: AsyncWrite + Unpin> Greeted<R, W> {
 pub(crate) async fn probe(
     timing: &Timing,
     relay: Peer,
-    reader: impl AsyncRead + Unpin,
-    writer: impl AsyncWrite + Unpin,
+    raw: RawConnection,
 ) -> Result<(), HandshakeFault> {
     with_timeout(timing, async {
         let throwaway = NoiseSecret::generate(&mut OsRng);
-        let greeted = greet(&throwaway, relay, reader, writer).await?;
+        let greeted = greet(&throwaway, relay, raw).await?;
         greeted.expect.handle_reply(&greeted.message)?;
         Ok(())
     })
@@ -194,12 +178,7 @@ async fn with_timeout<T>(
         .unwrap_or_else(|_| Err(ConnectFailure::NoAnswer.into()))
 }
 
-struct Exchange<R, W> {
-    reader: R,
-    writer: W,
-}
-
-impl<R: AsyncRead + Unpin, W: AsyncWrite + Unpin> Exchange<R, W> {
+impl RawConnection {
     /// Sends the prefix and the first handshake message. Returns the reply, which must be
     /// `expected` bytes long, and any bytes that were read beyond it.
     async fn round_trip(
@@ -282,13 +261,14 @@ impl<R: AsyncRead + Unpin, W: AsyncWrite + Unpin> Exchange<R, W> {
             .map_err(|_| HandshakeFault::Silent)
     }
 
-    fn finish(self, channel: Channel, rest: RecordBuffer) -> Open<R, W> {
+    fn finish(self, channel: Channel, rest: RecordBuffer) -> Open {
         let handshake_hash = *channel.handshake_hash();
         let (sealer, opener) = channel.split();
         let records = RecordReader::new(self.reader, rest);
         Open {
             records,
             writer: self.writer,
+            ip_route: self.ip_route,
             sealer,
             opener,
             handshake_hash,

@@ -22,7 +22,7 @@ use super::{Report, Reporter, SessionFault};
 use crate::core::group::step::{Push, PushOutcome};
 use crate::core::status::ConnectFailure::{self, NameNotFound, NoAnswer, Refused};
 use crate::core::timing::PUSHES_IN_FLIGHT_MAX;
-use crate::net::dial::{Dialler, IpRoute, Reader, Writer, moved};
+use crate::net::dial::{Dialler, moved};
 use crate::net::timing::Timing;
 use crate::os::mutex::lock;
 use sealpost_protocol::address::RelayAddress;
@@ -113,9 +113,9 @@ impl Pusher {
                 },
             };
             match open {
-                Ok((open, ip_route)) => {
+                Ok(open) => {
                     self.failure.set(None);
-                    let stop = self.run_session(open, ip_route, &mut queue).await;
+                    let stop = self.run_session(open, &mut queue).await;
                     tracing::debug!(?stop, "push session ended");
                     if let Stop::Broken(failure) = stop {
                         self.fail(&mut queue, failure.into());
@@ -145,13 +145,8 @@ impl Pusher {
     }
 
     /// Runs one session. Pushes that are still in flight at its end are reported as unanswered.
-    async fn run_session(
-        &mut self,
-        open: Open<Reader, Writer>,
-        ip_route: Option<IpRoute>,
-        queue: &mut VecDeque<Push>,
-    ) -> Stop {
-        let mut relays = self.relays.clone();
+    async fn run_session(&mut self, open: Open, queue: &mut VecDeque<Push>) -> Stop {
+        let (mut relays, ip_route) = (self.relays.clone(), open.ip_route);
         let mut unanswered = VecDeque::new();
         let stop = tokio::select! {
             // Poll the session first, so that an answer that has already arrived isn't lost.
@@ -168,7 +163,7 @@ impl Pusher {
 
     async fn exchange(
         &mut self,
-        mut open: Open<Reader, Writer>,
+        mut open: Open,
         queue: &mut VecDeque<Push>,
         unanswered: &mut VecDeque<Push>,
     ) -> Stop {
@@ -224,7 +219,7 @@ impl Pusher {
 
     async fn start(
         &self,
-        open: &mut Open<Reader, Writer>,
+        open: &mut Open,
         push: Push,
         unanswered: &mut VecDeque<Push>,
         end: Instant,
@@ -262,20 +257,14 @@ impl Pusher {
         (self.report)(Report::Pushed(id, outcome));
     }
 
-    async fn connect(
-        &self,
-        relay: &RelayAddress,
-    ) -> Result<(Open<Reader, Writer>, Option<IpRoute>), SessionFault> {
+    async fn connect(&self, relay: &RelayAddress) -> Result<Open, SessionFault> {
         let (dialler, timing) = (&self.dialler, &self.timing);
         let open = |peer| {
-            let handshake = move |reader, writer| open_push(timing, peer, reader, writer);
+            let handshake = move |raw| open_push(timing, peer, raw);
             dialler.open(timing, relay, Port::Push, handshake)
         };
-        match self
-            .dialect
-            .open(*relay.public_key(), &self.report, open)
-            .await
-        {
+        let opened = self.dialect.open(*relay.public_key(), &self.report, open);
+        match opened.await {
             Ok(opened) => Ok(opened),
             Err(HandshakeFault::Silent) => Err(self.explain_silence(relay).await),
             Err(HandshakeFault::Known(fault)) => Err(fault),
@@ -287,14 +276,11 @@ impl Pusher {
     async fn explain_silence(&self, relay: &RelayAddress) -> SessionFault {
         let (dialler, timing) = (&self.dialler, &self.timing);
         let open = |peer| {
-            let handshake = move |reader, writer| probe(timing, peer, reader, writer);
+            let handshake = move |raw| probe(timing, peer, raw);
             dialler.open(timing, relay, Port::Receive, handshake)
         };
-        let probed = self
-            .dialect
-            .open(*relay.public_key(), &self.report, open)
-            .await;
-        match probed.err().map(HandshakeFault::fault) {
+        let probed = self.dialect.open(*relay.public_key(), &self.report, open);
+        match probed.await.err().map(HandshakeFault::fault) {
             // The push port accepted a connection, so don't report the relay as unreachable.
             None | Some(SessionFault::Failed(NameNotFound | Refused | NoAnswer)) => {
                 ConnectFailure::Unavailable.into()
@@ -305,7 +291,7 @@ impl Pusher {
 }
 
 /// Decodes the relay's answer to the oldest push in flight. Returns `None` for any other record.
-fn answer(open: &mut Open<Reader, Writer>, record: &[u8]) -> Option<PushOutcome> {
+fn answer(open: &mut Open, record: &[u8]) -> Option<PushOutcome> {
     let plain = open.opener.open(record).ok()?;
     match Frame::decode(&plain) {
         Ok(Frame::Ack) => Some(PushOutcome::Stored),

@@ -8,7 +8,7 @@ use rand_core::OsRng;
 use sealpost_protocol::channel::{Opener, Sealer};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::key::NoiseSecret;
-use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt};
+use tokio::io::AsyncWriteExt;
 use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::sync::{Notify, Semaphore, oneshot, watch};
 use tokio::time::{Instant, MissedTickBehavior, interval_at, sleep, timeout};
@@ -23,7 +23,7 @@ use super::{QueuePermit, ReceiveGoal, Report, Reporter, Route, SessionFault};
 use crate::core::group::inbox;
 use crate::core::group::step::SessionId;
 use crate::core::status::{ConnectFailure, Connection};
-use crate::net::dial::{Dialler, IpRoute, Reader, Writer, moved};
+use crate::net::dial::{Dialler, Reader, Writer, moved};
 use crate::net::timing::{QUEUE_BYTES_MAX, QUEUE_FRAMES_MAX, Timing, liveness_timeout};
 
 /// How many acknowledgements are written at once.
@@ -115,8 +115,8 @@ impl Receiver {
             opened = self.connect(route) => opened,
             _ = goals.changed() => return None,
         };
-        let (open, ip_route) = match opened {
-            Ok(opened) => opened,
+        let open = match opened {
+            Ok(open) => open,
             Err(fault) => {
                 tracing::debug!(?fault, "no receive session");
                 self.emit(fault.connection());
@@ -126,7 +126,7 @@ impl Receiver {
                 });
             }
         };
-        let began = Instant::now();
+        let (began, ip_route) = (Instant::now(), open.ip_route);
         tracing::debug!(session = session.0, "receive session up");
         (self.report)(Report::Started(session));
         let mut drain = Drain::default();
@@ -151,7 +151,7 @@ impl Receiver {
     /// Runs a session's read and write loops concurrently until either one fails.
     async fn exchange_frames(
         &mut self,
-        open: Open<Reader, Writer>,
+        open: Open,
         session: SessionId,
         device: &NoiseSecret,
         drain: &mut Drain,
@@ -184,14 +184,10 @@ impl Receiver {
         failure.into()
     }
 
-    async fn connect(
-        &self,
-        route: &Route,
-    ) -> Result<(Open<Reader, Writer>, Option<IpRoute>), SessionFault> {
+    async fn connect(&self, route: &Route) -> Result<Open, SessionFault> {
         let (dialler, timing, relay) = (&self.dialler, &self.timing, &route.relay);
         let open = |peer| {
-            let handshake =
-                move |reader, writer| open_receive(timing, &route.device, peer, reader, writer);
+            let handshake = move |raw| open_receive(timing, &route.device, peer, raw);
             dialler.open(timing, relay, Port::Receive, handshake)
         };
         let opened = self.dialect.open(*relay.public_key(), &self.report, open);
@@ -231,15 +227,15 @@ struct End {
 /// The error that means that the actor has dropped its channels.
 struct Gone;
 
-struct ReadHalf<'a, R> {
-    records: RecordReader<R>,
+struct ReadHalf<'a> {
+    records: RecordReader<Reader>,
     opener: Opener,
     device: &'a NoiseSecret,
     /// The number of the latest heartbeat that is a liveness probe, counting from 1.
     probes: watch::Receiver<u64>,
 }
 
-impl<R: AsyncRead + Unpin> ReadHalf<'_, R> {
+impl ReadHalf<'_> {
     /// Reads the next record, after `echoes` heartbeats have been echoed.
     async fn next(&mut self, timing: &Timing, echoes: u64) -> Result<Vec<u8>, ConnectFailure> {
         let activity = self.records.activity();
@@ -257,15 +253,15 @@ impl<R: AsyncRead + Unpin> ReadHalf<'_, R> {
     }
 }
 
-struct WriteHalf<W> {
-    writer: W,
+struct WriteHalf {
+    writer: Writer,
     sealer: Sealer,
     probed: watch::Sender<u64>,
 }
 
-async fn read_frames<R: AsyncRead + Unpin>(
+async fn read_frames(
     timing: &Timing,
-    mut half: ReadHalf<'_, R>,
+    mut half: ReadHalf<'_>,
     session: SessionId,
     report: &Reporter,
     echoed: watch::Sender<Echo>,
@@ -321,9 +317,9 @@ async fn read_frames<R: AsyncRead + Unpin>(
     }
 }
 
-async fn write_frames<W: AsyncWrite + Unpin>(
+async fn write_frames(
     timing: &Timing,
-    mut half: WriteHalf<W>,
+    mut half: WriteHalf,
     session: SessionId,
     commands: &mut UnboundedReceiver<ReceiveCommand>,
     mut echoes: watch::Receiver<Echo>,
