@@ -54,7 +54,6 @@ use crate::net::session::SessionFault;
 use crate::net::session::dialect::in_either_dialect;
 use crate::net::session::fallback::Port;
 use crate::net::session::handshake::{Greeted, HandshakeFault, Open, Peer, greet, open_push};
-use crate::net::session::record::ReadFault;
 use crate::net::timing::Timing;
 use crate::net::with_allowance;
 use crate::os::clock::{Clock, SystemClock};
@@ -65,12 +64,6 @@ impl From<SessionFault> for RelayStepFailure {
             SessionFault::Failed(failure) => Self::NotReached(failure),
             SessionFault::Unsupported { min, max } => Self::VersionUnsupported { min, max },
         }
-    }
-}
-
-impl From<ReadFault> for RelayStepFailure {
-    fn from(fault: ReadFault) -> Self {
-        ConnectFailure::from(fault).into()
     }
 }
 

@@ -144,10 +144,7 @@ impl ExtensionSession {
             while !bytes.is_empty() {
                 tokio::select! {
                     biased;
-                    record = self.open.records.next() => {
-                        let record = record.map_err(ConnectFailure::from)?;
-                        on_response(self.decode(&record)?)?;
-                    }
+                    record = self.open.records.next() => on_response(self.decode(&record?)?)?,
                     count = write_some(&mut self.open.writer, bytes, self.idle_timeout) => {
                         bytes = &bytes[count?..];
                     }

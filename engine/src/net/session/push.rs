@@ -193,7 +193,7 @@ impl Pusher {
                 record = open.records.next() => match record {
                     // The relay may close an idle session first, which is not a failure.
                     Err(_) if is_idle => return Stop::Done,
-                    Err(fault) => return Stop::Broken(fault.into()),
+                    Err(failure) => return Stop::Broken(failure),
                     Ok(record) => {
                         let answer = answer(&mut open, &record);
                         match (answer, unanswered.pop_front()) {

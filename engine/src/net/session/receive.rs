@@ -246,7 +246,7 @@ impl ReadHalf<'_> {
         tokio::select! {
             biased;
             record = timeout(timing.idle_timeout, self.records.next()) => {
-                Ok(record.map_err(|_| ConnectFailure::Lost)??)
+                record.unwrap_or(Err(ConnectFailure::Lost))
             }
             () = probe_fails => Err(ConnectFailure::NoAnswer),
         }

@@ -1,6 +1,6 @@
 //! Reads length-prefixed Noise messages (records) from a socket.
 
-use sealpost_protocol::channel::{RecordBuffer, RecordError};
+use sealpost_protocol::channel::RecordBuffer;
 use tokio::io::{AsyncRead, AsyncReadExt};
 
 use super::activity::Activity;
@@ -8,35 +8,13 @@ use crate::core::status::ConnectFailure;
 
 const CHUNK_BYTES: usize = 64 * 1024;
 
-/// Splits a byte stream into Noise messages.
+/// Splits a byte stream into Noise messages. A closed or broken connection is reported as
+/// [`ConnectFailure::Lost`], and an invalid length prefix as [`ConnectFailure::SomethingElse`].
 pub(crate) struct RecordReader<R> {
     reader: R,
     buffer: RecordBuffer,
     chunk: Vec<u8>,
     activity: Activity,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ReadFault {
-    /// The connection was closed or broke.
-    Lost,
-    /// The stream is not a valid sequence of length-prefixed messages.
-    Malformed,
-}
-
-impl From<RecordError> for ReadFault {
-    fn from(_: RecordError) -> Self {
-        Self::Malformed
-    }
-}
-
-impl From<ReadFault> for ConnectFailure {
-    fn from(fault: ReadFault) -> Self {
-        match fault {
-            ReadFault::Lost => Self::Lost,
-            ReadFault::Malformed => Self::SomethingElse,
-        }
-    }
 }
 
 impl<R: AsyncRead + Unpin> RecordReader<R> {
@@ -55,7 +33,7 @@ impl<R: AsyncRead + Unpin> RecordReader<R> {
     }
 
     /// Reads part of the unframed payload that follows a message. Returns the number of bytes read.
-    pub(crate) async fn read_raw(&mut self, target: &mut [u8]) -> Result<usize, ReadFault> {
+    pub(crate) async fn read_raw(&mut self, target: &mut [u8]) -> Result<usize, ConnectFailure> {
         match self.buffer.take_into(target) {
             0 => self
                 .reader
@@ -64,26 +42,27 @@ impl<R: AsyncRead + Unpin> RecordReader<R> {
                 .ok()
                 .filter(|count| *count > 0)
                 .inspect(|_| self.activity.note_read())
-                .ok_or(ReadFault::Lost),
+                .ok_or(ConnectFailure::Lost),
             count => Ok(count),
         }
     }
 
     /// Reads the next message. Cancel safe.
-    pub(crate) async fn next(&mut self) -> Result<Vec<u8>, ReadFault> {
+    pub(crate) async fn next(&mut self) -> Result<Vec<u8>, ConnectFailure> {
         loop {
-            if let Some(record) = self.buffer.next_record()? {
+            let record = self.buffer.next_record();
+            if let Some(record) = record.map_err(|_| ConnectFailure::SomethingElse)? {
                 return Ok(record);
             }
             let count = self
                 .reader
                 .read(&mut self.chunk)
                 .await
-                .map_err(|_| ReadFault::Lost)?;
+                .map_err(|_| ConnectFailure::Lost)?;
             self.activity.note_read();
             match self.chunk.get(..count) {
                 Some(read) if count > 0 => self.buffer.push(read),
-                _ => return Err(ReadFault::Lost),
+                _ => return Err(ConnectFailure::Lost),
             }
         }
     }

@@ -23,7 +23,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 use tokio::time::timeout;
 
-use super::record::{ReadFault, RecordReader};
+use super::record::RecordReader;
 use super::*;
 use crate::net::timing::Timing;
 
@@ -186,7 +186,7 @@ impl RelaySide {
     }
 
     /// The next frame, still encoded; an error when the device has closed.
-    pub(crate) async fn read(&mut self) -> Result<Vec<u8>, ReadFault> {
+    pub(crate) async fn read(&mut self) -> Result<Vec<u8>, ConnectFailure> {
         let record = timeout(SOON, self.records.next()).await.expect("a frame")?;
         Ok(self.opener.open(&record).unwrap())
     }

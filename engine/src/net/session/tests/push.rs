@@ -134,7 +134,7 @@ async fn a_session_lingers_for_the_next_push_and_then_ends() {
     side.send(&Frame::Ack).await;
     assert_eq!(
         side.read().await,
-        Err(ReadFault::Lost),
+        Err(ConnectFailure::Lost),
         "nothing to do: it ends"
     );
     assert_eq!(rig.outcome().await, (3, PushOutcome::Stored));
@@ -163,7 +163,7 @@ async fn push_queued_in_an_old_session_is_sent_in_the_next() {
     );
     side.send(&Frame::Ack).await;
     assert_eq!(rig.outcome().await, (1, PushOutcome::Stored));
-    assert_eq!(side.read().await, Err(ReadFault::Lost));
+    assert_eq!(side.read().await, Err(ConnectFailure::Lost));
     let mut side = relay.accept_push().await;
     assert_eq!(pushed(&mut side).await, 2, "not failed, only later");
 }

@@ -220,7 +220,7 @@ async fn a_restart_ends_the_session_it_names_and_no_other() {
     let mut side = relay.accept_receive().await;
     let first = rig.until_started().await;
     rig.commands.send(ReceiveCommand::Restart(first)).unwrap();
-    assert_eq!(side.read().await, Err(ReadFault::Lost));
+    assert_eq!(side.read().await, Err(ConnectFailure::Lost));
     let mut side = relay.accept_receive().await;
     let second = rig.until_started().await;
     rig.commands.send(ReceiveCommand::Restart(first)).unwrap();
@@ -238,7 +238,7 @@ async fn idle_goal_ends_the_session_and_reports_its_reason() {
     rig.until_started().await;
     rig.goals
         .send_replace(ReceiveGoal::Idle(Some(ConnectFailure::NoHandler)));
-    assert_eq!(side.read().await, Err(ReadFault::Lost));
+    assert_eq!(side.read().await, Err(ConnectFailure::Lost));
     assert!(matches!(rig.next().await, Report::Ended(..)));
     let idle = Connection::Disconnected(Some(ConnectFailure::NoHandler));
     assert_eq!(rig.next_state().await, idle);
