@@ -53,7 +53,7 @@ use crate::net::relay_info::relay_info;
 use crate::net::session::SessionFault;
 use crate::net::session::dialect::in_either_dialect;
 use crate::net::session::fallback::Port;
-use crate::net::session::handshake::{Greeted, HandshakeFault, Open, Peer, greet, open_push};
+use crate::net::session::handshake::{Greeted, Open, Peer, greet, open_push};
 use crate::net::timing::Timing;
 use crate::net::with_allowance;
 use crate::os::clock::{Clock, SystemClock};
@@ -274,7 +274,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         }
         let proven = async {
             let proven = greeted.ok_or(ConnectFailure::Lost)?.prove().await;
-            proven.map_err(|fault| explain(fault, ConnectFailure::Lost))
+            proven.map_err(|fault| fault.or_silence(ConnectFailure::Lost).into())
         };
         let session = self.step(RelayStep::Key, proven).await;
         self.facts.relay_shown |= session.is_some();
@@ -304,7 +304,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         let greeted = async {
             let greeted = in_either_dialect(*relay.public_key(), Dialect::Sealpost, open).await;
             // Nothing shows that it is a relay.
-            greeted.map_err(|fault| explain(fault, ConnectFailure::SomethingElse))
+            greeted.map_err(|fault| fault.or_silence(ConnectFailure::SomethingElse).into())
         };
         let greeted = timeout(self.greeting_max(), greeted).await;
         let greeted = greeted.unwrap_or_else(|_| Err(ConnectFailure::NoAnswer.into()));
@@ -393,7 +393,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
             let opened = open_push(&timing, peer, raw).await;
             // The relay is there, as its receive port has shown, and nothing shows that it is
             // what has this port.
-            opened.map_err(|fault| explain(fault, ConnectFailure::SomethingElse))
+            opened.map_err(|fault| fault.or_silence(ConnectFailure::SomethingElse).into())
         };
         let opened = timeout(self.greeting_max(), opened).await;
         match opened.unwrap_or_else(|_| Err(ConnectFailure::NoAnswer.into())) {
@@ -525,13 +525,6 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         };
         // Only a body that is too long, or a weak key, can't be sealed.
         seal(&sealing, &mut OsRng).unwrap_or_default()
-    }
-}
-
-fn explain(fault: HandshakeFault, silence: ConnectFailure) -> RelayStepFailure {
-    match fault {
-        HandshakeFault::Silent => silence.into(),
-        HandshakeFault::Known(fault) => fault.into(),
     }
 }
 

@@ -21,6 +21,8 @@ use crate::net;
 /// Returns [`Connection::Connected`] if the relay at `address` answers with the expected key, and
 /// the failure otherwise. Probes only the receive port, and takes a few seconds at most.
 pub async fn probe_relay(address: &RelayAddress) -> Connection {
+    // Don't report a full relay: the caller might trust a server that never proved to be one.
+    let fault = |fault: HandshakeFault| fault.or_silence(ConnectFailure::SomethingElse);
     with_timeout(async { probe_receive(address).await.map_err(fault) }).await
 }
 
@@ -78,14 +80,6 @@ async fn probe_push(address: &RelayAddress) -> Result<(), HandshakeFault> {
     in_either_dialect(*address.public_key(), Dialect::Sealpost, open)
         .await
         .map(drop)
-}
-
-fn fault(fault: HandshakeFault) -> SessionFault {
-    match fault {
-        // Don't report a full relay: the caller might trust a server that never proved to be one.
-        HandshakeFault::Silent => ConnectFailure::SomethingElse.into(),
-        HandshakeFault::Known(fault) => fault,
-    }
 }
 
 const fn failed(failure: ConnectFailure) -> Connection {

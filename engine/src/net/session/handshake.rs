@@ -74,8 +74,13 @@ impl From<HandshakeError> for HandshakeFault {
 impl HandshakeFault {
     /// Converts this to a [`SessionFault`], treating a silent close as an unavailable relay.
     pub(crate) fn fault(self) -> SessionFault {
+        self.or_silence(ConnectFailure::Unavailable)
+    }
+
+    /// Converts this to a [`SessionFault`], treating a silent close as `silence`.
+    pub(crate) fn or_silence(self, silence: ConnectFailure) -> SessionFault {
         match self {
-            Self::Silent => ConnectFailure::Unavailable.into(),
+            Self::Silent => silence.into(),
             Self::Known(fault) => fault,
         }
     }
