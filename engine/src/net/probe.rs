@@ -12,7 +12,7 @@ use super::dial::Dialler;
 use super::session::SessionFault;
 use super::session::dialect::in_either_dialect;
 use super::session::fallback::{Port, has_fallback};
-use super::session::handshake::{HandshakeFault, open_push, probe};
+use super::session::handshake::{open_push, probe};
 use super::timing::{Timing, probe_timeout};
 use crate::core::discovery::relay_url::{RelayUrl, RelayUrlError};
 use crate::core::status::{ConnectFailure, Connection};
@@ -22,8 +22,8 @@ use crate::net;
 /// the failure otherwise. Probes only the receive port, and takes a few seconds at most.
 pub async fn probe_relay(address: &RelayAddress) -> Connection {
     // Don't report a full relay: the caller might trust a server that never proved to be one.
-    let fault = |fault: HandshakeFault| fault.or_silence(ConnectFailure::SomethingElse);
-    with_timeout(async { probe_receive(address).await.map_err(fault) }).await
+    let silence = ConnectFailure::SomethingElse;
+    with_timeout(probe_port(address, Port::Receive, silence)).await
 }
 
 /// Returns the relay's HTTP base URL, which depends on the transport that reaches the relay.
@@ -44,10 +44,8 @@ pub async fn probe_web_url(address: &RelayAddress) -> Result<RelayUrl, RelayUrlE
 /// anything may belong to a full relay, so it yields [`ConnectFailure::Unavailable`].
 pub(crate) async fn probe_endpoints(address: &RelayAddress) -> Connection {
     with_timeout(async {
-        probe_receive(address)
-            .await
-            .map_err(HandshakeFault::fault)?;
-        probe_push(address).await.map_err(HandshakeFault::fault)
+        probe_port(address, Port::Receive, ConnectFailure::Unavailable).await?;
+        probe_port(address, Port::Push, ConnectFailure::Unavailable).await
     })
     .await
 }
@@ -60,26 +58,23 @@ async fn with_timeout(probing: impl Future<Output = Result<(), SessionFault>>) -
     }
 }
 
-async fn probe_receive(address: &RelayAddress) -> Result<(), HandshakeFault> {
+/// Checks the relay's key at one port. A close without a reply is reported as `silence`.
+async fn probe_port(
+    address: &RelayAddress,
+    port: Port,
+    silence: ConnectFailure,
+) -> Result<(), SessionFault> {
     let timing = &Timing::default();
     let open = |peer| {
-        let handshake = move |raw| probe(timing, peer, raw);
-        Dialler::Network.open(timing, address, Port::Receive, handshake)
+        Dialler::Network.open(timing, address, port, move |raw| async move {
+            match port {
+                Port::Receive => probe(timing, peer, raw).await,
+                Port::Push => open_push(timing, peer, raw).await.map(drop),
+            }
+        })
     };
-    in_either_dialect(*address.public_key(), Dialect::Sealpost, open)
-        .await
-        .map(drop)
-}
-
-async fn probe_push(address: &RelayAddress) -> Result<(), HandshakeFault> {
-    let timing = &Timing::default();
-    let open = |peer| {
-        let handshake = move |raw| open_push(timing, peer, raw);
-        Dialler::Network.open(timing, address, Port::Push, handshake)
-    };
-    in_either_dialect(*address.public_key(), Dialect::Sealpost, open)
-        .await
-        .map(drop)
+    let opened = in_either_dialect(*address.public_key(), Dialect::Sealpost, open).await;
+    opened.map(drop).map_err(|fault| fault.or_silence(silence))
 }
 
 const fn failed(failure: ConnectFailure) -> Connection {
