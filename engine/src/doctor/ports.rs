@@ -1,7 +1,7 @@
 //! Resolves the relay's host, connects to its two ports, and records what the OS reports.
 
 use std::io;
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
+use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use sealpost_protocol::address::RelayAddress;
@@ -17,6 +17,7 @@ use crate::core::status::ConnectFailure;
 use crate::core::timing::{RELAY_TEST_PORT_MS, RELAY_TEST_STEP_MS};
 use crate::net::Transport;
 use crate::net::dial::{RawConnection, look_up, reach};
+use crate::net::monitor::source_to;
 use crate::net::session::fallback::{self, Port};
 use crate::net::timing::Timing;
 use crate::net::vetting::Scope;
@@ -244,18 +245,6 @@ fn look_of(interface: &if_addrs::Interface) -> InterfaceLook<'_> {
     }
 }
 
-/// The address of this computer that the system would choose to reach another one.
-fn source_to(target: IpAddr) -> Option<IpAddr> {
-    let any: IpAddr = match target {
-        IpAddr::V4(_) => Ipv4Addr::UNSPECIFIED.into(),
-        IpAddr::V6(_) => Ipv6Addr::UNSPECIFIED.into(),
-    };
-    let socket = UdpSocket::bind((any, 0)).ok()?;
-    // Any port will do: nothing is sent.
-    socket.connect((target, 9)).ok()?;
-    Some(socket.local_addr().ok()?.ip())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -294,7 +283,7 @@ mod tests {
         use PortFact::{Forbidden, Unreachable};
         let (no_access, not_permitted) = (13, 1);
         let four: IpAddr = [192, 168, 1, 7].into();
-        let six: IpAddr = Ipv6Addr::LOCALHOST.into();
+        let six: IpAddr = std::net::Ipv6Addr::LOCALHOST.into();
         for (number, address, has_route, fact) in [
             (no_access, six, true, Unreachable),
             // A route that prohibits.

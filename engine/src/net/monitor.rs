@@ -181,6 +181,11 @@ pub(crate) fn source(to: SocketAddr) -> Option<IpAddr> {
     socket.local_addr().ok().map(|from| from.ip())
 }
 
+/// Like [`source`], for a host. Any port will do, because nothing is sent.
+pub(crate) fn source_to(host: IpAddr) -> Option<IpAddr> {
+    source((host, 9).into())
+}
+
 pub(crate) fn fact(interface: &if_addrs::Interface) -> InterfaceFact<'_> {
     InterfaceFact {
         name: &interface.name,

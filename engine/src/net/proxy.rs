@@ -154,7 +154,7 @@ impl Rule {
 /// loopback interface instead, or couldn't reach them.
 fn is_this_computer(host: &str) -> bool {
     match host.parse::<IpAddr>() {
-        Ok(ip) => ip.is_loopback() || monitor::source((ip, 9).into()) == Some(ip),
+        Ok(ip) => ip.is_loopback() || monitor::source_to(ip) == Some(ip),
         Err(_) => host.eq_ignore_ascii_case("localhost"),
     }
 }
