@@ -200,9 +200,9 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         web.spawn(web::ask(self.exam.clone()));
         ports.spawn(indirect::probe(self.exam.relay.clone()));
         let web = self.clock(&mut web).await;
-        let mut found = self.ports(&mut ports, &web).await;
+        let mut found = self.ports(&mut ports).await;
         let session = self.handshake(&found.target, found.receive.take()).await;
-        self.push_port(&found);
+        self.port(RelayStep::PushPort, found.push_fact, found.push_took);
         self.blob(&found.target, found.push, session).await;
         self.own().await;
         self.web(&web);
@@ -214,7 +214,7 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         let begun = self.begin(RelayStep::Clock);
         let probed = web.join_next().await.and_then(Result::ok);
         let probed = probed.unwrap_or_default();
-        self.facts.web = probed.fact();
+        self.facts.web = probed.fact;
         let clocks = ClockFacts {
             here_ms: probed.here_ms.unwrap_or_else(|| self.exam.clock.now_ms()),
             relay_ms: probed.relay_ms,
@@ -229,14 +229,13 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
     }
 
     /// The name and the receive port.
-    async fn ports(&mut self, ports: &mut JoinSet<PortsProbe>, web: &WebProbe) -> PortsProbe {
+    async fn ports(&mut self, ports: &mut JoinSet<PortsProbe>) -> PortsProbe {
         self.begin(RelayStep::LookUp);
         let probed = ports.join_next().await.and_then(Result::ok);
         let mut probed = probed.unwrap_or_default();
         self.facts.network = probed.network;
         self.facts.receive = probed.receive_fact;
         self.facts.push = probed.push_fact;
-        self.facts.web = web.fact();
         let found = if probed.target.is_unresolved() {
             Err(ConnectFailure::NameNotFound.into())
         } else {
@@ -251,11 +250,6 @@ impl<'a, F: FnMut(RelayStepReport) + Send> RelayTest<'a, F> {
         }
         self.port(RelayStep::Connect, probed.receive_fact, probed.receive_took);
         probed
-    }
-
-    /// The push port, of which a relay is known to have one.
-    fn push_port(&mut self, probed: &PortsProbe) {
-        self.port(RelayStep::PushPort, probed.push_fact, probed.push_took);
     }
 
     fn port(&mut self, step: RelayStep, fact: PortFact, took: Duration) {

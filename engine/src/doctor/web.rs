@@ -23,18 +23,11 @@ pub(super) struct WebProbe {
     pub(super) took: Duration,
     /// `None` where a web server answered.
     pub(super) failure: Option<RelayStepFailure>,
-    fact: PortFact,
+    pub(super) fact: PortFact,
     pub(super) program: Option<Program>,
     /// The server's time, if it sent one. `here_ms` is the local time at the same moment.
     pub(super) relay_ms: Option<u64>,
     pub(super) here_ms: Option<u64>,
-}
-
-impl WebProbe {
-    /// What is known of the port.
-    pub(super) const fn fact(&self) -> PortFact {
-        self.fact
-    }
 }
 
 pub(super) async fn ask(exam: RelayExam) -> WebProbe {
