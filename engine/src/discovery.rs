@@ -20,7 +20,7 @@ use std::time::Duration;
 
 use sealpost_protocol::key::NoisePublic;
 use tokio::sync::watch;
-use tokio::task::AbortHandle;
+use tokio_util::task::AbortOnDropHandle;
 
 pub use self::finder::{Finder, FoundAgain};
 pub use crate::core::discovery::finding::{Look, RelayPlaces};
@@ -51,7 +51,7 @@ pub struct Discovery {
     heard: watch::Receiver<Heard>,
     wishes: Arc<Wishes>,
     _wish: Option<Arc<Wish>>,
-    _browser: Arc<BrowserTask>,
+    _browser: Option<Arc<AbortOnDropHandle<()>>>,
 }
 
 /// What was heard by now.
@@ -75,14 +75,15 @@ struct Most {
     asked: u64,
 }
 
-impl Most {
-    const NOTHING: Self = Self {
-        look: Look::Away,
-        asked: 0,
-    };
+impl Default for Most {
+    fn default() -> Self {
+        let look = Look::Away;
+        Self { look, asked: 0 }
+    }
 }
 
 /// What everybody wants of the browser.
+#[derive(Default)]
 struct Wishes {
     list: Mutex<Vec<Wished>>,
     most: watch::Sender<Most>,
@@ -120,11 +121,7 @@ fn asking(list: &[Wished]) -> BTreeSet<u64> {
 }
 
 fn replace<T: PartialEq>(sender: &watch::Sender<T>, value: T) {
-    sender.send_if_modified(|now| {
-        let is_other = *now != value;
-        *now = value;
-        is_other
-    });
+    sender.send_if_modified(|now| std::mem::replace(now, value) != *now);
 }
 
 /// What one of those who use a [`Discovery`] wants of it, until this is dropped.
@@ -161,28 +158,6 @@ impl Drop for Wish {
 
 redacted_debug!(Wish);
 
-/// Ends the browser with its last owner.
-#[derive(Default)]
-struct BrowserTask(Option<AbortHandle>);
-
-impl Drop for BrowserTask {
-    fn drop(&mut self) {
-        if let Some(task) = &self.0 {
-            task.abort();
-        }
-    }
-}
-
-/// The channels that give the browser the most active requested mode and the wanted relay keys.
-type WishSenders = (watch::Sender<Most>, watch::Sender<BTreeSet<NoisePublic>>);
-
-/// Where there is no browser.
-fn detached_senders() -> WishSenders {
-    let (most, _) = watch::channel(Most::NOTHING);
-    let (keys, _) = watch::channel(BTreeSet::new());
-    (most, keys)
-}
-
 impl Discovery {
     /// Asks the local network for relays until the last clone is dropped. Has to be called
     /// inside a tokio runtime.
@@ -204,16 +179,15 @@ impl Discovery {
             return Self::off();
         }
         let (heard, heard_of) = watch::channel(Heard::default());
-        let (most, looks) = watch::channel(Most::NOTHING);
-        let (wanted, keys) = watch::channel(BTreeSet::new());
+        let idle = Self::without_browser(heard_of);
+        let (looks, keys) = (idle.wishes.most.subscribe(), idle.wishes.keys.subscribe());
         let quiet = Duration::from_millis(QUIET_AFTER_MS);
         let wishes = browser::Wishes { looks, keys };
         let task = tokio::spawn(browser::listen(wishes, heard, quiet));
-        Self::of(
-            heard_of,
-            (most, wanted),
-            BrowserTask(Some(task.abort_handle())),
-        )
+        Self {
+            _browser: Some(Arc::new(AbortOnDropHandle::new(task))),
+            ..idle
+        }
     }
 
     /// One that hears nothing and says so.
@@ -224,20 +198,15 @@ impl Discovery {
             is_blocked: true,
             ..Heard::default()
         };
-        Self::of(
-            watch::channel(silence).1,
-            detached_senders(),
-            BrowserTask::default(),
-        )
+        Self::without_browser(watch::channel(silence).1)
     }
 
-    fn of(heard: watch::Receiver<Heard>, (most, keys): WishSenders, browser: BrowserTask) -> Self {
-        let list = Mutex::default();
+    fn without_browser(heard: watch::Receiver<Heard>) -> Self {
         Self {
             heard,
-            wishes: Arc::new(Wishes { list, most, keys }),
+            wishes: Arc::default(),
             _wish: None,
-            _browser: Arc::new(browser),
+            _browser: None,
         }
     }
 

@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use futures_util::future::OptionFuture;
 use mdns_sd::{
     IfKind, IfPredicate, Receiver, ResolvedService, ScopedIp, ServiceDaemon, ServiceEvent,
 };
@@ -190,6 +191,7 @@ async fn hear(
     recheck.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
         let found_nothing = hearing.look == Look::Ask && heard.borrow().found.is_empty();
+        let quiet = OptionFuture::from(hearing.quiet_at.map(sleep_until));
         let ask_again = hearing.ask_again(&heard.borrow(), &keys.borrow());
         tokio::select! {
             event = hearing.source.next() => {
@@ -197,8 +199,8 @@ async fn hear(
                 take(&mut hearing.list, event);
                 publish(heard, &hearing.list);
             }
-            () = until(hearing.quiet_at) => hearing.handle_quiet(heard),
-            () = until(ask_again) => {
+            Some(()) = quiet => hearing.handle_quiet(heard),
+            Some(()) = OptionFuture::from(ask_again.map(sleep_until)) => {
                 // What was said of the silence stays said.
                 let Some(()) = hearing.ask() else { return Ok(()) };
                 publish(heard, &hearing.list);
@@ -224,14 +226,6 @@ async fn hear(
                 hearing.begin_anew(heard);
             }
         }
-    }
-}
-
-/// Waits until then; without a time, for ever.
-async fn until(at: Option<Instant>) {
-    match at {
-        Some(at) => sleep_until(at).await,
-        None => std::future::pending().await,
     }
 }
 

@@ -122,7 +122,7 @@ impl Stage {
         let handled = engine.on_message(|_| Box::pin(async { Ok(()) }));
         handled.map(drop).unwrap();
         let (heard, heard_of) = watch::channel(Heard::default());
-        let discovery = Discovery::of(heard_of, detached_senders(), BrowserTask::default());
+        let discovery = Discovery::without_browser(heard_of);
         let (clock, told) = (TestClock::running(), Arc::<Mutex<Vec<_>>>::default());
         let telling = Arc::clone(&told);
         let searching: Arc<dyn Clock> = Arc::<TestClock>::clone(&clock);
@@ -373,10 +373,9 @@ async fn a_relay_that_is_full_is_not_left_for_one_that_passes_everything_on() {
 
 #[tokio::test]
 async fn browser_tracks_a_key_while_a_subscriber_wants_it() {
-    let (most, _looks) = watch::channel(Most::NOTHING);
-    let (wanted, keys) = watch::channel(BTreeSet::new());
     let (_heard, heard_of) = watch::channel(Heard::default());
-    let discovery = Discovery::of(heard_of, (most, wanted), BrowserTask::default());
+    let discovery = Discovery::without_browser(heard_of);
+    let keys = discovery.wishes.keys.subscribe();
     let keys_of = |numbers: &[u8]| -> BTreeSet<NoisePublic> {
         let key = |number: &u8| NoisePublic::from_bytes([*number; 32]);
         numbers.iter().map(key).collect()
@@ -416,10 +415,9 @@ async fn the_best_address_is_tried_first() {
 
 #[tokio::test]
 async fn browser_uses_the_most_active_mode_and_stops_with_the_last_subscriber() {
-    let (most, looks) = watch::channel(Most::NOTHING);
     let (_heard, heard_of) = watch::channel(Heard::default());
-    let (wanted, _keys) = watch::channel(BTreeSet::new());
-    let discovery = Discovery::of(heard_of, (most, wanted), BrowserTask::default());
+    let discovery = Discovery::without_browser(heard_of);
+    let looks = discovery.wishes.most.subscribe();
     let looks = || looks.borrow().look;
     let (first, second) = (discovery.wish(Look::Listen), discovery.wish(Look::Away));
     assert_eq!(looks(), Look::Listen);
@@ -437,10 +435,9 @@ async fn browser_uses_the_most_active_mode_and_stops_with_the_last_subscriber() 
 
 #[tokio::test]
 async fn new_query_wakes_the_browser_even_while_others_are_querying() {
-    let (most, mut woken) = watch::channel(Most::NOTHING);
     let (_heard, heard_of) = watch::channel(Heard::default());
-    let (wanted, _keys) = watch::channel(BTreeSet::new());
-    let discovery = Discovery::of(heard_of, (most, wanted), BrowserTask::default());
+    let discovery = Discovery::without_browser(heard_of);
+    let mut woken = discovery.wishes.most.subscribe();
     let mut is_woken = || {
         let is_woken = woken.has_changed().unwrap();
         woken.mark_unchanged();
