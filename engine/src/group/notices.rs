@@ -97,11 +97,8 @@ impl Notices {
         &self,
         listener: impl Fn(ConversationEvent) + Send + Sync + 'static,
     ) -> Subscription {
-        let mut state = self.shared.lock();
-        let id = state.next_id();
-        state.conversation_listeners.insert(id, Arc::new(listener));
-        drop(state);
-        self.subscription(move |state| state.conversation_listeners.remove(&id))
+        let state = self.shared.lock();
+        self.subscribe(state, |state| &mut state.conversation_listeners, listener)
     }
 
     /// Emits a delivery issue to the current listeners.
@@ -116,34 +113,35 @@ impl Notices {
 
     pub(crate) fn listen(&self, listener: impl Fn(Event) + Send + Sync + 'static) -> Subscription {
         let mut state = self.shared.lock();
-        let id = state.next_id();
-        state.event_listeners.insert(id, Arc::new(listener));
         state.had_event_listener = true;
-        drop(state);
+        let subscription = self.subscribe(state, |state| &mut state.event_listeners, listener);
         self.shared.changed.notify_one();
-        self.subscription(move |state| state.event_listeners.remove(&id))
+        subscription
     }
 
     pub(crate) fn listen_to_issues(
         &self,
         listener: impl Fn(DeliveryIssue) + Send + Sync + 'static,
     ) -> Subscription {
-        let mut state = self.shared.lock();
-        let id = state.next_id();
-        state.issue_listeners.insert(id, Arc::new(listener));
-        drop(state);
-        self.subscription(move |state| state.issue_listeners.remove(&id))
+        let state = self.shared.lock();
+        self.subscribe(state, |state| &mut state.issue_listeners, listener)
     }
 
-    fn subscription<T>(
+    /// Adds `listener` to the map that `listeners` selects, and then releases the lock.
+    fn subscribe<T: 'static>(
         &self,
-        remove: impl FnOnce(&mut State) -> T + Send + Sync + 'static,
+        mut state: MutexGuard<'_, State>,
+        listeners: fn(&mut State) -> &mut BTreeMap<u64, Listener<T>>,
+        listener: impl Fn(T) + Send + Sync + 'static,
     ) -> Subscription {
+        state.listeners_made += 1;
+        let id = state.listeners_made;
+        listeners(&mut state).insert(id, Arc::new(listener));
         let shared = Arc::clone(&self.shared);
         Subscription::new(move || {
             // Drop the listener outside the lock. It may own the last `Engine`, and closing the
             // group takes the same lock.
-            let listener = remove(&mut shared.lock());
+            let listener = listeners(&mut shared.lock()).remove(&id);
             drop(listener);
         })
     }
@@ -195,11 +193,6 @@ impl Shared {
 }
 
 impl State {
-    const fn next_id(&mut self) -> u64 {
-        self.listeners_made += 1;
-        self.listeners_made
-    }
-
     fn add_event(&mut self, event: Event) {
         if self.had_event_listener && self.event_listeners.is_empty() {
             return;
