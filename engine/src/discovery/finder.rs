@@ -209,8 +209,8 @@ impl Search {
     /// trial. A store that can't be written is no reason to stay away: the search goes on, and
     /// finds it again.
     async fn remember(&self, from: RelayPlaces, places: RelayPlaces) {
-        let moved = self.engine.move_relay(from, places.clone()).await;
-        if moved == Ok(true) {
+        let moved = self.engine.actor().set_relay(Some(from), places.clone());
+        if moved.await == Ok(true) {
             tracing::debug!("the relay was found again");
             (self.on_move)(FoundAgain { places });
         }

@@ -259,10 +259,11 @@ async fn a_relay_that_somebody_chose_during_a_trial_is_kept() {
         found: None,
     };
     // Nothing but what was looked for is replaced.
-    let late = stage.engine.move_relay(places(&given), places(&later));
+    let actor = stage.engine.actor();
+    let late = actor.set_relay(Some(places(&given)), places(&later));
     assert_eq!(late.await, Ok(false));
     assert!(stage.engine.relay().unwrap() == chosen);
-    let due = stage.engine.move_relay(places(&chosen), places(&later));
+    let due = actor.set_relay(Some(places(&chosen)), places(&later));
     assert_eq!(due.await, Ok(true));
     assert!(stage.engine.relay().unwrap() == later);
     stage.close().await;

@@ -32,14 +32,4 @@ impl Engine {
         };
         self.actor.set_relay(None, places).await.map(drop)
     }
-
-    /// Saves a discovered relay address and connects to it, unless the relay is no longer `from`
-    /// because the user chose another during discovery. Returns whether `to` was saved.
-    pub(crate) async fn move_relay(
-        &self,
-        from: RelayPlaces,
-        to: RelayPlaces,
-    ) -> Result<bool, EngineError> {
-        self.actor.set_relay(Some(from), to).await
-    }
 }
