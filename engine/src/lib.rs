@@ -86,7 +86,7 @@ pub use self::os::{clock, utc};
 /// change in any release.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::group::handle::member_issues::MemberIssuesExt;
+    pub use crate::group::handle::issues::MemberIssuesExt;
 }
 
 // The paths that these modules had in releases 0.1 and 0.2. See `docs/compatibility.md`.

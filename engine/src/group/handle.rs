@@ -38,20 +38,13 @@ use crate::os::clock::Clock;
 mod builder;
 mod catch_up;
 mod conversation;
-mod device_info;
-mod forward_secrecy;
-mod junk;
-pub(crate) mod member_issues;
+pub(crate) mod issues;
 mod offers;
 mod own_delivery;
-mod relay_access;
-mod relay_places;
 mod relays;
 mod roster;
 mod search;
-mod several_relays;
 pub(super) mod text;
-mod unread_from_phones;
 
 /// The versions of this crate and of its two protocols, which are numbered independently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,19 +1,100 @@
-//! The group's list of relays. [`Engine::open`] and [`Engine::open_on_demand`] don't use it.
+//! The group's relays: their addresses, access to private ones, and the list that members share.
 //!
-//! Every change is durable on return.
+//! [`Engine::open`] and [`Engine::open_on_demand`] don't use the list. Every change is durable on
+//! return.
 
 use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::{MemberId, NoisePublic};
 use tokio::sync::watch;
+use tokio::time::timeout;
 
 use super::Engine;
+use crate::core::discovery::finding::RelayPlaces;
 use crate::core::error::EngineError;
+use crate::core::group::relays::relay_access::RelayState;
 use crate::core::group::relays::relay_list::{
     AddedServers, GroupRelays, Hosting, RelayListError, RemovalImpact,
 };
+use crate::net::timing::probe_timeout;
 
 impl Engine {
+    /// Returns the relay address to display and share, if the group has a relay.
+    #[must_use]
+    pub fn relay(&self) -> Option<RelayAddress> {
+        let places = self.relay_places()?;
+        Some(places.for_others().clone())
+    }
+
+    /// Returns the relay's configured address and, if it has moved, its discovered address.
+    #[must_use]
+    pub fn relay_places(&self) -> Option<RelayPlaces> {
+        self.actor.view().relay.clone()
+    }
+
+    /// Changes the relay of the group and connects to it. Durable on return.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn set_relay(&self, relay: RelayAddress) -> Result<(), EngineError> {
+        let places = RelayPlaces {
+            given: relay,
+            found: None,
+        };
+        self.actor.set_relay(None, places).await.map(drop)
+    }
+
+    /// Returns the relay to name in an invitation: the preferred one that is connected, or else
+    /// [`Self::relay`]. While a pairing window is open, it changes only if that relay fails.
+    ///
+    /// The address of this device's own relay is the local one, which others may be unable to dial.
+    #[must_use]
+    pub fn invitation_relay(&self) -> Option<RelayAddress> {
+        self.actor
+            .view()
+            .invitation_relay
+            .clone()
+            .or_else(|| self.relay())
+    }
+
+    /// Saves an access token for the private relay with the key `relay`, replacing any earlier
+    /// token. Durable on return. While the group uses that relay, this device registers the members
+    /// there and gives them a token with which they can register more.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn set_access_token(
+        &self,
+        relay: NoisePublic,
+        token: AccessToken,
+    ) -> Result<(), EngineError> {
+        self.actor
+            .change(move |device, _, _| device.handle_access_token(relay, token))
+            .await
+    }
+
+    /// Returns why the relay refuses the group or some recipients, if it does, and the inbox state.
+    #[must_use]
+    pub fn relay_state(&self) -> RelayState {
+        self.actor.relay_states().borrow().clone()
+    }
+
+    /// Like [`Self::relay_state`], after asking the relay again. Takes a few seconds at most.
+    pub async fn refresh_relay_state(&self) -> RelayState {
+        let _ = timeout(probe_timeout(), self.actor.register()).await;
+        // This empty query waits until the actor has committed the relay's response.
+        let _ = self.actor.query(|_, _| Ok(())).await;
+        self.relay_state()
+    }
+
+    /// Subscribes to changes of [`Self::relay_state`]. The receiver doesn't keep the group open.
+    #[must_use]
+    pub fn watch_relay_state(&self) -> watch::Receiver<RelayState> {
+        self.actor.relay_states()
+    }
+
     /// Returns the group's relays, and the members that are too old to follow them.
     #[must_use]
     pub fn relays(&self) -> GroupRelays {

@@ -5,6 +5,10 @@
 //!
 //! A link delivers a phone's text at least once, because the program may crash between storing and
 //! acknowledging it. The id that the phone chose is used to drop the duplicate.
+//!
+//! Messages from linked phones count as this device's own, so [`Engine::unread`] excludes them.
+//! [`Engine::unread_from_phones`] tracks those that the user hasn't read on this device.
+//! [`Engine::mark_read`] leaves them unread, because it is also called when the phone shows them.
 
 use rand_core::OsRng;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
@@ -12,6 +16,7 @@ use sealpost_protocol::message_id::MessageId;
 
 use super::Engine;
 use crate::core::error::EngineError;
+use crate::core::group::history::UnreadFromPhones;
 use crate::core::group::message::AppMessageId;
 
 impl Engine {
@@ -63,6 +68,28 @@ impl Engine {
                     None => device.handle_compose(body, None, now_ms),
                 },
             )
+            .await
+    }
+
+    /// The unread messages from this device's phones.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn unread_from_phones(&self) -> Result<UnreadFromPhones, EngineError> {
+        self.actor
+            .query(|store, _| store.unread_from_phones())
+            .await
+    }
+
+    /// Marks the messages from this device's phones as read, up to `position`.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn mark_read_from_phones(&self, position: u64) -> Result<(), EngineError> {
+        self.actor
+            .change_store(move |store| store.mark_read_from_phones(position))
             .await
     }
 }
