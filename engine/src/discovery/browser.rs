@@ -262,7 +262,7 @@ impl<S: Source> Hearing<S> {
         publish(heard, &self.list);
         if self.look == Look::Ask {
             let is_blocked = !self.source.has_network();
-            heard.send_if_modified(|heard| grow_quiet(heard, is_blocked));
+            heard.send_if_modified(|heard| set_flags(heard, true, is_blocked));
         }
     }
 
@@ -270,7 +270,7 @@ impl<S: Source> Hearing<S> {
     fn handle_recheck(&self, heard: &watch::Sender<Heard>) {
         let (is_over, is_blocked) = (self.quiet_at.is_none(), !self.source.has_network());
         heard.send_if_modified(|heard| match is_over {
-            true => grow_quiet(heard, is_blocked),
+            true => set_flags(heard, true, is_blocked),
             false => std::mem::replace(&mut heard.is_blocked, is_blocked) != is_blocked,
         });
     }
@@ -278,7 +278,7 @@ impl<S: Source> Hearing<S> {
     fn begin_anew(&mut self, heard: &watch::Sender<Heard>) {
         self.quiet_at = Some(Instant::now() + self.quiet_after);
         let is_blocked = !self.source.has_network();
-        heard.send_if_modified(|heard| begin_anew(heard, is_blocked));
+        heard.send_if_modified(|heard| set_flags(heard, false, is_blocked));
     }
 
     /// When everybody is to be asked anew, if somebody asks and what is looked for isn't there.
@@ -307,18 +307,12 @@ fn publish(heard: &watch::Sender<Heard>, list: &Neighbourhood) {
     });
 }
 
-/// The time in which a relay would be heard begins anew; says whether that is news.
-fn begin_anew(heard: &mut Heard, is_blocked: bool) -> bool {
+/// Updates the flags that explain an empty list, and returns whether they changed. `is_over` means
+/// that the time in which a relay would have answered has passed.
+fn set_flags(heard: &mut Heard, is_over: bool, is_blocked: bool) -> bool {
+    let is_empty = heard.found.is_empty();
     let was = (heard.is_quiet, heard.is_blocked);
-    (heard.is_quiet, heard.is_blocked) = (false, heard.found.is_empty() && is_blocked);
-    was != (heard.is_quiet, heard.is_blocked)
-}
-
-/// The time in which a relay would have been heard is over; says whether that is news.
-fn grow_quiet(heard: &mut Heard, is_blocked: bool) -> bool {
-    let is_quiet = heard.found.is_empty();
-    let was = (heard.is_quiet, heard.is_blocked);
-    (heard.is_quiet, heard.is_blocked) = (is_quiet, is_quiet && is_blocked);
+    (heard.is_quiet, heard.is_blocked) = (is_empty && is_over, is_empty && is_blocked);
     was != (heard.is_quiet, heard.is_blocked)
 }
 
