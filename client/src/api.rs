@@ -200,7 +200,7 @@ api! {
         /// Replaces the text of a message that this device wrote, for all members.
         [wait_for_inbox] edit_message(args: EditMessage) -> () = this.client.groups.get(&args.group)?.conversation.edit(args).await;
         /// Sets how long every member keeps a group's future messages. Without `seconds`, they don't expire.
-        [wait_for_inbox] set_timer(args: SetTimer) -> () = this.client.groups.get(&args.group)?.conversation.set_timer(args).await;
+        [wait_for_inbox] set_timer(args: SetTimer) -> () = Ok(this.client.groups.engine(&args.group)?.set_timer(args.seconds).await?);
         /// Sets which receipts this device sends.
         set_receipts(args: SetReceipts) -> () = this.client.groups.set_receipts(args.receipts).await;
         /// Marks all messages up to a position as read.
@@ -217,15 +217,15 @@ api! {
         dismiss_all_issues(args: InGroup) -> () = this.client.groups.dismiss_issues(&args.group, None).await.map(drop);
 
         /// Fails if a group's relay is known not to accept files.
-        check_files(args: InGroup) -> () = this.client.groups.get(&args.group)?.files.check_relay().await;
+        check_files(args: InGroup) -> () = Ok(this.client.groups.transfers(&args.group)?.check_relay().await?);
         /// Fails if a group's relay is known to be unable to carry earlier messages to a new device.
-        check_history(args: InGroup) -> () = this.client.groups.get(&args.group)?.files.check_history().await;
+        check_history(args: InGroup) -> () = Ok(this.client.groups.transfers(&args.group)?.check_history().await?);
         /// Appends up to 4 MiB to a temporary file that this session can pass to `send_transfer`. Choose 32 hex digits as `spool`.
         spool(args: SpoolPiece) -> () = this.append_to_spool(args).await;
         /// Queues files and folders, and returns before they are uploaded. `replyTo` is a position. `skipUnreadable` leaves out what can't be read or has no Unicode name. Only a call with an `id` is safe to repeat.
         [wait_for_inbox] send_transfer(args: SendTransfer) -> SentFiles = this.client.groups.get(&args.files.group)?.files.send(args, this.spools.clone()).await;
         /// Names what a transfer's sender left out, and what its last save changed.
-        file_changes(args: MessageIn) -> FileChanges = this.client.groups.get(&args.group)?.files.changes(args.position).await;
+        file_changes(args: MessageIn) -> FileChanges = Ok(this.client.groups.transfers(&args.group)?.changes(args.position).await?.into());
         /// Returns the latest messages with files, or those before a position, newest first.
         files(args: ReadMessages) -> MessagePage = this.client.groups.get(&args.group)?.conversation.file_messages(args).await => json::message_page;
         /// Returns the state and progress of a message's transfer.

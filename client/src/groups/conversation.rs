@@ -22,9 +22,7 @@ use super::files::Files;
 use super::scope::Scope;
 use crate::error::{Error, ErrorCode};
 use crate::view::timeline::provenance;
-use crate::view::{
-    EditMessage, FindMessage, MessageView, Provenance, React, ReadProvenance, SetTimer,
-};
+use crate::view::{EditMessage, FindMessage, MessageView, Provenance, React, ReadProvenance};
 
 pub(super) use self::messages::max_text_bytes;
 pub(crate) use self::messages::message_at;
@@ -111,10 +109,6 @@ impl Conversation {
         engine.delete_for_everyone(position).await?;
         self.invalidate_summary();
         Ok(())
-    }
-
-    pub(crate) async fn set_timer(&self, args: SetTimer) -> Result<(), Error> {
-        Ok(self.scope.engine.set_timer(args.seconds).await?)
     }
 }
 

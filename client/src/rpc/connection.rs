@@ -237,7 +237,7 @@ impl Connection {
 
     /// `None` asks for another attempt.
     async fn connect(&self, not_before: Instant) -> Result<Option<Route>, Error> {
-        let profile = match acquire_with(&self.setup, not_before, &self.events).await? {
+        let profile = match acquire(&self.setup, not_before, &self.events).await? {
             Acquired::Held(_, in_use) if self.setup.mode == Mode::Resident => return Err(in_use),
             Acquired::Held(channel, _) => {
                 return Ok(Some(Route {
@@ -291,11 +291,7 @@ impl Connection {
 }
 
 /// Takes a profile's lock, from a command if need be, or connects to the program that keeps it.
-pub(super) async fn acquire(setup: &Setup) -> Result<Acquired, Error> {
-    acquire_with(setup, Instant::now(), &broadcast::Sender::new(1)).await
-}
-
-async fn acquire_with(
+pub(super) async fn acquire(
     setup: &Setup,
     not_before: Instant,
     events: &broadcast::Sender<Box<Event>>,

@@ -105,7 +105,8 @@ impl Server {
     /// Acquires the profile's lock and opens it. A failure is reported through the [`Stage`].
     pub(crate) async fn start(self: &Arc<Self>) {
         let _lifecycle = self.client.context.lifecycle.lock().await;
-        let profile = match acquire(&self.client.context.setup).await {
+        let setup = &self.client.context.setup;
+        let profile = match acquire(setup, Instant::now(), &broadcast::Sender::new(1)).await {
             Ok(Acquired::Profile(profile)) => self.client.hold(*profile),
             Ok(Acquired::Held(_, error)) | Err(error) => {
                 return self.client.context.set_stage(Stage::Failed(error));

@@ -3,15 +3,7 @@
 use sealpost_engine::transfer::Changes;
 use serde_json::json;
 
-use super::Files;
-use crate::error::Error;
 use crate::view::{FileChange, FileChanges};
-
-impl Files {
-    pub(crate) async fn changes(&self, position: u64) -> Result<FileChanges, Error> {
-        Ok(self.transfers.changes(position).await?.into())
-    }
-}
 
 impl From<Changes> for FileChanges {
     fn from(changes: Changes) -> Self {

@@ -20,11 +20,6 @@ use crate::view::{
 const MONTH_MS: u64 = 30 * 24 * 60 * 60 * 1_000;
 
 impl Files {
-    /// Fails if the group's relay is known not to accept files.
-    pub(crate) async fn check_relay(&self) -> Result<(), Error> {
-        Ok(self.transfers.check_relay().await?)
-    }
-
     /// Queues files for the other members. `spools` holds the data that the caller has uploaded.
     pub(crate) async fn send(
         &self,
@@ -37,7 +32,7 @@ impl Files {
         let (sources, remove_location) = (args.items, args.remove_location);
         if remove_location {
             // Check the relay first, because searching for location data reads every photo.
-            self.check_relay().await?;
+            self.transfers.check_relay().await?;
         }
         let (items, thumbnail) = blocking(move || -> Result<_, Error> {
             let items = read_sources(sources, &spools, remove_location, options.skips_unreadable)?;
@@ -77,10 +72,6 @@ impl Files {
             position: sent.position,
             skipped: sent.skipped,
         })
-    }
-
-    pub(crate) async fn check_history(&self) -> Result<(), Error> {
-        Ok(self.transfers.check_history().await?)
     }
 
     /// Sends earlier messages to a device that this one has just admitted.
