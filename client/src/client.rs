@@ -10,7 +10,6 @@
 
 mod hosting;
 mod joining;
-mod relay_key;
 mod relays;
 mod standing_in;
 mod unlocking;

@@ -20,11 +20,9 @@ mod front_end;
 mod notifications;
 mod pairing;
 mod port;
-mod protection;
 mod routes;
 mod transport;
 mod view;
-mod whole_text;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, Weak};

@@ -3,9 +3,7 @@
 //! Transfers resume and new files are downloaded only while the group is receiving. Otherwise, a
 //! transfer runs only if a command asks for it, so that sending a text never starts a download.
 
-mod changes;
 mod reading;
-mod saves;
 mod sending;
 pub(crate) mod spools;
 mod view;

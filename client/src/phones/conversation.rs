@@ -1,13 +1,14 @@
-//! Handles a phone's replies, reactions, edits, deletions and checks.
+//! Handles a phone's replies, reactions, edits, deletions and checks, and its requests for the
+//! parts of a text that was cut to fit a page.
 //!
 //! A request may be redelivered after a crash, so each handler first checks whether it already ran.
 
 use sealpost_engine::core::history::StoredMessage;
-use sealpost_engine::core::phone_feed::{self, Refusal, Verdict};
+use sealpost_engine::core::phone_feed::{self, Refusal, Standing, Verdict};
 use sealpost_engine::link::{LinkName, Links};
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::link::feed::{
-    ConversationAction, ConversationAnswer, ConversationRequest, is_written_on,
+    ConversationAction, ConversationAnswer, ConversationRequest, TextPart, is_written_on,
 };
 use sealpost_protocol::link::payload::PayloadId;
 use sealpost_protocol::name::DeviceName;
@@ -53,6 +54,35 @@ impl Phones {
             code: code.to_owned(),
         };
         asked.answer(id, declined.encode()).await
+    }
+
+    /// The part of a message's text that starts at byte `offset`; `None` if it can't be read now.
+    pub(super) async fn text_part(
+        &self,
+        group: &str,
+        standing: Standing,
+        position: u64,
+        offset: u64,
+    ) -> Option<TextPart> {
+        let gone = TextPart::new(group, position, 0, offset, None);
+        let engine = match standing {
+            Standing::Shared => self.groups.engine(group).ok()?,
+            Standing::Closed => return None,
+            Standing::NotShared | Standing::Gone => return Some(gone),
+        };
+        let row = match message_at(&engine, position).await {
+            Ok(row) => row,
+            Err(error) => return (error.code == ErrorCode::MessageUnknown).then_some(gone),
+        };
+        let annotations = self.annotate(group, std::slice::from_ref(&row)).await?;
+        let tag = annotations.details.first().map_or(0, |details| details.tag);
+        Some(TextPart::new(
+            group,
+            position,
+            tag,
+            offset,
+            row.content.text(),
+        ))
     }
 
     async fn check(

@@ -1,4 +1,4 @@
-//! Builds the UI's view of the paired phones.
+//! Builds the UI's view of the paired phones, and reports which have forward secrecy on their links.
 
 use std::collections::BTreeSet;
 
@@ -8,10 +8,12 @@ use sealpost_engine::link::{
 use sealpost_engine::net::authority;
 
 use super::pairing::{is_phone, pairing_view};
-use super::{Phones, State, sharing_view};
+use super::{Phones, State, phones_in, sharing_view};
 use crate::error::{Error, ErrorCode};
-use crate::profile::settings::PHONES;
-use crate::view::{PhoneSettingsView, PhoneState, PhoneTrouble, PhoneView, PhonesView};
+use crate::profile::settings::{PHONES, PhonesSettings};
+use crate::view::{
+    DeviceProtection, PhoneSettingsView, PhoneState, PhoneTrouble, PhoneView, PhonesView,
+};
 
 impl Phones {
     /// Builds what the window shows of the phones.
@@ -53,6 +55,29 @@ impl Phones {
             https_address: settings.https_address,
             notifications: self.notifications(),
         })
+    }
+
+    /// Returns the protection of the phones that [`Self::names_in`] lists, in the same order.
+    pub(crate) fn protection(&self, group: &str) -> Vec<DeviceProtection> {
+        let state = self.state();
+        let of_links = |links| protection_in(group, links, &state.settings);
+        state.links.as_ref().map(of_links).unwrap_or_default()
+    }
+
+    /// Like [`Self::protection`], but also works for a command, which loads no phones. It opens the
+    /// links only if a phone sees the group.
+    pub(crate) async fn load_protection(
+        &self,
+        group: &str,
+    ) -> Result<Vec<DeviceProtection>, Error> {
+        let (profile, _) = self.context.opened_data()?;
+        let settings = PHONES.get(&profile);
+        let is_shared = settings.phones.values().any(|one| one.sharing.shows(group));
+        if !is_shared || !Links::exist(profile.directory()) {
+            return Ok(Vec::new());
+        }
+        let links = self.store.open().await?;
+        Ok(protection_in(group, &links, &settings))
     }
 
     /// Where phones may find this computer; empty while that isn't known.
@@ -103,6 +128,12 @@ fn phone_view(
         address_gone: https_gone.cloned().or(address_gone),
         sharing: sharing_view(groups, &state.sharing(&info.name)),
     }
+}
+
+fn protection_in(group: &str, links: &Links, settings: &PhonesSettings) -> Vec<DeviceProtection> {
+    phones_in(group, links, settings)
+        .map(|info| DeviceProtection::of_phone(info.peer_name, links.protection(&info.name)))
+        .collect()
 }
 
 fn phone_state(state: &LinkState) -> (PhoneState, Option<u64>) {

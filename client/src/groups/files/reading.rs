@@ -1,4 +1,4 @@
-//! Listing a group's file messages, and reading a transfer's entries and bytes.
+//! Listing a group's file messages, and reading a transfer's entries, bytes and completed saves.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -10,8 +10,8 @@ use super::Files;
 use crate::error::Error;
 use crate::groups::membership::page_rows;
 use crate::view::{
-    EntryPage, FileDownload, FileEntry, FilePiece, PIECE_BYTES_MAX, ReadDownloads, ReadEntries,
-    ReadFile,
+    CheckSave, EntryPage, FileDownload, FileEntry, FilePiece, FileSave, PIECE_BYTES_MAX,
+    ReadDownloads, ReadEntries, ReadFile,
 };
 
 impl Files {
@@ -61,6 +61,28 @@ impl Files {
         Ok(FilePiece {
             bytes_base64: STANDARD.encode(bytes),
         })
+    }
+
+    pub(crate) async fn saves(&self, position: u64) -> Result<Vec<FileSave>, Error> {
+        let saves = self.transfers.finished_saves(position).await?;
+        let views = saves.iter().map(|save| FileSave {
+            id: save.id.clone(),
+            folder: save.destination.folder.display().to_string(),
+            name: save.destination.name.clone(),
+            paths: save
+                .paths()
+                .map(|path| path.display().to_string())
+                .collect(),
+        });
+        Ok(views.collect())
+    }
+
+    pub(crate) async fn check_save(&self, args: CheckSave) -> Result<bool, Error> {
+        let saves = self.transfers.finished_saves(args.position).await?;
+        let Some(save) = saves.into_iter().find(|save| save.id == args.id) else {
+            return Ok(false);
+        };
+        Ok(save.is_unchanged().await)
     }
 }
 

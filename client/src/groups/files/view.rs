@@ -5,8 +5,9 @@ use std::path::PathBuf;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use sealpost_engine::transfer::{State, Status, TransferError, Wait};
+use sealpost_engine::transfer::{Changes, State, Status, TransferError, Wait};
 use sealpost_protocol::transfer::{FileOffer, Thumbnail};
+use serde_json::json;
 
 use super::Files;
 use crate::error::{Error, ErrorCode};
@@ -14,8 +15,8 @@ use crate::media::photo;
 use crate::runtime::blocking;
 use crate::view::timeline::Content;
 use crate::view::{
-    DeliveryState, DeliveryView, FailureReason, FileItem, FilesView, MessageView, ThumbnailView,
-    TransferState, TransferView, TransferWait,
+    DeliveryState, DeliveryView, FailureReason, FileChange, FileChanges, FileItem, FilesView,
+    MessageView, ThumbnailView, TransferState, TransferView, TransferWait,
 };
 
 /// The end of the year 9999. Untrusted expiry times are capped here, for front ends' date types.
@@ -154,6 +155,21 @@ fn wait_view(wait: Wait) -> TransferWait {
         Wait::DiskFull => TransferWait::DiskFull,
         Wait::NotRegistered => TransferWait::NotRegistered,
         _ => TransferWait::Relay,
+    }
+}
+
+impl From<Changes> for FileChanges {
+    fn from(changes: Changes) -> Self {
+        let named = changes.named.into_iter().map(|change| FileChange {
+            kind: json!(change.kind).as_str().unwrap_or_default().to_owned(),
+            path: change.path,
+            new_name: change.new_name,
+        });
+        Self {
+            named: named.collect(),
+            more: changes.more,
+            is_truncated: changes.is_truncated,
+        }
     }
 }
 
