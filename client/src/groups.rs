@@ -62,7 +62,7 @@ use crate::view::{HistoryTransfer, StatusReason};
 
 pub(crate) use self::access::Grant;
 pub(crate) use self::conversation::message_at;
-pub(crate) use self::files::{absolute, count_file_messages};
+pub(crate) use self::files::{absolute, count_file_messages, into_folder};
 pub(crate) use self::hosting::OwnRelay;
 pub(crate) use self::pairing::DrawnCode;
 pub(crate) use self::relay_state::check_relay;

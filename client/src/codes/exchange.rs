@@ -6,12 +6,13 @@ use std::sync::Arc;
 use sealpost_engine::clock::{Clock, SystemClock};
 use sealpost_engine::core::hand_over::{Contents, Parcel, Stage};
 use sealpost_engine::link::LinkFailure;
+use sealpost_engine::transfer::Item;
 use sealpost_engine::transfer::by_code::{Exchange, Payload, Server};
-use sealpost_engine::transfer::{Destination, Item};
 use sealpost_protocol::wormhole::WormholeCode;
 use zeroize::Zeroizing;
 
 use crate::error::{Error, ErrorCode};
+use crate::groups::into_folder;
 use crate::view::CodeFiles;
 
 /// What this side of an exchange gives, or what it takes for a code.
@@ -151,14 +152,5 @@ impl CodeExchange {
     /// Removes partial files, and leaves the mailbox.
     pub async fn close(self) {
         self.exchange.close().await;
-    }
-}
-
-/// Accepted files keep their names, and replace nothing.
-pub(super) const fn into_folder(folder: PathBuf) -> Destination {
-    Destination {
-        folder,
-        name: None,
-        replace: false,
     }
 }

@@ -5,10 +5,10 @@ use std::path::PathBuf;
 use sealpost_engine::transfer::Item;
 use sealpost_engine::transfer::by_code::Payload;
 
-use super::exchange::{CodeRequest, into_folder};
+use super::exchange::CodeRequest;
 use super::{Codes, Which, is_offer_open};
 use crate::error::{Error, ErrorCode, destination_not_unicode};
-use crate::groups::absolute;
+use crate::groups::{absolute, into_folder};
 use crate::runtime::blocking;
 use crate::view::{ReceivedByCode, SendByCode, TakeCode};
 

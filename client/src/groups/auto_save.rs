@@ -17,14 +17,12 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use sealpost_engine::group::Engine;
-use sealpost_engine::transfer::{
-    Destination, Failure, State, Status, TransferError, Transfers, Wait,
-};
+use sealpost_engine::transfer::{Failure, State, Status, TransferError, Transfers, Wait};
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
 use self::room::{Room, is_being_saved};
-use super::files::{Files, absolute, file_rows_after};
+use super::files::{Files, absolute, file_rows_after, into_folder};
 use super::scope::Scope;
 use crate::error::{Error, ErrorCode, destination_not_unicode, folder_unusable};
 use crate::profile::settings::{AUTO_SAVE, AUTO_SAVE_DECLINED_GROUPS, AutoSave};
@@ -271,11 +269,7 @@ impl Pass<'_> {
     }
 
     async fn request(&mut self, position: u64, status: &Status) -> Result<(), TransferError> {
-        let destination = Destination {
-            folder: self.list.folder.clone(),
-            name: None,
-            replace: false,
-        };
+        let destination = into_folder(self.list.folder.clone());
         self.transfers
             .save_automatically(position, destination)
             .await?;

@@ -255,6 +255,15 @@ pub(crate) fn absolute(path: impl Into<PathBuf>) -> Result<PathBuf, Error> {
         .ok_or_else(|| Error::new(ErrorCode::InvalidRequest).with_reason("path"))
 }
 
+/// Returns a destination at which files keep their names, and replace nothing.
+pub(crate) const fn into_folder(folder: PathBuf) -> Destination {
+    Destination {
+        folder,
+        name: None,
+        replace: false,
+    }
+}
+
 fn while_open(files: &Weak<Files>) -> Option<Arc<Files>> {
     files
         .upgrade()

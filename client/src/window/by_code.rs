@@ -21,8 +21,7 @@ impl WindowSession {
 
     /// The offer stays open if the user closes the dialog.
     pub(super) async fn accept_where_chosen(&self) -> Result<SavedFile, Error> {
-        let chosen = self.on_desktop(|window| window.choose_save_folder());
-        let Some(folder) = chosen.await? else {
+        let Some(folder) = self.choose_save_folder().await? else {
             return Ok(SavedFile { saved: false });
         };
         self.client.codes.accept(folder)?;

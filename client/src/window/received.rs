@@ -12,8 +12,8 @@ use sealpost_protocol::transfer::{FileOffer, OfferItem, safe_item_name};
 use super::session::WindowSession;
 use super::view::{ChooseAutoSave, ImageView, MessagesIn, OpenedFile};
 use crate::error::{Error, ErrorCode, destination_not_unicode};
-use crate::media::passive_file;
-use crate::media::photo;
+use crate::groups::into_folder;
+use crate::media::{passive_file, photo};
 use crate::runtime::blocking;
 use crate::view::{MessageIn, SavedFile};
 
@@ -142,10 +142,7 @@ impl WindowSession {
     ///
     /// That of the first message that can't be saved. The others are saved all the same.
     pub(super) async fn save_all(&self, args: MessagesIn) -> Result<SavedFile, Error> {
-        let Some(folder) = self
-            .on_desktop(|window| window.choose_save_folder())
-            .await?
-        else {
+        let Some(folder) = self.choose_save_folder().await? else {
             return Ok(SavedFile { saved: false });
         };
         let mut outcome = Ok(());
@@ -159,10 +156,7 @@ impl WindowSession {
 
     /// Asks for the folder in which a group's files are saved automatically.
     pub(super) async fn choose_auto_save_folder(&self, args: ChooseAutoSave) -> Result<(), Error> {
-        match self
-            .on_desktop(|window| window.choose_save_folder())
-            .await?
-        {
+        match self.choose_save_folder().await? {
             Some(folder) => {
                 let group = self.client.groups.get(&args.group)?;
                 group.auto_save.set(Some(folder), args.from).await
@@ -215,6 +209,11 @@ impl WindowSession {
         .await?
     }
 
+    /// Asks the user for a folder to save files in. Returns `None` if the dialog is closed.
+    pub(super) async fn choose_save_folder(&self) -> Result<Option<PathBuf>, Error> {
+        self.on_desktop(|window| window.choose_save_folder()).await
+    }
+
     async fn save_to(&self, args: &MessageIn, destination: Destination) -> Result<(), Error> {
         let group = self.client.groups.get(&args.group)?;
         group.files.save_to(args.position, destination).await
@@ -238,14 +237,6 @@ pub(super) fn image_bytes(offer: &FileOffer) -> Result<u64, ErrorCode> {
     let bytes = single_file(offer).map(|_| offer.access.content_bytes());
     let bytes = bytes.filter(|bytes| *bytes <= photo::IMAGE_BYTES_MAX);
     bytes.ok_or(ErrorCode::ImageNotViewable)
-}
-
-fn into_folder(folder: PathBuf) -> Destination {
-    Destination {
-        folder,
-        name: None,
-        replace: false,
-    }
 }
 
 /// The dialog has already asked whether to replace a file. `None` for a name that isn't Unicode.
