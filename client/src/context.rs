@@ -10,13 +10,15 @@ use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use sealpost_engine::keys::KeyStore;
 use sealpost_engine::profile::Profile;
 use sealpost_engine::transfer::Spool;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use tokio::sync::watch;
 
 use crate::error::{Error, ErrorCode, write_error};
-use crate::profile::settings::{PREFERENCES, Preferences};
+use crate::profile::settings::{Key, PREFERENCES, Preferences};
 use crate::profile::setup::{Mode, Setup};
 use crate::runtime::{blocking, lock};
-use crate::texts::Language;
+use crate::texts::{Catalogue, Language};
 use crate::view::event::{Event, Listener};
 use crate::view::{AppView, KeychainTrouble, LanguageChoice};
 
@@ -130,6 +132,20 @@ impl Context {
 
     pub(crate) fn preferences(&self) -> Preferences {
         self.access().preferences
+    }
+
+    /// Returns a stored setting, or its default while no profile is open.
+    pub(crate) fn setting<T>(&self, key: Key<T>) -> T
+    where
+        T: Default + PartialEq + Serialize + DeserializeOwned,
+    {
+        let stored = self.profile().map(|profile| key.get(&profile));
+        stored.unwrap_or_default()
+    }
+
+    /// Returns the texts in the language that is in use.
+    pub(crate) fn catalogue(&self) -> &'static Catalogue {
+        self.setup.catalogue.get()
     }
 
     /// Stores preferences in the profile, then applies them.

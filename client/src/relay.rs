@@ -151,10 +151,7 @@ impl EmbeddedRelay {
     /// Whether the relay runs, or starts with the app. A restart on other ports doesn't change
     /// this.
     pub(crate) fn is_switched_on(&self) -> bool {
-        let settings = self
-            .context
-            .profile()
-            .and_then(|profile| RELAY.get(&profile));
+        let settings = self.context.setting(RELAY);
         settings.is_some_and(|settings| settings.on)
             && (self.context.preferences().start_relay_with_app || self.public_key().is_some())
     }
@@ -168,14 +165,11 @@ impl EmbeddedRelay {
 
     /// The groups whose home is this relay, whether or not it runs.
     pub(crate) fn users(&self, groups: &Groups) -> BTreeSet<String> {
-        let listed = self
-            .context
-            .profile()
-            .map(|profile| GROUPS_ON_RELAY_HERE.get(&profile));
+        let listed = self.context.setting(GROUPS_ON_RELAY_HERE);
         let key = self.public_key().or_else(|| groups.access.own_relay_key());
         let mut engines = groups.engines();
         engines.retain(|(id, engine)| {
-            listed.as_ref().is_some_and(|listed| listed.contains(id))
+            listed.contains(id)
                 || engine
                     .relay()
                     .is_some_and(|at| Some(*at.public_key()) == key)
@@ -184,10 +178,9 @@ impl EmbeddedRelay {
     }
 
     pub(crate) fn view(&self) -> RelayView {
-        let profile = self.context.profile();
-        let settings = profile.as_deref().and_then(|profile| RELAY.get(profile));
+        let settings = self.context.setting(RELAY);
         let is_private = self.is_private();
-        let is_outside_on = profile.is_some_and(|profile| RELAY_OUTSIDE.get(&profile).on);
+        let is_outside_on = self.context.setting(RELAY_OUTSIDE).on;
         let (addresses, interfaces) = (self.addresses(), self.interfaces());
         let interface = self.chosen_interface();
         let State {

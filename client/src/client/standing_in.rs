@@ -158,7 +158,7 @@ impl Client {
     }
 
     fn stand_in_choice(&self, group: &str) -> Option<bool> {
-        STAND_IN_GROUPS.get(&*self.context.profile()?).remove(group)
+        self.context.setting(STAND_IN_GROUPS).remove(group)
     }
 
     fn hosts_home(&self, group: &str) -> bool {

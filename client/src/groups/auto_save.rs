@@ -196,9 +196,7 @@ impl AutoSaver {
     }
 
     fn list(&self) -> Option<AutoSave> {
-        AUTO_SAVE
-            .get(&*self.scope.context.profile()?)
-            .remove(&self.scope.id)
+        self.scope.context.setting(AUTO_SAVE).remove(&self.scope.id)
     }
 
     async fn store_list(&self, list: Option<AutoSave>) -> Result<(), Error> {

@@ -236,12 +236,7 @@ impl Groups {
         let taken: Vec<String> = engines
             .filter_map(|(_, engine)| engine.group_name())
             .collect();
-        let first = self
-            .context
-            .setup
-            .catalogue
-            .get()
-            .text("group-default-name");
+        let first = self.context.catalogue().text("group-default-name");
         let numbered =
             (2..=taken.len().saturating_add(1)).map(|number| format!("{first} {number}"));
         let mut names = std::iter::once(first.clone()).chain(numbered);

@@ -79,10 +79,8 @@ impl GroupPreferences {
     }
 
     fn clipboard_digests(&self) -> BTreeSet<String> {
-        let profile = self.scope.context.profile();
-        let chosen =
-            profile.and_then(|profile| CLIPBOARD_SENDERS.get(&profile).remove(&self.scope.id));
-        chosen.unwrap_or_default()
+        let mut chosen = self.scope.context.setting(CLIPBOARD_SENDERS);
+        chosen.remove(&self.scope.id).unwrap_or_default()
     }
 
     /// Returns the group's current devices whose new messages are copied to the clipboard.

@@ -44,8 +44,7 @@ impl Scope {
 
     /// Returns whether the per-group setting `key` is enabled for the group.
     pub(super) fn is_on(&self, key: Key<BTreeSet<String>>) -> bool {
-        let profile = self.context.profile();
-        profile.is_some_and(|profile| key.get(&profile).contains(&self.id))
+        self.context.setting(key).contains(&self.id)
     }
 
     /// Enables or disables a per-group setting. `key` stores the set of groups that have it on.

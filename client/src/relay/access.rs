@@ -79,7 +79,7 @@ impl EmbeddedRelay {
             RELAY_OUTSIDE.update(&profile, |settings| settings.on = false)?;
             self.stop_mapping().await;
         }
-        let catalogue = self.context.setup.catalogue.get();
+        let catalogue = self.context.catalogue();
         let name = catalogue.text("relay-kept-devices");
         self.operate(move |operator, profile, now_ms| {
             if args.keep_devices {

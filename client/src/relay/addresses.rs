@@ -71,7 +71,7 @@ impl EmbeddedRelay {
 
     /// The interface that the user chose, unless it is down.
     pub(super) fn chosen_interface(&self) -> Option<String> {
-        let chosen = RELAY_INTERFACE.get(&*self.context.profile()?)?;
+        let chosen = self.context.setting(RELAY_INTERFACE)?;
         let is_up = self
             .state()
             .addresses
@@ -148,7 +148,7 @@ impl EmbeddedRelay {
 
     /// The addresses of the relay, whose key is `key`, or `None` if it has never run.
     pub(crate) fn own_relay(&self, key: NoisePublic) -> Option<OwnRelay> {
-        let ports = RELAY.get(&*self.context.profile()?)?;
+        let ports = self.context.setting(RELAY)?;
         let host = self.loopback().to_string();
         Some(OwnRelay {
             local: RelayAddress::new(key, &host, ports.receive_port, ports.push_port).ok()?,

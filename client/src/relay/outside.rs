@@ -86,7 +86,7 @@ impl EmbeddedRelay {
 
     /// The address that members are told. It stays while the relay or the router restarts.
     pub(crate) fn public_address(&self, key: NoisePublic) -> Option<RelayAddress> {
-        let OutsideSettings { on, last } = RELAY_OUTSIDE.get(&*self.context.profile()?);
+        let OutsideSettings { on, last } = self.context.setting(RELAY_OUTSIDE);
         last.filter(|_| on)?.of_relay(key)
     }
 

@@ -149,14 +149,8 @@ impl WindowSession {
             Some(group) => self.lead_to(Place::SendFile, Some(group)),
             None => {
                 self.state().handed.clear();
-                self.announce(
-                    None,
-                    self.context
-                        .setup
-                        .catalogue
-                        .get()
-                        .text("notification-no-group"),
-                );
+                let text = self.context.catalogue().text("notification-no-group");
+                self.announce(None, text);
             }
         }
     }
@@ -194,7 +188,7 @@ impl WindowSession {
     /// `clipboard-empty`, or as [`Self::attach`].
     pub(super) async fn take_clipboard(&self) -> Result<Attached, Error> {
         self.context.opened()?;
-        let catalogue = self.context.setup.catalogue.get();
+        let catalogue = self.context.catalogue();
         let content = self.on_desktop(|window| read_clipboard(window, catalogue));
         match content.await?.ok_or(ErrorCode::ClipboardEmpty)? {
             Clipboard::Attachable(sources) => self.attach(sources).await,
@@ -203,7 +197,7 @@ impl WindowSession {
     }
 
     pub(super) async fn take_text(&self, text: String) -> Result<Attached, Error> {
-        let source = Source::text(text, self.context.setup.catalogue.get());
+        let source = Source::text(text, self.context.catalogue());
         self.attach(vec![source]).await
     }
 

@@ -42,7 +42,7 @@ impl WindowSession {
     /// Announces the transfers that ended while the user was elsewhere. It names no file.
     pub(super) fn announce_code_outcomes(&self, view: &AppView) {
         let is_wanted = !self.state().is_focused && view.settings.muted_until_ms.is_none();
-        let catalogue = self.context.setup.catalogue.get();
+        let catalogue = self.context.catalogue();
         for (which, success) in [
             (Which::TextGiven, "notification-code-delivered"),
             (Which::TextTaken, "notification-code-saved"),

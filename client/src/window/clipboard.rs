@@ -49,9 +49,7 @@ impl WindowSession {
             Ok(()) => self.announce(
                 Some(group),
                 self.context
-                    .setup
-                    .catalogue
-                    .get()
+                    .catalogue()
                     .text("notification-clipboard-queued"),
             ),
             Err(error) => self.announce_error(None, &error),
@@ -92,11 +90,10 @@ impl WindowSession {
     }
 
     pub(super) fn clipboard_settings_now(&self) -> ClipboardSettings {
-        let settings = self.context.profile().map(|profile| ClipboardSettings {
-            group: CLIPBOARD_GROUP.get(&profile),
-            shortcut: CLIPBOARD_SHORTCUT.get(&profile),
-        });
-        settings.unwrap_or_default()
+        ClipboardSettings {
+            group: self.context.setting(CLIPBOARD_GROUP),
+            shortcut: self.context.setting(CLIPBOARD_SHORTCUT),
+        }
     }
 
     /// A shortcut that the system refuses isn't stored.

@@ -71,7 +71,7 @@ impl WindowSession {
         let png = blocking(move || qr_code::png(&link))
             .await?
             .ok_or(ErrorCode::Internal)?;
-        let name = self.context.setup.catalogue.get().text("file-code");
+        let name = self.context.catalogue().text("file-code");
         self.save_file(self.proposal(&name, "file-picture", "png"), png)
             .await
     }
@@ -111,7 +111,7 @@ impl WindowSession {
     fn proposal(&self, name: &str, kind: &'static str, extension: &'static str) -> FileProposal {
         FileProposal {
             name: name.to_owned(),
-            kind: self.context.setup.catalogue.get().text(kind),
+            kind: self.context.catalogue().text(kind),
             extension,
         }
     }

@@ -105,7 +105,7 @@ impl WindowSession {
 
     /// Announces what happened and what to do, in the window's sentences.
     pub(super) fn announce_error(&self, group: Option<&str>, error: &Error) {
-        self.announce(group, self.context.setup.catalogue.get().error_line(error));
+        self.announce(group, self.context.catalogue().error_line(error));
     }
 
     /// Announces, once each time, that a group's folder for automatic saving can't be used.
@@ -124,7 +124,7 @@ impl WindowSession {
 
     /// Announces that a message from `sender` is on the clipboard.
     pub(super) fn announce_copied(&self, group: &str, sender: &str) {
-        let (catalogue, mut arguments) = (self.context.setup.catalogue.get(), FluentArgs::new());
+        let (catalogue, mut arguments) = (self.context.catalogue(), FluentArgs::new());
         arguments.set("author", name::clean(sender).unwrap_or_default());
         let body = match self.names_in_notifications() {
             true => catalogue.text_with("notification-copied-from", &arguments),
@@ -261,7 +261,7 @@ impl WindowSession {
             return;
         }
         let privacy = self.context.preferences().notifications;
-        let catalogue = self.context.setup.catalogue.get();
+        let catalogue = self.context.catalogue();
         for change in changes {
             match change {
                 Change::Withdraw(subject) => self.window.withdraw(&subject),

@@ -132,7 +132,7 @@ impl Recipient<'_> {
     fn catalogue(&self) -> &'static Catalogue {
         match &self.targets.push {
             Some(push) => CurrentCatalogue::new(Language::for_tag(&push.language)).get(),
-            None => self.phones.context.setup.catalogue.get(),
+            None => self.phones.context.catalogue(),
         }
     }
 }
