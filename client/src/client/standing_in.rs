@@ -62,17 +62,9 @@ impl Client {
         if self.relay.public_key().is_some() {
             self.groups.access.owner_grant(&unlocked).await;
         }
-        let secret = self
-            .groups
-            .access
-            .own_relay_secret()
-            .ok_or(ErrorCode::KeychainUnusable)?;
-        let relay = self
-            .groups
-            .access
-            .own_relay_key()
-            .and_then(|key| self.relay.own_relay(key));
-        let relay = relay.ok_or(ErrorCode::RelayNeeded)?;
+        let keys = self.groups.access.own_relay_keys();
+        let (key, secret) = keys.ok_or(ErrorCode::KeychainUnusable)?;
+        let relay = self.relay.own_relay(key).ok_or(ErrorCode::RelayNeeded)?;
         self.groups.set_hosting(group, Some((&secret, relay))).await
     }
 
@@ -90,11 +82,7 @@ impl Client {
     /// The offer for a group that depends on another member's app. A profile is asked only once.
     pub(crate) fn group_stand_in_offer(&self, group: &str) -> Option<StandInOffer> {
         let (engine, profile) = (self.groups.engine(group).ok()?, self.context.profile()?);
-        let host = self
-            .groups
-            .get(group)
-            .ok()
-            .and_then(|group| group.devices.relay_owner())?;
+        let host = self.groups.relay_owner(group)?;
         let is_due = !STAND_IN_ASKED.get(&profile)
             && engine.status() == Status::Member
             && engine.pairing().join.is_none()

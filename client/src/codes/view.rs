@@ -64,12 +64,7 @@ impl Codes {
             .into_iter()
             .filter_map(|(id, engine)| {
                 let relay = engine.relay().filter(|_| !is_home_dropped(&engine))?;
-                let (kind, name) = match self
-                    .groups
-                    .get(&id)
-                    .ok()
-                    .and_then(|group| group.devices.relay_owner())
-                {
+                let (kind, name) = match self.groups.relay_owner(&id) {
                     Some(owner) => (CodeRelayKind::Member, owner),
                     None => (
                         CodeRelayKind::Group,

@@ -113,9 +113,10 @@ impl RelayAccess {
         lock(&self.owner).as_ref().map(|((key, _), _)| *key)
     }
 
-    /// Returns the embedded relay's secret key from the same cache.
-    pub(crate) fn own_relay_secret(&self) -> Option<Arc<NoiseSecret>> {
-        lock(&self.owner).clone().map(|(_, secret)| secret)
+    /// Returns the embedded relay's public and secret key from the same cache.
+    pub(crate) fn own_relay_keys(&self) -> Option<(NoisePublic, Arc<NoiseSecret>)> {
+        let ((key, _), secret) = lock(&self.owner).clone()?;
+        Some((key, secret))
     }
 }
 

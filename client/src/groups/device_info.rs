@@ -116,13 +116,12 @@ impl Devices {
     }
 
     /// The name of the other member whose app runs the group's relay, if one does.
-    pub(crate) fn relay_owner(&self) -> Option<String> {
+    pub(super) fn relay_owner(&self) -> Option<String> {
         let engine = &self.scope.engine;
-        let home = engine.relay()?;
-        let key = *home.public_key();
+        let key = *engine.relay()?.public_key();
         // A member that stands in names its relay only in the list, and an old one only in its
         // info.
-        let hosted = listed(engine, &home).filter(|relay| relay.kind == RelayKind::Hosted);
+        let hosted = listed(engine, key).filter(|relay| relay.kind == RelayKind::Hosted);
         let host = hosted.and_then(|relay| relay.member);
         let hosts = |info: &DeviceInfo| info.hosted_relay == Some(key);
         let owner = engine.members().into_iter().find(|one| match &host {

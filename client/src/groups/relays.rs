@@ -10,6 +10,7 @@ use sealpost_engine::core::status::{ConnectFailure, Connection};
 use sealpost_engine::group::Engine;
 use sealpost_engine::{net, probe_relay};
 use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::key::NoisePublic;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 
@@ -54,7 +55,7 @@ impl Groups {
             return Err(error);
         }
         // The group is already registered on a private server that it uses.
-        let is_new = !listed(&engine, &address).is_some_and(|relay| is_active(&relay));
+        let is_new = !listed(&engine, key).is_some_and(|relay| is_active(&relay));
         let grant = self
             .access
             .check_token(&address, args.access_token.as_deref(), is_new);
@@ -64,7 +65,7 @@ impl Groups {
         if args.prefer {
             engine.prefer_server(key).await?;
         }
-        let added = listed(&engine, &address).ok_or(RelayListError::Unknown)?;
+        let added = listed(&engine, key).ok_or(RelayListError::Unknown)?;
         Ok(relay_view(&added))
     }
 
@@ -131,6 +132,11 @@ impl Groups {
             .collect())
     }
 
+    /// The name of the other member whose app runs an open group's relay, if one does.
+    pub(crate) fn relay_owner(&self, group: &str) -> Option<String> {
+        self.get(group).ok()?.devices.relay_owner()
+    }
+
     pub(crate) async fn removal_preview(
         &self,
         args: &MemberIn,
@@ -174,12 +180,7 @@ pub(crate) fn is_home_dropped(engine: &Engine) -> bool {
 
 /// The view of a relay after a command has changed it.
 pub(crate) fn current_view(engine: &Engine, before: GroupRelay) -> GroupRelayView {
-    let current = engine
-        .relays()
-        .relays
-        .into_iter()
-        .find(|one| one.key == before.key);
-    relay_view(&current.unwrap_or(before))
+    relay_view(&listed(engine, before.key).unwrap_or(before))
 }
 
 /// The preferred server, or else the configured relay while it is active, or else the best one that
@@ -224,8 +225,8 @@ async fn probe(address: &RelayAddress) -> Connection {
     timeout(limit, probe_relay(address)).await.unwrap_or(silent)
 }
 
-/// The group's entry for the relay at `address`.
-pub(super) fn listed(engine: &Engine, address: &RelayAddress) -> Option<GroupRelay> {
+/// The group's entry for the relay whose key is `key`.
+pub(super) fn listed(engine: &Engine, key: NoisePublic) -> Option<GroupRelay> {
     let mut relays = engine.relays().relays.into_iter();
-    relays.find(|relay| relay.key == *address.public_key())
+    relays.find(|relay| relay.key == key)
 }

@@ -79,13 +79,7 @@ impl Phones {
         let hosted = self.relay.users(&self.groups);
         let mut hosts = BTreeMap::<String, BTreeSet<String>>::new();
         for (id, engine) in self.groups.engines() {
-            let is_in_app = hosted.contains(&id)
-                || self
-                    .groups
-                    .get(&id)
-                    .ok()
-                    .and_then(|group| group.devices.relay_owner())
-                    .is_some();
+            let is_in_app = hosted.contains(&id) || self.groups.relay_owner(&id).is_some();
             // Only the user chooses home. Any member could list a server, and deliver the page.
             let home = engine.relay_places().filter(|_| !is_home_dropped(&engine));
             let relay = home.map(|places| places.given);
