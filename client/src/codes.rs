@@ -87,8 +87,7 @@ struct HandedOver {
     window: Option<OfWindow>,
     exchange: Exchange,
     status: watch::Receiver<Status>,
-    told: Server,
-    is_here: bool,
+    place: Place,
     expires_at_ms: u64,
     /// Why the app itself ended it.
     failure: Option<Error>,
@@ -216,21 +215,16 @@ impl Codes {
         until_ms: u64,
         request: CodeRequest,
     ) -> WaitedFor {
-        let Place {
-            server,
-            told,
-            is_here,
-        } = place;
         let life_ms = until_ms.saturating_sub(self.context.now_ms());
-        let exchange = request.begin(server, life_ms, Arc::clone(&self.context.setup.clock));
+        let clock = Arc::clone(&self.context.setup.clock);
+        let exchange = request.begin(place.server.clone(), life_ms, clock);
         let status = exchange.watch();
         let hold = watch::Sender::new(());
         let one = HandedOver {
             window,
             exchange,
             status,
-            told,
-            is_here,
+            place,
             expires_at_ms: until_ms,
             failure: None,
             is_outcome_taken: false,
@@ -323,7 +317,7 @@ impl Codes {
     pub(crate) fn end_codes_here(&self) {
         let mut is_news = false;
         for one in self.state().codes.values_mut() {
-            if one.is_here && one.goes_on() && !one.is_transferring() {
+            if one.place.is_here && one.goes_on() && !one.is_transferring() {
                 one.failure = Some(ErrorCode::CodeDoorClosed.into());
                 one.exchange.cancel();
                 is_news = true;

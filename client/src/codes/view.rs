@@ -41,7 +41,7 @@ impl Codes {
         let link = given.and_then(|one| {
             let standing = one.exchange.status().standing;
             let code = standing.code.filter(|_| standing.stage == Stage::Waiting)?;
-            Some(link::write(code, &one.told))
+            Some(link::write(code, &one.place.told))
         });
         CodeDetails {
             qr_svg: link.as_deref().and_then(qr_code::draw),
@@ -141,7 +141,8 @@ fn code_view(which: Which, one: &HandedOver) -> CodeView {
     };
     let failure = match standing.stage {
         Stage::Over(_) if standing.relay_failure().is_none() => Error::of_exchange(&status),
-        _ => (standing.trouble).map(|trouble| Error::from(trouble).at_web_port(one.told.mailbox())),
+        _ => (standing.trouble)
+            .map(|trouble| Error::from(trouble).at_web_port(one.place.told.mailbox())),
     };
     // A code that is spent is of no use to anybody.
     let is_good = !matches!(step, CodeStep::Over | CodeStep::Done);
@@ -151,8 +152,8 @@ fn code_view(which: Which, one: &HandedOver) -> CodeView {
         gives: matches!(which, Which::Given | Which::TextGiven),
         step,
         code: code.map(|code| code.to_text().to_string()),
-        relay: one.told.to_spoken(),
-        server: one.told.mailbox().to_server(),
+        relay: one.place.told.to_spoken(),
+        server: one.place.told.mailbox().to_server(),
         since_ms: standing.since_ms,
         expires_at_ms: one.expires_at_ms,
         failure: one.failure.clone().or(failure),
