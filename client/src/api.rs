@@ -13,7 +13,7 @@ use serde_json::Value;
 use self::json::{decode, encode};
 use self::session::Session;
 use crate::codes::Which;
-use crate::error::{Error, ErrorCode};
+use crate::error::{Error, invalid};
 use crate::view::*;
 
 /// Declares commands: their methods on a type, the list of their names, and `dispatch`. A function
@@ -48,7 +48,7 @@ macro_rules! methods {
                         $(let result = Box::pin($json(&source, result)).await?;)?
                         $crate::api::json::encode(result)
                     })*)*
-                    _ => Err(Error::new($crate::error::ErrorCode::InvalidRequest).with_reason("method")),
+                    _ => Err($crate::error::invalid("method")),
                 }
             }
         }
@@ -89,7 +89,7 @@ macro_rules! api {
                     let [echo, ..] = [$(encode(decode::<$args>(params)?)?,)? Value::Null];
                     Ok(echo)
                 })*)*)*
-                _ => Err(Error::new(ErrorCode::InvalidRequest).with_reason("method")),
+                _ => Err(invalid("method")),
             }
         }
 

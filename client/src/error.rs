@@ -386,6 +386,11 @@ pub(crate) fn connection_error(
     }
 }
 
+/// Returns `invalid-request` with a reason that names the faulty part of the request.
+pub(crate) fn invalid(reason: &str) -> Error {
+    Error::new(ErrorCode::InvalidRequest).with_reason(reason)
+}
+
 impl From<ErrorCode> for Error {
     fn from(code: ErrorCode) -> Self {
         Self::new(code)

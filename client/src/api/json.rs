@@ -22,7 +22,7 @@ use serde_json::{Value, json};
 use ts_rs::{Config, ExportError, TS};
 
 use crate::api::session::Session;
-use crate::error::{Error, ErrorCode};
+use crate::error::{Error, ErrorCode, invalid};
 use crate::media::passive_file;
 use crate::view::timeline::Content;
 use crate::view::{
@@ -360,9 +360,5 @@ pub(crate) fn decode<T: DeserializeOwned>(value: Value) -> Result<T, Error> {
         Value::Null => T::deserialize(value).or_else(|_| T::deserialize(json!({}))),
         value => T::deserialize(value),
     };
-    decoded.map_err(|error| {
-        Error::new(ErrorCode::InvalidRequest)
-            .with_word("system", error)
-            .with_reason("params")
-    })
+    decoded.map_err(|error| invalid("params").with_word("system", error))
 }

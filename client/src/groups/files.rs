@@ -23,7 +23,7 @@ use self::view::transfer_view;
 use super::Groups;
 use super::conversation::message_at;
 use super::scope::Scope;
-use crate::error::{Error, ErrorCode, destination_not_unicode, no_relay};
+use crate::error::{Error, destination_not_unicode, invalid, no_relay};
 use crate::profile::settings::FETCH_ALL_GROUPS;
 use crate::view::event::Event;
 use crate::view::{FileSpace, SaveFile, TransferChanged, TransferView};
@@ -252,7 +252,7 @@ impl Groups {
 pub(crate) fn absolute(path: impl Into<PathBuf>) -> Result<PathBuf, Error> {
     Some(path.into())
         .filter(|path| path.is_absolute())
-        .ok_or_else(|| Error::new(ErrorCode::InvalidRequest).with_reason("path"))
+        .ok_or_else(|| invalid("path"))
 }
 
 /// Returns a destination at which files keep their names, and replace nothing.

@@ -12,7 +12,7 @@ use tokio::io::{AsyncRead, AsyncReadExt as _};
 use super::Connection;
 use crate::api::json::{decode, encode};
 use crate::api::session::Session;
-use crate::error::{Error, ErrorCode};
+use crate::error::{Error, ErrorCode, invalid};
 use crate::runtime::blocking;
 use crate::view::{BackupPiece, PIECE_BYTES_MAX, ReadFile, RestoredBackup, SpoolPiece};
 
@@ -180,6 +180,5 @@ impl Connection {
 }
 
 pub(super) fn invalid_size() -> Error {
-    let error = Error::new(ErrorCode::InvalidRequest).with_reason("size");
-    error.with_number("max", PIECE_BYTES_MAX)
+    invalid("size").with_number("max", PIECE_BYTES_MAX)
 }

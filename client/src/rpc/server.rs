@@ -33,7 +33,7 @@ use crate::api::json::{Source, decode};
 use crate::api::session::Session;
 use crate::client::Client;
 use crate::context::Stage;
-use crate::error::{Error, ErrorCode};
+use crate::error::{Error, ErrorCode, invalid};
 use crate::profile::keys;
 use crate::profile::setup::Mode;
 use crate::runtime::blocking;
@@ -444,10 +444,6 @@ pub(super) fn parse_request(line: &[u8]) -> Result<(Option<Value>, String, Value
         [id, Some(Value::String(method)), params] => Ok((id, method, params.unwrap_or_default())),
         [id, ..] => Err(response(id.unwrap_or_default(), Err(invalid("request")))),
     }
-}
-
-fn invalid(reason: &str) -> Error {
-    Error::new(ErrorCode::InvalidRequest).with_reason(reason)
 }
 
 pub(super) fn response(id: Value, outcome: Result<Value, Error>) -> Value {

@@ -6,7 +6,7 @@ use ts_rs::TS;
 use zeroize::{Zeroize, ZeroizeOnDrop};
 
 use super::KeyStoreChoice;
-use crate::error::{Error, ErrorCode};
+use crate::error::{Error, invalid};
 
 /// The arguments of `start_group`.
 #[derive(Clone, Serialize, Deserialize, TS)]
@@ -506,7 +506,7 @@ pub struct ProfileView {
 pub(crate) fn read_client_id(text: &str) -> Result<[u8; 16], Error> {
     let mut id = [0; 16];
     let decoded = hex::decode_to_slice(text, &mut id);
-    decoded.map_err(|_| Error::new(ErrorCode::InvalidRequest).with_reason("id"))?;
+    decoded.map_err(|_| invalid("id"))?;
     Ok(id)
 }
 

@@ -9,7 +9,7 @@ use sealpost_protocol::key::MemberId;
 
 use super::spools::Spools;
 use super::{Files, absolute, transfer_view};
-use crate::error::{Error, ErrorCode, spool_lost};
+use crate::error::{Error, ErrorCode, invalid, spool_lost};
 use crate::media::photo::{self, Locations};
 use crate::runtime::blocking;
 use crate::view::{
@@ -120,9 +120,7 @@ fn read_sources(
             }))
         }
         // Location data can't be removed from a spool, so fail rather than silently leak it.
-        FileSource::Spooled { .. } if remove_location => {
-            Err(Error::new(ErrorCode::InvalidRequest).with_reason("removeLocation"))
-        }
+        FileSource::Spooled { .. } if remove_location => Err(invalid("removeLocation")),
         FileSource::Spooled { spool, name } => {
             let spool = spools.take(&spool)?;
             Ok(spool.map(|spool| Item::Spooled { name, spool }))

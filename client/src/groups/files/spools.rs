@@ -13,7 +13,7 @@ use sealpost_protocol::limit::TRANSFER_BYTES_MAX;
 use zeroize::Zeroizing;
 
 use crate::context::Context;
-use crate::error::{Error, ErrorCode, spool_lost, write_error};
+use crate::error::{Error, invalid, spool_lost, write_error};
 use crate::runtime::lock;
 use crate::view::{PIECE_BYTES_MAX, SpoolPiece, read_client_id};
 
@@ -71,10 +71,6 @@ impl Spools {
         let filling = lock(&self.0).remove(&read_client_id(id)?);
         Ok(filling.map(|filling| filling.spool))
     }
-}
-
-fn invalid(reason: &str) -> Error {
-    Error::new(ErrorCode::InvalidRequest).with_reason(reason)
 }
 
 impl Filling {

@@ -8,7 +8,7 @@ use url::Url;
 
 use super::notifier::Notifier;
 use super::targets::Channel;
-use crate::error::{Error, ErrorCode};
+use crate::error::{Error, ErrorCode, invalid};
 use crate::phones::Phones;
 use crate::view::{OfPhone, PhoneNotifications, SetPhoneNtfy, SetPushHosts};
 
@@ -45,8 +45,7 @@ impl Phones {
             .map(str::trim)
             .filter(|url| !url.is_empty());
         let topic = url.map(NtfyTopic::parse).transpose();
-        let topic =
-            topic.map_err(|_| Error::new(ErrorCode::InvalidRequest).with_reason("ntfyTopic"))?;
+        let topic = topic.map_err(|_| invalid("ntfyTopic"))?;
         let url = topic.map(|topic| topic.to_text());
         let notifier = self.find_notifier(&args.phone).await?;
         Ok(notifier.change(|targets| targets.ntfy = url).await?)
@@ -82,11 +81,9 @@ impl Phones {
 }
 
 fn normalized_hosts(entries: &[String]) -> Result<Vec<String>, Error> {
-    let hosts = PushHosts::parse(entries).map_err(|invalid| {
-        let entry = entries.get(invalid.index).map_or("", String::as_str);
-        Error::new(ErrorCode::InvalidRequest)
-            .with_reason("pushHost")
-            .with_word("entry", entry)
+    let hosts = PushHosts::parse(entries).map_err(|error| {
+        let entry = entries.get(error.index).map_or("", String::as_str);
+        invalid("pushHost").with_word("entry", entry)
     })?;
     Ok(hosts.entries())
 }
