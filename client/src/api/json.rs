@@ -27,7 +27,7 @@ use crate::media::passive_file;
 use crate::view::timeline::Content;
 use crate::view::{
     AppView, AutoSaveView, ClipboardSender, CodeDetails, DeviceProtection, FileDownload,
-    GroupRelaysView, GroupView, MessagePage, MessageView, Provenance, Quote, ReadDownloads,
+    GroupRelaysView, GroupView, MessagePage, MessageView, Provenance, ReadDownloads,
     ReadProvenance, SearchHit, SearchPage, StandInOffer,
 };
 
@@ -228,10 +228,8 @@ pub(crate) async fn messages(
     source: &Source<'_>,
     views: Vec<MessageView>,
 ) -> Result<Vec<MessageJson>, Error> {
-    let args = ReadProvenance::new(
-        source.group.clone(),
-        views.iter().filter_map(quoted).collect(),
-    );
+    let quoted = views.iter().filter_map(MessageView::quoted_position);
+    let args = ReadProvenance::new(source.group.clone(), quoted.collect());
     let offers = ReadDownloads::new(source.group.clone(), &views);
     let group = source.session.client.groups.get(&source.group)?;
     let mut messages = mark_quotes(views, &group.conversation.provenance(args).await?);
@@ -248,12 +246,9 @@ pub(crate) async fn exported_messages(
     source: &Source<'_>,
     views: Vec<MessageView>,
 ) -> Result<Vec<MessageJson>, Error> {
-    let positions = views.iter().filter_map(quoted).collect();
-    let found = source
-        .session
-        .opened_export()?
-        .provenance(positions)
-        .await?;
+    let quoted = views.iter().filter_map(MessageView::quoted_position);
+    let export = source.session.opened_export()?;
+    let found = export.provenance(quoted.collect()).await?;
     Ok(mark_quotes(views, &found))
 }
 
@@ -324,16 +319,11 @@ fn is_openable(view: &MessageView) -> bool {
     only.is_some_and(|item| !item.is_folder && passive_file::has_passive_name(&item.name))
 }
 
-fn quoted(view: &MessageView) -> Option<u64> {
-    match view.reply_to {
-        Some(Quote::Message { position, .. }) => Some(position),
-        Some(Quote::Missing) | None => None,
-    }
-}
-
 fn mark_quotes(views: Vec<MessageView>, found: &[Provenance]) -> Vec<MessageJson> {
     let marked = views.into_iter().map(|message| MessageJson {
-        quote_passed_on_by: quoted(&message).and_then(|position| passed_on_by(found, position)),
+        quote_passed_on_by: message
+            .quoted_position()
+            .and_then(|position| passed_on_by(found, position)),
         is_openable: is_openable(&message).then_some(true),
         continues_album: None,
         downloads: None,

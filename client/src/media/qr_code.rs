@@ -67,11 +67,7 @@ pub(crate) fn png(text: &str) -> Option<Vec<u8>> {
         .render::<Luma<u8>>()
         .module_dimensions(MODULE_PIXELS, MODULE_PIXELS)
         .build();
-    let mut file = Cursor::new(Vec::new());
-    image
-        .write_to(&mut file, image::ImageFormat::Png)
-        .ok()
-        .map(|()| file.into_inner())
+    super::photo::encode_png(&image.into())
 }
 
 /// Draws the dark runs of one row of modules.

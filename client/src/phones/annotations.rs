@@ -32,10 +32,7 @@ impl Phones {
     ) -> Option<Annotations> {
         let open = self.groups.get(group).ok()?;
         let views = open.conversation.views(rows.iter().cloned()).await.ok()?;
-        let quoted = views.iter().filter_map(|view| match view.reply_to {
-            Some(Quote::Message { position, .. }) => Some(position),
-            _ => None,
-        });
+        let quoted = views.iter().filter_map(MessageView::quoted_position);
         let engine = self.groups.engine(group).ok()?;
         let quoted = engine.details(quoted.collect()).await.ok()?;
         let offers = ReadDownloads::new(group.to_owned(), &views);

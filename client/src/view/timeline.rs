@@ -90,6 +90,14 @@ impl MessageView {
         self.passed_on_by.is_none() && (!self.own || self.via.is_some())
     }
 
+    /// Returns the position of the message that this one answers, if this device still has it.
+    pub(crate) const fn quoted_position(&self) -> Option<u64> {
+        match self.reply_to {
+            Some(Quote::Message { position, .. }) => Some(position),
+            Some(Quote::Missing) | None => None,
+        }
+    }
+
     /// Adds receipts, the quote, reactions and other details. `me` is this device, if a member.
     pub(crate) fn add_details(
         &mut self,

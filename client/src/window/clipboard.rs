@@ -21,7 +21,7 @@ use crate::notification::words::turns_direction;
 use crate::profile::settings::{CLIPBOARD_GROUP, CLIPBOARD_SHORTCUT};
 use crate::runtime::blocking;
 use crate::view::timeline::sender_name;
-use crate::view::{ClipboardSender, MessageIn, Place, SendMessage};
+use crate::view::{ClipboardSender, CopyText, MessageIn, Place, SendMessage};
 
 /// How long after it was written a message may still land on the clipboard. The clocks of the two
 /// devices may differ by as much.
@@ -126,8 +126,7 @@ impl WindowSession {
 
     pub(super) async fn copy_message_text(&self, args: MessageIn) -> Result<(), Error> {
         let text = self.message_text(args).await?.text;
-        self.on_desktop(move |window| window.copy_text(&text))
-            .await?
+        self.copy_text(CopyText { text }).await
     }
 
     /// Copies a message's image as pixels, and any other files as saved files. Returns whether it
@@ -232,11 +231,7 @@ impl WindowSession {
         let is_due = || self.context.is_unlocked() && self.state().clipboard_message == Some(id);
         if let Some(text) = text {
             is_due().then_some(())?;
-            return self
-                .on_desktop(move |window| window.copy_text(&text))
-                .await
-                .ok()?
-                .ok();
+            return self.copy_text(CopyText { text }).await.ok();
         }
         let fetching = timeout(Duration::from_millis(FRESH_MS), self.fetch_pixels(message));
         let image = fetching.await.ok()?.ok()??;
