@@ -84,7 +84,7 @@ impl Catalogue {
         }
     }
 
-    /// A text that needs nothing.
+    /// [`Self::text_with`] without arguments.
     pub fn text(&self, key: &'static str) -> String {
         self.text_with(key, &FluentArgs::new())
     }

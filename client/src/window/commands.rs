@@ -136,7 +136,7 @@ methods! {
         remove_attachments(args: AttachmentIds) -> () = Ok(this.state().attachments.remove(&args.ids));
         /// Sends attachments to a group.
         send_attachments(args: SendAttachments) -> SentAttachments = this.send_held(args, None).await;
-        /// Sends attachments as the answer to a message.
+        /// Like [`Self::send_attachments`], but answers the message at `replyTo`.
         reply_with_attachments(args: ReplyWithAttachments) -> SentAttachments = this.send_held(args.attachments, Some(args.reply_to)).await;
         /// Sets whether the preview proposes to send a group's photos with their location.
         set_keeps_location(args: SetKeepsLocation) -> () = this.client.groups.get(&args.group)?.preferences.set_keeps_location(args.on).await;
@@ -178,7 +178,7 @@ methods! {
 
         /// Writes a backup where the user chooses.
         back_up(args: Passphrase) -> BackedUp = Ok(this.save_backup(&args.passphrase, false).await?.backup);
-        /// As `back_up`, with the files that this device has.
+        /// Like [`Self::back_up`], but includes the files that this device has.
         back_up_with_files(args: Passphrase) -> BackupSummary = this.save_backup(&args.passphrase, true).await;
         /// Asks the user for a backup to restore.
         choose_backup() -> ChosenFile = this.pick_backup().await;
