@@ -14,7 +14,13 @@ pub(crate) fn begin(connection: &mut Connection) -> Result<Transaction<'_>> {
     begun.map_err(fault)
 }
 
-/// Runs a statement and classifies its errors.
+/// A tuple that holds the first columns of a row.
+pub(crate) trait Columns: for<'a> TryFrom<&'a Row<'a>, Error = rusqlite::Error> {}
+
+impl<T: for<'a> TryFrom<&'a Row<'a>, Error = rusqlite::Error>> Columns for T {}
+
+/// Runs a statement and classifies its errors. A negative value that is read as `u64` counts as
+/// damage.
 pub(crate) trait Queries {
     /// Runs a statement and returns the number of rows that it changed.
     fn run(&self, sql: &str, params: impl Params) -> Result<usize>;
@@ -32,21 +38,35 @@ pub(crate) trait Queries {
         read: impl FnMut(&Row<'_>) -> Result<T>,
     ) -> Result<Vec<T>>;
 
+    /// Like [`Self::all`], but passes each row as a tuple.
+    fn rows<C: Columns, T>(
+        &self,
+        sql: &str,
+        params: impl Params,
+        mut read: impl FnMut(C) -> Result<T>,
+    ) -> Result<Vec<T>> {
+        self.all(sql, params, |row| read(C::try_from(row).map_err(fault)?))
+    }
+
     /// Reads every row of a query as a tuple.
-    fn tuples<T>(&self, sql: &str) -> Result<Vec<T>>
-    where
-        T: for<'a> TryFrom<&'a Row<'a>, Error = rusqlite::Error>,
-    {
-        self.all(sql, [], |row| T::try_from(row).map_err(fault))
+    fn tuples<C: Columns>(&self, sql: &str) -> Result<Vec<C>> {
+        self.rows(sql, [], Ok)
+    }
+
+    /// Reads the first column of every row.
+    fn column<T: FromSql>(&self, sql: &str, params: impl Params) -> Result<Vec<T>> {
+        self.rows(sql, params, |(value,)| Ok(value))
+    }
+
+    /// Reads the first row as a tuple, if there is one.
+    fn optional_tuple<C: Columns>(&self, sql: &str, params: impl Params) -> Result<Option<C>> {
+        self.first(sql, params, |row| C::try_from(row))
     }
 
     /// Reads a row that must exist as a tuple.
-    fn tuple<T>(&self, sql: &str, params: impl Params) -> Result<T>
-    where
-        T: for<'a> TryFrom<&'a Row<'a>, Error = rusqlite::Error>,
-    {
-        let found = self.first(sql, params, |row| T::try_from(row))?;
-        found.ok_or(StorageFault::Damaged)
+    fn tuple<C: Columns>(&self, sql: &str, params: impl Params) -> Result<C> {
+        self.optional_tuple(sql, params)?
+            .ok_or(StorageFault::Damaged)
     }
 
     /// Reads the first row of a query, if there is one.

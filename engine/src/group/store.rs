@@ -70,7 +70,7 @@ use crate::core::group::step::{Lookup, LookupError, StoredContent};
 #[cfg(test)]
 use crate::db::encrypted::key_text;
 use crate::db::encrypted::{configure, connect};
-use crate::db::{OpenFault, Queries, encrypted, fault, integer, io_fault, number};
+use crate::db::{OpenFault, Queries, encrypted, fault, integer, io_fault};
 use crate::keys::IdentityId;
 
 pub(crate) struct Store {
@@ -272,9 +272,7 @@ impl Store {
         sql: &str,
         of: &[&dyn rusqlite::ToSql],
     ) -> Result<Option<StoredContent>, LookupError> {
-        let found = self.connection.all(sql, of, |row| {
-            let sent_at_ms = number(row.get(0).map_err(fault)?)?;
-            let body = row.get(1).map_err(fault)?;
+        let found = self.connection.rows(sql, of, |(sent_at_ms, body)| {
             Ok(StoredContent { sent_at_ms, body })
         });
         Ok(found.map_err(|_| LookupError)?.into_iter().next())

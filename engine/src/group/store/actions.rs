@@ -17,7 +17,7 @@ use crate::core::error::StorageFault;
 use crate::core::group::conversation::edit;
 use crate::core::group::conversation::{ConversationEvent, HiddenMessage};
 use crate::core::group::message::AppMessageId;
-use crate::db::{Queries as _, fault, integer, number};
+use crate::db::{Queries as _, integer};
 
 /// The per-sender limits on actions whose target message hasn't arrived, as a count and in bytes.
 /// Beyond them, the oldest actions are dropped.
@@ -83,9 +83,8 @@ pub(super) fn apply_early(
 ) -> Result<(), StorageFault> {
     let sql =
         "SELECT sender, sender_name, body FROM early_action WHERE author = ?1 AND app_id = ?2";
-    let early = connection.all(sql, params![author.as_str(), app_id], |row| {
-        <(String, String, Vec<u8>)>::try_from(row).map_err(fault)
-    })?;
+    let early: Vec<(String, String, Vec<u8>)> =
+        connection.rows(sql, params![author.as_str(), app_id], Ok)?;
     if !early.is_empty() {
         forget_early(connection, author, app_id)?;
     }
@@ -134,9 +133,9 @@ fn find(
     app_id: &AppMessageId,
 ) -> Result<Option<Target>, StorageFault> {
     let sql = "SELECT position, id, body FROM message WHERE author = ?1 AND app_id = ?2";
-    let mut found = connection.all(sql, params![author.as_str(), app_id], |row| {
-        let (position, id, body) = row.try_into().map_err(fault)?;
-        let (position, id) = (number(position)?, MessageId::from_bytes(id));
+    let key = params![author.as_str(), app_id];
+    let mut found = connection.rows(sql, key, |(position, id, body)| {
+        let id = MessageId::from_bytes(id);
         Ok(Target { position, id, body })
     })?;
     Ok(found.pop())

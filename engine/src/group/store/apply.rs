@@ -345,8 +345,7 @@ fn replace_passed_on(
     let sql = "SELECT position, body FROM message
                WHERE author = ?1 AND app_id = ?2 AND passed_on_by IS NOT NULL";
     let key = params![message.author.as_str(), message.app_id];
-    let Some((position, passed_on)): Option<(i64, Vec<u8>)> =
-        transaction.first(sql, key, |row| row.try_into())?
+    let Some((position, passed_on)) = transaction.optional_tuple::<(i64, Vec<u8>)>(sql, key)?
     else {
         return Ok(());
     };

@@ -19,7 +19,7 @@ use crate::core::error::StorageFault;
 use crate::core::group::conversation::MissedAction;
 use crate::core::group::message::AppMessageId;
 use crate::core::timing::{RESEND_HISTORY_MAX, RESENDS_AT_ONCE_MAX};
-use crate::db::{Queries as _, fault, integer, number};
+use crate::db::{Queries as _, integer};
 
 /// How many members one device can add to a message's audience. This bounds the work per notice.
 const VOUCHED_MEMBERS_MAX: i64 = 128;
@@ -63,7 +63,7 @@ fn vouch(
         )
     };
     let sql = "SELECT counter, body FROM counted WHERE position = ?1 AND body IS NOT NULL";
-    let edit: Option<(i64, Vec<u8>)> = connection.first(sql, [position], |row| row.try_into())?;
+    let edit: Option<(i64, Vec<u8>)> = connection.optional_tuple(sql, [position])?;
     let Some((counter, edit)) = edit else {
         return insert();
     };
@@ -87,8 +87,8 @@ fn add_missed_deletions(
     }
     let sql = "SELECT counter, body FROM counted WHERE position IS NULL AND body IS NOT NULL
                    AND counter > (SELECT max(counter) FROM counted) - ?1";
-    let deletions = connection.all(sql, [integer(RESEND_HISTORY_MAX)], |row| {
-        let (counter, body): (i64, Vec<u8>) = row.try_into().map_err(fault)?;
+    let limit = integer(RESEND_HISTORY_MAX);
+    let deletions = connection.rows(sql, [limit], |(counter, body): (i64, Vec<u8>)| {
         Ok(match Body::decode(&body).kind {
             BodyKind::Action(Action::Delete { id }) if gone.contains(&id) => Some(counter),
             _ => None,
@@ -122,12 +122,12 @@ fn audience(
 ) -> Result<BTreeSet<SigningPublic>, StorageFault> {
     let vouched_by = |voucher: &[u8]| {
         let sql = "SELECT member FROM passed_to WHERE position = ?1 AND voucher = ?2";
-        connection.all(sql, params![position, voucher], |row| {
-            row.get(0).map(SigningPublic::from_bytes).map_err(fault)
+        connection.rows(sql, params![position, voucher], |(key,)| {
+            Ok(SigningPublic::from_bytes(key))
         })
     };
     let sql = "SELECT member FROM delivery WHERE position = ?1";
-    let recipients = connection.all(sql, [position], |row| member(row.get(0).map_err(fault)?))?;
+    let recipients = connection.rows(sql, [position], |(id,)| member(id))?;
     let (mut found, mut next) = (BTreeSet::new(), vouched_by(&[])?);
     next.extend(recipients.iter().filter_map(MemberId::signing_key));
     while let Some(member) = next.pop() {
@@ -163,9 +163,8 @@ impl Store {
                    FROM peer CROSS JOIN missed_action INDEXED BY missed_action_waiting USING (member)
                    WHERE NOT is_queued LIMIT ?1";
         let limit = integer(RESENDS_AT_ONCE_MAX as u64);
-        self.connection.all(sql, [limit], |row| {
-            let (member, counter) = row.try_into().map_err(fault)?;
-            let (member, counter) = (SigningPublic::from_bytes(member), number(counter)?);
+        self.connection.rows(sql, [limit], |(member, counter)| {
+            let member = SigningPublic::from_bytes(member);
             let action = self.unconfirmed(counter, &member.member_id())?;
             let body = action.map(|action| action.body);
             Ok(MissedAction {

@@ -21,7 +21,7 @@ use crate::core::group::group_name::GroupName;
 use crate::core::group::history::{Delivery, Receipt};
 use crate::core::group::issue::{DeliveryIssue, HandlerError};
 use crate::core::group::message::DeliveryState;
-use crate::db::{OpenFault, Queries as _, fault, integer, number};
+use crate::db::{OpenFault, Queries as _, fault, integer};
 use crate::keys::IdentityId;
 use crate::os::durable_file;
 
@@ -58,16 +58,16 @@ impl Store {
     }
 
     pub(crate) fn backup_head(&self) -> Result<BackupHead, StorageFault> {
-        let (name, read, last, messages): (_, i64, i64, i64) = self.connection.tuple(
+        let (name, read_position, last_position, messages) = self.connection.tuple(
             "SELECT label, read_position, (SELECT coalesce(max(position), 0) FROM message),
                      (SELECT count(*) FROM message) FROM device",
             [],
         )?;
         Ok(BackupHead {
             name,
-            read_position: number(read)?,
-            last_position: number(last)?,
-            messages: number(messages)?,
+            read_position,
+            last_position,
+            messages,
         })
     }
 
@@ -132,7 +132,7 @@ impl Store {
             after,
             |row| {
                 Ok(Kind::Issue(IssuePart {
-                    at_ms: unsigned(row, 1)?,
+                    at_ms: row.get(1)?,
                     code: row.get(2)?,
                     message: row.get(3)?,
                     version: row.get(4)?,
@@ -152,7 +152,7 @@ impl Store {
             |row| {
                 let version: Option<i64> = row.get(8)?;
                 Ok(Kind::Note(NotePart {
-                    seen_ms: unsigned(row, 1)?,
+                    seen_ms: row.get(1)?,
                     is_added: row.get(2)?,
                     member: row.get(3)?,
                     noise: row.get(4)?,
@@ -177,8 +177,7 @@ impl Store {
                    WHERE (author, app_id) > (?1, ?2) AND author <> ''
                    ORDER BY author, app_id LIMIT ?3";
         let page = params![after.author, after.app_id, PAGE_ROWS];
-        self.connection.all(sql, page, |row| {
-            let (author, app_id) = row.try_into().map_err(fault)?;
+        self.connection.rows(sql, page, |(author, app_id)| {
             Ok(TombstonePart { author, app_id })
         })
     }
@@ -189,30 +188,24 @@ impl Store {
         after: u64,
         read: impl Fn(&Row<'_>) -> rusqlite::Result<Kind>,
     ) -> Result<Vec<(u64, Kind)>, StorageFault> {
-        let read = |row: &Row<'_>| Ok((unsigned(row, 0)?, read(row)?));
+        let read = |row: &Row<'_>| Ok((row.get(0)?, read(row)?));
         let page = params![integer(after), PAGE_ROWS];
         self.connection
             .all(sql, page, |row| read(row).map_err(fault))
     }
 }
 
-/// Reads an unsigned column. A negative value means that the store is damaged.
-fn unsigned(row: &Row<'_>, column: usize) -> rusqlite::Result<u64> {
-    let value: i64 = row.get(column)?;
-    u64::try_from(value).map_err(|_| rusqlite::Error::IntegralValueOutOfRange(column, value))
-}
-
 fn read_message(row: &Row<'_>) -> rusqlite::Result<MessagePart> {
     Ok(MessagePart {
-        position: unsigned(row, 0)?,
+        position: row.get(0)?,
         id: row.get(1)?,
         own: row.get(2)?,
         author: row.get(3)?,
         author_name: row.get(4)?,
         app_id: row.get(5)?,
         body: row.get(6)?,
-        sent_at_ms: unsigned(row, 7)?,
-        stored_at_ms: unsigned(row, 8)?,
+        sent_at_ms: row.get(7)?,
+        stored_at_ms: row.get(8)?,
         deliveries: Vec::new(),
         resent: Vec::new(),
         expires_at_ms: row.get::<_, Option<i64>>(9)?.map(i64::unsigned_abs),

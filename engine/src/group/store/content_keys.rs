@@ -11,7 +11,7 @@ use super::erasure::request_vacuum;
 use super::offers::IS_OFFER;
 use super::{Store, prekeys};
 use crate::core::error::StorageFault;
-use crate::db::{Queries as _, fault, integer, number};
+use crate::db::{Queries as _, integer};
 
 /// An own history offer that is stored so that it can be sent later, or again.
 pub(crate) struct ResendableOffer {
@@ -52,11 +52,10 @@ pub(super) fn erase_queued_offers(connection: &Connection) -> Result<(), Storage
 fn resendable_offers(connection: &Connection) -> Result<Vec<ResendableOffer>, StorageFault> {
     let sql =
         format!("SELECT counter, body FROM counted INDEXED BY counted_offers WHERE {IS_OFFER}");
-    connection.all(&sql, [], |row| {
-        let (counter, body): (i64, Vec<u8>) = row.try_into().map_err(fault)?;
+    connection.rows(&sql, [], |(counter, body): (_, Vec<u8>)| {
         let offer = Body::decode(&body).kind.into_offer();
         Ok(ResendableOffer {
-            counter: number(counter)?,
+            counter,
             expires_at_ms: offer.map_or(0, |offer| offer.expires_at_ms),
         })
     })
@@ -82,9 +81,7 @@ impl Store {
         // Comparing the lengths first avoids reading the other bodies.
         let sql = "SELECT sequence FROM counted, outbox_message AS queued WHERE counter = ?1
                        AND length(queued.body) = length(counted.body) AND queued.body = counted.body";
-        self.connection.all(sql, [integer(offer.counter)], |row| {
-            number(row.get(0).map_err(fault)?)
-        })
+        self.connection.column(sql, [integer(offer.counter)])
     }
 
     /// Erases an offer's key, after which the offer can't be queued any more.

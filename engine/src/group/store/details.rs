@@ -11,7 +11,7 @@ use super::Store;
 use super::history::{COLUMNS, member, read_message};
 use crate::core::error::StorageFault;
 use crate::core::group::history::{Details, Reaction, Receipt, StoredMessage};
-use crate::db::{Queries as _, fault, integer, number};
+use crate::db::{Queries as _, integer};
 
 impl Store {
     pub(crate) fn details(
@@ -21,11 +21,8 @@ impl Store {
         let sql = "SELECT own, body, expires_at_ms, passed_on_by FROM message WHERE position = ?1";
         let mut found = BTreeMap::new();
         for position in positions {
-            let row = self
-                .connection
-                .first(sql, [integer(position)], |row| row.try_into())?;
-            let Some((own, body, expires, passed_on_by)): Option<(_, Vec<u8>, Option<i64>, _)> =
-                row
+            let row = self.connection.optional_tuple(sql, [integer(position)])?;
+            let Some((own, body, expires_at_ms, passed_on_by)): Option<(_, Vec<u8>, _, _)> = row
             else {
                 continue;
             };
@@ -39,7 +36,7 @@ impl Store {
                     .map_or(Ok(None), |to| self.quoted(&to))?,
                 is_edited: attributes.version > 0,
                 reactions: self.reactions(position)?,
-                expires_at_ms: expires.map(number).transpose()?,
+                expires_at_ms,
                 passed_on_by,
                 wants_receipt: attributes.serial.is_some(),
                 receipts: if own {
@@ -60,10 +57,7 @@ impl Store {
     /// Returns the author and body id by which other devices identify the message at `position`.
     pub(crate) fn reference(&self, position: u64) -> Result<Option<MessageRef>, StorageFault> {
         let sql = "SELECT author, app_id FROM message WHERE position = ?1 AND app_id IS NOT NULL";
-        let row = self
-            .connection
-            .first(sql, [integer(position)], |row| row.try_into())?;
-        let Some((author, id)) = row else {
+        let Some((author, id)) = self.connection.optional_tuple(sql, [integer(position)])? else {
             return Ok(None);
         };
         Ok(member(author)?
@@ -74,8 +68,8 @@ impl Store {
     pub(super) fn reactions(&self, position: u64) -> Result<Vec<Reaction>, StorageFault> {
         let sql = "SELECT member, name, emoji FROM reaction
                    WHERE position = ?1 AND emoji <> '' ORDER BY version, member";
-        self.connection.all(sql, [integer(position)], |row| {
-            let (id, name, emoji) = row.try_into().map_err(fault)?;
+        let key = [integer(position)];
+        self.connection.rows(sql, key, |(id, name, emoji)| {
             Ok(Reaction {
                 member: member(id)?,
                 name,
@@ -87,12 +81,12 @@ impl Store {
     pub(super) fn receipts(&self, position: u64) -> Result<Vec<Receipt>, StorageFault> {
         let sql = "SELECT member, delivered_ms, read_ms FROM delivery
                    WHERE position = ?1 AND delivered_ms IS NOT NULL";
-        self.connection.all(sql, [integer(position)], |row| {
-            let (id, delivered, read): (_, _, Option<i64>) = row.try_into().map_err(fault)?;
+        let key = [integer(position)];
+        self.connection.rows(sql, key, |(id, delivered, read)| {
             Ok(Receipt {
                 member: member(id)?,
-                delivered_at_ms: number(delivered)?,
-                read_at_ms: read.map(number).transpose()?,
+                delivered_at_ms: delivered,
+                read_at_ms: read,
             })
         })
     }
@@ -100,10 +94,10 @@ impl Store {
     fn downloads(&self, position: u64) -> Result<Vec<(MemberId, u64)>, StorageFault> {
         let sql = "SELECT member, downloaded_ms FROM delivery
                    WHERE position = ?1 AND downloaded_ms IS NOT NULL ORDER BY place";
-        self.connection.all(sql, [integer(position)], |row| {
-            let (id, at_ms) = row.try_into().map_err(fault)?;
-            Ok((member(id)?, number(at_ms)?))
-        })
+        self.connection
+            .rows(sql, [integer(position)], |(id, at_ms)| {
+                Ok((member(id)?, at_ms))
+            })
     }
 
     fn quoted(&self, message: &MessageRef) -> Result<Option<StoredMessage>, StorageFault> {

@@ -17,7 +17,7 @@ use super::offers::IS_OFFER;
 use super::{Store, content_keys, search};
 use crate::core::error::StorageFault;
 use crate::core::group::conversation::ConversationEvent;
-use crate::db::{Queries as _, fault, integer, number};
+use crate::db::{Queries as _, fault, integer};
 
 /// How many messages are cleared in one transaction.
 const CLEARED_AT_ONCE: i64 = 200;
@@ -55,9 +55,7 @@ pub(super) fn delete(
          FROM message WHERE position = ?1"
     );
     let values = params![integer(position), now_ms.map(integer)];
-    let Some((id, had_files, is_anonymous)) =
-        connection.first(&sql, values, |row| row.try_into())?
-    else {
+    let Some((id, had_files, is_anonymous)) = connection.optional_tuple(&sql, values)? else {
         return Ok(());
     };
     let tombstone = if is_anonymous {
@@ -99,18 +97,14 @@ impl Store {
     /// When the next message expires.
     pub(crate) fn next_expiry_ms(&self) -> Result<Option<u64>, StorageFault> {
         let sql = "SELECT min(expires_at_ms) FROM message WHERE expires_at_ms IS NOT NULL";
-        let found: Option<i64> = self.connection.value(sql, [])?;
-        found.map(number).transpose()
+        self.connection.value(sql, [])
     }
 
     /// Returns the positions of the next batch of expired messages.
     pub(crate) fn expired(&self, now_ms: u64) -> Result<Vec<u64>, StorageFault> {
         let sql = "SELECT position, length(body) FROM message WHERE expires_at_ms <= ?1 LIMIT ?2";
         let values = params![integer(now_ms), EXPIRED_AT_ONCE];
-        let rows = self.connection.all(sql, values, |row| {
-            let (position, bytes) = row.try_into().map_err(fault)?;
-            Ok((number(position)?, number(bytes)?))
-        })?;
+        let rows: Vec<(u64, u64)> = self.connection.rows(sql, values, Ok)?;
         let mut room = EXPIRED_BYTES_AT_ONCE;
         let fitting = rows.into_iter().map_while(|(position, bytes)| {
             let has_room = room > 0;
@@ -131,9 +125,8 @@ impl Store {
     /// Returns the positions of the next batch of messages to clear, up to and including `last`.
     pub(crate) fn positions_through(&self, last: u64) -> Result<Vec<u64>, StorageFault> {
         let sql = "SELECT position FROM message WHERE position <= ?1 ORDER BY position LIMIT ?2";
-        let read = |row: &rusqlite::Row<'_>| number(row.get(0).map_err(fault)?);
         self.connection
-            .all(sql, params![integer(last), CLEARED_AT_ONCE], read)
+            .column(sql, [integer(last), CLEARED_AT_ONCE])
     }
 
     /// Starts clearing the history, and returns the position of the last message to delete.
@@ -152,7 +145,7 @@ impl Store {
         transaction.commit().map_err(fault)?;
         // Kept copies may have been erased even if there is no message to delete.
         self.truncate_wal();
-        number(last)
+        Ok(last)
     }
 
     /// Returns the sequence numbers of the outbox's visible messages, edits and history offers. They
@@ -160,20 +153,20 @@ impl Store {
     pub(crate) fn outbox_contents(&self) -> Result<Vec<u64>, StorageFault> {
         let sql = "SELECT sequence, body FROM outbox_message";
         let found = self.connection.all(sql, [], |row| {
-            let (sequence, body): (i64, Vec<u8>) = row.try_into().map_err(fault)?;
+            let (sequence, body): (u64, Vec<u8>) = row.try_into().map_err(fault)?;
             let body = Body::decode(&body);
             let is_content = matches!(
                 body.kind,
                 BodyKind::Action(Action::Edit { .. }) | BodyKind::HistoryOffer(_)
             );
-            Ok((body.kind.is_shown() || is_content).then_some(number(sequence)?))
+            Ok((body.kind.is_shown() || is_content).then_some(sequence))
         })?;
         Ok(found.into_iter().flatten().collect())
     }
 
     /// When the history was last cleared; 0 if it never was.
     pub(crate) fn cleared_ms(&self) -> Result<u64, StorageFault> {
-        number(self.connection.value("SELECT cleared_ms FROM device", [])?)
+        self.connection.value("SELECT cleared_ms FROM device", [])
     }
 
     /// Vacuums the file after a deletion. If the last VACUUM was too recent, returns when to retry.

@@ -13,7 +13,7 @@ use super::Store;
 use super::history::member;
 use crate::core::error::StorageFault;
 use crate::core::transfer::{RequestState, SentRequest};
-use crate::db::{Queries as _, fault, integer, number};
+use crate::db::{Queries as _, fault, integer};
 
 /// A member's request that this device upload files again.
 pub(crate) struct ReceivedRequest {
@@ -41,7 +41,7 @@ impl Store {
                 upload: TransferId::from_bytes(upload),
                 first_chunk,
                 state: RequestState::from_code(&state),
-                since_ms: number(since_ms)?,
+                since_ms,
             })
         })
     }
@@ -49,8 +49,7 @@ impl Store {
     /// Returns the positions of the offers for which this device has asked members.
     pub(crate) fn requested_positions(&self) -> Result<BTreeSet<u64>, StorageFault> {
         let sql = "SELECT DISTINCT position FROM sent_file_request";
-        let rows = self.connection.tuples(sql)?.into_iter();
-        rows.map(|(position,)| number(position)).collect()
+        Ok(self.connection.column(sql, [])?.into_iter().collect())
     }
 
     /// Changes the state of a sent request, unless its member has refused it meanwhile.
@@ -126,7 +125,7 @@ impl Store {
                 row.try_into().map_err(fault)?;
             Ok(ReceivedRequest {
                 id,
-                position: Option::map(position, number).transpose()?,
+                position,
                 member: SigningPublic::from_bytes(member),
                 offer: MessageRef {
                     author: SigningPublic::from_bytes(author),

@@ -75,7 +75,7 @@ impl Store {
     pub(crate) fn message_count(&self) -> Result<u64, StorageFault> {
         let messages = self.unexpired()?;
         let sql = format!("SELECT count(*) FROM {messages}");
-        number(self.connection.value(&sql, [])?)
+        self.connection.value(&sql, [])
     }
 
     /// Looks up a Message ID by author and the id inside the body. This device's own
@@ -100,8 +100,8 @@ impl Store {
         position: u64,
     ) -> Result<Option<MessageHandle>, StorageFault> {
         let sql = "SELECT id, body FROM message WHERE position = ?1";
-        let read = |row: &Row<'_>| Ok((row.get(0)?, row.get::<_, Vec<u8>>(1)?));
-        let found = self.connection.first(sql, [integer(position)], read)?;
+        let found: Option<(_, Vec<u8>)> =
+            self.connection.optional_tuple(sql, [integer(position)])?;
         let Some((id, body)) = found else {
             return Ok(None);
         };
@@ -132,11 +132,11 @@ impl Store {
         };
         let sql = "SELECT sequence, body FROM outbox_message WHERE instr(body, ?1)";
         let edits = self.connection.all(sql, [message.id], |row| {
-            let (sequence, body): (i64, Vec<u8>) = row.try_into().map_err(fault)?;
+            let (sequence, body): (u64, Vec<u8>) = row.try_into().map_err(fault)?;
             let kind = Body::decode(&body).kind;
             let is_edit =
                 matches!(kind, BodyKind::Action(Action::Edit { id, .. }) if id == message.id);
-            Ok(is_edit.then_some(MessageId::derive(&message.author, number(sequence)?)))
+            Ok(is_edit.then_some(MessageId::derive(&message.author, sequence)))
         })?;
         Ok(edits.into_iter().flatten().collect())
     }
@@ -144,9 +144,8 @@ impl Store {
     /// Returns the additional Message IDs under which a message was resent.
     pub(crate) fn resent_ids(&self, position: u64) -> Result<Vec<MessageId>, StorageFault> {
         let sql = "SELECT id FROM resend WHERE position = ?1";
-        self.connection.all(sql, [integer(position)], |row| {
-            row.get(0).map(MessageId::from_bytes).map_err(fault)
-        })
+        let ids = self.connection.column(sql, [integer(position)])?;
+        Ok(ids.into_iter().map(MessageId::from_bytes).collect())
     }
 
     pub(crate) fn draft(&self) -> Result<String, StorageFault> {
@@ -174,7 +173,7 @@ impl Store {
 
     pub(crate) fn read_position(&self) -> Result<u64, StorageFault> {
         let sql = "SELECT read_position FROM device";
-        number(self.connection.value(sql, [])?)
+        self.connection.value(sql, [])
     }
 
     /// Counts the unread messages from other members, excluding a passed-on history.
@@ -182,13 +181,13 @@ impl Store {
         let sql = "SELECT count(*) FROM message
                  WHERE own = 0 AND position > (SELECT read_position FROM device)
                      AND passed_on_by IS NULL";
-        number(self.connection.value(sql, [])?)
+        self.connection.value(sql, [])
     }
 
     /// Counts the outbox entries: one per message and recipient, including control messages.
     pub(crate) fn outbox_copies(&self) -> Result<u64, StorageFault> {
         let sql = "SELECT count(*) FROM outbox_entry";
-        number(self.connection.value(sql, [])?)
+        self.connection.value(sql, [])
     }
 
     pub(super) fn page(
@@ -224,7 +223,7 @@ pub(super) fn read_message(row: &Row<'_>) -> Result<StoredMessage, StorageFault>
     let body: Vec<u8> = row.get(5).map_err(fault)?;
     let body = Body::decode(&body);
     Ok(StoredMessage {
-        position: number(row.get(0).map_err(fault)?)?,
+        position: row.get(0).map_err(fault)?,
         id: MessageId::from_bytes(row.get(1).map_err(fault)?),
         own: row.get(2).map_err(fault)?,
         author: member(row.get(3).map_err(fault)?)?,
@@ -232,8 +231,8 @@ pub(super) fn read_message(row: &Row<'_>) -> Result<StoredMessage, StorageFault>
         app_id: body.id,
         via: body.via.map(|phone| phone.as_str().to_owned()),
         content: Content::of_kind(body.kind),
-        sent_at_ms: number(row.get(6).map_err(fault)?)?,
-        stored_at_ms: number(row.get(7).map_err(fault)?)?,
+        sent_at_ms: row.get(6).map_err(fault)?,
+        stored_at_ms: row.get(7).map_err(fault)?,
         deliveries: Vec::new(),
     })
 }

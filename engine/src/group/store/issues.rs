@@ -14,7 +14,7 @@ use super::Store;
 use crate::core::error::StorageFault;
 use crate::core::group::history::{IssueSummary, PAGE_ROWS_MAX, RepeatedIssue, StoredIssue};
 use crate::core::group::issue::DeliveryIssue;
-use crate::db::{Queries as _, fault, integer, number};
+use crate::db::{Queries as _, fault, integer};
 
 const ISSUES_MAX: i64 = 10_000;
 
@@ -158,7 +158,7 @@ impl Store {
         );
         let found = self.connection.all(&sql, [], |row| {
             let member = super::history::member(row.get(5).map_err(fault)?)?;
-            let (newest, count) = (read(row)?, number(row.get(6).map_err(fault)?)?);
+            let (newest, count) = (read(row)?, row.get(6).map_err(fault)?);
             Ok((member, RepeatedIssue { newest, count }))
         })?;
         Ok(found.into_iter().collect())
@@ -184,7 +184,7 @@ impl Store {
             let mut found = self.connection.all(&sql, [announced_version], |row| {
                 Ok(RepeatedIssue {
                     newest: read(row)?,
-                    count: number(row.get(6).map_err(fault)?)?,
+                    count: row.get(6).map_err(fault)?,
                 })
             })?;
             Ok(found.pop())
@@ -196,7 +196,7 @@ impl Store {
             missed,
             junk: repeated(&format!("{UNAUTHENTICATED} AND NOT {HELD}"))?,
             held: repeated(HELD)?,
-            individual: number(self.connection.value(&sql, [])?)?,
+            individual: self.connection.value(&sql, [])?,
             announced_version,
         })
     }
@@ -259,7 +259,7 @@ impl Store {
 
     pub(crate) fn issue_count(&self) -> Result<u64, StorageFault> {
         let sql = "SELECT count(*) FROM delivery_issue";
-        number(self.connection.value(sql, [])?)
+        self.connection.value(sql, [])
     }
 
     /// Deletes an issue, and returns whether it existed.
@@ -284,8 +284,8 @@ fn read(row: &Row<'_>) -> Result<StoredIssue, StorageFault> {
     let message = message.map(MessageId::from_bytes);
     let issue = DeliveryIssue::from_columns(&code, message, version, detail.as_deref());
     Ok(StoredIssue {
-        id: number(row.get(0).map_err(fault)?)?,
-        at_ms: number(row.get(1).map_err(fault)?)?,
+        id: row.get(0).map_err(fault)?,
+        at_ms: row.get(1).map_err(fault)?,
         issue: issue.ok_or(StorageFault::Damaged)?,
     })
 }

@@ -179,9 +179,9 @@ fn read_note(row: &Row<'_>) -> Result<StoredNote, StorageFault> {
         is_me: row.get(8).map_err(fault)?,
         by,
         by_me: row.get(9).map_err(fault)?,
-        seen_ms: number(row.get(0).map_err(fault)?)?,
+        seen_ms: row.get(0).map_err(fault)?,
     };
-    let position = number(row.get(10).map_err(fault)?)?;
+    let position = row.get(10).map_err(fault)?;
     Ok(StoredNote { position, note })
 }
 
@@ -208,17 +208,15 @@ pub(super) fn read(connection: &Connection) -> Result<MembershipSnapshot, Storag
         |(key, hash): ([u8; 32], [u8; 32])| (signing(key), ManifestHash::from_bytes(hash));
     let hello = connection.tuples("SELECT member, manifest FROM membership_hello")?;
     let seen = connection.tuples("SELECT member, manifest FROM membership_seen")?;
-    let mut limbo_since = BTreeMap::new();
-    for (key, since) in connection.tuples("SELECT member, since_ms FROM membership_limbo")? {
-        limbo_since.insert(signing(key), number(since)?);
-    }
+    let sql = "SELECT member, since_ms FROM membership_limbo";
+    let limbo = connection.rows(sql, [], |(key, since_ms)| Ok((signing(key), since_ms)))?;
     Ok(MembershipSnapshot {
         root: root.map(ManifestHash::from_bytes),
         manifests: manifests(connection)?,
         tombs: tombs(connection)?,
         hello: hello.into_iter().map(hash_of).collect(),
         seen: seen.into_iter().map(hash_of).collect(),
-        limbo_since,
+        limbo_since: limbo.into_iter().collect(),
         base: base(connection)?,
         hello_sent: keys(connection, "SELECT member FROM membership_hello_sent")?,
         held: keys(connection, "SELECT member FROM membership_held")?,
@@ -241,8 +239,7 @@ fn manifests(
 fn tombs(connection: &Connection) -> Result<BTreeMap<SigningPublic, Tomb>, StorageFault> {
     let found = connection.tuples("SELECT member, manifest, since_ms FROM membership_removal")?;
     let mut tombs: BTreeMap<_, Tomb> = BTreeMap::new();
-    for (key, removal, since) in found {
-        let since_ms = number(since)?;
+    for (key, removal, since_ms) in found {
         let tomb = tombs.entry(signing(key)).or_insert_with(|| Tomb {
             since_ms,
             removals: BTreeSet::new(),
@@ -272,8 +269,8 @@ fn base(connection: &Connection) -> Result<BTreeMap<SigningPublic, Member>, Stor
 }
 
 fn keys(connection: &Connection, sql: &str) -> Result<BTreeSet<SigningPublic>, StorageFault> {
-    let found = connection.tuples(sql)?;
-    Ok(found.into_iter().map(|(key,)| signing(key)).collect())
+    let found = connection.column(sql, [])?;
+    Ok(found.into_iter().map(signing).collect())
 }
 
 fn signing(key: [u8; 32]) -> SigningPublic {

@@ -10,7 +10,7 @@ use super::history::{COLUMNS, member};
 use crate::core::error::StorageFault;
 use crate::core::group::history::{PAGE_ROWS_MAX, StoredMessage};
 use crate::core::group::message::AppMessageId;
-use crate::db::{Queries as _, fault, integer, number};
+use crate::db::{Queries as _, fault, integer};
 
 /// The condition of the index `message_offers`, which a query must repeat to use it. It tests for
 /// the protobuf key of an offer's field, and only narrows the search: [`Body::decode`] decides.
@@ -118,9 +118,7 @@ impl Store {
              WHERE {IS_OFFER} AND own AND stored_at_ms >= ?1 AND expires_at_ms IS NULL
              ORDER BY position"
         );
-        self.connection.all(&sql, [integer(since_ms)], |row| {
-            number(row.get(0).map_err(fault)?)
-        })
+        self.connection.column(&sql, [integer(since_ms)])
     }
 
     /// Whether a member has reported its download of this device's files at `position`.
@@ -138,7 +136,7 @@ impl Store {
     pub(crate) fn offer_count(&self) -> Result<u64, StorageFault> {
         let messages = self.unexpired()?;
         let sql = format!("SELECT count(*) FROM {messages} WHERE {IS_OFFER}");
-        number(self.connection.optional(&sql, [])?.unwrap_or(0))
+        self.connection.value(&sql, [])
     }
 
     /// The offer at `position`, if that message is one.
@@ -169,12 +167,12 @@ impl Store {
 
 fn read_row(row: &Row<'_>) -> Result<OfferRow, StorageFault> {
     Ok(OfferRow {
-        position: number(row.get(0).map_err(fault)?)?,
+        position: row.get(0).map_err(fault)?,
         is_own: row.get(1).map_err(fault)?,
         author: member(row.get(2).map_err(fault)?)?,
         departure: None,
         app_id: row.get(3).map_err(fault)?,
-        stored_at_ms: number(row.get(4).map_err(fault)?)?,
+        stored_at_ms: row.get(4).map_err(fault)?,
         is_passed_on: row.get(5).map_err(fault)?,
         replaces_offer: row.get(6).map_err(fault)?,
         is_history: row.get(7).map_err(fault)?,

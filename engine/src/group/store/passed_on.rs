@@ -20,7 +20,7 @@ use crate::core::error::StorageFault;
 use crate::core::group::conversation::edit;
 use crate::core::group::conversation::{ConversationEvent, HiddenMessage};
 use crate::core::group::members::roster::{MemberChange, MemberChangeKind};
-use crate::db::{Queries as _, fault, integer, number};
+use crate::db::{Queries as _, fault, integer};
 
 /// A history that is being sent or received.
 #[derive(Clone)]
@@ -88,7 +88,7 @@ impl Store {
                 .signing_key()
                 .ok_or(StorageFault::Damaged)?;
             Ok(HistoryOffer {
-                position: number(position)?,
+                position,
                 is_own,
                 member,
                 name: DeviceName::clean(&name, &member),
@@ -104,8 +104,7 @@ impl Store {
                        (SELECT position FROM message WHERE stored_at_ms >= ?1
                         ORDER BY position DESC LIMIT ?2)";
         let values = params![integer(since_ms), HISTORY_MESSAGES_MAX];
-        let (after, last) = self.connection.tuple(sql, values)?;
-        Ok((number(after)?, number(last)?))
+        self.connection.tuple(sql, values)
     }
 
     /// Imports the next batch of a received history, following `done` earlier messages. Idempotent.

@@ -17,7 +17,7 @@ use crate::core::group::conversation::{
 };
 use crate::core::group::receipts::Peer;
 use crate::core::timing::{READ_RECEIPT_MESSAGES_MAX, RESEND_HISTORY_MAX};
-use crate::db::{Queries as _, fault, integer, number};
+use crate::db::{Queries as _, integer};
 
 /// Records the receipt counter of a message that this device wrote, if it has one.
 pub(super) fn count_message(
@@ -84,12 +84,9 @@ pub(super) fn confirm(
         integer(*confirmation.counters.end()),
         integer(confirmation.at_ms),
     ];
-    let read = |row: &rusqlite::Row<'_>| row.try_into().map_err(fault);
-    for (position, id) in connection.all(&sql, values, read)? {
+    for (position, id) in connection.rows(&sql, values, Ok)? {
         applied.changed.push(MessageId::from_bytes(id));
-        applied
-            .events
-            .push(ConversationEvent::Confirmed(number(position)?));
+        applied.events.push(ConversationEvent::Confirmed(position));
     }
     Ok(())
 }
@@ -126,7 +123,7 @@ impl Store {
         let (receipts, lifetime_s, version, history_from): (String, _, _, Option<_>) =
             self.connection.tuple(sql, [])?;
         let sql = "SELECT counter, checksum FROM counted ORDER BY counter DESC LIMIT 1";
-        let (counter, checksum) = self.connection.tuples(sql)?.pop().unwrap_or_default();
+        let last_counted = self.connection.optional_tuple(sql, [])?.unwrap_or_default();
         let peers = self.connection.tuples("SELECT member, state FROM peer")?;
         // A peer state that can't be decoded is dropped, which at worst resends some messages.
         let peers = peers
@@ -141,10 +138,10 @@ impl Store {
             options: Options {
                 receipts: Receipts::from_code(&receipts).ok_or(StorageFault::Damaged)?,
                 lifetime_s,
-                timer_version: number(version)?,
+                timer_version: version,
                 history_from: history_from.map(SigningPublic::from_bytes),
             },
-            last_counted: (number(counter)?, checksum),
+            last_counted,
             peers: peers.collect(),
         })
     }
@@ -172,7 +169,7 @@ impl Store {
         // Rows with a position are messages or edits. They contain text, so check the audience.
         let sql = "SELECT position FROM counted WHERE counter = ?1 AND position IS NOT NULL";
         if let Some(position) = self.connection.optional(sql, [integer(counter)])?
-            && !self.may_be_sent(number(position)?, member)?
+            && !self.may_be_sent(position, member)?
         {
             return Ok(None);
         }
@@ -206,11 +203,10 @@ impl Store {
                    ORDER BY position DESC LIMIT ?3";
         let limit = integer(READ_RECEIPT_MESSAGES_MAX);
         let mut counters = BTreeMap::new();
-        self.connection.all(
+        self.connection.rows(
             sql,
             params![Receipts::Read.code(), integer(position), limit],
-            |row| {
-                let (author, body): (_, Vec<u8>) = row.try_into().map_err(fault)?;
+            |(author, body): (_, Vec<u8>)| {
                 let serial = Body::decode(&body).attributes.serial;
                 if let Some((author, serial)) = member(author)?.signing_key().zip(serial) {
                     let highest: &mut u64 = counters.entry(author).or_default();

@@ -26,10 +26,9 @@ impl Store {
         name: DeviceName,
     ) -> Result<Snapshot, StorageFault> {
         let connection = &self.connection;
-        let (phase, wants_leave, seen, last): (String, bool, Option<i64>, i64) = connection.tuple(
-            "SELECT phase, wants_leave, seen_ms, last_sequence FROM device",
-            [],
-        )?;
+        let sql = "SELECT phase, wants_leave, seen_ms, last_sequence FROM device";
+        let (phase, wants_leave, seen_ms, last_sequence): (String, _, _, _) =
+            connection.tuple(sql, [])?;
         let was_member = connection.value("SELECT was_member FROM device", [])?;
         let (group_name, gave_name) = group_name(connection)?;
         let phase = Phase::from_code(&phase).ok_or(StorageFault::Damaged)?;
@@ -37,7 +36,6 @@ impl Store {
             Phase::Member | Phase::Ending(_) => Some(membership::read(connection)?),
             Phase::NotJoined | Phase::PendingJoin => None,
         };
-        let last_sequence = number(last)?;
         let mut snapshot = Snapshot {
             secrets,
             name,
@@ -46,7 +44,7 @@ impl Store {
             phase,
             was_member,
             wants_leave,
-            seen_ms: seen.map(number).transpose()?,
+            seen_ms,
             last_sequence,
             join: join(connection)?,
             buffered: buffered(connection)?,
@@ -62,9 +60,8 @@ impl Store {
 
 /// Reads the group's name, and whether this device set it.
 fn group_name(connection: &Connection) -> Result<(Option<GroupName>, bool), StorageFault> {
-    let (text, version, is_mine): (Option<String>, i64, bool) =
+    let (text, version, is_mine): (Option<String>, u64, bool) =
         connection.tuple("SELECT label, label_version, label_is_mine FROM device", [])?;
-    let version = number(version)?;
     Ok((text.map(|text| GroupName { version, text }), is_mine))
 }
 
@@ -85,16 +82,14 @@ fn join(connection: &Connection) -> Result<Option<JoinRecord>, StorageFault> {
 }
 
 fn buffered(connection: &Connection) -> Result<Vec<BufferedManifest>, StorageFault> {
-    let found =
-        connection.tuples("SELECT author, encoded FROM buffered_manifest ORDER BY place")?;
-    let manifest = |(author, encoded): ([u8; 32], Vec<u8>)| {
+    let sql = "SELECT author, encoded FROM buffered_manifest ORDER BY place";
+    connection.rows(sql, [], |(author, encoded): (_, Vec<u8>)| {
         let manifest = SignedManifest::decode(&encoded).map_err(|_| StorageFault::Damaged)?;
         Ok(BufferedManifest {
             author: SigningPublic::from_bytes(author),
             manifest,
         })
-    };
-    found.into_iter().map(manifest).collect()
+    })
 }
 
 fn outbox_messages(connection: &Connection) -> Result<Vec<OutboxMessage>, StorageFault> {
@@ -105,7 +100,7 @@ fn outbox_messages(connection: &Connection) -> Result<Vec<OutboxMessage>, Storag
         let reported: String = row.get(4).map_err(fault)?;
         let reported = reported.split_whitespace().map(SendFailure::from_code);
         Ok(OutboxMessage {
-            sequence: number(row.get(0).map_err(fault)?)?,
+            sequence: row.get(0).map_err(fault)?,
             kind: outbox_kind(kind, sent_at)?,
             first: first.map(NoisePublic::from_bytes),
             reported: reported
@@ -129,31 +124,24 @@ fn outbox_kind(kind: u8, sent_at: i64) -> Result<OutboxKind, StorageFault> {
 
 fn outbox_entries(connection: &Connection) -> Result<Vec<OutboxEntry>, StorageFault> {
     let sql = "SELECT sequence, recipient_noise, recipient_signing FROM outbox_entry ORDER BY 1, 2";
-    let found = connection.tuples(sql)?;
-    let entry = |(sequence, noise, signing)| {
+    connection.rows(sql, [], |(sequence, noise, signing)| {
         Ok(OutboxEntry {
-            sequence: number(sequence)?,
+            sequence,
             recipient: device_keys(noise, signing),
         })
-    };
-    found.into_iter().map(entry).collect()
+    })
 }
 
 fn held(connection: &Connection) -> Result<Vec<HeldBlob>, StorageFault> {
     let sql = "SELECT digest, version, place, first_seen_ms FROM held_blob ORDER BY place";
-    connection
-        .tuples(sql)?
-        .into_iter()
-        .map(|(digest, version, order, first_seen)| {
-            let (order, first_seen_ms) = (number(order)?, number(first_seen)?);
-            Ok(HeldBlob {
-                digest,
-                version,
-                order,
-                first_seen_ms,
-            })
+    connection.rows(sql, [], |(digest, version, order, first_seen_ms)| {
+        Ok(HeldBlob {
+            digest,
+            version,
+            order,
+            first_seen_ms,
         })
-        .collect()
+    })
 }
 
 fn device_keys(noise: [u8; 32], signing: [u8; 32]) -> DeviceKeys {

@@ -14,7 +14,7 @@ use crate::core::error::StorageFault;
 use crate::core::group::history::PAGE_ROWS_MAX;
 use crate::core::group::members::roster::{MemberChange, MemberChangeKind, Pin, Roster};
 use crate::core::group::repair::RepairState;
-use crate::db::{Queries as _, fault, integer, number};
+use crate::db::{Queries as _, fault, integer};
 
 pub(super) fn save_pin(transaction: &Transaction<'_>, pin: &Pin) -> Result<(), StorageFault> {
     let announced = pin.announcement.clone().map(|(sequence, stated)| {
@@ -109,7 +109,7 @@ impl Store {
             let server = super::relay_list::address(row, "server").map_err(fault)?;
             let kind = MemberChangeKind::from_columns(&code, other_name, count, server);
             Ok(MemberChange {
-                seen_ms: number(seen_ms)?,
+                seen_ms,
                 member,
                 name: DeviceName::clean(&name, &member),
                 kind: kind.ok_or(StorageFault::Damaged)?,

@@ -14,11 +14,8 @@ const RUNS_MAX: i64 = 4_096;
 impl Store {
     /// Returns the markers of the runs that have used this store.
     pub(crate) fn runs(&self) -> Result<BTreeSet<RunMarker>, StorageFault> {
-        let rows = self.connection.tuples("SELECT marker FROM run")?;
-        Ok(rows
-            .into_iter()
-            .map(|(marker,)| RunMarker::from_bytes(marker))
-            .collect())
+        let markers = self.connection.column("SELECT marker FROM run", [])?;
+        Ok(markers.into_iter().map(RunMarker::from_bytes).collect())
     }
 
     /// Records a run's marker and drops those beyond [`RUNS_MAX`]. Durable on return.

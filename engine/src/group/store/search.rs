@@ -293,7 +293,7 @@ impl Store {
             && let Some(row) = rows.next().map_err(fault)?
         {
             seen += 1;
-            last = Some(number(row.get(0).map_err(fault)?)?);
+            last = Some(row.get(0).map_err(fault)?);
             hits.extend(self.hit(row, query)?);
         }
         let is_cut = hits.len() >= limit || seen >= SCAN_ROWS_MAX;

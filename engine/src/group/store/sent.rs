@@ -26,7 +26,7 @@ use crate::core::group::message::NewMessage;
 use crate::core::group::step::{
     Change, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage, Snapshot,
 };
-use crate::db::{Queries as _, fault, integer, io_fault, number};
+use crate::db::{Queries as _, fault, integer, io_fault};
 use crate::os::durable_file;
 
 impl Store {
@@ -243,7 +243,7 @@ fn decode(mut encoded: &[u8]) -> Option<Vec<Member>> {
 fn read(row: &Row<'_>) -> Result<(u64, NewMessage), StorageFault> {
     let author = SigningPublic::from_bytes(row.get(2).map_err(fault)?);
     let name: String = row.get(3).map_err(fault)?;
-    let at_ms = number(row.get(5).map_err(fault)?)?;
+    let at_ms = row.get(5).map_err(fault)?;
     let recipients: Vec<u8> = row.get(6).map_err(fault)?;
     let message = NewMessage {
         id: MessageId::from_bytes(row.get(1).map_err(fault)?),
@@ -256,7 +256,7 @@ fn read(row: &Row<'_>) -> Result<(u64, NewMessage), StorageFault> {
         stored_at_ms: at_ms,
         recipients: decode(&recipients).ok_or(StorageFault::Damaged)?,
     };
-    Ok((number(row.get(0).map_err(fault)?)?, message))
+    Ok((row.get(0).map_err(fault)?, message))
 }
 
 #[cfg(test)]

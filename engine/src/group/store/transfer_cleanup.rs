@@ -4,15 +4,12 @@ use rusqlite::params;
 
 use super::Store;
 use crate::core::error::StorageFault;
-use crate::db::{Queries as _, integer, number};
+use crate::db::{Queries as _, integer};
 
 impl Store {
     /// How many changes, such as deleted offers, await a transfer cleanup. SQL triggers count them.
     pub(crate) fn cleanups_due(&self) -> Result<u64, StorageFault> {
-        number(
-            self.connection
-                .value("SELECT cleanups_due FROM device", [])?,
-        )
+        self.connection.value("SELECT cleanups_due FROM device", [])
     }
 
     /// Records that a cleanup has handled `count` changes.
@@ -23,7 +20,7 @@ impl Store {
 
     /// A number that grows whenever a message is deleted.
     pub(crate) fn deletion_count(&self) -> Result<u64, StorageFault> {
-        number(self.connection.value("SELECT count(*) FROM deleted", [])?)
+        self.connection.value("SELECT count(*) FROM deleted", [])
     }
 
     /// Whether the history holds an author's message with this id in its body.

@@ -9,7 +9,7 @@ use sealpost_protocol::transfer::{ReleaseToken, TransferId, UploadSecret};
 
 use super::Store;
 use crate::core::error::StorageFault;
-use crate::db::{Queries as _, fault, integer, number};
+use crate::db::{Queries as _, fault, integer};
 
 /// How many requests share a session and a commit.
 const REQUESTS_AT_ONCE: i64 = 32;
@@ -69,9 +69,8 @@ impl Store {
         member: &SigningPublic,
     ) -> Result<Vec<TransferId>, StorageFault> {
         let sql = "SELECT transfer FROM transfer_request WHERE member = ?1";
-        self.connection.all(sql, [member.as_bytes()], |row| {
-            row.get(0).map(TransferId::from_bytes).map_err(fault)
-        })
+        let ids = self.connection.column(sql, [member.as_bytes()])?;
+        Ok(ids.into_iter().map(TransferId::from_bytes).collect())
     }
 
     /// Makes the request due that releases a transfer on a member's behalf.
@@ -94,23 +93,19 @@ impl Store {
         let sql = "SELECT secret, transfer, sealed_bytes FROM transfer_request
                    WHERE member IS NULL AND until_ms > ?1 AND NOT instr(answered_by, hex(?3))
                    ORDER BY sealed_bytes IS NULL, until_ms DESC LIMIT ?2";
-        self.connection.all(
-            sql,
-            params![integer(now_ms), REQUESTS_AT_ONCE, relay.as_bytes()],
-            |row| {
-                let (secret, id, sealed_bytes) = row.try_into().map_err(fault)?;
-                Ok(match sealed_bytes {
-                    Some(bytes) => TransferRequest::Delete {
-                        secret: UploadSecret::from_bytes(secret),
-                        sealed_bytes: number(bytes)?,
-                    },
-                    None => TransferRequest::Release {
-                        id: TransferId::from_bytes(id),
-                        token: ReleaseToken::from_bytes(secret),
-                    },
-                })
-            },
-        )
+        let values = params![integer(now_ms), REQUESTS_AT_ONCE, relay.as_bytes()];
+        self.connection.rows(sql, values, |(secret, id, bytes)| {
+            Ok(match bytes {
+                Some(sealed_bytes) => TransferRequest::Delete {
+                    secret: UploadSecret::from_bytes(secret),
+                    sealed_bytes,
+                },
+                None => TransferRequest::Release {
+                    id: TransferId::from_bytes(id),
+                    token: ReleaseToken::from_bytes(secret),
+                },
+            })
+        })
     }
 
     /// Whether a request is due that no relay has answered.

@@ -6,7 +6,7 @@ use sealpost_protocol::body::Body;
 use super::Store;
 use crate::core::error::StorageFault;
 use crate::core::group::history::UnreadFromPhones;
-use crate::db::{Queries as _, integer, number};
+use crate::db::{Queries as _, integer};
 
 /// Records the own message at `position` as unread, if it was written on a phone.
 pub(super) fn note(
@@ -24,11 +24,8 @@ pub(super) fn note(
 impl Store {
     pub(crate) fn unread_from_phones(&self) -> Result<UnreadFromPhones, StorageFault> {
         let sql = "SELECT count(*), min(position) FROM unread_from_phone";
-        let (count, first): (i64, Option<i64>) = self.connection.tuple(sql, [])?;
-        Ok(UnreadFromPhones {
-            count: number(count)?,
-            first: first.map(number).transpose()?,
-        })
+        let (count, first) = self.connection.tuple(sql, [])?;
+        Ok(UnreadFromPhones { count, first })
     }
 
     pub(crate) fn mark_read_from_phones(&self, position: u64) -> Result<(), StorageFault> {

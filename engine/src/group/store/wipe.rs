@@ -108,8 +108,7 @@ impl Store {
     fn outboxes_aside(&self) -> Result<Vec<String>, StorageFault> {
         let sql = "SELECT name FROM sqlite_master
              WHERE type = 'table' AND name GLOB 'outbox_message_aside_*' ORDER BY name";
-        self.connection
-            .all(sql, [], |row| row.get(0).map_err(fault))
+        self.connection.column(sql, [])
     }
 
     /// Deletes one batch of messages, which cascades to their entries. Drops the tables once empty.

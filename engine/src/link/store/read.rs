@@ -13,7 +13,7 @@ use crate::core::link::{
     EraseRow, Farewell, Link, LinkName, LinkRow, LinkSnapshot, LinkTables, OutboxRow, RowFailure,
     RowKind, Stored,
 };
-use crate::db::{Queries as _, fault, integer, number};
+use crate::db::{Queries as _, fault, integer};
 use crate::link::info::{Arrived, LinkContent, LinkProgress, SentRow};
 
 pub(super) const ROLE_A: u8 = 1;
@@ -97,11 +97,9 @@ impl LinkStore {
     }
 
     fn accepted(&self, link: i64) -> Read<Vec<PayloadId>> {
-        self.connection.all(
-            "SELECT id FROM accepted WHERE link = ?1 ORDER BY position",
-            [link],
-            |row| Ok(PayloadId::from_bytes(row.get(0).map_err(fault)?)),
-        )
+        let sql = "SELECT id FROM accepted WHERE link = ?1 ORDER BY position";
+        self.connection
+            .rows(sql, [link], |(id,)| Ok(PayloadId::from_bytes(id)))
     }
 
     fn outbox(&self, link: i64) -> Read<Vec<OutboxRow>> {
@@ -127,11 +125,11 @@ impl LinkStore {
             ],
             |row| {
                 Ok(Arrived {
-                    position: number(row.get(0).map_err(fault)?)?,
+                    position: row.get(0).map_err(fault)?,
                     id: PayloadId::from_bytes(row.get(1).map_err(fault)?),
                     content: content(row.get(2).map_err(fault)?),
                     body: row.get(3).map_err(fault)?,
-                    sealed_at_ms: number(row.get(4).map_err(fault)?)?,
+                    sealed_at_ms: row.get(4).map_err(fault)?,
                 })
             },
         )
@@ -140,7 +138,7 @@ impl LinkStore {
     /// How much arrived and wasn't handled.
     pub(in crate::link) fn arrived_count(&self, link: i64) -> Read<u64> {
         let sql = "SELECT count(*) FROM arrived WHERE link = ?1";
-        number(self.connection.value(sql, [link])?)
+        self.connection.value(sql, [link])
     }
 
     /// Forgets what was handled. Returns whether it was there.
@@ -253,12 +251,7 @@ impl LinkStore {
     }
 }
 
-fn optional_number(value: Option<i64>) -> Read<Option<u64>> {
-    value.map(number).transpose()
-}
-
 fn link_record(row: &Row<'_>) -> Read<LinkRecord> {
-    let get = |column: usize| row.get::<_, Option<i64>>(column).map_err(fault);
     let name: String = row.get(1).map_err(fault)?;
     let role: u8 = row.get(2).map_err(fault)?;
     let key: Option<[u8; 32]> = row.get(6).map_err(fault)?;
@@ -269,17 +262,17 @@ fn link_record(row: &Row<'_>) -> Read<LinkRecord> {
         role: if role == ROLE_A { Role::A } else { Role::B },
         relay: row.get(3).map_err(fault)?,
         peer_name: row.get(4).map_err(fault)?,
-        made_at_ms: number(row.get(5).map_err(fault)?)?,
+        made_at_ms: row.get(5).map_err(fault)?,
         row: LinkRow {
-            last_received: optional_number(get(8)?)?,
-            received_in: optional_number(get(9)?)?,
-            floor: number(row.get(10).map_err(fault)?)?,
+            last_received: row.get(8).map_err(fault)?,
+            received_in: row.get(9).map_err(fault)?,
+            floor: row.get(10).map_err(fault)?,
             is_established: row.get(11).map_err(fault)?,
-            unconfirmed_since_ms: optional_number(get(12)?)?,
-            lost_since_ms: optional_number(get(13)?)?,
-            last_contact_ms: optional_number(get(14)?)?,
-            passed_over: number(row.get(15).map_err(fault)?)?,
-            passed_over_ms: optional_number(get(16)?)?,
+            unconfirmed_since_ms: row.get(12).map_err(fault)?,
+            lost_since_ms: row.get(13).map_err(fault)?,
+            last_contact_ms: row.get(14).map_err(fault)?,
+            passed_over: row.get(15).map_err(fault)?,
+            passed_over_ms: row.get(16).map_err(fault)?,
         },
         secret: key
             .zip(id)
@@ -288,15 +281,15 @@ fn link_record(row: &Row<'_>) -> Read<LinkRecord> {
 }
 
 fn outbox_row(row: &Row<'_>) -> Read<OutboxRow> {
-    let sequence = optional_number(row.get(5).map_err(fault)?)?;
-    let created = optional_number(row.get(6).map_err(fault)?)?;
+    let sequence: Option<u64> = row.get(5).map_err(fault)?;
+    let created = row.get(6).map_err(fault)?;
     let collapse: Option<String> = row.get(2).map_err(fault)?;
     Ok(OutboxRow {
         id: PayloadId::from_bytes(row.get(0).map_err(fault)?),
-        position: number(row.get(1).map_err(fault)?)?,
+        position: row.get(1).map_err(fault)?,
         kind: collapse.map_or(RowKind::Msg, |collapse| RowKind::State { collapse }),
         body: row.get(3).map_err(fault)?,
-        queued_ms: number(row.get(4).map_err(fault)?)?,
+        queued_ms: row.get(4).map_err(fault)?,
         stored: sequence.zip(created).map(|(sequence, created_ms)| Stored {
             sequence,
             created_ms,
@@ -316,7 +309,7 @@ fn failed_row(row: &Row<'_>) -> Read<SentRow> {
         id: PayloadId::from_bytes(row.get(0).map_err(fault)?),
         content: content(row.get(1).map_err(fault)?),
         body: row.get(2).map_err(fault)?,
-        queued_at_ms: number(row.get(3).map_err(fault)?)?,
+        queued_at_ms: row.get(3).map_err(fault)?,
         progress: LinkProgress::Failed(reason),
     })
 }
@@ -326,7 +319,7 @@ fn erase_record(row: &Row<'_>) -> Read<EraseRecord> {
     let bye = match direction {
         Some(direction) => Some(Farewell {
             direction: Direction::parse(&direction).ok_or(StorageFault::Damaged)?,
-            sequence: number(row.get(5).map_err(fault)?)?,
+            sequence: row.get(5).map_err(fault)?,
             envelope: row.get(6).map_err(fault)?,
         }),
         None => None,
@@ -336,7 +329,7 @@ fn erase_record(row: &Row<'_>) -> Read<EraseRecord> {
         row: EraseRow {
             mailbox: MailboxId::from_bytes(row.get(1).map_err(fault)?),
             token: LinkToken::from_bytes(row.get(2).map_err(fault)?),
-            queued_ms: number(row.get(3).map_err(fault)?)?,
+            queued_ms: row.get(3).map_err(fault)?,
             bye,
         },
     })

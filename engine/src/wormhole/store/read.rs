@@ -10,7 +10,7 @@ use zeroize::Zeroizing;
 use super::{Of, WormholeStore};
 use crate::core::error::StorageFault;
 use crate::core::wormhole::{WormholeEnd, WormholeMessage, WormholeRow, WormholeSnapshot};
-use crate::db::{Queries as _, fault, integer, number};
+use crate::db::{Queries as _, fault, integer};
 use crate::wormhole::info::WormholeArrived;
 use crate::wormhole::name::WormholeName;
 
@@ -107,10 +107,7 @@ impl WormholeStore {
         let sql = "SELECT count(*), coalesce(sum(length(body)), 0) FROM arrived
              WHERE wormhole = ?1";
         let (rows, bytes) = self.connection.tuple(sql, [wormhole])?;
-        Ok(Amount {
-            rows: number(rows)?,
-            bytes: number(bytes)?,
-        })
+        Ok(Amount { rows, bytes })
     }
 
     /// Forgets what was handled, up to a number. Returns how much that was.
@@ -155,19 +152,18 @@ fn wormhole_record(row: &Row<'_>) -> Read<WormholeRecord> {
             name: WormholeName::parse(&name).ok_or(StorageFault::Damaged)?,
             relay: row.get(2).map_err(fault)?,
             own_name: row.get(3).map_err(fault)?,
-            made_at_ms: number(row.get(4).map_err(fault)?)?,
+            made_at_ms: row.get(4).map_err(fault)?,
         },
         peer_name: row.get(5).map_err(fault)?,
         ended: parsed(ended, WormholeEnd::parse)?,
-        untaken: number(row.get(7).map_err(fault)?)?,
-        missed: number(row.get(8).map_err(fault)?)?,
+        untaken: row.get(7).map_err(fault)?,
+        missed: row.get(8).map_err(fault)?,
     })
 }
 
 fn mailbox_row(row: &Row<'_>) -> Read<(i64, bool, Option<u64>, WormholeRow)> {
     let text = |column: usize| row.get::<_, Option<String>>(column).map_err(fault);
-    let count = |column: usize| row.get::<_, Option<i64>>(column).map_err(fault);
-    let time = |column: usize| count(column)?.map(number).transpose();
+    let time = |column: usize| row.get::<_, Option<u64>>(column).map_err(fault);
     let is_so = |column: usize| row.get::<_, bool>(column).map_err(fault);
     let key: Option<[u8; 32]> = row.get(9).map_err(fault)?;
     let is_lasting = is_so(1)?;
@@ -199,16 +195,16 @@ fn mailbox_row(row: &Row<'_>) -> Read<(i64, bool, Option<u64>, WormholeRow)> {
 
 fn arrived_message(row: &Row<'_>) -> Read<WormholeArrived> {
     Ok(WormholeArrived {
-        number: number(row.get(0).map_err(fault)?)?,
+        number: row.get(0).map_err(fault)?,
         body: Zeroizing::new(row.get(1).map_err(fault)?),
-        arrived_at_ms: number(row.get(2).map_err(fault)?)?,
+        arrived_at_ms: row.get(2).map_err(fault)?,
     })
 }
 
 fn message(row: &Row<'_>) -> Read<WormholeMessage> {
     let phase: String = row.get(1).map_err(fault)?;
     Ok(WormholeMessage {
-        seqnum: number(row.get(0).map_err(fault)?)?,
+        seqnum: row.get(0).map_err(fault)?,
         phase: Phase::parse(&phase),
         body: row.get(2).map_err(fault)?,
     })
