@@ -36,6 +36,18 @@ pub(crate) trait Queries {
         sql: &str,
         params: impl Params,
         read: impl FnMut(&Row<'_>) -> Result<T>,
+    ) -> Result<Vec<T>> {
+        self.within(sql, params, usize::MAX, |_| 0, read)
+    }
+
+    /// Reads rows until their sizes add up to `bytes_max`. The row that reaches it is included.
+    fn within<T>(
+        &self,
+        sql: &str,
+        params: impl Params,
+        bytes_max: usize,
+        size: impl Fn(&T) -> usize,
+        read: impl FnMut(&Row<'_>) -> Result<T>,
     ) -> Result<Vec<T>>;
 
     /// Like [`Self::all`], but passes each row as a tuple.
@@ -98,17 +110,23 @@ impl Queries for Connection {
         statement.execute(params).map_err(fault)
     }
 
-    fn all<T>(
+    fn within<T>(
         &self,
         sql: &str,
         params: impl Params,
+        bytes_max: usize,
+        size: impl Fn(&T) -> usize,
         mut read: impl FnMut(&Row<'_>) -> Result<T>,
     ) -> Result<Vec<T>> {
         let mut statement = self.prepare_cached(sql).map_err(fault)?;
         let mut rows = statement.query(params).map_err(fault)?;
-        let mut found = Vec::new();
-        while let Some(row) = rows.next().map_err(fault)? {
-            found.push(read(row)?);
+        let (mut found, mut bytes) = (Vec::new(), 0_usize);
+        while bytes < bytes_max
+            && let Some(row) = rows.next().map_err(fault)?
+        {
+            let item = read(row)?;
+            bytes = bytes.saturating_add(size(&item));
+            found.push(item);
         }
         Ok(found)
     }

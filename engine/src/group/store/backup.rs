@@ -79,22 +79,14 @@ impl Store {
     ) -> Result<Vec<MessagePart>, StorageFault> {
         // A backup record can't express a deferred timer, so it gets a timer that starts now.
         let (messages, now_ms) = (self.unexpired()?, integer(self.now_ms));
-        let mut statement = self
-            .connection
-            .prepare_cached(&format!(
-                "SELECT position, id, own, author, author_name, app_id, body, sent_at_ms,
-                     stored_at_ms,
-                     coalesce(min(expires_at_ms, {now_ms} + unlisted_lifetime_ms), expires_at_ms),
-                     passed_on_by
-                 FROM {messages} WHERE position > ?1 AND position <= ?2 ORDER BY position LIMIT ?3",
-            ))
-            .map_err(fault)?;
+        let sql = format!(
+            "SELECT position, id, own, author, author_name, app_id, body, sent_at_ms, stored_at_ms,
+                 coalesce(min(expires_at_ms, {now_ms} + unlisted_lifetime_ms), expires_at_ms),
+                 passed_on_by
+             FROM {messages} WHERE position > ?1 AND position <= ?2 ORDER BY position LIMIT ?3",
+        );
         let page = params![integer(after), integer(last), PAGE_ROWS];
-        let mut rows = statement.query(page).map_err(fault)?;
-        let (mut found, mut bytes) = (Vec::new(), 0_usize);
-        while bytes < PAGE_BODY_BYTES
-            && let Some(row) = rows.next().map_err(fault)?
-        {
+        let read = |row: &Row<'_>| {
             let mut message = read_message(row).map_err(fault)?;
             let position = message.position;
             let reactions = self.reactions(position)?.into_iter();
@@ -118,10 +110,11 @@ impl Store {
                     .map(|id| id.as_bytes().to_vec())
                     .collect();
             }
-            bytes = bytes.saturating_add(message.body.len());
-            found.push(message);
-        }
-        Ok(found)
+            Ok(message)
+        };
+        let size = |message: &MessagePart| message.body.len();
+        self.connection
+            .within(&sql, page, PAGE_BODY_BYTES, size, read)
     }
 
     /// A page of the issues after `after`, oldest first; empty at the end.

@@ -133,7 +133,7 @@ fn copy_readable(
     let mut source = Source::open(kept, key)?;
     source.check_version(floor)?;
     let mut target = Store::open(fresh, key, first)?;
-    let tables = tables(&target.connection).map_err(fault)?;
+    let tables = tables(&target.connection)?;
     target
         .connection
         .execute_batch("PRAGMA foreign_keys = OFF; BEGIN IMMEDIATE")
@@ -244,42 +244,30 @@ impl Table {
 }
 
 /// Lists the tables to copy. The search tables are left out, because they are rebuilt later.
-fn tables(connection: &Connection) -> rusqlite::Result<Vec<Table>> {
-    let mut statement = connection.prepare(
-        "SELECT name, wr FROM pragma_table_list
+fn tables(connection: &Connection) -> Result<Vec<Table>, StorageFault> {
+    let sql = "SELECT name, wr FROM pragma_table_list
          WHERE type = 'table' AND schema = 'main' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'
-             AND name NOT IN ('store_version', 'search_expiring')",
-    )?;
-    let found = statement
-        .query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?
-        .collect::<rusqlite::Result<Vec<(String, bool)>>>()?;
-    found
-        .into_iter()
-        .map(|(name, is_without_rowid)| {
-            let columns = names(connection, &name, "cid >= 0")?;
-            let order = if is_without_rowid {
-                names(connection, &name, "pk > 0 ORDER BY pk")?
-            } else {
-                vec!["rowid".to_owned()]
-            };
-            Ok(Table {
-                source: name.clone(),
-                name,
-                columns,
-                has_rowid: !is_without_rowid,
-                order: order.join(", "),
-            })
+             AND name NOT IN ('store_version', 'search_expiring')";
+    connection.rows(sql, [], |(name, is_without_rowid): (String, bool)| {
+        let columns = names(connection, &name, "cid >= 0")?;
+        let order = if is_without_rowid {
+            names(connection, &name, "pk > 0 ORDER BY pk")?
+        } else {
+            vec!["rowid".to_owned()]
+        };
+        Ok(Table {
+            source: name.clone(),
+            name,
+            columns,
+            has_rowid: !is_without_rowid,
+            order: order.join(", "),
         })
-        .collect()
+    })
 }
 
-fn names(connection: &Connection, table: &str, which: &str) -> rusqlite::Result<Vec<String>> {
-    connection
-        .prepare(&format!(
-            "SELECT name FROM pragma_table_info(?1) WHERE {which}"
-        ))?
-        .query_map([table], |row| row.get(0))?
-        .collect()
+fn names(connection: &Connection, table: &str, which: &str) -> Result<Vec<String>, StorageFault> {
+    let sql = format!("SELECT name FROM pragma_table_info(?1) WHERE {which}");
+    connection.column(&sql, [table])
 }
 
 /// The damaged file.

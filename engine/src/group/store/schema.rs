@@ -71,21 +71,17 @@ pub(super) fn move_outbox(connection: &mut Connection) -> Result<bool, StorageFa
         return Ok(true);
     }
     let transaction = begin(connection)?;
-    move_rows(&transaction).map_err(fault)?;
+    move_rows(&transaction)?;
     transaction.commit().map_err(fault)?;
     Ok(false)
 }
 
-fn move_rows(transaction: &Transaction<'_>) -> rusqlite::Result<()> {
-    let last: Option<i64> = transaction.query_row(
-        "SELECT max(sequence) FROM
-             (SELECT sequence FROM outbox_message_3 ORDER BY sequence LIMIT ?1)",
-        [MESSAGES_AT_ONCE],
-        |row| row.get(0),
-    )?;
-    let Some(last) = last else {
-        return transaction
-            .execute_batch("DROP TABLE outbox_entry_3; DROP TABLE outbox_message_3;");
+fn move_rows(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
+    let sql = "SELECT max(sequence) FROM
+                   (SELECT sequence FROM outbox_message_3 ORDER BY sequence LIMIT ?1)";
+    let Some(last): Option<i64> = transaction.value(sql, [MESSAGES_AT_ONCE])? else {
+        let sql = "DROP TABLE outbox_entry_3; DROP TABLE outbox_message_3;";
+        return transaction.execute_batch(sql).map_err(fault);
     };
     for sql in [
         "INSERT INTO outbox_message (sequence, kind, sent_at_ms, first, reported, body)
@@ -97,7 +93,7 @@ fn move_rows(transaction: &Transaction<'_>) -> rusqlite::Result<()> {
         "DELETE FROM outbox_entry_3 WHERE sequence <= ?1",
         "DELETE FROM outbox_message_3 WHERE sequence <= ?1",
     ] {
-        transaction.prepare_cached(sql)?.execute([last])?;
+        transaction.write(sql, [last])?;
     }
     Ok(())
 }

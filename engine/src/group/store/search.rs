@@ -191,24 +191,13 @@ impl Store {
 
     /// Returns the next batch of messages after the last indexed one.
     fn unindexed(&self) -> Result<Vec<StoredMessage>, StorageFault> {
-        let mut statement = self
-            .connection
-            .prepare_cached(&format!(
-                "SELECT {COLUMNS} FROM message
-                 WHERE position > {LAST_INDEXED}
-                 ORDER BY position LIMIT ?1"
-            ))
-            .map_err(fault)?;
-        let mut rows = statement.query([STEP_ROWS_MAX]).map_err(fault)?;
-        let (mut found, mut bytes) = (Vec::new(), 0_usize);
-        while bytes < STEP_BYTES_MAX
-            && let Some(row) = rows.next().map_err(fault)?
-        {
-            let message = read_message(row)?;
-            bytes = bytes.saturating_add(message.content.text().map_or(0, str::len));
-            found.push(message);
-        }
-        Ok(found)
+        let sql = format!(
+            "SELECT {COLUMNS} FROM message WHERE position > {LAST_INDEXED}
+             ORDER BY position LIMIT ?1"
+        );
+        let size = |message: &StoredMessage| message.content.text().map_or(0, str::len);
+        self.connection
+            .within(&sql, [STEP_ROWS_MAX], STEP_BYTES_MAX, size, read_message)
     }
 
     /// Runs one search step, which finds up to `limit` matches before position `before`.

@@ -29,7 +29,7 @@ pub(super) fn wipe(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
     );
     transaction.write(&offers, [MESSAGES_AT_ONCE])?;
     erasure::request_vacuum(transaction)?;
-    set_outbox_aside(transaction).map_err(fault)?;
+    set_outbox_aside(transaction)?;
     transaction.execute_batch(
         "DELETE FROM draft;
          DELETE FROM device_info;
@@ -59,34 +59,24 @@ pub(super) fn wipe(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
 }
 
 /// Renames the outbox tables for later deletion, and creates empty ones in their place.
-fn set_outbox_aside(transaction: &Transaction<'_>) -> rusqlite::Result<()> {
-    let is_empty: bool = transaction.query_row(
-        "SELECT NOT EXISTS (SELECT 1 FROM outbox_message)",
-        [],
-        |row| row.get(0),
-    )?;
-    if is_empty {
+fn set_outbox_aside(transaction: &Transaction<'_>) -> Result<(), StorageFault> {
+    if transaction.value("SELECT NOT EXISTS (SELECT 1 FROM outbox_message)", [])? {
         return Ok(());
     }
-    let mark: String =
-        transaction.query_row("SELECT lower(hex(randomblob(8)))", [], |row| row.get(0))?;
+    let mark: String = transaction.value("SELECT lower(hex(randomblob(8)))", [])?;
     // Rename both tables before creating either, because SQLite rewrites foreign keys on a rename.
     let tables = ["outbox_entry", "outbox_message"];
-    let mut made = Vec::new();
+    let mut made: Vec<String> = Vec::new();
     for table in tables {
-        made.push(transaction.query_row::<String, _, _>(
-            "SELECT sql FROM sqlite_master WHERE type = 'table' AND name = ?1",
-            [table],
-            |row| row.get(0),
-        )?);
+        let sql = "SELECT sql FROM sqlite_master WHERE type = 'table' AND name = ?1";
+        made.push(transaction.value(sql, [table])?);
     }
     for table in tables {
-        transaction.execute_batch(&format!(
-            "ALTER TABLE {table} RENAME TO {table}{ASIDE}{mark}"
-        ))?;
+        let sql = format!("ALTER TABLE {table} RENAME TO {table}{ASIDE}{mark}");
+        transaction.execute_batch(&sql).map_err(fault)?;
     }
     for sql in made.iter().rev() {
-        transaction.execute_batch(sql)?;
+        transaction.execute_batch(sql).map_err(fault)?;
     }
     Ok(())
 }

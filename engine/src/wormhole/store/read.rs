@@ -88,18 +88,10 @@ impl WormholeStore {
         let limit = i64::try_from(limit).unwrap_or(i64::MAX);
         let sql = "SELECT number, body, arrived_ms FROM arrived
              WHERE wormhole = ?1 AND number > ?2 ORDER BY number LIMIT ?3";
-        let mut statement = self.connection.prepare_cached(sql).map_err(fault)?;
         let with = params![wormhole, after.map_or(-1, integer), limit];
-        let mut rows = statement.query(with).map_err(fault)?;
-        let (mut found, mut bytes) = (Vec::new(), 0_usize);
-        while bytes < bytes_max
-            && let Some(row) = rows.next().map_err(fault)?
-        {
-            let message = arrived_message(row)?;
-            bytes = bytes.saturating_add(message.body.len());
-            found.push(message);
-        }
-        Ok(found)
+        let size = |message: &WormholeArrived| message.body.len();
+        self.connection
+            .within(sql, with, bytes_max, size, arrived_message)
     }
 
     /// How much arrived and wasn't handled.
