@@ -11,8 +11,6 @@
 //! - finishing a send deletes its `sent` row in the same transaction, so it is stored only once;
 //! - every other commit is synced, even if finishing a send fails.
 
-use std::path::{Path, PathBuf};
-
 use rusqlite::{Row, params};
 use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 use sealpost_protocol::message_id::MessageId;
@@ -26,6 +24,7 @@ use crate::core::group::message::NewMessage;
 use crate::core::group::step::{
     Change, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage, Snapshot,
 };
+use crate::db::file::beside;
 use crate::db::{Queries as _, fault, integer, io_fault};
 use crate::os::durable_file;
 
@@ -80,7 +79,7 @@ impl Store {
     /// Syncs the WAL, so that the next `send` doesn't wait for these pages. Durability doesn't
     /// depend on it.
     pub(crate) fn sync_wal(&self) -> Result<(), StorageFault> {
-        durable_file::sync(&wal_path(&self.path)).map_err(|error| io_fault(&error))
+        durable_file::sync(&beside(&self.path, "-wal")).map_err(|error| io_fault(&error))
     }
 
     /// Finishes the sends that a crash or a storage fault left in the table `sent`.
@@ -138,12 +137,6 @@ impl Store {
             .pragma_update(None, "synchronous", mode)
             .map_err(fault)
     }
-}
-
-fn wal_path(path: &Path) -> PathBuf {
-    let mut name = path.as_os_str().to_owned();
-    name.push("-wal");
-    name.into()
 }
 
 /// Returns the sequence number and the message if `changes` are exactly those of one send.

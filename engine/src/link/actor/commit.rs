@@ -95,9 +95,9 @@ impl Actor {
         step.changes.retain(|change| !is_first_state(change));
         let end = end_of(&step);
         let failures = failures_of(&step);
-        let applied =
-            self.store
-                .apply_with_keys(&entry.of, &step.changes, keys.as_ref(), &failures, end);
+        let applied = self
+            .store
+            .apply(&entry.of, &step.changes, keys.as_ref(), &failures, end);
         if let Err(fault) = applied {
             self.fall(name, fault);
             return Err(fault.into());

@@ -150,7 +150,7 @@ impl Actor {
         let step = entry.machine.drain();
         let applied = self
             .store
-            .apply(&entry.of, &step.changes, &[], EndRecord::Nothing);
+            .apply(&entry.of, &step.changes, None, &[], EndRecord::Nothing);
         if let Err(fault) = applied {
             self.fail_pairing(name, fault);
             return Err(fault.into());

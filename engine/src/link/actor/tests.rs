@@ -134,7 +134,9 @@ impl Side {
                 row: LinkRow::default(),
                 outbox: Vec::new(),
             }));
-            actor.store.apply(&of, &[link], &[], EndRecord::Nothing)?;
+            actor
+                .store
+                .apply(&of, &[link], None, &[], EndRecord::Nothing)?;
             actor.begin_link(&of.name);
             Ok(())
         };

@@ -37,19 +37,8 @@ pub(in crate::link) enum EndRecord {
 
 impl LinkStore {
     /// Writes `changes` in one transaction, after rows that will never arrive were set aside.
-    /// Returns the position of the link.
+    /// `keys`, if given, replace the link's keys in that transaction. Returns the link's position.
     pub(in crate::link) fn apply(
-        &mut self,
-        of: &Of,
-        changes: &[LinkChange],
-        failures: &[(PayloadId, RowFailure)],
-        end: EndRecord,
-    ) -> Result<Option<i64>, StorageFault> {
-        self.apply_with_keys(of, changes, None, failures, end)
-    }
-
-    /// Like [`Self::apply`], and replaces the link's keys in the same transaction.
-    pub(in crate::link) fn apply_with_keys(
         &mut self,
         of: &Of,
         changes: &[LinkChange],
@@ -62,7 +51,7 @@ impl LinkStore {
         }
         let transaction = begin(&mut self.connection)?;
         let mut writing = Writing {
-            transaction: &transaction,
+            db: &transaction,
             of,
             position: of.position,
             end,
@@ -87,17 +76,13 @@ impl LinkStore {
 
 /// A transaction about one link.
 struct Writing<'a> {
-    transaction: &'a Transaction<'a>,
+    db: &'a Transaction<'a>,
     of: &'a Of,
     position: Option<i64>,
     end: EndRecord,
 }
 
 impl Writing<'_> {
-    fn run(&self, sql: &str, with: &[&dyn rusqlite::ToSql]) -> Result<(), StorageFault> {
-        self.transaction.write(sql, with)
-    }
-
     fn write(&mut self, change: &LinkChange) -> Result<(), StorageFault> {
         match change {
             LinkChange::RowSaved(row) => self.save(row),
@@ -106,13 +91,14 @@ impl Writing<'_> {
             LinkChange::OutboxRebased { id, queued_ms } => {
                 let sql = "UPDATE outbox SET queued_ms = ?3 WHERE link = ?1 AND id = ?2";
                 let queued_ms = integer(*queued_ms);
-                self.run(sql, params![self.position, id.as_bytes(), queued_ms])
+                self.db
+                    .write(sql, params![self.position, id.as_bytes(), queued_ms])
             }
             LinkChange::OutboxRemoved { id } => self.remove("outbox", id),
             LinkChange::Arrived(row) => self.arrived(row),
             LinkChange::Accepted { id } => {
                 let sql = "INSERT OR IGNORE INTO accepted (link, id) VALUES (?1, ?2)";
-                self.run(sql, params![self.position, id.as_bytes()])
+                self.db.write(sql, params![self.position, id.as_bytes()])
             }
             LinkChange::AcceptedForgotten { id } => self.remove("accepted", id),
             LinkChange::LinkAdded(link) => self.add_link(link),
@@ -120,7 +106,7 @@ impl Writing<'_> {
             LinkChange::EraseQueued(row) => self.queue_erase(row),
             LinkChange::EraseRemoved { mailbox } => {
                 let sql = "DELETE FROM erase WHERE mailbox = ?1";
-                self.run(sql, params![mailbox.as_bytes()])
+                self.db.write(sql, params![mailbox.as_bytes()])
             }
         }
     }
@@ -130,7 +116,7 @@ impl Writing<'_> {
                        is_established = ?5, unconfirmed_since_ms = ?6, lost_since_ms = ?7,
                        last_contact_ms = ?8, passed_over = ?9, passed_over_ms = ?10
                    WHERE position = ?1";
-        self.run(
+        self.db.write(
             sql,
             params![
                 self.position,
@@ -151,12 +137,13 @@ impl Writing<'_> {
     fn replace_keys(&self, keys: &LinkKeys) -> Result<bool, StorageFault> {
         let sql = "INSERT INTO chains (link, value) VALUES (?1, ?2)
                    ON CONFLICT (link) DO UPDATE SET value = ?2";
-        self.run(sql, params![self.position, keys.chains().as_slice()])?;
+        self.db
+            .write(sql, params![self.position, keys.chains().as_slice()])?;
         let sql = "UPDATE link SET key = NULL, id = NULL, mailbox = ?2, token = ?3
                    WHERE position = ?1 AND key IS NOT NULL";
         let (mailbox, token) = (keys.mailbox(), keys.token());
         let with = (self.position, mailbox.as_bytes(), token.as_bytes());
-        Ok(self.transaction.run(sql, with)? > 0)
+        Ok(self.db.run(sql, with)? > 0)
     }
 
     fn add(&self, row: &OutboxRow) -> Result<(), StorageFault> {
@@ -164,7 +151,7 @@ impl Writing<'_> {
                        (link, id, position, collapse, body, queued_ms, sequence, created_ms)
                    VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)";
         let (sequence, created) = place(row.stored.as_ref());
-        self.run(
+        self.db.write(
             sql,
             params![
                 self.position,
@@ -182,7 +169,7 @@ impl Writing<'_> {
     fn set_stored(&self, id: &PayloadId, stored: Option<&Stored>) -> Result<(), StorageFault> {
         let sql = "UPDATE outbox SET sequence = ?3, created_ms = ?4 WHERE link = ?1 AND id = ?2";
         let (sequence, created) = place(stored);
-        self.run(
+        self.db.write(
             sql,
             params![self.position, id.as_bytes(), sequence, created],
         )
@@ -190,18 +177,18 @@ impl Writing<'_> {
 
     fn remove(&self, table: &str, id: &PayloadId) -> Result<(), StorageFault> {
         let sql = format!("DELETE FROM {table} WHERE link = ?1 AND id = ?2");
-        self.run(&sql, params![self.position, id.as_bytes()])
+        self.db.write(&sql, params![self.position, id.as_bytes()])
     }
 
     fn arrived(&self, row: &ArrivedRow) -> Result<(), StorageFault> {
         // A state that wasn't handled is of no use any more once there is a newer one.
         if let RowKind::State { collapse } = &row.kind {
             let sql = "DELETE FROM arrived WHERE link = ?1 AND collapse = ?2";
-            self.run(sql, params![self.position, collapse])?;
+            self.db.write(sql, params![self.position, collapse])?;
         }
         let sql = "INSERT OR IGNORE INTO arrived (link, id, collapse, body, ts_ms, arrived_ms)
                    VALUES (?1, ?2, ?3, ?4, ?5, ?6)";
-        self.run(
+        self.db.write(
             sql,
             params![
                 self.position,
@@ -221,7 +208,7 @@ impl Writing<'_> {
         };
         let sql = "INSERT INTO link (name, role, relay, peer_name, platform, made_at_ms, key, id)
                    VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)";
-        self.run(
+        self.db.write(
             sql,
             params![
                 self.of.name.as_str(),
@@ -234,7 +221,7 @@ impl Writing<'_> {
                 link.id.as_bytes(),
             ],
         )?;
-        self.position = Some(self.transaction.last_insert_rowid());
+        self.position = Some(self.db.last_insert_rowid());
         self.save(&link.row)?;
         link.outbox.iter().try_for_each(|row| self.add(row))
     }
@@ -242,7 +229,7 @@ impl Writing<'_> {
     fn forget(&self) -> Result<(), StorageFault> {
         if self.end == EndRecord::Nothing {
             let sql = "DELETE FROM link WHERE position = ?1";
-            return self.run(sql, params![self.position]);
+            return self.db.write(sql, params![self.position]);
         }
         for sql in [
             "UPDATE link SET key = NULL, id = NULL, last_received = NULL, received_in = NULL,
@@ -254,7 +241,7 @@ impl Writing<'_> {
             "DELETE FROM accepted WHERE link = ?1",
             "DELETE FROM app_data WHERE link = ?1",
         ] {
-            self.run(sql, params![self.position])?;
+            self.db.write(sql, params![self.position])?;
         }
         Ok(())
     }
@@ -264,7 +251,7 @@ impl Writing<'_> {
                        bye_sequence, bye_envelope)
                    VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)";
         let bye = row.bye.as_ref();
-        self.run(
+        self.db.write(
             sql,
             params![
                 row.mailbox.as_bytes(),
@@ -283,7 +270,8 @@ impl Writing<'_> {
                    SELECT link, id, collapse, body, queued_ms, ?3 FROM outbox
                    WHERE link = ?1 AND id = ?2";
         let reason = reason.code();
-        self.run(sql, params![self.position, id.as_bytes(), reason])
+        self.db
+            .write(sql, params![self.position, id.as_bytes(), reason])
     }
 }
 

@@ -96,7 +96,7 @@ impl Folder {
 fn with_link(folder: &Folder) -> (LinkStore, Of) {
     let mut store = folder.open();
     let nothing = EndRecord::Nothing;
-    let position = store.apply(&of(None, 1), &[new_link()], &[], nothing);
+    let position = store.apply(&of(None, 1), &[new_link()], None, &[], nothing);
     let position = position.unwrap();
     (store, of(position, 1))
 }
@@ -136,7 +136,7 @@ fn everything_of_a_link_is_read_back_as_it_was_written() {
         LinkChange::Accepted { id: id(9) },
     ];
     let nothing = EndRecord::Nothing;
-    store.apply(&link, &changes, &[], nothing).unwrap();
+    store.apply(&link, &changes, None, &[], nothing).unwrap();
     drop(store);
     let store = folder.open();
     let record = store.links().unwrap().remove(0);
@@ -179,7 +179,7 @@ fn what_arrives_waits_in_order_and_only_the_newest_state_of_a_key_does() {
         arrived(2, None),
     ];
     let nothing = EndRecord::Nothing;
-    store.apply(&link, &changes, &[], nothing).unwrap();
+    store.apply(&link, &changes, None, &[], nothing).unwrap();
     let position = link.position.unwrap();
     let found = store.arrived(position, 0, 10).unwrap();
     let bodies: Vec<_> = found.iter().map(|one| one.body[0]).collect();
@@ -200,7 +200,9 @@ fn what_fails_is_set_aside_with_its_reason_in_the_same_transaction() {
     let removed = [LinkChange::OutboxRemoved { id: id(1) }];
     let failures = [(id(1), RowFailure::Expired)];
     let nothing = EndRecord::Nothing;
-    store.apply(&link, &removed, &failures, nothing).unwrap();
+    store
+        .apply(&link, &removed, None, &failures, nothing)
+        .unwrap();
     let position = link.position.unwrap();
     let sent = store.sent(position).unwrap();
     assert_eq!(sent.len(), 1);
@@ -230,7 +232,7 @@ fn of_a_link_that_is_over_no_key_stays_in_the_file_or_its_log() {
             LinkChange::EraseQueued(erase.clone()),
             LinkChange::Forgotten,
         ];
-        store.apply(&link, &changes, &[], end).unwrap();
+        store.apply(&link, &changes, None, &[], end).unwrap();
         assert_eq!(key_rows(&store), 0);
         let left = usize::from(end == EndRecord::WhatArrived);
         assert_eq!(store.links().unwrap().len(), left);
@@ -284,7 +286,7 @@ fn app_data_leaves_no_trace_when_either_side_ends_the_link() {
         store.set_app_data(position, Some(b"an endpoint")).unwrap();
         assert!(folder.has_trace_of("an endpoint"));
         store
-            .apply(&link, &[LinkChange::Forgotten], &[], end)
+            .apply(&link, &[LinkChange::Forgotten], None, &[], end)
             .unwrap();
         assert!(!folder.has_trace_of("an endpoint"));
     }
@@ -296,7 +298,7 @@ fn a_link_of_version_2_is_kept_and_takes_app_data() {
     let opened = encrypted::open_migrated(&path(folder.folder.path()), &KEY, &MIGRATIONS[..2]);
     let connection = opened.unwrap();
     let mut old = LinkStore { connection };
-    let added = old.apply(&of(None, 1), &[new_link()], &[], EndRecord::Nothing);
+    let added = old.apply(&of(None, 1), &[new_link()], None, &[], EndRecord::Nothing);
     let position = added.unwrap().unwrap();
     drop(old);
     let store = folder.open();
@@ -363,7 +365,7 @@ fn a_step_that_can_not_be_written_whole_is_not_written_at_all() {
         new_link(),
     ];
     let nothing = EndRecord::Nothing;
-    assert!(store.apply(&link, &taken, &[], nothing).is_err());
+    assert!(store.apply(&link, &taken, None, &[], nothing).is_err());
     let record = store.links().unwrap().remove(0);
     let snapshot = store.snapshot(&record).unwrap().unwrap();
     assert_eq!(snapshot.outbox, [row(1, RowKind::Msg)]);
@@ -385,7 +387,7 @@ fn replace_keys(store: &mut LinkStore, link: &Of, marker: &str) {
     );
     let keys = LinkKeys::restore(mailbox, token, marker.repeat(17).as_bytes()).unwrap();
     store
-        .apply_with_keys(link, &[], Some(&keys), &[], EndRecord::Nothing)
+        .apply(link, &[], Some(&keys), &[], EndRecord::Nothing)
         .unwrap();
 }
 
@@ -395,7 +397,7 @@ fn a_link_of_version_3_trades_its_key_for_chains() {
     let opened = encrypted::open_migrated(&path(folder.folder.path()), &KEY, &MIGRATIONS[..3]);
     let connection = opened.unwrap();
     let added =
-        LinkStore { connection }.apply(&of(None, 1), &[new_link()], &[], EndRecord::Nothing);
+        LinkStore { connection }.apply(&of(None, 1), &[new_link()], None, &[], EndRecord::Nothing);
     let link = of(added.unwrap(), 1);
     let mut store = folder.open();
     assert!(folder.has_trace_of(LINK_KEY_TEXT));
@@ -409,7 +411,13 @@ fn a_link_of_version_3_trades_its_key_for_chains() {
     assert_eq!(resumed.keys().token().as_bytes(), &[5; 32]);
     assert_eq!(resumed.outbox().count(), 1);
     store
-        .apply(&link, &[LinkChange::Forgotten], &[], EndRecord::WhatArrived)
+        .apply(
+            &link,
+            &[LinkChange::Forgotten],
+            None,
+            &[],
+            EndRecord::WhatArrived,
+        )
         .unwrap();
     assert!(machine(&store).is_none() && !folder.has_trace_of("chain-01"));
 }
@@ -420,7 +428,13 @@ fn replaced_chains_leave_no_trace_with_the_most_links() {
     let mut store = folder.open();
     let mut links = Vec::new();
     for seed in (0..).take(LINKS_MAX) {
-        let added = store.apply(&of(None, seed), &[new_link()], &[], EndRecord::Nothing);
+        let added = store.apply(
+            &of(None, seed),
+            &[new_link()],
+            None,
+            &[],
+            EndRecord::Nothing,
+        );
         links.push(of(added.unwrap(), seed));
     }
     let mut previous = LINK_KEY_TEXT;

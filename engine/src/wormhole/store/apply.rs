@@ -70,7 +70,7 @@ fn write_all(
     };
     for batch in batches {
         let writing = Writing {
-            transaction,
+            db: transaction,
             wormhole,
             batch,
             now_ms,
@@ -100,17 +100,13 @@ fn add(transaction: &Transaction<'_>, of: &Of) -> Result<i64, StorageFault> {
 
 /// A transaction about one machine.
 struct Writing<'a> {
-    transaction: &'a Transaction<'a>,
+    db: &'a Transaction<'a>,
     wormhole: i64,
     batch: &'a Batch,
     now_ms: u64,
 }
 
 impl Writing<'_> {
-    fn run(&self, sql: &str, with: &[&dyn rusqlite::ToSql]) -> Result<(), StorageFault> {
-        self.transaction.write(sql, with)
-    }
-
     /// The row of the machine comes first: the messages refer to it.
     fn write_all(&self) -> Result<(), StorageFault> {
         let (rows, others): (Vec<_>, Vec<_>) = self
@@ -127,7 +123,7 @@ impl Writing<'_> {
     fn write(&self, change: &WormholeChange) -> Result<(), StorageFault> {
         match change {
             WormholeChange::Saved(row) => self.save(row),
-            WormholeChange::Queued(message) => self.run(
+            WormholeChange::Queued(message) => self.db.write(
                 "INSERT INTO outbox (mailbox, seqnum, phase, body)
                      SELECT position, ?3, ?4, ?5 FROM mailbox
                      WHERE wormhole = ?1 AND is_lasting = ?2",
@@ -141,19 +137,19 @@ impl Writing<'_> {
             ),
             WormholeChange::Echoed { seqnum } => self.delete("=", *seqnum),
             WormholeChange::Retired { through } => self.delete("<=", *through),
-            WormholeChange::Untaken { count } => self.run(
+            WormholeChange::Untaken { count } => self.db.write(
                 "UPDATE wormhole SET untaken = untaken + ?2 WHERE position = ?1",
                 params![self.wormhole, integer(*count)],
             ),
-            WormholeChange::Missed { count } => self.run(
+            WormholeChange::Missed { count } => self.db.write(
                 "UPDATE wormhole SET missed = missed + ?2 WHERE position = ?1",
                 params![self.wormhole, integer(*count)],
             ),
-            WormholeChange::PeerNamed(name) => self.run(
+            WormholeChange::PeerNamed(name) => self.db.write(
                 "UPDATE wormhole SET peer_name = ?2 WHERE position = ?1",
                 params![self.wormhole, name],
             ),
-            WormholeChange::Arrived { number, plaintext } => self.run(
+            WormholeChange::Arrived { number, plaintext } => self.db.write(
                 "INSERT INTO arrived (wormhole, number, body, arrived_ms)
                      VALUES (?1, ?2, ?3, ?4)",
                 params![
@@ -163,7 +159,7 @@ impl Writing<'_> {
                     integer(self.now_ms),
                 ],
             ),
-            WormholeChange::Removed => self.run(
+            WormholeChange::Removed => self.db.write(
                 "DELETE FROM mailbox WHERE wormhole = ?1 AND is_lasting = ?2",
                 params![self.wormhole, self.batch.is_lasting],
             ),
@@ -176,11 +172,11 @@ impl Writing<'_> {
                  (SELECT position FROM mailbox WHERE wormhole = ?1 AND is_lasting = ?2)"
         );
         let with = params![self.wormhole, self.batch.is_lasting, integer(seqnum)];
-        self.run(&sql, with)
+        self.db.write(&sql, with)
     }
 
     fn save(&self, row: &WormholeRow) -> Result<(), StorageFault> {
-        self.run(
+        self.db.write(
             "INSERT INTO mailbox (wormhole, is_lasting, deadline_ms, app, side, pake, nameplate,
                  code, mailbox, key, is_confirmed, is_released, next_seqnum, next_number, echoed,
                  peer, done, expected, heard_ms, ending_since_ms, end, sent_below)

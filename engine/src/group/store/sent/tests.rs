@@ -211,7 +211,7 @@ fn pending_send_neither_lowers_the_sequence_number_nor_survives_a_wipe() {
 fn sync_wal_reaches_the_wal_and_leaves_it_unchanged() {
     let home = Home::new();
     let mut store = home.open();
-    let wal = wal_path(&home.path());
+    let wal = beside(&home.path(), "-wal");
     store.truncate_wal();
     assert_eq!(store.sync_wal(), Ok(()), "an empty WAL can be synced");
     let first = send(1, &[3]);
