@@ -73,11 +73,13 @@ pub use self::sending::{Outgoing, SendOptions, Sent};
 use self::slots::Slots;
 pub use self::source::{Item, Measure, Patch, SourceError, Spool, measure, survey};
 use crate::actor::subscription::Subscription;
+use crate::core::error::{EngineError, StorageFault};
 use crate::core::group::conversation::ConversationEvent;
 use crate::core::group::event::Member;
 use crate::core::group::history::PAGE_ROWS_MAX;
 pub use crate::core::transfer::{Failure, State, Wait};
 use crate::group::Engine;
+use crate::group::store::Store;
 use crate::group::store::offers::OfferRow;
 use crate::net::timing::{CLEANUP_GRACE, LAST_REQUEST_GRACE};
 use crate::os::mutex::lock;
@@ -283,8 +285,7 @@ impl Transfers {
                 rows.iter().map(label_of).collect(),
             );
             saving = blocking(move || storage::remove_orphans(&folder, &labels)).await;
-            let actor = self.group.engine.actor();
-            requested = actor.query(|store, _| store.requested_positions()).await?;
+            requested = self.group.store(Store::requested_positions).await?;
         }
         let now_ms = self.group.engine.now_ms();
         for row in &rows {
@@ -453,10 +454,8 @@ impl Transfers {
         let mut rows: Vec<OfferRow> = Vec::new();
         loop {
             let next = rows.last().map_or(position, |row| row.position + 1);
-            let actor = self.group.engine.actor();
-            let page = actor
-                .query(move |store, _| store.offer_rows(next, PAGE_ROWS_MAX))
-                .await?;
+            let read = move |store: &Store| store.offer_rows(next, PAGE_ROWS_MAX);
+            let page = self.group.store(read).await?;
             let is_last = page.len() < PAGE_ROWS_MAX;
             rows.extend(page);
             if is_last {
@@ -481,11 +480,17 @@ impl Transfers {
 }
 
 impl Group {
+    /// Reads or writes the group's store on its actor. A write is durable on return.
+    async fn store<T: Send + 'static>(
+        &self,
+        run: impl FnOnce(&Store) -> Result<T, StorageFault> + Send + 'static,
+    ) -> Result<T, TransferError> {
+        Ok(self.engine.actor().change_store(run).await?)
+    }
+
     async fn read_stored(self: &Arc<Self>, position: u64) -> Result<Transfer, TransferError> {
-        let found = self
-            .engine
-            .actor()
-            .query(move |store, _| Ok(store.offer_row(position)?.zip(store.offer(position)?)));
+        let found =
+            self.store(move |store| Ok(store.offer_row(position)?.zip(store.offer(position)?)));
         let (row, offer) = found.await?.ok_or(TransferError::Unknown)?;
         let group = Arc::clone(self);
         blocking(move || Transfer::load(group, row, offer)).await
@@ -498,7 +503,7 @@ impl Group {
 
     fn check_open(&self) -> Result<(), TransferError> {
         if self.closing.is_cancelled() {
-            return Err(crate::core::error::EngineError::Closed.into());
+            return Err(EngineError::Closed.into());
         }
         Ok(())
     }

@@ -16,6 +16,7 @@ use crate::core::group::event::Member;
 use crate::core::group::sessions::catch_up::InboxState;
 use crate::core::timing::MEMBER_WAIT_MS;
 use crate::core::transfer::{Asking, AskingStep, Failure, Fault, RequestState, SentRequest, Task};
+use crate::group::store::Store;
 use crate::os::mutex::lock;
 
 /// Why the author's own upload can't be used.
@@ -30,8 +31,7 @@ enum Absence {
 impl Transfers {
     /// Withdraws the requests that a download left behind, because the program ended with it.
     pub(super) async fn withdraw_leftover_requests(&self) -> Result<(), TransferError> {
-        let actor = self.group.engine.actor();
-        for position in actor.query(|store, _| store.requested_positions()).await? {
+        for position in self.group.store(Store::requested_positions).await? {
             let transfer = match self.find_loaded(position) {
                 Some(transfer) => Ok(transfer),
                 None => self.load(position).await,
@@ -212,11 +212,9 @@ impl Transfer {
             }
             _ => return Err(fault),
         };
-        let (engine, upload) = (&self.group.engine, request.upload);
-        let (actor, now_ms) = (engine.actor(), engine.now_ms());
-        let noted =
-            actor.change_store(move |store| store.set_request_state(&upload, state, now_ms));
-        noted.await.map_err(TransferError::from)?;
+        let (upload, now_ms) = (request.upload, self.group.engine.now_ms());
+        let note = move |store: &Store| store.set_request_state(&upload, state, now_ms);
+        self.group.store(note).await?;
         // Let the job back off from an upload that stalls again and again.
         if state == request.state {
             Err(fault)
@@ -227,11 +225,9 @@ impl Transfer {
 
     /// Has a waiting download ask the members again that have refused it.
     pub(super) async fn forget_refusals(&self) -> Result<(), TransferError> {
-        let (actor, position) = (self.group.engine.actor(), self.position);
-        for request in actor
-            .query(move |store, _| store.sent_requests(position))
-            .await?
-        {
+        let position = self.position;
+        let requests = self.group.store(move |store| store.sent_requests(position));
+        for request in requests.await? {
             if request.state == RequestState::Unavailable {
                 self.withdraw_requests(Some(request.upload)).await?;
                 self.answered.notify_one();

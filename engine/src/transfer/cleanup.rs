@@ -9,6 +9,7 @@ use super::handle::Transfer;
 use super::{
     Destination, TransferError, Transfers, blocking, folder, ignore_unknown, label_of, storage,
 };
+use crate::group::store::Store;
 use crate::os::mutex::lock;
 
 impl Transfers {
@@ -34,16 +35,14 @@ impl Transfers {
     }
 
     async fn remove_obsolete(&self) -> Result<(), TransferError> {
-        let actor = self.group.engine.actor();
-        let due = actor.query(|store, _| store.cleanups_due()).await?;
+        let due = self.group.store(Store::cleanups_due).await?;
         if due > 0 {
             let ended = self.end_removed().await;
             // Notify the relay now, because the next step waits for any send in progress.
             self.group.start_requests();
             self.try_delete_orphans().await.and(ended)?;
-            actor
-                .change_store(move |store| store.finish_cleanups(due))
-                .await?;
+            let finished = self.group.store(move |store| store.finish_cleanups(due));
+            finished.await?;
         }
         for history in self.history_offers().await? {
             if history.is_own {
@@ -63,8 +62,8 @@ impl Transfers {
         // Block new downloads and sends, because their files would be mistaken for orphans.
         let _refreshing = self.group.refreshing.lock().await;
         let _creating = self.group.creating.lock().await;
-        let (loaded, actor) = (lock(&self.loaded).clone(), self.group.engine.actor());
-        let saves = actor.query(|store, _| store.partial_saves()).await?;
+        let loaded = lock(&self.loaded).clone();
+        let saves = self.group.store(Store::partial_saves).await?;
         let rows = self.rows_from(0).await?;
         let labels: BTreeSet<String> = rows.iter().map(label_of).collect();
         let is_there = |at: &u64| rows.binary_search_by_key(at, |row| row.position).is_ok();
@@ -101,10 +100,8 @@ impl Transfers {
             .await
             .is_ok()
         {
-            let actor = self.group.engine.actor();
-            actor
-                .change_store(move |store| store.remove_partial_save(&label))
-                .await?;
+            let remove = move |store: &Store| store.remove_partial_save(&label);
+            self.group.store(remove).await?;
         }
         Ok(())
     }
@@ -114,11 +111,11 @@ impl Transfer {
     /// Reloads whether the offer is passed on or cancelled, and whether its author is still a
     /// member. Fails with [`TransferError::Unknown`] if the offer has been deleted or replaced.
     pub(super) async fn check_current(&self) -> Result<(), TransferError> {
-        let (actor, position) = (self.group.engine.actor(), self.position);
-        let row = actor
-            .query(move |store, _| store.offer_row(position))
-            .await?;
-        let row = row.filter(|row| label_of(row) == self.storage.label());
+        let position = self.position;
+        let row = self.group.store(move |store| store.offer_row(position));
+        let row = row
+            .await?
+            .filter(|row| label_of(row) == self.storage.label());
         let row = row.ok_or(TransferError::Unknown)?;
         let mut live = self.live();
         (live.is_passed_on, live.departure) = (row.is_passed_on, row.departure);
@@ -134,9 +131,7 @@ impl Transfer {
     ) -> Result<(), TransferError> {
         let (label, partial_label) = (self.storage.label().to_owned(), self.record().partial_label);
         let folder = destination.folder.to_string_lossy().into_owned();
-        let actor = self.group.engine.actor();
-        let noted = actor
-            .change_store(move |store| store.set_partial_save(&label, &folder, &partial_label));
-        Ok(noted.await?)
+        let note = move |store: &Store| store.set_partial_save(&label, &folder, &partial_label);
+        self.group.store(note).await
     }
 }

@@ -21,6 +21,7 @@ use crate::core::group::conversation::PassedMessages;
 use crate::core::group::members::roster::MemberChangeKind;
 use crate::core::transfer::Failure;
 use crate::group::store::HistoryOffer;
+use crate::group::store::Store;
 
 /// The size of each read from the history file, which also limits the size of a record.
 pub(super) const READ_BYTES: u64 = 1 << 20;
@@ -66,7 +67,7 @@ impl Transfers {
         let send = self.group.background.spawn(async move {
             let limits = group.relay_limits().await?;
             let actor = group.engine.actor();
-            let deletions = actor.query(|store, _| store.deletion_count()).await?;
+            let deletions = group.store(Store::deletion_count).await?;
             let (spool, messages, passed) = this.export(since_ms).await?;
             if messages == 0 {
                 return Ok(0);
@@ -128,12 +129,7 @@ impl Transfers {
     }
 
     pub(super) async fn history_offers(&self) -> Result<Vec<HistoryOffer>, TransferError> {
-        Ok(self
-            .group
-            .engine
-            .actor()
-            .query(|store, _| store.history_offers())
-            .await?)
+        self.group.store(Store::history_offers).await
     }
 
     /// Spawns a task for each pending history that has none, to drive it to completion.
@@ -179,10 +175,8 @@ impl Transfers {
         let transfer = self.load(offer.position).await;
         let (finished, engine) = (offer.clone(), &self.group.engine);
         let now_ms = engine.now_ms();
-        engine
-            .actor()
-            .change_store(move |store| store.finish_history(&finished, kind, now_ms))
-            .await?;
+        let finish = move |store: &Store| store.finish_history(&finished, kind, now_ms);
+        self.group.store(finish).await?;
         engine.actor().report_members();
         self.remove(transfer?).await
     }
@@ -213,19 +207,17 @@ impl Transfers {
     }
 
     async fn export(&self, since_ms: u64) -> Result<(Spool, u32, PassedMessages), TransferError> {
-        let (actor, folder) = (self.group.engine.actor(), self.group.folder.clone());
-        let (mut after, last) = actor
-            .query(move |store, _| store.history_range(since_ms))
-            .await?;
+        let folder = self.group.folder.clone();
+        let range = self.group.store(move |store| store.history_range(since_ms));
+        let (mut after, last) = range.await?;
         let mut spool = blocking(move || Spool::new(folder))
             .await
             .map_err(TransferError::storage)?;
         let (mut messages, mut passed) = (0, PassedMessages::default());
         loop {
             self.group.check_open()?;
-            let page = actor
-                .query(move |store, _| store.backup_messages(after, last))
-                .await?;
+            let read = move |store: &Store| store.backup_messages(after, last);
+            let page = self.group.store(read).await?;
             let Some(newest) = page.last() else {
                 return Ok((spool, messages, passed));
             };

@@ -17,6 +17,7 @@ use super::handle::Transfer;
 use super::history::READ_BYTES;
 use crate::core::backup_record::MessagePart;
 use crate::core::transfer::Failure;
+use crate::group::store::Store;
 
 /// The byte that overwrites a deleted body. It is invalid in UTF-8 and can't end a varint, so the
 /// body is malformed even if its beginning has already been uploaded.
@@ -36,8 +37,7 @@ impl Transfer {
             return Ok(());
         }
         let mut erased = Arc::clone(&self.erased_deletions).lock_owned().await;
-        let actor = self.group.engine.actor();
-        let deletions = actor.query(|store, _| store.deletion_count()).await?;
+        let deletions = self.group.store(Store::deletion_count).await?;
         if deletions == *erased {
             return Ok(());
         }
@@ -64,7 +64,7 @@ impl Transfer {
             if end == offset {
                 return Err(Failure::Damaged.into());
             }
-            let deleted = self.group.engine.actor().query(move |store, _| {
+            let deleted = self.group.store(move |store| {
                 for message in messages {
                     if !store.has_message(&message.author, &message.id)? {
                         bodies.push(message.body);

@@ -70,12 +70,9 @@ impl Group {
         if releasable.is_empty() {
             return Ok(());
         }
-        let actor = self.engine.actor();
         let since_ms = self.engine.now_ms().saturating_sub(TRANSFER_LIFE_MS_MAX);
-        for position in actor
-            .query(move |store, _| store.lasting_own_offers(since_ms))
-            .await?
-        {
+        let positions = self.store(move |store| store.lasting_own_offers(since_ms));
+        for position in positions.await? {
             let Ok(transfer) = self.read_stored(position).await else {
                 continue;
             };
@@ -96,7 +93,7 @@ impl Group {
                 unreadable.insert(position);
                 continue;
             }
-            let released = actor.change_store(move |store| {
+            let released = self.store(move |store| {
                 let mut was_awaited = false;
                 for key in &members {
                     was_awaited |= !store.has_downloaded(&key.member_id(), position)?;
@@ -116,13 +113,13 @@ impl Group {
 
     async fn take_wanted_bytes(&self) -> Result<u64, TransferError> {
         let wanted = std::mem::take(&mut *lock(&self.room.wanted));
-        let bytes = self.engine.actor().query(move |store, _| {
+        self.store(move |store| {
             wanted.iter().try_fold(0_u64, |sum, position| {
                 let offer = store.offer(*position)?;
                 Ok(sum.saturating_add(offer.map_or(0, |of| of.access.layout().sealed_bytes())))
             })
-        });
-        Ok(bytes.await?)
+        })
+        .await
     }
 
     /// Returns the uploads for each member that doesn't answer, and could ask for them later.

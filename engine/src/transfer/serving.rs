@@ -19,17 +19,16 @@ use super::upload::Purpose;
 use super::{Group, TransferError, Transfers, blocking};
 use crate::core::group::sessions::catch_up::InboxState;
 use crate::core::transfer::{Failure, Fault, Next, Retries, Task, UploadState};
+use crate::group::store::Store;
 use crate::group::store::file_requests::ReceivedRequest;
 
 impl Transfers {
     /// Spawns a task for each new request. The caller holds the lock `refreshing`.
     pub(super) async fn serve_requests(&self) -> Result<(), TransferError> {
-        let (actor, last) = (self.group.engine.actor(), &self.group.last_served_request);
+        let last = &self.group.last_served_request;
         let after = last.load(Ordering::Relaxed);
-        for request in actor
-            .query(move |store, _| store.unserved_requests(after))
-            .await?
-        {
+        let read = move |store: &Store| store.unserved_requests(after);
+        for request in self.group.store(read).await? {
             last.store(request.id, Ordering::Relaxed);
             let this = self.clone();
             tokio::spawn(async move {
@@ -44,11 +43,9 @@ impl Transfers {
 
     /// Refuses the requests whose offer or sender is gone, which also ends their uploads.
     pub(super) async fn refuse_closed_requests(&self) -> Result<(), TransferError> {
-        let (actor, now_ms) = (self.group.engine.actor(), self.group.engine.now_ms());
-        for request in actor
-            .change_store(move |store| store.prune_requests(now_ms))
-            .await?
-        {
+        let now_ms = self.group.engine.now_ms();
+        let closed = self.group.store(move |store| store.prune_requests(now_ms));
+        for request in closed.await? {
             self.group.answer(&request, FileAnswer::Unavailable).await?;
         }
         Ok(())
@@ -101,10 +98,8 @@ impl Group {
     }
 
     async fn note_serving(&self, id: i64, is_served: bool) -> Result<(), TransferError> {
-        let actor = self.engine.actor();
-        Ok(actor
-            .change_store(move |store| store.note_serving(id, is_served))
-            .await?)
+        self.store(move |store| store.note_serving(id, is_served))
+            .await
     }
 }
 
@@ -151,8 +146,8 @@ impl Transfer {
         request: &ReceivedRequest,
     ) -> Result<(), TransferError> {
         let proof = OfferProof::new(&self.offer.access, &request.member, &request.secret.id());
-        let (actor, id) = (self.group.engine.actor(), request.id);
-        let may_serve = actor.query(move |store, _| store.may_serve(id)).await?
+        let id = request.id;
+        let may_serve = self.group.store(move |store| store.may_serve(id)).await?
             && proof == request.proof
             && self.group.member(&request.member.member_id()).is_some()
             && !self.plan().0.is_withdrawn();
