@@ -177,7 +177,7 @@ impl Transfer {
             let _updating = lock(&transfer.updating);
             transfer.storage.set_record(&transfer.record())
         });
-        stored.await.map_err(TransferError::storage)
+        stored.await
     }
 
     async fn ask(&self, member: &MemberId, first_chunk: u32) -> Result<(), TransferError> {

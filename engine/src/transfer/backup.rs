@@ -118,10 +118,8 @@ impl RestoredCopy {
     pub(crate) fn append(&mut self, chunk: &[u8]) -> Result<u64, TransferError> {
         let index = self.written;
         self.access.verify(index, chunk)?;
-        self.storage
-            .check_room(index + 1)
-            .and_then(|()| self.storage.write_chunk(index, chunk))
-            .map_err(TransferError::storage)?;
+        self.storage.check_room(index + 1)?;
+        self.storage.write_chunk(index, chunk)?;
         self.written += 1;
         Ok(file_bytes(&self.access, index))
     }
@@ -129,7 +127,7 @@ impl RestoredCopy {
     /// Makes a complete copy durable, and removes an incomplete one.
     pub(crate) fn finish(self) -> Result<(), TransferError> {
         if self.written < self.access.layout().chunks() {
-            return self.storage.remove_chunks().map_err(TransferError::storage);
+            return self.storage.remove_chunks();
         }
         // The restored device has new keys, so the relay wouldn't know its release token.
         let plan = Plan {
@@ -140,9 +138,7 @@ impl RestoredCopy {
             plan,
             ..Record::default()
         };
-        self.storage
-            .set_record(&record)
-            .and_then(|()| self.storage.keep(self.written))
-            .map_err(TransferError::storage)
+        self.storage.set_record(&record)?;
+        self.storage.keep(self.written)
     }
 }

@@ -220,10 +220,7 @@ impl Transfers {
         }
         let removed = transfer.on_disk(|transfer| {
             transfer.update(|record| record.plan = Plan::default())?;
-            transfer
-                .storage
-                .remove_all()
-                .map_err(TransferError::storage)
+            transfer.storage.remove_all()
         });
         removed.await?;
         transfer.live().is_deleted = true;

@@ -62,7 +62,7 @@ impl Transfer {
     /// Downloads chunks until the profile holds the first `end` of them.
     async fn fetch(self: &Arc<Self>, end: u32, request: Option<&SentRequest>) -> Result<(), Fault> {
         let room = self.on_disk(move |transfer| transfer.storage.check_room(end));
-        room.await.map_err(TransferError::storage)?;
+        room.await?;
         let start = self.live().held.kept;
         let sink = Sink {
             folder: None,
@@ -321,9 +321,7 @@ impl Transfer {
             }
         } else {
             access.verify(index, chunk).map_err(|_| Failure::Damaged)?;
-            self.storage
-                .write_chunk(index, chunk)
-                .map_err(TransferError::storage)?;
+            self.storage.write_chunk(index, chunk)?;
         }
         Ok(sink)
     }
@@ -366,12 +364,10 @@ impl Transfer {
             let storage = &transfer.storage;
             if let Some(checkpoint) = checkpoint {
                 checkpoint().map_err(TransferError::destination)?;
-                storage
-                    .set_count(Count::Saved, count)
-                    .map_err(TransferError::storage)?;
+                storage.set_count(Count::Saved, count)?;
                 transfer.advance(|live| live.saved = count);
             } else {
-                storage.keep(count).map_err(TransferError::storage)?;
+                storage.keep(count)?;
                 transfer.advance(|live| live.held.kept = count);
             }
             Ok(())

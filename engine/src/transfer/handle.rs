@@ -110,7 +110,7 @@ impl Transfer {
         let latest_ms = since_ms.saturating_add(TRANSFER_LIFE_MS_MAX);
         offer.expires_at_ms = offer.expires_at_ms.min(latest_ms);
         let storage = Storage::new(&group.folder, label_of(&row), &offer.access);
-        let record = storage.record().map_err(TransferError::storage)?;
+        let record = storage.record()?;
         let chunks = offer.access.layout().chunks();
         let deletions = record.as_ref().map_or(0, |record| record.deletions);
         let live = Live {
@@ -312,9 +312,7 @@ impl Transfer {
         if record.destination != before.destination {
             record.names.clear();
             record.partial_label = format!("{:016x}", OsRng.next_u64());
-            self.storage
-                .remove_count(Count::Saved)
-                .map_err(TransferError::storage)?;
+            self.storage.remove_count(Count::Saved)?;
             self.live().saved = 0;
             if let Some(destination) = &before.destination {
                 drop(folder::discard(destination, &before.partial_label));
@@ -324,9 +322,7 @@ impl Transfer {
         if !held.is_kept() && !plan.wants_copy && !plan.needs_copy(held) {
             self.remove_chunks()?;
         }
-        self.storage
-            .set_record(&record)
-            .map_err(TransferError::storage)?;
+        self.storage.set_record(&record)?;
         self.cache_record(record);
         Ok(())
     }
@@ -342,6 +338,6 @@ impl Transfer {
     /// Deletes the profile's copy of the chunks. Blocks on disk I/O.
     pub(super) fn remove_chunks(&self) -> Result<(), TransferError> {
         self.live().held.kept = 0;
-        self.storage.remove_chunks().map_err(TransferError::storage)
+        self.storage.remove_chunks()
     }
 }

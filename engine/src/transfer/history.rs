@@ -85,9 +85,7 @@ impl Transfers {
             } = blocking(move || owner.prepare(label, items, limits, SendOptions::default()))
                 .await?;
             record.deletions = deletions;
-            blocking(move || storage.set_record(&record))
-                .await
-                .map_err(TransferError::storage)?;
+            blocking(move || storage.set_record(&record)).await?;
             let body = offer.to_hidden_body(id);
             actor
                 .call(move |device, now_ms, _| {

@@ -180,7 +180,7 @@ impl Transfer {
         if let Some(sealing) = lock(&self.sealing).clone() {
             return Ok(sealing);
         }
-        let stored = self.storage.source().map_err(TransferError::storage)?;
+        let stored = self.storage.source()?;
         let source = stored.and_then(|bytes| Source::decode(&bytes));
         let sealing = Arc::new(Sealing::new(
             &self.seed()?,

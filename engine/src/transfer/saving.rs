@@ -54,9 +54,7 @@ impl Transfer {
         destination: &Destination,
         record: &Record,
     ) -> Result<FolderWriter, TransferError> {
-        self.storage
-            .set_count(Count::Saved, 0)
-            .map_err(TransferError::storage)?;
+        self.storage.set_count(Count::Saved, 0)?;
         self.live().saved = 0;
         let (listing, label) = (self.listing()?, &record.partial_label);
         // Each attempt probes again, because another drive may be mounted there by now.

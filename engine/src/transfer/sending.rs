@@ -169,9 +169,7 @@ impl Transfers {
             let expires_at_ms = group.expiry(access, group.relay_limits().await?)?;
             let storage = Storage::new(&group.folder, label, access);
             let (room, chunks) = (storage.clone(), access.layout().chunks());
-            blocking(move || room.check_room(chunks))
-                .await
-                .map_err(TransferError::storage)?;
+            blocking(move || room.check_room(chunks)).await?;
             let mut record = group.record(&seed);
             (record.plan.is_from_phone, offer.expires_at_ms) = (true, expires_at_ms);
             Ok(Prepared {
@@ -207,10 +205,8 @@ impl Transfers {
         {
             let store = transfer.on_disk(move |transfer| {
                 transfer.offer.access.verify(index, &sealed)?;
-                let written = transfer.storage.write_chunk(index, &sealed);
-                written
-                    .and_then(|()| transfer.storage.keep(index + 1))
-                    .map_err(TransferError::storage)?;
+                transfer.storage.write_chunk(index, &sealed)?;
+                transfer.storage.keep(index + 1)?;
                 transfer.advance(|live| live.held.kept = index + 1);
                 Ok::<(), TransferError>(())
             });
@@ -344,12 +340,10 @@ impl Group {
             }
         }
         // An earlier attempt with this id may have left files, sealed under another seed.
-        storage.remove_all().map_err(TransferError::storage)?;
+        storage.remove_all()?;
         let in_place = (access.content_bytes() > SMALL_BYTES_MAX).then(|| source.encode());
         if let Some(encoded) = in_place.flatten() {
-            storage
-                .set_source(&encoded)
-                .map_err(TransferError::storage)?;
+            storage.set_source(&encoded)?;
             record.plan.has_source = true;
         } else if let Err(error) = self.copy(&sealing, &storage) {
             drop(storage.remove_all());
@@ -366,23 +360,21 @@ impl Group {
     fn copy(&self, sealing: &Sealing, storage: &Storage) -> Result<(), TransferError> {
         let access = sealing.sealer.access();
         let chunks = access.layout().chunks();
-        storage.check_room(chunks).map_err(TransferError::storage)?;
+        storage.check_room(chunks)?;
         for_each_index(chunks, |index, chunk| -> Result<(), TransferError> {
             self.check_open()?;
             sealing.seal(index, chunk)?;
-            storage
-                .write_chunk(index, chunk)
-                .map_err(TransferError::storage)?;
+            storage.write_chunk(index, chunk)?;
             // The disk then works while the other threads seal, and not only afterwards.
             if (index + 1).is_multiple_of(CHUNKS_PER_SYNC) {
-                storage.sync_chunks().map_err(TransferError::storage)?;
+                storage.sync_chunks()?;
             }
             Ok(())
         })?;
         if access.content_bytes() > SMALL_BYTES_MAX {
             *lock(&self.just_sealed) = Some(*access.id());
         }
-        storage.keep(chunks).map_err(TransferError::storage)
+        storage.keep(chunks)
     }
 
     async fn commit(
@@ -400,9 +392,7 @@ impl Group {
         } = prepared;
         let files = storage.clone();
         let written = async {
-            blocking(move || files.set_record(&record))
-                .await
-                .map_err(TransferError::storage)?;
+            blocking(move || files.set_record(&record)).await?;
             let body = offer.to_body(id, via);
             match reply_to {
                 None => Ok(self.engine.write_body_once(id, body).await?),

@@ -31,7 +31,7 @@ use sha2::{Digest as _, Sha256};
 use super::file_name::Naming;
 use super::{Changes, Destination, FinishedSave, TransferError};
 use crate::core::group::message::AppMessageId;
-use crate::core::transfer::Plan;
+use crate::core::transfer::{Failure, Plan};
 use crate::os::durable_file;
 
 const RECORD: &str = "record";
@@ -131,28 +131,29 @@ impl Storage {
     }
 
     /// Reads the record. Returns `None` if it is missing or damaged.
-    pub(super) fn record(&self) -> io::Result<Option<Record>> {
+    pub(super) fn record(&self) -> Result<Option<Record>, TransferError> {
         let json = self.read_sealed(RECORD)?;
         Ok(json.and_then(|json| serde_json::from_slice(&json).ok()))
     }
 
-    pub(super) fn set_record(&self, record: &Record) -> io::Result<()> {
-        self.write_sealed(RECORD, &serde_json::to_vec(record)?)
+    pub(super) fn set_record(&self, record: &Record) -> Result<(), TransferError> {
+        let json = serde_json::to_vec(record).map_err(|_| Failure::Storage)?;
+        self.write_sealed(RECORD, &json)
     }
 
-    pub(super) fn source(&self) -> io::Result<Option<Vec<u8>>> {
+    pub(super) fn source(&self) -> Result<Option<Vec<u8>>, TransferError> {
         self.read_sealed(SOURCE)
     }
 
-    pub(super) fn set_source(&self, source: &[u8]) -> io::Result<()> {
+    pub(super) fn set_source(&self, source: &[u8]) -> Result<(), TransferError> {
         self.write_sealed(SOURCE, source)
     }
 
-    pub(super) fn saved_files(&self) -> io::Result<Option<Vec<u8>>> {
+    pub(super) fn saved_files(&self) -> Result<Option<Vec<u8>>, TransferError> {
         self.read_sealed(SAVED_FILES)
     }
 
-    pub(super) fn set_saved_files(&self, files: &[u8]) -> io::Result<()> {
+    pub(super) fn set_saved_files(&self, files: &[u8]) -> Result<(), TransferError> {
         self.write_sealed(SAVED_FILES, files)
     }
 
@@ -191,15 +192,18 @@ impl Storage {
         }
     }
 
-    pub(super) fn set_count(&self, count: Count, value: u32) -> io::Result<()> {
-        let mut file = self.open_for_writing(count.extension())?;
-        let is_new = file.metadata()?.len() == 0;
-        file.write_all(&value.to_be_bytes())?;
-        crate::os::fsync::data(&file)?;
-        if is_new {
-            durable_file::sync_directory(&self.folder)?;
-        }
-        Ok(())
+    pub(super) fn set_count(&self, count: Count, value: u32) -> Result<(), TransferError> {
+        let write = || {
+            let mut file = self.open_for_writing(count.extension())?;
+            let is_new = file.metadata()?.len() == 0;
+            file.write_all(&value.to_be_bytes())?;
+            crate::os::fsync::data(&file)?;
+            if is_new {
+                durable_file::sync_directory(&self.folder)?;
+            }
+            Ok(())
+        };
+        write().map_err(TransferError::storage)
     }
 
     pub(super) fn read_chunk(&self, index: u32, chunk: &mut Vec<u8>) -> io::Result<()> {
@@ -209,10 +213,12 @@ impl Storage {
         file.read_exact(chunk)
     }
 
-    pub(super) fn write_chunk(&self, index: u32, chunk: &[u8]) -> io::Result<()> {
-        let mut file = self.open_for_writing(CHUNKS)?;
-        file.seek(SeekFrom::Start(Layout::offset(index)))?;
-        file.write_all(chunk)
+    pub(super) fn write_chunk(&self, index: u32, chunk: &[u8]) -> Result<(), TransferError> {
+        let written = self.open_for_writing(CHUNKS).and_then(|mut file| {
+            file.seek(SeekFrom::Start(Layout::offset(index)))?;
+            file.write_all(chunk)
+        });
+        written.map_err(TransferError::storage)
     }
 
     /// Atomically replaces all chunks with those that `seal` produces.
@@ -237,24 +243,22 @@ impl Storage {
         replace().inspect_err(|_| drop(durable_file::remove_unsynced(&path)))
     }
 
-    pub(super) fn sync_chunks(&self) -> io::Result<()> {
-        durable_file::sync(&self.path(CHUNKS))
+    pub(super) fn sync_chunks(&self) -> Result<(), TransferError> {
+        durable_file::sync(&self.path(CHUNKS)).map_err(TransferError::storage)
     }
 
     /// Syncs the chunk file, then records that the first `chunks` chunks are durable.
-    pub(super) fn keep(&self, chunks: u32) -> io::Result<()> {
+    pub(super) fn keep(&self, chunks: u32) -> Result<(), TransferError> {
         self.sync_chunks()?;
         self.set_count(Count::Kept, chunks)
     }
 
-    /// Fails with `StorageFull` unless the first `chunks` fit the profile's disk.
-    pub(super) fn check_room(&self, chunks: u32) -> io::Result<()> {
-        self.create_folder()?;
+    /// Fails with [`TransferError::DiskFull`] unless the first `chunks` fit the profile's disk.
+    pub(super) fn check_room(&self, chunks: u32) -> Result<(), TransferError> {
+        self.create_folder().map_err(TransferError::storage)?;
         let needed = Layout::offset(chunks).min(self.layout.sealed_bytes());
-        check_room(
-            &self.folder,
-            needed.saturating_sub(self.chunk_bytes()) + RESERVED_BYTES,
-        )
+        let bytes = needed.saturating_sub(self.chunk_bytes()) + RESERVED_BYTES;
+        check_room(&self.folder, bytes).map_err(TransferError::storage)
     }
 
     /// Returns the size of the chunk file, which may be incomplete.
@@ -262,26 +266,27 @@ impl Storage {
         fs::metadata(self.path(CHUNKS)).map_or(0, |metadata| metadata.len())
     }
 
-    pub(super) fn remove_count(&self, count: Count) -> io::Result<()> {
+    pub(super) fn remove_count(&self, count: Count) -> Result<(), TransferError> {
         let path = self.path(count.extension());
         if path.exists() {
-            durable_file::remove(&path)
+            durable_file::remove(&path).map_err(TransferError::storage)
         } else {
             Ok(())
         }
     }
 
-    pub(super) fn remove_chunks(&self) -> io::Result<()> {
+    pub(super) fn remove_chunks(&self) -> Result<(), TransferError> {
         self.remove_count(Count::Kept)?;
-        durable_file::remove_unsynced(&self.path(CHUNKS))
+        durable_file::remove_unsynced(&self.path(CHUNKS)).map_err(TransferError::storage)
     }
 
-    pub(super) fn remove_all(&self) -> io::Result<()> {
+    pub(super) fn remove_all(&self) -> Result<(), TransferError> {
         self.remove_chunks()?;
         self.remove_count(Count::Saved)?;
         [STAMPS, SAVED_FILES, SOURCE, RECORD]
             .into_iter()
             .try_for_each(|extension| durable_file::remove_unsynced(&self.path(extension)))
+            .map_err(TransferError::storage)
     }
 
     fn path(&self, extension: &str) -> PathBuf {
@@ -306,23 +311,21 @@ impl Storage {
             .open(self.path(extension))
     }
 
-    fn read_sealed(&self, extension: &str) -> io::Result<Option<Vec<u8>>> {
+    fn read_sealed(&self, extension: &str) -> Result<Option<Vec<u8>>, TransferError> {
         let bytes = match fs::read(self.path(extension)) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
-            bytes => bytes?,
+            bytes => bytes.map_err(TransferError::storage)?,
         };
         let parts = bytes.split_first_chunk::<NONCE_BYTES>();
         Ok(parts.and_then(|(nonce, sealed)| self.cipher.decrypt(nonce.into(), sealed).ok()))
     }
 
-    fn write_sealed(&self, extension: &str, plain: &[u8]) -> io::Result<()> {
-        self.create_folder()?;
+    fn write_sealed(&self, extension: &str, plain: &[u8]) -> Result<(), TransferError> {
+        self.create_folder().map_err(TransferError::storage)?;
         let nonce = XChaCha20Poly1305::generate_nonce(&mut OsRng);
-        let sealed = self
-            .cipher
-            .encrypt(&nonce, plain)
-            .map_err(|_| io::ErrorKind::InvalidInput)?;
-        durable_file::replace(&self.path(extension), &[&nonce[..], &sealed].concat())
+        let sealed = self.cipher.encrypt(&nonce, plain);
+        let bytes = [&nonce[..], &sealed.map_err(|_| Failure::Storage)?].concat();
+        durable_file::replace(&self.path(extension), &bytes).map_err(TransferError::storage)
     }
 }
 
