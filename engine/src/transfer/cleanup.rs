@@ -4,6 +4,7 @@
 //! never loses a cleanup, and checking the counter is cheap enough for every command.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
 use super::handle::Transfer;
 use super::{
@@ -90,16 +91,9 @@ impl Transfers {
         folder: String,
         partial_label: String,
     ) -> Result<(), TransferError> {
-        let destination = Destination {
-            folder: folder.into(),
-            name: None,
-            replace: false,
-        };
         // If the partial folder can't be removed, its row stays and the next cleanup tries again.
-        if blocking(move || folder::discard(&destination, &partial_label))
-            .await
-            .is_ok()
-        {
+        let discarded = blocking(move || folder::discard(Path::new(&folder), &partial_label));
+        if discarded.await.is_ok() {
             let remove = move |store: &Store| store.remove_partial_save(&label);
             self.group.store(remove).await?;
         }

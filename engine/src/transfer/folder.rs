@@ -20,7 +20,7 @@ mod windows;
 
 use std::fs::File;
 use std::io::{self, Seek, SeekFrom, Write};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
@@ -278,8 +278,8 @@ impl FolderWriter {
 /// # Errors
 ///
 /// Any I/O error.
-pub(crate) fn discard(destination: &Destination, label: &str) -> io::Result<()> {
-    match if_found(destination.open())? {
+pub(crate) fn discard(destination: &Path, label: &str) -> io::Result<()> {
+    match if_found(Dir::open_ambient_dir(destination, ambient_authority()))? {
         Some(folder) => remove(&folder, &partial_name(label)),
         None => Ok(()),
     }

@@ -315,7 +315,7 @@ impl Transfer {
             self.storage.remove_count(Count::Saved)?;
             self.live().saved = 0;
             if let Some(destination) = &before.destination {
-                drop(folder::discard(destination, &before.partial_label));
+                drop(folder::discard(&destination.folder, &before.partial_label));
             }
         }
         let plan = record.plan;

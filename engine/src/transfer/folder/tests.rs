@@ -181,8 +181,8 @@ fn too_little_or_too_much_content_is_an_error_and_can_be_discarded() {
         let result = writer.write(content).and_then(|()| writer.complete());
         assert_eq!(result.unwrap_err().kind(), kind);
     }
-    discard(&destination, LABEL).unwrap();
-    discard(&destination, LABEL).unwrap();
+    discard(&destination.folder, LABEL).unwrap();
+    discard(&destination.folder, LABEL).unwrap();
     assert_contents(&destination.folder, &[]);
 }
 

@@ -144,12 +144,7 @@ pub fn remove_abandoned_saves(folder: &Path) {
 
 /// Removes the lock file last, so that a removal that fails is tried again.
 fn remove(folder: &Path, label: &str) -> io::Result<()> {
-    let destination = Destination {
-        folder: folder.to_owned(),
-        name: None,
-        replace: false,
-    };
-    folder::discard(&destination, label)?;
+    folder::discard(folder, label)?;
     fs::remove_file(lock_path(folder, label))
 }
 
