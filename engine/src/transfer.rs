@@ -29,7 +29,6 @@ mod notices;
 mod parallel;
 mod payload;
 mod placing;
-mod probe;
 mod reading;
 mod rebuilding;
 mod relay;
@@ -42,7 +41,6 @@ mod serving;
 mod slots;
 mod source;
 mod storage;
-mod streaming;
 mod symlinks;
 mod upload;
 
@@ -158,7 +156,7 @@ struct Group {
     /// After a request for the relay's limits times out, sends skip that request until this time.
     /// Otherwise each photo of an album would wait for the same timeout.
     skip_probe_until: Mutex<Option<Instant>>,
-    spare_session: probe::SpareSession,
+    spare_session: connecting::SpareSession,
     /// The large transfer that was last sealed into the profile, until its first upload attempt.
     /// That attempt doesn't verify the chunks, which would cost almost as much as sealing them.
     just_sealed: Mutex<Option<TransferId>>,

@@ -6,7 +6,7 @@ use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::key::{MemberId, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
 
-use super::file_timers::kept_seconds;
+use super::timers::kept_seconds;
 use super::{
     Store, actions, audience, erasure, file_notices, issues, membership, passed_on, receipts,
     roster, search, wipe,
@@ -162,7 +162,7 @@ fn write(
             )
         }
         Change::MessageStored(message) => store_message(transaction, message, applied),
-        Change::TimerDeferred(id) => super::unlisted::defer_timer(transaction, id),
+        Change::TimerDeferred(id) => super::timers::defer_timer(transaction, id),
         Change::MessageDeleted { position } => {
             erasure::delete(transaction, *position, Some(now_ms), applied)
         }

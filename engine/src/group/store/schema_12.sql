@@ -83,6 +83,6 @@ END;
 -- Tells a member that was removed from one that left (offers.rs).
 CREATE INDEX membership_note_removals ON membership_note (member) WHERE NOT is_added;
 
--- The lifetime of a message whose timer starts when it is first listed (unlisted.rs).
+-- The lifetime of a message whose timer starts when it is first listed (timers.rs).
 ALTER TABLE message ADD COLUMN unlisted_lifetime_ms INTEGER;
 CREATE INDEX message_unlisted ON message (unlisted_lifetime_ms) WHERE unlisted_lifetime_ms IS NOT NULL;
