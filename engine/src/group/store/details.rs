@@ -94,10 +94,8 @@ impl Store {
     fn downloads(&self, position: u64) -> Result<Vec<(MemberId, u64)>, StorageFault> {
         let sql = "SELECT member, downloaded_ms FROM delivery
                    WHERE position = ?1 AND downloaded_ms IS NOT NULL ORDER BY place";
-        self.connection
-            .rows(sql, [integer(position)], |(id, at_ms)| {
-                Ok((member(id)?, at_ms))
-            })
+        let read = |(id, at_ms)| Ok((member(id)?, at_ms));
+        self.connection.rows(sql, [integer(position)], read)
     }
 
     fn quoted(&self, message: &MessageRef) -> Result<Option<StoredMessage>, StorageFault> {

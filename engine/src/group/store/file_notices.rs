@@ -10,7 +10,7 @@ use super::apply::Applied;
 use crate::core::error::StorageFault;
 use crate::core::group::conversation::{ConversationEvent, StoredFileNotice};
 use crate::core::transfer::RequestState;
-use crate::db::{Queries as _, integer, number};
+use crate::db::{Queries as _, integer};
 
 pub(super) fn store_sent(
     connection: &Connection,
@@ -90,7 +90,7 @@ pub(super) fn store_received(
         FileNoticeKind::NoRoom => {
             if let Some(position) = position(connection, received)? {
                 applied.events.extend([
-                    ConversationEvent::RoomWanted(number(position)?),
+                    ConversationEvent::RoomWanted(position),
                     ConversationEvent::FileRequestsChanged,
                 ]);
             }
@@ -113,7 +113,7 @@ fn store_answer(
         FileAnswer::NotYet => RequestState::Postponed,
         _ => RequestState::Unavailable,
     };
-    let position = connection.optional(
+    connection.optional(
         "UPDATE sent_file_request SET state = ?3, since_ms = ?4
          WHERE member = ?1 AND upload = ?2 AND (state = 'unanswered' OR ?3 = 'unavailable')
          RETURNING position",
@@ -123,8 +123,7 @@ fn store_answer(
             state.code(),
             integer(now_ms)
         ],
-    )?;
-    position.map(number).transpose()
+    )
 }
 
 fn store_download(
@@ -147,9 +146,7 @@ fn store_download(
     if changed > 0 {
         let id = connection.value("SELECT id FROM message WHERE position = ?1", [position])?;
         applied.changed.push(MessageId::from_bytes(id));
-        applied
-            .events
-            .push(ConversationEvent::Confirmed(number(position)?));
+        applied.events.push(ConversationEvent::Confirmed(position));
     }
     Ok(())
 }
@@ -178,7 +175,7 @@ fn cancel(
 fn position(
     connection: &Connection,
     stored: &StoredFileNotice,
-) -> Result<Option<i64>, StorageFault> {
+) -> Result<Option<u64>, StorageFault> {
     let offer = stored.notice.offer;
     connection.optional(
         "SELECT position FROM message WHERE author = ?1 AND app_id = ?2",

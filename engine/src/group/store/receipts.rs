@@ -179,16 +179,13 @@ impl Store {
                    FROM counted JOIN message USING (position) JOIN delivery USING (position)
                    WHERE counter = ?1 AND counted.body IS NULL
                        AND member = ?2 AND state = coalesce(?3, state) AND delivered_ms IS NULL";
-        self.connection.first(
-            sql,
-            params![integer(counter), member.as_str(), state],
-            |row| {
-                Ok(Resendable {
-                    position: row.get::<_, Option<i64>>(0)?.map(i64::unsigned_abs),
-                    body: row.get(1)?,
-                })
-            },
-        )
+        let values = params![integer(counter), member.as_str(), state];
+        self.connection.first(sql, values, |row| {
+            Ok(Resendable {
+                position: row.get::<_, Option<i64>>(0)?.map(i64::unsigned_abs),
+                body: row.get(1)?,
+            })
+        })
     }
 
     /// Each author's highest counter among the unread messages up to `position`. Empty unless this

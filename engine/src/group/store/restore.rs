@@ -95,12 +95,11 @@ fn buffered(connection: &Connection) -> Result<Vec<BufferedManifest>, StorageFau
 fn outbox_messages(connection: &Connection) -> Result<Vec<OutboxMessage>, StorageFault> {
     let sql = "SELECT sequence, kind, sent_at_ms, first, reported FROM outbox_message ORDER BY 1";
     connection.all(sql, [], |row| {
-        let (kind, sent_at): (u8, i64) = (row.get(1).map_err(fault)?, row.get(2).map_err(fault)?);
-        let first: Option<[u8; 32]> = row.get(3).map_err(fault)?;
-        let reported: String = row.get(4).map_err(fault)?;
+        let (sequence, kind, sent_at, first, reported): (_, _, _, Option<_>, String) =
+            row.try_into().map_err(fault)?;
         let reported = reported.split_whitespace().map(SendFailure::from_code);
         Ok(OutboxMessage {
-            sequence: row.get(0).map_err(fault)?,
+            sequence,
             kind: outbox_kind(kind, sent_at)?,
             first: first.map(NoisePublic::from_bytes),
             reported: reported

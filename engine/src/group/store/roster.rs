@@ -96,16 +96,12 @@ impl Store {
         );
         let limit = integer(limit.min(PAGE_ROWS_MAX) as u64);
         self.connection.all(&sql, [limit], |row| {
-            let (seen_ms, member, name, code, other_name, count): (
-                _,
-                _,
-                String,
-                String,
-                Option<String>,
-                _,
-            ) = row.try_into().map_err(fault)?;
+            let (seen_ms, member, name, code): (_, _, String, String) =
+                row.try_into().map_err(fault)?;
             let member = SigningPublic::from_bytes(member);
+            let other_name: Option<String> = row.get("other_name").map_err(fault)?;
             let other_name = other_name.map(|name| DeviceName::clean(&name, &member));
+            let count = row.get("number").map_err(fault)?;
             let server = super::relay_list::address(row, "server").map_err(fault)?;
             let kind = MemberChangeKind::from_columns(&code, other_name, count, server);
             Ok(MemberChange {

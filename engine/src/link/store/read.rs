@@ -115,24 +115,19 @@ impl LinkStore {
         after: u64,
         limit: usize,
     ) -> Read<Vec<Arrived>> {
-        self.connection.all(
-            "SELECT position, id, collapse, body, ts_ms FROM arrived
-             WHERE link = ?1 AND position > ?2 ORDER BY position LIMIT ?3",
-            params![
-                link,
-                integer(after),
-                i64::try_from(limit).unwrap_or(i64::MAX)
-            ],
-            |row| {
-                Ok(Arrived {
-                    position: row.get(0).map_err(fault)?,
-                    id: PayloadId::from_bytes(row.get(1).map_err(fault)?),
-                    content: content(row.get(2).map_err(fault)?),
-                    body: row.get(3).map_err(fault)?,
-                    sealed_at_ms: row.get(4).map_err(fault)?,
-                })
-            },
-        )
+        let sql = "SELECT position, id, collapse, body, ts_ms FROM arrived
+                   WHERE link = ?1 AND position > ?2 ORDER BY position LIMIT ?3";
+        let read = |(position, id, collapse, body, sealed_at_ms)| {
+            Ok(Arrived {
+                position,
+                id: PayloadId::from_bytes(id),
+                content: content(collapse),
+                body,
+                sealed_at_ms,
+            })
+        };
+        let with = [link, integer(after), integer(limit as u64)];
+        self.connection.rows(sql, with, read)
     }
 
     /// How much arrived and wasn't handled.
@@ -239,10 +234,7 @@ impl LinkStore {
     /// A mailbox is to be erased since then, by the clock of now.
     pub(in crate::link) fn rebase_erase(&self, mailbox: &MailboxId, queued_ms: u64) -> Read<bool> {
         let sql = "UPDATE erase SET queued_ms = ?2 WHERE mailbox = ?1";
-        self.change(
-            sql,
-            rusqlite::params![mailbox.as_bytes(), integer(queued_ms)],
-        )
+        self.change(sql, params![mailbox.as_bytes(), integer(queued_ms)])
     }
 
     /// Runs a statement and returns whether it changed a row.
