@@ -173,11 +173,11 @@ impl Transfer {
 
     /// Makes an automatic download outlast a restart. Until then it is planned only in memory.
     async fn store_plan(self: &Arc<Self>) -> Result<(), TransferError> {
-        let stored = self.on_disk(|transfer| {
+        self.on_disk(|transfer| {
             let _updating = lock(&transfer.updating);
             transfer.storage.set_record(&transfer.record())
-        });
-        stored.await
+        })
+        .await
     }
 
     async fn ask(&self, member: &MemberId, first_chunk: u32) -> Result<(), TransferError> {
@@ -245,9 +245,9 @@ impl Transfer {
     }
 
     async fn withdraw_requests(&self, upload: Option<TransferId>) -> Result<(), TransferError> {
-        let (actor, position) = (self.group.engine.actor(), self.position);
-        let withdrawn = actor.change_store(move |store| store.withdraw_requests(position, upload));
-        if withdrawn.await? > 0 {
+        let position = self.position;
+        let withdraw = move |store: &Store| store.withdraw_requests(position, upload);
+        if self.group.store(withdraw).await? > 0 {
             self.group.start_requests();
         }
         Ok(())

@@ -106,10 +106,9 @@ impl Transfer {
     /// member. Fails with [`TransferError::Unknown`] if the offer has been deleted or replaced.
     pub(super) async fn check_current(&self) -> Result<(), TransferError> {
         let position = self.position;
-        let row = self.group.store(move |store| store.offer_row(position));
-        let row = row
-            .await?
-            .filter(|row| label_of(row) == self.storage.label());
+        let read = move |store: &Store| store.offer_row(position);
+        let row = self.group.store(read).await?;
+        let row = row.filter(|row| label_of(row) == self.storage.label());
         let row = row.ok_or(TransferError::Unknown)?;
         let mut live = self.live();
         (live.is_passed_on, live.departure) = (row.is_passed_on, row.departure);

@@ -42,7 +42,7 @@ impl Group {
     }
 
     /// Requests the limits of the best relay that accepts files, in a new session. The upload that
-    /// follows reuses it, and saves three round trips: connecting, the handshake and its own `Info`.
+    /// follows reuses it, which saves three round trips: connecting, the handshake and an `Info`.
     pub(super) async fn probe(&self) -> Result<RelayInfo, Fault> {
         let candidates = self.candidates(None, None).await?;
         let ((session, info), key) = first_of(&candidates.relays, ask_for_limits).await?;

@@ -20,8 +20,7 @@ use crate::core::error::EngineError;
 use crate::core::group::conversation::PassedMessages;
 use crate::core::group::members::roster::MemberChangeKind;
 use crate::core::transfer::Failure;
-use crate::group::store::HistoryOffer;
-use crate::group::store::Store;
+use crate::group::store::{HistoryOffer, Store};
 
 /// The size of each read from the history file, which also limits the size of a record.
 pub(super) const READ_BYTES: u64 = 1 << 20;
@@ -253,12 +252,10 @@ impl Transfers {
             }
             let (count, offer) = (messages.len() as u32, offer.clone());
             let (me, now_ms) = (engine.me().id, engine.now_ms());
-            let actor = engine.actor();
-            let import =
-                actor.change_store(move |store| store.import(&offer, done, &messages, &me, now_ms));
-            actor
-                .events()
-                .report(&import.await?.ok_or(TransferError::Unknown)?);
+            let import = move |store: &Store| store.import(&offer, done, &messages, &me, now_ms);
+            let applied = self.group.store(import).await?;
+            let applied = applied.ok_or(TransferError::Unknown)?;
+            engine.actor().events().report(&applied);
             (offset, done) = (offset + length as u64, done.saturating_add(count));
         }
         Ok(offer.messages)

@@ -15,6 +15,7 @@ use super::slots::{Origin, Slot};
 use super::{Destination, SMALL_BYTES_MAX, TransferError, joined};
 use crate::core::error::EngineError;
 use crate::core::transfer::{Failure, Fault, Next, Plan, Retries, Task};
+use crate::group::store::Store;
 use crate::os::mutex::lock;
 
 pub(super) struct Job {
@@ -154,13 +155,10 @@ impl Transfer {
         if self.check_current().await.is_err() {
             return;
         }
-        let (engine, position) = (&self.group.engine, self.position);
-        let (actor, now_ms) = (engine.actor(), engine.now_ms());
-        if let Ok(applied) = actor
-            .change_store(move |store| store.start_timer(position, now_ms))
-            .await
-        {
-            actor.events().report(&applied);
+        let (position, now_ms) = (self.position, self.group.engine.now_ms());
+        let start = move |store: &Store| store.start_timer(position, now_ms);
+        if let Ok(applied) = self.group.store(start).await {
+            self.group.engine.actor().events().report(&applied);
         }
     }
 

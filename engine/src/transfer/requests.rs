@@ -159,9 +159,8 @@ impl Group {
                 }
             }
             let all: Vec<_> = self.relays().iter().map(|relay| relay.key).collect();
-            let noted =
-                actor.change_store(move |store| store.note_transfer_answers(&answered, key, &all));
-            noted.await.map_err(TransferError::from)?;
+            let noted = self.store(move |store| store.note_transfer_answers(&answered, key, &all));
+            noted.await?;
             outcome?;
         }
     }
