@@ -2,6 +2,8 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use serde::de::Error as _;
+use serde::{Deserialize as _, Deserializer, Serializer};
 use zeroize::Zeroizing;
 
 /// Encodes bytes as unpadded base64url.
@@ -14,6 +16,20 @@ pub(crate) fn encode(bytes: &[u8]) -> String {
 pub(crate) fn decode<const N: usize>(text: &str) -> Option<[u8; N]> {
     let bytes = Zeroizing::new(URL_SAFE_NO_PAD.decode(text).ok()?);
     bytes.as_slice().try_into().ok()
+}
+
+/// [`encode`] for a field with `#[serde(with = "base64url")]`.
+pub(crate) fn serialize<S: Serializer>(bytes: &[u8], serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(&encode(bytes))
+}
+
+/// [`decode`] for a field with `#[serde(with = "base64url")]`.
+pub(crate) fn deserialize<'de, D: Deserializer<'de>, const N: usize>(
+    deserializer: D,
+) -> Result<[u8; N], D::Error> {
+    // A JSON string with escapes can't be borrowed.
+    let text = String::deserialize(deserializer)?;
+    decode(&text).ok_or_else(|| D::Error::custom("invalid base64url or wrong length"))
 }
 
 #[cfg(test)]

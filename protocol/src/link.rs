@@ -9,6 +9,27 @@
 //! The format is described in `docs/wire/link.md`. Its name, `paired-mailbox/1`, is an input to the
 //! key derivation and so never changes.
 
+/// Implements a body's bytes, and that it prints its type and nothing else.
+macro_rules! body {
+    ($name:ident) => {
+        impl $name {
+            /// The body as bytes.
+            #[must_use]
+            pub fn encode(&self) -> Vec<u8> {
+                serde_json::to_vec(self).unwrap_or_default()
+            }
+
+            /// Reads a body; `None` where it isn't one.
+            #[must_use]
+            pub fn decode(body: &[u8]) -> Option<Self> {
+                serde_json::from_slice(body).ok()
+            }
+        }
+
+        redacted_debug!($name);
+    };
+}
+
 mod chain;
 pub mod code;
 pub mod envelope;

@@ -5,7 +5,26 @@
 //!
 //! A group is identified by its namespace on the desktop, which other members don't share.
 
+mod annotations;
+mod conversation;
+mod files;
+mod notifications;
+mod whole_text;
+
 use serde::{Deserialize, Serialize};
+
+pub use annotations::{ABILITIES, Annotated, Annotations};
+pub use conversation::{
+    Conversation, ConversationAction, ConversationAnswer, ConversationRequest, Details,
+    ERASED_BODY, Line, Quote, Reaction, Receipts, is_written_on,
+};
+pub use files::{
+    FileItem, FileRequest, FileState, Files, PhoneOffer, ThumbnailAnswer, parse_transfer_id,
+};
+pub use notifications::{
+    NOTIFICATIONS_KEY, NotificationAnswer, NotificationRequest, PushOutcome, PushSettings, Show,
+};
+pub use whole_text::{TextPart, TextRequest};
 
 /// The collapse key of [`FromDesktop::Groups`].
 pub const GROUPS_KEY: &str = "groups";
@@ -211,47 +230,6 @@ pub enum DeliveryState {
     #[serde(other)]
     Other,
 }
-
-/// Implements a body's bytes, and that it prints its type and nothing else.
-macro_rules! body {
-    ($name:ident) => {
-        impl $name {
-            /// The body as bytes.
-            #[must_use]
-            pub fn encode(&self) -> Vec<u8> {
-                serde_json::to_vec(self).unwrap_or_default()
-            }
-
-            /// Reads a body; `None` where it isn't one.
-            #[must_use]
-            pub fn decode(body: &[u8]) -> Option<Self> {
-                serde_json::from_slice(body).ok()
-            }
-        }
-
-        redacted_debug!($name);
-    };
-}
-
-// Declared here because they use the macro above.
-mod annotations;
-mod conversation;
-mod files;
-mod notifications;
-mod whole_text;
-
-pub use annotations::{ABILITIES, Annotated, Annotations};
-pub use conversation::{
-    Conversation, ConversationAction, ConversationAnswer, ConversationRequest, Details,
-    ERASED_BODY, Line, Quote, Reaction, Receipts, is_written_on,
-};
-pub use files::{
-    FileItem, FileRequest, FileState, Files, PhoneOffer, ThumbnailAnswer, parse_transfer_id,
-};
-pub use notifications::{
-    NOTIFICATIONS_KEY, NotificationAnswer, NotificationRequest, PushOutcome, PushSettings, Show,
-};
-pub use whole_text::{TextPart, TextRequest};
 
 body!(FromDesktop);
 body!(FromPhone);

@@ -12,165 +12,53 @@ use crate::base64url;
 use crate::limit::HASH_BYTES;
 
 /// B → A: who joins, and the commitment to its public key.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hello {
     /// B's name.
     pub name: String,
     /// What B runs on, for display.
+    #[serde(default)]
     pub platform: String,
     /// The envelope versions that B reads.
+    #[serde(default)]
     pub versions: Vec<u8>,
     /// What binds B to its public key.
+    #[serde(rename = "commit_b")]
     pub commitment: Commitment,
 }
 
 /// A → B: A's public key.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Challenge {
     /// The `hello` that it answers.
     pub to: PayloadId,
     /// A's public key.
+    #[serde(rename = "pub_a")]
     pub public: ExchangePublic,
 }
 
 /// B → A: the public key that B committed to.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reveal {
     /// B's public key.
+    #[serde(rename = "pub_b")]
     pub public: ExchangePublic,
 }
 
 /// A → B: A's person confirmed the digits.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Welcome {
     /// A's name.
     pub name: String,
     /// The proof over it ([`super::rotation::Rotation::confirmation`]).
+    #[serde(rename = "confirm", with = "base64url")]
     pub confirmation: [u8; HASH_BYTES],
 }
 
-#[derive(Serialize, Deserialize)]
-struct WireHello {
-    name: String,
-    #[serde(default)]
-    platform: String,
-    #[serde(default)]
-    versions: Vec<u8>,
-    commit_b: String,
-}
-
-#[derive(Serialize, Deserialize)]
-struct WireChallenge {
-    to: String,
-    pub_a: String,
-}
-
-#[derive(Serialize, Deserialize)]
-struct WireReveal {
-    pub_b: String,
-}
-
-#[derive(Serialize, Deserialize)]
-struct WireWelcome {
-    name: String,
-    confirm: String,
-}
-
-/// A JSON object of texts and numbers always has bytes.
-fn json(wire: &impl Serialize) -> Vec<u8> {
-    serde_json::to_vec(wire).unwrap_or_default()
-}
-
-redacted_debug!(Hello);
-redacted_debug!(Challenge);
-redacted_debug!(Reveal);
-redacted_debug!(Welcome);
-
-impl Hello {
-    /// The body as bytes.
-    #[must_use]
-    pub fn encode(&self) -> Vec<u8> {
-        json(&WireHello {
-            name: self.name.clone(),
-            platform: self.platform.clone(),
-            versions: self.versions.clone(),
-            commit_b: self.commitment.to_text(),
-        })
-    }
-
-    /// Reads a body; `None` where it isn't one.
-    #[must_use]
-    pub fn decode(body: &[u8]) -> Option<Self> {
-        let wire: WireHello = serde_json::from_slice(body).ok()?;
-        Some(Self {
-            name: wire.name,
-            platform: wire.platform,
-            versions: wire.versions,
-            commitment: Commitment::parse(&wire.commit_b)?,
-        })
-    }
-}
-
-impl Challenge {
-    /// The body as bytes.
-    #[must_use]
-    pub fn encode(&self) -> Vec<u8> {
-        json(&WireChallenge {
-            to: self.to.to_text(),
-            pub_a: self.public.to_text(),
-        })
-    }
-
-    /// Reads a body; `None` where it isn't one.
-    #[must_use]
-    pub fn decode(body: &[u8]) -> Option<Self> {
-        let wire: WireChallenge = serde_json::from_slice(body).ok()?;
-        Some(Self {
-            to: PayloadId::parse(&wire.to)?,
-            public: ExchangePublic::parse(&wire.pub_a)?,
-        })
-    }
-}
-
-impl Reveal {
-    /// The body as bytes.
-    #[must_use]
-    pub fn encode(&self) -> Vec<u8> {
-        json(&WireReveal {
-            pub_b: self.public.to_text(),
-        })
-    }
-
-    /// Reads a body; `None` where it isn't one.
-    #[must_use]
-    pub fn decode(body: &[u8]) -> Option<Self> {
-        let wire: WireReveal = serde_json::from_slice(body).ok()?;
-        Some(Self {
-            public: ExchangePublic::parse(&wire.pub_b)?,
-        })
-    }
-}
-
-impl Welcome {
-    /// The body as bytes.
-    #[must_use]
-    pub fn encode(&self) -> Vec<u8> {
-        json(&WireWelcome {
-            name: self.name.clone(),
-            confirm: base64url::encode(&self.confirmation),
-        })
-    }
-
-    /// Reads a body; `None` where it isn't one.
-    #[must_use]
-    pub fn decode(body: &[u8]) -> Option<Self> {
-        let wire: WireWelcome = serde_json::from_slice(body).ok()?;
-        Some(Self {
-            name: wire.name,
-            confirmation: base64url::decode(&wire.confirm)?,
-        })
-    }
-}
+body!(Hello);
+body!(Challenge);
+body!(Reveal);
+body!(Welcome);
 
 #[cfg(test)]
 mod tests {

@@ -16,8 +16,8 @@ use crate::limit::{
 };
 
 /// Names a payload through every repetition of it: made once, kept through every new seal.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct PayloadId([u8; LINK_ID_BYTES]);
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct PayloadId(#[serde(with = "base64url")] [u8; LINK_ID_BYTES]);
 
 opaque_bytes!(PayloadId, LINK_ID_BYTES);
 

@@ -13,6 +13,7 @@
 use hkdf::Hkdf;
 use hmac::{Hmac, Mac as _};
 use rand_core::{CryptoRng, RngCore};
+use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use zeroize::Zeroizing;
 
@@ -55,8 +56,8 @@ impl ExchangeSecret {
 }
 
 /// The public half of one pairing's exchange.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub struct ExchangePublic([u8; KEY_BYTES]);
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ExchangePublic(#[serde(with = "base64url")] [u8; KEY_BYTES]);
 
 impl ExchangePublic {
     /// What binds its owner to it before it is shown.
@@ -67,31 +68,13 @@ impl ExchangePublic {
             .chain_update(self.0);
         Commitment(hash.finalize().into())
     }
-
-    pub(super) fn to_text(self) -> String {
-        base64url::encode(&self.0)
-    }
-
-    pub(super) fn parse(text: &str) -> Option<Self> {
-        base64url::decode(text).map(Self)
-    }
 }
 
 opaque_bytes!(ExchangePublic, KEY_BYTES);
 
 /// A hash that binds B to its public key.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub struct Commitment([u8; HASH_BYTES]);
-
-impl Commitment {
-    pub(super) fn to_text(self) -> String {
-        base64url::encode(&self.0)
-    }
-
-    pub(super) fn parse(text: &str) -> Option<Self> {
-        base64url::decode(text).map(Self)
-    }
-}
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Commitment(#[serde(with = "base64url")] [u8; HASH_BYTES]);
 
 opaque_bytes!(Commitment, HASH_BYTES);
 
