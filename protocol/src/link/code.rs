@@ -13,6 +13,7 @@
 
 use core::fmt::Write as _;
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use thiserror::Error;
 use zeroize::Zeroizing;
 
@@ -25,6 +26,13 @@ const VERSION: &str = "1";
 
 /// The page that the code opens, after the relay's base URL.
 pub const PAGE_PATH: &str = "/p";
+
+/// Everything but the unreserved characters of RFC 3986.
+const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC
+    .remove(b'-')
+    .remove(b'.')
+    .remove(b'_')
+    .remove(b'~');
 
 /// What A shows and B scans.
 #[derive(Clone, PartialEq, Eq)]
@@ -262,36 +270,12 @@ fn cleaned(raw: &str) -> Option<String> {
 }
 
 pub(crate) fn percent_encoded(text: &str) -> String {
-    let mut encoded = String::new();
-    for byte in text.bytes() {
-        if byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_' | b'~') {
-            encoded.push(char::from(byte));
-        } else {
-            let written = write!(encoded, "%{byte:02X}");
-            debug_assert!(written.is_ok(), "writing to memory doesn't fail");
-        }
-    }
-    encoded
+    utf8_percent_encode(text, ESCAPED).to_string()
 }
 
 /// Undoes percent encoding; what isn't valid is kept as it stands, or replaced.
 pub(crate) fn percent_decoded(text: &str) -> String {
-    let mut bytes = Vec::new();
-    let mut rest = text.as_bytes();
-    while let Some((first, after)) = rest.split_first() {
-        let escaped = (*first == b'%')
-            .then(|| after.split_at_checked(2))
-            .flatten()
-            .and_then(|(digits, after)| Some((hex::decode(digits).ok()?, after)));
-        if let Some((decoded, after)) = escaped {
-            bytes.extend(decoded);
-            rest = after;
-        } else {
-            bytes.push(*first);
-            rest = after;
-        }
-    }
-    String::from_utf8_lossy(&bytes).into_owned()
+    percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 
 #[cfg(test)]

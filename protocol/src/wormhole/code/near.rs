@@ -3,6 +3,8 @@
 //! The edit distance counts substituted, missing, added and transposed letters. Input that could
 //! match more than one word is not corrected.
 
+use strsim::osa_distance;
+
 use super::words::WORDS;
 
 /// A word that was begun with so many letters or more is finished, where only one fits.
@@ -52,55 +54,23 @@ fn finished(begun: &str) -> Option<&'static str> {
 
 /// The words that are near, the nearest first.
 fn by_slips(typed: &str) -> Vec<(usize, &'static str)> {
-    let letters: Vec<char> = typed.chars().collect();
-    if letters.len() > LETTERS_COMPARED_MAX {
+    let letters = typed.chars().count();
+    if letters > LETTERS_COMPARED_MAX {
         return Vec::new();
     }
     let mut near: Vec<_> = WORDS
         .iter()
-        .filter(|word| word.len().abs_diff(letters.len()) <= SLIPS_NAMED)
-        .map(|word| (slips(&letters, &word.chars().collect::<Vec<_>>()), *word))
+        .filter(|word| word.len().abs_diff(letters) <= SLIPS_NAMED)
+        .map(|word| (osa_distance(typed, word), *word))
         .filter(|(slips, _)| *slips <= SLIPS_NAMED)
         .collect();
     near.sort_unstable();
     near
 }
 
-/// How many letters are wrong, missing, too many or swapped with the next one.
-fn slips(typed: &[char], word: &[char]) -> usize {
-    let mut before_last: Vec<usize> = Vec::new();
-    let mut last: Vec<usize> = (0..=word.len()).collect();
-    for (row, letter) in typed.iter().enumerate() {
-        let mut now = vec![row.saturating_add(1)];
-        for (column, expected) in word.iter().enumerate() {
-            let at = |line: &[usize], place: usize| line.get(place).copied().unwrap_or(usize::MAX);
-            let wrong = at(&last, column).saturating_add(usize::from(letter != expected));
-            let missing = at(&now, column).saturating_add(1);
-            let added = at(&last, column.saturating_add(1)).saturating_add(1);
-            let is_swapped = row > 0
-                && column > 0
-                && typed.get(row.wrapping_sub(1)) == Some(expected)
-                && word.get(column.wrapping_sub(1)) == Some(letter);
-            let swapped = if is_swapped {
-                at(&before_last, column.wrapping_sub(1)).saturating_add(1)
-            } else {
-                usize::MAX
-            };
-            now.push(wrong.min(missing).min(added).min(swapped));
-        }
-        before_last = core::mem::replace(&mut last, now);
-    }
-    last.last().copied().unwrap_or(usize::MAX)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn distance(a: &str, b: &str) -> usize {
-        let letters = |text: &str| text.chars().collect::<Vec<_>>();
-        slips(&letters(a), &letters(b))
-    }
 
     #[test]
     fn slips_are_counted_as_people_make_them() {
@@ -114,7 +84,7 @@ mod tests {
             ("kotage", "cottage", 2),
             ("abbey", "violet", 5),
         ] {
-            assert_eq!(distance(typed, word), count, "{typed} {word}");
+            assert_eq!(osa_distance(typed, word), count, "{typed} {word}");
         }
     }
 
