@@ -3,20 +3,16 @@
 //! See `docs/wire/pairing.md` for the encoding and the proof. The caller must check that pairing is
 //! open, and that the envelope was signed with the signing key in the body.
 
-use hmac::digest::generic_array::GenericArray;
-use hmac::{Hmac, Mac as _};
-use sha2::Sha256;
+use subtle::ConstantTimeEq as _;
 use thiserror::Error;
-use zeroize::Zeroizing;
 
+use crate::access::derive;
 use crate::field_reader::FieldReader;
 use crate::key::{DeviceKeys, NoisePublic, SigningPublic};
 use crate::label;
 use crate::limit::{END_TO_END_VERSION, HASH_BYTES, KEY_BYTES};
 use crate::name::DeviceName;
 use crate::token::{PairingSecret, PairingToken};
-
-const SHA256_BLOCK_BYTES: usize = 64;
 
 /// Keys, proof and the longest name that its length byte allows.
 const BODY_BYTES_MAX: usize = 2 * KEY_BYTES + HASH_BYTES + 1 + 255;
@@ -44,8 +40,12 @@ impl PairBody {
     #[must_use]
     pub fn new(token: &PairingToken, joiner: &DeviceKeys, name: DeviceName) -> Self {
         let wire_name = WireName(name.as_str().as_bytes().to_vec());
-        let mac = proof_mac(token.secret(), &token.keys(), joiner, &wire_name.0);
-        let proof = Proof(mac.finalize().into_bytes().into());
+        let proof = Proof(proof_mac(
+            token.secret(),
+            &token.keys(),
+            joiner,
+            &wire_name.0,
+        ));
         Self {
             keys: *joiner,
             name,
@@ -96,9 +96,8 @@ impl PairBody {
     /// Whether whoever made this knew the secret of `admitter`'s window; in constant time.
     #[must_use]
     pub fn is_proven(&self, admitter: &DeviceKeys, secret: &PairingSecret) -> bool {
-        proof_mac(secret, admitter, &self.keys, &self.wire_name.0)
-            .verify_slice(&self.proof.0)
-            .is_ok()
+        let expected = proof_mac(secret, admitter, &self.keys, &self.wire_name.0);
+        expected.ct_eq(&self.proof.0).into()
     }
 }
 
@@ -125,21 +124,16 @@ fn proof_mac(
     admitter: &DeviceKeys,
     joiner: &DeviceKeys,
     name: &[u8],
-) -> Hmac<Sha256> {
-    // A key of one block, which HMAC makes of every shorter key by adding zeros.
-    let mut block = Zeroizing::new([0; SHA256_BLOCK_BYTES]);
-    block
-        .iter_mut()
-        .zip(secret.as_bytes())
-        .for_each(|(to, from)| *to = *from);
-    let mut mac = Hmac::<Sha256>::new(GenericArray::from_slice(block.as_slice()));
-    mac.update(label::PAIR_PROOF);
-    mac.update(&END_TO_END_VERSION.to_be_bytes());
-    mac.update(&admitter.to_bytes());
-    mac.update(&joiner.to_bytes());
-    mac.update(&[length_byte(name)]);
-    mac.update(name);
-    mac
+) -> [u8; HASH_BYTES] {
+    let input = [
+        label::PAIR_PROOF,
+        &END_TO_END_VERSION.to_be_bytes(),
+        &admitter.to_bytes(),
+        &joiner.to_bytes(),
+        &[length_byte(name)],
+        name,
+    ];
+    derive(secret.as_bytes(), &input)
 }
 
 /// The length of a name that is known to fit one byte.
@@ -191,7 +185,7 @@ mod tests {
         for wire_name in [&b""[..], b"\xff\xfe", "\u{202e}\u{200b}".as_bytes()] {
             let mac = proof_mac(token().secret(), &token().keys(), &joiner, wire_name);
             let mut bytes = joiner.to_bytes().to_vec();
-            bytes.extend_from_slice(&mac.finalize().into_bytes());
+            bytes.extend_from_slice(&mac);
             bytes.push(length_byte(wire_name));
             bytes.extend_from_slice(wire_name);
             let read = PairBody::decode(&bytes).unwrap();

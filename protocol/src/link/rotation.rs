@@ -11,16 +11,16 @@
 //! requires both the old key and the secret from the key exchange.
 
 use hkdf::Hkdf;
-use hmac::{Hmac, Mac as _};
 use rand_core::{CryptoRng, RngCore};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
+use subtle::ConstantTimeEq as _;
 use zeroize::Zeroizing;
 
 use super::key::{LinkId, LinkKey};
 use crate::key::{NoisePublic, NoiseSecret};
 use crate::limit::{HASH_BYTES, KEY_BYTES, LINK_ID_BYTES};
-use crate::{base64url, label};
+use crate::{access, base64url, label};
 
 /// How many different codes there are: six digits.
 const DIGITS_MODULUS: u32 = 1_000_000;
@@ -182,24 +182,15 @@ impl Rotation {
     /// A's name.
     #[must_use]
     pub fn confirmation(&self, name_of_a: &str) -> [u8; HASH_BYTES] {
-        self.mac(name_of_a)
-            .map_or([0; HASH_BYTES], |mac| mac.finalize().into_bytes().into())
+        let input = [label::LINK_WELCOME, name_of_a.as_bytes()];
+        access::derive(&self.confirmation_key, &input)
     }
 
     /// Whether a `welcome` with this name and proof is from the device that shows the same
     /// digits. Compares in constant time.
     #[must_use]
     pub fn is_confirmed(&self, name_of_a: &str, confirmation: &[u8; HASH_BYTES]) -> bool {
-        self.mac(name_of_a)
-            .is_some_and(|mac| mac.verify_slice(confirmation).is_ok())
-    }
-
-    /// `None` never happens: HMAC takes keys of any length.
-    fn mac(&self, name_of_a: &str) -> Option<Hmac<Sha256>> {
-        let mut mac = Hmac::<Sha256>::new_from_slice(self.confirmation_key.as_slice()).ok()?;
-        mac.update(label::LINK_WELCOME);
-        mac.update(name_of_a.as_bytes());
-        Some(mac)
+        self.confirmation(name_of_a).ct_eq(confirmation).into()
     }
 }
 
