@@ -13,12 +13,11 @@ use core::fmt;
 
 use chacha20poly1305::aead::{Aead as _, KeyInit as _, Payload};
 use chacha20poly1305::{ChaCha20Poly1305, Key, Nonce};
-use hkdf::Hkdf;
 use rand_core::{CryptoRng, RngCore};
-use sha2::Sha256;
 use thiserror::Error;
 use zeroize::Zeroizing;
 
+use crate::kdf::hkdf;
 use crate::key::{NoisePublic, NoiseSecret, SigningPublic, SigningSecret};
 use crate::label;
 use crate::limit::{
@@ -308,12 +307,7 @@ fn derive_key(
     shared: &[u8; KEY_BYTES],
     context: &[u8; CONTEXT_BYTES],
 ) -> Zeroizing<[u8; KEY_BYTES]> {
-    let mut key = Zeroizing::new([0; KEY_BYTES]);
-    let info: [&[u8]; 2] = [label::ADDRESSED_ENCRYPTION, context];
-    // HKDF expansion only fails for outputs longer than 255 hash blocks, and the key is one block.
-    let expanded = Hkdf::<Sha256>::new(None, shared).expand_multi_info(&info, key.as_mut_slice());
-    debug_assert!(expanded.is_ok(), "one hash of output");
-    key
+    hkdf(None, shared, &[label::ADDRESSED_ENCRYPTION, context])
 }
 
 /// Creates the cipher for one envelope. Its key is used only once, so a zero nonce is safe.

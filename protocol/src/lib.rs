@@ -78,6 +78,7 @@ mod opaque_bytes;
 mod base64url;
 mod field_reader;
 mod json_string;
+mod kdf;
 mod secret;
 #[cfg(test)]
 mod vectors;

@@ -4,13 +4,13 @@
 //! Each direction has its own chain, so an envelope that the relay reflects to its sender fails to
 //! decrypt. Secrets are zeroized on drop and redacted in `Debug` output.
 
-use hkdf::Hkdf;
 use rand_core::{CryptoRng, RngCore};
 use sha2::{Digest as _, Sha256};
 use zeroize::Zeroizing;
 
 use super::chain::{Chain, Secret};
 use crate::field_reader::FieldReader;
+use crate::kdf::hkdf;
 use crate::limit::{HASH_BYTES, KEY_BYTES, LINK_ID_BYTES};
 use crate::secret::secret_bytes;
 use crate::{base64url, label};
@@ -202,17 +202,10 @@ impl LinkKeys {
     /// Derives them, in epoch 0.
     #[must_use]
     pub fn derive(key: &LinkKey, id: &LinkId) -> Self {
-        let hkdf = Hkdf::<Sha256>::new(Some(label::LINK_SALT), key.as_bytes());
-        let mut mailbox = [0; LINK_ID_BYTES];
-        expand(&hkdf, label::LINK_MAILBOX_ID, id, &mut mailbox);
-        let secret = |label: &[u8]| {
-            let mut secret = Secret::default();
-            expand(&hkdf, label, id, secret.as_mut_slice());
-            secret
-        };
+        let secret = |label: &[u8]| -> Secret { expand(key, label, id) };
         let chain = |key, seed| Chain::new(secret(key), secret(seed));
         Self {
-            mailbox: MailboxId(mailbox),
+            mailbox: MailboxId(*expand(key, label::LINK_MAILBOX_ID, id)),
             token: LinkToken(*secret(label::LINK_TOKEN)),
             a_to_b: chain(label::LINK_KEY_A_TO_B, label::LINK_SEED_A_TO_B),
             b_to_a: chain(label::LINK_KEY_B_TO_A, label::LINK_SEED_B_TO_A),
@@ -282,11 +275,11 @@ impl LinkKeys {
 
 redacted_debug!(LinkKeys);
 
-/// HKDF-Expand with `label ‖ length of the id ‖ id` as the info.
-fn expand(hkdf: &Hkdf<Sha256>, label: &[u8], id: &LinkId, out: &mut [u8]) {
+/// HKDF with `label ‖ length of the id ‖ id` as the info.
+fn expand<const N: usize>(key: &LinkKey, label: &[u8], id: &LinkId) -> Zeroizing<[u8; N]> {
     let length = [u8::try_from(LINK_ID_BYTES).unwrap_or(u8::MAX)];
-    let expanded = hkdf.expand_multi_info(&[label, &length, id.as_bytes()], out);
-    debug_assert!(expanded.is_ok(), "HKDF gives up to 8,160 bytes");
+    let info = [label, &length, id.as_bytes()];
+    hkdf(Some(label::LINK_SALT), key.as_bytes(), &info)
 }
 
 #[cfg(test)]

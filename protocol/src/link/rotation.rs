@@ -10,7 +10,6 @@
 //! Low-order public keys are rejected and secrets are zeroized. Computing the new key or the digits
 //! requires both the old key and the secret from the key exchange.
 
-use hkdf::Hkdf;
 use rand_core::{CryptoRng, RngCore};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
@@ -18,8 +17,9 @@ use subtle::ConstantTimeEq as _;
 use zeroize::Zeroizing;
 
 use super::key::{LinkId, LinkKey};
+use crate::kdf::hkdf;
 use crate::key::{NoisePublic, NoiseSecret};
-use crate::limit::{HASH_BYTES, KEY_BYTES, LINK_ID_BYTES};
+use crate::limit::{HASH_BYTES, KEY_BYTES};
 use crate::{access, base64url, label};
 
 /// How many different codes there are: six digits.
@@ -130,7 +130,7 @@ impl Rotation {
         public_a: &ExchangePublic,
         shared: &[u8; KEY_BYTES],
     ) -> Self {
-        let hkdf = Hkdf::<Sha256>::new(Some(old_key.as_bytes()), shared);
+        let salt = Some(old_key.as_bytes().as_slice());
         let transcript = [
             label::LINK_ROTATION,
             old_id.as_bytes(),
@@ -138,24 +138,14 @@ impl Rotation {
             &public_a.0,
         ]
         .concat();
-        let expand = |label: &[u8], out: &mut [u8]| {
-            let expanded = hkdf.expand_multi_info(&[label, &transcript], out);
-            debug_assert!(expanded.is_ok(), "HKDF gives up to 8,160 bytes");
-        };
-        let [mut key, mut confirmation_key] = [0; 2].map(|_: u8| Zeroizing::new([0; KEY_BYTES]));
-        let mut id = [0; LINK_ID_BYTES];
-        let mut digits = [0; 4];
-        expand(label::LINK_ROTATED_KEY, key.as_mut_slice());
-        expand(label::LINK_ROTATED_ID, &mut id);
-        expand(label::LINK_DIGITS, &mut digits);
-        expand(
-            label::LINK_CONFIRMATION_KEY,
-            confirmation_key.as_mut_slice(),
-        );
+        let key = hkdf(salt, shared, &[label::LINK_ROTATED_KEY, &transcript]);
+        let id = hkdf(salt, shared, &[label::LINK_ROTATED_ID, &transcript]);
+        let digits = hkdf(salt, shared, &[label::LINK_DIGITS, &transcript]);
+        let confirmation_key = hkdf(salt, shared, &[label::LINK_CONFIRMATION_KEY, &transcript]);
         Self {
             key: LinkKey::from_bytes(*key),
-            id: LinkId::from_bytes(id),
-            digits: Digits(u32::from_be_bytes(digits) % DIGITS_MODULUS),
+            id: LinkId::from_bytes(*id),
+            digits: Digits(u32::from_be_bytes(*digits) % DIGITS_MODULUS),
             confirmation_key,
         }
     }
@@ -203,6 +193,7 @@ fn agree(secret: &ExchangeSecret, public: &ExchangePublic) -> Option<Zeroizing<[
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::limit::LINK_ID_BYTES;
     use crate::link::vectors;
 
     fn secret(which: &str) -> ExchangeSecret {

@@ -2,12 +2,11 @@
 
 use aws_lc_rs::aead::{AES_128_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use aws_lc_rs::agreement::{self, ECDH_P256, ParsedPublicKey, PrivateKey, UnparsedPublicKey};
-use hkdf::Hkdf;
 use rand_core::CryptoRngCore;
-use sha2::Sha256;
 use zeroize::Zeroizing;
 
 use super::PUBLIC_KEY_BYTES;
+use crate::kdf::hkdf;
 use crate::limit::KEY_BYTES;
 use crate::{base64url, label};
 
@@ -69,10 +68,10 @@ impl Recipient {
     }
 
     fn derive(&self, shared: &[u8], sender: &[u8], salt: &[u8]) -> Option<(LessSafeKey, Nonce)> {
-        let info = [label::WEB_PUSH_INFO, self.public.as_slice(), sender].concat();
-        let material = expand::<KEY_BYTES>(self.auth.as_slice(), shared, &info)?;
-        let key = expand::<CONTENT_KEY_BYTES>(salt, material.as_slice(), label::WEB_PUSH_KEY)?;
-        let nonce = expand::<NONCE_LEN>(salt, material.as_slice(), label::WEB_PUSH_NONCE)?;
+        let info = [label::WEB_PUSH_INFO, self.public.as_slice(), sender];
+        let material = hkdf::<KEY_BYTES>(Some(self.auth.as_slice()), shared, &info);
+        let key = hkdf::<CONTENT_KEY_BYTES>(Some(salt), &*material, &[label::WEB_PUSH_KEY]);
+        let nonce = hkdf::<NONCE_LEN>(Some(salt), &*material, &[label::WEB_PUSH_NONCE]);
         let key = UnboundKey::new(&AES_128_GCM, key.as_slice()).ok()?;
         Some((LessSafeKey::new(key), Nonce::assume_unique_for_key(*nonce)))
     }
@@ -111,13 +110,6 @@ fn agree(secret: &PrivateKey, public: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
     let public = UnparsedPublicKey::new(&ECDH_P256, public);
     let keep = |shared: &[u8]| Ok(Zeroizing::new(shared.to_vec()));
     agreement::agree(secret, public, (), keep).ok()
-}
-
-fn expand<const N: usize>(salt: &[u8], secret: &[u8], info: &[u8]) -> Option<Zeroizing<[u8; N]>> {
-    let mut out = Zeroizing::new([0; N]);
-    let hkdf = Hkdf::<Sha256>::new(Some(salt), secret);
-    hkdf.expand(info, out.as_mut_slice()).ok()?;
-    Some(out)
 }
 
 #[cfg(test)]

@@ -8,7 +8,6 @@
 
 use dryoc::classic::crypto_secretbox::{crypto_secretbox_easy, crypto_secretbox_open_easy};
 use dryoc::constants::CRYPTO_SECRETBOX_MACBYTES as MAC_BYTES;
-use hkdf::Hkdf;
 use rand_chacha::ChaCha20Rng;
 use rand_core::{CryptoRng, RngCore, SeedableRng as _};
 use sha2::{Digest as _, Sha256};
@@ -20,6 +19,7 @@ use super::application::Application;
 use super::code::WormholeCode;
 use super::phase::Phase;
 use super::side::Side;
+use crate::kdf::hkdf;
 use crate::label;
 use crate::limit::{KEY_BYTES, WORMHOLE_NONCE_BYTES};
 use crate::secret::secret_bytes;
@@ -86,9 +86,7 @@ impl WormholeKey {
     /// Another key for a purpose of its own.
     #[must_use]
     pub fn derive(&self, purpose: &[u8]) -> Self {
-        let mut key = Self([0; KEY_BYTES]);
-        expand(&self.0, purpose, &mut key.0);
-        key
+        Self(*hkdf(None, &self.0, &[purpose]))
     }
 
     /// The mailbox of a lasting wormhole: 32 hex digits that nobody else can know.
@@ -155,11 +153,6 @@ impl WormholeKey {
         purpose.extend_from_slice(&Sha256::digest(phase.to_text()));
         self.derive(&purpose)
     }
-}
-
-fn expand(key: &[u8; KEY_BYTES], purpose: &[u8], out: &mut [u8; KEY_BYTES]) {
-    let expanded = Hkdf::<Sha256>::new(None, key).expand(purpose, out);
-    debug_assert!(expanded.is_ok(), "HKDF gives up to 8,160 bytes");
 }
 
 #[cfg(test)]
