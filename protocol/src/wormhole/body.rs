@@ -1,7 +1,5 @@
 //! The JSON bodies of wormhole key exchange, version and text messages. Unknown fields are ignored.
 
-use core::fmt;
-
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 use zeroize::Zeroizing;
@@ -105,17 +103,7 @@ impl Transfer {
     }
 }
 
-impl fmt::Debug for Transfer {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Offer(_) => "Offer",
-            Self::OfferOfFiles => "OfferOfFiles",
-            Self::Received => "Received",
-            Self::Refused(_) => "Refused",
-            Self::Other => "Other",
-        })
-    }
-}
+redacted_debug!(Transfer: Offer | OfferOfFiles | Received | Refused | Other);
 
 /// What the two sides of a pairing by typed code say to each other.
 #[derive(Clone, PartialEq, Eq)]
@@ -166,16 +154,7 @@ impl Invite {
     }
 }
 
-impl fmt::Debug for Invite {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Invitation(_) => "Invitation",
-            Self::Received => "Received",
-            Self::Unusable => "Unusable",
-            Self::Other => "Other",
-        })
-    }
-}
+redacted_debug!(Invite: Invitation | Received | Unusable | Other);
 
 #[cfg(test)]
 mod tests {

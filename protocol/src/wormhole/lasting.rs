@@ -2,8 +2,6 @@
 //!
 //! Each plaintext starts with a type byte. Unknown types are ignored, for forward compatibility.
 
-use core::fmt;
-
 use zeroize::Zeroizing;
 
 const KIND_MESSAGE: u8 = 0;
@@ -63,16 +61,7 @@ impl Lasting {
     }
 }
 
-impl fmt::Debug for Lasting {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Message(_) => "Message",
-            Self::Hello(_) => "Hello",
-            Self::End => "End",
-            Self::Other => "Other",
-        })
-    }
-}
+redacted_debug!(Lasting: Message | Hello | End | Other);
 
 #[cfg(test)]
 mod tests {
