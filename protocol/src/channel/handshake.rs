@@ -85,8 +85,7 @@ pub fn push_start_with(
     let mut state = noise::builder(PUSH_PATTERN, prefix, rng)?
         .remote_public_key(relay.as_bytes())?
         .build_initiator()?;
-    let mut bytes = Vec::new();
-    write(&mut state, &mut bytes)?;
+    let bytes = write(&mut state)?;
     Ok((ExpectPushReply { state, prefix }, bytes))
 }
 
@@ -133,8 +132,7 @@ pub fn receive_start_with(
     let mut state = noise::builder(RECEIVE_PATTERN, prefix, rng)?
         .local_private_key(device.as_bytes())?
         .build_initiator()?;
-    let mut bytes = Vec::new();
-    write(&mut state, &mut bytes)?;
+    let bytes = write(&mut state)?;
     Ok((
         ExpectReceiveReply {
             state,
@@ -165,8 +163,7 @@ impl ExpectReceiveReply {
         if !bool::from(theirs.as_bytes().ct_eq(self.relay.as_bytes())) {
             return Err(HandshakeError::WrongRelayKey);
         }
-        let mut bytes = Vec::new();
-        write(&mut self.state, &mut bytes)?;
+        let bytes = write(&mut self.state)?;
         Ok((Channel::new(self.state, self.prefix)?, bytes))
     }
 }
@@ -201,8 +198,7 @@ impl ExpectPushHello {
     /// Fails if the message is malformed or was encrypted for a different relay key.
     pub fn handle_hello(mut self, message: &[u8]) -> Result<(Channel, Vec<u8>), HandshakeError> {
         read(&mut self.state, message, PUSH_HELLO_BYTES)?;
-        let mut bytes = Vec::new();
-        write(&mut self.state, &mut bytes)?;
+        let bytes = write(&mut self.state)?;
         Ok((Channel::new(self.state, self.prefix)?, bytes))
     }
 }
@@ -251,8 +247,7 @@ impl ExpectReceiveHello {
         message: &[u8],
     ) -> Result<(ExpectReceiveFinish, Vec<u8>), HandshakeError> {
         read(&mut self.state, message, RECEIVE_HELLO_BYTES)?;
-        let mut bytes = Vec::new();
-        write(&mut self.state, &mut bytes)?;
+        let bytes = write(&mut self.state)?;
         let Self { state, prefix } = self;
         Ok((ExpectReceiveFinish { state, prefix }, bytes))
     }
@@ -319,14 +314,13 @@ fn read(state: &mut HandshakeState, message: &[u8], expected: usize) -> Result<(
     Ok(())
 }
 
-/// Appends the next handshake message to `out`, with its length prefix.
-fn write(state: &mut HandshakeState, out: &mut Vec<u8>) -> Result<(), HandshakeError> {
+/// Returns the next handshake message, with its length prefix.
+fn write(state: &mut HandshakeState) -> Result<Vec<u8>, HandshakeError> {
     let mut message = [0; HANDSHAKE_BYTES_MAX];
     let bytes = state.write_message(&[], &mut message)?;
     let message = message.get(..bytes).ok_or(HandshakeError::State)?;
-    out.extend_from_slice(&length_prefix(bytes).ok_or(HandshakeError::State)?);
-    out.extend_from_slice(message);
-    Ok(())
+    let length = length_prefix(bytes).ok_or(HandshakeError::State)?;
+    Ok([&length, message].concat())
 }
 
 pub(super) fn length_prefix(bytes: usize) -> Option<[u8; LENGTH_BYTES]> {
