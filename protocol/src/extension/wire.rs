@@ -145,7 +145,7 @@ impl Response {
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
         let outcome = match *self {
-            Self::Done => WireOutcome::Done(WireDone {}),
+            Self::Done => WireOutcome::Done(()),
             Self::Info(info) => WireOutcome::Info(WireInfo {
                 features: info.features,
                 envelope_bytes_max: info.envelope_bytes_max,
@@ -174,7 +174,7 @@ impl Response {
     #[must_use]
     pub fn decode(bytes: &[u8]) -> Option<Self> {
         Some(match WireResponse::decode(bytes).ok()?.outcome? {
-            WireOutcome::Done(WireDone {}) => Self::Done,
+            WireOutcome::Done(()) => Self::Done,
             WireOutcome::Info(info) => Self::Info(RelayInfo {
                 features: info.features,
                 envelope_bytes_max: info.envelope_bytes_max,
@@ -451,7 +451,7 @@ struct WireResponse {
 #[derive(Clone, PartialEq, prost::Oneof)]
 enum WireOutcome {
     #[prost(message, tag = "1")]
-    Done(WireDone),
+    Done(()),
     #[prost(message, tag = "2")]
     Info(WireInfo),
     #[prost(uint64, tag = "3")]
@@ -479,9 +479,6 @@ struct WirePending {
     #[prost(bool, tag = "1")]
     is_uploading: bool,
 }
-
-#[derive(Clone, PartialEq, prost::Message)]
-struct WireDone {}
 
 #[derive(Clone, PartialEq, prost::Message)]
 struct WireInfo {
