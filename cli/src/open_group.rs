@@ -95,8 +95,7 @@ impl OpenGroup<'_> {
     pub(crate) async fn prepare_to_write(&self) -> Result<(), Error> {
         let freshness = self.read_inbox().await?;
         if freshness == Freshness::Overdue {
-            self.output
-                .note("not-caught-up", "not-caught-up", &Value::Null);
+            self.output.note("not-caught-up", &Value::Null);
         }
         Ok(())
     }

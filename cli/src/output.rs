@@ -117,8 +117,13 @@ impl Output {
         Ok(())
     }
 
-    /// Prints the text `note-<id>` under a code.
-    pub(crate) fn note(self, code: &str, id: &str, fields: &Value) {
+    /// Prints the text `note-<code>` under its code.
+    pub(crate) fn note(self, code: &str, fields: &Value) {
+        self.note_as(code, code, fields);
+    }
+
+    /// Prints the text `note-<id>` under another code.
+    pub(crate) fn note_as(self, code: &str, id: &str, fields: &Value) {
         let text = texts::text(&format!("note-{id}"), fields);
         print_status(&if self.json {
             to_json(&Notice::Note { code, text: &text })
@@ -130,7 +135,7 @@ impl Output {
     /// Prints a failure that doesn't end the command, inside the text `note-<id>`.
     pub(crate) fn warn(self, failure: &Failure, id: &str) {
         let fields = json!({ "cause": failure.cause(), "action": failure.action() });
-        self.note(&failure.code, id, &fields);
+        self.note_as(&failure.code, id, &fields);
     }
 
     /// Shows how much of a backup is done. Returns whether a line is left open on the terminal.

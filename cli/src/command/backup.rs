@@ -49,7 +49,7 @@ pub(super) async fn write(cli: &Invocation, backup: &Backup) -> Result<(), Failu
     if !backup.with_files && written.file_messages > 0 {
         let fields = json!({ "messages": written.file_messages });
         cli.output
-            .note("files-not-included", "backup-without-files", &fields);
+            .note_as("files-not-included", "backup-without-files", &fields);
     }
     match written.left_out {
         0 => Ok(()),

@@ -33,7 +33,7 @@ pub(super) async fn choose(
     let lines = lines
         .ok_or_else(needed)?
         .get_or_insert_with(Lines::of_input);
-    output.note("looking", "looking", &Value::Null);
+    output.note("looking", &Value::Null);
     let ask = async {
         let found = super::relays::look(None).await.found.into_iter();
         let candidates: Vec<_> = found

@@ -50,7 +50,7 @@ pub(super) async fn run(cli: &Invocation, doctor: &Doctor) -> Result<(), Failure
         (steps.check.is_private, "relay-private"),
     ] {
         if applies && !cli.output.json {
-            cli.output.note(note, note, &Value::Null);
+            cli.output.note(note, &Value::Null);
         }
     }
     if cli.output.json || has_text {

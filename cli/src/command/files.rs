@@ -58,7 +58,7 @@ pub(super) async fn run(cli: &Invocation, args: &Files) -> Result<(), Failure> {
 pub(super) fn note_not_included(output: Output, file_messages: u64) {
     if file_messages > 0 {
         let fields = json!({ "count": file_messages });
-        output.note("files-not-included", "files-not-included", &fields);
+        output.note("files-not-included", &fields);
     }
 }
 
@@ -66,7 +66,7 @@ async fn list(group: &OpenGroup<'_>) -> Result<(), Failure> {
     fetch_messages(group).await?;
     let all = newest_first(group, usize::MAX, |_| true).await?;
     if all.is_empty() && !group.output.json {
-        group.output.note("no-files", "no-files", &Value::Null);
+        group.output.note("no-files", &Value::Null);
     }
     print(group, all.iter().rev()).await
 }
@@ -107,8 +107,7 @@ async fn resume(
         None => newest_first(group, usize::MAX, is_unfinished).await?,
     };
     if messages.is_empty() {
-        let id = "nothing-to-resume";
-        group.output.note(id, id, &Value::Null);
+        group.output.note("nothing-to-resume", &Value::Null);
     }
     for message in messages.iter().rev() {
         group.api.resume_file(group.at(message.position)).await?;
@@ -158,7 +157,9 @@ async fn fetch_messages(group: &OpenGroup<'_>) -> Result<(), Failure> {
         }
     }
     let fields = json!({ "cause": error.map(|error| Failure::from(error).cause()) });
-    group.output.note("relay-not-asked", "not-fetched", &fields);
+    group
+        .output
+        .note_as("relay-not-asked", "not-fetched", &fields);
     Ok(())
 }
 

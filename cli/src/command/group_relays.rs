@@ -21,8 +21,7 @@ pub(super) async fn run(cli: &Invocation, args: &GroupRelays) -> Result<(), Fail
         told = Some(group.flush().await);
     }
     if told == Some(false) {
-        cli.output
-            .note("relays-not-told", "relays-not-told", &Value::Null);
+        cli.output.note("relays-not-told", &Value::Null);
     }
     if args.history {
         let changes = group.api.relay_history(group.args()).await?;
@@ -60,9 +59,7 @@ async fn apply(group: &OpenGroup<'_>, change: &RelayChange) -> Result<(), Failur
         RelayChange::StandIn => {
             let args = SetStandIn::new(Some(group.id.clone()), true);
             group.api.set_stand_in(args).await?;
-            group
-                .output
-                .note("standing-in", "standing-in", &Value::Null);
+            group.output.note("standing-in", &Value::Null);
         }
     }
     Ok(())

@@ -31,7 +31,7 @@ pub(super) async fn run(cli: &Invocation, args: &Confirmed) -> Result<(), Failur
             .is_some();
         let question = Question::new(if is_soon { "leave_soon" } else { "leave" });
         if is_soon && args.yes {
-            cli.output.note(question.code, "left-soon", &Value::Null);
+            cli.output.note_as(question.code, "left-soon", &Value::Null);
         }
         question.confirm(args.yes, &mut None, cli.output).await?;
     }
@@ -127,9 +127,7 @@ async fn flush_and_name_skipped(group: &OpenGroup<'_>) -> bool {
     };
     waiting.retain(|to| told && to.rejection == Some(RelayRejection::InboxFull));
     for to in waiting {
-        group
-            .output
-            .note("not-told", "not-told", &json!({ "name": to.name }));
+        group.output.note("not-told", &json!({ "name": to.name }));
     }
     told
 }

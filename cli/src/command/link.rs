@@ -130,7 +130,7 @@ async fn list(api: &Connection, reset: bool, output: Output) -> Result<(), Failu
         let unreadable =
             (count > 0).then(|| Failure::new("link-passed-over", Exit::Group).with("count", count));
         for failure in problem.into_iter().chain(unreadable) {
-            output.note(
+            output.note_as(
                 &failure.code,
                 "link",
                 &json!({ "name": summary.name, "cause": failure.sentences() }),

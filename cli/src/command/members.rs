@@ -135,7 +135,7 @@ async fn warn_of_dropped_relays(
         (args.stand_in, "standing-in"),
     ] {
         if applies {
-            group.output.note(note, note, &fields);
+            group.output.note(note, &fields);
         }
     }
     Ok(())

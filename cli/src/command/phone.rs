@@ -72,7 +72,7 @@ impl<'a> Phones<'a> {
         match (phones.failure, phones.door) {
             (Some(error), _) => self.output.warn(&error.into(), "plain"),
             (None, PhoneDoor::Off | PhoneDoor::RelayOff) if needs_port => {
-                self.output.note("phones-off", "phones-off", &Value::Null);
+                self.output.note("phones-off", &Value::Null);
             }
             (None, _) => {}
         }

@@ -74,7 +74,6 @@ async fn start(
     if is_new {
         output.note(
             "relay-key-created",
-            "relay-key-created",
             &json!({ "path": path.display().to_string() }),
         );
     }

@@ -98,7 +98,7 @@ pub(super) fn note_held(wait_s: Option<u32>, output: Output) -> Result<(), Failu
     if wait_s.is_some() {
         return Err(Failure::new("words-open", Exit::TimedOut));
     }
-    output.note("words-open", "held", &Value::Null);
+    output.note_as("words-open", "held", &Value::Null);
     Ok(())
 }
 

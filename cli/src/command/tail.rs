@@ -78,7 +78,7 @@ pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
             line = next_text(&mut lines, output) => {
                 let queued = skip_too_large(queue(&group, line, None).await, output)?;
                 if queued.is_some_and(|(_, outbox)| outbox.is_held) && !std::mem::replace(&mut is_hold_noted, true) {
-                    output.note("words-open", "held", &Value::Null);
+                    output.note_as("words-open", "held", &Value::Null);
                 }
             }
         }
@@ -119,9 +119,7 @@ impl Follower<'_> {
             .is_none_or(|at| at.elapsed() >= EXPIRY_NOTE_INTERVAL)
         {
             self.expired_at = Some(Instant::now());
-            self.group
-                .output
-                .note("messages-expired", "messages-expired", &json!({}));
+            self.group.output.note("messages-expired", &json!({}));
         }
     }
 
@@ -174,7 +172,7 @@ impl Follower<'_> {
             Event::Status { status, reason, .. } => self.changes.print_status(status, reason),
             Event::GroupDeleted { .. } => Err(Error::new(ErrorCode::GroupUnknown).into()),
             Event::RelayFound { host, .. } => {
-                output.note("relay-found", "relay-found", &json!({ "host": host }));
+                output.note("relay-found", &json!({ "host": host }));
                 Ok(())
             }
             event => output.print_all(admission_report(event)),

@@ -38,15 +38,14 @@ pub(super) async fn note(group: &OpenGroup<'_>, position: u64) -> Result<(), Fai
 }
 
 pub(in crate::command) fn print(changes: &FileChanges, output: Output) {
-    let note = |id: &str, fields: Value| output.note(id, id, &fields);
     for change in &changes.named {
         let fields = json!({ "path": change.path, "kind": change.kind, "name": change.new_name });
-        note("file-differs", fields);
+        output.note("file-differs", &fields);
     }
     if changes.more > 0 {
-        note("more-files-differ", json!({ "count": changes.more }));
+        output.note("more-files-differ", &json!({ "count": changes.more }));
     }
     if changes.is_truncated {
-        note("folder-made-private", Value::Null);
+        output.note("folder-made-private", &Value::Null);
     }
 }

@@ -85,8 +85,7 @@ impl Display {
             .map(|wait| json!({ "wait": wait, "position": position, "waiting_for": member }))
             .filter(|fields| !self.noted.contains(fields));
         if let Some(fields) = &fields {
-            self.output
-                .note("transfer-waiting", "transfer-waiting", fields);
+            self.output.note("transfer-waiting", fields);
             self.noted.push(fields.clone());
         }
         self.progress.show(transfer);

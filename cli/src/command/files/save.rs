@@ -49,7 +49,7 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Save) -> Result<(),
     let mut transfer = group.api.file_status(group.at(position)).await?;
     if let Earlier::Unchanged(paths) = target.find_earlier(&transfer).await? {
         let fields = json!({ "position": position });
-        cli.output.note("already-saved", "already-saved", &fields);
+        cli.output.note("already-saved", &fields);
         super::changes::note(&group, position).await?;
         return cli.output.print_all(saved(position, paths, true));
     }

@@ -64,8 +64,7 @@ impl<'a> Saver<'a> {
         let started = match target.find_earlier(&transfer).await {
             Ok(Earlier::Unchanged(paths)) => return output.print_all(saved(position, paths, true)),
             Ok(Earlier::Changed) if !is_unfinished => {
-                let id = "saved-and-changed";
-                output.note(id, id, &json!({ "position": position }));
+                output.note("saved-and-changed", &json!({ "position": position }));
                 return Ok(());
             }
             Ok(_) if is_unfinished && transfer.state == TransferState::Paused => Ok(()),

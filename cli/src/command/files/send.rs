@@ -70,7 +70,7 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
     let outbox = print_queued(&group, sent.id.clone()).await?;
     if sent.skipped > 0 {
         let fields = json!({ "count": sent.skipped });
-        cli.output.note("files-skipped", "files-skipped", &fields);
+        cli.output.note("files-skipped", &fields);
     }
     super::changes::note(&group, sent.position).await?;
     if outbox.is_held {

@@ -35,11 +35,7 @@ pub(super) async fn of_link(
         let agreed = USE_PUBLIC.confirm(false, lines, output).await;
         agreed.map_err(|_| Failure::new("public-not-chosen", Exit::Refused))?;
     } else {
-        output.note(
-            "link-server",
-            "link-server",
-            &json!({ "relay": link.relay }),
-        );
+        output.note("link-server", &json!({ "relay": link.relay }));
     }
     read(&link.relay, args)
 }

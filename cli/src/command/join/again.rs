@@ -35,15 +35,14 @@ pub(super) async fn group_to_continue(
         if is_outside && view.status_reason == Some(StatusReason::Restored) {
             if had_member(&group, inviter).await? {
                 let fields = json!({ "name": view.name });
-                cli.output.note("join-continues", "join-continues", &fields);
+                cli.output.note("join-continues", &fields);
                 return Ok(Some(group.id));
             }
             has_restored = true;
         }
     }
     if has_restored {
-        cli.output
-            .note("join-adds-group", "join-adds-group", &Value::Null);
+        cli.output.note("join-adds-group", &Value::Null);
     }
     Ok(None)
 }

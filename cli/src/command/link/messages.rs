@@ -124,11 +124,8 @@ impl OpenLink<'_> {
             }
             if !link.has_looked {
                 let cause = link.error.map(|error| Failure::from(error).cause());
-                self.output.note(
-                    "relay-not-asked",
-                    "relay-not-asked",
-                    &json!({ "cause": cause }),
-                );
+                self.output
+                    .note("relay-not-asked", &json!({ "cause": cause }));
             }
             return Ok(());
         }

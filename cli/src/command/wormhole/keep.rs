@@ -207,11 +207,8 @@ impl Wormhole<'_> {
         let left = self.until(is_told).await?;
         let count = left.as_ref().map_or(0, |view| view.summary.arrived);
         if count > 0 {
-            self.output.note(
-                "wormhole-unread",
-                "wormhole-unread",
-                &json!({ "count": count }),
-            );
+            self.output
+                .note("wormhole-unread", &json!({ "count": count }));
         }
         self.output.print(Report::KeptEnded {
             wormhole: self.id,
