@@ -67,6 +67,11 @@ impl Failure {
         }
     }
 
+    /// A wrong command line, which the text `id` explains.
+    pub(crate) fn usage(id: &str) -> Self {
+        Self::new("usage", Exit::Usage).with("cause", texts::text(id, &Value::Null))
+    }
+
     /// Adds an argument for the sentences.
     #[must_use]
     pub(crate) fn with(mut self, name: &str, value: impl Into<Value>) -> Self {

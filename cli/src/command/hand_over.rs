@@ -14,7 +14,7 @@ use zeroize::Zeroizing;
 
 use super::code_relay;
 use crate::arguments::{AtServer, Join, WormholeReceive, WormholeSend};
-use crate::failure::{Exit, Failure};
+use crate::failure::Failure;
 use crate::input::{self, Lines};
 use crate::interrupt::{interrupted, terminal_closed};
 use crate::invocation::Invocation;
@@ -126,12 +126,6 @@ pub(super) fn understood(
         })?;
     }
     Ok(typed.code)
-}
-
-/// A wrong command line, which the text `id` explains.
-fn usage(id: &str) -> Failure {
-    let cause = crate::texts::text(id, &serde_json::Value::Null);
-    Failure::new("usage", Exit::Usage).with("cause", cause)
 }
 
 fn life_ms(args: &AtServer) -> u64 {

@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 
 use sealpost_client::rpc::Connection;
 use sealpost_client::view::{BackupSummary, RestoredBackup, StartBackupStream};
-use serde_json::Value;
 use tokio::io::AsyncWriteExt as _;
 use tokio::sync::mpsc;
 
@@ -37,7 +36,7 @@ pub(super) fn is_pipe(path: &Path) -> bool {
 
 pub(super) fn refuse_terminal(stream: &impl IsTerminal) -> Result<(), Failure> {
     match stream.is_terminal() {
-        true => Err(usage("usage-backup-terminal")),
+        true => Err(Failure::usage("usage-backup-terminal")),
         false => Ok(()),
     }
 }
@@ -78,7 +77,7 @@ pub(super) async fn restore(
     if is_stream(path) {
         refuse_terminal(&io::stdin())?;
         if passphrase_file.is_some_and(is_stream) {
-            return Err(usage("usage-input-twice"));
+            return Err(Failure::usage("usage-input-twice"));
         }
     }
     // Until the pipe's writer has begun, it may need the terminal for a prompt, or this profile.
@@ -144,8 +143,4 @@ fn send_pieces(mut from: impl Read, sender: &mpsc::Sender<io::Result<Vec<u8>>>) 
             return Ok(());
         }
     }
-}
-
-fn usage(problem: &str) -> Failure {
-    Failure::new("usage", Exit::Usage).with("cause", crate::texts::text(problem, &Value::Null))
 }

@@ -7,7 +7,7 @@ use sealpost_client::internal::CodeRequest;
 use sealpost_client::view::{CodeFiles, TransferState};
 use sealpost_client::{Error, ErrorCode};
 
-use super::{HandOver, usage};
+use super::HandOver;
 use crate::arguments::{WormholeReceive, WormholeSend, is_stream};
 use crate::command::files::{changes, send::resolve};
 use crate::failure::{Exit, Failure};
@@ -48,7 +48,7 @@ pub(super) fn destination(args: &WormholeReceive) -> Result<PathBuf, Failure> {
 
 fn not_a_stream(path: &Path) -> Result<&Path, Failure> {
     match is_stream(path) {
-        true => Err(usage("usage-code-stream")),
+        true => Err(Failure::usage("usage-code-stream")),
         false => Ok(path),
     }
 }

@@ -5,7 +5,6 @@ use sealpost_client::internal::CodeServer as Server;
 use sealpost_client::view::CodeLink;
 use serde_json::json;
 
-use super::usage;
 use crate::arguments::AtServer;
 use crate::failure::{Exit, Failure};
 use crate::input::Lines;
@@ -18,7 +17,8 @@ const USE_PUBLIC: Question = Question::new("public_servers");
 /// The server that the options name.
 pub(super) fn named(args: &AtServer) -> Result<Server, Failure> {
     let relay = args.relay.as_deref();
-    read(relay.ok_or_else(|| usage("usage-relay-needed"))?, args)
+    let relay = relay.ok_or_else(|| Failure::usage("usage-relay-needed"))?;
+    read(relay, args)
 }
 
 /// The server of a link. `--relay` overrides it, because some clients leave theirs out of a link.
@@ -55,7 +55,7 @@ fn read(relay: &str, args: &AtServer) -> Result<Server, Failure> {
     if let Some(transit) = &args.transit {
         server = server
             .with_transit(transit)
-            .map_err(|_| usage("usage-transit"))?;
+            .map_err(|_| Failure::usage("usage-transit"))?;
     }
     Ok(match args.no_direct {
         true => server.without_direct(),
