@@ -17,7 +17,7 @@ use self::follow::{Limit, follow, is_running};
 use crate::arguments::{Files, FilesCommand};
 use crate::failure::{Exit, Failure};
 use crate::invocation::Invocation;
-use crate::open_group::OpenGroup;
+use crate::open_group::{OpenGroup, or_default_if_unknown};
 use crate::output::Output;
 use crate::report::{Report, TransferReport};
 
@@ -80,11 +80,8 @@ async fn print(
     messages: impl Iterator<Item = &MessageView> + Clone,
 ) -> Result<(), Failure> {
     let offers = view::ReadDownloads::new(group.id.clone(), messages.clone());
-    let downloads = match group.api.file_downloads(offers).await {
-        // A holder of release 0.2 lacks the method.
-        Err(error) if error.is_unknown_method() => Vec::new(),
-        downloads => downloads?,
-    };
+    // A holder of release 0.2 lacks the method.
+    let downloads = or_default_if_unknown(group.api.file_downloads(offers).await)?;
     let is_served = !group.api.is_holder().await;
     group.output.print_all(messages.filter_map(|message| {
         let report = TransferReport::new(message, files_of(message)?, &downloads, is_served);

@@ -15,7 +15,7 @@ use super::follow::is_running;
 use super::save::Folder;
 use super::{files_of, message_at, unknown};
 use crate::failure::Failure;
-use crate::open_group::OpenGroup;
+use crate::open_group::{OpenGroup, or_default_if_unknown};
 
 pub(super) struct Target<'a> {
     group: &'a OpenGroup<'a>,
@@ -142,10 +142,7 @@ impl<'a> Target<'a> {
     /// The latest finished save to this destination.
     async fn find(&self, transfer: &TransferView) -> Result<Option<Finished>, Failure> {
         let (group, folder) = (self.group, self.folder.as_path());
-        let saves = match group.api.file_saves(group.at(self.position)).await {
-            Err(error) if error.is_unknown_method() => Vec::new(),
-            saves => saves?,
-        };
+        let saves = or_default_if_unknown(group.api.file_saves(group.at(self.position)).await)?;
         if saves.is_empty() {
             let paths = transfer.saved.clone();
             let is_here = paths.first().map(Path::new).and_then(Path::parent) == Some(folder);
