@@ -1,17 +1,23 @@
-//! Standard input, whole or line by line. Nothing is cut or dropped without an error, and memory
-//! is bounded.
+//! Standard input, whole, line by line or in pieces. Nothing is cut or dropped without an error,
+//! and memory is bounded.
 
-use std::io::{self, BufRead, IsTerminal as _, Read as _};
+use std::fs::File;
+use std::io::{self, BufRead, IsTerminal as _, Read};
+use std::path::PathBuf;
 
 use sealpost_client::{Error, ErrorCode};
 use sealpost_relay::command_line::{decode_text, without_bom};
 use tokio::sync::mpsc;
 
+use crate::arguments::is_stream;
 use crate::failure::{Exit, Failure};
 use crate::output::Output;
 
 /// The most that is read as one text: what a wormhole can carry, which is more than a message can.
 const TEXT_BYTES_MAX: u64 = 2_000_000;
+
+/// How much of the input one call to the holder carries.
+pub(crate) const PIECE_BYTES: usize = 1 << 20;
 
 /// How many lines are read ahead.
 const LINES_AHEAD: usize = 8;
@@ -116,6 +122,36 @@ pub(crate) fn skip_too_large<T>(
             Ok(None)
         }
         sent => sent.map(Some),
+    }
+}
+
+/// The pieces of a stream. The last one is an error or is shorter than [`PIECE_BYTES`].
+pub(crate) type Pieces = mpsc::Receiver<io::Result<Vec<u8>>>;
+
+/// Reads a pipe, or for `-` the input. The thread ends with the process, if the stream doesn't end.
+pub(crate) fn read_pieces(path: PathBuf) -> Pieces {
+    let (sender, pieces) = mpsc::channel(1);
+    std::thread::spawn(move || {
+        let outcome = match is_stream(&path) {
+            true => send_pieces(io::stdin(), &sender),
+            false => File::open(&path).and_then(|pipe| send_pieces(pipe, &sender)),
+        };
+        if let Err(error) = outcome {
+            drop(sender.blocking_send(Err(error)));
+        }
+    });
+    pieces
+}
+
+fn send_pieces(mut from: impl Read, sender: &mpsc::Sender<io::Result<Vec<u8>>>) -> io::Result<()> {
+    loop {
+        let mut bytes = Vec::with_capacity(PIECE_BYTES);
+        let mut piece = from.by_ref().take(PIECE_BYTES as u64);
+        // After a short piece, another read would make a terminal wait for a second Ctrl+D.
+        let is_last = piece.read_to_end(&mut bytes)? < PIECE_BYTES;
+        if sender.blocking_send(Ok(bytes)).is_err() || is_last {
+            return Ok(());
+        }
     }
 }
 

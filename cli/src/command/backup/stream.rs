@@ -1,23 +1,19 @@
 //! Backups in pipes. The profile's holder may be another process, so the bytes pass through the API.
 
-use std::fs::File;
-use std::io::{self, IsTerminal, Read};
-use std::path::{Path, PathBuf};
+use std::io::{self, IsTerminal};
+use std::path::Path;
 
 use sealpost_client::rpc::Connection;
 use sealpost_client::view::{BackupSummary, RestoredBackup, StartBackupStream};
 use tokio::io::AsyncWriteExt as _;
-use tokio::sync::mpsc;
 
 use super::{cancelled, follow, passphrase_argument, unreadable};
 use crate::arguments::is_stream;
 use crate::failure::{Exit, Failure};
+use crate::input::{Pieces, read_pieces};
 use crate::interrupt::interrupted;
 use crate::invocation::Invocation;
 use crate::passphrase::BACKUP;
-
-/// How much of the input one call carries.
-const PIECE_BYTES: u64 = 1 << 20;
 
 /// Whether a path stands for the input or names a pipe, as a shell's `<(COMMAND)` does.
 pub(super) fn is_pipe(path: &Path) -> bool {
@@ -93,7 +89,7 @@ pub(super) async fn restore(
 async fn pass_pieces(
     api: &Connection,
     mut bytes: Vec<u8>,
-    mut pieces: mpsc::Receiver<io::Result<Vec<u8>>>,
+    mut pieces: Pieces,
 ) -> Result<RestoredBackup, Failure> {
     let mut end = interrupted();
     loop {
@@ -113,34 +109,9 @@ async fn pass_pieces(
 }
 
 /// Returns the next piece, which is empty at the end.
-async fn next_piece(pieces: &mut mpsc::Receiver<io::Result<Vec<u8>>>) -> Result<Vec<u8>, Failure> {
+async fn next_piece(pieces: &mut Pieces) -> Result<Vec<u8>, Failure> {
     let piece = pieces.recv().await.transpose();
     Ok(piece
         .map_err(|error| unreadable(&error))?
         .unwrap_or_default())
-}
-
-/// Reads on a thread, which ends with the process if the pipe doesn't end.
-fn read_pieces(path: PathBuf) -> mpsc::Receiver<io::Result<Vec<u8>>> {
-    let (sender, pieces) = mpsc::channel(1);
-    std::thread::spawn(move || {
-        let outcome = match is_stream(&path) {
-            true => send_pieces(io::stdin(), &sender),
-            false => File::open(&path).and_then(|pipe| send_pieces(pipe, &sender)),
-        };
-        if let Err(error) = outcome {
-            drop(sender.blocking_send(Err(error)));
-        }
-    });
-    pieces
-}
-
-fn send_pieces(mut from: impl Read, sender: &mpsc::Sender<io::Result<Vec<u8>>>) -> io::Result<()> {
-    loop {
-        let mut bytes = Vec::with_capacity(PIECE_BYTES as usize);
-        from.by_ref().take(PIECE_BYTES).read_to_end(&mut bytes)?;
-        if bytes.is_empty() || sender.blocking_send(Ok(bytes)).is_err() {
-            return Ok(());
-        }
-    }
 }

@@ -1,13 +1,11 @@
 //! `send --file`: queues files, and waits until the relay has all of them.
 
-use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use sealpost_client::view::{self, FileSource, TransferState, TransferView};
 use sealpost_client::{Error, ErrorCode};
 use serde_json::json;
-use tokio::sync::mpsc;
 use tokio::time::timeout;
 
 use super::follow::{Limit, follow};
@@ -18,9 +16,6 @@ use crate::failure::{Exit, Failure};
 use crate::input;
 use crate::invocation::Invocation;
 use crate::open_group::OpenGroup;
-
-/// How much of the input one call carries.
-const PIECE_BYTES: usize = 1 << 20;
 
 /// How long a signal may trail the end of the input. Ctrl+C also ends the program that writes
 /// into a pipe, and what that wrote so far must not be sent as if it were whole.
@@ -155,17 +150,7 @@ pub(in crate::command) fn resolve(path: &Path) -> Result<PathBuf, Failure> {
 
 /// Passes the whole input to the holder, which keeps it encrypted.
 async fn spool_input(group: &OpenGroup<'_>, spool: &str, limit: &mut Limit) -> Result<(), Failure> {
-    let (sender, mut pieces) = mpsc::channel(1);
-    // The thread ends with the process, if the input doesn't.
-    std::thread::spawn(move || {
-        loop {
-            let piece = read_piece();
-            let is_last = !matches!(&piece, Ok(bytes) if bytes.len() == PIECE_BYTES);
-            if sender.blocking_send(piece).is_err() || is_last {
-                return;
-            }
-        }
-    });
+    let mut pieces = input::read_pieces(PathBuf::from("-"));
     let mut offset = 0;
     loop {
         let piece = tokio::select! {
@@ -176,18 +161,9 @@ async fn spool_input(group: &OpenGroup<'_>, spool: &str, limit: &mut Limit) -> R
         let piece = piece.map_err(|error| input::unreadable(&error))?;
         group.api.spool_bytes(spool, offset, &piece).await?;
         offset += piece.len() as u64;
-        if piece.len() < PIECE_BYTES {
+        if piece.len() < input::PIECE_BYTES {
             let signal = timeout(SIGNAL_DELAY, &mut limit.interrupt).await;
             return signal.map_or(Ok(()), |()| Err(cancelled()));
         }
     }
-}
-
-/// Reads the next piece, which is short only at the end.
-fn read_piece() -> io::Result<Vec<u8>> {
-    let mut bytes = Vec::with_capacity(PIECE_BYTES);
-    io::stdin()
-        .take(PIECE_BYTES as u64)
-        .read_to_end(&mut bytes)?;
-    Ok(bytes)
 }
