@@ -5,6 +5,7 @@
 
 use thiserror::Error;
 
+use crate::address;
 use crate::limit::TRANSPORT_VERSION;
 
 /// Bytes of the prefix.
@@ -164,15 +165,10 @@ impl Unsupported {
         }
         let text = core::str::from_utf8(bytes.strip_suffix(b"\n").unwrap_or(bytes)).ok()?;
         let (min, max) = text.strip_prefix(UNSUPPORTED_WORD)?.split_once("..")?;
-        let (min, max) = (version_number(min)?, version_number(max)?);
+        // A version is written like a port: in plain decimal, without a sign or a leading zero.
+        let (min, max) = (address::port(min)?, address::port(max)?);
         (min <= max).then_some(Self { min, max })
     }
-}
-
-/// A version in plain decimal: no sign, no leading zero, not zero.
-fn version_number(text: &str) -> Option<u16> {
-    let is_plain = text.bytes().all(|byte| byte.is_ascii_digit()) && !text.starts_with('0');
-    if is_plain { text.parse().ok() } else { None }
 }
 
 #[cfg(test)]
