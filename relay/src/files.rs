@@ -10,7 +10,6 @@ mod chunk_store;
 pub(crate) mod ledger;
 mod local;
 pub(crate) mod record;
-mod running;
 mod transfer;
 
 use std::fmt::Display;
@@ -27,9 +26,9 @@ use self::buffers::Buffers;
 pub(crate) use self::chunk_store::{ChunkFolder, ChunkStore};
 pub(crate) use self::ledger::UploadRequest;
 pub(crate) use self::local::LocalTransfers;
-pub(crate) use self::running::RunningUploads;
 use crate::clock::Clock;
 use crate::config::FilesConfig;
+use crate::occupancy::Occupancy;
 
 /// Stores the metadata records and the chunks of all file transfers.
 #[async_trait]
@@ -126,7 +125,9 @@ pub(crate) struct Files {
     pub(crate) config: FilesConfig,
     pub(crate) counters: Counters,
     pub(crate) clock: Arc<dyn Clock>,
-    pub(crate) uploads: RunningUploads<TransferId>,
+    /// The uploads that this process is receiving, so that a peer can tell a slow one from a dead
+    /// one. An upload that stops making progress times out, which removes it from here.
+    pub(crate) uploads: Occupancy<TransferId>,
     buffers: Buffers,
 }
 
@@ -136,7 +137,7 @@ impl Files {
             config,
             counters: Counters::default(),
             clock,
-            uploads: RunningUploads::new(),
+            uploads: Occupancy::unlimited(),
             buffers: Buffers::new(),
         })
     }

@@ -49,6 +49,7 @@ mod listener;
 pub mod mailbox;
 mod metrics;
 mod mutex;
+mod occupancy;
 pub mod process;
 mod relay;
 mod shares;

@@ -15,7 +15,6 @@ mod greeting;
 mod push;
 mod receive;
 mod record_reader;
-mod session_count;
 mod slots;
 mod socket;
 mod wire;
@@ -26,7 +25,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use sealpost_protocol::key::NoiseSecret;
+use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use tokio::io::DuplexStream;
 use tokio::net::TcpListener;
 use tokio::sync::{Notify, Semaphore};
@@ -35,7 +34,6 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use self::ending::Ending;
-use self::session_count::SessionCount;
 use self::slots::{Slot, Slots};
 use self::socket::Socket;
 use crate::access::Access;
@@ -45,6 +43,7 @@ use crate::files::{FileStats, Files, Transfers};
 use crate::limits::{STRANGER_SESSIONS_MAX, SessionLimits};
 use crate::listener::Acceptor;
 use crate::metrics::{EndpointMetrics, PortMetrics};
+use crate::occupancy::Occupancy;
 
 /// The limit on the total size of pushes that await a commit. A session that would exceed it stops
 /// reading from its socket until memory is released.
@@ -63,7 +62,7 @@ pub(crate) struct NativeEndpoint {
     files: Arc<Files>,
     transfers: Arc<dyn Transfers>,
     push_memory: Arc<Semaphore>,
-    receive_sessions: SessionCount,
+    receive_sessions: Occupancy<NoisePublic>,
     /// Limits the number of Receive Sessions of unregistered keys on a private relay.
     strangers: Arc<Slots>,
     metrics: EndpointMetrics,
@@ -118,7 +117,7 @@ impl NativeEndpoint {
             files: Arc::clone(&backend.files),
             transfers: Arc::clone(&backend.transfers),
             push_memory: Arc::new(Semaphore::new(PUSH_BYTES_IN_PROGRESS_MAX)),
-            receive_sessions: SessionCount::new(limits.receive_sessions_per_key_max),
+            receive_sessions: Occupancy::new(limits.receive_sessions_per_key_max),
             strangers: Slots::new(STRANGER_SESSIONS_MAX),
             metrics: EndpointMetrics::default(),
             no_room: Notify::new(),

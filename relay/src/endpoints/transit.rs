@@ -6,7 +6,6 @@
 
 mod pair;
 
-use std::collections::BTreeMap;
 use std::io;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -22,6 +21,7 @@ use crate::limits::AddressKey;
 use crate::listener::{Acceptor, bind};
 use crate::metrics::{TransitEnding as Ending, TransitMetrics};
 use crate::mutex::lock;
+use crate::occupancy::{Occupancy, Occupant};
 use crate::transit::{Handshake, HandshakeError, Pacer, Pairing};
 
 /// How long a closing connection is drained. Closing a socket with unread data resets it, and the
@@ -32,7 +32,7 @@ const LINGER: Duration = Duration::from_secs(5);
 pub(crate) struct Transit {
     config: TransitConfig,
     metrics: Arc<TransitMetrics>,
-    connections: Mutex<BTreeMap<AddressKey, usize>>,
+    connections: Occupancy<AddressKey>,
     pairing: Mutex<Pairing<oneshot::Sender<Connection>>>,
     pacer: Mutex<Pacer>,
     /// The origin of the pacer's times.
@@ -43,7 +43,7 @@ impl Transit {
     pub(crate) fn new(config: TransitConfig) -> Arc<Self> {
         Arc::new(Self {
             metrics: Arc::default(),
-            connections: Mutex::default(),
+            connections: Occupancy::new(config.connections_per_address_max),
             pairing: Mutex::new(Pairing::new()),
             pacer: Mutex::new(Pacer::new(config.bytes_per_second)),
             started: Instant::now(),
@@ -81,20 +81,15 @@ impl Transit {
     }
 
     fn admit(self: &Arc<Self>, stream: TcpStream, address: AddressKey) -> Option<Connection> {
-        let mut connections = lock(&self.connections);
         if self.metrics.open.get() >= self.config.connections_max as u64 {
             return None;
         }
-        let count = connections.entry(address).or_default();
-        if *count >= self.config.connections_per_address_max {
-            return None;
-        }
-        *count += 1;
+        let occupant = self.connections.enter(address)?;
         self.metrics.open.inc();
         let _ = stream.set_nodelay(true);
         Some(Connection {
             stream,
-            address,
+            occupant: Some(occupant),
             ending: Ending::Disconnected,
             transit: Arc::clone(self),
         })
@@ -151,7 +146,7 @@ async fn read_handshake(stream: &mut TcpStream) -> Result<Handshake, Ending> {
 /// An admitted connection. It counts against the limits until it is dropped.
 struct Connection {
     stream: TcpStream,
-    address: AddressKey,
+    occupant: Option<Occupant<AddressKey>>,
     ending: Ending,
     transit: Arc<Transit>,
 }
@@ -175,11 +170,8 @@ impl Connection {
 
 impl Drop for Connection {
     fn drop(&mut self) {
-        let mut connections = lock(&self.transit.connections);
-        match connections.get_mut(&self.address) {
-            Some(count) if *count > 1 => *count -= 1,
-            _ => drop(connections.remove(&self.address)),
-        }
+        // The address can connect again by the time the metrics report the close.
+        drop(self.occupant.take());
         self.transit.metrics.open.dec();
         self.transit.metrics.close(self.ending);
     }

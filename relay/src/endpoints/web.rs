@@ -45,7 +45,6 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use tokio_util::task::task_tracker::TaskTrackerToken;
 
-use self::addresses::AddressPlace;
 pub(super) use self::addresses::Addresses;
 pub(super) use self::body::{BodyError, RequestBody};
 use self::files::ChunkRoute;
@@ -62,11 +61,11 @@ use super::page;
 use super::wormhole::{self, Wormholes};
 use crate::clock::Clock;
 use crate::config::{Claims, WebConfig};
-use crate::files::RunningUploads;
 use crate::in_process::Mailboxes;
-use crate::limits::WebLimits;
+use crate::limits::{AddressKey, WebLimits};
 use crate::listener::{Acceptor, listen, local_port};
 use crate::metrics::WebMetrics;
+use crate::occupancy::{Occupancy, Occupant};
 use crate::start_error::{Port, StartError};
 
 pub use files::{ChunkAnswer, ChunkRequest, PhoneFiles};
@@ -94,7 +93,7 @@ pub(crate) struct WebEndpoint {
     serves_links: bool,
     files: Option<Arc<dyn PhoneFiles>>,
     computers: Computers,
-    uploads: RunningUploads<(MailboxId, TransferId)>,
+    uploads: Occupancy<(MailboxId, TransferId)>,
     /// Set if native sessions are served here too.
     native: Option<Arc<NativeEndpoint>>,
     names: Names,
@@ -192,7 +191,7 @@ impl OpenEndpoint {
             serves_links: port.serves_links,
             files: port.files,
             computers: Computers::default(),
-            uploads: RunningUploads::new(),
+            uploads: Occupancy::unlimited(),
             native: native.filter(|_| port.serves_links),
             tls: port.tls,
             metrics,
@@ -549,7 +548,7 @@ fn session_kind(path: &str) -> Option<SessionKind> {
 }
 
 /// A place among the connections of an address, where they are counted.
-pub(super) type PeerPlace = Option<AddressPlace>;
+pub(super) type PeerPlace = Option<Occupant<AddressKey>>;
 
 /// Whether a WebSocket has failed because a message was larger than it may be.
 pub(super) fn is_too_large(error: &axum::Error) -> bool {

@@ -12,6 +12,7 @@ use sealpost_protocol::link::key::{Direction, MailboxId};
 
 use crate::limits::{AddressKey, Rates, WebLimits, WormholeRates};
 use crate::mutex::lock;
+use crate::occupancy::{Occupancy, Occupant};
 
 struct Used {
     requests: Rates<AddressKey>,
@@ -22,13 +23,13 @@ struct Used {
     wormhole_claims: Rates<AddressKey>,
     /// Until when an address is answered with nothing but 429.
     paused: BTreeMap<AddressKey, u64>,
-    connections: BTreeMap<AddressKey, usize>,
 }
 
 /// The rates and counts of all addresses.
 #[derive(Clone)]
 pub(crate) struct Addresses {
     used: Arc<Mutex<Used>>,
+    connections: Occupancy<AddressKey>,
     limits: WebLimits,
 }
 
@@ -43,8 +44,8 @@ impl Addresses {
                 wormhole_connections: Rates::new(wormhole.connections),
                 wormhole_claims: Rates::new(wormhole.claims),
                 paused: BTreeMap::new(),
-                connections: BTreeMap::new(),
             })),
+            connections: Occupancy::new(limits.connections_per_address_max),
             limits,
         }
     }
@@ -54,18 +55,8 @@ impl Addresses {
     }
 
     /// Counts a connection; none if the address has as many as it may have.
-    pub(crate) fn connect(&self, address: IpAddr) -> Option<AddressPlace> {
-        let key = AddressKey::from(address);
-        let mut used = self.lock();
-        let count = used.connections.entry(key).or_default();
-        if *count >= self.limits.connections_per_address_max {
-            return None;
-        }
-        *count = count.saturating_add(1);
-        Some(AddressPlace {
-            addresses: self.clone(),
-            key,
-        })
+    pub(crate) fn connect(&self, address: IpAddr) -> Option<Occupant<AddressKey>> {
+        self.connections.enter(address.into())
     }
 
     /// Counts a request; how long to wait if it is one too many.
@@ -144,22 +135,4 @@ impl Addresses {
 fn take<Key: Ord>(rates: &mut Rates<Key>, key: Key, now_ms: u64) -> Result<(), Duration> {
     let is_taken = rates.take(key, now_ms);
     is_taken.then_some(()).ok_or_else(|| rates.rate().pause())
-}
-
-/// One connection of an address.
-pub(crate) struct AddressPlace {
-    addresses: Addresses,
-    key: AddressKey,
-}
-
-impl Drop for AddressPlace {
-    fn drop(&mut self) {
-        let mut used = self.addresses.lock();
-        if let Some(count) = used.connections.get_mut(&self.key) {
-            *count = count.saturating_sub(1);
-            if *count == 0 {
-                used.connections.remove(&self.key);
-            }
-        }
-    }
 }
