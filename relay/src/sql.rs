@@ -94,14 +94,10 @@ pub(crate) trait Columns {
 pub(crate) struct Row<'a>(pub(crate) &'a dyn Columns);
 
 impl<'a> Row<'a> {
+    /// Reads a column, and treats a value that doesn't fit `T` as corruption.
     pub(crate) fn get<T: FromSql>(self, index: usize) -> Result<T> {
         let value = self.0.column(index).ok_or(SqlError::Damaged)?;
         T::column_result(value).map_err(|_| SqlError::Damaged)
-    }
-
-    /// Reads an integer column, and treats a negative value as corruption.
-    pub(crate) fn get_u64(self, index: usize) -> Result<u64> {
-        u64::try_from(self.get::<i64>(index)?).map_err(|_| SqlError::Damaged)
     }
 
     pub(crate) fn text(self, index: usize) -> Result<String> {

@@ -34,7 +34,6 @@ mod reader;
 mod registry;
 mod schema;
 mod spool;
-mod sql_u64;
 mod sqlite;
 mod wal;
 #[cfg(test)]
@@ -75,7 +74,6 @@ pub(crate) use registry::Registry;
 pub use schema::StoreOpenError;
 pub(crate) use schema::open_exclusively;
 pub(crate) use spool::SpoolFolder;
-pub(crate) use sql_u64::SqlU64;
 pub use sqlite::SqliteStore;
 pub(crate) use wormhole_table::Counters;
 pub use wormhole_table::WormholeSums;

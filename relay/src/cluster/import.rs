@@ -180,7 +180,7 @@ fn copy_rows(
         let query = "SELECT key, blobs.id, expires_at FROM blobs
             LEFT JOIN recipients ON recipients.id = recipient";
         sql.each(query, &[], &mut |row| {
-            let envelope = spool.envelope(source, row.get_u64(1)?);
+            let envelope = spool.envelope(source, row.get(1)?);
             let envelope = envelope.ok().flatten().ok_or(SqlError::Damaged)?;
             write(&Vec::from_iter(
                 row.values()

@@ -24,7 +24,7 @@ use crate::mailbox::{
 use crate::mutex::lock;
 use crate::sql::{self, Sql, SqlError};
 use crate::store::{
-    MailboxError, MailboxWatch, PutRoom, SharedMailboxes, SqlU64, StoreError, WatchEnd, WatchFeed,
+    MailboxError, MailboxWatch, PutRoom, SharedMailboxes, StoreError, WatchEnd, WatchFeed,
     WatchRefusal, mailbox_rows,
 };
 
@@ -108,9 +108,7 @@ impl ClusterLinks {
         let reading = self.database.read(move |transaction| {
             let query = "SELECT mailbox FROM mailboxes WHERE touched_ms <= ?1";
             let id = |row: sql::Row<'_>| row.get(0).map(MailboxId::from_bytes);
-            Ok(transaction
-                .sql()
-                .all(query, params![SqlU64(until_ms)], id)?)
+            Ok(transaction.sql().all(query, params![until_ms], id)?)
         });
         reading.await
     }
@@ -153,7 +151,7 @@ fn note(transaction: &Transaction<'_>, change: &Change, now_ms: u64) -> sql::Res
     } = change
     {
         let statement = "INSERT INTO erased_mailboxes VALUES (?1, ?2)";
-        transaction.run(statement, params![SqlU64(*number), SqlU64(now_ms)])?;
+        transaction.run(statement, params![number, now_ms])?;
     }
     Ok(())
 }
@@ -301,7 +299,7 @@ impl Links for ClusterLinks {
     async fn expire(&self, now_ms: u64) {
         let _ = self.remove_expired(now_ms).await;
         let statement = "DELETE FROM erased_mailboxes WHERE erased_ms < ?1";
-        let before_ms = SqlU64(now_ms.saturating_sub(ERASED_KEPT_MS));
+        let before_ms = now_ms.saturating_sub(ERASED_KEPT_MS);
         let _ = self
             .database
             .write(move |sql| sql.run(statement, params![before_ms]))
@@ -339,12 +337,10 @@ impl Follower {
                 return Ok(Ok(mailbox.head(direction)));
             }
             let query = "SELECT EXISTS (SELECT FROM erased_mailboxes WHERE id = ?1)";
-            Ok::<_, SqlError>(
-                match transaction.sql().value(query, params![SqlU64(number)])? {
-                    true => Err(WatchEnd::Erased),
-                    false => Err(WatchEnd::Expired),
-                },
-            )
+            Ok::<_, SqlError>(match transaction.sql().value(query, params![number])? {
+                true => Err(WatchEnd::Erased),
+                false => Err(WatchEnd::Expired),
+            })
         };
         loop {
             self.changes.changed().await;

@@ -25,7 +25,7 @@ use crate::limits::WORMHOLE_QUEUE_BYTES_MAX;
 use crate::mutex::lock;
 use crate::sql::{self, Sql};
 use crate::store::wormhole_transaction::{Replay, SqlTransaction, replay};
-use crate::store::{Counters, Live, SqlU64, StoreError, WormholeSums};
+use crate::store::{Counters, Live, StoreError, WormholeSums};
 use crate::wormhole::{Answer, AppId, Message, Notice, Outcome, Request, Rules, SIDES_MAX, Side};
 
 const ALL: &str = "wormholes";
@@ -134,7 +134,7 @@ impl News {
         let query = "SELECT count(*) > ?2 FROM wormhole_sides WHERE mailbox = ?1";
         Ok(Self {
             replay: all,
-            is_crowded: sql.value(query, params![SqlU64(mailbox), SqlU64(SIDES_MAX as u64)])?,
+            is_crowded: sql.value(query, params![mailbox, SIDES_MAX])?,
         })
     }
 }

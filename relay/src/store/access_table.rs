@@ -244,7 +244,7 @@ pub(crate) fn read_registry(
         let key = NoisePublic::from_bytes(row.get(0)?);
         match row.get(3)? {
             true => registry.add_guest(key),
-            false => registry.add_member(key, row.get(1)?, row.get_u64(2)?),
+            false => registry.add_member(key, row.get(1)?, row.get(2)?),
         }
         Ok(())
     })?;
@@ -404,7 +404,7 @@ impl<'a> Group<'a> {
 /// Lists all tokens by name. `sizes` is a query for each registered inbox's key, blobs and bytes.
 pub(super) fn read_tokens(sql: &dyn Sql, sizes: &str) -> Result<Vec<TokenUsage>> {
     let charges: BTreeMap<NoisePublic, u64> = sql.all(sizes, &[], |row| {
-        let charge = charged_bytes(row.get_u64(1)?, row.get_u64(2)?);
+        let charge = charged_bytes(row.get(1)?, row.get(2)?);
         Ok((NoisePublic::from_bytes(row.get(0)?), charge))
     })?;
     let query =
@@ -414,9 +414,9 @@ pub(super) fn read_tokens(sql: &dyn Sql, sizes: &str) -> Result<Vec<TokenUsage>>
             name: row.get(1)?,
             quota: Quota {
                 devices: row.get(2)?,
-                bytes: row.get_u64(3)?,
+                bytes: row.get(3)?,
             },
-            created_ms: row.get_u64(4)?,
+            created_ms: row.get(4)?,
             keys: Vec::new(),
             bytes: 0,
         };

@@ -16,7 +16,6 @@ use rusqlite::{Connection, OpenFlags, OptionalExtension as _};
 
 use super::schema::{self, APPLICATION_ID, BUSY_TIMEOUT, PAGE_BYTES, StoreOpenError, wal_path};
 use super::spool::{self, SpoolFolder};
-use super::sql_u64::SqlU64;
 use crate::folder::{beside, folder_of, private_file_new, sync_folder};
 
 /// Pages that are copied between two reports.
@@ -168,7 +167,7 @@ fn copy_spool(
     let (mut copied, mut has_deleted) = (0, false);
     loop {
         let row = copy.query_row(next, [], |row| row.try_into()).optional();
-        let Some((SqlU64(id), SqlU64(bytes))) = row.map_err(not_writable)? else {
+        let Some((id, bytes)) = row.map_err(not_writable)? else {
             break;
         };
         let saved = match spool.envelope(source, id) {
@@ -189,9 +188,9 @@ fn copy_spool(
 }
 
 fn delete_blob(copy: &Connection, id: u64, bytes: u64) -> rusqlite::Result<()> {
-    copy.execute("DELETE FROM blobs WHERE id = ?1", [SqlU64(id)])?;
+    copy.execute("DELETE FROM blobs WHERE id = ?1", [id])?;
     let statement = "UPDATE meta SET blobs = blobs - 1, bytes = bytes - ?1";
-    copy.execute(statement, [SqlU64(bytes)]).map(drop)
+    copy.execute(statement, [bytes]).map(drop)
 }
 
 fn reported(progress: rusqlite::backup::Progress) -> BackupProgress {

@@ -13,7 +13,6 @@ use sealpost_protocol::key::NoisePublic;
 
 use super::inboxes::{Inboxes, IndexEntry, Removed, SharedInboxes};
 use super::spool::{ENVELOPE_BYTES_MIN, Spool, SpoolChanges, SpoolFolder};
-use super::sql_u64::SqlU64;
 use super::{PutAnswer, Seconds, StoreError, StoreOpenError};
 
 /// How many blob ids are reserved at once. Each reservation costs one extra row update, and a
@@ -86,7 +85,7 @@ impl InboxTable {
             inboxes.restore(key, waiting);
         }
         let query = "SELECT ids_reserved, blobs, bytes FROM meta";
-        let (SqlU64(ids_reserved), SqlU64(blobs), SqlU64(bytes)) =
+        let (ids_reserved, blobs, bytes): (u64, u64, u64) =
             connection.query_row(query, [], |row| row.try_into())?;
         if (blobs, bytes) != (inboxes.stats().blobs, inboxes.stats().bytes) {
             return Err(StoreOpenError::Damaged);
@@ -118,7 +117,7 @@ impl InboxTable {
         removed.sort_unstable();
         let mut delete = transaction.prepare_cached("DELETE FROM blobs WHERE id = ?1")?;
         for (id, bytes) in removed {
-            delete.execute([SqlU64(id)])?;
+            delete.execute([id])?;
             if bytes >= ENVELOPE_BYTES_MIN && !self.spool.is_empty() {
                 spool.remove(transaction, id)?;
             }
@@ -173,7 +172,7 @@ impl InboxTable {
         let reserved = self.next_id.saturating_add(ID_BLOCK);
         transaction
             .prepare_cached("UPDATE meta SET ids_reserved = ?1")?
-            .execute([SqlU64(reserved)])?;
+            .execute([reserved])?;
         Ok((first, reserved))
     }
 
@@ -202,7 +201,7 @@ impl InboxTable {
                 true => &[],
                 false => &put.envelope,
             };
-            insert.execute(params![SqlU64(id), row, put.expires_at.0, inline])?;
+            insert.execute(params![id, row, put.expires_at.0, inline])?;
         }
         Ok(changes)
     }
@@ -270,7 +269,7 @@ fn load_queues(connection: &Connection) -> Result<Queues, StoreOpenError> {
             .get_mut(&row.get(1)?)
             .ok_or(StoreOpenError::Damaged)?;
         waiting.push_back(IndexEntry {
-            id: row.get::<_, SqlU64>(0)?.0,
+            id: row.get(0)?,
             bytes: row.get(3)?,
             expires_at: Seconds(row.get(2)?),
         });

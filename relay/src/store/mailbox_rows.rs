@@ -6,7 +6,6 @@ use bytes::Bytes;
 use rusqlite::params;
 use sealpost_protocol::link::key::{Direction, MailboxId};
 
-use super::sql_u64::SqlU64;
 use crate::mailbox::{Change, DirectionSlots, EnvelopeDigest, Mailbox, TokenDigest};
 use crate::sql::{Result, Row, Sql, SqlError};
 
@@ -23,10 +22,7 @@ pub(crate) fn write(sql: &dyn Sql, change: &Change, envelope: &[u8]) -> Result<(
                 "INSERT INTO mailboxes (id, mailbox, token_hash, created_ms, touched_ms)
                 VALUES (?1, ?2, ?3, ?4, ?4)";
             let (mailbox, token) = (mailbox.as_bytes(), token.as_bytes());
-            sql.run(
-                statement,
-                params![SqlU64(number), mailbox, token, SqlU64(at_ms)],
-            )?;
+            sql.run(statement, params![number, mailbox, token, at_ms])?;
         }
         Change::Touched { number, at_ms } => touch(sql, number, at_ms)?,
         Change::Stored {
@@ -38,7 +34,7 @@ pub(crate) fn write(sql: &dyn Sql, change: &Change, envelope: &[u8]) -> Result<(
             ..
         } => {
             touch(sql, number, at_ms)?;
-            let (number, side, sequence) = (SqlU64(number), side(direction), SqlU64(sequence));
+            let side = side(direction);
             let statement = "INSERT INTO directions (mailbox, direction, last, last_hash)
                 VALUES (?1, ?2, ?3, ?4) ON CONFLICT (mailbox, direction)
                 DO UPDATE SET last = excluded.last, last_hash = excluded.last_hash";
@@ -58,10 +54,7 @@ pub(crate) fn write(sql: &dyn Sql, change: &Change, envelope: &[u8]) -> Result<(
         } => {
             let statement = "DELETE FROM envelopes
                 WHERE mailbox = ?1 AND direction = ?2 AND sequence <= ?3";
-            sql.run(
-                statement,
-                params![SqlU64(number), side(direction), SqlU64(through)],
-            )?;
+            sql.run(statement, params![number, side(direction), through])?;
         }
         Change::Gone { number, .. } => {
             for statement in [
@@ -69,7 +62,7 @@ pub(crate) fn write(sql: &dyn Sql, change: &Change, envelope: &[u8]) -> Result<(
                 "DELETE FROM directions WHERE mailbox = ?1",
                 "DELETE FROM mailboxes WHERE id = ?1",
             ] {
-                sql.run(statement, params![SqlU64(number)])?;
+                sql.run(statement, params![number])?;
             }
         }
     }
@@ -78,8 +71,7 @@ pub(crate) fn write(sql: &dyn Sql, change: &Change, envelope: &[u8]) -> Result<(
 
 fn touch(sql: &dyn Sql, number: u64, at_ms: u64) -> Result<()> {
     let statement = "UPDATE mailboxes SET touched_ms = ?2 WHERE id = ?1";
-    sql.run(statement, params![SqlU64(number), SqlU64(at_ms)])
-        .map(drop)
+    sql.run(statement, params![number, at_ms]).map(drop)
 }
 
 /// The envelopes of a direction in a range of sequences, ascending.
@@ -90,9 +82,9 @@ pub(crate) fn envelopes(
 ) -> Result<Vec<(u64, Bytes)>> {
     let query = "SELECT sequence, envelope FROM envelopes
         WHERE mailbox = ?1 AND direction = ?2 AND sequence BETWEEN ?3 AND ?4 ORDER BY sequence";
-    let values = params![SqlU64(number), side(direction), SqlU64(first), SqlU64(last)];
+    let values = params![number, side(direction), first, last];
     sql.all(query, values, |row| {
-        Ok((row.get_u64(0)?, row.get::<Vec<u8>>(1)?.into()))
+        Ok((row.get(0)?, row.get::<Vec<u8>>(1)?.into()))
     })
 }
 
@@ -110,8 +102,8 @@ type Loaded = BTreeMap<u64, (MailboxId, Mailbox)>;
 /// Reads one mailbox, or all of them, without their envelopes.
 pub(crate) fn load(sql: &dyn Sql, only: Option<MailboxId>) -> Result<Vec<(MailboxId, Mailbox)>> {
     let read = |row: Row<'_>| {
-        let (number, token) = (row.get_u64(0)?, TokenDigest::from_bytes(row.get(2)?));
-        let mailbox = Mailbox::restore(number, token, row.get_u64(3)?, row.get_u64(4)?);
+        let (number, token) = (row.get(0)?, TokenDigest::from_bytes(row.get(2)?));
+        let mailbox = Mailbox::restore(number, token, row.get(3)?, row.get(4)?);
         Ok((number, (MailboxId::from_bytes(row.get(1)?), mailbox)))
     };
     let query = "SELECT id, mailbox, token_hash, created_ms, touched_ms FROM mailboxes";
@@ -131,14 +123,14 @@ pub(crate) fn load(sql: &dyn Sql, only: Option<MailboxId>) -> Result<Vec<(Mailbo
     let query = "SELECT mailbox, direction, last, last_hash FROM directions
         WHERE mailbox BETWEEN ?1 AND ?2";
     sql.each(query, params![first, last], &mut |row| {
-        *slots_of(&mut loaded, row)? = DirectionSlots::restore((row.get_u64(2)?, row.get(3)?));
+        *slots_of(&mut loaded, row)? = DirectionSlots::restore((row.get(2)?, row.get(3)?));
         Ok(())
     })?;
     let query = "SELECT mailbox, direction, sequence, hash, length(envelope) FROM envelopes
         WHERE mailbox BETWEEN ?1 AND ?2";
     sql.each(query, params![first, last], &mut |row| {
         let digest = EnvelopeDigest::from_parts(row.get(4)?, row.get(3)?);
-        let fits = slots_of(&mut loaded, row)?.restore_slot(row.get_u64(2)?, digest);
+        let fits = slots_of(&mut loaded, row)?.restore_slot(row.get(2)?, digest);
         fits.then_some(()).ok_or(SqlError::Damaged)
     })?;
     Ok(loaded.into_values().collect())
@@ -148,6 +140,6 @@ pub(crate) fn load(sql: &dyn Sql, only: Option<MailboxId>) -> Result<Vec<(Mailbo
 fn slots_of<'a>(loaded: &'a mut Loaded, row: Row<'_>) -> Result<&'a mut DirectionSlots> {
     let written: u8 = row.get(1)?;
     let direction = Direction::ALL.into_iter().find(|one| side(*one) == written);
-    let (_, mailbox) = loaded.get_mut(&row.get_u64(0)?).ok_or(SqlError::Damaged)?;
+    let (_, mailbox) = loaded.get_mut(&row.get(0)?).ok_or(SqlError::Damaged)?;
     Ok(mailbox.direction_mut(direction.ok_or(SqlError::Damaged)?))
 }

@@ -19,7 +19,6 @@ use bytes::Bytes;
 use rusqlite::{Connection, OptionalExtension as _, Row, Transaction, TransactionBehavior, params};
 use sealpost_protocol::limit::ENVELOPE_BYTES_MAX;
 
-use super::sql_u64::SqlU64;
 use super::{StoreError, StoreOpenError};
 use crate::folder::{beside, create_private_folder, folder_of, private_file_new, sync_folder};
 
@@ -55,12 +54,12 @@ struct Location {
 impl Location {
     /// Reads the location from columns 1 to 3. Returns `None` if the blob isn't spooled.
     fn of(row: &Row<'_>) -> rusqlite::Result<Option<Self>> {
-        let Some(SqlU64(segment)) = row.get(1)? else {
+        let Some(segment) = row.get(1)? else {
             return Ok(None);
         };
         Ok(Some(Self {
             segment,
-            position: row.get::<_, SqlU64>(2)?.0,
+            position: row.get(2)?,
             bytes: row.get(3)?,
         }))
     }
@@ -90,7 +89,7 @@ impl SpoolFolder {
         )?;
         let mut find = || {
             let read = |row: &Row<'_>| Ok((row.get::<_, Vec<u8>>(0)?, Location::of(row)?));
-            statement.query_row([SqlU64(id)], read).optional()
+            statement.query_row([id], read).optional()
         };
         let found = match find()? {
             Some((_, Some(location))) => match self.read(location) {
@@ -166,8 +165,8 @@ impl SpoolChanges {
     pub(super) fn remove(&mut self, transaction: &Connection, id: u64) -> rusqlite::Result<()> {
         let sql = "DELETE FROM spooled WHERE id = ?1 RETURNING segment, bytes";
         let mut statement = transaction.prepare_cached(sql)?;
-        let removed = statement.query_row([SqlU64(id)], |row| <(SqlU64, i64)>::try_from(row));
-        if let Some((SqlU64(segment), bytes)) = removed.optional()? {
+        let removed = statement.query_row([id], |row| <(u64, i64)>::try_from(row));
+        if let Some((segment, bytes)) = removed.optional()? {
             self.add(segment, -bytes);
         }
         Ok(())
@@ -198,7 +197,7 @@ impl Spool {
              GROUP BY segment",
         )?;
         for row in statement.query_map([], |row| row.try_into())? {
-            let (SqlU64(number), SqlU64(live_bytes), SqlU64(end), SqlU64(last_id)) = row?;
+            let (number, live_bytes, end, last_id): (u64, u64, u64, u64) = row?;
             let bytes = fs::metadata(folder.path(number)).map_or(0, |file| file.len());
             if bytes < end {
                 tracing::error!("a file is missing or truncated in the store's `-spool` folder");
@@ -241,7 +240,7 @@ impl Spool {
             transaction.prepare_cached("INSERT INTO spooled VALUES (?1, ?2, ?3, ?4)")?;
         for (id, envelope) in envelopes {
             let bytes = envelope.len() as u64;
-            insert.execute([*id, segment, position, bytes].map(SqlU64))?;
+            insert.execute([*id, segment, position, bytes])?;
             changes.add(segment, bytes.cast_signed());
             position += bytes;
         }
@@ -317,19 +316,15 @@ impl Spool {
         let segment = self.segments.get(&number).copied().unwrap_or_default();
         let transaction = Transaction::new_unchecked(connection, TransactionBehavior::Immediate)?;
         let sql = "SELECT id FROM spooled WHERE id BETWEEN ?1 AND ?2 LIMIT ?3";
-        let range = params![
-            SqlU64(number),
-            SqlU64(segment.last_id),
-            COMPACTED_AT_ONCE as u32
-        ];
-        let ids: Vec<SqlU64> = (connection.prepare_cached(sql)?)
+        let range = params![number, segment.last_id, COMPACTED_AT_ONCE];
+        let ids: Vec<u64> = (connection.prepare_cached(sql)?)
             .query_map(range, |row| row.get(0))?
             .collect::<Result<_, _>>()?;
         if ids.is_empty() && segment.live_bytes > 0 {
             return Err(StoreError::Damaged);
         }
         let mut changes = SpoolChanges::default();
-        for SqlU64(id) in ids {
+        for id in ids {
             let Ok(Some(envelope)) = self.folder.envelope(connection, id) else {
                 self.segments.entry(number).or_default().is_unreadable = true;
                 return Err(StoreError::Io);
@@ -362,7 +357,7 @@ pub(super) fn save_inline(
     envelope: &[u8],
 ) -> rusqlite::Result<()> {
     let mut update = transaction.prepare_cached("UPDATE blobs SET envelope = ?2 WHERE id = ?1")?;
-    update.execute(params![SqlU64(id), envelope]).map(drop)
+    update.execute(params![id, envelope]).map(drop)
 }
 
 #[cfg(test)]

@@ -12,7 +12,6 @@ use rusqlite::{Connection, Transaction};
 use tokio::sync::oneshot;
 
 use super::inboxes::SharedInboxes;
-use super::sql_u64::SqlU64;
 use super::wormhole_transaction::SqlTransaction;
 use super::wormholes::{Seat, SharedWormholes};
 use super::{StoreError, StoreOpenError};
@@ -248,10 +247,7 @@ impl WormholeTable {
     /// Counts what is there.
     pub(super) fn load(connection: &Connection) -> Result<Self, StoreOpenError> {
         connection.set_prepared_statement_cache_capacity(STATEMENTS_KEPT);
-        let number = |sql: &str| {
-            let number = connection.query_row(sql, [], |row| row.get::<_, SqlU64>(0));
-            number.map(|number| number.0)
-        };
+        let number = |sql: &str| connection.query_row(sql, [], |row| row.get::<_, u64>(0));
         let stats = WormholeSums {
             mailboxes: number("SELECT count(*) FROM wormhole_mailboxes")?,
             messages: number("SELECT coalesce(sum(messages), 0) FROM wormhole_mailboxes")?,

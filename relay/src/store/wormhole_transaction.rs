@@ -7,13 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rusqlite::params;
 
-use super::sql_u64::SqlU64;
 use super::wormhole_table::Counters;
 use crate::limits::BLOB_OVERHEAD_BYTES;
 use crate::sql::{Result, Row, Sql, SqlError, Text};
 use crate::wormhole::{
     AppId, Body, CommandId, MailboxName, MailboxRow, MailboxSide, Message, Mood, Nameplate,
-    NameplateRow, NameplateSide, Phase, Seqnum, Shelf, Side, Times, Usage,
+    NameplateRow, NameplateSide, Phase, Seqnum, Shelf, Side, Usage,
 };
 
 /// Bytes of messages that are read at once for a replay. One message may be larger.
@@ -30,20 +29,18 @@ pub(crate) struct Replay {
 /// The first of a mailbox's messages whose arrival is in a range.
 pub(crate) fn replay(sql: &dyn Sql, mailbox: u64, (from, below): (u64, u64)) -> Result<Replay> {
     // With one more row than can fit, the bytes tell whether any are left.
-    let rows = SqlU64(REPLAY_BYTES_MAX / BLOB_OVERHEAD_BYTES + 1);
+    let rows = REPLAY_BYTES_MAX / BLOB_OVERHEAD_BYTES + 1;
     let query = "SELECT arrival,
         octet_length(side) + octet_length(phase) + octet_length(body) + octet_length(command)
         FROM wormhole_messages
         WHERE mailbox = ?1 AND arrival >= ?2 AND arrival < ?3 ORDER BY arrival LIMIT ?4";
     let (mut bytes, mut next, mut has_more) = (0, from, false);
-    let values = params![SqlU64(mailbox), SqlU64(from), SqlU64(below), rows];
+    let values = params![mailbox, from, below, rows];
     sql.each(query, values, &mut |row| {
         has_more = bytes >= REPLAY_BYTES_MAX;
         if !has_more {
-            (next, bytes) = (
-                row.get_u64(0)? + 1,
-                bytes + row.get_u64(1)? + BLOB_OVERHEAD_BYTES,
-            );
+            next = row.get::<u64>(0)? + 1;
+            bytes += row.get::<u64>(1)? + BLOB_OVERHEAD_BYTES;
         }
         Ok(())
     })?;
@@ -52,11 +49,7 @@ pub(crate) fn replay(sql: &dyn Sql, mailbox: u64, (from, below): (u64, u64)) -> 
          WHERE mailbox = ?1 AND arrival >= ?2 AND arrival < ?3 ORDER BY arrival"
     );
     let messages = match next > from {
-        true => sql.all(
-            &query,
-            params![SqlU64(mailbox), SqlU64(from), SqlU64(next)],
-            message_of,
-        )?,
+        true => sql.all(&query, params![mailbox, from, next], message_of)?,
         false => Vec::new(),
     };
     Ok(Replay {
@@ -86,7 +79,7 @@ impl SqlTransaction<'_> {
         if messages > 0 {
             let sql = "UPDATE wormhole_mailboxes
                 SET messages = messages - ?2, bytes = bytes - ?3 WHERE id = ?1";
-            let values = params![SqlU64(mailbox), SqlU64(messages), SqlU64(bytes)];
+            let values = params![mailbox, messages, bytes];
             self.sql.run(sql, values)?;
         }
         self.counters.remove(messages, bytes);
@@ -99,13 +92,13 @@ const MAILBOX: &str = "SELECT id, app, name, for_nameplate, touched_ms, messages
 
 fn mailbox_of(row: Row<'_>) -> Result<MailboxRow> {
     Ok(MailboxRow {
-        number: row.get_u64(0)?,
+        number: row.get(0)?,
         app: AppId::new(row.text(1)?),
         name: MailboxName::new(row.text(2)?),
         for_nameplate: row.get(3)?,
-        touched_ms: row.get_u64(4)?,
-        messages: row.get_u64(5)?,
-        bytes: row.get_u64(6)?,
+        touched_ms: row.get(4)?,
+        messages: row.get(5)?,
+        bytes: row.get(6)?,
     })
 }
 
@@ -119,8 +112,8 @@ fn message_of(row: Row<'_>) -> Result<Message> {
         phase: Phase::new(row.text(1)?),
         body: Body::new(row.text(2)?),
         id: CommandId::new(row.text(3)?),
-        received_ms: row.get_u64(4)?,
-        seqnum: row.get::<Option<SqlU64>>(5)?.map(seqnum_of).transpose()?,
+        received_ms: row.get(4)?,
+        seqnum: row.get::<Option<u64>>(5)?.map(seqnum_of).transpose()?,
     })
 }
 
@@ -128,8 +121,8 @@ fn side_of(row: Row<'_>, column: usize) -> Result<Side> {
     row.text(column).map(Side::new)
 }
 
-fn seqnum_of(value: SqlU64) -> Result<Seqnum> {
-    Seqnum::new(value.0).ok_or(SqlError::Damaged)
+fn seqnum_of(value: u64) -> Result<Seqnum> {
+    Seqnum::new(value).ok_or(SqlError::Damaged)
 }
 
 /// Reads a nameplate from the first column of a row.
@@ -147,15 +140,11 @@ impl Shelf for SqlTransaction<'_> {
     fn nameplate(&mut self, app: &AppId, nameplate: &Nameplate) -> Result<Option<NameplateRow>> {
         let sql = "SELECT id, mailbox FROM wormhole_nameplates
             WHERE app = ?1 AND digits = ?2 AND name = ?3";
-        let values = params![
-            app.as_str(),
-            count_of(nameplate.digits()),
-            nameplate.as_str()
-        ];
+        let values = params![app.as_str(), nameplate.digits(), nameplate.as_str()];
         self.sql.optional(sql, values, |row| {
             Ok(NameplateRow {
-                number: row.get_u64(0)?,
-                mailbox: row.get_u64(1)?,
+                number: row.get(0)?,
+                mailbox: row.get(1)?,
             })
         })
     }
@@ -168,7 +157,7 @@ impl Shelf for SqlTransaction<'_> {
     fn nameplates_of_length(&mut self, app: &AppId, digits: usize) -> Result<BTreeSet<Nameplate>> {
         let sql = "SELECT name FROM wormhole_nameplates WHERE app = ?1 AND digits = ?2";
         self.sql
-            .all(sql, params![app.as_str(), count_of(digits)], nameplate_of)
+            .all(sql, params![app.as_str(), digits], nameplate_of)
     }
 
     fn add_nameplate(&mut self, app: &AppId, nameplate: &Nameplate, mailbox: u64) -> Result<u64> {
@@ -178,11 +167,11 @@ impl Shelf for SqlTransaction<'_> {
         self.sql.run(
             sql,
             params![
-                SqlU64(number),
+                number,
                 app.as_str(),
-                count_of(nameplate.digits()),
+                nameplate.digits(),
                 nameplate.as_str(),
-                SqlU64(mailbox)
+                mailbox
             ],
         )?;
         Ok(number)
@@ -191,10 +180,10 @@ impl Shelf for SqlTransaction<'_> {
     fn nameplate_sides(&mut self, nameplate: u64) -> Result<Vec<NameplateSide>> {
         let sql = "SELECT side, claimed_ms, is_claimed FROM wormhole_nameplate_sides
             WHERE nameplate = ?1";
-        self.sql.all(sql, params![SqlU64(nameplate)], |row| {
+        self.sql.all(sql, params![nameplate], |row| {
             Ok(NameplateSide {
                 side: side_of(row, 0)?,
-                claimed_ms: row.get_u64(1)?,
+                claimed_ms: row.get(1)?,
                 is_claimed: row.get(2)?,
             })
         })
@@ -206,9 +195,9 @@ impl Shelf for SqlTransaction<'_> {
             ON CONFLICT (nameplate, side)
             DO UPDATE SET is_claimed = excluded.is_claimed";
         let values = params![
-            SqlU64(nameplate),
+            nameplate,
             side.side.as_str(),
-            SqlU64(side.claimed_ms),
+            side.claimed_ms,
             side.is_claimed
         ];
         self.sql.run(sql, values).map(drop)
@@ -219,15 +208,14 @@ impl Shelf for SqlTransaction<'_> {
             "DELETE FROM wormhole_nameplate_sides WHERE nameplate = ?1",
             "DELETE FROM wormhole_nameplates WHERE id = ?1",
         ] {
-            self.sql.run(sql, params![SqlU64(nameplate)])?;
+            self.sql.run(sql, params![nameplate])?;
         }
         Ok(())
     }
 
     fn nameplates_of(&mut self, mailbox: u64) -> Result<Vec<u64>> {
         let sql = "SELECT id FROM wormhole_nameplates WHERE mailbox = ?1";
-        self.sql
-            .all(sql, params![SqlU64(mailbox)], |row| row.get_u64(0))
+        self.sql.all(sql, params![mailbox], |row| row.get::<u64>(0))
     }
 
     fn mailbox_count(&mut self) -> Result<u64> {
@@ -242,8 +230,7 @@ impl Shelf for SqlTransaction<'_> {
 
     fn mailbox_at(&mut self, mailbox: u64) -> Result<Option<MailboxRow>> {
         let sql = format!("{MAILBOX} id = ?1");
-        self.sql
-            .optional(&sql, params![SqlU64(mailbox)], mailbox_of)
+        self.sql.optional(&sql, params![mailbox], mailbox_of)
     }
 
     fn add_mailbox(
@@ -260,11 +247,11 @@ impl Shelf for SqlTransaction<'_> {
         self.sql.run(
             sql,
             params![
-                SqlU64(number),
+                number,
                 app.as_str(),
                 name.as_str(),
                 for_nameplate,
-                SqlU64(touched_ms)
+                touched_ms
             ],
         )?;
         self.counters.add_mailbox();
@@ -281,17 +268,13 @@ impl Shelf for SqlTransaction<'_> {
 
     fn touch(&mut self, mailbox: u64, at_ms: u64) -> Result<()> {
         let sql = "UPDATE wormhole_mailboxes SET touched_ms = ?2 WHERE id = ?1";
-        self.sql
-            .run(sql, params![SqlU64(mailbox), SqlU64(at_ms)])
-            .map(drop)
+        self.sql.run(sql, params![mailbox, at_ms]).map(drop)
     }
 
     fn untouched_since(&mut self, until_ms: u64, count: usize) -> Result<Vec<u64>> {
         let sql = "SELECT id FROM wormhole_mailboxes WHERE touched_ms <= ?1 LIMIT ?2";
         self.sql
-            .all(sql, params![SqlU64(until_ms), count_of(count)], |row| {
-                row.get_u64(0)
-            })
+            .all(sql, params![until_ms, count], |row| row.get::<u64>(0))
     }
 
     fn remove_mailbox(&mut self, mailbox: u64) -> Result<()> {
@@ -304,7 +287,7 @@ impl Shelf for SqlTransaction<'_> {
             "DELETE FROM wormhole_sides WHERE mailbox = ?1",
             "DELETE FROM wormhole_mailboxes WHERE id = ?1",
         ] {
-            self.sql.run(sql, params![SqlU64(mailbox)])?;
+            self.sql.run(sql, params![mailbox])?;
         }
         self.counters.remove(row.messages, row.bytes);
         self.counters.remove_mailbox();
@@ -313,10 +296,10 @@ impl Shelf for SqlTransaction<'_> {
 
     fn sides(&mut self, mailbox: u64) -> Result<Vec<MailboxSide>> {
         let sql = "SELECT side, opened_ms, is_open, mood FROM wormhole_sides WHERE mailbox = ?1";
-        self.sql.all(sql, params![SqlU64(mailbox)], |row| {
+        self.sql.all(sql, params![mailbox], |row| {
             Ok(MailboxSide {
                 side: side_of(row, 0)?,
-                opened_ms: row.get_u64(1)?,
+                opened_ms: row.get(1)?,
                 is_open: row.get(2)?,
                 mood: row.get::<Option<Text>>(3)?.map(|mood| Mood::new(mood.0)),
             })
@@ -329,9 +312,9 @@ impl Shelf for SqlTransaction<'_> {
             ON CONFLICT (mailbox, side)
             DO UPDATE SET is_open = excluded.is_open, mood = excluded.mood";
         let values = params![
-            SqlU64(mailbox),
+            mailbox,
             side.side.as_str(),
-            SqlU64(side.opened_ms),
+            side.opened_ms,
             side.is_open,
             side.mood.as_ref().map(Mood::as_str)
         ];
@@ -350,20 +333,19 @@ impl Shelf for SqlTransaction<'_> {
         self.sql.run(
             sql,
             params![
-                SqlU64(arrival),
-                SqlU64(mailbox),
+                arrival,
+                mailbox,
                 message.side.as_str(),
                 message.phase.as_str(),
                 message.body.as_str(),
                 message.id.as_str(),
-                SqlU64(message.received_ms),
-                message.seqnum.map(|seqnum| SqlU64(seqnum.as_u64()))
+                message.received_ms,
+                message.seqnum.map(Seqnum::as_u64)
             ],
         )?;
         let sql = "UPDATE wormhole_mailboxes
             SET messages = messages + 1, bytes = bytes + ?2 WHERE id = ?1";
-        self.sql
-            .run(sql, params![SqlU64(mailbox), SqlU64(message.bytes())])?;
+        self.sql.run(sql, params![mailbox, message.bytes()])?;
         self.counters.add_message(message.bytes());
         Ok(())
     }
@@ -377,14 +359,14 @@ impl Shelf for SqlTransaction<'_> {
             "SELECT {MESSAGE_COLUMNS} FROM wormhole_messages
              WHERE mailbox = ?1 AND side = ?2 AND seqnum = ?3"
         );
-        let values = params![SqlU64(mailbox), side.as_str(), SqlU64(seqnum.as_u64())];
+        let values = params![mailbox, side.as_str(), seqnum.as_u64()];
         self.sql.optional(&sql, values, message_of)
     }
 
     fn highest(&mut self, mailbox: u64) -> Result<BTreeMap<Side, Seqnum>> {
         let sql = "SELECT side, max(seqnum) FROM wormhole_messages
             WHERE mailbox = ?1 AND seqnum IS NOT NULL GROUP BY side";
-        self.sql.all(sql, params![SqlU64(mailbox)], side_and_seqnum)
+        self.sql.all(sql, params![mailbox], side_and_seqnum)
     }
 
     fn remove_phase(&mut self, mailbox: u64, side: &Side, phase: &Phase) -> Result<()> {
@@ -392,7 +374,7 @@ impl Shelf for SqlTransaction<'_> {
             "DELETE FROM wormhole_messages WHERE mailbox = ?1 AND side = ?2 AND phase = ?3
              RETURNING {MESSAGE_COLUMNS}"
         );
-        let values = params![SqlU64(mailbox), side.as_str(), phase.as_str()];
+        let values = params![mailbox, side.as_str(), phase.as_str()];
         let sizes: Vec<_> = self
             .sql
             .all(&sql, values, |row| Ok(message_of(row)?.bytes()))?;
@@ -405,7 +387,7 @@ impl Shelf for SqlTransaction<'_> {
              WHERE mailbox = ?1 AND side = ?2 AND seqnum IS NOT NULL AND seqnum <= ?3
              RETURNING {MESSAGE_COLUMNS}"
         );
-        let values = params![SqlU64(mailbox), side.as_str(), SqlU64(seqnum.as_u64())];
+        let values = params![mailbox, side.as_str(), seqnum.as_u64()];
         let sizes: Vec<_> = self
             .sql
             .all(&sql, values, |row| Ok(message_of(row)?.bytes()))?;
@@ -414,12 +396,12 @@ impl Shelf for SqlTransaction<'_> {
 
     fn acks(&mut self, mailbox: u64) -> Result<BTreeMap<Side, Seqnum>> {
         let sql = "SELECT side, seqnum FROM mailbox_message_acks WHERE mailbox = ?1";
-        self.sql.all(sql, params![SqlU64(mailbox)], side_and_seqnum)
+        self.sql.all(sql, params![mailbox], side_and_seqnum)
     }
 
     fn ack(&mut self, mailbox: u64, author: &Side) -> Result<Option<Seqnum>> {
         let sql = "SELECT seqnum FROM mailbox_message_acks WHERE mailbox = ?1 AND side = ?2";
-        let values = params![SqlU64(mailbox), author.as_str()];
+        let values = params![mailbox, author.as_str()];
         self.sql.optional(sql, values, |row| seqnum_of(row.get(0)?))
     }
 
@@ -427,7 +409,7 @@ impl Shelf for SqlTransaction<'_> {
         let sql = "INSERT INTO mailbox_message_acks (mailbox, side, seqnum) VALUES (?1, ?2, ?3)
             ON CONFLICT (mailbox, side)
             DO UPDATE SET seqnum = excluded.seqnum";
-        let values = params![SqlU64(mailbox), author.as_str(), SqlU64(seqnum.as_u64())];
+        let values = params![mailbox, author.as_str(), seqnum.as_u64()];
         self.sql.run(sql, values).map(drop)
     }
 
@@ -438,7 +420,8 @@ impl Shelf for SqlTransaction<'_> {
             Usage::Nameplate(app, times, result) => {
                 let sql = "INSERT INTO wormhole_usage_nameplates
                     (app, started_ms, waiting_ms, total_ms, result) VALUES (?1, ?2, ?3, ?4, ?5)";
-                let [started, waiting, total] = columns_of(times);
+                let (started, waiting, total) =
+                    (times.started_ms, times.waiting_ms, times.total_ms);
                 let values = params![app.as_str(), started, waiting, total, result.as_str()];
                 self.sql.run(sql, values)
             }
@@ -451,7 +434,8 @@ impl Shelf for SqlTransaction<'_> {
                 let sql = "INSERT INTO wormhole_usage_mailboxes
                     (app, for_nameplate, started_ms, waiting_ms, total_ms, result)
                     VALUES (?1, ?2, ?3, ?4, ?5, ?6)";
-                let [started, waiting, total] = columns_of(times);
+                let (started, waiting, total) =
+                    (times.started_ms, times.waiting_ms, times.total_ms);
                 let result = result.as_str();
                 let values = params![app.as_str(), for_nameplate, started, waiting, total, result];
                 self.sql.run(sql, values)
@@ -466,10 +450,8 @@ impl Shelf for SqlTransaction<'_> {
                     (app, side, at_ms, implementation, version) VALUES (?1, ?2, ?3, ?4, ?5)";
                 let (implementation, version) = (&client.implementation, &client.version);
                 let (app, side) = (app.as_str(), side.as_str());
-                self.sql.run(
-                    sql,
-                    params![app, side, SqlU64(*at_ms), implementation, version],
-                )
+                self.sql
+                    .run(sql, params![app, side, at_ms, implementation, version])
             }
             Usage::Current {
                 started_ms,
@@ -483,24 +465,10 @@ impl Shelf for SqlTransaction<'_> {
                     DO UPDATE SET started_ms = excluded.started_ms,
                         at_ms = excluded.at_ms, blur_ms = excluded.blur_ms,
                         openings = excluded.openings";
-                let numbers = [*started_ms, *at_ms, *blur_ms, *openings].map(SqlU64);
-                let [started, at, blur, openings] = numbers;
-                self.sql.run(sql, params![started, at, blur, openings])
+                self.sql
+                    .run(sql, params![started_ms, at_ms, blur_ms, openings])
             }
         }
         .map(drop)
     }
-}
-
-fn count_of(count: usize) -> SqlU64 {
-    SqlU64(count as u64)
-}
-
-fn columns_of(times: &Times) -> [Option<SqlU64>; 3] {
-    let some = |ms| Some(SqlU64(ms));
-    [
-        some(times.started_ms),
-        times.waiting_ms.and_then(some),
-        some(times.total_ms),
-    ]
 }

@@ -18,7 +18,6 @@ use crate::files::UploadRequest;
 use crate::files::ledger::TOMBSTONES_MAX;
 use crate::files::record::Record;
 use crate::sql::{Result, Row, Sql as _, SqlError};
-use crate::store::SqlU64;
 
 /// A chunk index above all real ones, which makes a lookup return the transfer's latest upload.
 pub(super) const LATEST: u32 = u32::MAX;
@@ -171,8 +170,7 @@ impl Records<'_> {
             self.discard_uploads(id)?;
             let surplus = "DELETE FROM transfers WHERE id = ANY (ARRAY(
                 SELECT id FROM transfers WHERE charge = 0 ORDER BY due_ms DESC OFFSET ?1))";
-            self.transaction
-                .run(surplus, params![SqlU64(TOMBSTONES_MAX as u64)])?;
+            self.transaction.run(surplus, params![TOMBSTONES_MAX])?;
         }
         Ok(!record.is_live())
     }
@@ -180,9 +178,7 @@ impl Records<'_> {
     pub(super) fn due(&self) -> Result<Vec<TransferId>> {
         let query = "SELECT id FROM transfers WHERE due_ms <= ?1";
         let id = |row: Row<'_>| row.get(0).map(TransferId::from_bytes);
-        self.transaction
-            .sql()
-            .all(query, params![SqlU64(self.now_ms)], id)
+        self.transaction.sql().all(query, params![self.now_ms], id)
     }
 
     /// Removes a transfer if it has expired, and returns whether a live transfer was removed.
@@ -201,7 +197,7 @@ impl Records<'_> {
         let query = "SELECT due_ms, upload, first FROM garbage WHERE due_ms <= ?1 LIMIT 1";
         self.transaction
             .sql()
-            .optional(query, params![SqlU64(self.now_ms)], |row| {
+            .optional(query, params![self.now_ms], |row| {
                 let (due_ms, upload, index) = (row.get(0)?, row.get(1)?, row.get(2)?);
                 let from = ChunkKey { upload, index };
                 Ok(Garbage { due_ms, from })
@@ -219,7 +215,7 @@ impl Records<'_> {
         let statement = "INSERT INTO transfers VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT (id)
             DO UPDATE SET record = ?2, account = ?3, charge = ?4, due_ms = ?5";
         let account = record.account.as_ref().map(TokenHash::as_bytes);
-        let (charge, due_ms) = (SqlU64(record.charge()), SqlU64(record.due_ms()));
+        let (charge, due_ms) = (record.charge(), record.due_ms());
         let values = params![id.as_bytes(), record.encode(), account, charge, due_ms];
         self.transaction.publish(Topic::transfer(&id));
         self.transaction.run(statement, values).map(drop)
@@ -262,7 +258,7 @@ impl Records<'_> {
                 .sql()
                 .all(query, params![id.as_bytes()], |row| {
                     let account = row.get::<Option<[u8; 32]>>(0)?.map(TokenHash::from_bytes);
-                    Ok((account, (row.get_u64(1)? as usize, row.get_u64(2)?)))
+                    Ok((account, (row.get::<usize>(1)?, row.get::<u64>(2)?)))
                 })?;
         Ok(move |account: Option<TokenHash>| {
             let own = usage
@@ -294,7 +290,7 @@ impl Records<'_> {
     fn discard(&self, upload: i64, first: u32) -> Result<()> {
         let statement =
             "INSERT INTO garbage VALUES (0, ?1, ?2), (?3, ?1, ?2) ON CONFLICT DO NOTHING";
-        let later = SqlU64(self.now_ms + LATE_WRITES_MS);
+        let later = self.now_ms + LATE_WRITES_MS;
         self.transaction
             .run(statement, params![upload, first, later])
             .map(drop)
