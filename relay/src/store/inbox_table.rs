@@ -14,6 +14,7 @@ use sealpost_protocol::key::NoisePublic;
 use super::inboxes::{Inboxes, IndexEntry, Removed, SharedInboxes};
 use super::spool::{ENVELOPE_BYTES_MIN, Spool, SpoolChanges, SpoolFolder};
 use super::{PutAnswer, Seconds, StoreError, StoreOpenError};
+use crate::sql::{self, Sql};
 
 /// How many blob ids are reserved at once. Each reservation costs one extra row update, and a
 /// restart skips the unused rest of the block.
@@ -106,7 +107,7 @@ impl InboxTable {
         &mut self,
         transaction: &Transaction<'_>,
         batch: &InboxBatch,
-    ) -> rusqlite::Result<Applied> {
+    ) -> sql::Result<Applied> {
         let recipients = self.merge(batch);
         for (key, after) in &recipients {
             write_recipient(transaction, key, self.recipients.get(key), after.as_ref())?;
@@ -159,20 +160,14 @@ impl InboxTable {
 
     /// Allocates `count` consecutive blob ids, and returns the first id and the end of the reserved
     /// block. The ids are used up even if the commit fails.
-    fn take_ids(
-        &mut self,
-        transaction: &Transaction<'_>,
-        count: u64,
-    ) -> rusqlite::Result<(u64, u64)> {
+    fn take_ids(&mut self, transaction: &Transaction<'_>, count: u64) -> sql::Result<(u64, u64)> {
         let first = self.next_id;
         self.next_id = first.saturating_add(count);
         if self.next_id.saturating_sub(1) <= self.ids_reserved {
             return Ok((first, self.ids_reserved));
         }
         let reserved = self.next_id.saturating_add(ID_BLOCK);
-        transaction
-            .prepare_cached("UPDATE meta SET ids_reserved = ?1")?
-            .execute([reserved])?;
+        transaction.run("UPDATE meta SET ids_reserved = ?1", params![reserved])?;
         Ok((first, reserved))
     }
 
@@ -182,7 +177,7 @@ impl InboxTable {
         batch: &InboxBatch,
         first_id: u64,
         recipients: &BTreeMap<NoisePublic, Option<Recipient>>,
-    ) -> rusqlite::Result<SpoolChanges> {
+    ) -> sql::Result<SpoolChanges> {
         let is_large = |put: &Put| put.bytes >= ENVELOPE_BYTES_MIN;
         let large = (first_id..)
             .zip(&batch.puts)
@@ -254,14 +249,11 @@ impl InboxBatch {
 }
 
 fn load_queues(connection: &Connection) -> Result<Queues, StoreOpenError> {
-    let mut statement = connection.prepare("SELECT id, key FROM recipients")?;
-    let queue = |row: &rusqlite::Row<'_>| {
-        Ok((
-            row.get(0)?,
-            (NoisePublic::from_bytes(row.get(1)?), VecDeque::new()),
-        ))
-    };
-    let mut queues: Queues = statement.query_map([], queue)?.collect::<Result<_, _>>()?;
+    let sql: &dyn Sql = connection;
+    let mut queues: Queues = sql.all("SELECT id, key FROM recipients", &[], |row| {
+        let key = NoisePublic::from_bytes(row.get(1)?);
+        Ok((row.get(0)?, (key, VecDeque::new())))
+    })?;
     let mut statement = connection.prepare("SELECT * FROM blob_sizes ORDER BY id")?;
     let mut rows = statement.query([])?;
     while let Some(row) = rows.next()? {
@@ -282,21 +274,18 @@ fn write_recipient(
     key: &NoisePublic,
     before: Option<&Recipient>,
     after: Option<&Recipient>,
-) -> rusqlite::Result<()> {
+) -> sql::Result<()> {
+    let insert = "INSERT INTO recipients (id, key) VALUES (?1, ?2)";
+    let delete = "DELETE FROM recipients WHERE id = ?1";
     match (before, after) {
-        (None, Some(new)) => transaction
-            .prepare_cached("INSERT INTO recipients (id, key) VALUES (?1, ?2)")?
-            .execute(params![new.row, key.as_bytes()])
-            .map(drop),
-        (Some(old), None) => transaction
-            .prepare_cached("DELETE FROM recipients WHERE id = ?1")?
-            .execute([old.row])
-            .map(drop),
-        _ => Ok(()),
+        (None, Some(new)) => transaction.run(insert, params![new.row, key.as_bytes()]),
+        (Some(old), None) => transaction.run(delete, params![old.row]),
+        _ => return Ok(()),
     }
+    .map(drop)
 }
 
-fn write_totals(transaction: &Transaction<'_>, batch: &InboxBatch) -> rusqlite::Result<()> {
+fn write_totals(transaction: &Transaction<'_>, batch: &InboxBatch) -> sql::Result<()> {
     let added = batch.puts.iter().map(|put| (1, i64::from(put.bytes)));
     let removed = batch.removed.iter().map(|one| (-1, -i64::from(one.bytes)));
     let change = added
@@ -304,7 +293,7 @@ fn write_totals(transaction: &Transaction<'_>, batch: &InboxBatch) -> rusqlite::
         .fold((0, 0), |sum, one| (sum.0 + one.0, sum.1 + one.1));
     if change != (0, 0) {
         let statement = "UPDATE meta SET blobs = blobs + ?1, bytes = bytes + ?2";
-        transaction.prepare_cached(statement)?.execute(change)?;
+        transaction.run(statement, params![change.0, change.1])?;
     }
     Ok(())
 }
