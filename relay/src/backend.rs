@@ -1,7 +1,8 @@
 //! The storage traits that the endpoints use, for both a single relay and a cluster.
 //!
 //! [`local`] implements these traits on SQLite, and `cluster` on PostgreSQL. Each has its own way
-//! of notifying sessions. The trait for files is [`Transfers`].
+//! of notifying sessions. The traits for files and wormholes are [`Transfers`] and
+//! [`WormholeStore`].
 //!
 //! Invariants of every back end:
 //! - a change is confirmed only after its commit, but may have been committed despite an error;
@@ -30,12 +31,10 @@ use crate::mailbox::{
 };
 use crate::metrics::StoreMetrics;
 use crate::store::access_table::Registration;
-use crate::store::wormhole_transaction::Replay;
 use crate::store::{
-    AccessError, BlobId, Capacity, Chunk, Live, MailboxError, MailboxStore, MailboxWatch, PutRoom,
-    PutTicket, Registry, StoreError, Sums, WatchRefusal, WormholeSums,
+    AccessError, BlobId, Capacity, Chunk, MailboxError, MailboxStore, MailboxWatch, PutRoom,
+    PutTicket, Registry, StoreError, Sums, WatchRefusal, WormholeStore,
 };
-use crate::wormhole::{Answer, AppId, Outcome, Request, Rules, Side};
 
 /// An open store, with one trait object for each kind of data.
 pub(crate) struct Backend {
@@ -211,50 +210,4 @@ pub(crate) trait Links: Send + Sync {
     fn in_memory(&self) -> Option<&dyn MailboxStore> {
         None
     }
-}
-
-/// Stores the nameplates and mailboxes of Magic Wormhole.
-#[async_trait]
-pub(crate) trait WormholeStore: Send + Sync {
-    /// Creates the handle for a new connection, which has no mailbox open yet.
-    fn connect(&self) -> Box<dyn WormholeClient>;
-
-    /// Reads the first batch of a mailbox's messages whose arrival numbers are in `range`.
-    async fn replay(&self, mailbox: u64, range: (u64, u64)) -> Result<Replay, StoreError>;
-
-    /// Deletes one batch of expired mailboxes, and returns whether more may remain. `moments` holds
-    /// the time when the endpoint started and the current time, in Unix milliseconds.
-    async fn prune(&self, rules: Rules, moments: (u64, u64)) -> Result<bool, StoreError>;
-
-    /// Returns the storage totals, and how many connections of this process have a mailbox open.
-    fn stats(&self) -> (WormholeSums, u64);
-}
-
-/// One connection's handle to the wormhole store, which runs commands and queues incoming events.
-#[async_trait]
-pub(crate) trait WormholeClient: Send + Sync {
-    /// Runs a command with the rules and the current time in `under`. When this returns, all events
-    /// that this command and earlier ones caused for this connection are queued.
-    async fn ask(
-        &mut self,
-        who: (AppId, Side),
-        request: Request,
-        under: (Rules, u64),
-    ) -> Result<Answer<Outcome>, StoreError>;
-
-    /// Makes a best effort to queue all events that have been committed for this connection.
-    async fn catch_up(&mut self) {}
-
-    /// Returns the next queued event, without waiting.
-    fn try_next(&mut self) -> Option<Result<Live, Interruption>>;
-
-    /// Waits for the next event. Cancel safe.
-    async fn next(&mut self) -> Result<Live, Interruption>;
-}
-
-/// Why a connection's event stream broke. Reopening the mailbox replays the messages it missed.
-#[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub(crate) enum Interruption {
-    QueueFull,
-    StoreLost,
 }

@@ -77,7 +77,7 @@ pub(crate) use spool::SpoolFolder;
 pub use sqlite::SqliteStore;
 pub(crate) use wormhole_table::Counters;
 pub use wormhole_table::WormholeSums;
-pub(crate) use wormholes::{Live, Subscriber};
+pub(crate) use wormholes::{Interruption, Live, WormholeClient, WormholeStore};
 pub use writer::WriterPace;
 
 /// The storage interface for inboxes. Every method may be called from any thread. Methods don't

@@ -3,14 +3,12 @@
 mod inboxes;
 mod links;
 mod registrations;
-mod wormholes;
 
 use std::sync::Arc;
 
 use self::inboxes::LocalInboxes;
 use self::links::LocalLinks;
 use self::registrations::LocalRegistrations;
-use self::wormholes::LocalWormholes;
 use super::Backend;
 use crate::admission::Admission;
 use crate::clock::Clock;
@@ -45,6 +43,6 @@ pub(crate) async fn open(
         files,
         metrics: store.metrics(),
         ended: store.ended(),
-        wormholes: Arc::new(LocalWormholes(store)),
+        wormholes: Arc::new(store),
     })
 }

@@ -19,13 +19,14 @@ use super::database::Database;
 use super::notifier::{Subscription, Topic};
 use super::totals::{Kind, Tally, Totals};
 use super::transaction::{Mode, Transaction};
-use crate::backend::{Interruption, WormholeClient, WormholeStore};
 use crate::config::Config;
 use crate::limits::WORMHOLE_QUEUE_BYTES_MAX;
 use crate::mutex::lock;
 use crate::sql::{self, Sql};
 use crate::store::wormhole_transaction::{Replay, SqlTransaction, replay};
-use crate::store::{Counters, Live, StoreError, WormholeSums};
+use crate::store::{
+    Counters, Interruption, Live, StoreError, WormholeClient, WormholeStore, WormholeSums,
+};
 use crate::wormhole::{Answer, AppId, Message, Notice, Outcome, Request, Rules, SIDES_MAX, Side};
 
 const ALL: &str = "wormholes";

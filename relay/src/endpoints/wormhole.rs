@@ -20,10 +20,9 @@ use axum::http::{HeaderMap, HeaderValue, Method, Response, StatusCode};
 
 use self::session::{Caller, Session};
 use super::web::{Asked, REAL_IP, WebEndpoint};
-use crate::backend::WormholeStore;
 use crate::clock::Clock;
 use crate::config::WormholeConfig;
-use crate::store::WormholeSums;
+use crate::store::{WormholeStore, WormholeSums};
 use crate::wormhole::{Address, Rules};
 
 /// The path of the WebSocket.

@@ -4,13 +4,13 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::backend::{Inboxes, WormholeStore};
+use crate::backend::Inboxes;
 use crate::config::AccessMode;
 use crate::endpoints::native::NativeEndpoint;
 use crate::folder::beside;
 use crate::in_process::Mailboxes;
 use crate::metrics::{self, MetricSet, StoreMetrics, TransitMetrics, WebMetrics};
-use crate::store::SpoolFolder;
+use crate::store::{SpoolFolder, WormholeStore};
 
 /// Where the stats of a page come from.
 pub(crate) struct Source {

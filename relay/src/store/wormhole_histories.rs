@@ -1,11 +1,14 @@
 //! Checks that the same wormhole commands give the same results in SQLite and in memory.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use proptest::prelude::*;
 use rand_core::OsRng;
 
-use super::{InboxStore as _, SqliteStore, StoreSettings, Subscriber, WriterPace};
+use super::{
+    InboxStore as _, SqliteStore, StoreSettings, WormholeClient, WormholeStore as _, WriterPace,
+};
 use crate::limits::StoreLimits;
 use crate::wormhole::{
     AppId, Body, CommandId, MailboxName, MemoryShelf, Message, Mood, Nameplate, Outcome, Phase,
@@ -45,7 +48,7 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
     prop::collection::vec(step, 0..40)
 }
 
-fn open(path: &std::path::Path) -> SqliteStore {
+fn open(path: &std::path::Path) -> Arc<SqliteStore> {
     let settings = StoreSettings {
         limits: StoreLimits {
             disk_free_bytes_min: 0,
@@ -54,7 +57,7 @@ fn open(path: &std::path::Path) -> SqliteStore {
         life_ms: 1_000,
         pace: WriterPace::default(),
     };
-    SqliteStore::open(path, settings, false).unwrap()
+    Arc::new(SqliteStore::open(path, settings, false).unwrap())
 }
 
 fn side(number: usize) -> Side {
@@ -64,8 +67,8 @@ fn side(number: usize) -> Side {
 /// Both stores and where each side has its mailbox open: in the database, in memory.
 struct Run {
     path: std::path::PathBuf,
-    store: SqliteStore,
-    subscriber: Option<Subscriber>,
+    store: Arc<SqliteStore>,
+    client: Option<Box<dyn WormholeClient>>,
     shelf: MemoryShelf,
     opened: BTreeMap<usize, (u64, u64)>,
     now_ms: u64,
@@ -86,7 +89,7 @@ impl Run {
     fn new(path: std::path::PathBuf) -> Self {
         let store = open(&path);
         Self {
-            subscriber: Some(store.subscriber()),
+            client: Some(store.connect()),
             store,
             path,
             shelf: MemoryShelf::default(),
@@ -98,14 +101,9 @@ impl Run {
     /// Asks both, the same but for the numbers that they give to mailboxes.
     async fn ask(&mut self, by: usize, make: impl Fn(u64) -> Request, numbers: (u64, u64)) {
         let (app, side) = (AppId::new("app"), side(by));
-        let subscriber = self.subscriber.as_ref().unwrap();
+        let client = self.client.as_mut().unwrap();
         let under = (RULES, self.now_ms);
-        let asked = self.store.ask_wormhole(
-            subscriber,
-            (app.clone(), side.clone()),
-            make(numbers.0),
-            under,
-        );
+        let asked = client.ask((app.clone(), side.clone()), make(numbers.0), under);
         let theirs = asked.await.unwrap();
         let who = (&app, &side);
         let run = RULES.run(
@@ -120,11 +118,7 @@ impl Run {
             (Ok(Outcome::Opened(theirs)), Ok(Outcome::Opened(ours))) => {
                 assert_eq!((theirs.seqnums, theirs.acked), (ours.seqnums, ours.acked));
                 let range = (0, theirs.replay_below);
-                let replay = self
-                    .store
-                    .replay_wormhole(theirs.number, range)
-                    .await
-                    .unwrap();
+                let replay = self.store.replay(theirs.number, range).await.unwrap();
                 assert!(!replay.has_more);
                 let expected = self.shelf.messages(ours.number, ours.replay_below);
                 assert_eq!(replay.messages, expected);
@@ -187,26 +181,23 @@ impl Run {
             Step::Prune(after_ms) => self.prune(after_ms).await,
             Step::Restart => {
                 self.store.close().await.unwrap();
-                self.subscriber = None;
+                self.client = None;
                 self.store = open(&self.path);
-                self.subscriber = Some(self.store.subscriber());
+                self.client = Some(self.store.connect());
                 // Connections end with the relay, and what they had open with them: the number
                 // of a mailbox that is gone may be given again.
                 self.opened.clear();
             }
         }
         let (mailboxes, _) = self.shelf.counts();
-        assert_eq!(self.store.wormhole_stats().0.mailboxes, mailboxes as u64);
+        assert_eq!(self.store.stats().0.mailboxes, mailboxes as u64);
     }
 
     /// Nobody has anything open then: a pass counts open ones as active.
     async fn prune(&mut self, after_ms: u64) {
-        self.subscriber = Some(self.store.subscriber());
+        self.client = Some(self.store.connect());
         self.now_ms += after_ms;
-        self.store
-            .prune_wormholes(RULES, (0, self.now_ms))
-            .await
-            .unwrap();
+        self.store.prune(RULES, (0, self.now_ms)).await.unwrap();
         let none = std::collections::BTreeSet::new();
         let pruned = RULES.prune(&mut self.shelf, &none, self.now_ms);
         pruned.unwrap_or_else(|never| match never {});
@@ -236,14 +227,14 @@ async fn ten_thousand_acknowledged_messages_leave_nothing_behind() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("inbox.db");
     let store = open(&path);
-    let subscriber = store.subscriber();
+    let mut client = store.connect();
     let under = (Rules::default(), 1_000);
-    let ask = |by, request| {
-        store.ask_wormhole(&subscriber, (AppId::new("app"), side(by)), request, under)
-    };
+    let who = |by| (AppId::new("app"), side(by));
     let mut number = 0;
     for by in 0..2 {
-        let opened = ask(by, Request::Open(MailboxName::new("box"))).await;
+        let opened = client
+            .ask(who(by), Request::Open(MailboxName::new("box")), under)
+            .await;
         if let Ok(Ok(Outcome::Opened(opening))) = opened {
             number = opening.number;
         }
@@ -259,18 +250,26 @@ async fn ten_thousand_acknowledged_messages_leave_nothing_behind() {
                 received_ms: 1_000,
                 seqnum: Some(seqnum),
             };
-            ask(0, Request::Add(number, message))
+            // A client runs one command at a time, and these have to share commits.
+            let mut adder = store.connect();
+            async move {
+                adder
+                    .ask(who(0), Request::Add(number, message), under)
+                    .await
+            }
         });
         for added in futures_util::future::join_all(adds).await {
             assert_eq!(added, Ok(Ok(Outcome::Done)));
         }
-        assert_eq!(store.wormhole_stats().0.messages, AT_ONCE);
+        assert_eq!(store.stats().0.messages, AT_ONCE);
         let through = Seqnum::new((round + 1) * AT_ONCE - 1).unwrap();
         let retire = Retire::Through(side(0), through);
-        let retired = ask(1, Request::Retire(number, retire)).await;
+        let retired = client
+            .ask(who(1), Request::Retire(number, retire), under)
+            .await;
         assert_eq!(retired, Ok(Ok(Outcome::Done)));
     }
-    let (stats, _) = store.wormhole_stats();
+    let (stats, _) = store.stats();
     assert_eq!((stats.mailboxes, stats.messages, stats.bytes), (1, 0, 0));
     store.close().await.unwrap();
     let database = rusqlite::Connection::open(&path).unwrap();

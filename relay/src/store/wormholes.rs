@@ -1,4 +1,4 @@
-//! Tracks which connections have a wormhole mailbox open, and queues new messages for them.
+//! The storage traits for wormholes, and the queues of the connections that have a mailbox open.
 //!
 //! A connection is subscribed when its `open` commits, and every later commit is queued for it. So
 //! no message is lost or repeated between the replay and the first live message.
@@ -12,12 +12,62 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 
+use async_trait::async_trait;
 use tokio::sync::Notify;
 
+use super::StoreError;
 use super::wormhole_table::{Done, Kept, WormholeCommand, WormholeSums};
+use super::wormhole_transaction::Replay;
 use crate::limits::{BLOB_OVERHEAD_BYTES, WORMHOLE_QUEUE_BYTES_MAX, WORMHOLE_QUEUES_BYTES_MAX};
 use crate::mutex::lock;
-use crate::wormhole::{Audience, Message, Notice, Outcome, Side};
+use crate::wormhole::{Answer, AppId, Audience, Message, Notice, Outcome, Request, Rules, Side};
+
+/// Stores the nameplates and mailboxes of Magic Wormhole.
+#[async_trait]
+pub(crate) trait WormholeStore: Send + Sync {
+    /// Creates the handle for a new connection, which has no mailbox open yet.
+    fn connect(&self) -> Box<dyn WormholeClient>;
+
+    /// Reads the first batch of a mailbox's messages whose arrival numbers are in `range`.
+    async fn replay(&self, mailbox: u64, range: (u64, u64)) -> Result<Replay, StoreError>;
+
+    /// Deletes one batch of expired mailboxes, and returns whether more may remain. `moments` holds
+    /// the time when the endpoint started and the current time, in Unix milliseconds.
+    async fn prune(&self, rules: Rules, moments: (u64, u64)) -> Result<bool, StoreError>;
+
+    /// Returns the storage totals, and how many connections of this process have a mailbox open.
+    fn stats(&self) -> (WormholeSums, u64);
+}
+
+/// One connection's handle to the wormhole store, which runs commands and queues incoming events.
+#[async_trait]
+pub(crate) trait WormholeClient: Send + Sync {
+    /// Runs a command with the rules and the current time in `under`. When this returns, all events
+    /// that this command and earlier ones caused for this connection are queued.
+    async fn ask(
+        &mut self,
+        who: (AppId, Side),
+        request: Request,
+        under: (Rules, u64),
+    ) -> Result<Answer<Outcome>, StoreError>;
+
+    /// Makes a best effort to queue all events that have been committed for this connection.
+    async fn catch_up(&mut self) {}
+
+    /// Returns the next queued event, without waiting.
+    fn try_next(&mut self) -> Option<Result<Live, Interruption>>;
+
+    /// Waits for the next event. Cancel safe.
+    async fn next(&mut self) -> Result<Live, Interruption>;
+}
+
+/// Why a connection's event stream broke. Reopening the mailbox replays the messages it missed.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub(crate) enum Interruption {
+    /// The connection reads too slowly for what it is sent.
+    QueueFull,
+    StoreLost,
+}
 
 /// What comes to a connection because of what others do.
 #[derive(Clone, Debug)]
@@ -83,10 +133,10 @@ impl Seat {
         self.notifier.notify_one();
     }
 
-    fn pop(&self) -> Option<Result<Live, QueueFull>> {
+    fn pop(&self) -> Option<Result<Live, Interruption>> {
         let mut queue = self.lock();
         if queue.is_cut {
-            return Some(Err(QueueFull));
+            return Some(Err(Interruption::QueueFull));
         }
         let live = queue.waiting.pop_front()?;
         let bytes = live.bytes();
@@ -106,11 +156,6 @@ impl Seat {
         self.total.fetch_sub(bytes, Ordering::Relaxed);
     }
 }
-
-/// A connection that reads too slowly for what it is sent.
-#[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
-#[error("the client is not reading from its connection")]
-pub(crate) struct QueueFull;
 
 /// A seat and whose it is.
 type Sitter = (Side, Arc<Seat>);
@@ -202,14 +247,14 @@ impl SharedWormholes {
                     let _ = answer.send(Ok(may_be_more));
                 }
                 // A command is kept with what it came to.
-                (command, _) => command.fail(super::StoreError::Damaged),
+                (command, _) => command.fail(StoreError::Damaged),
             }
         }
     }
 }
 
 impl Shared {
-    fn note(&mut self, side: &Side, seat: &Arc<Seat>, outcome: &crate::wormhole::Answer<Outcome>) {
+    fn note(&mut self, side: &Side, seat: &Arc<Seat>, outcome: &Answer<Outcome>) {
         match outcome {
             Ok(Outcome::Opened(opening)) if !seat.is_gone.load(Ordering::Relaxed) => {
                 // In one place at a time, or it would be left behind in the first one.
@@ -242,7 +287,7 @@ impl Shared {
 }
 
 /// A connection's end of its seat.
-pub(crate) struct Subscriber {
+pub(super) struct Subscriber {
     wormholes: SharedWormholes,
     seat: Arc<Seat>,
 }
@@ -253,12 +298,12 @@ impl Subscriber {
     }
 
     /// The next thing that has come if there is one.
-    pub(crate) fn try_next(&self) -> Option<Result<Live, QueueFull>> {
+    pub(super) fn try_next(&self) -> Option<Result<Live, Interruption>> {
         self.seat.pop()
     }
 
     /// Waits for the next thing to come.
-    pub(crate) async fn next(&self) -> Result<Live, QueueFull> {
+    pub(super) async fn next(&self) -> Result<Live, Interruption> {
         loop {
             let notified = self.seat.notifier.notified();
             if let Some(live) = self.seat.pop() {

@@ -24,11 +24,10 @@ use tokio_util::sync::CancellationToken;
 
 use super::Wormholes;
 use super::incoming::{Arrived, Incoming};
-use crate::backend::{Interruption, WormholeClient};
 use crate::config::WormholeConfig;
 use crate::endpoints::web::{Addresses, PeerPlace, is_too_large};
 use crate::limits::WormholeTimes;
-use crate::store::Live;
+use crate::store::{Interruption, Live, WormholeClient};
 use crate::wormhole::{
     Answer, Connection, Frame, Opening, Outcome, Request, Rules, Then, error_text, message_text,
 };

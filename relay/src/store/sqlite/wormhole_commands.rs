@@ -1,27 +1,56 @@
-//! Wormhole mailboxes in the database: commands go to the writer, replays to the readers.
+//! Wormhole mailboxes in the database: commands go to the writer, replays to the readers. The
+//! writer queues each message for the connections that get it.
 
+use std::sync::Arc;
+
+use async_trait::async_trait;
 use rusqlite::Connection;
 use tokio::sync::oneshot;
 
 use super::super::StoreError;
 use super::super::wormhole_table::{WormholeCommand, WormholeSums};
 use super::super::wormhole_transaction::{Replay, replay};
-use super::super::wormholes::Subscriber;
+use super::super::wormholes::{Interruption, Live, Subscriber, WormholeClient, WormholeStore};
 use super::super::writer::Write;
 use super::SqliteStore;
 use crate::wormhole::{Answer, AppId, Outcome, Request, Rules, Side};
 
-impl SqliteStore {
-    /// A connection that has nothing open yet.
-    pub(crate) fn subscriber(&self) -> Subscriber {
-        self.shared_wormholes.subscriber()
+#[async_trait]
+impl WormholeStore for Arc<SqliteStore> {
+    fn connect(&self) -> Box<dyn WormholeClient> {
+        Box::new(LocalClient {
+            subscriber: self.shared_wormholes.subscriber(),
+            store: Self::clone(self),
+        })
     }
 
-    /// Does what a connection asks for, and answers once it is durable. What that sends to
-    /// the connection itself is in its queue by then.
-    pub(crate) async fn ask_wormhole(
-        &self,
-        subscriber: &Subscriber,
+    async fn replay(&self, mailbox: u64, range: (u64, u64)) -> Result<Replay, StoreError> {
+        let read = move |connection: &Connection| replay(connection, mailbox, range);
+        self.readers.run(read).await
+    }
+
+    async fn prune(&self, rules: Rules, moments: (u64, u64)) -> Result<bool, StoreError> {
+        let (started_ms, now_ms) = moments;
+        let (answer, outcome) = oneshot::channel();
+        let command = WormholeCommand::Prune { started_ms, answer };
+        self.queue(Write::Wormhole(Box::new((command, rules, now_ms))));
+        outcome.await.unwrap_or(Err(StoreError::Closed))
+    }
+
+    fn stats(&self) -> (WormholeSums, u64) {
+        self.shared_wormholes.stats()
+    }
+}
+
+struct LocalClient {
+    store: Arc<SqliteStore>,
+    subscriber: Subscriber,
+}
+
+#[async_trait]
+impl WormholeClient for LocalClient {
+    async fn ask(
+        &mut self,
         who: (AppId, Side),
         request: Request,
         (rules, now_ms): (Rules, u64),
@@ -30,38 +59,19 @@ impl SqliteStore {
         let command = WormholeCommand::Ask {
             who,
             request,
-            seat: subscriber.seat(),
+            seat: self.subscriber.seat(),
             answer,
         };
-        self.queue(Write::Wormhole(Box::new((command, rules, now_ms))));
+        let write = Write::Wormhole(Box::new((command, rules, now_ms)));
+        self.store.queue(write);
         outcome.await.unwrap_or(Err(StoreError::Closed))
     }
 
-    /// Prunes some of the mailboxes whose time is over; whether there may be more. The endpoint has
-    /// been open since `started_ms`.
-    pub(crate) async fn prune_wormholes(
-        &self,
-        rules: Rules,
-        (started_ms, now_ms): (u64, u64),
-    ) -> Result<bool, StoreError> {
-        let (answer, outcome) = oneshot::channel();
-        let command = WormholeCommand::Prune { started_ms, answer };
-        self.queue(Write::Wormhole(Box::new((command, rules, now_ms))));
-        outcome.await.unwrap_or(Err(StoreError::Closed))
+    fn try_next(&mut self) -> Option<Result<Live, Interruption>> {
+        self.subscriber.try_next()
     }
 
-    /// The messages of a mailbox whose arrival is in a range, the first of them.
-    pub(crate) async fn replay_wormhole(
-        &self,
-        mailbox: u64,
-        range: (u64, u64),
-    ) -> Result<Replay, StoreError> {
-        let read = move |connection: &Connection| replay(connection, mailbox, range);
-        self.readers.run(read).await
-    }
-
-    /// What is stored, and how many connections have a mailbox open.
-    pub(crate) fn wormhole_stats(&self) -> (WormholeSums, u64) {
-        self.shared_wormholes.stats()
+    async fn next(&mut self) -> Result<Live, Interruption> {
+        self.subscriber.next().await
     }
 }
