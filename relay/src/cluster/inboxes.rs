@@ -30,6 +30,7 @@ use crate::limits::{
     BLOB_OVERHEAD_BYTES, InboxUsage, StoreLimits, charged_bytes, full_threshold, is_nearly_full,
 };
 use crate::mutex::lock;
+use crate::sql;
 use crate::store::{
     Blob, BlobId, CHUNK_BLOBS_MAX, CHUNK_BYTES_MAX, Capacity, Chunk, PutRoom, PutTicket, Seconds,
     StoreError, Sums,
@@ -96,8 +97,8 @@ impl ClusterInboxes {
         let query = "SELECT blobs, bytes FROM recipients WHERE key = $1";
         let mut usage = InboxUsage::default();
         for row in self.database.query(&primary, query, &[&key]).await? {
-            usage.blobs = get_u64(&row, 0)?;
-            usage.bytes = charged_bytes(usage.blobs, get_u64(&row, 1)?);
+            usage.blobs = sql::Row(&row).get(0)?;
+            usage.bytes = charged_bytes(usage.blobs, sql::Row(&row).get(1)?);
         }
         Ok(usage)
     }
@@ -136,9 +137,9 @@ impl ClusterInboxes {
         {
             let first_expiry: Option<i64> = row.try_get(1)?;
             let mut stats = lock(&database.stats);
-            (stats.totals, stats.full_inboxes) = (totals, get_u64(&row, 0)?);
+            (stats.totals, stats.full_inboxes) = (totals, sql::Row(&row).get(0)?);
             stats.first_expiry_ms = first_expiry.map(|seconds| seconds.cast_unsigned() * 1_000);
-            stats.transfers = (get_u64(&row, 2)? as usize, get_u64(&row, 3)?);
+            stats.transfers = (sql::Row(&row).get(2)?, sql::Row(&row).get(3)?);
         }
         Ok(())
     }
@@ -267,7 +268,7 @@ impl ClusterInbox {
         let mut blobs = Vec::new();
         for row in reading? {
             blobs.push(Blob {
-                id: BlobId::from_u64(get_u64(&row, 0)?),
+                id: BlobId::from_u64(sql::Row(&row).get(0)?),
                 envelope: Bytes::copy_from_slice(row.try_get(1)?),
             });
         }
@@ -302,13 +303,6 @@ fn signed(number: u64) -> i64 {
     i64::try_from(number).unwrap_or(i64::MAX)
 }
 
-fn get_u64(row: &Row, index: usize) -> Result<u64, DatabaseError> {
-    u64::try_from(row.try_get::<_, i64>(index)?).map_err(|_| DatabaseError::Damaged)
-}
-
-fn key_of(row: &Row, index: usize) -> Result<NoisePublic, DatabaseError> {
-    let bytes = row.try_get::<_, &[u8]>(index)?.try_into();
-    Ok(NoisePublic::from_bytes(
-        bytes.map_err(|_| DatabaseError::Damaged)?,
-    ))
+fn key_of(row: &Row, index: usize) -> sql::Result<NoisePublic> {
+    sql::Row(row).get(index).map(NoisePublic::from_bytes)
 }

@@ -10,7 +10,7 @@ use std::ops::Sub;
 
 use crate::limits::charged_bytes;
 use crate::mailbox::MailboxSums;
-use crate::sql::{Result, Sql};
+use crate::sql::{Result, Row, Sql};
 use crate::store::{Sums, WormholeSums};
 
 /// Sums the totals for each [`Kind`], in the form that [`Totals::set`] takes.
@@ -75,25 +75,21 @@ pub(super) struct Totals {
 impl Totals {
     pub(super) fn read(sql: &dyn Sql) -> Result<Self> {
         let mut totals = Self::default();
-        sql.each(READ, &[], &mut |row| {
-            totals.set(row.get(0)?, Tally([row.get(1)?, row.get(2)?, row.get(3)?]));
-            Ok(())
-        })?;
+        sql.each(READ, &[], &mut |row| totals.set(row))?;
         Ok(totals)
     }
 
     /// Builds the totals from the rows that [`READ`] returns.
-    pub(super) fn of_rows(rows: &[tokio_postgres::Row]) -> Result<Self, tokio_postgres::Error> {
+    pub(super) fn of_rows(rows: &[tokio_postgres::Row]) -> Result<Self> {
         let mut totals = Self::default();
-        for row in rows {
-            let tally = Tally([row.try_get(1)?, row.try_get(2)?, row.try_get(3)?]);
-            totals.set(row.try_get(0)?, tally);
-        }
+        rows.iter().try_for_each(|row| totals.set(Row(row)))?;
         Ok(totals)
     }
 
-    fn set(&mut self, kind: i64, tally: Tally) {
-        let [containers, items, bytes] = tally.0.map(|number| number.max(0).cast_unsigned());
+    fn set(&mut self, row: Row<'_>) -> Result<()> {
+        let kind: i64 = row.get(0)?;
+        let tally: [i64; 3] = [row.get(1)?, row.get(2)?, row.get(3)?];
+        let [containers, items, bytes] = tally.map(|number| number.max(0).cast_unsigned());
         let (inboxes, links, wormholes) = (&mut self.inboxes, &mut self.links, &mut self.wormholes);
         if kind == Kind::Inboxes as i64 {
             (inboxes.inboxes, inboxes.blobs, inboxes.bytes) = (containers, items, bytes);
@@ -102,6 +98,7 @@ impl Totals {
         } else {
             (wormholes.mailboxes, wormholes.messages, wormholes.bytes) = (containers, items, bytes);
         }
+        Ok(())
     }
 
     /// Returns the bytes that count against the store's limit, including the overhead per item.

@@ -13,11 +13,12 @@ use tokio_postgres::Row;
 use tokio_postgres::types::ToSql;
 
 use super::accounts::{Account, Accounts, Push, Rules, Verdict};
-use super::{get_u64, key_of, signed};
+use super::{key_of, signed};
 use crate::cluster::notifier::{Notifier, Topic};
 use crate::cluster::totals::{self, Kind, Tally, Totals};
 use crate::database_error::DatabaseError;
 use crate::limits::{BLOB_OVERHEAD_BYTES, TokenBucket};
+use crate::sql;
 use crate::store::{Registry, Seconds};
 
 const LOCK: &str = "INSERT INTO recipients (key) SELECT unnest($1::bytea[])
@@ -149,7 +150,7 @@ impl Statements<'_> {
         };
         let before = accounts.totals.inboxes.into();
         for row in deleted {
-            accounts.remove(key_of(&row, 0)?, get_u64(&row, 1)?, true);
+            accounts.remove(key_of(&row, 0)?, sql::Row(&row).get(1)?, true);
         }
         Ok((accounts, before))
     }
@@ -166,7 +167,7 @@ impl Statements<'_> {
             .query(EXPIRE, &[&slices(&due), &i64::from(now.0)])
             .await?;
         for row in &expired {
-            accounts.remove(key_of(row, 0)?, get_u64(row, 1)?, false);
+            accounts.remove(key_of(row, 0)?, sql::Row(row).get(1)?, false);
         }
         for row in self.query(FIRST_EXPIRY, &[&slices(&due)]).await? {
             let account = accounts.locked.entry(key_of(&row, 0)?).or_default();
@@ -206,7 +207,7 @@ impl Statements<'_> {
             let token = TokenHash::from_bytes(*key_of(&row, 1)?.as_bytes());
             accounts
                 .shares
-                .insert((key_of(&row, 0)?, token), get_u64(&row, 2)?);
+                .insert((key_of(&row, 0)?, token), sql::Row(&row).get(2)?);
         }
         Ok(())
     }
@@ -265,8 +266,8 @@ impl Statements<'_> {
                 .try_get::<_, Option<i64>>(4)?
                 .zip(row.try_get::<_, Option<i64>>(5)?);
             let account = Account {
-                blobs: get_u64(row, 1)?,
-                bytes: get_u64(row, 2)?,
+                blobs: sql::Row(row).get(1)?,
+                bytes: sql::Row(row).get(2)?,
                 first_expiry: seconds_of(row, 3)?,
                 bucket: bucket.map(|(level, filled_at_ms)| TokenBucket {
                     level: level.cast_unsigned(),
@@ -287,9 +288,5 @@ fn slices<'a>(keys: impl IntoIterator<Item = &'a NoisePublic>) -> Vec<&'a [u8]> 
 }
 
 fn seconds_of(row: &Row, index: usize) -> Result<Option<Seconds>> {
-    let seconds = row.try_get::<_, Option<i64>>(index)?.map(u32::try_from);
-    Ok(seconds
-        .transpose()
-        .map_err(|_| DatabaseError::Damaged)?
-        .map(Seconds))
+    Ok(sql::Row(row).get::<Option<u32>>(index)?.map(Seconds))
 }
