@@ -203,6 +203,21 @@ pub struct PageIndex {
     pub(crate) number: u64,
 }
 
+impl PageIndex {
+    /// Returns the first and the last sequence on the page, or `None` if it is empty.
+    pub(crate) fn range(&self) -> Option<(u64, u64)> {
+        Some((self.slots.first()?.0, self.slots.last()?.0))
+    }
+
+    pub(crate) fn to_page(&self, envelopes: Vec<(u64, bytes::Bytes)>) -> Page {
+        Page {
+            head: self.head,
+            more: self.more,
+            envelopes,
+        }
+    }
+}
+
 /// A page of a direction.
 #[derive(Clone, Eq, PartialEq)]
 pub struct Page {

@@ -129,11 +129,7 @@ impl ClusterLinks {
 }
 
 fn load(sql: &dyn Sql, id: MailboxId) -> sql::Result<MailboxIndex> {
-    let mut index = MailboxIndex::new();
-    for (id, mailbox) in mailbox_rows::load(sql, Some(id))? {
-        index.set(id, Some(Arc::new(mailbox)));
-    }
-    Ok(index)
+    mailbox_rows::load(sql, Some(id))
 }
 
 /// Lets the watches on every relay learn of a change.
@@ -194,17 +190,11 @@ impl Links for ClusterLinks {
                 Ok(page) => page,
                 Err(refusal) => return Ok(Err(refusal)),
             };
-            let envelopes = match (page.slots.first(), page.slots.last()) {
-                (Some((first, _)), Some((last, _))) => {
-                    mailbox_rows::envelopes(sql, (page.number, direction), (*first, *last))?
-                }
-                _ => Vec::new(),
+            let envelopes = match page.range() {
+                Some(range) => mailbox_rows::envelopes(sql, (page.number, direction), range)?,
+                None => Vec::new(),
             };
-            Ok::<_, StoreError>(Ok(Page {
-                head: page.head,
-                more: page.more,
-                envelopes,
-            }))
+            Ok::<_, StoreError>(Ok(page.to_page(envelopes)))
         });
         Ok(reading.await??)
     }

@@ -93,11 +93,7 @@ impl MemoryMailboxes {
             let key = (page.number, direction, *sequence);
             Some((*sequence, self.envelopes.get(&key)?.clone()))
         };
-        Ok(Page {
-            head: page.head,
-            more: page.more,
-            envelopes: page.slots.iter().filter_map(envelope).collect(),
-        })
+        Ok(page.to_page(page.slots.iter().filter_map(envelope).collect()))
     }
 
     /// See [`MailboxIndex::put`]; the length is checked first.

@@ -1,12 +1,13 @@
 //! The SQL of `mailboxes`, `directions` and `envelopes`.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use bytes::Bytes;
 use rusqlite::params;
 use sealpost_protocol::link::key::{Direction, MailboxId};
 
-use crate::mailbox::{Change, DirectionSlots, EnvelopeDigest, Mailbox, TokenDigest};
+use crate::mailbox::{Change, DirectionSlots, EnvelopeDigest, Mailbox, MailboxIndex, TokenDigest};
 use crate::sql::{Result, Row, Sql, SqlError};
 
 /// Writes a change. `envelope` is that of the request.
@@ -100,7 +101,7 @@ const fn side(direction: Direction) -> u8 {
 type Loaded = BTreeMap<u64, (MailboxId, Mailbox)>;
 
 /// Reads one mailbox, or all of them, without their envelopes.
-pub(crate) fn load(sql: &dyn Sql, only: Option<MailboxId>) -> Result<Vec<(MailboxId, Mailbox)>> {
+pub(crate) fn load(sql: &dyn Sql, only: Option<MailboxId>) -> Result<MailboxIndex> {
     let read = |row: Row<'_>| {
         let (number, token) = (row.get(0)?, TokenDigest::from_bytes(row.get(2)?));
         let mailbox = Mailbox::restore(number, token, row.get(3)?, row.get(4)?);
@@ -116,7 +117,7 @@ pub(crate) fn load(sql: &dyn Sql, only: Option<MailboxId>) -> Result<Vec<(Mailbo
         None => sql.all(query, &[], read)?,
     };
     let [first, last] = match (only, loaded.keys().next()) {
-        (Some(_), None) => return Ok(Vec::new()),
+        (Some(_), None) => return Ok(MailboxIndex::new()),
         (Some(_), Some(number)) => [number.cast_signed(); 2],
         (None, _) => [i64::MIN, i64::MAX],
     };
@@ -133,7 +134,11 @@ pub(crate) fn load(sql: &dyn Sql, only: Option<MailboxId>) -> Result<Vec<(Mailbo
         let fits = slots_of(&mut loaded, row)?.restore_slot(row.get(2)?, digest);
         fits.then_some(()).ok_or(SqlError::Damaged)
     })?;
-    Ok(loaded.into_values().collect())
+    let mut index = MailboxIndex::new();
+    for (id, mailbox) in loaded.into_values() {
+        index.set(id, Some(Arc::new(mailbox)));
+    }
+    Ok(index)
 }
 
 /// The direction that the first two columns of `row` name.

@@ -8,7 +8,6 @@
 
 use std::collections::VecDeque;
 use std::collections::btree_map::Entry;
-use std::sync::Arc;
 
 use bytes::Bytes;
 use rusqlite::{Connection, Transaction};
@@ -238,10 +237,7 @@ pub(super) struct MailboxTable {
 impl MailboxTable {
     /// Reads the tables once.
     pub(super) fn load(connection: &Connection) -> Result<Self, StoreOpenError> {
-        let mut index = MailboxIndex::new();
-        for (id, mailbox) in mailbox_rows::load(connection, None)? {
-            index.set(id, Some(Arc::new(mailbox)));
-        }
+        let index = mailbox_rows::load(connection, None)?;
         Ok(Self { index })
     }
 

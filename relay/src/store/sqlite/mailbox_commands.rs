@@ -54,16 +54,12 @@ impl MailboxStore for SqliteStore {
         let page = self.page_index(access, direction, bounds, now_ms);
         Box::pin(async move {
             let page = page?;
-            let mut envelopes = Vec::new();
-            if let (Some((first, _)), Some((last, _))) = (page.slots.first(), page.slots.last()) {
-                let slots = (page.number, direction);
-                envelopes = self.readers.envelopes(slots, (*first, *last)).await?;
-            }
-            Ok(Page {
-                head: page.head,
-                more: page.more,
-                envelopes,
-            })
+            let slots = (page.number, direction);
+            let envelopes = match page.range() {
+                Some(range) => self.readers.envelopes(slots, range).await?,
+                None => Vec::new(),
+            };
+            Ok(page.to_page(envelopes))
         })
     }
 
