@@ -190,8 +190,8 @@ async fn watch(
         Ok(watch) => Ok(watch),
         // Upgrade and then close: browsers hide the status of a refused upgrade, so a page couldn't
         // tell a full relay from a dead one.
-        Err(WatchRefusal::TooMany) => Err(Close::TooMuch),
-        Err(WatchRefusal::Stopping) => Err(Close::Stopping),
+        Err(WatchRefusal::TooMany) => Err(Close::TOO_MUCH),
+        Err(WatchRefusal::Stopping) => Err(Close::STOPPING),
         Err(WatchRefusal::Refused(refusal)) => return Err(refusal.into()),
     };
     asked.deadline.watch();

@@ -46,12 +46,12 @@ use tokio_util::task::TaskTracker;
 use tokio_util::task::task_tracker::TaskTrackerToken;
 
 pub(super) use self::addresses::Addresses;
-pub(super) use self::body::{BodyError, RequestBody};
+pub(super) use self::body::RequestBody;
 use self::files::ChunkRoute;
 pub(super) use self::forwarded_for::REAL_IP;
 use self::forwarding::Computers;
 use self::front_end::FrontEnd;
-use self::host::{From, Names, Stranger};
+use self::host::{From, Names};
 pub(crate) use self::stream::{Deadline, TimedStream, WebStream};
 
 use self::tls::Tls;
@@ -415,16 +415,15 @@ impl WebEndpoint {
         let may_move = host::is_mdns_name(&parts.headers);
         let from = match self.names.check(&parts.headers, local, asked.is_fronted) {
             // The wormhole endpoint has its own rule for origins.
-            Err(Stranger::OriginDenied) if wormhole.is_some_and(|one| one.any_origin) => {
+            Err(Problem::OriginDenied) if wormhole.is_some_and(|one| one.any_origin) => {
                 Ok(From::Here)
             }
             // A share sheet's origin is `null`, and the answer is only a redirect.
-            Err(Stranger::OriginDenied) if page::is_share(&parts) => Ok(From::Here),
+            Err(Problem::OriginDenied) if page::is_share(&parts) => Ok(From::Here),
             from => from,
         };
         let answered = match (&from, wormhole) {
-            (Err(Stranger::BadHost), _) => Err(Problem::BadHost),
-            (Err(Stranger::OriginDenied), _) => Err(Problem::OriginDenied),
+            (Err(problem), _) => Err(*problem),
             (Ok(_), Some(config)) => {
                 let place = (&self.wormholes, config);
                 Ok(wormhole::answer(self, place, asked, parts).await)

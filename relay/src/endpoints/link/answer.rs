@@ -13,7 +13,6 @@ use serde::Serialize;
 use super::page_body::PageBody;
 use super::route::RouteError;
 use crate::config::Claims;
-use crate::endpoints::web::BodyError;
 use crate::mailbox::{Claimed, DirectionHead, Refusal, Stored};
 use crate::store::{MailboxError, StoreError};
 
@@ -38,7 +37,9 @@ const FULL_PAUSE: Duration = Duration::from_secs(3_600);
 /// Why a request isn't done, in the words of the wire.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(crate) enum Problem {
+    /// The request calls the relay by a name that isn't its own.
     BadHost,
+    /// The request comes from a page of another site.
     OriginDenied,
     RateLimited(Duration),
     NotFound,
@@ -68,15 +69,6 @@ impl From<RouteError> for Problem {
 impl From<Refusal> for Problem {
     fn from(refusal: Refusal) -> Self {
         Self::Mailbox(refusal)
-    }
-}
-
-impl From<BodyError> for Problem {
-    fn from(error: BodyError) -> Self {
-        match error {
-            BodyError::TooLarge => Self::TooLarge,
-            BodyError::Cut => Self::BodyCut,
-        }
     }
 }
 

@@ -24,39 +24,26 @@ const UNANSWERED_PINGS_MAX: u32 = 2;
 /// How long one frame may take to be written.
 const WRITE_TIME: Duration = Duration::from_secs(10);
 
-/// How a watch is closed.
+/// The code and the reason with which a watch is closed.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub(super) enum Close {
-    Erased,
-    Stopping,
-    TooLarge,
-    TooMuch,
-    Replaced,
-    Expired,
-}
+pub(super) struct Close(u16, &'static str);
 
 impl Close {
-    fn frame(self) -> CloseFrame {
-        let (code, reason) = match self {
-            Self::Erased => (1000, "erased"),
-            Self::Stopping => (1001, "going away"),
-            Self::TooLarge => (1009, "too large"),
-            Self::TooMuch => (1013, "over a limit"),
-            Self::Replaced => (4409, "replaced"),
-            Self::Expired => (4410, "expired"),
-        };
-        let reason = Utf8Bytes::from_static(reason);
-        CloseFrame { code, reason }
-    }
+    const ERASED: Self = Self(1000, "erased");
+    pub(super) const STOPPING: Self = Self(1001, "going away");
+    const TOO_LARGE: Self = Self(1009, "too large");
+    pub(super) const TOO_MUCH: Self = Self(1013, "over a limit");
+    const REPLACED: Self = Self(4409, "replaced");
+    const EXPIRED: Self = Self(4410, "expired");
 }
 
 impl From<WatchEnd> for Close {
     fn from(end: WatchEnd) -> Self {
         match end {
-            WatchEnd::Erased => Self::Erased,
-            WatchEnd::Expired => Self::Expired,
-            WatchEnd::Replaced => Self::Replaced,
-            WatchEnd::Stopping => Self::Stopping,
+            WatchEnd::Erased => Self::ERASED,
+            WatchEnd::Expired => Self::EXPIRED,
+            WatchEnd::Replaced => Self::REPLACED,
+            WatchEnd::Stopping => Self::STOPPING,
         }
     }
 }
@@ -92,14 +79,14 @@ pub(super) async fn serve<F: Future<Output = bool>>(
             },
             message = socket.recv() => peer.hear(message),
             () = sleep_until(next_beat) => if is_over().await {
-                Err(Some(Close::Expired))
+                Err(Some(Close::EXPIRED))
             } else {
                 // Counted from this ping, so that the other side has time to answer it even after
                 // a slow query or a pause of the whole process.
                 next_beat = Instant::now() + beat;
                 peer.beat(&mut socket).await
             },
-            () = stopping.cancelled() => Err(Some(Close::Stopping)),
+            () = stopping.cancelled() => Err(Some(Close::STOPPING)),
         };
         match step {
             Ok(()) => {}
@@ -126,9 +113,9 @@ impl Peer {
             // The next read sends the reply to a Close, and then ends the stream.
             Some(Ok(Message::Close(_))) => Ok(()),
             None => Err(None),
-            Some(Err(error)) if is_too_large(&error) => Err(Some(Close::TooLarge)),
+            Some(Err(error)) if is_too_large(&error) => Err(Some(Close::TOO_LARGE)),
             Some(Err(_)) => Err(None),
-            _ if self.messages > MESSAGES_PER_BEAT_MAX => Err(Some(Close::TooMuch)),
+            _ if self.messages > MESSAGES_PER_BEAT_MAX => Err(Some(Close::TOO_MUCH)),
             Some(Ok(Message::Pong(_))) => {
                 self.unanswered = 0;
                 Ok(())
@@ -161,8 +148,9 @@ async fn send(socket: &mut WebSocket, message: Message) -> Result<(), Gone> {
     }
 }
 
-async fn send_close(socket: &mut WebSocket, close: Close) -> Result<(), Gone> {
-    send(socket, Message::Close(Some(close.frame()))).await?;
+async fn send_close(socket: &mut WebSocket, Close(code, reason): Close) -> Result<(), Gone> {
+    let reason = Utf8Bytes::from_static(reason);
+    send(socket, Message::Close(Some(CloseFrame { code, reason }))).await?;
     // The other side closes the connection, so that it has read the code for certain.
     let rest = async { while let Some(Ok(_)) = socket.recv().await {} };
     let _ = timeout(WRITE_TIME, rest).await;

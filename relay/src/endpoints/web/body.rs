@@ -7,14 +7,7 @@ use http_body_util::{BodyExt as _, Limited};
 use hyper::body::{Body as _, Incoming};
 use sealpost_protocol::limit::LINK_ENVELOPE_BYTES_MAX;
 
-/// Why a body isn't read.
-#[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub(in crate::endpoints) enum BodyError {
-    /// It is larger than any that is taken.
-    TooLarge,
-    /// It ended before its length was reached, or can't be read.
-    Cut,
-}
+use crate::endpoints::link::Problem;
 
 /// A body that wasn't read yet.
 pub(in crate::endpoints) struct RequestBody(Option<Incoming>);
@@ -25,12 +18,12 @@ impl RequestBody {
     }
 
     /// Reads it whole; no further than the largest one, however long it is.
-    pub(in crate::endpoints) async fn read(self) -> Result<Bytes, BodyError> {
+    pub(in crate::endpoints) async fn read(self) -> Result<Bytes, Problem> {
         self.read_up_to(LINK_ENVELOPE_BYTES_MAX).await
     }
 
     /// Reads it whole, unless it has more than `bytes_max`.
-    pub(super) async fn read_up_to(mut self, bytes_max: usize) -> Result<Bytes, BodyError> {
+    pub(super) async fn read_up_to(mut self, bytes_max: usize) -> Result<Bytes, Problem> {
         match self.0.take() {
             Some(body) => read(body, bytes_max).await,
             None => Ok(Bytes::new()),
@@ -38,9 +31,9 @@ impl RequestBody {
     }
 
     /// Turns it into the body of another request, which fails after `bytes_max`.
-    pub(super) fn stream_up_to(mut self, bytes_max: usize) -> Result<Body, BodyError> {
+    pub(super) fn stream_up_to(mut self, bytes_max: usize) -> Result<Body, Problem> {
         match self.0.take() {
-            Some(body) if is_too_large(&body, bytes_max) => Err(BodyError::TooLarge),
+            Some(body) if is_too_large(&body, bytes_max) => Err(Problem::TooLarge),
             Some(body) => Ok(Body::new(Limited::new(body, bytes_max))),
             None => Ok(Body::empty()),
         }
@@ -61,16 +54,16 @@ fn is_too_large(body: &Incoming, bytes_max: usize) -> bool {
     body.size_hint().lower() > bytes_max as u64
 }
 
-async fn read(mut body: Incoming, bytes_max: usize) -> Result<Bytes, BodyError> {
+async fn read(mut body: Incoming, bytes_max: usize) -> Result<Bytes, Problem> {
     if is_too_large(&body, bytes_max) {
-        return Err(BodyError::TooLarge);
+        return Err(Problem::TooLarge);
     }
     let mut read = BytesMut::new();
     while let Some(frame) = body.frame().await {
-        let frame = frame.map_err(|_| BodyError::Cut)?;
+        let frame = frame.map_err(|_| Problem::BodyCut)?;
         if let Some(data) = frame.data_ref() {
             if read.len().saturating_add(data.len()) > bytes_max {
-                return Err(BodyError::TooLarge);
+                return Err(Problem::TooLarge);
             }
             read.extend_from_slice(data);
         }

@@ -8,6 +8,7 @@ use axum::http::{HeaderMap, HeaderValue};
 
 use crate::authority::Authority;
 use crate::config::{Hosts, WebConfig};
+use crate::endpoints::link::Problem;
 
 /// What a proxy says that its client speaks with it.
 const FORWARDED_PROTO: HeaderName = HeaderName::from_static("x-forwarded-proto");
@@ -54,15 +55,6 @@ pub(crate) enum From {
     Here,
     /// A page of another site that is allowed by name.
     Elsewhere(HeaderValue),
-}
-
-/// Why a request isn't looked at further.
-#[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub(crate) enum Stranger {
-    /// It calls the relay by a name that isn't its own.
-    BadHost,
-    /// It comes from a page of another site.
-    OriginDenied,
 }
 
 /// The names that one endpoint answers to.
@@ -121,20 +113,20 @@ impl Names {
         headers: &HeaderMap,
         local: IpAddr,
         is_fronted: bool,
-    ) -> Result<From, Stranger> {
+    ) -> Result<From, Problem> {
         let host = host_of(headers);
         let scheme = if is_fronted {
             Some(Scheme::Https)
         } else if self.is_ours(host.as_ref(), local) {
             self.scheme(headers)
         } else {
-            return Err(Stranger::BadHost);
+            return Err(Problem::BadHost);
         };
         let mut origins = headers.get_all(ORIGIN).iter();
         match (origins.next(), origins.next()) {
             (None, _) => Ok(From::Here),
             (Some(origin), None) => self.check_origin(origin, host.as_ref(), scheme),
-            (Some(_), Some(_)) => Err(Stranger::OriginDenied),
+            (Some(_), Some(_)) => Err(Problem::OriginDenied),
         }
     }
 
@@ -164,8 +156,8 @@ impl Names {
         origin: &HeaderValue,
         host: Option<&Authority>,
         scheme: Option<Scheme>,
-    ) -> Result<From, Stranger> {
-        let text = origin.to_str().map_err(|_| Stranger::OriginDenied)?;
+    ) -> Result<From, Problem> {
+        let text = origin.to_str().map_err(|_| Problem::OriginDenied)?;
         if self.origins.iter().any(|allowed| allowed == text) {
             return Ok(From::Elsewhere(origin.clone()));
         }
@@ -177,7 +169,7 @@ impl Names {
         };
         match Scheme::of_origin(text).is_some_and(is_own) {
             true => Ok(From::Here),
-            false => Err(Stranger::OriginDenied),
+            false => Err(Problem::OriginDenied),
         }
     }
 }
