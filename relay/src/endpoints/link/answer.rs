@@ -83,61 +83,42 @@ impl From<MailboxError> for Problem {
 }
 
 impl Problem {
-    fn status(self) -> StatusCode {
+    /// Returns the status, and the code that clients switch on.
+    fn status_and_code(self) -> (StatusCode, &'static str) {
         match self {
-            Self::BadHost => StatusCode::MISDIRECTED_REQUEST,
-            Self::OriginDenied | Self::Mailbox(Refusal::WrongToken) => StatusCode::FORBIDDEN,
-            Self::RateLimited(_) => StatusCode::TOO_MANY_REQUESTS,
-            Self::NotFound | Self::Mailbox(Refusal::NoMailbox | Refusal::ClaimsClosed) => {
-                StatusCode::NOT_FOUND
-            }
-            Self::MethodNotAllowed(_) => StatusCode::METHOD_NOT_ALLOWED,
-            Self::BadRequest
-            | Self::BodyCut
-            | Self::Mailbox(Refusal::BadEnvelope | Refusal::BadSequence | Refusal::SequenceJump) => {
-                StatusCode::BAD_REQUEST
-            }
-            Self::UpgradeRequired => StatusCode::UPGRADE_REQUIRED,
-            Self::Unauthorized => StatusCode::UNAUTHORIZED,
-            Self::TooLarge | Self::Mailbox(Refusal::EnvelopeTooLarge) => {
-                StatusCode::PAYLOAD_TOO_LARGE
-            }
-            Self::Mailbox(Refusal::SequenceTaken(_)) => StatusCode::CONFLICT,
-            Self::Mailbox(Refusal::DirectionFull(_)) => StatusCode::INSUFFICIENT_STORAGE,
+            Self::BadHost => (StatusCode::MISDIRECTED_REQUEST, "bad_host"),
+            Self::OriginDenied => (StatusCode::FORBIDDEN, "origin_denied"),
+            Self::RateLimited(_) => (StatusCode::TOO_MANY_REQUESTS, "rate_limited"),
+            Self::NotFound => (StatusCode::NOT_FOUND, "not_found"),
+            Self::MethodNotAllowed(_) => (StatusCode::METHOD_NOT_ALLOWED, "method_not_allowed"),
+            Self::BadRequest | Self::BodyCut => (StatusCode::BAD_REQUEST, "bad_request"),
+            Self::UpgradeRequired => (StatusCode::UPGRADE_REQUIRED, "upgrade_required"),
+            Self::Unauthorized => (StatusCode::UNAUTHORIZED, "unauthorized"),
+            Self::TooLarge => (StatusCode::PAYLOAD_TOO_LARGE, "envelope_too_large"),
+            Self::Mailbox(refusal) => match refusal {
+                Refusal::NoMailbox => (StatusCode::NOT_FOUND, "no_mailbox"),
+                Refusal::ClaimsClosed => (StatusCode::NOT_FOUND, "claims_closed"),
+                Refusal::WrongToken => (StatusCode::FORBIDDEN, "wrong_token"),
+                Refusal::RelayFull => (StatusCode::SERVICE_UNAVAILABLE, "relay_full"),
+                Refusal::BadEnvelope => (StatusCode::BAD_REQUEST, "bad_envelope"),
+                Refusal::EnvelopeTooLarge => (StatusCode::PAYLOAD_TOO_LARGE, "envelope_too_large"),
+                Refusal::BadSequence => (StatusCode::BAD_REQUEST, "bad_request"),
+                Refusal::SequenceTaken(_) => (StatusCode::CONFLICT, "sequence_taken"),
+                Refusal::SequenceJump => (StatusCode::BAD_REQUEST, "sequence_jump"),
+                Refusal::DirectionFull(_) => (StatusCode::INSUFFICIENT_STORAGE, "direction_full"),
+                Refusal::NoRoom | Refusal::Ended => {
+                    (StatusCode::SERVICE_UNAVAILABLE, "unavailable")
+                }
+            },
             Self::Store(StoreError::Damaged | StoreError::Database(_)) => {
-                StatusCode::INTERNAL_SERVER_ERROR
+                (StatusCode::INTERNAL_SERVER_ERROR, "internal")
             }
-            Self::Mailbox(Refusal::RelayFull | Refusal::NoRoom | Refusal::Ended)
-            | Self::Store(_)
-            | Self::NoClock => StatusCode::SERVICE_UNAVAILABLE,
+            Self::Store(_) | Self::NoClock => (StatusCode::SERVICE_UNAVAILABLE, "unavailable"),
         }
     }
 
-    /// What clients switch on, beside the status.
-    fn code(self) -> &'static str {
-        match self {
-            Self::BadHost => "bad_host",
-            Self::OriginDenied => "origin_denied",
-            Self::RateLimited(_) => "rate_limited",
-            Self::NotFound => "not_found",
-            Self::MethodNotAllowed(_) => "method_not_allowed",
-            Self::BadRequest | Self::BodyCut | Self::Mailbox(Refusal::BadSequence) => "bad_request",
-            Self::UpgradeRequired => "upgrade_required",
-            Self::Unauthorized => "unauthorized",
-            Self::TooLarge | Self::Mailbox(Refusal::EnvelopeTooLarge) => "envelope_too_large",
-            Self::Mailbox(Refusal::NoMailbox) => "no_mailbox",
-            Self::Mailbox(Refusal::ClaimsClosed) => "claims_closed",
-            Self::Mailbox(Refusal::WrongToken) => "wrong_token",
-            Self::Mailbox(Refusal::RelayFull) => "relay_full",
-            Self::Mailbox(Refusal::BadEnvelope) => "bad_envelope",
-            Self::Mailbox(Refusal::SequenceTaken(_)) => "sequence_taken",
-            Self::Mailbox(Refusal::SequenceJump) => "sequence_jump",
-            Self::Mailbox(Refusal::DirectionFull(_)) => "direction_full",
-            Self::Store(StoreError::Damaged | StoreError::Database(_)) => "internal",
-            Self::Mailbox(Refusal::NoRoom | Refusal::Ended) | Self::Store(_) | Self::NoClock => {
-                "unavailable"
-            }
-        }
+    fn status(self) -> StatusCode {
+        self.status_and_code().0
     }
 
     /// For somebody who reads a log.
@@ -189,14 +170,15 @@ impl Problem {
 
     /// The answer itself.
     pub(crate) fn answer(self) -> Response<Body> {
+        let (status, code) = self.status_and_code();
         let report = Report {
-            error: self.code(),
+            error: code,
             detail: self.detail(),
             last: self.head().and_then(|head| head.last),
         };
-        let mut answer = json(self.status(), &report);
+        let mut answer = json(status, &report);
         let headers = answer.headers_mut();
-        headers.insert(ERROR, HeaderValue::from_static(self.code()));
+        headers.insert(ERROR, HeaderValue::from_static(code));
         if let Some(head) = self.head() {
             add_head(headers, &head);
         }
