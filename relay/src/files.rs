@@ -13,8 +13,7 @@ pub(crate) mod record;
 mod transfer;
 
 use std::fmt::Display;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard};
 
 use async_trait::async_trait;
 use sealpost_protocol::access::TokenHash;
@@ -28,6 +27,7 @@ pub(crate) use self::ledger::UploadRequest;
 pub(crate) use self::local::LocalTransfers;
 use crate::clock::Clock;
 use crate::config::FilesConfig;
+use crate::mutex::lock;
 use crate::occupancy::Occupancy;
 
 /// Stores the metadata records and the chunks of all file transfers.
@@ -109,21 +109,11 @@ pub struct FileStats {
     pub failures: u64,
 }
 
-/// The counters behind [`FileStats`].
-#[derive(Default)]
-pub(crate) struct Counters {
-    sessions: AtomicU64,
-    pub(crate) received_bytes: AtomicU64,
-    pub(crate) sent_bytes: AtomicU64,
-    refused: AtomicU64,
-    pub(crate) expired: AtomicU64,
-    failures: AtomicU64,
-}
-
 /// The state that all file sessions of one process share.
 pub(crate) struct Files {
     pub(crate) config: FilesConfig,
-    pub(crate) counters: Counters,
+    /// Everything but the usage, which the back end tracks.
+    counters: Mutex<FileStats>,
     pub(crate) clock: Arc<dyn Clock>,
     /// The uploads that this process is receiving, so that a peer can tell a slow one from a dead
     /// one. An upload that stops making progress times out, which removes it from here.
@@ -135,7 +125,7 @@ impl Files {
     pub(crate) fn new(config: FilesConfig, clock: Arc<dyn Clock>) -> Arc<Self> {
         Arc::new(Self {
             config,
-            counters: Counters::default(),
+            counters: Mutex::default(),
             clock,
             uploads: Occupancy::unlimited(),
             buffers: Buffers::new(),
@@ -151,9 +141,13 @@ impl Files {
         self.buffers.has_free()
     }
 
+    pub(crate) fn counters(&self) -> MutexGuard<'_, FileStats> {
+        lock(&self.counters)
+    }
+
     /// Counts a file session as open until the returned guard is dropped.
     pub(crate) fn enter(&self) -> SessionGuard<'_> {
-        self.counters.sessions.fetch_add(1, Ordering::Relaxed);
+        self.counters().sessions += 1;
         SessionGuard(self)
     }
 
@@ -161,32 +155,27 @@ impl Files {
     pub(crate) fn count_refusal(&self, rejection: Rejection) {
         use Rejection::{ByteQuota, RelayFull, TooLarge};
         let lacks_space = matches!(rejection, ByteQuota | RelayFull | TooLarge);
-        self.counters
-            .refused
-            .fetch_add(lacks_space.into(), Ordering::Relaxed);
+        self.counters().refused += u64::from(lacks_space);
     }
 
     /// Counts a storage error. Devices retry, so only the 1st, 2nd, 4th, 8th and so on are logged.
     pub(crate) fn count_failure(&self, error: impl Display) -> Rejection {
-        let count = self.counters.failures.fetch_add(1, Ordering::Relaxed) + 1;
+        let mut counters = self.counters();
+        counters.failures += 1;
+        let count = counters.failures;
+        drop(counters);
         if count.is_power_of_two() {
             tracing::warn!(%error, count, "file storage failed");
         }
         Rejection::Unavailable
     }
 
-    /// Combines the counters with `usage`, the result of [`Transfers::usage`].
-    pub(crate) fn stats(&self, usage: (usize, u64)) -> FileStats {
-        let (counters, (transfers, bytes)) = (&self.counters, usage);
+    /// Combines the counters with the result of [`Transfers::usage`].
+    pub(crate) fn stats(&self, (transfers, bytes): (usize, u64)) -> FileStats {
         FileStats {
             transfers: transfers as u64,
             bytes,
-            sessions: counters.sessions.load(Ordering::Relaxed),
-            received_bytes: counters.received_bytes.load(Ordering::Relaxed),
-            sent_bytes: counters.sent_bytes.load(Ordering::Relaxed),
-            refused: counters.refused.load(Ordering::Relaxed),
-            expired: counters.expired.load(Ordering::Relaxed),
-            failures: counters.failures.load(Ordering::Relaxed),
+            ..*self.counters()
         }
     }
 }
@@ -196,7 +185,10 @@ pub(crate) struct SessionGuard<'a>(&'a Files);
 
 impl Drop for SessionGuard<'_> {
     fn drop(&mut self) {
-        if self.0.counters.sessions.fetch_sub(1, Ordering::Relaxed) == 1 {
+        let mut counters = self.0.counters();
+        counters.sessions -= 1;
+        if counters.sessions == 0 {
+            drop(counters);
             self.0.buffers.trim();
         }
     }

@@ -8,7 +8,6 @@ mod chunks;
 pub(super) mod records;
 
 use std::collections::VecDeque;
-use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 
 use async_trait::async_trait;
@@ -142,15 +141,10 @@ impl ClusterTransfers {
         Ok(())
     }
 
-    fn count_expired(&self, transfers: u64) {
-        let expired = &self.files.counters.expired;
-        expired.fetch_add(transfers, Ordering::Relaxed);
-    }
-
     async fn expire_all(&self) -> Result<(), Rejection> {
         for id in self.change(|records| Ok(records.due()?)).await? {
             let was_live = self.change(move |records| Ok(records.expire(id)?)).await?;
-            self.count_expired(was_live.into());
+            self.files.counters().expired += u64::from(was_live);
         }
         let _collecting = self.collecting.lock().await;
         self.collect().await
@@ -169,7 +163,7 @@ impl Transfers for ClusterTransfers {
         let (record, has_expired) = self
             .change(move |records| records.begin(&request, number, life_ms))
             .await?;
-        self.count_expired(has_expired.into());
+        self.files.counters().expired += u64::from(has_expired);
         self.collect_later();
         Ok(Box::new(ClusterUpload {
             transfers: self.clone(),
@@ -268,10 +262,8 @@ impl Upload for ClusterUpload {
 
     async fn write(&self, index: u32, key: PayloadKey, mut chunk: Buffer) -> Result<(), Rejection> {
         key.open(&mut chunk).map_err(|_| Rejection::Malformed)?;
-        let (counters, upload) = (&self.transfers.files.counters, self.number);
-        counters
-            .received_bytes
-            .fetch_add(chunk.len() as u64, Ordering::Relaxed);
+        self.transfers.files.counters().received_bytes += chunk.len() as u64;
+        let upload = self.number;
         let (chunks, chunk) = (Arc::clone(&self.transfers.chunks), Bytes::from_owner(chunk));
         let writing = async move { chunks.write(ChunkKey { upload, index }, chunk).await };
         lock(&self.writes).push_back((index, tokio::spawn(writing)));

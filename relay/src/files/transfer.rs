@@ -245,11 +245,7 @@ impl Transfer {
         let record = self.local.ledger().get(&self.id).cloned();
         if let Some(record) = record.filter(|record| record.is_due(now_ms)) {
             self.remove(locked)?;
-            self.local
-                .files
-                .counters
-                .expired
-                .fetch_add(record.is_live().into(), Ordering::Relaxed);
+            self.local.files.counters().expired += u64::from(record.is_live());
         }
         Ok(())
     }
@@ -321,11 +317,7 @@ impl Upload for LocalUpload {
             this.check_epoch(epoch)?;
             local.check_disk(chunk.len() as u64)?;
             local.checked(local.store.write_chunk(&this.id, index, &chunk))?;
-            local
-                .files
-                .counters
-                .received_bytes
-                .fetch_add(chunk.len() as u64, Ordering::Relaxed);
+            local.files.counters().received_bytes += chunk.len() as u64;
             Ok(())
         };
         self.transfer.local.run(job).await

@@ -1,6 +1,5 @@
 //! Serves downloads one chunk at a time. Each chunk is available as soon as it is durable.
 
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use sealpost_protocol::extension::{Rejection, Response};
@@ -61,10 +60,7 @@ impl Session<'_> {
         self.respond(&header.encode()).await?;
         let reader = &mut self.incoming.reader;
         self.outgoing.write(&payload, reader).await?;
-        files
-            .counters
-            .sent_bytes
-            .fetch_add(bytes.into(), Ordering::Relaxed);
+        files.counters().sent_bytes += u64::from(bytes);
         Ok(Ok(()))
     }
 }
