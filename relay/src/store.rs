@@ -55,7 +55,8 @@ use tokio::sync::{Notify, OwnedSemaphorePermit, oneshot};
 
 use crate::database_error::DatabaseError;
 use crate::mailbox::{
-    Claimed, DirectionHead, MailboxAccess, MailboxSums, Making, Page, PageIndex, Refusal, Stored,
+    Claimed, DirectionHead, MailboxAccess, MailboxIndex, MailboxSums, Making, Page, PageIndex,
+    Refusal, Stored,
 };
 use crate::shares::ShareLease;
 use crate::sql::SqlError;
@@ -165,7 +166,8 @@ pub trait MailboxStore: Send + Sync + 'static {
         direction: Direction,
         now_ms: u64,
     ) -> Result<DirectionHead, Refusal> {
-        self.shared_mailboxes().head(access, direction, now_ms)
+        let shared = self.shared_mailboxes();
+        shared.read(|index| index.head(access, direction, now_ms))
     }
 
     /// Returns the metadata of the page that [`Self::page`] would return, without the envelopes.
@@ -181,7 +183,7 @@ pub trait MailboxStore: Send + Sync + 'static {
         now_ms: u64,
     ) -> Result<PageIndex, Refusal> {
         let shared = self.shared_mailboxes();
-        shared.page(access, direction, bounds, now_ms)
+        shared.read(|index| index.page(access, direction, bounds, now_ms))
     }
 
     /// Reads envelopes in order. `bounds` is the sequence number to start after, and a count limit.
@@ -235,12 +237,18 @@ pub trait MailboxStore: Send + Sync + 'static {
 
     /// Returns whether the mailbox exists and hasn't expired. No token is checked.
     fn holds(&self, mailbox: &MailboxId, now_ms: u64) -> bool {
-        self.shared_mailboxes().holds(mailbox, now_ms)
+        let shared = self.shared_mailboxes();
+        shared.read(|index| {
+            index
+                .get(mailbox)
+                .is_some_and(|one| !one.is_expired(now_ms))
+        })
     }
 
     /// Returns whether the mailbox has expired but hasn't been deleted yet.
     fn is_over(&self, mailbox: &MailboxId, now_ms: u64) -> bool {
-        self.shared_mailboxes().is_over(mailbox, now_ms)
+        let shared = self.shared_mailboxes();
+        shared.read(|index| index.get(mailbox).is_some_and(|one| one.is_expired(now_ms)))
     }
 
     /// Removes a mailbox whose link no longer exists. No token is checked.
@@ -248,7 +256,7 @@ pub trait MailboxStore: Send + Sync + 'static {
 
     /// Returns the ids of all mailboxes, including expired ones.
     fn mailbox_ids(&self) -> Vec<MailboxId> {
-        self.shared_mailboxes().ids()
+        self.shared_mailboxes().read(MailboxIndex::ids)
     }
 
     /// Deletes expired mailboxes if the mailbox limit is reached. Call this before a claim, so that
@@ -265,7 +273,7 @@ pub trait MailboxStore: Send + Sync + 'static {
     /// Returns the storage totals of all mailboxes, and the number of watches.
     fn mailbox_sums(&self) -> (MailboxSums, u64) {
         let shared = self.shared_mailboxes();
-        (shared.stats(), shared.watches())
+        (shared.read(MailboxIndex::sums), shared.watches())
     }
 
     /// Ends every watch. The relay calls this when it shuts down.

@@ -16,10 +16,7 @@ use tokio::task::AbortHandle;
 use tokio::time::{Instant, sleep_until};
 
 use crate::limits::{WATCH_FRAME_INTERVAL, WATCHES_PER_DIRECTION_MAX};
-use crate::mailbox::{
-    Change, DirectionHead, Going, Mailbox, MailboxAccess, MailboxIndex, MailboxSums, PageIndex,
-    Refusal,
-};
+use crate::mailbox::{Change, DirectionHead, Going, Mailbox, MailboxAccess, MailboxIndex, Refusal};
 use crate::mutex::lock;
 
 /// Mailboxes that a commit has changed, as they are afterwards.
@@ -173,53 +170,13 @@ impl SharedMailboxes {
         }
     }
 
-    pub(super) fn head(
-        &self,
-        access: &MailboxAccess,
-        direction: Direction,
-        now_ms: u64,
-    ) -> Result<DirectionHead, Refusal> {
-        self.lock().index.head(access, direction, now_ms)
-    }
-
-    pub(super) fn page(
-        &self,
-        access: &MailboxAccess,
-        direction: Direction,
-        bounds: (u64, usize),
-        now_ms: u64,
-    ) -> Result<PageIndex, Refusal> {
-        self.lock().index.page(access, direction, bounds, now_ms)
-    }
-
-    pub(super) fn stats(&self) -> MailboxSums {
-        self.lock().index.sums()
-    }
-
-    pub(super) fn ids(&self) -> Vec<MailboxId> {
-        self.lock().index.ids()
+    /// Runs `read` on the committed index, under the lock.
+    pub(super) fn read<T>(&self, read: impl FnOnce(&MailboxIndex) -> T) -> T {
+        read(&self.lock().index)
     }
 
     pub(crate) fn watches(&self) -> u64 {
         self.lock().watches as u64
-    }
-
-    /// Whether a mailbox is there, whoever asks.
-    pub(super) fn holds(&self, mailbox: &MailboxId, now_ms: u64) -> bool {
-        let shared = self.lock();
-        let found = shared.index.get(mailbox);
-        found.is_some_and(|mailbox| !mailbox.is_expired(now_ms))
-    }
-
-    /// Whether a mailbox is there whose time is over.
-    pub(super) fn is_over(&self, mailbox: &MailboxId, now_ms: u64) -> bool {
-        let shared = self.lock();
-        let found = shared.index.get(mailbox);
-        found.is_some_and(|mailbox| mailbox.is_expired(now_ms))
-    }
-
-    pub(super) fn expired(&self, now_ms: u64) -> Vec<MailboxId> {
-        self.lock().index.expired(now_ms)
     }
 
     pub(super) fn watch(

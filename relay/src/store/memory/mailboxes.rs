@@ -110,7 +110,7 @@ impl MailboxStore for MemoryStore {
     }
 
     fn expire_mailboxes(&self, now_ms: u64) {
-        for mailbox in self.shared_mailboxes.expired(now_ms) {
+        for mailbox in self.shared_mailboxes.read(|index| index.expired(now_ms)) {
             // Closed or not, there is nobody to tell.
             let _ = self.run(mailbox, |all| {
                 all.expire(mailbox, now_ms);

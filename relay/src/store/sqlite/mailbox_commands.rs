@@ -116,7 +116,7 @@ impl MailboxStore for SqliteStore {
     }
 
     fn expire_mailboxes(&self, now_ms: u64) {
-        for mailbox in self.shared_mailboxes.expired(now_ms) {
+        for mailbox in self.shared_mailboxes.read(|index| index.expired(now_ms)) {
             self.queue(Write::Mailbox(MailboxCommand::Expire { mailbox }, now_ms));
         }
     }
