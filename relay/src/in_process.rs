@@ -9,7 +9,7 @@ use bytes::Bytes;
 use sealpost_protocol::link::key::{Direction, LinkToken, MailboxId};
 use tokio::sync::Semaphore;
 
-use crate::backend::Links;
+use crate::backend::{Links, Place};
 use crate::clock::Clock;
 use crate::limits::{MailboxLimits, charged_bytes};
 use crate::mailbox::{
@@ -88,15 +88,8 @@ impl Mailboxes {
         self.store.in_memory().ok_or(Refusal::NoRoom)
     }
 
-    pub(crate) async fn head_as(
-        &self,
-        access: &MailboxAccess,
-        direction: Direction,
-    ) -> Result<DirectionHead, MailboxError> {
-        Ok(self
-            .page_index_as(access, direction, (u64::MAX, 0))
-            .await?
-            .head)
+    pub(crate) async fn head_as(&self, place: Place) -> Result<DirectionHead, MailboxError> {
+        Ok(self.page_index_as(place, (u64::MAX, 0)).await?.head)
     }
 
     /// At most 16 of the Envelopes above `after`, ascending.
@@ -111,31 +104,26 @@ impl Mailboxes {
         direction: Direction,
         after: u64,
     ) -> Result<Page, MailboxError> {
-        let bounds = (after, usize::MAX);
-        self.page_as(&MailboxAccess::new(mailbox, token), direction, bounds)
-            .await
+        let place = (MailboxAccess::new(mailbox, token), direction);
+        self.page_as(place, (after, usize::MAX)).await
     }
 
     pub(crate) async fn page_index_as(
         &self,
-        access: &MailboxAccess,
-        direction: Direction,
+        place: Place,
         bounds: (u64, usize),
     ) -> Result<PageIndex, MailboxError> {
         let now_ms = self.clock.now_ms();
-        self.store
-            .page_index((*access, direction), bounds, now_ms)
-            .await
+        self.store.page_index(place, bounds, now_ms).await
     }
 
     pub(crate) async fn page_as(
         &self,
-        access: &MailboxAccess,
-        direction: Direction,
+        place: Place,
         bounds: (u64, usize),
     ) -> Result<Page, MailboxError> {
         let now_ms = self.clock.now_ms();
-        self.store.page((*access, direction), bounds, now_ms).await
+        self.store.page(place, bounds, now_ms).await
     }
 
     /// Stores an Envelope under a sequence.
@@ -154,13 +142,12 @@ impl Mailboxes {
         envelope: Bytes,
     ) -> Result<Stored, MailboxError> {
         let access = MailboxAccess::new(mailbox, token);
-        self.put_as(access, direction, (sequence, envelope)).await
+        self.put_as((access, direction), (sequence, envelope)).await
     }
 
     pub(crate) async fn put_as(
         &self,
-        access: MailboxAccess,
-        direction: Direction,
+        place: Place,
         (sequence, envelope): (u64, Bytes),
     ) -> Result<Stored, MailboxError> {
         let bytes = charged_bytes(1, envelope.len() as u64);
@@ -169,9 +156,7 @@ impl Mailboxes {
         let room = room.map_err(|_| StoreError::Closed)?;
         let now_ms = self.writing_ms()?;
         let put = (sequence, envelope);
-        self.store
-            .store((access, direction), put, room.into(), now_ms)
-            .await
+        self.store.store(place, put, room.into(), now_ms).await
     }
 
     /// Frees the slots up to `through`.
@@ -187,17 +172,16 @@ impl Mailboxes {
         through: u64,
     ) -> Result<DirectionHead, MailboxError> {
         let access = MailboxAccess::new(mailbox, token);
-        self.prune_as(access, direction, through).await
+        self.prune_as((access, direction), through).await
     }
 
     pub(crate) async fn prune_as(
         &self,
-        access: MailboxAccess,
-        direction: Direction,
+        place: Place,
         through: u64,
     ) -> Result<DirectionHead, MailboxError> {
         let now_ms = self.clock.now_ms();
-        self.store.prune((access, direction), through, now_ms).await
+        self.store.prune(place, through, now_ms).await
     }
 
     /// Removes a mailbox with everything in it.
@@ -242,13 +226,10 @@ impl Mailboxes {
 
     pub(crate) async fn watch_as(
         &self,
-        access: MailboxAccess,
-        direction: Direction,
+        place: Place,
     ) -> Result<Result<MailboxWatch, WatchRefusal>, StoreError> {
         let (watches_max, now_ms) = (self.limits.watches_max, self.clock.now_ms());
-        self.store
-            .watch((access, direction), watches_max, now_ms)
-            .await
+        self.store.watch(place, watches_max, now_ms).await
     }
 
     /// Whether there is such a mailbox, whoever asks.

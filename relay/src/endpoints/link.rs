@@ -108,28 +108,25 @@ async fn claim(
     Ok(answer::claimed(&claimed))
 }
 
-async fn head(
-    endpoint: &WebEndpoint,
-    (access, direction): Place,
-) -> Result<Response<Body>, Problem> {
-    let head = endpoint.mailboxes().head_as(&access, direction).await?;
+async fn head(endpoint: &WebEndpoint, place: Place) -> Result<Response<Body>, Problem> {
+    let head = endpoint.mailboxes().head_as(place).await?;
     Ok(answer::with_head(StatusCode::OK, &head))
 }
 
 async fn page(
     endpoint: &WebEndpoint,
-    (access, direction): Place,
+    place: Place,
     bounds: (u64, usize),
 ) -> Result<Response<Body>, Problem> {
     let mailboxes = endpoint.mailboxes().clone();
-    let index = mailboxes.page_index_as(&access, direction, bounds).await?;
+    let index = mailboxes.page_index_as(place, bounds).await?;
     let (head, more) = (index.head, index.more);
     let read = move |slots: &Slots| -> Reading {
         let first = slots.first().map_or(0, |(sequence, _)| *sequence);
         let bounds = (first.saturating_sub(1), slots.len());
         let mailboxes = mailboxes.clone();
         Box::pin(async move {
-            let page = mailboxes.page_as(&access, direction, bounds).await?;
+            let page = mailboxes.page_as(place, bounds).await?;
             Ok(page.envelopes)
         })
     };
@@ -139,41 +136,39 @@ async fn page(
 
 async fn prune(
     endpoint: &WebEndpoint,
-    (access, direction): Place,
+    place: Place,
     through: u64,
 ) -> Result<Response<Body>, Problem> {
-    let head = endpoint
-        .mailboxes()
-        .prune_as(access, direction, through)
-        .await?;
+    let head = endpoint.mailboxes().prune_as(place, through).await?;
     Ok(answer::with_head(StatusCode::NO_CONTENT, &head))
 }
 
 /// Looks whether the mailbox is there before it reads the body, which nobody else may send.
 async fn store(
     endpoint: &WebEndpoint,
-    (access, direction): Place,
+    place: Place,
     sequence: u64,
     body: RequestBody,
 ) -> Result<Response<Body>, Problem> {
-    endpoint.mailboxes().head_as(&access, direction).await?;
-    let place = (access.mailbox, direction);
-    let taken = endpoint.addresses().take_put(place, endpoint.now_ms());
+    endpoint.mailboxes().head_as(place).await?;
+    let (access, direction) = place;
+    let key = (access.mailbox, direction);
+    let taken = endpoint.addresses().take_put(key, endpoint.now_ms());
     taken.map_err(Problem::RateLimited)?;
     let envelope = body.read().await?;
     let put = (sequence, envelope);
-    let stored = endpoint.mailboxes().put_as(access, direction, put).await?;
+    let stored = endpoint.mailboxes().put_as(place, put).await?;
     Ok(answer::stored(&stored))
 }
 
 async fn watch(
     endpoint: &WebEndpoint,
     asked: &Asked,
-    (access, direction): Place,
+    place: Place,
     mut parts: Parts,
 ) -> Result<Response<Body>, Problem> {
     // Whoever may not watch is told so before the connection becomes another one.
-    endpoint.mailboxes().head_as(&access, direction).await?;
+    endpoint.mailboxes().head_as(place).await?;
     let upgrade = parts.extract::<WebSocketUpgrade>().await;
     let upgrade = upgrade
         .map_err(|_| Problem::BadRequest)?
@@ -182,11 +177,7 @@ async fn watch(
         .max_frame_size(MESSAGE_BYTES_MAX);
     let (stopping, beat) = (endpoint.stopping(), endpoint.limits().watch_beat);
     let mailboxes = endpoint.mailboxes().clone();
-    let begun = match mailboxes
-        .watch_as(access, direction)
-        .await
-        .map_err(Problem::Store)?
-    {
+    let begun = match mailboxes.watch_as(place).await.map_err(Problem::Store)? {
         Ok(watch) => Ok(watch),
         // Upgrade and then close: browsers hide the status of a refused upgrade, so a page couldn't
         // tell a full relay from a dead one.
@@ -199,7 +190,7 @@ async fn watch(
     let answer = upgrade.on_upgrade(move |socket| async move {
         match begun {
             Ok(watch) => {
-                let is_over = || mailboxes.is_over(access.mailbox);
+                let is_over = || mailboxes.is_over(place.0.mailbox);
                 watch::serve(socket, watch, beat, stopping, is_over).await;
             }
             Err(close) => watch::refuse(socket, close).await,

@@ -86,9 +86,8 @@ pub(super) async fn authorize(
     parts: &Parts,
 ) -> Result<(), Problem> {
     let token = bearer(&parts.headers, false).ok_or(Problem::Unauthorized)?;
-    mailboxes
-        .head_as(&MailboxAccess::new(mailbox, &token), Direction::AToB)
-        .await?;
+    let access = MailboxAccess::new(mailbox, &token);
+    mailboxes.head_as((access, Direction::AToB)).await?;
     Ok(())
 }
 
