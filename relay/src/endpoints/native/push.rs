@@ -3,6 +3,7 @@
 //! Each frame gets one answer, in order, and `Ack` is sent only once the blob is durable. Reading
 //! runs a bounded number of frames ahead of answering, so that many pushes can share one commit.
 
+use std::convert::Infallible;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::Bytes;
@@ -94,7 +95,7 @@ async fn exchange(
     let write = write_answers(endpoint, stream, sealer, pending);
     tokio::pin!(read, write);
     let ending = tokio::select! {
-        ending = &mut read => ending,
+        Err(ending) = &mut read => ending,
         Err(ending) = &mut write => return ending,
     };
     if let Err(ending) = write.await {
@@ -112,29 +113,23 @@ async fn read_pushes(
     mut reader: RecordReader<'_>,
     mut opener: Opener,
     answers: mpsc::Sender<Answer>,
-) -> Ending {
+) -> Result<Infallible, Ending> {
     let mut malformed_count = 0;
     loop {
         let record = tokio::select! {
             record = reader.next() => record,
-            () = endpoint.shutdown.pushing.cancelled() => return Ending::Stopping,
+            () = endpoint.shutdown.pushing.cancelled() => return Err(Ending::Stopping),
         };
-        let frame = match record {
-            Ok(record) => opener.open(&record).map_err(Ending::from),
-            Err(ending) => Err(ending),
-        };
-        let answer = match frame {
-            Ok(frame) => take_frame(endpoint, Bytes::from(frame)).await,
-            Err(ending) => return ending,
-        };
+        let frame = opener.open(&record?)?;
+        let answer = take_frame(endpoint, Bytes::from(frame)).await;
         if matches!(answer, Answer::Refused(Refusal::Malformed)) {
             malformed_count += 1;
         }
         if answers.send(answer).await.is_err() {
-            return Ending::Disconnected;
+            return Err(Ending::Disconnected);
         }
         if malformed_count >= MALFORMED_FRAMES_MAX {
-            return Ending::Malformed;
+            return Err(Ending::Malformed);
         }
     }
 }

@@ -9,6 +9,7 @@
 //! - the cursor only grows, so no blob goes out twice in one session;
 //! - an idle session holds neither an Envelope nor a buffer.
 
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::time::Duration;
@@ -61,8 +62,8 @@ pub(super) async fn serve(endpoint: &NativeEndpoint, stream: &Socket, slot: &Slo
     let read = read_frames(endpoint, &*inbox, reader, opener, &replies);
     let write = write_frames(endpoint, &*inbox, stream, sealer, &replies);
     let ending = tokio::select! {
-        ending = read => ending,
-        ending = write => ending,
+        Err(ending) = read => ending,
+        Err(ending) = write => ending,
         () = hold_slot(endpoint, device, slot) => Ending::Evicted,
     };
     // Close gracefully, so that the error frames or blobs written last still reach the device.
@@ -166,27 +167,24 @@ async fn read_frames(
     mut reader: RecordReader<'_>,
     mut opener: Opener,
     replies: &Replies,
-) -> Ending {
+) -> Result<Infallible, Ending> {
     let mut malformed_count = 0;
     let mut acknowledged = Vec::new();
     while malformed_count < MALFORMED_FRAMES_MAX {
-        let record = match next_record(endpoint, inbox, &mut reader, &mut acknowledged).await {
-            Ok(record) => record,
-            Err(ending) => return ending,
-        };
+        let record = next_record(endpoint, inbox, &mut reader, &mut acknowledged).await?;
         let frame = match opener.open(&record) {
             Ok(frame) => frame,
             Err(error) => {
                 let _ = delete_all(endpoint, inbox, &mut acknowledged).await;
-                return error.into();
+                return Err(error.into());
             }
         };
         match Frame::decode(&frame) {
             // Delete first, because the echo confirms that earlier acknowledgements took effect.
-            Ok(Frame::Heartbeat) => match delete_all(endpoint, inbox, &mut acknowledged).await {
-                Ok(()) => replies.add(&replies.echoes),
-                Err(ending) => return ending,
-            },
+            Ok(Frame::Heartbeat) => {
+                delete_all(endpoint, inbox, &mut acknowledged).await?;
+                replies.add(&replies.echoes);
+            }
             Ok(Frame::DeliverAck { blob_id }) => acknowledged.push(BlobId::from_u64(blob_id)),
             Ok(_) | Err(_) => {
                 malformed_count += 1;
@@ -199,7 +197,7 @@ async fn read_frames(
     // The writer normally ends the session once it has sent the remaining replies. This timeout
     // ends it if the writer is blocked by a device that doesn't read.
     tokio::time::sleep(FINAL_WRITE_TIMEOUT).await;
-    Ending::Malformed
+    Err(Ending::Malformed)
 }
 
 /// Returns the next Noise message. The `acknowledged` blobs are deleted only when no message is
@@ -246,13 +244,11 @@ async fn write_frames(
     stream: &Socket,
     mut sealer: Sealer,
     replies: &Replies,
-) -> Ending {
+) -> Result<Infallible, Ending> {
     let mut cursor = BlobId::START;
     loop {
-        match write_round(endpoint, inbox, stream, &mut sealer, replies, &mut cursor).await {
-            Ok(true) => {}
-            Ok(false) => replies.notifier.notified().await,
-            Err(ending) => return ending,
+        if !write_round(endpoint, inbox, stream, &mut sealer, replies, &mut cursor).await? {
+            replies.notifier.notified().await;
         }
     }
 }
