@@ -6,7 +6,7 @@ mod put_group;
 mod wormhole_commands;
 
 use std::path::Path;
-use std::sync::mpsc::{self, Sender};
+use std::sync::mpsc::{self, SendError, Sender};
 use std::sync::{Arc, Mutex};
 use std::thread::{self, JoinHandle};
 
@@ -153,24 +153,15 @@ impl SqliteStore {
         self.queue_removal(expired);
     }
 
-    /// Queues a write for the writer thread, or fails it with `Closed` if that thread has exited.
+    /// Queues a write for the writer thread. If that thread has exited, the write is dropped, which
+    /// its caller sees as [`StoreError::Closed`].
     fn queue(&self, write: Write) {
-        if let Err(returned) = self.commands.send(Command::Write(write)) {
-            self.reply_closed(returned.0);
-        }
-    }
-
-    fn reply_closed(&self, command: Command) {
-        match command {
-            Command::Write(Write::Puts(puts)) => {
-                for put in puts {
-                    self.shared.lock().release(put.recipient, put.bytes);
-                    put.answer.send(Err(StoreError::Closed));
-                }
+        let sent = self.commands.send(Command::Write(write));
+        if let Err(SendError(Command::Write(Write::Puts(puts)))) = sent {
+            for put in puts {
+                self.shared.lock().release(put.recipient, put.bytes);
+                put.answer.send(Err(StoreError::Closed));
             }
-            Command::Write(Write::Mailbox(command, _)) => command.fail(StoreError::Closed),
-            Command::Write(Write::Wormhole(command)) => command.0.fail(StoreError::Closed),
-            Command::Write(Write::Remove(_)) | Command::Run(_) | Command::Close => {}
         }
     }
 
