@@ -12,10 +12,7 @@ use super::{bucket, cluster, escape, key, print, shown, store_choice};
 pub(crate) fn check(place: &Place) -> Result<(), Explanation> {
     let setup = Setup::load_for_any_user(place)?;
     store_choice::check_not_moved(&setup)?;
-    setup
-        .config
-        .check()
-        .map_err(|error| Explanation::config(&error))?;
+    setup.config.check()?;
     let web = setup.config.web.as_ref();
     if let Some(tls) = web.and_then(|web| web.tls.as_ref()) {
         check_certificate(tls).map_err(Explanation::certificate)?;

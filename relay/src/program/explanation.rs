@@ -150,19 +150,6 @@ impl Explanation {
         )
     }
 
-    pub(crate) fn config(error: &ConfigError) -> Self {
-        let advice = match error {
-            ConfigError::Syntax { .. } => {
-                "correct the line; strings, sizes with a unit and durations need quotes in TOML."
-            }
-            ConfigError::UnknownKey { .. }
-            | ConfigError::UnknownVariable { .. }
-            | ConfigError::UnknownOption { .. } => "correct its name or remove it.",
-            ConfigError::Invalid { .. } => "correct the value or remove it to use the default.",
-        };
-        Self::new("The configuration is invalid.", format!("{error}."), advice)
-    }
-
     pub(crate) fn key_file(path: &Path, error: KeyFileError) -> Self {
         let what = format!("The relay's key file {} could not be used.", path.display());
         let advice = match error {
@@ -217,7 +204,7 @@ impl Explanation {
     pub(crate) fn start(store_path: &Path, error: &StartError) -> Self {
         let what = "The relay did not start.";
         match error {
-            StartError::Config(error) => Self::config(error),
+            StartError::Config(error) => Self::from(error.clone()),
             StartError::PortInUse { port, .. } => {
                 let option = option_of(*port);
                 let advice = format!(
@@ -287,6 +274,21 @@ fn option_of(port: Port) -> &'static str {
         Port::Push => "--listen-push",
         Port::Health => "--listen-health",
         Port::Web => "--listen-web",
+    }
+}
+
+impl From<ConfigError> for Explanation {
+    fn from(error: ConfigError) -> Self {
+        let advice = match error {
+            ConfigError::Syntax { .. } => {
+                "correct the line; strings, sizes with a unit and durations need quotes in TOML."
+            }
+            ConfigError::UnknownKey { .. }
+            | ConfigError::UnknownVariable { .. }
+            | ConfigError::UnknownOption { .. } => "correct its name or remove it.",
+            ConfigError::Invalid { .. } => "correct the value or remove it to use the default.",
+        };
+        Self::new("The configuration is invalid.", format!("{error}."), advice)
     }
 }
 

@@ -67,22 +67,16 @@ impl Setup {
             let text = File::open(path)
                 .and_then(text_file::read)
                 .map_err(|error| Explanation::config_file(path, &error))?;
-            settings
-                .read_file(&text)
-                .map_err(|error| Explanation::config(&error))?;
+            settings.read_file(&text)?;
             secrets = Secrets::beside(path)?;
             if secrets.is_denied {
                 on_denied_secrets(&secrets.path)?;
             }
         }
-        settings
-            .read_environment(secrets.environment())
-            .map_err(|error| Explanation::config(&error))?;
+        settings.read_environment(secrets.environment())?;
         for (option, key, value) in options {
             if let Some(value) = value {
-                settings
-                    .read_option(option, key, value)
-                    .map_err(|error| Explanation::config(&error))?;
+                settings.read_option(option, key, value)?;
             }
         }
         let store_path = settings
@@ -106,9 +100,7 @@ impl Setup {
         config_path: Option<PathBuf>,
         secrets: &Secrets,
     ) -> Result<Self, Explanation> {
-        let mut cluster = settings
-            .cluster()
-            .map_err(|error| Explanation::config(&error))?;
+        let mut cluster = settings.cluster()?;
         if let Some(bucket) = cluster.as_mut().and_then(|one| one.bucket.as_mut()) {
             for (name, value) in &secrets.variables {
                 bucket.set_variable(name, value);
