@@ -20,140 +20,154 @@ use super::mailboxes::{Changed, SharedMailboxes};
 use super::{MailboxError, PutRoom, StoreError, StoreOpenError};
 use crate::limits::charged_bytes;
 use crate::mailbox::{
-    Change, Claimed, DirectionHead, EnvelopeDigest, MailboxAccess, MailboxIndex, Making, Refusal,
-    Stored,
+    Change, Claimed, EnvelopeDigest, MailboxAccess, MailboxIndex, Making, Refusal, Stored,
 };
 use crate::sql::SqlError;
 
-/// The store's end of a request. Dropping it unanswered counts as closed.
-pub(super) struct Answer<T>(oneshot::Sender<Result<T, MailboxError>>);
-
-impl<T: Send + 'static> Answer<T> {
-    pub(super) fn new() -> (Self, oneshot::Receiver<Result<T, MailboxError>>) {
-        let (sender, receiver) = oneshot::channel();
-        (Self(sender), receiver)
-    }
-
-    fn send(self, outcome: Result<T, MailboxError>) {
-        // Whoever asked may have gone; what is done is done all the same.
-        let _ = self.0.send(outcome);
-    }
-
-    /// Keeps what the rules say until it is durable.
-    fn keep(self, answer: Result<T, Refusal>) -> Kept {
-        Box::new(move |commit| {
-            self.send(
-                commit
-                    .map_err(MailboxError::Store)
-                    .and_then(|()| answer.map_err(MailboxError::Refused)),
-            );
-        })
-    }
-}
+/// The caller's end of a request. If the command is dropped unanswered, the store is closed.
+pub(super) type Outcome<T> = oneshot::Receiver<Result<T, MailboxError>>;
 
 /// An answer that waits for its commit.
 type Kept = Box<dyn FnOnce(Result<(), StoreError>) + Send>;
 
-/// One request that may change a mailbox.
-pub(super) enum MailboxCommand {
-    Claim {
-        access: MailboxAccess,
-        making: Making,
-        answer: Answer<Claimed>,
-    },
-    Store {
-        access: MailboxAccess,
-        direction: Direction,
-        sequence: u64,
-        digest: EnvelopeDigest,
-        envelope: Bytes,
-        /// Held for as long as the Envelope is in memory.
-        room: PutRoom,
-        answer: Answer<Stored>,
-    },
-    Prune {
-        access: MailboxAccess,
-        direction: Direction,
-        through: u64,
-        answer: Answer<DirectionHead>,
-    },
-    Erase {
-        access: MailboxAccess,
-        answer: Answer<()>,
-    },
-    /// Removes a mailbox, whoever owned it.
-    Forget {
-        mailbox: MailboxId,
-        answer: Answer<()>,
-    },
+/// Runs a command, or reports why it can't run. Returns the answer to keep until the commit.
+type Job = Box<dyn FnOnce(Result<Turn<'_>, StoreError>) -> Option<Kept> + Send>;
+
+/// What a command works with inside the transaction.
+struct Turn<'a> {
+    index: &'a mut MailboxIndex,
+    inboxes: &'a SharedInboxes,
+    /// Whether the command may make the store larger.
+    may_add: bool,
+}
+
+/// What the writer needs to know about a command to schedule it.
+#[derive(Clone, Copy, Eq, PartialEq)]
+enum Kind {
+    /// A claim that may create its mailbox.
+    Create,
+    /// A claim that creates nothing.
+    Renew,
+    Store,
+    Delete,
     /// Nobody waits for it; the next sweep queues it again if it fails.
-    Expire { mailbox: MailboxId },
+    Expire,
+}
+
+/// One request that may change a mailbox.
+pub(super) struct MailboxCommand {
+    mailbox: MailboxId,
+    kind: Kind,
+    /// Empty unless the command stores an Envelope.
+    envelope: Bytes,
+    job: Job,
 }
 
 impl MailboxCommand {
-    fn is_waited_for(&self) -> bool {
-        !matches!(self, Self::Expire { .. })
+    /// Creates a command that answers with the result of `rule` once that is durable. It holds
+    /// `room` until then, for as long as the Envelope is in memory.
+    fn new<T: Send + 'static>(
+        mailbox: MailboxId,
+        kind: Kind,
+        room: Option<PutRoom>,
+        rule: impl FnOnce(Turn<'_>) -> Result<T, Refusal> + Send + 'static,
+    ) -> (Self, Outcome<T>) {
+        let (sender, outcome) = oneshot::channel();
+        let send = move |answer: Result<Result<T, Refusal>, StoreError>| {
+            drop(room);
+            let answer = answer.map_err(MailboxError::Store);
+            // Whoever asked may have gone; what is done is done all the same.
+            let _ = sender.send(answer.and_then(|ruled| Ok(ruled?)));
+        };
+        let job: Job = Box::new(move |turn| match turn.map(rule) {
+            Ok(ruled) => Some(Box::new(move |commit| send(commit.map(|()| ruled)))),
+            Err(error) => {
+                send(Err(error));
+                None
+            }
+        });
+        let command = Self {
+            mailbox,
+            kind,
+            envelope: Bytes::new(),
+            job,
+        };
+        (command, outcome)
+    }
+
+    pub(super) fn claim(
+        access: MailboxAccess,
+        making: Making,
+        now_ms: u64,
+    ) -> (Self, Outcome<Claimed>) {
+        let kind = match making {
+            Making::Below(_) => Kind::Create,
+            _ => Kind::Renew,
+        };
+        Self::new(access.mailbox, kind, None, move |turn| {
+            let making = match making {
+                Making::Below(_) if !turn.may_add => Making::NoRoom,
+                making => making,
+            };
+            turn.index.claim(&access, making, now_ms)
+        })
+    }
+
+    /// Fails if the Envelope's length is wrong.
+    pub(super) fn store(
+        (access, direction): (MailboxAccess, Direction),
+        (sequence, envelope): (u64, Bytes),
+        room: PutRoom,
+        now_ms: u64,
+    ) -> Result<(Self, Outcome<Stored>), Refusal> {
+        let put = (sequence, EnvelopeDigest::of(&envelope)?);
+        let charge = charged_bytes(1, envelope.len() as u64);
+        let (command, outcome) = Self::new(access.mailbox, Kind::Store, Some(room), move |turn| {
+            let has_room = || turn.inboxes.lock().take_room(charge);
+            turn.index.put(&access, direction, put, has_room, now_ms)
+        });
+        Ok((
+            Self {
+                envelope,
+                ..command
+            },
+            outcome,
+        ))
+    }
+
+    /// Creates a command whose `rule` removes a mailbox or some of its Envelopes.
+    pub(super) fn delete<T: Send + 'static>(
+        mailbox: MailboxId,
+        rule: impl FnOnce(&mut MailboxIndex) -> Result<T, Refusal> + Send + 'static,
+    ) -> (Self, Outcome<T>) {
+        Self::new(mailbox, Kind::Delete, None, |turn| rule(turn.index))
+    }
+
+    pub(super) fn expire(mailbox: MailboxId, now_ms: u64) -> Self {
+        Self {
+            mailbox,
+            kind: Kind::Expire,
+            envelope: Bytes::new(),
+            job: Box::new(move |turn| {
+                turn.ok()?.index.expire(mailbox, now_ms);
+                None
+            }),
+        }
     }
 
     /// Whether it may make the store larger.
     fn is_addition(&self) -> bool {
-        match self {
-            Self::Claim { making, .. } => matches!(making, Making::Below(_)),
-            Self::Store { .. } => true,
-            _ => false,
-        }
+        matches!(self.kind, Kind::Create | Kind::Store)
     }
 
     /// Whether it may make it smaller.
     fn is_delete(&self) -> bool {
-        !matches!(self, Self::Claim { .. } | Self::Store { .. })
-    }
-
-    /// The same, making no mailbox. A claim of what is there adds nothing, and devices ask for
-    /// it before they take anything away.
-    fn making_none(self) -> Self {
-        match self {
-            Self::Claim {
-                access,
-                making: Making::Below(_),
-                answer,
-            } => Self::Claim {
-                access,
-                making: Making::NoRoom,
-                answer,
-            },
-            command => command,
-        }
-    }
-
-    /// Bytes of its Envelope.
-    pub(super) fn bytes(&self) -> usize {
-        match self {
-            Self::Store { envelope, .. } => envelope.len(),
-            _ => 0,
-        }
-    }
-
-    fn mailbox(&self) -> MailboxId {
-        match self {
-            Self::Claim { access, .. }
-            | Self::Store { access, .. }
-            | Self::Prune { access, .. }
-            | Self::Erase { access, .. } => access.mailbox,
-            Self::Forget { mailbox, .. } | Self::Expire { mailbox } => *mailbox,
-        }
+        matches!(self.kind, Kind::Delete | Kind::Expire)
     }
 
     /// Answers that it can't be done.
-    pub(super) fn fail(self, error: StoreError) {
-        let error = MailboxError::Store(error);
-        match self {
-            Self::Claim { answer, .. } => answer.send(Err(error)),
-            Self::Store { answer, .. } => answer.send(Err(error)),
-            Self::Prune { answer, .. } => answer.send(Err(error)),
-            Self::Erase { answer, .. } | Self::Forget { answer, .. } => answer.send(Err(error)),
-            Self::Expire { .. } => {}
-        }
+    fn fail(self, error: StoreError) {
+        (self.job)(Err(error));
     }
 }
 
@@ -171,7 +185,7 @@ pub(super) struct MailboxBatch {
 
 impl MailboxBatch {
     pub(super) fn add(&mut self, command: MailboxCommand, now_ms: u64) {
-        self.bytes = self.bytes.saturating_add(command.bytes());
+        self.bytes = self.bytes.saturating_add(command.envelope.len());
         self.commands.push_back((command, now_ms));
     }
 
@@ -189,7 +203,7 @@ impl MailboxBatch {
 
     /// Commands that somebody waits for.
     pub(super) fn waited_for(&self) -> usize {
-        let is_waited_for = |(command, _): &&(MailboxCommand, u64)| command.is_waited_for();
+        let is_waited_for = |(command, _): &&(MailboxCommand, u64)| command.kind != Kind::Expire;
         self.commands.iter().filter(is_waited_for).count()
     }
 
@@ -207,8 +221,12 @@ impl MailboxBatch {
     /// Answers those that make the store larger, and keeps the others.
     pub(super) fn without_additions(self, error: StoreError) -> Self {
         let mut rest = Self::default();
-        for (command, now_ms) in self.commands {
-            let command = command.making_none();
+        for (mut command, now_ms) in self.commands {
+            // A claim of what is there adds nothing, and devices ask for it before they take
+            // anything away.
+            if command.kind == Kind::Create {
+                command.kind = Kind::Renew;
+            }
             if command.is_addition() {
                 command.fail(error);
             } else {
@@ -260,7 +278,7 @@ impl MailboxTable {
         inboxes: &SharedInboxes,
     ) -> Result<(), SqlError> {
         let is_over = |(command, now_ms): &(MailboxCommand, u64)| {
-            let mailbox = self.index.get(&command.mailbox());
+            let mailbox = self.index.get(&command.mailbox);
             mailbox.is_some_and(|mailbox| mailbox.is_expired(*now_ms))
         };
         // Whoever claims a mailbox whose time is over deletes what was in it.
@@ -283,75 +301,23 @@ impl MailboxTable {
         batch: &mut MailboxBatch,
         inboxes: &SharedInboxes,
     ) -> Result<(), SqlError> {
-        while let Some((command, now_ms)) = batch.commands.pop_front() {
-            let id = command.mailbox();
+        while let Some((command, _)) = batch.commands.pop_front() {
+            let id = command.mailbox;
             if let Entry::Vacant(before) = batch.before.entry(id) {
                 before.insert(self.index.get(&id).cloned());
             }
-            let envelope = match &command {
-                MailboxCommand::Store { envelope, .. } => envelope.clone(),
-                _ => Bytes::new(),
+            let turn = Turn {
+                index: &mut self.index,
+                inboxes,
+                may_add: command.is_addition(),
             };
-            batch.kept.extend(self.run(command, now_ms, inboxes));
+            batch.kept.extend((command.job)(Ok(turn)));
             for change in self.index.take_changes() {
                 batch.changes.push(change);
-                mailbox_rows::write(&**transaction, &change, &envelope)?;
+                mailbox_rows::write(&**transaction, &change, &command.envelope)?;
             }
         }
         Ok(())
-    }
-
-    /// Runs one command; the answer to keep, if somebody waits for it.
-    fn run(
-        &mut self,
-        command: MailboxCommand,
-        now_ms: u64,
-        inboxes: &SharedInboxes,
-    ) -> Option<Kept> {
-        let index = &mut self.index;
-        match command {
-            MailboxCommand::Claim {
-                access,
-                making,
-                answer,
-            } => Some(answer.keep(index.claim(&access, making, now_ms))),
-            MailboxCommand::Store {
-                access,
-                direction,
-                sequence,
-                digest,
-                envelope,
-                room,
-                answer,
-            } => {
-                let charge = charged_bytes(1, envelope.len() as u64);
-                let has_room = || inboxes.lock().take_room(charge);
-                let put = (sequence, digest);
-                let stored = index.put(&access, direction, put, has_room, now_ms);
-                let kept = answer.keep(stored);
-                Some(Box::new(move |commit| {
-                    drop(room);
-                    kept(commit);
-                }))
-            }
-            MailboxCommand::Prune {
-                access,
-                direction,
-                through,
-                answer,
-            } => Some(answer.keep(index.prune(&access, direction, through, now_ms))),
-            MailboxCommand::Erase { access, answer } => {
-                Some(answer.keep(index.erase(&access, now_ms)))
-            }
-            MailboxCommand::Forget { mailbox, answer } => {
-                index.forget(mailbox);
-                Some(answer.keep(Ok(())))
-            }
-            MailboxCommand::Expire { mailbox } => {
-                index.expire(mailbox, now_ms);
-                None
-            }
-        }
     }
 
     /// Shows what a commit has made durable, answers the batch, then tells the watches.

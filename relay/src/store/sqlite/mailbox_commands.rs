@@ -3,21 +3,20 @@
 use bytes::Bytes;
 use sealpost_protocol::link::key::{Direction, MailboxId};
 
-use super::super::mailbox_table::{Answer, MailboxCommand};
+use super::super::mailbox_table::{MailboxCommand, Outcome};
 use super::super::writer::Write;
 use super::super::{MailboxFuture, MailboxStore, PutRoom, SharedMailboxes, StoreError};
 use super::SqliteStore;
-use crate::mailbox::{Claimed, DirectionHead, EnvelopeDigest, MailboxAccess, Making, Page, Stored};
+use crate::mailbox::{Claimed, DirectionHead, MailboxAccess, Making, Page, Stored};
 
 impl SqliteStore {
-    /// Queues what `command` makes and waits for its answer.
+    /// Queues a command and waits for its answer.
     fn ask<T: Send + 'static>(
         &self,
-        command: impl FnOnce(Answer<T>) -> MailboxCommand,
+        (command, outcome): (MailboxCommand, Outcome<T>),
         now_ms: u64,
     ) -> MailboxFuture<'_, T> {
-        let (answer, outcome) = Answer::new();
-        self.queue(Write::Mailbox(command(answer), now_ms));
+        self.queue(Write::Mailbox(command, now_ms));
         Box::pin(async { outcome.await.unwrap_or(Err(StoreError::Closed.into())) })
     }
 }
@@ -34,14 +33,7 @@ impl MailboxStore for SqliteStore {
         now_ms: u64,
     ) -> MailboxFuture<'_, Claimed> {
         self.make_place(making, now_ms);
-        self.ask(
-            |answer| MailboxCommand::Claim {
-                access,
-                making,
-                answer,
-            },
-            now_ms,
-        )
+        self.ask(MailboxCommand::claim(access, making, now_ms), now_ms)
     }
 
     fn page(
@@ -67,26 +59,14 @@ impl MailboxStore for SqliteStore {
         &self,
         access: MailboxAccess,
         direction: Direction,
-        (sequence, envelope): (u64, Bytes),
+        envelope: (u64, Bytes),
         room: PutRoom,
         now_ms: u64,
     ) -> MailboxFuture<'_, Stored> {
-        let digest = match EnvelopeDigest::of(&envelope) {
-            Ok(digest) => digest,
-            Err(refusal) => return Box::pin(async move { Err(refusal.into()) }),
-        };
-        self.ask(
-            |answer| MailboxCommand::Store {
-                access,
-                direction,
-                sequence,
-                digest,
-                envelope,
-                room,
-                answer,
-            },
-            now_ms,
-        )
+        match MailboxCommand::store((access, direction), envelope, room, now_ms) {
+            Ok(command) => self.ask(command, now_ms),
+            Err(refusal) => Box::pin(async move { Err(refusal.into()) }),
+        }
     }
 
     fn prune(
@@ -96,28 +76,30 @@ impl MailboxStore for SqliteStore {
         through: u64,
         now_ms: u64,
     ) -> MailboxFuture<'_, DirectionHead> {
-        self.ask(
-            |answer| MailboxCommand::Prune {
-                access,
-                direction,
-                through,
-                answer,
-            },
-            now_ms,
-        )
+        let command = MailboxCommand::delete(access.mailbox, move |index| {
+            index.prune(&access, direction, through, now_ms)
+        });
+        self.ask(command, now_ms)
     }
 
     fn erase(&self, access: MailboxAccess, now_ms: u64) -> MailboxFuture<'_, ()> {
-        self.ask(|answer| MailboxCommand::Erase { access, answer }, now_ms)
+        let command =
+            MailboxCommand::delete(access.mailbox, move |index| index.erase(&access, now_ms));
+        self.ask(command, now_ms)
     }
 
     fn forget(&self, mailbox: MailboxId, now_ms: u64) -> MailboxFuture<'_, ()> {
-        self.ask(|answer| MailboxCommand::Forget { mailbox, answer }, now_ms)
+        let command = MailboxCommand::delete(mailbox, move |index| {
+            index.forget(mailbox);
+            Ok(())
+        });
+        self.ask(command, now_ms)
     }
 
     fn expire_mailboxes(&self, now_ms: u64) {
         for mailbox in self.shared_mailboxes.read(|index| index.expired(now_ms)) {
-            self.queue(Write::Mailbox(MailboxCommand::Expire { mailbox }, now_ms));
+            let command = MailboxCommand::expire(mailbox, now_ms);
+            self.queue(Write::Mailbox(command, now_ms));
         }
     }
 }

@@ -2,17 +2,12 @@
 
 use bytes::Bytes;
 use sealpost_protocol::link::key::{Direction, MailboxId};
-use tokio::sync::oneshot;
 
-use super::super::mailbox_table::Answer;
+use super::super::mailbox_table::Outcome;
 use super::super::{MailboxError, PutRoom};
 use super::tests::{put, writer};
 use super::*;
-use crate::mailbox::{
-    Claimed, EnvelopeDigest, MailboxAccess, Making, Refusal, Stored, TokenDigest,
-};
-
-type Outcome<T> = oneshot::Receiver<Result<T, MailboxError>>;
+use crate::mailbox::{Claimed, MailboxAccess, Making, Refusal, Stored, TokenDigest};
 
 fn access(mailbox: u8) -> MailboxAccess {
     MailboxAccess {
@@ -22,37 +17,23 @@ fn access(mailbox: u8) -> MailboxAccess {
 }
 
 fn claim(mailbox: u8) -> (Write, Outcome<Claimed>) {
-    let (answer, outcome) = Answer::new();
-    let command = MailboxCommand::Claim {
-        access: access(mailbox),
-        making: Making::Below(100),
-        answer,
-    };
+    let (command, outcome) = MailboxCommand::claim(access(mailbox), Making::Below(100), 1_000);
     (Write::Mailbox(command, 1_000), outcome)
 }
 
 fn store(mailbox: u8, sequence: u64) -> (Write, Outcome<Stored>) {
-    let (answer, outcome) = Answer::new();
-    let envelope = Bytes::from(vec![mailbox; 400]);
-    let command = MailboxCommand::Store {
-        access: access(mailbox),
-        direction: Direction::AToB,
-        sequence,
-        digest: EnvelopeDigest::of(&envelope).unwrap(),
-        envelope,
-        room: PutRoom::uncounted(),
-        answer,
-    };
+    let place = (access(mailbox), Direction::AToB);
+    let envelope = (sequence, Bytes::from(vec![mailbox; 400]));
+    let (command, outcome) =
+        MailboxCommand::store(place, envelope, PutRoom::uncounted(), 1_000).unwrap();
     (Write::Mailbox(command, 1_000), outcome)
 }
 
 fn erase(mailbox: u8) -> (Write, Outcome<()>) {
-    let (answer, outcome) = Answer::new();
     let access = access(mailbox);
-    (
-        Write::Mailbox(MailboxCommand::Erase { access, answer }, 1_000),
-        outcome,
-    )
+    let (command, outcome) =
+        MailboxCommand::delete(access.mailbox, move |index| index.erase(&access, 1_000));
+    (Write::Mailbox(command, 1_000), outcome)
 }
 
 /// Adds to a batch and hands back where the answer will be.
