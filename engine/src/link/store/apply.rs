@@ -37,7 +37,7 @@ pub(in crate::link) enum EndRecord {
 
 impl LinkStore {
     /// Writes `changes` in one transaction, after rows that will never arrive were set aside.
-    /// `keys`, if given, replace the link's keys in that transaction. Returns the link's position.
+    /// `keys`, if given, replace the link's keys in that transaction.
     pub(in crate::link) fn apply(
         &mut self,
         of: &Of,
@@ -45,9 +45,9 @@ impl LinkStore {
         keys: Option<&LinkKeys>,
         failures: &[(PayloadId, RowFailure)],
         end: EndRecord,
-    ) -> Result<Option<i64>, StorageFault> {
+    ) -> Result<(), StorageFault> {
         if changes.is_empty() && keys.is_none() && failures.is_empty() {
-            return Ok(of.position);
+            return Ok(());
         }
         let transaction = begin(&mut self.connection)?;
         let mut writing = Writing {
@@ -63,14 +63,13 @@ impl LinkStore {
             writing.write(change)?;
         }
         let had_link_key = keys.map_or(Ok(false), |keys| writing.replace_keys(keys))?;
-        let position = writing.position;
         transaction.commit().map_err(fault)?;
         if had_link_key || changes.contains(&LinkChange::Forgotten) {
             self.erase_traces();
         } else if keys.is_some() {
             self.connection.truncate_wal();
         }
-        Ok(position)
+        Ok(())
     }
 }
 

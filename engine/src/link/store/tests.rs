@@ -92,13 +92,22 @@ impl Folder {
     }
 }
 
+/// Adds a link. Its position is read with SQL, because `links` needs the current schema.
+fn add_link(store: &mut LinkStore, seed: u64) -> Of {
+    let (link, nothing) = (of(None, seed), EndRecord::Nothing);
+    store
+        .apply(&link, &[new_link()], None, &[], nothing)
+        .unwrap();
+    let sql = "SELECT max(position) FROM link";
+    let position = store.connection.query_row(sql, [], |row| row.get(0));
+    of(Some(position.unwrap()), seed)
+}
+
 /// A store with a link in it.
 fn with_link(folder: &Folder) -> (LinkStore, Of) {
     let mut store = folder.open();
-    let nothing = EndRecord::Nothing;
-    let position = store.apply(&of(None, 1), &[new_link()], None, &[], nothing);
-    let position = position.unwrap();
-    (store, of(position, 1))
+    let link = add_link(&mut store, 1);
+    (store, link)
 }
 
 #[test]
@@ -298,8 +307,7 @@ fn a_link_of_version_2_is_kept_and_takes_app_data() {
     let opened = encrypted::open_migrated(&path(folder.folder.path()), &KEY, &MIGRATIONS[..2]);
     let connection = opened.unwrap();
     let mut old = LinkStore { connection };
-    let added = old.apply(&of(None, 1), &[new_link()], None, &[], EndRecord::Nothing);
-    let position = added.unwrap().unwrap();
+    let position = add_link(&mut old, 1).position.unwrap();
     drop(old);
     let store = folder.open();
     let snapshot = store.snapshot(&store.links().unwrap()[0]).unwrap().unwrap();
@@ -396,9 +404,7 @@ fn a_link_of_version_3_trades_its_key_for_chains() {
     let folder = Folder::new();
     let opened = encrypted::open_migrated(&path(folder.folder.path()), &KEY, &MIGRATIONS[..3]);
     let connection = opened.unwrap();
-    let added =
-        LinkStore { connection }.apply(&of(None, 1), &[new_link()], None, &[], EndRecord::Nothing);
-    let link = of(added.unwrap(), 1);
+    let link = add_link(&mut LinkStore { connection }, 1);
     let mut store = folder.open();
     assert!(folder.has_trace_of(LINK_KEY_TEXT));
     replace_keys(&mut store, &link, "chain-01");
@@ -428,14 +434,7 @@ fn replaced_chains_leave_no_trace_with_the_most_links() {
     let mut store = folder.open();
     let mut links = Vec::new();
     for seed in (0..).take(LINKS_MAX) {
-        let added = store.apply(
-            &of(None, seed),
-            &[new_link()],
-            None,
-            &[],
-            EndRecord::Nothing,
-        );
-        links.push(of(added.unwrap(), seed));
+        links.push(add_link(&mut store, seed));
     }
     let mut previous = LINK_KEY_TEXT;
     for marker in ["chain-01", "chain-02", "chain-03"] {
