@@ -478,7 +478,8 @@ impl Transfers {
 }
 
 impl Group {
-    /// Reads or writes the group's store on its actor. A write is durable on return.
+    /// Reads or writes the group's store on its actor. A write is durable on return, and must not
+    /// touch rows that the state machine reads.
     async fn store<T: Send + 'static>(
         &self,
         run: impl FnOnce(&Store) -> Result<T, StorageFault> + Send + 'static,

@@ -63,10 +63,9 @@ impl Group {
         &self,
         requests: Vec<(TransferRequest, Option<SigningPublic>)>,
     ) -> Result<(), TransferError> {
-        let (actor, now_ms) = (self.engine.actor(), self.engine.now_ms());
-        let stored =
-            actor.change_store(move |store| store.add_transfer_requests(&requests, now_ms));
-        Ok(stored.await?)
+        let now_ms = self.engine.now_ms();
+        self.store(move |store| store.add_transfer_requests(&requests, now_ms))
+            .await
     }
 
     /// Spawns a task for each relay that sends the due requests, unless one is already queued.
@@ -109,9 +108,9 @@ impl Group {
 
     /// Updates and returns [`RequestTasks::has_new`].
     async fn note_new_requests(&self) -> bool {
-        let (actor, now_ms) = (self.engine.actor(), self.engine.now_ms());
-        let found = actor.query(move |store, _| store.has_unanswered_transfer_requests(now_ms));
-        let has_new = found.await == Ok(true);
+        let now_ms = self.engine.now_ms();
+        let found = self.store(move |store| store.has_unanswered_transfer_requests(now_ms));
+        let has_new = found.await.unwrap_or(false);
         self.requests.has_new.fetch_or(has_new, Ordering::Relaxed) || has_new
     }
 

@@ -411,15 +411,12 @@ impl Group {
     }
 
     /// The position and Message ID of this device's message with `id`.
-    async fn find(&self, id: AppMessageId) -> Result<Option<(u64, MessageId)>, EngineError> {
+    async fn find(&self, id: AppMessageId) -> Result<Option<(u64, MessageId)>, TransferError> {
         let me = self.engine.me().id;
-        let found =
-            self.engine
-                .actor()
-                .query(move |store, _| match store.message_of_app_id(&me, &id)? {
-                    Some(id) => store.message(&id),
-                    None => Ok(None),
-                });
+        let found = self.store(move |store| match store.message_of_app_id(&me, &id)? {
+            Some(id) => store.message(&id),
+            None => Ok(None),
+        });
         Ok(found.await?.map(|message| (message.position, message.id)))
     }
 }
