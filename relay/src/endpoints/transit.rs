@@ -80,6 +80,7 @@ impl Transit {
         }
     }
 
+    /// Only the accept loop calls this, so the total can't grow between its check and its increase.
     fn admit(self: &Arc<Self>, stream: TcpStream, address: AddressKey) -> Option<Connection> {
         if self.metrics.open.get() >= self.config.connections_max as u64 {
             return None;

@@ -223,7 +223,7 @@ impl MailboxBatch {
         let mut rest = Self::default();
         for (mut command, now_ms) in self.commands {
             // A claim of what is there adds nothing, and devices ask for it before they take
-            // anything away.
+            // anything away. As a renewal, the claim creates no mailbox.
             if command.kind == Kind::Create {
                 command.kind = Kind::Renew;
             }

@@ -1,6 +1,6 @@
 //! Enforces the web endpoint's limits per client IP address.
 //!
-//! This is the only place where the relay keeps client addresses: in memory, as [`AddressKey`],
+//! This is the only place where the endpoint keeps client addresses: in memory, as [`AddressKey`],
 //! until their token buckets are full again. They are never logged or stored.
 
 use std::collections::BTreeMap;
