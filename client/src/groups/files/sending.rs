@@ -66,6 +66,8 @@ impl Files {
         outgoing: Outgoing,
         options: SendOptions,
     ) -> Result<SentFiles, Error> {
+        // The group may have been deleted or locked while the sources were read.
+        self.scope.check_open()?;
         let sent = self.transfers.send_with(outgoing, options).await?;
         Ok(SentFiles {
             id: sent.id.to_text(),
