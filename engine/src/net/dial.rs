@@ -1,8 +1,8 @@
 //! Opens direct TCP connections. Sessions call [`crate::net::connect`], which honours the proxy.
 //!
-//! This module resolves the host, starts staggered attempts to its addresses as `core::dialling`
-//! schedules them, and keeps the first that connects. It also detects when the route of an open
-//! connection has changed.
+//! This module resolves the host, starts staggered attempts to its addresses as
+//! `core::discovery::dialling` schedules them, and keeps the first that connects. It also detects
+//! when the route of an open connection has changed.
 
 use std::io;
 use std::net::SocketAddr;

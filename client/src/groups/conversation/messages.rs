@@ -175,7 +175,7 @@ impl Conversation {
     }
 
     /// Returns a message's full text, for copying. Fails with `message-unknown` if the message was
-    /// deleted or is of an unknown kind or `storage`.
+    /// deleted or is of an unknown kind, or with `storage`.
     pub(crate) async fn text(&self, position: u64) -> Result<MessageText, Error> {
         let engine = &self.scope.engine;
         let content = Content::from(message_at(engine, position).await?.content);

@@ -1,8 +1,8 @@
 //! Search in the message history.
 //!
 //! The table `search` is a trigram index of each text and its sender's name, folded to ignore case
-//! and accents (`core::folding`). It only selects candidates, each of which is then matched in
-//! full. If all terms are shorter than a trigram, the messages are scanned instead.
+//! and accents (`core::group::history::folding`). It only selects candidates, each of which is then
+//! matched in full. If all terms are shorter than a trigram, the messages are scanned instead.
 //!
 //! Erasing a text from that index costs many times as much as deleting its message, and messages
 //! with a timer are all erased, often together. Their folded texts are therefore in the plain table
