@@ -18,13 +18,13 @@ pub(in crate::core) use self::comparisons::Comparisons;
 use self::peer::Peer;
 pub(in crate::core) use self::records::Records;
 pub(in crate::core) use self::setting::{Source, Verdict};
-pub(in crate::core) use self::shared::SharedState;
+pub(in crate::core) use self::shared_state::SharedState;
 
 mod comparisons;
 mod peer;
 mod records;
 mod setting;
-mod shared;
+mod shared_state;
 
 /// What a device stores in order to compare and repair the group's state.
 #[derive(Clone, Default, PartialEq, Eq)]

@@ -9,7 +9,7 @@ use sealpost_protocol::internal::signed_record::SignedRecord;
 use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 
 use super::peer::{Activity, Peer};
-use super::shared::is_small;
+use super::shared_state::is_small;
 use super::{RepairState, Source};
 use crate::core::group::context::Context;
 use crate::core::group::features::Features;
