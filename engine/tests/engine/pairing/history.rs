@@ -12,7 +12,7 @@ use sealpost_protocol::message_id::MessageId;
 use sealpost_testkit::wait::until;
 use sealpost_testkit::{TestClock, TestRelay};
 
-use super::devices::{Device, Home, pair, paired_group};
+use super::devices::{Device, Home, pair, paired_group, until_quiet};
 use super::is_on_relay;
 
 const DAY_MS: u64 = 24 * 3_600_000;
@@ -119,6 +119,8 @@ async fn a_retried_message_is_delivered_and_a_deleted_queued_one_is_not() {
     while !is_on_relay(&a, failed).await {
         tokio::task::yield_now().await;
     }
+    // After a month, both devices also send new prekeys.
+    until_quiet(&[&a.engine, &b.engine]).await;
     assert_eq!(a.engine.outbox_copies().await.unwrap(), 0);
     assert_eq!(a.engine.message_count().await.unwrap(), 1);
     assert_eq!(b.engine.message_count().await.unwrap(), 1);
