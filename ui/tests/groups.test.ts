@@ -137,6 +137,7 @@ describe("the members", () => {
     await at(page, "show-members").click();
     await at(page, "member").nth(1).locator("button").click();
     await at(page, "remove-member").click();
+    await at(page, "confirm").waitFor();
     await page.keyboard.press("Escape");
     await page.locator("dialog").waitFor({ state: "detached" });
     await expect.poll(() => sample(page, (app) => app.group("devices").members.length)).toBe(2);
