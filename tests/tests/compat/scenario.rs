@@ -40,11 +40,12 @@ pub(crate) const SINCE_0_2: [fn(&Transcript); 6] = [
     added_in_0_2::manuals,
 ];
 
-pub(crate) const SINCE_0_3: [fn(&Transcript); 7] = [
+pub(crate) const SINCE_0_3: [fn(&Transcript); 8] = [
     added_in_0_3::group_changes,
     added_in_0_3::group_relays,
     added_in_0_3::own_relay,
     added_in_0_3::stored_files,
+    added_in_0_3::confirmed_download,
     added_in_0_3::files_by_code,
     added_in_0_3::phone_settings,
     added_in_0_3::phones,
@@ -62,10 +63,11 @@ pub(crate) const WITH_DAEMON: [fn(&Transcript); 7] = [
 ];
 
 /// The same of [`SINCE_0_3`], as far as their commands call a daemon.
-pub(crate) const WITH_DAEMON_SINCE_0_3: [fn(&Transcript); 5] = [
+pub(crate) const WITH_DAEMON_SINCE_0_3: [fn(&Transcript); 6] = [
     added_in_0_3::group_changes,
     added_in_0_3::group_relays,
     added_in_0_3::stored_files,
+    added_in_0_3::confirmed_download,
     added_in_0_3::phone_settings,
     added_in_0_3::phones,
 ];

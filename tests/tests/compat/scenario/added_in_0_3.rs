@@ -4,10 +4,12 @@ use std::fs;
 
 use axum::Router;
 use axum::routing::post;
+use sealpost_testkit::wait::blocking_until;
 use sealpost_tests::fixtures::port::free_ports;
 use tokio::net::TcpListener;
 use tokio::runtime::Runtime;
 
+use super::group_of_two;
 use crate::transcript::Transcript;
 
 pub(super) fn group_changes(t: &Transcript) {
@@ -73,6 +75,24 @@ pub(super) fn stored_files(t: &Transcript) {
         &values,
     );
     t.run(&anna, "restore {} --passphrase-file {}", &values);
+}
+
+/// Other scenarios list a download only if its confirmation happens to arrive in time.
+pub(super) fn confirmed_download(t: &Transcript) {
+    let (_relay, anna, ben) = group_of_two(t);
+    let path = |name| anna.folder().join(name).to_str().unwrap().to_owned();
+    let [file, inbox] = ["file", "inbox"].map(path);
+    fs::write(&file, "contents").unwrap();
+    anna.run_well(&["send", "--file", &file, "--wait", "60"])
+        .unwrap();
+    ben.run_well(&["save", "--to", &inbox, "--wait", "60"])
+        .unwrap();
+    // Without a daemon, Ben sends the confirmation only while a command runs.
+    let _tail = ben.start(&["tail"]).unwrap();
+    blocking_until("the confirmation of the download", || {
+        anna.run_well(&["files"]).unwrap()[0]["downloaded_by"][0].is_string()
+    });
+    t.run(&anna, "files", &[]);
 }
 
 pub(super) fn files_by_code(t: &Transcript) {
