@@ -8,6 +8,7 @@
 //! | to wait for a condition or a future | [`wait`] |
 //! | everything that is logged | [`CapturedLog`] |
 //! | what is left in an encrypted database | [`sqlcipher`] |
+//! | the file locks of a process | [`locks`] |
 //! | profiles that are already paired | [`template`] |
 //! | a test in a process of its own | [`subprocess`] |
 //! | to skip a test that this system can't run | [`skip`] |
@@ -24,6 +25,7 @@
 
 mod clock;
 pub mod devices;
+pub mod locks;
 mod log;
 mod relay;
 pub mod skip;

@@ -432,16 +432,11 @@ fn export_through_a_holder_leaves_its_database_locked() {
     let _relay = paired(folder.path());
     let (daemon, _) = daemon(folder.path(), "host");
     assert_eq!(Ended::run(folder.path(), "host", &["send", "kept"]).exit, 0);
-    let locks = || {
-        let (all, pid) = (
-            fs::read_to_string("/proc/locks").unwrap_or_default(),
-            format!(" {} ", daemon.child.id()),
-        );
-        all.lines()
-            .filter(|line| line.contains("POSIX") && line.contains(&pid))
-            .count()
-    };
+    let locks = || sealpost_testkit::locks::held_by(daemon.child.id()).len();
     let before = locks();
+    if cfg!(target_os = "linux") {
+        assert_ne!(before, 0);
+    }
     let export = Ended::run(folder.path(), "host", &["export"]);
     assert_eq!(
         (&export.said[0]["messages"], &export.said[1]["text"]),

@@ -394,15 +394,10 @@ mod tests {
         connection
             .execute_batch("BEGIN; SELECT * FROM meta")
             .unwrap();
-        let inode = fs::metadata(&path).unwrap().ino();
-        let process = std::process::id();
+        let inode = format!(":{} ", fs::metadata(&path).unwrap().ino());
         let locks = || {
-            let all = fs::read_to_string("/proc/locks").unwrap();
-            let ours = all.lines().filter(|lock| {
-                let is_here = lock.contains(&format!(":{inode} "));
-                is_here && lock.contains("POSIX") && lock.contains(&format!(" {process} "))
-            });
-            ours.count()
+            let all = sealpost_testkit::locks::held_by(std::process::id());
+            all.iter().filter(|lock| lock.contains(&inode)).count()
         };
         let before = locks();
         assert_ne!(before, 0);
