@@ -80,13 +80,11 @@ pub(super) fn stored_files(t: &Transcript) {
 /// Other scenarios list a download only if its confirmation happens to arrive in time.
 pub(super) fn confirmed_download(t: &Transcript) {
     let (_relay, anna, ben) = group_of_two(t);
-    let path = |name| anna.folder().join(name).to_str().unwrap().to_owned();
-    let [file, inbox] = ["file", "inbox"].map(path);
+    let file = anna.folder().join("file");
     fs::write(&file, "contents").unwrap();
-    anna.run_well(&["send", "--file", &file, "--wait", "60"])
+    anna.run_well(&["send", "--file", file.to_str().unwrap(), "--wait", "60"])
         .unwrap();
-    ben.run_well(&["save", "--to", &inbox, "--wait", "60"])
-        .unwrap();
+    ben.assert_saves(&file).unwrap();
     // Without a daemon, Ben sends the confirmation only while a command runs.
     let _tail = ben.start(&["tail"]).unwrap();
     blocking_until("the confirmation of the download", || {
