@@ -136,9 +136,13 @@ impl Listener for Phones {
     fn handle(&self, event: &Event) {
         match event {
             Event::Message { group, position } => {
+                // A notification waits a while, and the mute may have ended by then.
+                let is_muted = self.is_muted(group);
                 let mut state = self.state();
                 state.note_rows(group, None);
-                state.notifiers.handle_stored(group, *position);
+                if !is_muted {
+                    state.notifiers.handle_stored(group, *position);
+                }
             }
             Event::GroupDeleted { group } => self.state().notifiers.handle_deleted(group),
             Event::MessageChanged { group, id } => {

@@ -92,6 +92,12 @@ impl Phones {
         stored.clear();
     }
 
+    /// Whether this computer has muted a group, or all notifications.
+    pub(super) fn is_muted(&self, group: &str) -> bool {
+        self.groups.is_muted(group)
+            || self.context.preferences().muted_until_ms > Some(self.context.now_ms())
+    }
+
     /// Cancels every phone's notifications about the messages up to `position`.
     pub(crate) fn handle_read_in_window(&self, group: &str, position: u64) {
         let state = self.state();

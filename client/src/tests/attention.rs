@@ -298,3 +298,41 @@ async fn a_muted_group_a_reaction_and_an_edit_raise_no_notification() {
         .until_notice("a notification", |notices| notices.len() == 1)
         .await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_message_that_arrives_during_a_mute_stays_silent_if_it_is_loaded_afterwards() {
+    let pair = Pair::new().await;
+    let (phone, group) = (&pair.phone, &pair.phone_group);
+    for (unread, is_for_all) in [(1, false), (2, true)] {
+        let mute = async |on: bool| match is_for_all {
+            true => {
+                phone
+                    .json("mute", json!({ "untilMs": on.then_some(1_u64 << 50) }))
+                    .await
+            }
+            false => {
+                phone
+                    .json("mute_group", json!({ "group": group, "on": on }))
+                    .await
+            }
+        };
+        mute(true).await;
+        pair.laptop.send(&pair.laptop_group, "muted").await;
+        let has_arrived = |view: &AppView| group_is(view, group, |group| group.unread == unread);
+        phone.window.until("the count", has_arrived).await;
+        // A group emits a message's event before it answers the next query.
+        phone
+            .controller
+            .client
+            .groups
+            .engine(group)
+            .unwrap()
+            .unread()
+            .await
+            .unwrap();
+        mute(false).await;
+        phone.controller.handle_stored(group, unread).await;
+        phone.controller.show_notifications();
+        assert_eq!(phone.window.notice_count(), 0);
+    }
+}

@@ -139,6 +139,7 @@ impl WindowSession {
 
     pub(super) fn update_notifications(&self, event: &Event) {
         match event {
+            Event::Message { group, position } => return self.note_if_muted(group, *position),
             Event::Issue {
                 needs_attention: true,
                 ..
@@ -165,12 +166,25 @@ impl WindowSession {
                 .state()
                 .notifications
                 .handle_outdated(group, *position, false),
-            Event::GroupDeleted { group } => self.state().notifications.handle_deleted(group),
+            Event::GroupDeleted { group } => {
+                let mut state = self.state();
+                state.muted_through.remove(group);
+                state.notifications.handle_deleted(group);
+            }
             // At once, because the process may exit next.
             Event::Locked => return self.show_notifications(),
             _ => return,
         }
         self.notifications_due.notify_one();
+    }
+
+    /// A message is read some time after it has arrived, and the mute may have ended by then.
+    fn note_if_muted(&self, group: &str, position: u64) {
+        if self.client.groups.is_muted(group) || self.is_muted() {
+            self.state()
+                .muted_through
+                .insert(group.to_owned(), position);
+        }
     }
 
     pub(super) async fn set_group_muted(&self, args: MuteGroup) -> Result<(), Error> {
@@ -199,7 +213,14 @@ impl WindowSession {
         self.notify_of(group, &engine, rows).await;
     }
 
-    pub(super) async fn notify_of(&self, group: &str, engine: &Engine, rows: Vec<StoredMessage>) {
+    pub(super) async fn notify_of(
+        &self,
+        group: &str,
+        engine: &Engine,
+        mut rows: Vec<StoredMessage>,
+    ) {
+        let muted_through = self.state().muted_through.get(group).copied();
+        rows.retain(|row| Some(row.position) > muted_through);
         if rows.is_empty() || self.client.groups.is_muted(group) {
             return;
         }

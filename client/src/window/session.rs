@@ -61,6 +61,8 @@ pub(super) struct State {
     pub(super) shows_issues: bool,
     pub(super) changed_rows: BTreeMap<String, ChangedRows>,
     pub(super) notifications: Notifications,
+    /// By group: the position of the last message that arrived while notifications were muted.
+    pub(super) muted_through: BTreeMap<String, u64>,
     pub(super) destinations: Destinations,
     /// The files that were last dropped on the window, until the page asks for them.
     pub(super) dropped: Vec<PathBuf>,

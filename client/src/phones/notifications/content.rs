@@ -118,13 +118,8 @@ impl Recipient<'_> {
 
     /// Whether the phone sees a group, and neither it nor this computer has muted that.
     fn follows(&self, group: &str) -> bool {
-        let Phones {
-            context, groups, ..
-        } = self.phones;
         let mut muted_on_phone = self.targets.push.iter().flat_map(|push| &push.muted);
-        let is_muted = groups.is_muted(group)
-            || muted_on_phone.any(|muted| muted == group)
-            || context.preferences().muted_until_ms > Some(context.now_ms());
+        let is_muted = self.phones.is_muted(group) || muted_on_phone.any(|muted| muted == group);
         !is_muted && self.phones.state().sharing(&self.phone.name).shows(group)
     }
 

@@ -219,6 +219,21 @@ async fn message_that_is_seen_read_muted_or_unshared_while_it_waits_is_silent() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn message_that_arrives_during_a_mute_stays_silent_after_it() {
+    let Some(rig) = Subscribed::start().await else {
+        return;
+    };
+    rig.pause().await;
+    rig.call("mute_group", json!({ "on": true })).await.unwrap();
+    rig.send("muted").await;
+    rig.page.sync().await;
+    rig.call("mute_group", json!({ "on": false }))
+        .await
+        .unwrap();
+    rig.assert_silent().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn message_that_a_script_or_another_phone_has_read_still_notifies() {
     let Some(rig) = Subscribed::start().await else {
         return;
