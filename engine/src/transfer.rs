@@ -11,6 +11,7 @@
 mod asking;
 pub(crate) mod backup;
 pub mod by_code;
+mod cache;
 mod changes;
 mod cleanup;
 mod commands;
@@ -25,12 +26,14 @@ pub(crate) mod history;
 mod history_erasure;
 mod job;
 mod locating;
+pub(crate) mod lookup;
 mod notices;
 mod parallel;
 mod payload;
 mod placing;
 mod reading;
 mod rebuilding;
+mod records;
 mod relay;
 mod removal;
 mod requests;
@@ -40,17 +43,19 @@ mod sending;
 mod serving;
 mod slots;
 mod source;
+mod starting;
 mod storage;
 mod symlinks;
+#[cfg(test)]
+mod tests;
 mod upload;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::path::PathBuf;
-use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64};
+use std::sync::{Arc, Mutex, Weak};
 
 use sealpost_protocol::key::MemberId;
-use sealpost_protocol::limit::TRANSFER_LIFE_MS_MAX;
 use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::transfer::TransferId;
 use tokio::sync::watch;
@@ -59,11 +64,12 @@ use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+use self::cache::Cache;
 pub use self::changes::{Change, Changes};
 pub use self::error::TransferError;
 pub use self::finished_saves::FinishedSave;
 pub use self::folder::Destination;
-use self::handle::Transfer;
+use self::handle::{Stored, Transfer};
 pub use self::history::HistoryStatus;
 pub use self::payload::{remove_abandoned_saves, unpack_in_memory};
 use self::requests::RequestTasks;
@@ -75,6 +81,8 @@ use crate::core::error::{EngineError, StorageFault};
 use crate::core::group::conversation::ConversationEvent;
 use crate::core::group::event::Member;
 use crate::core::group::history::PAGE_ROWS_MAX;
+use crate::core::group::message::AppMessageId;
+use crate::core::transfer::Stage;
 pub use crate::core::transfer::{Failure, State, Wait};
 use crate::group::Engine;
 use crate::group::store::Store;
@@ -134,9 +142,7 @@ redacted_debug!(Status { state, done_bytes });
 #[derive(Clone)]
 pub struct Transfers {
     group: Arc<Group>,
-    loaded: Arc<Mutex<BTreeMap<u64, Arc<Transfer>>>>,
-    /// The ids of transfers that were read from disk but not cached in `loaded`, by position.
-    unloaded: Arc<Mutex<BTreeMap<u64, TransferId>>>,
+    cache: Arc<Cache>,
     /// The first history position that [`Self::refresh`] hasn't scanned for offers yet.
     scan_from: Arc<AtomicU64>,
 }
@@ -147,6 +153,8 @@ redacted_debug!(Transfers);
 struct Group {
     engine: Engine,
     folder: PathBuf,
+    /// Weak, because each cached transfer refers to its group.
+    cache: Weak<Cache>,
     on_change: Box<dyn Fn(u64) + Send + Sync>,
     /// Notified whenever `on_change` is called, and when a transfer is removed.
     changes: watch::Sender<()>,
@@ -192,8 +200,8 @@ impl Transfers {
         folder: PathBuf,
         on_change: impl Fn(u64) + Send + Sync + 'static,
     ) -> Self {
-        let loaded = Arc::<Mutex<BTreeMap<u64, Arc<Transfer>>>>::default();
-        let waiting = Arc::downgrade(&loaded);
+        let cache = Arc::<Cache>::default();
+        let waiting = Arc::downgrade(&cache);
         let room = Arc::<room::Room>::default();
         let wanted = Arc::clone(&room);
         let answers = engine.on_conversation_event(move |event| {
@@ -201,8 +209,8 @@ impl Transfers {
                 wanted.want(position);
             }
             if let ConversationEvent::FileRequestAnswered(position) = event
-                && let Some(loaded) = waiting.upgrade()
-                && let Some(transfer) = lock(&loaded).get(&position)
+                && let Some(cache) = waiting.upgrade()
+                && let Some(transfer) = cache.get(position)
             {
                 transfer.answered.notify_one();
             }
@@ -210,6 +218,7 @@ impl Transfers {
         let group = Group {
             engine,
             folder,
+            cache: Arc::downgrade(&cache),
             on_change: Box::new(on_change),
             changes: watch::Sender::default(),
             history_tasks: Mutex::default(),
@@ -233,106 +242,15 @@ impl Transfers {
         };
         Self {
             group: Arc::new(group),
-            loaded,
-            unloaded: Arc::default(),
+            cache,
             scan_from: Arc::default(),
-        }
-    }
-
-    /// Sets the size up to which [`Self::refresh`] downloads offers automatically; 0 disables that.
-    pub fn set_auto_fetch(&self, bytes_max: u64) {
-        if self
-            .group
-            .auto_fetch_bytes
-            .swap(bytes_max, Ordering::Relaxed)
-            < bytes_max
-        {
-            self.scan_from.store(0, Ordering::Relaxed);
-        }
-    }
-
-    /// Makes the next [`Self::refresh`] rescan the offers from `position` on. Call it after a
-    /// [`PassedOn`](crate::core::group::conversation::ConversationEvent::PassedOn) event.
-    pub fn revisit(&self, position: u64) {
-        self.scan_from.fetch_min(position, Ordering::Relaxed);
-    }
-
-    /// Runs [`Self::clean_up`], then starts the automatic downloads of newly arrived offers and the
-    /// uploads that members have requested. The first call also resumes the transfers that an
-    /// earlier run left unfinished.
-    pub async fn refresh(&self) {
-        self.clean_up().await;
-        let _guard = self.group.refreshing.lock().await;
-        if let Err(error) = self.try_refresh().await {
-            tracing::debug!(%error, "transfers weren't refreshed");
-        }
-    }
-
-    async fn try_refresh(&self) -> Result<(), TransferError> {
-        self.serve_requests().await?;
-        let from = self.scan_from.load(Ordering::Relaxed);
-        let creating = match from {
-            0 => Some(self.group.creating.lock().await),
-            _ => None,
-        };
-        let rows = self.rows_from(from).await?;
-        let (mut saving, mut requested) = (BTreeSet::new(), BTreeSet::new());
-        if let Some(_creating) = creating {
-            let (folder, labels) = (
-                self.group.folder.clone(),
-                rows.iter().map(label_of).collect(),
-            );
-            saving = blocking(move || storage::remove_orphans(&folder, &labels)).await;
-            requested = self.group.store(Store::requested_positions).await?;
-        }
-        let now_ms = self.group.engine.now_ms();
-        for row in &rows {
-            let is_recent = now_ms.saturating_sub(row.stored_at_ms) < TRANSFER_LIFE_MS_MAX;
-            if is_recent || requested.contains(&row.position) || saving.contains(&label_of(row)) {
-                ignore_unknown(self.start(row).await)?;
-            }
-        }
-        // If `set_auto_fetch` or `revisit` has rewound the scan meanwhile, keep their position.
-        let next = rows.last().map_or(from.max(1), |row| row.position + 1);
-        let _ = self
-            .scan_from
-            .compare_exchange(from, next, Ordering::Relaxed, Ordering::Relaxed);
-        self.spawn_history_tasks().await
-    }
-
-    /// Loads a transfer and starts its pending work. An idle incoming transfer is unloaded again,
-    /// because a group can have thousands.
-    async fn start(&self, row: &OfferRow) -> Result<(), TransferError> {
-        let is_new = !lock(&self.loaded).contains_key(&row.position);
-        let transfer = self.load(row.position).await?;
-        // The files may have been fetched through a passed-on offer before the author's own message
-        // arrived. No job would then start the disappearing-message timer.
-        let (plan, held) = transfer.plan();
-        if row.has_timer && !held.is_own && plan.is_finished(held) {
-            transfer.start_timer().await;
-        }
-        transfer.resume_or_auto_fetch().await;
-        if is_new {
-            self.unload_if_idle(transfer).await;
-        }
-        Ok(())
-    }
-
-    async fn unload_if_idle(&self, transfer: Arc<Transfer>) {
-        let is_idle = transfer.job.lock().await.is_none() && !transfer.needs_cleanup();
-        let is_deleted = transfer.live().is_deleted;
-        let mut loaded = lock(&self.loaded);
-        // A count of 2 means that only the map and this function refer to the transfer.
-        if is_idle && !is_deleted && Arc::strong_count(&transfer) == 2 {
-            self.note_unloaded(&transfer);
-            loaded.remove(&transfer.position);
         }
     }
 
     /// Stops all work. Unfinished transfers resume when the group is next opened and refreshed.
     pub async fn close(&self) {
         let _ = timeout(CLEANUP_GRACE, self.clean_up()).await;
-        let loaded: Vec<_> = lock(&self.loaded).values().cloned().collect();
+        let loaded = self.cache.all();
         let last_requests = loaded.iter().map(|transfer| transfer.finish_last_request());
         self.group.background.close();
         let grace = async {
@@ -347,8 +265,7 @@ impl Transfers {
         self.group.closing.cancel();
         self.group.background.wait().await;
         let _no_refresh = self.group.refreshing.lock().await;
-        let loaded = std::mem::take(&mut *lock(&self.loaded));
-        for transfer in loaded.values() {
+        for transfer in self.cache.take_all() {
             drop(transfer.stop().await);
         }
     }
@@ -363,13 +280,17 @@ impl Transfers {
         if let Some(transfer) = self.find_current(position).await? {
             return Ok(transfer.status());
         }
+        let generation = self.cache.generation();
         let stored = self.group.read_stored(position).await?;
-        if stored.needs_cleanup() {
-            return Ok(self.cache(stored).status());
+        if stored.stage() == Stage::Active {
+            return match self.cache.insert(stored, generation) {
+                Some(transfer) => Ok(transfer.status()),
+                None => Ok(self.load(position).await?.status()),
+            };
         }
         // Don't cache the transfer: scrolling through a history queries thousands of them.
-        self.note_unloaded(&stored);
-        let loaded = self.find_loaded(position);
+        self.cache.note_ids([(position, *stored.offer.access.id())]);
+        let loaded = self.cache.get(position);
         Ok(loaded.as_deref().unwrap_or(&stored).status())
     }
 
@@ -394,41 +315,23 @@ impl Transfers {
         }
     }
 
-    /// Returns the position of the first offer with this transfer id. Only offers that have been
-    /// refreshed or queried since [`Self::new`] are searched.
-    #[must_use]
-    pub fn position_of(&self, id: &TransferId) -> Option<u64> {
-        self.positions_of(id).pop_first()
-    }
-
-    /// Like [`Self::position_of`], but returns every match. There can be several, because a member
-    /// can copy another transfer's id into its own offer.
-    #[must_use]
-    pub fn positions_of(&self, id: &TransferId) -> BTreeSet<u64> {
-        let (loaded, unloaded) = (lock(&self.loaded), lock(&self.unloaded));
-        let loaded = loaded.iter().map(|(at, one)| (at, one.offer.access.id()));
-        let found = loaded.chain(&*unloaded).filter(|(_, other)| *other == id);
-        found.map(|(position, _)| *position).collect()
-    }
-
     async fn load(&self, position: u64) -> Result<Arc<Transfer>, TransferError> {
-        self.group.check_open()?;
-        if let Some(transfer) = self.find_current(position).await? {
-            return Ok(transfer);
+        loop {
+            self.group.check_open()?;
+            let generation = self.cache.generation();
+            if let Some(transfer) = self.find_current(position).await? {
+                return Ok(transfer);
+            }
+            let stored = self.group.read_stored(position).await?;
+            if let Some(transfer) = self.cache.insert(stored, generation) {
+                return Ok(transfer);
+            }
         }
-        Ok(self.cache(self.group.read_stored(position).await?))
-    }
-
-    /// Caches a transfer that was read from disk. If a concurrent call has cached it first, that
-    /// instance is returned, because it may have changed since.
-    fn cache(&self, stored: Transfer) -> Arc<Transfer> {
-        let mut loaded = lock(&self.loaded);
-        Arc::clone(loaded.entry(stored.position).or_insert(Arc::new(stored)))
     }
 
     /// Returns the cached transfer. If its offer was deleted or replaced, removes the transfer.
     async fn find_current(&self, position: u64) -> Result<Option<Arc<Transfer>>, TransferError> {
-        let Some(transfer) = self.find_loaded(position) else {
+        let Some(transfer) = self.cache.get(position) else {
             return Ok(None);
         };
         match transfer.check_current().await {
@@ -437,14 +340,6 @@ impl Transfers {
             }
             checked => checked.map(|()| Some(transfer)),
         }
-    }
-
-    fn find_loaded(&self, position: u64) -> Option<Arc<Transfer>> {
-        lock(&self.loaded).get(&position).cloned()
-    }
-
-    fn note_unloaded(&self, transfer: &Transfer) {
-        lock(&self.unloaded).insert(transfer.position, *transfer.offer.access.id());
     }
 
     async fn rows_from(&self, position: u64) -> Result<Vec<OfferRow>, TransferError> {
@@ -487,12 +382,19 @@ impl Group {
         Ok(self.engine.actor().change_store(run).await?)
     }
 
+    /// Like [`Self::store`], for a write that a power failure may lose, together with all later ones.
+    async fn store_deferred<T: Send + 'static>(
+        &self,
+        write: impl FnOnce(&Store) -> Result<T, StorageFault> + Send + 'static,
+    ) -> Result<T, TransferError> {
+        self.store(move |store| store.without_sync(write)).await
+    }
+
     async fn read_stored(self: &Arc<Self>, position: u64) -> Result<Transfer, TransferError> {
-        let found =
-            self.store(move |store| Ok(store.offer_row(position)?.zip(store.offer(position)?)));
-        let (row, offer) = found.await?.ok_or(TransferError::Unknown)?;
+        let stored = self.store(move |store| Stored::read(store, position));
+        let stored = stored.await?.ok_or(TransferError::Unknown)?;
         let group = Arc::clone(self);
-        blocking(move || Transfer::load(group, row, offer)).await
+        blocking(move || Transfer::load(group, stored)).await
     }
 
     /// Finds a current member other than this device.
@@ -511,8 +413,14 @@ impl Group {
 /// Returns the stem of a transfer's file names. If the author's own offer replaces a copy from another
 /// member's history, it gets a different stem, so that the copy's files are removed as orphans.
 fn label_of(row: &OfferRow) -> String {
-    let suffix = if row.replaces_offer { "-2" } else { "" };
-    storage::label(&row.author, &row.app_id) + suffix
+    let [first, replacing] = labels_of(&row.author, &row.app_id);
+    if row.replaces_offer { replacing } else { first }
+}
+
+/// Returns both labels that a message's transfer can have.
+fn labels_of(author: &MemberId, app_id: &AppMessageId) -> [String; 2] {
+    let label = storage::label(author, app_id);
+    [label.clone(), label + "-2"]
 }
 
 /// Treats [`TransferError::Unknown`] as success: a concurrent call has removed the transfer.

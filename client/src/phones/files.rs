@@ -11,6 +11,7 @@ use std::sync::Weak;
 use sealpost_engine::BoxFuture;
 use sealpost_engine::core::message::AppMessageId;
 use sealpost_engine::core::phone_feed::Refusal;
+use sealpost_engine::internal::TransferSearchExt as _;
 use sealpost_engine::link::LinkState;
 use sealpost_engine::transfer::{Failure, State, Status, TransferError, Transfers, Wait};
 use sealpost_protocol::link::feed::{FileState, Files, ThumbnailAnswer};
@@ -22,9 +23,6 @@ use super::Phones;
 use crate::context::Stage;
 use crate::groups::message_at;
 use crate::view::{TransferChanged, TransferState, TransferWait};
-
-/// How many file messages are read at once in the search for an old transfer.
-const SEARCH_PAGE: usize = 100;
 
 /// The last states of the unfinished transfers, by group and position.
 #[derive(Default)]
@@ -189,19 +187,7 @@ impl Phones {
 
     /// The positions of the offers with `id`, of any age; `None` if the history can't be read now.
     async fn search(&self, group: &str, id: &TransferId) -> Option<BTreeSet<u64>> {
-        let engine = self.groups.engine(group).ok()?;
-        let (mut before, mut found) = (None, BTreeSet::new());
-        loop {
-            let rows = engine.file_messages(before, SEARCH_PAGE).await.ok()?;
-            let positions: Vec<u64> = rows.iter().map(|row| row.position).collect();
-            before = positions.iter().copied().min();
-            let mut offers = engine.file_offers(positions).await.ok()?;
-            offers.retain(|_, offer| offer.access.id() == id);
-            found.extend(offers.into_keys());
-            if before.is_none() {
-                return Some(found);
-            }
-        }
+        self.groups.transfers(group).ok()?.search(*id).await.ok()
     }
 }
 

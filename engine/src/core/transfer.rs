@@ -17,6 +17,7 @@ mod speed;
 pub(crate) use asking::{Asking, AskingStep, RequestState, SentRequest};
 pub use flow::{Download, Upload};
 pub(crate) use placement::{FileRelay, Placement};
+pub(crate) use plan::Stage;
 pub use plan::{Holdings, Plan, Task, UploadState};
 pub use retries::{Fault, Next, Retries};
 pub(crate) use search::Search;

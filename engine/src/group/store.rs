@@ -42,8 +42,9 @@ mod sent;
 #[cfg(test)]
 mod tests;
 mod timers;
-mod transfer_cleanup;
+pub(crate) mod transfer_cleanup;
 pub(crate) mod transfer_requests;
+pub(crate) mod transfers;
 mod unread_from_phone;
 mod wal;
 mod wipe;

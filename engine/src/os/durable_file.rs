@@ -9,10 +9,13 @@ use std::path::Path;
 
 use super::fsync;
 
+/// The extension of the file that [`replace`] writes first.
+pub(crate) const TEMPORARY_EXTENSION: &str = "new";
+
 /// Atomically replaces `path` with `bytes`, readable only by the owner and durable on return. After
 /// an error the old file is still in place, unless only the final directory sync failed.
 pub(crate) fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let temporary = path.with_extension("new");
+    let temporary = path.with_extension(TEMPORARY_EXTENSION);
     let written = write_new(&temporary, bytes).and_then(|()| fs::rename(&temporary, path));
     if written.is_err() {
         // Clean up the temporary file, which this attempt or an earlier one left behind.

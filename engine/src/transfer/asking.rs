@@ -11,6 +11,7 @@ use sealpost_protocol::transfer::{OfferProof, TransferId, UploadSecret};
 use tokio::time::timeout;
 
 use super::handle::Transfer;
+use super::records::Durability;
 use super::{TransferError, Transfers};
 use crate::core::group::event::Member;
 use crate::core::group::sessions::catch_up::InboxState;
@@ -32,7 +33,7 @@ impl Transfers {
     /// Withdraws the requests that a download left behind, because the program ended with it.
     pub(super) async fn withdraw_leftover_requests(&self) -> Result<(), TransferError> {
         for position in self.group.store(Store::requested_positions).await? {
-            let transfer = match self.find_loaded(position) {
+            let transfer = match self.cache.get(position) {
                 Some(transfer) => Ok(transfer),
                 None => self.load(position).await,
             };
@@ -175,7 +176,7 @@ impl Transfer {
     async fn store_plan(self: &Arc<Self>) -> Result<(), TransferError> {
         self.on_disk(|transfer| {
             let _updating = lock(&transfer.updating);
-            transfer.storage.set_record(&transfer.record())
+            transfer.store_record(&transfer.record(), Durability::Synced)
         })
         .await
     }

@@ -10,7 +10,8 @@ use sealpost_protocol::key::MemberId;
 use sealpost_protocol::transfer::TransferAccess;
 use tokio::runtime::Handle;
 
-use super::storage::{self, Record, Storage};
+use super::records::Record;
+use super::storage::{self, Storage};
 use super::{Status, TransferError, Transfers};
 use crate::core::backup_record::MessagePart;
 use crate::core::error::EngineError;
@@ -43,7 +44,7 @@ impl Transfers {
         if status.is_none() {
             return Ok(false);
         }
-        let (was_loaded, mut is_complete) = (self.find_loaded(position).is_some(), true);
+        let mut is_complete = true;
         for index in 0..access.layout().chunks() {
             let chunk = if_readable(runtime.block_on(self.chunk(position, index)))?.flatten();
             let Some(chunk) = chunk.filter(|chunk| access.verify(index, chunk).is_ok()) else {
@@ -52,17 +53,14 @@ impl Transfers {
             };
             sink(chunk, file_bytes(access, index))?;
         }
-        runtime.block_on(self.free_after_reading(position, was_loaded));
+        self.free_after_reading(position);
         Ok(is_complete)
     }
 
-    /// Frees what reading has cached, because a group can have thousands of transfers.
-    async fn free_after_reading(&self, position: u64, was_loaded: bool) {
-        if let Some(transfer) = self.find_loaded(position) {
+    /// Frees the listings that reading has cached, which can be large.
+    fn free_after_reading(&self, position: u64) {
+        if let Some(transfer) = self.cache.get(position) {
             transfer.drop_readers();
-            if !was_loaded {
-                self.unload_if_idle(transfer).await;
-            }
         }
     }
 
@@ -72,9 +70,8 @@ impl Transfers {
         let mut status = if_readable(self.status(position).await)?;
         let had_files = |one: &Status| !one.is_readable && (one.is_own || !one.saved.is_empty());
         if status.as_ref().is_some_and(had_files) {
-            let was_loaded = self.find_loaded(position).is_some();
             if_readable(self.load_rechecked(position).await)?;
-            self.free_after_reading(position, was_loaded).await;
+            self.free_after_reading(position);
             status = if_readable(self.status(position).await)?;
         }
         Ok(status.filter(|status| status.is_readable && !status.is_cancelled))
@@ -138,7 +135,7 @@ impl RestoredCopy {
             plan,
             ..Record::default()
         };
-        self.storage.set_record(&record)?;
+        self.storage.set_record_file(&record.seal(&self.storage)?)?;
         self.storage.keep(self.written)
     }
 }

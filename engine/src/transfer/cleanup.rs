@@ -1,17 +1,18 @@
 //! Cleans up transfers after messages are deleted or members are removed.
 //!
-//! The store increments a counter in the same transaction as each such change. A crash therefore
-//! never loses a cleanup, and checking the counter is cheap enough for every command.
+//! The store notes each such change in the transaction that makes it. A crash therefore never loses
+//! a cleanup, and a cleanup touches only the transfers that it concerns. All files are searched only
+//! after an event that may have left some without an offer, such as an interrupted send.
 
-use std::collections::BTreeSet;
 use std::path::Path;
 
 use super::handle::Transfer;
 use super::{
-    Destination, TransferError, Transfers, blocking, folder, ignore_unknown, label_of, storage,
+    Destination, Group, TransferError, Transfers, blocking, folder, ignore_unknown, label_of,
+    labels_of, storage,
 };
 use crate::group::store::Store;
-use crate::os::mutex::lock;
+use crate::group::store::transfer_cleanup::DeletedOffer;
 
 impl Transfers {
     /// Removes the files of deleted messages, ends transfers from and to removed members, and
@@ -37,14 +38,24 @@ impl Transfers {
 
     async fn remove_obsolete(&self) -> Result<(), TransferError> {
         let due = self.group.store(Store::cleanups_due).await?;
-        if due > 0 {
-            let ended = self.end_removed().await;
+        let mut outcome = Ok(());
+        if due.removals > 0 {
+            outcome = self.follow_removals(due.removals).await;
+        }
+        if due.removals > 0 || due.has_deletions {
             // Notify the relay now, because the next step waits for any send in progress.
             self.group.start_requests();
-            self.try_delete_orphans().await.and(ended)?;
-            let finished = self.group.store(move |store| store.finish_cleanups(due));
-            finished.await?;
         }
+        if due.has_deletions {
+            outcome = self.remove_deleted().await.and(outcome);
+        }
+        // A send in progress has requested a sweep in case it is interrupted.
+        if due.sweeps > 0
+            && let Ok(_creating) = self.group.creating.try_lock()
+        {
+            outcome = self.sweep_if_due().await.and(outcome);
+        }
+        outcome?;
         for history in self.history_offers().await? {
             if history.is_own {
                 self.load(history.position).await?.erase_deleted().await?;
@@ -53,51 +64,123 @@ impl Transfers {
         Ok(())
     }
 
+    async fn follow_removals(&self, count: u64) -> Result<(), TransferError> {
+        self.end_removed().await?;
+        let finish = move |store: &Store| store.finish_removals(count);
+        self.group.store_deferred(finish).await
+    }
+
     /// Applies [`Self::delete`] to every transfer whose message has been deleted. Anything that
     /// can't be removed now is left for the next [`Self::clean_up`].
     pub async fn delete_orphans(&self) {
-        drop(self.try_delete_orphans().await);
+        drop(self.remove_deleted().await);
+        let _creating = self.group.creating.lock().await;
+        drop(self.sweep().await);
     }
 
-    async fn try_delete_orphans(&self) -> Result<(), TransferError> {
-        // Block new downloads and sends, because their files would be mistaken for orphans.
+    /// Removes the data of the offers that the store has noted as deleted.
+    async fn remove_deleted(&self) -> Result<(), TransferError> {
+        // Block new downloads and sends, because one could have a deleted offer's label.
         let _refreshing = self.group.refreshing.lock().await;
         let _creating = self.group.creating.lock().await;
-        let loaded = lock(&self.loaded).clone();
-        let saves = self.group.store(Store::partial_saves).await?;
-        let rows = self.rows_from(0).await?;
-        let labels: BTreeSet<String> = rows.iter().map(label_of).collect();
-        let is_there = |at: &u64| rows.binary_search_by_key(at, |row| row.position).is_ok();
-        lock(&self.unloaded).retain(|position, _| is_there(position));
-        let mut outcome = Ok(());
-        for transfer in loaded.into_values() {
-            if !labels.contains(transfer.storage.label()) {
-                outcome = outcome.and(ignore_unknown(self.remove(transfer).await));
+        let (mut after, mut outcome) = (0, Ok(()));
+        loop {
+            let read = move |store: &Store| store.deleted_offers(after);
+            let offers = self.group.store(read).await?;
+            // A transfer that was read before its deletion would otherwise create files again.
+            self.cache.invalidate_reads();
+            let (mut labels, mut ids) = (Vec::new(), Vec::new());
+            for offer in &offers {
+                match self.remove_files_of(offer).await {
+                    Ok(removed) => {
+                        labels.extend(removed);
+                        ids.push(offer.id);
+                    }
+                    Err(error) => outcome = Err(error),
+                }
+            }
+            outcome = self.group.forget(labels, ids).await.and(outcome);
+            match offers.last() {
+                Some(last) if last.id > after => after = last.id,
+                _ => return outcome,
             }
         }
-        for (label, folder, partial_label) in saves {
-            if !labels.contains(&label) {
-                outcome = outcome.and(self.discard_save(label, folder, partial_label).await);
-            }
-        }
-        let folder = self.group.folder.clone();
-        blocking(move || storage::remove_orphans(&folder, &labels)).await;
-        outcome
     }
 
-    async fn discard_save(
-        &self,
-        label: String,
-        folder: String,
-        partial_label: String,
-    ) -> Result<(), TransferError> {
-        // If the partial folder can't be removed, its row stays and the next cleanup tries again.
-        let discarded = blocking(move || folder::discard(Path::new(&folder), &partial_label));
-        if discarded.await.is_ok() {
-            let remove = move |store: &Store| store.remove_partial_save(&label);
-            self.group.store(remove).await?;
+    /// Removes a deleted offer's files, unless its successor uses them. Returns their labels.
+    async fn remove_files_of(&self, offer: &DeletedOffer) -> Result<Vec<String>, TransferError> {
+        let successor = offer.successor;
+        let read = move |store: &Store| successor.map_or(Ok(None), |at| store.offer_row(at));
+        let used = self.group.store(read).await?.as_ref().map(label_of);
+        let mut labels = Vec::from(labels_of(&offer.author, &offer.app_id));
+        labels.retain(|label| Some(label) != used.as_ref());
+        match self.cache.get(offer.position) {
+            Some(transfer) if Some(transfer.storage.label()) != used.as_deref() => {
+                ignore_unknown(self.remove(transfer).await)?;
+            }
+            Some(_) => {}
+            None => self.cache.forget_id(offer.position),
+        }
+        for label in &labels {
+            self.group.remove_files(label.clone()).await?;
+        }
+        Ok(labels)
+    }
+
+    /// The caller holds the lock `creating`.
+    async fn sweep_if_due(&self) -> Result<(), TransferError> {
+        let due = self.group.store(Store::cleanups_due).await?.sweeps;
+        if due > 0 {
+            self.sweep().await?;
+            let finish = move |store: &Store| store.finish_sweeps(due);
+            self.group.store_deferred(finish).await?;
         }
         Ok(())
+    }
+
+    /// Removes all files and records that belong to no offer. The caller holds the lock `creating`.
+    async fn sweep(&self) -> Result<(), TransferError> {
+        // List them before the offers, so that those of an offer that arrives meanwhile are spared.
+        let folder = self.group.folder.clone();
+        let mut orphans = blocking(move || storage::labels(&folder)).await;
+        orphans.extend(self.group.store(Store::transfer_labels).await?);
+        for row in self.rows_from(0).await? {
+            orphans.remove(&label_of(&row));
+        }
+        let mut removed = Vec::new();
+        for label in orphans {
+            if self.group.remove_files(label.clone()).await.is_ok() {
+                removed.push(label);
+            }
+        }
+        self.group.forget(removed, Vec::new()).await
+    }
+}
+
+impl Group {
+    /// Removes the files of the transfer called `label`, in the profile and in its partial folder.
+    async fn remove_files(&self, label: String) -> Result<(), TransferError> {
+        let (folder, saved_label) = (self.folder.clone(), label.clone());
+        blocking(move || storage::remove_files(&folder, &label)).await?;
+        let partial = self.store(move |store| store.partial_save(&saved_label));
+        let Some((folder, partial_label)) = partial.await? else {
+            return Ok(());
+        };
+        let discarded = blocking(move || folder::discard(Path::new(&folder), &partial_label));
+        discarded.await.map_err(TransferError::destination)
+    }
+
+    /// Deletes the records of the transfers called `labels`, whose files have been removed, and the
+    /// notes of the deleted offers `ids`.
+    async fn forget(&self, labels: Vec<String>, ids: Vec<i64>) -> Result<(), TransferError> {
+        if labels.is_empty() && ids.is_empty() {
+            return Ok(());
+        }
+        // A power failure must not bring back files that nothing refers to any more.
+        let folder = self.folder.clone();
+        blocking(move || storage::sync_removals(&folder)).await?;
+        self.store_deferred(move |store| store.forget_transfers(&labels, &ids))
+            .await
     }
 }
 
@@ -116,8 +199,8 @@ impl Transfer {
         Ok(())
     }
 
-    /// Stores the location of the partial folder in the database, so that it can be removed after
-    /// the message is deleted. The transfer's own record can't be decrypted without the offer.
+    /// Stores the location of the partial folder, so that it can be removed after the message is
+    /// deleted. Storing the record does that too, but one from an earlier release may lack it.
     pub(super) async fn register_partial_folder(
         &self,
         destination: &Destination,

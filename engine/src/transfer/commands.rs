@@ -6,8 +6,10 @@ use std::io::ErrorKind;
 use std::sync::Arc;
 
 use super::handle::Transfer;
-use super::{Destination, TransferError, Transfers, blocking, label_of, storage};
+use super::records::{Durability, Record};
+use super::{Destination, TransferError, Transfers, blocking, folder, label_of, storage};
 use crate::core::transfer::{Failure, Holdings, Plan, Task, UploadState};
+use crate::group::store::Store;
 use crate::os::mutex::lock;
 
 impl Transfers {
@@ -216,16 +218,15 @@ impl Transfers {
             transfer.withdraw().await?;
         } else if !held.is_own && !plan.is_released {
             // If this fails, the transfer expires on the relay.
-            drop(transfer.release().await);
+            drop(transfer.release(Durability::Synced).await);
         }
-        let removed = transfer.on_disk(|transfer| {
-            transfer.update(|record| record.plan = Plan::default())?;
-            transfer.storage.remove_all()
-        });
-        removed.await?;
+        let label = transfer.storage.label().to_owned();
+        transfer.on_disk(Transfer::remove_files).await?;
+        let forget = move |store: &Store| store.remove_transfer_records(&label);
+        self.group.store_deferred(forget).await?;
         transfer.live().is_deleted = true;
-        lock(&self.loaded).remove(&transfer.position);
-        lock(&self.unloaded).remove(&transfer.position);
+        transfer.cache_record(Record::default());
+        self.cache.remove(transfer.position);
         self.group.changes.send_replace(());
         Ok(())
     }
@@ -305,6 +306,16 @@ impl Transfers {
 }
 
 impl Transfer {
+    /// Removes the partial folder and all files in the profile. Blocks on disk I/O.
+    fn remove_files(&self) -> Result<(), TransferError> {
+        let record = self.record();
+        if let Some(destination) = &record.destination {
+            // If this fails, the cleanup after the message's deletion tries again.
+            drop(folder::discard(&destination.folder, &record.partial_label));
+        }
+        self.storage.remove_all()
+    }
+
     fn is_only_fetching(&self) -> bool {
         let (plan, held) = self.plan();
         !plan.wants_save && plan.next_task(held) == Some(Task::Fetch(held.chunks))

@@ -364,7 +364,10 @@ impl Transfer {
             let storage = &transfer.storage;
             if let Some(checkpoint) = checkpoint {
                 checkpoint().map_err(TransferError::destination)?;
-                storage.set_count(Count::Saved, count)?;
+                // A save that is resumed always writes the last chunk again.
+                if count < transfer.plan().1.chunks {
+                    storage.set_count(Count::Saved, count)?;
+                }
                 transfer.advance(|live| live.saved = count);
             } else {
                 storage.keep(count)?;

@@ -5,7 +5,7 @@ use std::io;
 use sealpost_protocol::transfer::ChunkError;
 
 use super::SourceError;
-use crate::core::error::EngineError;
+use crate::core::error::{EngineError, StorageFault};
 use crate::core::status::ConnectFailure;
 use crate::core::transfer::{Failure, Fault};
 use crate::net::session::SessionFault;
@@ -50,6 +50,14 @@ impl TransferError {
             Self::DiskFull
         } else {
             Failure::Storage.into()
+        }
+    }
+
+    /// Converts the error of reading or writing a record in the database.
+    pub(super) fn of_record(error: Self) -> Self {
+        match error {
+            Self::Engine(EngineError::Storage(StorageFault::Full)) => Self::DiskFull,
+            other => other,
         }
     }
 

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 use twox_hash::XxHash3_128;
 
-use super::storage::Record;
+use super::records::Record;
 use super::{Destination, TransferError, Transfers, blocking, parallel};
 
 /// How many destinations a transfer remembers. The oldest is forgotten first.

@@ -15,10 +15,16 @@ use tokio_util::task::TaskTracker;
 use super::job::Job;
 use super::reading::Sealing;
 use super::rebuilding::SavedCopy;
-use super::storage::{Count, Record, Storage};
+use super::records::{Durability, Record};
+use super::storage::{Count, Storage};
 use super::{Group, Status, TransferError, folder, joined, label_of};
-use crate::core::transfer::{Failure, Holdings, Plan, Search, Speed, State, UploadState, Wait};
+use crate::core::error::StorageFault;
+use crate::core::transfer::{
+    Failure, Holdings, Plan, Search, Speed, Stage, State, UploadState, Wait,
+};
+use crate::group::store::Store;
 use crate::group::store::offers::{Departure, OfferRow};
+use crate::group::store::transfers::RecordKind;
 use crate::os::mutex::lock;
 
 pub(super) struct Transfer {
@@ -51,6 +57,8 @@ pub(super) struct Transfer {
 pub(super) struct Live {
     /// The cached record; `None` for an offer that nothing has been done with yet.
     pub(super) record: Option<Record>,
+    /// Whether `record` has changes that aren't stored.
+    is_record_dirty: bool,
     pub(super) held: Holdings,
     /// How many chunks the running save has made durable.
     pub(super) saved: u32,
@@ -92,37 +100,72 @@ impl Live {
     }
 }
 
-impl Transfer {
-    /// Loads a transfer's record and chunk counts from the profile. Blocks on disk I/O.
-    pub(super) fn load(
-        group: Arc<Group>,
-        row: OfferRow,
-        mut offer: FileOffer,
-    ) -> Result<Self, TransferError> {
+/// What the database has about a transfer.
+pub(super) struct Stored {
+    row: OfferRow,
+    offer: FileOffer,
+    sealed_record: Option<Vec<u8>>,
+    is_finished: bool,
+}
+
+impl Stored {
+    /// Returns `None` if the message at `position` is not a valid offer.
+    pub(super) fn read(store: &Store, position: u64) -> Result<Option<Self>, StorageFault> {
+        let Some((row, offer)) = store.offer_row(position)?.zip(store.offer(position)?) else {
+            return Ok(None);
+        };
+        Ok(Some(Self {
+            sealed_record: store.transfer_record(&label_of(&row), RecordKind::State)?,
+            is_finished: store.is_transfer_finished(position)?,
+            row,
+            offer,
+        }))
+    }
+
+    /// Returns the offer without its caption and thumbnail, and with an expiry that can be trusted.
+    fn trimmed_offer(&self, now_ms: u64) -> FileOffer {
+        let mut offer = self.offer.clone();
         (offer.caption, offer.thumbnail) = (String::new(), None);
         // Cap the expiry that the sender claims. For a passed-on offer, count from now: the
         // admitter chose its timestamp, and the author's own message may still arrive.
-        let since_ms = if row.is_passed_on {
-            group.engine.now_ms()
+        let since_ms = if self.row.is_passed_on {
+            now_ms
         } else {
-            row.stored_at_ms
+            self.row.stored_at_ms
         };
         let latest_ms = since_ms.saturating_add(TRANSFER_LIFE_MS_MAX);
         offer.expires_at_ms = offer.expires_at_ms.min(latest_ms);
+        offer
+    }
+}
+
+impl Transfer {
+    /// Adds a transfer's chunk counts to what is `stored`. Blocks on disk I/O.
+    pub(super) fn load(group: Arc<Group>, stored: Stored) -> Result<Self, TransferError> {
+        let (offer, row) = (stored.trimmed_offer(group.engine.now_ms()), stored.row);
         let storage = Storage::new(&group.folder, label_of(&row), &offer.access);
-        let record = storage.record()?;
+        let mut record = Record::read(&storage, stored.sealed_record.as_deref())?;
         let chunks = offer.access.layout().chunks();
+        let held = Holdings {
+            is_own: row.is_own,
+            chunks,
+            listing_chunks: chunks.min(offer.access.chunk_of(0) + 1),
+            kept: storage.count(Count::Kept),
+        };
+        // Somebody may have deleted the copy from the profile's folder.
+        if let Some(record) = record
+            .as_mut()
+            .filter(|_| stored.is_finished && !held.is_kept())
+        {
+            record.plan.handle_copy_removed();
+        }
         let deletions = record.as_ref().map_or(0, |record| record.deletions);
         let live = Live {
-            held: Holdings {
-                is_own: row.is_own,
-                chunks,
-                listing_chunks: chunks.min(offer.access.chunk_of(0) + 1),
-                kept: storage.count(Count::Kept),
-            },
+            held,
             saved: storage.count(Count::Saved),
             uploaded: record.as_ref().map_or(0, |record| record.uploaded),
             record,
+            is_record_dirty: false,
             failed_chunk: 0,
             is_deleted: false,
             is_passed_on: row.is_passed_on,
@@ -181,26 +224,31 @@ impl Transfer {
         self.group.engine.now_ms() >= self.offer.expires_at_ms
     }
 
-    /// Whether deleting the message may also require withdrawing an upload or removing a partial
-    /// folder. Such a transfer stays in memory, because it can't be loaded without its message.
-    pub(super) fn needs_cleanup(&self) -> bool {
-        let live = self.live();
-        let record = live.record.as_ref();
-        live.held.is_own || record.is_some_and(|record| record.destination.is_some())
+    /// A transfer whose record isn't stored counts as active, so that it is neither unloaded nor
+    /// skipped at the next start.
+    pub(super) fn stage(&self) -> Stage {
+        match self.live() {
+            live if live.is_record_dirty => Stage::Active,
+            live => live.plan().stage(live.held),
+        }
+    }
+
+    /// If this is an incoming offer that nothing has been done with, returns the size that decides
+    /// about its automatic download.
+    pub(super) fn auto_fetch_bytes(&self) -> Option<u64> {
+        let (live, access) = (self.live(), &self.offer.access);
+        let is_new = live.record.is_none() && !live.held.is_own && !self.is_cut_off(&live);
+        // Limit the listing too: a sender can attach a huge one to tiny contents.
+        is_new.then(|| access.content_bytes().max(access.listing_bytes()))
     }
 
     /// Whether this is a new incoming offer that qualifies for automatic download.
     pub(super) fn should_auto_fetch(&self) -> bool {
-        let (live, bytes_max) = (
-            self.live(),
-            self.group.auto_fetch_bytes.load(Ordering::Relaxed),
-        );
-        let is_new = live.record.is_none() && !live.held.is_own && !self.is_expired();
-        // Limit the listing too: a sender can attach a huge one to tiny contents.
-        let access = &self.offer.access;
-        is_new
-            && !self.is_cut_off(&live)
-            && access.content_bytes().max(access.listing_bytes()) <= bytes_max
+        let bytes_max = self.group.auto_fetch_bytes.load(Ordering::Relaxed);
+        !self.is_expired()
+            && self
+                .auto_fetch_bytes()
+                .is_some_and(|bytes| bytes <= bytes_max)
     }
 
     pub(super) fn status(&self) -> Status {
@@ -301,6 +349,14 @@ impl Transfer {
 
     /// Changes the record durably, and deletes data that is no longer needed. Blocks on disk I/O.
     pub(super) fn update(&self, change: impl FnOnce(&mut Record)) -> Result<(), TransferError> {
+        self.update_with(Durability::Synced, change)
+    }
+
+    pub(super) fn update_with(
+        &self,
+        durability: Durability,
+        change: impl FnOnce(&mut Record),
+    ) -> Result<(), TransferError> {
         let (before, held) = (self.record(), self.live().held);
         let mut record = before.clone();
         change(&mut record);
@@ -322,15 +378,20 @@ impl Transfer {
         if !held.is_kept() && !plan.wants_copy && !plan.needs_copy(held) {
             self.remove_chunks()?;
         }
-        self.storage.set_record(&record)?;
-        self.cache_record(record);
+        self.store_record(&record, durability)?;
+        self.replace_record(record, false);
         Ok(())
     }
 
-    /// Replaces the record in memory, without writing it to disk, and notifies the listeners.
+    /// Replaces the record in memory, without storing it, and notifies the listeners.
     pub(super) fn cache_record(&self, record: Record) {
+        self.replace_record(record, true);
+    }
+
+    fn replace_record(&self, record: Record, is_dirty: bool) {
         let mut live = self.live();
         (live.record, live.wait, live.speed) = (Some(record), None, Speed::default());
+        live.is_record_dirty = is_dirty;
         drop(live);
         self.report();
     }

@@ -74,6 +74,7 @@ impl Transfers {
             let mut id = [0; _];
             OsRng.fill_bytes(&mut id);
             let creating = group.creating.lock().await;
+            group.begin_creating().await?;
             let (label, name) = (storage::label(&to, &id), "history".to_owned());
             let (items, owner) = (vec![Item::Spooled { name, spool }], Arc::clone(&group));
             let Prepared {
@@ -84,7 +85,7 @@ impl Transfers {
             } = blocking(move || owner.prepare(label, items, limits, SendOptions::default()))
                 .await?;
             record.deletions = deletions;
-            blocking(move || storage.set_record(&record)).await?;
+            group.add_record(&storage, &record).await?;
             let body = offer.to_hidden_body(id);
             actor
                 .call(move |device, now_ms, _| {
@@ -92,6 +93,7 @@ impl Transfers {
                     device.handle_passed_on(&to, &passed, now_ms)
                 })
                 .await?;
+            group.end_creating().await;
             drop(creating);
             this.refresh().await;
             Ok(messages)

@@ -11,6 +11,7 @@ use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 use super::handle::Transfer;
+use super::records::Durability;
 use super::slots::{Origin, Slot};
 use super::{Destination, SMALL_BYTES_MAX, TransferError, joined};
 use crate::core::error::EngineError;
@@ -102,6 +103,9 @@ impl Transfer {
             ended.run_until_cancelled(transfer.run()).await;
             transfer.drop_readers();
             ended.cancel();
+            if let Some(cache) = transfer.group.cache.upgrade() {
+                cache.note_idle();
+            }
         });
         *job = Some(Job { task, end });
     }
@@ -171,10 +175,11 @@ impl Transfer {
             }
             Task::Fetch(_) | Task::Save => self.receive(task).await,
             Task::Release => {
-                self.release().await?;
-                Ok(self
-                    .notify(&self.author, FileNoticeKind::Downloaded)
-                    .await?)
+                // The notice's commit makes the download's outcome durable, before the relay can
+                // delete the chunks.
+                self.notify(&self.author, FileNoticeKind::Downloaded)
+                    .await?;
+                Ok(self.release(Durability::Deferred).await?)
             }
         }
     }
@@ -205,7 +210,18 @@ impl Transfer {
             record.saved = names.map(|name| destination.folder.join(name)).collect();
             record.add_finished_save();
         }
-        if self.update(|stored| stored.clone_from(&record)).is_err() {
+        // Before a save or a release, that task's commit covers this one. A release can be repeated.
+        let may_defer = task == Task::Release
+            || matches!(
+                record.plan.next_task(self.plan().1),
+                Some(Task::Save | Task::Release)
+            );
+        let durability = match outcome {
+            Ok(()) if may_defer => Durability::Deferred,
+            _ => Durability::Synced,
+        };
+        let stored = self.update_with(durability, |stored| stored.clone_from(&record));
+        if stored.is_err() {
             record.destination = record.destination.filter(|_| record.plan.wants_save);
             self.cache_record(record);
         }

@@ -93,7 +93,7 @@ impl Transfer {
     fn saved_copy(&self) -> Option<Arc<SavedCopy>> {
         let mut cached = lock(&self.saved_copy);
         if cached.is_none() {
-            let files = SavedFiles::decode(&self.storage.saved_files().ok()??)?;
+            let files = SavedFiles::decode(&self.saved_files().ok()??)?;
             let encoded_listing = files.listing().encode();
             *cached = Some(Arc::new(SavedCopy {
                 files,
@@ -105,7 +105,7 @@ impl Transfer {
 
     /// Records where a save has put the files. The save succeeds even if that can't be stored.
     pub(super) fn note_saved_files(&self, files: &SavedFiles) {
-        let is_stored = self.storage.set_saved_files(&files.encode()).is_ok();
+        let is_stored = self.set_saved_files(&files.encode()).is_ok();
         *lock(&self.saved_copy) = None;
         if let Some(record) = &mut self.live().record {
             record.plan.has_saved_files = is_stored;

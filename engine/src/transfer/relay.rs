@@ -8,6 +8,7 @@ use tokio::time::timeout;
 
 use super::handle::Transfer;
 use super::placing::UploadSpec;
+use super::records::Durability;
 use super::{Group, TransferError};
 use crate::core::transfer::{Failure, Fault};
 use crate::group::store::transfer_requests::TransferRequest;
@@ -111,7 +112,9 @@ impl Transfer {
                 secret: seed.upload_secret(),
                 sealed_bytes: self.offer.access.layout().sealed_bytes(),
             };
-            self.group.queue_request(request).await?;
+            self.group
+                .queue_request(request, Durability::Synced)
+                .await?;
         }
         Ok(())
     }
@@ -132,7 +135,7 @@ impl Transfer {
     ///
     /// Does nothing if the sender has left the group, or if the offer was passed on, because a
     /// forged offer could carry a real transfer's id. The transfer then expires on the relay.
-    pub(super) async fn release(&self) -> Result<(), TransferError> {
+    pub(super) async fn release(&self, durability: Durability) -> Result<(), TransferError> {
         let (device, id) = (self.group.device_secret().await?, *self.offer.access.id());
         let members = self.group.engine.members();
         let sender = members.iter().find(|member| member.id == self.author);
@@ -142,7 +145,7 @@ impl Transfer {
             return Ok(());
         };
         self.group
-            .queue_request(TransferRequest::Release { id, token })
+            .queue_request(TransferRequest::Release { id, token }, durability)
             .await
     }
 }

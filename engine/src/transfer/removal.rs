@@ -10,17 +10,22 @@ use super::{Group, TransferError, Transfers, ignore_unknown};
 use crate::core::group::members::roster::MemberChangeKind;
 use crate::core::status::Status;
 use crate::core::transfer::{Failure, UploadState};
+use crate::group::store::Store;
 use crate::group::store::offers::{Departure, OfferRow};
-use crate::os::mutex::lock;
 
 impl Transfers {
     /// Ends the unfinished transfers that have lost their sender or all recipients. An upload that
     /// isn't loaded is checked when it resumes, before it sends a chunk.
     pub(super) async fn end_removed(&self) -> Result<(), TransferError> {
         let mut outcome = Ok(());
-        for row in self.rows_from(0).await? {
+        for position in self.group.store(Store::unfinished_transfers).await? {
+            let read = move |store: &Store| store.offer_row(position);
+            let Some(row) = self.group.store(read).await? else {
+                continue;
+            };
             let is_uploading = self
-                .find_loaded(row.position)
+                .cache
+                .get(position)
                 .is_some_and(|transfer| transfer.plan().0.upload == UploadState::Pending);
             if is_uploading || row.departure.is_some() || self.group.has_ended() {
                 outcome = outcome.and(ignore_unknown(self.end_if_removed(&row).await));
@@ -30,7 +35,6 @@ impl Transfers {
     }
 
     async fn end_if_removed(&self, row: &OfferRow) -> Result<(), TransferError> {
-        let was_loaded = lock(&self.loaded).contains_key(&row.position);
         let transfer = self.load(row.position).await?;
         if transfer.is_pending_without_peer().await? {
             let histories = self.history_offers().await?;
@@ -41,9 +45,6 @@ impl Transfers {
                 }
                 None => transfer.end_as_removed().await?,
             }
-        }
-        if !was_loaded {
-            self.unload_if_idle(transfer).await;
         }
         Ok(())
     }

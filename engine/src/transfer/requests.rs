@@ -16,9 +16,11 @@ use tokio::sync::Mutex;
 use tokio::time::timeout;
 
 use super::connecting::connect;
+use super::records::Durability;
 use super::{Group, TransferError};
 use crate::core::error::EngineError;
 use crate::core::transfer::{Fault, FileRelay, Next, Retries, Task};
+use crate::group::store::Store;
 use crate::group::store::transfer_requests::TransferRequest;
 use crate::net::session::extension::ExtensionSession;
 use crate::net::timing::{LAST_REQUEST_GRACE, probe_timeout};
@@ -47,12 +49,15 @@ struct RelayTasks {
 }
 
 impl Group {
-    /// Stores a request durably, then sends it in the background.
+    /// Stores a request, then sends it in the background.
     pub(super) async fn queue_request(
         self: &Arc<Self>,
         request: TransferRequest,
+        durability: Durability,
     ) -> Result<(), TransferError> {
-        self.store_requests(vec![(request, None)]).await?;
+        let now_ms = self.engine.now_ms();
+        let add = move |store: &Store| store.add_transfer_requests(&[(request, None)], now_ms);
+        self.store(move |store| durability.run(store, add)).await?;
         self.start_requests();
         Ok(())
     }
@@ -158,8 +163,8 @@ impl Group {
                 }
             }
             let all: Vec<_> = self.relays().iter().map(|relay| relay.key).collect();
-            let noted = self.store(move |store| store.note_transfer_answers(&answered, key, &all));
-            noted.await?;
+            let note = move |store: &Store| store.note_transfer_answers(&answered, key, &all);
+            self.store_deferred(note).await?;
             outcome?;
         }
     }

@@ -9,7 +9,8 @@ use sealpost_protocol::limit::{CHUNK_BYTES, CHUNKS_IN_FLIGHT_MAX};
 use super::file_name::UniqueNames;
 use super::folder::{self, FolderWriter, Modes, SavedFiles};
 use super::handle::Transfer;
-use super::storage::{self, Count, Record};
+use super::records::Record;
+use super::storage::{self, Count};
 use super::{Destination, TransferError};
 use crate::core::transfer::Fault;
 
@@ -54,7 +55,7 @@ impl Transfer {
         destination: &Destination,
         record: &Record,
     ) -> Result<FolderWriter, TransferError> {
-        self.storage.set_count(Count::Saved, 0)?;
+        self.storage.remove_count(Count::Saved)?;
         self.live().saved = 0;
         let (listing, label) = (self.listing()?, &record.partial_label);
         // Each attempt probes again, because another drive may be mounted there by now.

@@ -14,13 +14,15 @@ use tokio::time::{Instant, timeout};
 
 use super::parallel::for_each_index;
 use super::reading::Sealing;
+use super::records::Record;
 use super::source::Source;
-use super::storage::{self, Record, Storage};
+use super::storage::{self, Storage};
 use super::{Group, Item, SMALL_BYTES_MAX, TransferError, Transfers, blocking, joined};
 use crate::core::error::EngineError;
 use crate::core::group::message::AppMessageId;
 use crate::core::status::Status;
 use crate::core::transfer::{Failure, Fault, UploadState};
+use crate::group::store::Store;
 use crate::net::timing::probe_timeout;
 use crate::os::mutex::lock;
 
@@ -242,9 +244,15 @@ impl Transfers {
                     return Err(EngineError::NotMember { status }.into());
                 }
                 let label = storage::label(&group.engine.me().id, &id);
-                let prepared = prepare(Arc::clone(group), label).await?;
-                skipped = prepared.offer.attributes.omitted_count.into();
-                group.commit(id, via, prepared).await?;
+                group.begin_creating().await?;
+                let created = async {
+                    let prepared = prepare(Arc::clone(group), label).await?;
+                    skipped = prepared.offer.attributes.omitted_count.into();
+                    group.commit(id, via, prepared).await
+                };
+                let created = created.await;
+                group.end_creating().await;
+                created?;
             }
             let (position, id) = group.find(id).await?.ok_or(TransferError::Unknown)?;
             this.load(position).await?.ensure_running().await;
@@ -268,6 +276,19 @@ pub(super) struct Prepared {
 }
 
 impl Group {
+    /// Call this before a transfer's files are written, while holding the lock `creating`. Unless
+    /// [`Self::end_creating`] follows, a cleanup will search for files that belong to no offer.
+    pub(super) async fn begin_creating(&self) -> Result<(), TransferError> {
+        let requested = self.store(Store::request_sweep).await;
+        requested.map_err(TransferError::of_record)
+    }
+
+    /// Call this once the offer is stored, or its files have been removed again.
+    pub(super) async fn end_creating(&self) {
+        // A failure only causes a needless search.
+        drop(self.store_deferred(|store| store.finish_sweeps(1)).await);
+    }
+
     /// Returns the relay's limits, or `None` if it is unreachable or there is no other member.
     pub(super) async fn relay_limits(&self) -> Result<Option<RelayInfo>, TransferError> {
         let skips_probe = lock(&self.skip_probe_until).is_some_and(|until| Instant::now() < until);
@@ -390,9 +411,8 @@ impl Group {
             reply_to,
             ..
         } = prepared;
-        let files = storage.clone();
         let written = async {
-            blocking(move || files.set_record(&record)).await?;
+            self.add_record(&storage, &record).await?;
             let body = offer.to_body(id, via);
             match reply_to {
                 None => Ok(self.engine.write_body_once(id, body).await?),
@@ -405,7 +425,12 @@ impl Group {
         let written = written.await;
         // The message may have been committed despite the error, so check before deleting files.
         if written.is_err() && matches!(self.find(id).await, Ok(None)) {
+            let label = storage.label().to_owned();
             drop(blocking(move || storage.remove_all()).await);
+            drop(
+                self.store(move |store| store.remove_transfer_records(&label))
+                    .await,
+            );
         }
         written.map(drop)
     }

@@ -1,15 +1,15 @@
-//! Stores a transfer's state and chunks in the profile. All I/O in this module is blocking.
+//! Stores a transfer's chunks in the profile. All I/O in this module is blocking.
 //!
 //! | File | Holds |
 //! |---|---|
-//! | `LABEL.record` | the [`Record`], sealed |
-//! | `LABEL.source` | where the sender's files are, sealed |
 //! | `LABEL.chunks` | sealed chunks, end to end |
 //! | `LABEL.resealed` | the chunks that are about to replace them |
-//! | `LABEL.kept` | how many chunks in `LABEL.chunks` are durable |
+//! | `LABEL.kept` | how many chunks in `LABEL.chunks` are durable, until all are |
+//! | `LABEL.complete` | nothing; it exists if all of them are durable |
 //! | `LABEL.saved` | how many chunks a running save has made durable |
-//! | `LABEL.paths` | where the last save put the files, sealed |
+//! | `LABEL.source` | where the sender's files are, sealed |
 //! | `LABEL.stamps` | the salt and signature of each chunk, to rebuild it from ordinary files |
+//! | `LABEL.record`, `LABEL.paths` | the [records](super::records), if they aren't in the database |
 //!
 //! Every key is derived from the offer, so deleting the message makes them all unreadable.
 
@@ -23,15 +23,12 @@ use chacha20poly1305::{AeadCore as _, KeyInit as _, XChaCha20Poly1305};
 use rand_core::OsRng;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::label::TRANSFER_RECORD;
-use sealpost_protocol::limit::KEY_BYTES;
 use sealpost_protocol::transfer::{ChunkStamp, Layout, TransferAccess};
-use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
-use super::file_name::Naming;
-use super::{Changes, Destination, FinishedSave, TransferError};
+use super::TransferError;
 use crate::core::group::message::AppMessageId;
-use crate::core::transfer::{Failure, Plan};
+use crate::core::transfer::Failure;
 use crate::os::durable_file;
 
 const RECORD: &str = "record";
@@ -40,46 +37,26 @@ const SAVED_FILES: &str = "paths";
 const STAMPS: &str = "stamps";
 const CHUNKS: &str = "chunks";
 const NEW_CHUNKS: &str = "resealed";
+const COMPLETE: &str = "complete";
+
+/// All of a transfer's files. A count precedes what it counts, so that it is removed first.
+const EXTENSIONS: [&str; 10] = [
+    COMPLETE,
+    Count::Kept.extension(),
+    Count::Saved.extension(),
+    CHUNKS,
+    NEW_CHUNKS,
+    STAMPS,
+    SAVED_FILES,
+    SOURCE,
+    RECORD,
+    durable_file::TEMPORARY_EXTENSION,
+];
+
 const NONCE_BYTES: usize = 24;
 
 /// The disk space that chunks must leave free, so that messages can still be stored.
 const RESERVED_BYTES: u64 = 64 << 20;
-
-/// A transfer's persistent state, stored as sealed JSON. Missing fields take their default.
-#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub(super) struct Record {
-    pub(super) plan: Plan,
-    /// The sender's [`sealpost_protocol::transfer::TransferSeed`].
-    pub(super) seed: Option<[u8; KEY_BYTES]>,
-    /// How many chunks the relay had when the upload was paused, failed or ended.
-    pub(super) uploaded: u32,
-    /// The key of the relay that has the upload. It is recorded only if the group has several.
-    pub(super) relay: Option<[u8; KEY_BYTES]>,
-    /// Whether the user has acted on the transfer since its author was removed. Only then is it
-    /// fetched from other members; a removal ends the downloads that were running.
-    pub(super) outlives_author: bool,
-    /// The destination of the save in progress.
-    pub(super) destination: Option<Destination>,
-    /// The label in the partial folder's name. It is random, as devices may share a destination.
-    pub(super) partial_label: String,
-    /// How the files in the partial folder are named.
-    pub(super) naming: Naming,
-    /// Whether the user asked for the save in progress. Release 0.2 didn't record that.
-    pub(super) is_manual_save: bool,
-    /// What the send or the last save changed or left out.
-    pub(super) changes: Option<Changes>,
-    /// The path, for display, of the source file that last couldn't be read.
-    pub(super) failed_source: Option<String>,
-    /// The final names of the top-level items, set when the save is about to rename them.
-    pub(super) names: Vec<String>,
-    /// The completed saves, newest first.
-    pub(super) finished_saves: Vec<FinishedSave>,
-    /// The paths from the last completed save, one for each top-level item that the offer names.
-    pub(super) saved: Vec<PathBuf>,
-    /// For an outgoing history, the store's count of deleted messages when it was exported.
-    pub(super) deletions: u64,
-}
 
 /// Selects a counter of synced chunks: those kept in the profile, or those saved to a folder. Each
 /// counter is a file of four bytes, which can be overwritten atomically.
@@ -130,15 +107,14 @@ impl Storage {
         &self.label
     }
 
-    /// Reads the record. Returns `None` if it is missing or damaged.
-    pub(super) fn record(&self) -> Result<Option<Record>, TransferError> {
-        let json = self.read_sealed(RECORD)?;
-        Ok(json.and_then(|json| serde_json::from_slice(&json).ok()))
+    /// Reads the record's file. Returns `None` if it is missing or damaged.
+    pub(super) fn record_file(&self) -> Result<Option<Vec<u8>>, TransferError> {
+        self.read_sealed(RECORD)
     }
 
-    pub(super) fn set_record(&self, record: &Record) -> Result<(), TransferError> {
-        let json = serde_json::to_vec(record).map_err(|_| Failure::Storage)?;
-        self.write_sealed(RECORD, &json)
+    /// Writes the record's file, for a group that has no open database.
+    pub(super) fn set_record_file(&self, sealed: &[u8]) -> Result<(), TransferError> {
+        self.replace(RECORD, sealed)
     }
 
     pub(super) fn source(&self) -> Result<Option<Vec<u8>>, TransferError> {
@@ -146,15 +122,11 @@ impl Storage {
     }
 
     pub(super) fn set_source(&self, source: &[u8]) -> Result<(), TransferError> {
-        self.write_sealed(SOURCE, source)
+        self.replace(SOURCE, &self.seal(source)?)
     }
 
-    pub(super) fn saved_files(&self) -> Result<Option<Vec<u8>>, TransferError> {
+    pub(super) fn saved_files_file(&self) -> Result<Option<Vec<u8>>, TransferError> {
         self.read_sealed(SAVED_FILES)
-    }
-
-    pub(super) fn set_saved_files(&self, files: &[u8]) -> Result<(), TransferError> {
-        self.write_sealed(SAVED_FILES, files)
     }
 
     /// Returns a chunk's stamp, if one was recorded.
@@ -177,8 +149,12 @@ impl Storage {
 
     /// Reads a chunk count. Returns 0 if it is missing, damaged or exceeds the stored chunks.
     pub(super) fn count(&self, count: Count) -> u32 {
-        let bytes = fs::read(self.path(count.extension())).unwrap_or_default();
-        let value = bytes.try_into().map_or(0, u32::from_be_bytes);
+        let value = if matches!(count, Count::Kept) && self.path(COMPLETE).exists() {
+            self.layout.chunks()
+        } else {
+            let bytes = fs::read(self.path(count.extension())).unwrap_or_default();
+            bytes.try_into().map_or(0, u32::from_be_bytes)
+        };
         let is_there = match count {
             Count::Kept => {
                 self.chunk_bytes() >= Layout::offset(value).min(self.layout.sealed_bytes())
@@ -250,7 +226,16 @@ impl Storage {
     /// Syncs the chunk file, then records that the first `chunks` chunks are durable.
     pub(super) fn keep(&self, chunks: u32) -> Result<(), TransferError> {
         self.sync_chunks()?;
-        self.set_count(Count::Kept, chunks)
+        if chunks < self.layout.chunks() {
+            return self.set_count(Count::Kept, chunks);
+        }
+        // An empty file needs no sync of its own, and takes no block on the disk.
+        let mark = || {
+            self.open_for_writing(COMPLETE)?;
+            durable_file::sync_directory(&self.folder)?;
+            durable_file::remove_unsynced(&self.path(Count::Kept.extension()))
+        };
+        mark().map_err(TransferError::storage)
     }
 
     /// Fails with [`TransferError::DiskFull`] unless the first `chunks` fit the profile's disk.
@@ -267,15 +252,11 @@ impl Storage {
     }
 
     pub(super) fn remove_count(&self, count: Count) -> Result<(), TransferError> {
-        let path = self.path(count.extension());
-        if path.exists() {
-            durable_file::remove(&path).map_err(TransferError::storage)
-        } else {
-            Ok(())
-        }
+        self.remove_durably(count.extension())
     }
 
     pub(super) fn remove_chunks(&self) -> Result<(), TransferError> {
+        self.remove_durably(COMPLETE)?;
         self.remove_count(Count::Kept)?;
         durable_file::remove_unsynced(&self.path(CHUNKS)).map_err(TransferError::storage)
     }
@@ -283,10 +264,28 @@ impl Storage {
     pub(super) fn remove_all(&self) -> Result<(), TransferError> {
         self.remove_chunks()?;
         self.remove_count(Count::Saved)?;
-        [STAMPS, SAVED_FILES, SOURCE, RECORD]
-            .into_iter()
-            .try_for_each(|extension| durable_file::remove_unsynced(&self.path(extension)))
-            .map_err(TransferError::storage)
+        remove_files(&self.folder, &self.label)
+    }
+
+    pub(super) fn seal(&self, plain: &[u8]) -> Result<Vec<u8>, TransferError> {
+        let nonce = XChaCha20Poly1305::generate_nonce(&mut OsRng);
+        let sealed = self.cipher.encrypt(&nonce, plain);
+        Ok([&nonce[..], &sealed.map_err(|_| Failure::Storage)?].concat())
+    }
+
+    /// The inverse of [`Self::seal`]. Returns `None` if `sealed` is damaged.
+    pub(super) fn open(&self, sealed: &[u8]) -> Option<Vec<u8>> {
+        let (nonce, sealed) = sealed.split_first_chunk::<NONCE_BYTES>()?;
+        self.cipher.decrypt(nonce.into(), sealed).ok()
+    }
+
+    fn remove_durably(&self, extension: &str) -> Result<(), TransferError> {
+        let path = self.path(extension);
+        if path.exists() {
+            durable_file::remove(&path).map_err(TransferError::storage)
+        } else {
+            Ok(())
+        }
     }
 
     fn path(&self, extension: &str) -> PathBuf {
@@ -312,20 +311,15 @@ impl Storage {
     }
 
     fn read_sealed(&self, extension: &str) -> Result<Option<Vec<u8>>, TransferError> {
-        let bytes = match fs::read(self.path(extension)) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
-            bytes => bytes.map_err(TransferError::storage)?,
-        };
-        let parts = bytes.split_first_chunk::<NONCE_BYTES>();
-        Ok(parts.and_then(|(nonce, sealed)| self.cipher.decrypt(nonce.into(), sealed).ok()))
+        match fs::read(self.path(extension)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+            sealed => Ok(self.open(&sealed.map_err(TransferError::storage)?)),
+        }
     }
 
-    fn write_sealed(&self, extension: &str, plain: &[u8]) -> Result<(), TransferError> {
+    fn replace(&self, extension: &str, bytes: &[u8]) -> Result<(), TransferError> {
         self.create_folder().map_err(TransferError::storage)?;
-        let nonce = XChaCha20Poly1305::generate_nonce(&mut OsRng);
-        let sealed = self.cipher.encrypt(&nonce, plain);
-        let bytes = [&nonce[..], &sealed.map_err(|_| Failure::Storage)?].concat();
-        durable_file::replace(&self.path(extension), &bytes).map_err(TransferError::storage)
+        durable_file::replace(&self.path(extension), bytes).map_err(TransferError::storage)
     }
 }
 
@@ -341,17 +335,27 @@ pub(super) fn check_room(folder: &Path, bytes: u64) -> io::Result<()> {
     }
 }
 
-/// Removes the files whose label isn't in `labels`. Returns the labels with a running save.
-pub(super) fn remove_orphans(folder: &Path, labels: &BTreeSet<String>) -> BTreeSet<String> {
-    let mut saving = BTreeSet::new();
-    for (label, extension, entry) in files(folder) {
-        if !labels.contains(&label) {
-            drop(fs::remove_file(entry.path()));
-        } else if extension == Count::Saved.extension() {
-            saving.insert(label);
-        }
+/// Removes all files of the transfer called `label`. A power failure may bring them back.
+pub(super) fn remove_files(folder: &Path, label: &str) -> Result<(), TransferError> {
+    let remove =
+        |extension| durable_file::remove_unsynced(&folder.join(label).with_extension(extension));
+    EXTENSIONS
+        .into_iter()
+        .try_for_each(remove)
+        .map_err(TransferError::storage)
+}
+
+/// Makes the removals from `folder` durable.
+pub(super) fn sync_removals(folder: &Path) -> Result<(), TransferError> {
+    match durable_file::sync_directory(folder) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+        synced => synced.map_err(TransferError::storage),
     }
-    saving
+}
+
+/// The labels of all files in `folder`.
+pub(super) fn labels(folder: &Path) -> BTreeSet<String> {
+    files(folder).map(|(label, ..)| label).collect()
 }
 
 /// The label and size of every copy in `folder`.

@@ -86,6 +86,17 @@ pub enum Task {
     Release,
 }
 
+/// What a transfer needs when its group is opened.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Stage {
+    /// It has to be loaded: it has a task, or something to undo if its message is deleted.
+    Active,
+    /// It is incomplete, but continues only on request.
+    Waiting,
+    /// Nothing is left to do.
+    Finished,
+}
+
 impl Plan {
     /// Returns the next task, or `None` if the transfer is done or waits for the user or phone.
     #[must_use]
@@ -163,6 +174,21 @@ impl Plan {
         let is_saving = self.wants_save && self.failure.is_none();
         let has_arrived = (held.is_kept() || self.is_saved) && !is_saving;
         has_arrived || self.failure.is_some_and(Failure::is_final)
+    }
+
+    pub(crate) fn stage(&self, held: Holdings) -> Stage {
+        let is_uploading = matches!(self.upload, UploadState::Pending | UploadState::Withdrawing);
+        if is_uploading
+            || self.wants_save
+            || self.awaits_phone(held)
+            || self.next_task(held).is_some()
+        {
+            Stage::Active
+        } else if self.is_finished(held) {
+            Stage::Finished
+        } else {
+            Stage::Waiting
+        }
     }
 
     pub(crate) const fn is_withdrawn(&self) -> bool {

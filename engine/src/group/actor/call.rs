@@ -321,6 +321,14 @@ impl ActorHandle {
         &self,
         read: impl FnOnce(&Store, &Device) -> Result<T, StorageFault> + Send + 'static,
     ) -> Result<T, EngineError> {
+        let answer = self.start_query(read).await;
+        Ok(answer.map_err(|_| EngineError::Closed)??)
+    }
+
+    fn start_query<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(&Store, &Device) -> Result<T, StorageFault> + Send + 'static,
+    ) -> oneshot::Receiver<Result<T, StorageFault>> {
         let (reply, answer) = oneshot::channel();
         self.shared
             .input(Input::Query(Box::new(move |store, device| {
@@ -329,10 +337,7 @@ impl ActorHandle {
                 drop(reply.send(result));
                 fault
             })));
-        match answer.await {
-            Ok(result) => result.map_err(EngineError::Storage),
-            Err(_) => Err(EngineError::Closed),
-        }
+        answer
     }
 
     /// Writes rows that the state machine never reads, such as the draft. Durable on return.
@@ -341,6 +346,15 @@ impl ActorHandle {
         run: impl FnOnce(&Store) -> Result<T, StorageFault> + Send + 'static,
     ) -> Result<T, EngineError> {
         self.query(move |store, _| run(store)).await
+    }
+
+    /// Like [`Self::change_store`], for a thread that may block.
+    pub(crate) fn change_store_blocking<T: Send + 'static>(
+        &self,
+        run: impl FnOnce(&Store) -> Result<T, StorageFault> + Send + 'static,
+    ) -> Result<T, EngineError> {
+        let answer = self.start_query(move |store, _| run(store)).blocking_recv();
+        Ok(answer.map_err(|_| EngineError::Closed)??)
     }
 
     /// Changes the relay; with `from`, only if that is still the current one. Returns whether it

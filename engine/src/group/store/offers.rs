@@ -1,12 +1,14 @@
 //! Queries for file offers, including the hidden offers that carry a history to a new member.
 
+use std::ops::RangeInclusive;
+
 use rusqlite::{Connection, Row, params};
 use sealpost_protocol::body::Body;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::transfer::FileOffer;
 
-use super::Store;
 use super::history::{COLUMNS, member};
+use super::{Store, transfer_cleanup, transfers};
 use crate::core::error::StorageFault;
 use crate::core::group::history::{PAGE_ROWS_MAX, StoredMessage};
 use crate::core::group::message::AppMessageId;
@@ -26,6 +28,7 @@ pub(crate) enum Departure {
 }
 
 /// An offer's metadata, without its body.
+#[derive(Clone)]
 pub(crate) struct OfferRow {
     pub(crate) position: u64,
     pub(crate) is_own: bool,
@@ -62,7 +65,8 @@ pub(super) fn note_replaced(
         "UPDATE message SET replaces_offer = ?2 WHERE position = ?1",
         params![position, old != new],
     )?;
-    connection.write("UPDATE device SET cleanups_due = cleanups_due + 1", [])
+    transfers::reset(connection, position, new.is_some())?;
+    transfer_cleanup::note_replaced(connection, position)
 }
 
 impl Store {
@@ -72,23 +76,31 @@ impl Store {
         position: u64,
         limit: usize,
     ) -> Result<Vec<OfferRow>, StorageFault> {
+        self.offer_rows_in(position..=u64::MAX, limit)
+    }
+
+    fn offer_rows_in(
+        &self,
+        positions: RangeInclusive<u64>,
+        limit: usize,
+    ) -> Result<Vec<OfferRow>, StorageFault> {
         let messages = self.unexpired()?;
         let sql = format!(
             "SELECT position, own, author, app_id, stored_at_ms, passed_on_by IS NOT NULL,
                  replaces_offer, 0, expires_at_ms IS NOT NULL, is_cancelled
-             FROM {messages} WHERE {IS_OFFER} AND position >= ?1 AND app_id IS NOT NULL
+             FROM {messages} WHERE {IS_OFFER} AND position BETWEEN ?1 AND ?2 AND app_id IS NOT NULL
              UNION ALL
              SELECT position, own, member, app_id, stored_at_ms, 0, 0, 1, 0, 0
-             FROM history_offer WHERE position >= ?1
-             ORDER BY position LIMIT ?2"
+             FROM history_offer WHERE position BETWEEN ?1 AND ?2
+             ORDER BY position LIMIT ?3"
         );
-        let limit = integer(limit.min(PAGE_ROWS_MAX) as u64);
-        self.connection
-            .all(&sql, params![integer(position), limit], |row| {
-                let mut row = read_row(row)?;
-                row.departure = self.departure(&row.author)?;
-                Ok(row)
-            })
+        let limit = limit.min(PAGE_ROWS_MAX) as u64;
+        let values = [*positions.start(), *positions.end(), limit].map(integer);
+        self.connection.all(&sql, values, |row| {
+            let mut row = read_row(row)?;
+            row.departure = self.departure(&row.author)?;
+            Ok(row)
+        })
     }
 
     pub(super) fn departure(&self, member: &MemberId) -> Result<Option<Departure>, StorageFault> {
@@ -107,8 +119,7 @@ impl Store {
 
     /// The row of the offer at `position`, if that message is one.
     pub(crate) fn offer_row(&self, position: u64) -> Result<Option<OfferRow>, StorageFault> {
-        let next = self.offer_rows(position, 1)?.pop();
-        Ok(next.filter(|row| row.position == position))
+        Ok(self.offer_rows_in(position..=position, 1)?.pop())
     }
 
     /// The positions of this device's offers since `since_ms` that have no timer, oldest first.

@@ -165,6 +165,7 @@ fn copy_readable(
              DELETE FROM delivery WHERE position NOT IN (SELECT position FROM message);
              DELETE FROM outbox_entry WHERE sequence NOT IN (SELECT sequence FROM outbox_message);
              DELETE FROM outbox_message WHERE sequence NOT IN (SELECT sequence FROM outbox_entry);
+             UPDATE device SET sweeps_due = sweeps_due + 1;
              COMMIT; PRAGMA foreign_keys = ON;",
         )
         .map_err(fault)?;
@@ -243,11 +244,11 @@ impl Table {
     }
 }
 
-/// Lists the tables to copy. The search tables are left out, because they are rebuilt later.
+/// Lists the tables to copy. The search tables and `transfer` are left out, because they are rebuilt.
 fn tables(connection: &Connection) -> Result<Vec<Table>, StorageFault> {
     let sql = "SELECT name, wr FROM pragma_table_list
          WHERE type = 'table' AND schema = 'main' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'
-             AND name NOT IN ('store_version', 'search_expiring')";
+             AND name NOT IN ('store_version', 'search_expiring', 'transfer')";
     connection.rows(sql, [], |(name, is_without_rowid): (String, bool)| {
         let columns = names(connection, &name, "cid >= 0")?;
         let order = if is_without_rowid {

@@ -130,6 +130,17 @@ impl Store {
         self.connection.all(sql, [], read)
     }
 
+    /// Runs `write` without waiting for the disk. Its commits survive a crash of the program, and
+    /// become durable with the next synced commit or checkpoint.
+    pub(crate) fn without_sync<T>(
+        &self,
+        write: impl FnOnce(&Self) -> Result<T, StorageFault>,
+    ) -> Result<T, StorageFault> {
+        self.sync_commits(false)?;
+        let written = write(self);
+        self.sync_commits(true).and(written)
+    }
+
     /// Sets whether each commit waits for its data to reach the disk.
     fn sync_commits(&self, is_synced: bool) -> Result<(), StorageFault> {
         let mode = if is_synced { "FULL" } else { "NORMAL" };

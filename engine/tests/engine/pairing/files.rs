@@ -2,6 +2,7 @@
 
 mod deletion;
 mod fairness;
+mod finished;
 mod from_members;
 mod keys;
 mod passed_on;
@@ -449,27 +450,6 @@ async fn a_second_save_reads_the_first_and_is_refused_if_that_is_gone_and_nobody
     let again = b.transfers.save(position, destination).await;
     assert_eq!(again, Err(Failure::Released.into()));
     b.until(position, State::Done).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn a_save_that_stopped_after_its_last_chunk_keeps_the_empty_entries_at_the_end() {
-    let (mut relay, [a, b]) = members().await;
-    fs::create_dir_all(a.path("album/z")).unwrap();
-    fs::write(a.path("album/a"), "a").unwrap();
-    let sent = a.try_send_path(a.path("album")).await.unwrap();
-    a.until(sent, State::Done).await;
-    let position = b.arrival(1).await;
-    relay.stop().await;
-    b.save(position).await;
-    // A folder at the path of the record's temporary file makes recording the final names fail.
-    let obstacle = entries(&b.path("files"))[0].with_extension("new");
-    fs::create_dir(&obstacle).unwrap();
-    relay.resume().await;
-    b.until(position, State::Failed(Failure::Storage)).await;
-    fs::remove_dir(obstacle).unwrap();
-    b.transfers.resume(position).await.unwrap();
-    b.until(position, State::Done).await;
-    assert!(b.path("out/album/a").is_file() && b.path("out/album/z").is_dir());
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -7,7 +7,7 @@ use sealpost_protocol::transfer::{ChangeKind, Symlink};
 
 use super::*;
 use crate::transfer::Changes;
-use crate::transfer::storage::Record;
+use crate::transfer::records::Record;
 
 fn with_symlinks(symlinks: &[(u32, &str, &str)]) -> Modes {
     let mut modes = Modes {

@@ -1,0 +1,39 @@
+//! Finds an offer by its transfer's id, which is how a phone names it.
+
+use std::collections::BTreeSet;
+
+use sealpost_protocol::transfer::TransferId;
+
+use super::{TransferError, Transfers};
+
+impl Transfers {
+    /// Returns the position of the first offer with this transfer id. Only offers that have been
+    /// refreshed or queried since [`Self::new`] are searched.
+    #[must_use]
+    pub fn position_of(&self, id: &TransferId) -> Option<u64> {
+        self.positions_of(id).pop_first()
+    }
+
+    /// Like [`Self::position_of`], but returns every match. There can be several, because a member
+    /// can copy another transfer's id into its own offer.
+    #[must_use]
+    pub fn positions_of(&self, id: &TransferId) -> BTreeSet<u64> {
+        self.cache.positions_of(id)
+    }
+}
+
+/// The method with which the client finds the files that a phone asks for.
+pub trait TransferSearchExt {
+    /// Like [`Transfers::positions_of`], but searches all offers in the group's store.
+    fn search(
+        &self,
+        id: TransferId,
+    ) -> impl Future<Output = Result<BTreeSet<u64>, TransferError>> + Send;
+}
+
+impl TransferSearchExt for Transfers {
+    async fn search(&self, id: TransferId) -> Result<BTreeSet<u64>, TransferError> {
+        let found = self.group.store(move |store| store.offers_with_id(&id));
+        Ok(found.await?.into_iter().collect())
+    }
+}
