@@ -23,7 +23,7 @@ pub enum Build<'a> {
     /// This checkout.
     #[default]
     Current,
-    /// Release 0.2, which `scripts/bench` puts beside the benchmark.
+    /// Release 0.3, which `scripts/bench` puts beside the benchmark.
     Release,
     /// The programs in a folder, given by its absolute path.
     Folder(&'a Path),
@@ -34,7 +34,7 @@ impl Build<'_> {
         let name = program.file_name();
         let path = match self {
             Self::Current => program.built()?,
-            Self::Release => std::env::current_exe()?.with_file_name(format!("{name}-0.2")),
+            Self::Release => std::env::current_exe()?.with_file_name(format!("{name}-0.3")),
             Self::Folder(folder) => folder.join(name),
         };
         ensure!(
