@@ -16,6 +16,7 @@ pub mod queue;
 pub mod session;
 #[cfg(feature = "system")]
 pub mod source;
+pub mod syncs;
 #[cfg(feature = "system")]
 pub mod timing;
 pub mod wormhole;

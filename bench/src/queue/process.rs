@@ -13,11 +13,10 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, bail};
 use rustix::process::{Pid, Signal, kill_process};
 
+use crate::syncs;
+
 /// A tick of the times in `/proc/PID/stat`, which Linux fixes at a hundredth of a second.
 const TICK: Duration = Duration::from_millis(10);
-/// The system calls that make data durable; one line of the trace is one of them.
-const SYNC_CALLS: &str =
-    "trace=fsync,fdatasync,msync,sync_file_range,syncfs,sync,openat,io_uring_setup";
 /// Startup timeout.
 const PATIENCE: Duration = Duration::from_secs(60);
 /// How long a server may take to exit before it is killed.
@@ -77,8 +76,7 @@ impl Server {
         let mut whole = Command::new("setpriv");
         whole.args(["--pdeathsig", "KILL", "--"]);
         if let Some(trace) = &trace {
-            whole.args(["strace", "-f", "--seccomp-bpf", "-qq", "-e", "signal=none"]);
-            whole.args(["-e", SYNC_CALLS, "-o"]).arg(trace);
+            whole.arg("strace").args(syncs::strace_options(trace));
         }
         whole.arg(command.get_program()).args(command.get_args());
         for (name, value) in command.get_envs() {
@@ -172,7 +170,7 @@ impl Probe {
         // In this order, because the later readings take longer.
         Usage {
             cpu: tree.iter().copied().map(cpu).sum(),
-            syncs: self.trace.as_deref().map_or(0, count_syncs),
+            syncs: self.trace.as_deref().map_or(0, syncs::count),
             resident_bytes: tree.iter().copied().filter_map(resident).sum(),
         }
     }
@@ -255,32 +253,6 @@ fn resident(pid: u32) -> Option<u64> {
     Some(kib * 1_024)
 }
 
-/// Counts the calls that made data durable: syncs, and files opened so that each write is one.
-fn count_syncs(trace: &Path) -> u64 {
-    let text = fs::read(trace).unwrap_or_default();
-    let text = String::from_utf8_lossy(&text);
-    let count = text
-        .lines()
-        .filter(|line| is_sync(line) && !line.contains("<... "))
-        .count();
-    u64::try_from(count).unwrap_or(u64::MAX)
-}
-
-fn is_sync(line: &str) -> bool {
-    if line.contains("openat(") {
-        return line.contains("O_SYNC") || line.contains("O_DSYNC");
-    }
-    [
-        "sync(",
-        "datasync(",
-        "msync(",
-        "sync_file_range(",
-        "syncfs(",
-    ]
-    .iter()
-    .any(|call| line.contains(call))
-}
-
 /// A loopback port that is currently free.
 pub(crate) fn free_port() -> std::io::Result<u16> {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
@@ -290,14 +262,6 @@ pub(crate) fn free_port() -> std::io::Result<u16> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn only_calls_that_make_data_durable_count() {
-        assert!(is_sync("812 fdatasync(7) = 0"));
-        assert!(is_sync("812 fsync(7 <unfinished ...>"));
-        assert!(is_sync("812 openat(AT_FDCWD, \"a\", O_WRONLY|O_SYNC) = 7"));
-        assert!(!is_sync("812 openat(AT_FDCWD, \"a.sync\", O_RDONLY) = 7"));
-    }
 
     #[test]
     fn a_child_belongs_to_the_tree() {
