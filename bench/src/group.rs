@@ -30,7 +30,12 @@ pub enum Build<'a> {
 }
 
 impl Build<'_> {
-    fn path(self, program: Program) -> anyhow::Result<PathBuf> {
+    /// Returns the path of one of the build's programs.
+    ///
+    /// # Errors
+    ///
+    /// The program is missing.
+    pub fn path(self, program: Program) -> anyhow::Result<PathBuf> {
         let name = program.file_name();
         let path = match self {
             Self::Current => program.built()?,
