@@ -4,8 +4,8 @@
 //! relay on. A second device in this program sends it `MESSAGES` messages with images and reactions
 //! among them, and 2,000 of the texts through a real engine while keys are typed. The relay between
 //! them has no limits: at the default of 20 pushes per second to a recipient, 50,000 messages would
-//! take 40 minutes. `MESSAGES=2000 SECONDS=30 make bench NAME=app` is a short run, and `ONLY=album`
-//! scrolls only through the album.
+//! take 40 minutes. `MESSAGES=2000 SECONDS=30 make bench NAME=app` is a short run, `ONLY=album`
+//! scrolls only through the album, and `ONLY=year` only starts the app with a year's profile.
 //!
 //! - A start lasts from launching the app and its driver until the group can be chosen. For a cold
 //!   start, the files of the app and the web view are first evicted from the page cache.
@@ -23,6 +23,7 @@ mod guest;
 mod page;
 mod tray;
 mod usage;
+mod year;
 
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
@@ -80,6 +81,7 @@ fn main() -> anyhow::Result<()> {
     let runtime = tokio::runtime::Runtime::new()?;
     match std::env::var("ONLY").as_deref() {
         Ok("album") => runtime.block_on(album::measure(Program::App.built()?)),
+        Ok("year") => runtime.block_on(year::measure(&Program::App.built()?)),
         _ => runtime.block_on(measure()),
     }
 }
@@ -127,6 +129,7 @@ async fn measure() -> anyhow::Result<()> {
     window.close()?;
     tray::measure(&stage, &tray_host).await?;
     idle(&stage).await?;
+    year::measure(&stage.app).await?;
     album::measure(stage.app).await
 }
 
