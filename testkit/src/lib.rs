@@ -7,7 +7,7 @@
 //! | a wall clock that the test moves | [`TestClock`] |
 //! | to wait for a condition or a future | [`wait`] |
 //! | everything that is logged | [`CapturedLog`] |
-//! | what is left in an encrypted database | [`sqlcipher`] |
+//! | what is left in an encrypted database, and its commits | [`sqlcipher`] |
 //! | the file locks of a process | [`locks`] |
 //! | profiles that are already paired | [`template`] |
 //! | a test in a process of its own | [`subprocess`] |

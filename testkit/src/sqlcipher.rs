@@ -66,6 +66,23 @@ pub fn pages(database: &Path, key: &[u8; 32]) -> Vec<u8> {
     plain
 }
 
+/// Counts the transactions in the database's WAL, which are those since the last checkpoint.
+///
+/// # Panics
+///
+/// If the database has no WAL.
+#[must_use]
+pub fn commits(database: &Path) -> usize {
+    let mut wal = database.as_os_str().to_owned();
+    wal.push("-wal");
+    let wal = fs::read(wal).expect("the database has a WAL");
+    let (header, frames) = wal.split_at_checked(WAL_HEADER_BYTES).unwrap_or_default();
+    // A current frame repeats the header's salts, and the last of a transaction holds a page count.
+    let is_commit = |frame: &&[u8]| frame[8..16] == header[16..24] && frame[4..8] != [0; 4];
+    let frames = frames.chunks_exact(FRAME_HEADER_BYTES + PAGE_BYTES);
+    frames.filter(is_commit).count()
+}
+
 fn decrypt(key: &[u8; 32], page: &[u8], is_first: bool) -> Vec<u8> {
     let (content, reserved) = page.split_at(PAGE_BYTES - RESERVED_BYTES);
     let mut content = content[if is_first { SALT_BYTES } else { 0 }..].to_vec();

@@ -2,7 +2,8 @@
 //!
 //! Inputs arrive on one channel. The actor feeds a batch of them to the state machine
 //! (`core::device`), takes the resulting `Step` and commits it in one transaction. Only then does
-//! it reply and run the effects. All rules of delivery, pairing and membership are in `core`.
+//! it reply, run the effects and answer the batch's queries. All rules of delivery, pairing and
+//! membership are in `core`.
 //!
 //! Invariants:
 //! - nothing is pushed, acknowledged, answered or emitted before the commit that it follows from.
@@ -61,8 +62,8 @@ use crate::net::monitor::{ClockJumps, MonitorGuard, Notice};
 use crate::net::session::receive::ReceiveCommand;
 use crate::os::clock::Clock;
 
-/// How many inputs may share one commit.
-const INPUTS_AT_ONCE_MAX: usize = 64;
+/// How many inputs may share one commit. A received message takes two.
+const INPUTS_AT_ONCE_MAX: usize = 256;
 
 /// How long a batch waits for the outcome of a message handler that was started before the commit.
 const RUN_AHEAD_TIMEOUT: Duration = Duration::from_millis(1);
@@ -81,6 +82,15 @@ type ComputeWords = fn(&WordsRequest) -> Option<[String; 4]>;
 /// A request to stop the actor. `closed` is dropped once the store is closed, to wake the callers.
 struct End {
     closed: Vec<oneshot::Sender<()>>,
+}
+
+/// What waits for the commit of the current batch.
+#[derive(Default)]
+struct Batch {
+    answers: Vec<Answer>,
+    /// A query must see all earlier inputs. If each one forced a commit, a reader that follows a
+    /// burst would cause a disk sync for every message.
+    queries: Vec<Query>,
 }
 
 struct Actor {
@@ -161,34 +171,33 @@ impl Actor {
         }
         self.check_clock(Instant::now());
         let begun = Instant::now();
-        let mut answers = Vec::new();
+        let mut batch = Batch::default();
         let mut next = first;
         let mut taken = 0;
         while let Some(input) = next {
             match input {
                 Input::Abandon => return Some(End { closed: Vec::new() }),
                 Input::Close(closed) => {
-                    self.commit(answers);
+                    self.finish(batch);
                     self.erase_history_keys();
                     return Some(self.close(closed));
                 }
-                // The next three inputs use the store, so all earlier inputs are committed first.
                 Input::Query(query) => {
                     self.restore_if_stale();
-                    self.commit(std::mem::take(&mut answers));
-                    self.run_query(query);
+                    batch.queries.push(query);
                 }
+                // The next two inputs use the store, so all earlier inputs are committed first.
                 Input::StoredCall(call) => {
                     self.restore_if_stale();
                     // A dummy answer forces the commit even during a backoff, because the call
                     // needs the store and the state machine to agree.
-                    answers.push(Box::new(drop));
-                    self.commit(std::mem::take(&mut answers));
-                    answers.extend(self.feed_stored(call));
+                    batch.answers.push(Box::new(drop));
+                    self.finish(std::mem::take(&mut batch));
+                    batch.answers.extend(self.feed_stored(call));
                 }
                 Input::SetRelay { from, to, answer } => {
                     self.restore_if_stale();
-                    self.commit(std::mem::take(&mut answers));
+                    self.finish(std::mem::take(&mut batch));
                     let is_current = from.is_none() || self.relay == from;
                     let moved = is_current.then(|| self.set_relay(to)).transpose();
                     // The caller may have stopped waiting.
@@ -196,12 +205,12 @@ impl Actor {
                 }
                 Input::IssueListener => self.report_issues(),
                 Input::Network(notice) => self.handle_notice(notice),
-                input => answers.extend(self.feed(input)),
+                input => batch.answers.extend(self.feed(input)),
             }
             taken += 1;
             // Check the batch limits before receiving, because a received input can't be put back.
             let has_room = taken < INPUTS_AT_ONCE_MAX && begun.elapsed() < TURN_MAX;
-            let may_wait = answers.is_empty();
+            let may_wait = batch.answers.is_empty();
             next = has_room.then(|| self.next_input(may_wait)).flatten();
         }
         let now_ms = self.clock.now_ms();
@@ -213,13 +222,21 @@ impl Actor {
         {
             self.group.device.handle_wakeup(now_ms, &mut OsRng);
         }
-        self.commit(answers);
+        self.finish(batch);
         self.expire();
         self.erase_history_keys();
         self.queue_missed_actions();
         self.sessions.probe_silent_relays(Instant::now());
         self.tidy();
         None
+    }
+
+    /// Commits a batch, and then runs its queries in their order.
+    fn finish(&mut self, batch: Batch) {
+        self.commit(batch.answers);
+        for query in batch.queries {
+            self.run_query(query);
+        }
     }
 
     /// Reconnects after a clock jump, such as a system sleep, which may have killed the sessions.
@@ -244,7 +261,7 @@ impl Actor {
     }
 
     /// Returns the next input of the current batch. If none is queued and `may_wait` is set (no
-    /// caller is waiting for the commit), waits briefly for a message handler that runs ahead.
+    /// call is waiting for the commit), waits briefly for a message handler that runs ahead.
     fn next_input(&mut self, may_wait: bool) -> Option<Input> {
         if let Ok(input) = self.inputs.try_recv() {
             return Some(input);
@@ -335,6 +352,8 @@ impl Actor {
 
     /// Runs a query. If it wrote to the store, schedules idle maintenance.
     fn run_query(&mut self, query: Query) {
+        // An earlier query of the batch may have caused a repair, which replaces the store.
+        self.group.store.set_time(self.clock.now_ms());
         let written = self.group.store.rows_written();
         let fault = query(&self.group.store, &self.group.device);
         if self.group.store.rows_written() != written {
@@ -367,7 +386,7 @@ impl Actor {
     /// Commits the state machine's pending changes, replies to the callers and runs the effects.
     fn commit(&mut self, mut answers: Vec<Answer>) {
         self.is_ahead = false;
-        // Every query is preceded by `commit`, so setting the time here keeps expired messages
+        // Every read is preceded by `commit`, so setting the time here keeps expired messages
         // hidden even while the store can't be written.
         self.group.store.set_time(self.clock.now_ms());
         if let Some(fault) = self.stale {

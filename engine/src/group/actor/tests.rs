@@ -1,3 +1,4 @@
+mod commits;
 mod full_outbox;
 mod history;
 mod members;
