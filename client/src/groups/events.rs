@@ -112,7 +112,6 @@ impl Groups {
                 self.visit(id, |group| {
                     group.state().stored_from.get_or_insert(position);
                     group.conversation.expire_summary();
-                    group.files.refresh();
                 });
                 Event::Message { group, position }
             }
@@ -199,6 +198,9 @@ impl Groups {
             }
             ConversationEvent::FileRequestsChanged => {
                 self.visit(id, |group| group.files.clean_up());
+                return self.visit(id, |group| group.files.refresh());
+            }
+            ConversationEvent::FilesOffered(_) => {
                 return self.visit(id, |group| group.files.refresh());
             }
             ConversationEvent::FileRequestAnswered(_) => return,

@@ -178,7 +178,7 @@ pub(crate) struct MissedAction {
     pub(crate) body: Option<Vec<u8>>,
 }
 
-/// A change to the history other than a new message. It is emitted after the change is committed.
+/// A change to the history other than a new text. It is emitted after the change is committed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ConversationEvent {
@@ -209,6 +209,9 @@ pub enum ConversationEvent {
     /// A member's upload of the files at this position finds no room on the relay.
     /// [`Self::FileRequestsChanged`] follows.
     RoomWanted(u64),
+    /// The new message at this position offers files. Call
+    /// [`Transfers::refresh`](crate::transfer::Transfers::refresh) to download them.
+    FilesOffered(u64),
 }
 
 /// Why a reply, reaction, edit, deletion or rename was refused.

@@ -1,7 +1,7 @@
 //! Writes the changes of one step.
 
 use rusqlite::{Connection, Transaction, params};
-use sealpost_protocol::body::Body;
+use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::key::{MemberId, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
@@ -325,6 +325,10 @@ fn store_message(
         transaction.run(sql, params![position, id, name, place, waiting])?;
     }
     applied.stored.push((message.id, number(position)?));
+    if matches!(body.kind, BodyKind::Files(_)) {
+        let event = ConversationEvent::FilesOffered(number(position)?);
+        applied.events.push(event);
+    }
     match &message.app_id {
         Some(_) if message.own => {
             super::unread_from_phone::note(transaction, position, &body)?;

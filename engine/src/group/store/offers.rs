@@ -180,3 +180,35 @@ fn read_row(row: &Row<'_>) -> Result<OfferRow, StorageFault> {
         is_cancelled: row.get(9).map_err(fault)?,
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use sealpost_protocol::transfer::{Entry, Listing, TransferAccess, TransferSeed};
+
+    use super::*;
+    use crate::core::group::conversation::ConversationEvent;
+    use crate::core::group::step::Change;
+    use crate::group::store::actions::tests::text;
+    use crate::group::store::tests::Home;
+
+    #[test]
+    fn only_a_new_offer_is_reported_to_the_transfers() {
+        let entry = Entry {
+            parent: None,
+            name: "plan".to_owned(),
+            size: Some(1),
+            modified_s: 0,
+        };
+        let access = TransferAccess::new(&TransferSeed::from_bytes([1; 32]), 1, 70).unwrap();
+        let offer = FileOffer::new(access, &Listing::new(vec![entry]).unwrap(), 0);
+        let files = || {
+            let mut row = text(1, 2, "");
+            row.body = offer.to_body(row.app_id.unwrap(), None);
+            row
+        };
+        let changes = [text(1, 1, "hello"), files(), files()].map(Change::MessageStored);
+        let home = Home::new();
+        let applied = home.open().apply(&changes, None).unwrap();
+        assert_eq!(applied.events, [ConversationEvent::FilesOffered(2)]);
+    }
+}
