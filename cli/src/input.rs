@@ -1,8 +1,9 @@
 //! Standard input, whole, line by line or in pieces. Nothing is cut or dropped without an error,
 //! and memory is bounded.
 
+use std::collections::VecDeque;
 use std::fs::File;
-use std::io::{self, BufRead, IsTerminal as _, Read};
+use std::io::{self, BufRead, BufReader, IsTerminal as _, Read};
 use std::path::PathBuf;
 
 use sealpost_client::{Error, ErrorCode};
@@ -19,8 +20,14 @@ const TEXT_BYTES_MAX: u64 = 2_000_000;
 /// How much of the input one call to the holder carries.
 pub(crate) const PIECE_BYTES: usize = 1 << 20;
 
-/// How many lines are read ahead.
-const LINES_AHEAD: usize = 8;
+/// How many lines that have arrived together are passed on as one batch.
+const BATCH_LINES_MAX: usize = 64;
+
+/// The size of the input's buffer, and so the most that follows the first line of a batch.
+const BUFFER_BYTES: usize = 64 * 1_024;
+
+/// How many batches of lines are read ahead.
+const BATCHES_AHEAD: usize = 2;
 
 /// How many lines of a pipe may fail to answer a question. `yes` would never stop sending them.
 const UNCLEAR_LINES_MAX: usize = 20;
@@ -50,29 +57,38 @@ pub(crate) fn exact(argument: &str) -> Result<String, Failure> {
     not_empty(decode_text(&bytes).map_err(|error| not_utf8(error.line))?)
 }
 
+/// A line without its line break, or why it can't be read.
+type Line = Result<String, Failure>;
+
 /// The lines of the input. They are read on a thread of their own, which ends with the process.
 pub(crate) struct Lines {
-    receiver: mpsc::Receiver<Result<String, Failure>>,
+    batches: mpsc::Receiver<VecDeque<Line>>,
+    /// The rest of the current batch.
+    batch: VecDeque<Line>,
     unclear: usize,
 }
 
 impl Lines {
     pub(crate) fn of_input() -> Self {
-        let (sender, receiver) = mpsc::channel(LINES_AHEAD);
+        let (sender, batches) = mpsc::channel(BATCHES_AHEAD);
         std::thread::spawn(move || {
-            let mut input = io::stdin().lock();
-            for number in 1.. {
-                match read_line(&mut input, number) {
-                    Ok(Some(line)) if sender.blocking_send(line.clone()).is_ok() => {}
-                    Ok(_) => return,
-                    Err(error) => return drop(sender.blocking_send(Err(unreadable(&error)))),
-                }
+            if let Err(error) = send_lines(io::stdin().lock(), &sender) {
+                drop(sender.blocking_send([Err(unreadable(&error))].into()));
             }
         });
         Self {
-            receiver,
+            batches,
+            batch: VecDeque::new(),
             unclear: 0,
         }
+    }
+
+    /// The next line, or `None` at the end of the input. Cancel safe.
+    async fn next(&mut self) -> Option<Line> {
+        if self.batch.is_empty() {
+            self.batch = self.batches.recv().await?;
+        }
+        self.batch.pop_front()
     }
 
     /// Counts a line that was no answer, and returns whether to ask again. A terminal is always
@@ -86,7 +102,7 @@ impl Lines {
     /// Cancel safe.
     pub(crate) async fn next_answer(&mut self, output: Output) -> Option<String> {
         loop {
-            match self.receiver.recv().await? {
+            match self.next().await? {
                 Ok(line) => return Some(line),
                 Err(failure) => output.fail(&failure),
             }
@@ -101,7 +117,7 @@ impl Lines {
 /// input, or after its end. Cancel safe.
 pub(crate) async fn next_text(lines: &mut Option<Lines>, output: Output) -> String {
     while let Some(input) = lines {
-        match input.receiver.recv().await {
+        match input.next().await {
             Some(Ok(line)) if line.trim().is_empty() => {}
             Some(Ok(line)) => return line,
             Some(Err(failure)) => output.fail(&failure),
@@ -109,6 +125,19 @@ pub(crate) async fn next_text(lines: &mut Option<Lines>, output: Output) -> Stri
         }
     }
     std::future::pending().await
+}
+
+/// Like [`next_text`], but also returns the lines that have arrived with it. It never waits for
+/// further ones. Cancel safe.
+pub(crate) async fn next_texts(lines: &mut Option<Lines>, output: Output) -> Vec<String> {
+    let mut texts = vec![next_text(lines, output).await];
+    // An unreadable line stays, so that it is reported after the lines before it are sent.
+    while let Some(input) = lines
+        && let Some(Ok(line)) = input.batch.pop_front_if(|line| line.is_ok())
+    {
+        texts.extend(Some(line).filter(|line| !line.trim().is_empty()));
+    }
+    texts
 }
 
 /// Reports that a line is too long to send, so that the stream goes on. Other failures end it.
@@ -155,11 +184,23 @@ fn send_pieces(mut from: impl Read, sender: &mpsc::Sender<io::Result<Vec<u8>>>) 
     }
 }
 
-/// One line without its line break; `None` at the end of the input.
-fn read_line(
-    input: &mut impl BufRead,
-    number: usize,
-) -> io::Result<Option<Result<String, Failure>>> {
+/// Sends the lines in batches. A batch ends where the next line would have to be waited for.
+fn send_lines(from: impl Read, sender: &mpsc::Sender<VecDeque<Line>>) -> io::Result<()> {
+    let mut input = BufReader::with_capacity(BUFFER_BYTES, from);
+    let (mut batch, mut number) = (VecDeque::new(), 1);
+    while let Some(line) = read_line(&mut input, number)? {
+        batch.push_back(line);
+        number += 1;
+        let is_complete = batch.len() == BATCH_LINES_MAX || !input.buffer().contains(&b'\n');
+        if is_complete && sender.blocking_send(std::mem::take(&mut batch)).is_err() {
+            break;
+        }
+    }
+    Ok(())
+}
+
+/// Reads one line; `None` at the end of the input.
+fn read_line(input: &mut impl BufRead, number: usize) -> io::Result<Option<Line>> {
     let mut line = Vec::new();
     if input
         .by_ref()

@@ -181,6 +181,8 @@ api! {
 
         /// Queues a text, and returns once it is on disk. `replyTo` is a position. Only a call with an `id` is safe to repeat.
         [wait_for_inbox] send_message(args: SendMessage) -> SentMessage = this.client.groups.get(&args.group)?.conversation.send(args).await;
+        /// Queues up to 256 texts with one commit, and returns their Message IDs. It stops before a text that is too large, and fails if that is the first.
+        [wait_for_inbox] queue_messages(args: QueueMessages) -> Vec<String> = this.client.groups.get(&args.group)?.conversation.queue(args.messages).await;
         /// Returns the latest messages, or those before a position, oldest first.
         messages(args: ReadMessages) -> MessagePage = this.client.groups.get(&args.group)?.conversation.page(args).await => json::conversation_page;
         /// Returns the messages after a position, oldest first. Pass 0 to start at the beginning.

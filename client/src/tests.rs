@@ -6,6 +6,7 @@ mod api_reference;
 mod attachments;
 mod attention;
 mod backup;
+mod bursts;
 mod codes;
 mod codes_given_up;
 mod device_info;

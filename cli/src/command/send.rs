@@ -5,17 +5,17 @@
 
 use std::time::Duration;
 
-use sealpost_client::ErrorArgument;
 use sealpost_client::event::Event;
 use sealpost_client::view::{
-    self, DeliveryState, DeliveryView, FailureReason, Obstacle, OutboxView, RelayRejection,
+    self, DeliveryState, DeliveryView, FailureReason, NewText, Obstacle, OutboxView, RelayRejection,
 };
+use sealpost_client::{Error, ErrorArgument};
 use serde_json::Value;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::arguments::Send;
 use crate::failure::{Exit, Failure};
-use crate::input;
+use crate::input::{self, skip_too_large};
 use crate::interrupt::interrupted;
 use crate::invocation::{Invocation, POLL_INTERVAL};
 use crate::open_group::OpenGroup;
@@ -214,35 +214,69 @@ async fn held_recipients(group: &OpenGroup<'_>, outbox: &OutboxView) -> Option<F
 }
 
 /// Stores a text and prints its Message ID.
-pub(super) async fn queue(
+async fn queue(
     group: &OpenGroup<'_>,
     text: String,
     reply_to: Option<u64>,
 ) -> Result<(String, OutboxView), Failure> {
-    let args = view::SendMessage {
-        group: group.id.clone(),
-        text,
-        id: Some(view::new_client_id()),
-        reply_to,
-    };
-    let id = group.api.send_message(args).await?.id;
-    let outbox = print_queued(group, id.clone()).await?;
+    let id = store(group, NewText::new(text), reply_to).await?;
+    let outbox = print_queued(group, [id.clone()]).await?;
     Ok((id, outbox))
 }
 
-/// Prints the Message ID of a stored message.
+/// Stores texts in as few commits as possible, and prints their Message IDs. One that is too long
+/// is reported and skipped. Returns whether they are held until the words of the join are compared.
+pub(super) async fn queue_all(group: &OpenGroup<'_>, texts: Vec<String>) -> Result<bool, Failure> {
+    let texts = Vec::from_iter(texts.into_iter().map(NewText::new));
+    let (mut done, mut is_held) = (0, false);
+    while let Some(rest @ [first, ..]) = texts.get(done..) {
+        let args = view::QueueMessages::new(group.id.clone(), rest.to_vec());
+        let queued = match group.api.queue_messages(args).await {
+            // The app or the daemon of release 0.3 may still be running after an upgrade.
+            Err(error) if error.is_unknown_method() => {
+                store(group, first.clone(), None).await.map(|id| vec![id])
+            }
+            answer => answer,
+        };
+        match skip_too_large(queued.map_err(Failure::from), group.output)? {
+            Some(ids) => {
+                done += ids.len();
+                is_held |= print_queued(group, ids).await?.is_held;
+            }
+            None => done += 1,
+        }
+    }
+    Ok(is_held)
+}
+
+/// Stores one text, and returns its Message ID.
+async fn store(
+    group: &OpenGroup<'_>,
+    text: NewText,
+    reply_to: Option<u64>,
+) -> Result<String, Error> {
+    let args = view::SendMessage {
+        group: group.id.clone(),
+        text: text.text,
+        id: Some(text.id),
+        reply_to,
+    };
+    Ok(group.api.send_message(args).await?.id)
+}
+
+/// Prints the Message IDs of stored messages.
 pub(super) async fn print_queued(
     group: &OpenGroup<'_>,
-    message_id: String,
+    message_ids: impl IntoIterator<Item = String>,
 ) -> Result<OutboxView, Failure> {
     let outbox = group.outbox(None).await;
-    // The message is stored, whatever became of that call.
+    // The messages are stored, whatever became of that call.
     let is_kept = outbox.as_ref().is_ok_and(|outbox| outbox.is_kept);
-    group.output.print(if is_kept {
-        Report::KeptHere { message_id }
-    } else {
-        Report::Queued { message_id }
-    })?;
+    let reports = message_ids.into_iter().map(|message_id| match is_kept {
+        true => Report::KeptHere { message_id },
+        false => Report::Queued { message_id },
+    });
+    group.output.print_all(reports)?;
     Ok(outbox?)
 }
 

@@ -8,6 +8,8 @@
 mod group_changes;
 mod printed;
 
+use std::collections::BTreeSet;
+use std::future::ready;
 use std::time::{Duration, SystemTime};
 
 use sealpost_client::event::Event;
@@ -24,10 +26,10 @@ use super::files::save_all::Saver;
 use super::members::membership;
 use super::messages::at_most_after;
 use super::pair::admission_report;
-use super::send::queue;
+use super::send::queue_all;
 use crate::arguments::Tail;
 use crate::failure::Failure;
-use crate::input::{Lines, next_text, skip_too_large};
+use crate::input::{Lines, next_texts};
 use crate::interrupt::end_of_following;
 use crate::invocation::{Invocation, POLL_INTERVAL};
 use crate::open_group::{OpenGroup, check_not_ended, end_reason};
@@ -45,6 +47,7 @@ pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
         args,
         printed: args.after,
         messages: Printed::default(),
+        confirmed: BTreeSet::new(),
         changes: GroupChanges::new(&group, started).await?,
         check_at: None,
         marks_read: cli.profile != APP_PROFILE,
@@ -75,9 +78,9 @@ pub(super) async fn run(cli: &Invocation, args: &Tail) -> Result<(), Failure> {
                 return saver.map_or(Ok(()), Saver::outcome_when_interrupted);
             }
             event = group.next_event() => follower.handle(event).await?,
-            line = next_text(&mut lines, output) => {
-                let queued = skip_too_large(queue(&group, line, None).await, output)?;
-                if queued.is_some_and(|(_, outbox)| outbox.is_held) && !std::mem::replace(&mut is_hold_noted, true) {
+            () = ready(()), if !follower.confirmed.is_empty() => follower.print_receipts().await?,
+            texts = next_texts(&mut lines, output) => {
+                if queue_all(&group, texts).await? && !std::mem::replace(&mut is_hold_noted, true) {
                     output.note_as("words-open", "held", &Value::Null);
                 }
             }
@@ -93,6 +96,8 @@ struct Follower<'a> {
     args: &'a Tail,
     printed: u64,
     messages: Printed,
+    /// The printed messages with a new receipt. One receipt covers many, which are read together.
+    confirmed: BTreeSet<u64>,
     changes: GroupChanges<'a>,
     /// When to look for changes to the group. A burst of events shares one look.
     check_at: Option<Instant>,
@@ -140,8 +145,9 @@ impl Follower<'_> {
             Event::MessageReacted { position, .. } => {
                 self.print_change(position, Part::Reactions).await
             }
-            Event::MessageConfirmed { position, .. } if output.json => {
-                self.print_change(position, Part::Receipts).await
+            Event::MessageConfirmed { position, .. } if output.json && position <= self.printed => {
+                self.confirmed.insert(position);
+                Ok(())
             }
             Event::MessageDeleted { position, id, .. } => {
                 let deleted = self.messages.delete(position, id);
@@ -182,6 +188,8 @@ impl Follower<'_> {
     /// Prints changes to the group. Fails if it has ended while `--count` waits for messages.
     async fn check_group(&mut self) -> Result<(), Failure> {
         self.check_at = None;
+        // An endless series of events would otherwise hold them back.
+        self.print_receipts().await?;
         let view = self.group.view().await?;
         if end_reason(&view).is_some() {
             self.print_messages().await?;
@@ -196,6 +204,7 @@ impl Follower<'_> {
     async fn resync(&mut self) -> Result<(), Failure> {
         self.group.receive().await?;
         self.print_members().await?;
+        self.print_receipts().await?;
         self.print_differences(0).await?;
         if let Some(saver) = &mut self.saver {
             saver.update_all().await?;
@@ -229,6 +238,22 @@ impl Follower<'_> {
             Err(error) if error.code == ErrorCode::MessageUnknown => Ok(()),
             Err(error) => Err(error.into()),
         }
+    }
+
+    /// Prints the new receipts. Consecutive messages are read as one page.
+    async fn print_receipts(&mut self) -> Result<(), Failure> {
+        while let Some(&first) = self.confirmed.first() {
+            let consecutive = (first..).take_while(|position| self.confirmed.contains(position));
+            let count = consecutive.count() as u64;
+            let mut page = at_most_after(self.group, first.saturating_sub(1), count).await?;
+            let last = page.last().map_or(u64::MAX, |last| last.position);
+            page.retain(|message| self.confirmed.contains(&message.position));
+            self.confirmed.retain(|position| *position > last);
+            let changes = page.into_iter();
+            let reports = changes.map(|message| self.messages.change(message, Part::Receipts));
+            self.group.output.print_all(reports)?;
+        }
+        Ok(())
     }
 
     /// Prints how the messages from a position on differ from what was printed, then the new ones.

@@ -1,6 +1,7 @@
 //! The commands as a script sees them: what they say, and how they end.
 
 mod backup;
+mod bursts;
 mod catching_up;
 mod conversation;
 mod files;

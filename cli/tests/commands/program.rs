@@ -7,7 +7,7 @@
 )]
 
 use std::io::{BufRead as _, BufReader, Write as _};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdout, Command, Stdio};
 
 use sealpost_testkit::template::{Template, claim_relay_ports};
@@ -175,6 +175,18 @@ fn pair_on(folder: &Path, ports: &[impl AsRef<str>; 2]) -> (Running, [String; 2]
     assert!(pair.child.wait().unwrap().success());
     let ports = ["receive_port", "push_port"].map(|port| running[port].to_string());
     (relay, ports)
+}
+
+/// The databases of a profile's groups, oldest first.
+pub(crate) fn databases(folder: &Path, profile: &str) -> Vec<PathBuf> {
+    let entries = folder.join(profile).read_dir().unwrap();
+    let mut paths = Vec::from_iter(entries.map(|entry| entry.unwrap().path()));
+    paths.retain(|path| {
+        let name = path.file_name().unwrap().to_string_lossy();
+        name.starts_with("trueseal_") && path.extension().is_some_and(|end| end == "db")
+    });
+    paths.sort();
+    paths
 }
 
 /// Runs a command that must succeed, and returns its output.

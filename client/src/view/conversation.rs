@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
-use super::TransferView;
+use super::{TransferView, new_client_id};
 use crate::error::Error;
 
 /// The message that a reply answers. It is looked up here and never sent, so it follows edits and
@@ -73,6 +73,41 @@ pub struct FindMessage {
     pub group: String,
     /// A Message ID, or a position in decimal digits.
     pub id: String,
+}
+
+/// The arguments of `queue_messages`.
+#[derive(Clone, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct QueueMessages {
+    /// The group.
+    pub group: String,
+    /// The texts, in the order in which they are sent.
+    pub messages: Vec<NewText>,
+}
+
+impl QueueMessages {
+    /// Sends `messages` to `group`.
+    pub const fn new(group: String, messages: Vec<NewText>) -> Self {
+        Self { group, messages }
+    }
+}
+
+/// A text to send.
+#[derive(Clone, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct NewText {
+    /// What the person wrote.
+    pub text: String,
+    /// 32 hex digits that the caller chose. A retry with them sends nothing new.
+    pub id: String,
+}
+
+impl NewText {
+    /// Gives `text` a fresh id.
+    pub fn new(text: String) -> Self {
+        let id = new_client_id();
+        Self { text, id }
+    }
 }
 
 /// The arguments of `provenance`.

@@ -44,7 +44,7 @@ mod own_delivery;
 mod relays;
 mod roster;
 mod search;
-pub(super) mod text;
+pub(crate) mod text;
 
 /// The versions of this crate and of its two protocols, which are numbered independently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

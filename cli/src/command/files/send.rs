@@ -62,7 +62,7 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
         }
         None => group.api.send_files(files).await?,
     };
-    let outbox = print_queued(&group, sent.id.clone()).await?;
+    let outbox = print_queued(&group, [sent.id.clone()]).await?;
     if sent.skipped > 0 {
         let fields = json!({ "count": sent.skipped });
         cli.output.note("files-skipped", &fields);

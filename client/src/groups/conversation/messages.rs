@@ -5,7 +5,7 @@ use sealpost_engine::core::conversation::ConversationError;
 use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::history::StoredMessage;
 use sealpost_engine::group::Engine;
-use sealpost_engine::internal::MemberIssuesExt as _;
+use sealpost_engine::internal::{MemberIssuesExt as _, WriteBatchExt as _};
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::message_id::MessageId;
@@ -17,8 +17,8 @@ use crate::groups::membership::page_rows;
 use crate::groups::relay_state::views_with_rejections;
 use crate::view::timeline::Content;
 use crate::view::{
-    DeliveryState, MessagePage, MessageText, MessageView, MessagesAfter, OutboxView, ReadMessages,
-    ReadOutbox, RetryMessage, SendMessage, SentMessage, read_client_id,
+    DeliveryState, MessagePage, MessageText, MessageView, MessagesAfter, NewText, OutboxView,
+    ReadMessages, ReadOutbox, RetryMessage, SendMessage, SentMessage, read_client_id,
 };
 
 /// The bytes that the id and the field headers add to a text of 16 KiB or more.
@@ -26,6 +26,10 @@ const TEXT_OVERHEAD_BYTES: usize = 22;
 
 /// The maximum number of extra bytes in the body of a reply or an edit.
 const ATTRIBUTE_BYTES_MAX: usize = 170;
+
+/// How many texts share one commit at most, so that a call neither blocks the group for long nor
+/// grows the WAL.
+const TEXTS_AT_ONCE_MAX: usize = 256;
 
 /// Adds the size and the limit to the error for a text that is too large.
 pub(super) fn too_large(
@@ -59,6 +63,18 @@ pub(crate) async fn message_at(engine: &Engine, position: u64) -> Result<StoredM
     let found = engine.messages_before(before, 1).await?;
     let found = found.into_iter().find(|row| row.position == position);
     Ok(found.ok_or(ErrorCode::MessageUnknown)?)
+}
+
+/// Builds the message for a text, with the id that the caller chose or else a random one.
+fn text_message(text: String, id: Option<&str>) -> Result<AppMessage, Error> {
+    if text.trim().is_empty() {
+        return Err(ErrorCode::MessageEmpty.into());
+    }
+    let mut message = AppMessage::new(AppMessageKind::Text(text), &mut OsRng);
+    if let Some(id) = id {
+        message.id = read_client_id(id)?;
+    }
+    Ok(message)
 }
 
 impl SendMessage {
@@ -107,15 +123,9 @@ impl Conversation {
     /// Queues a text for every other member, or only stores it if nobody has joined the group yet.
     /// Fails with `message-empty`, `message-too-large`, `not-member` or `storage`.
     pub(crate) async fn send(&self, args: SendMessage) -> Result<SentMessage, Error> {
-        if args.text.trim().is_empty() {
-            return Err(ErrorCode::MessageEmpty.into());
-        }
         let engine = &self.scope.engine;
         let size = args.text.len();
-        let mut message = AppMessage::new(AppMessageKind::Text(args.text), &mut OsRng);
-        if let Some(id) = &args.id {
-            message.id = read_client_id(id)?;
-        }
+        let message = text_message(args.text, args.id.as_deref())?;
         let written = match args.reply_to {
             Some(position) => engine.reply(position, message).await,
             None => engine.write_once(message).await.map_err(Into::into),
@@ -123,6 +133,20 @@ impl Conversation {
         let id =
             written.map_err(|error| too_large(error, size, engine, args.reply_to.is_some()))?;
         Ok(SentMessage { id: id.to_text() })
+    }
+
+    /// Like [`Self::send`], for several texts that share a commit. Returns the Message IDs of those
+    /// that were queued, which may be only the first few.
+    pub(crate) async fn queue(&self, texts: Vec<NewText>) -> Result<Vec<String>, Error> {
+        let engine = &self.scope.engine;
+        let first_size = texts.first().map_or(0, |first| first.text.len());
+        let texts = texts.into_iter().take(TEXTS_AT_ONCE_MAX);
+        let messages = texts.map(|new| text_message(new.text, Some(&new.id)));
+        let written = engine
+            .write_batch(messages.collect::<Result<_, _>>()?)
+            .await;
+        let ids = written.map_err(|error| too_large(error.into(), first_size, engine, false))?;
+        Ok(ids.iter().map(MessageId::to_text).collect())
     }
 
     /// Returns a page of the messages before a position, oldest first. Fails with `storage`.

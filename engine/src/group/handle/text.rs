@@ -10,14 +10,19 @@
 //! [`Engine::unread_from_phones`] tracks those that the user hasn't read on this device.
 //! [`Engine::mark_read`] leaves them unread, because it is also called when the phone shows them.
 
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+
 use rand_core::OsRng;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::message_id::MessageId;
 
 use super::Engine;
 use crate::core::error::EngineError;
+use crate::core::group::device::Device;
 use crate::core::group::history::UnreadFromPhones;
 use crate::core::group::message::AppMessageId;
+use crate::group::store::Store;
 
 impl Engine {
     /// Returns whether this device has never been in a group with another, and isn't joining one.
@@ -92,6 +97,61 @@ impl Engine {
             .change_store(move |store| store.mark_read_from_phones(position))
             .await
     }
+}
+
+/// The method with which the client sends a burst of texts.
+pub trait WriteBatchExt {
+    /// Like [`Engine::write_once`] for each message in turn, but with one commit for all of them.
+    /// Stops before the first message that is refused, and returns the ids of those before it.
+    ///
+    /// # Errors
+    ///
+    /// As [`Engine::send`], if the first message is refused or the commit fails.
+    fn write_batch(
+        &self,
+        messages: Vec<AppMessage>,
+    ) -> impl Future<Output = Result<Vec<MessageId>, EngineError>> + Send;
+}
+
+impl WriteBatchExt for Engine {
+    async fn write_batch(&self, messages: Vec<AppMessage>) -> Result<Vec<MessageId>, EngineError> {
+        let me = self.me().id;
+        let app_ids = Vec::from_iter(messages.iter().map(|message| message.id));
+        let find_written = move |store: &Store| {
+            let mut written = BTreeMap::new();
+            for app_id in app_ids {
+                let found = store.message_of_app_id(&me, &app_id)?;
+                written.extend(found.map(|id| (app_id, id)));
+            }
+            Ok(written)
+        };
+        self.actor()
+            .call_with(find_written, move |device, written, now_ms| {
+                compose_each(device, messages, written, now_ms)
+            })
+            .await
+    }
+}
+
+/// Composes the messages that aren't among those `written` before, until one is refused.
+fn compose_each(
+    device: &mut Device,
+    messages: Vec<AppMessage>,
+    mut written: BTreeMap<AppMessageId, MessageId>,
+    now_ms: u64,
+) -> Result<Vec<MessageId>, EngineError> {
+    let mut ids = Vec::new();
+    for message in messages {
+        ids.push(match written.entry(message.id) {
+            Entry::Occupied(earlier) => *earlier.get(),
+            Entry::Vacant(place) => match device.handle_compose(message.encode(), None, now_ms) {
+                Ok(id) => *place.insert(id),
+                Err(error) if ids.is_empty() => return Err(error),
+                Err(_) => break,
+            },
+        });
+    }
+    Ok(ids)
 }
 
 pub(in crate::group) fn body_of(text: &str) -> Vec<u8> {
