@@ -18,6 +18,7 @@ pub(crate) mod invitation;
 mod issues;
 mod joining;
 mod membership;
+mod names;
 mod opening;
 mod pairing;
 mod preferences;
@@ -51,6 +52,7 @@ use self::conversation::Conversation;
 use self::device_info::Devices;
 use self::files::Files;
 use self::issues::Issues;
+use self::names::Names;
 use self::pairing::Invitations;
 use self::preferences::GroupPreferences;
 use self::scope::Scope;
@@ -73,6 +75,7 @@ const SHORT_KEY_BYTES: usize = 8;
 pub(crate) struct Groups {
     context: Arc<Context>,
     pub(crate) access: RelayAccess,
+    names: Names,
     this: Weak<Self>,
     state: Mutex<State>,
     /// Held during [`Self::save_ends`], so that a concurrent call also waits for the write.
@@ -187,6 +190,7 @@ impl Groups {
         Arc::new_cyclic(|this| Self {
             access: RelayAccess::new(Arc::clone(&context)),
             context,
+            names: Names::default(),
             this: this.clone(),
             state: Mutex::default(),
             saving_ends: tokio::sync::Mutex::default(),

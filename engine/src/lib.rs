@@ -88,6 +88,7 @@ pub use self::os::{clock, utc};
 pub mod internal {
     pub use crate::group::handle::issues::MemberIssuesExt;
     pub use crate::group::handle::text::WriteBatchExt;
+    pub use crate::profile::names::NameIndex;
 }
 
 // The paths that these modules had in releases 0.1 and 0.2. See `docs/compatibility.md`.

@@ -1,9 +1,9 @@
 //! A profile: the directory that holds one user's data, locked while it is in use.
 //!
-//! This module manages `<data-dir>/<profile>/` (mode 0700), but never opens a database or reads a
-//! key. The directory contains `lock`, `profile.json` (mode 0600, replaced atomically), one
-//! `trueseal_<namespace>.db` per group, `links.db`, `wormholes.db`, `relay/` for the embedded
-//! relay, and during a restore the staging folders of `backup/restore.rs`.
+//! This module manages `<data-dir>/<profile>/` (mode 0700), but never opens a database. The
+//! directory contains `lock`, `profile.json` (mode 0600, replaced atomically), one
+//! `trueseal_<namespace>.db` per group, the index `names`, `links.db`, `wormholes.db`, `relay/` for
+//! the embedded relay, and during a restore the staging folders of `backup/restore.rs`.
 //!
 //! Invariants:
 //! - Only one process has a profile open. The OS releases the file lock even after a crash.
@@ -11,6 +11,7 @@
 //! - A directory with databases but no `profile.json` is treated as damaged rather than new,
 //!   because a new profile id would make all of its keys inaccessible.
 
+pub(crate) mod names;
 pub(crate) mod restore;
 pub(crate) mod settings;
 

@@ -10,6 +10,7 @@ mod full_disk;
 mod giving_up;
 #[cfg(target_os = "linux")]
 mod gone;
+mod group_names;
 mod half_made;
 mod holder;
 mod join_prompt;

@@ -50,13 +50,8 @@ impl Groups {
             if let Some(id) = found.iter().find(|id| GroupView::is_called(id, wanted)) {
                 return Ok(id.clone());
             }
-            let name = name::clean(wanted);
-            for id in std::mem::take(&mut found) {
-                self.ensure_open(&id).await?;
-                if name.is_some() && self.engine(&id)?.group_name() == name {
-                    found.push(id);
-                }
-            }
+            let name = name::clean(wanted).ok_or(ErrorCode::GroupUnknown)?;
+            found = self.with_name(found, &name).await?;
         }
         match found.len() {
             0 => Err(ErrorCode::GroupUnknown.into()),
@@ -68,6 +63,27 @@ impl Groups {
                     .with_reason(reason))
             }
         }
+    }
+
+    /// Returns those of `groups` that are called `name`. It opens only those that may be.
+    async fn with_name(&self, groups: Vec<String>, name: &str) -> Result<Vec<String>, Error> {
+        let is_closed = |id: &str| self.engine(id).is_err();
+        // A backup has opened every group, and holds the lock for a long time.
+        if groups.iter().any(|id| is_closed(id)) {
+            let _lifecycle = self.context.lifecycle.lock().await;
+            self.names.load(&self.context.opened_data()?).await;
+        }
+        let mut found = Vec::new();
+        for id in groups {
+            if is_closed(&id) && self.names.rules_out(&id, name) {
+                continue;
+            }
+            self.ensure_open(&id).await?;
+            if self.engine(&id)?.group_name().as_deref() == Some(name) {
+                found.push(id);
+            }
+        }
+        Ok(found)
     }
 
     /// Opens a group if it isn't open yet. An unknown id returns `Ok`, for the caller to report.
@@ -150,6 +166,8 @@ impl Groups {
         };
         let engine = Engine::builder(options).receive_on_demand().open().await?;
         self.access.grant_as_owner(unlocked, &engine).await;
+        // Opening has made the group's entry void, and the keys are gone by the time it is closed.
+        self.names.load(unlocked).await;
         // Ignore a failure, so that the group opens on a full disk with its old receipt setting.
         let _ = self.apply_receipts(&engine).await;
         let state = GroupState {
@@ -174,9 +192,12 @@ impl Groups {
         self.access.forget_owner_grant();
         let groups = std::mem::take(&mut self.state().open);
         groups.values().for_each(|group| group.scope.mark_closed());
-        for group in groups.into_values() {
+        let mut closed = Vec::new();
+        for (id, group) in groups {
             group.close().await;
+            closed.push((id, group.scope.engine.group_name()));
         }
+        self.names.close(closed).await;
         self.context.changed();
     }
 
