@@ -87,6 +87,8 @@ pub use self::os::{clock, utc};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::group::handle::issues::MemberIssuesExt;
+    pub use crate::group::handle::text::WriteBatchExt;
+    pub use crate::profile::names::NameIndex;
     pub use crate::transfer::lookup::TransferSearchExt;
 }
 
