@@ -87,6 +87,7 @@ pub use self::os::{clock, utc};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::group::handle::issues::MemberIssuesExt;
+    pub use crate::os::drive::free_bytes;
 }
 
 // The paths that these modules had in releases 0.1 and 0.2. See `docs/compatibility.md`.

@@ -1,6 +1,7 @@
 //! Small wrappers around the operating system's clock, files and locks.
 
 pub mod clock;
+pub(crate) mod drive;
 pub(crate) mod durable_file;
 pub(crate) mod fsync;
 pub(crate) mod mutex;

@@ -12,6 +12,13 @@ pub(crate) fn folder_of(path: &Path) -> &Path {
         .unwrap_or(Path::new("."))
 }
 
+/// Returns the space that this user may still fill on the disk of `folder`, or `None` if that is
+/// unknown. Some network shares and ramfs report a size of 0, although they take files.
+pub(crate) fn free_bytes(folder: &Path) -> Option<u64> {
+    let disk = fs4::statvfs(folder).ok()?;
+    (disk.total_space() > 0).then(|| disk.available_space())
+}
+
 /// Creates a folder and its parents with owner-only access. An existing folder is left unchanged.
 pub(crate) fn create_private_folder(folder: &Path) -> io::Result<()> {
     let mut builder = fs::DirBuilder::new();

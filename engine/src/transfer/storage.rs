@@ -32,7 +32,7 @@ use super::file_name::Naming;
 use super::{Changes, Destination, FinishedSave, TransferError};
 use crate::core::group::message::AppMessageId;
 use crate::core::transfer::{Failure, Plan};
-use crate::os::durable_file;
+use crate::os::{drive, durable_file};
 
 const RECORD: &str = "record";
 const SOURCE: &str = "source";
@@ -335,8 +335,8 @@ fn stamp_offset(index: u32) -> SeekFrom {
 
 /// Fails with `StorageFull` if the disk of `folder` is known to have less than `bytes` free.
 pub(super) fn check_room(folder: &Path, bytes: u64) -> io::Result<()> {
-    match fs4::available_space(folder) {
-        Ok(free) if free < bytes => Err(io::ErrorKind::StorageFull.into()),
+    match drive::free_bytes(folder) {
+        Some(free) if free < bytes => Err(io::ErrorKind::StorageFull.into()),
         _ => Ok(()),
     }
 }

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use sealpost_protocol::transfer::{Layout, TransferId};
 
 use super::record::Record;
-use crate::folder::{create_private_folder, folder_of, private_file, sync_folder};
+use crate::folder::{create_private_folder, folder_of, free_bytes, private_file, sync_folder};
 
 /// Durable storage for records and chunks. Every method may block.
 ///
@@ -160,9 +160,11 @@ impl ChunkStore for ChunkFolder {
     }
 
     fn free_bytes(&self) -> Option<u64> {
-        let free = fs4::available_space(&self.folder);
-        free.or_else(|_| fs4::available_space(folder_of(&self.folder)))
-            .ok()
+        // The folder is created with the first upload.
+        match self.folder.exists() {
+            true => free_bytes(&self.folder),
+            false => free_bytes(folder_of(&self.folder)),
+        }
     }
 }
 

@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::folder::folder_of;
+use crate::folder::{folder_of, free_bytes};
 
 /// A margin for the bytes that a batch writes in addition to its envelopes.
 const SLACK_BYTES: u64 = 1_024 * 1_024;
@@ -38,7 +38,7 @@ impl DiskFloor {
     fn leaves(&self, floor: u64, bytes: u64, in_wal: u64) -> bool {
         let to_move = in_wal.saturating_add(bytes).saturating_add(SLACK_BYTES);
         let needed = floor.max(to_move).saturating_add(bytes);
-        fs4::available_space(&self.folder).map_or(true, |free| free >= needed)
+        free_bytes(&self.folder).is_none_or(|free| free >= needed)
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use sealpost_engine::internal::free_bytes;
 use sealpost_engine::transfer::{Failure, State, Status, Transfers, Wait};
 
 use crate::error::Error;
@@ -109,7 +110,7 @@ fn disk_of(folder: &Path) -> Option<std::ffi::OsString> {
 
 fn available_bytes(folder: &Path) -> Option<u64> {
     // Some network drives don't report their free space, so assume that there is enough.
-    let free = || fs4::available_space(folder).unwrap_or(u64::MAX);
+    let free = || free_bytes(folder).unwrap_or(u64::MAX);
     folder
         .is_dir()
         .then(|| free().saturating_sub(RESERVED_BYTES))
