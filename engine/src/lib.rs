@@ -87,7 +87,10 @@ pub use self::os::{clock, utc};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::group::handle::issues::MemberIssuesExt;
-    pub use crate::os::drive::free_bytes;
+    pub use crate::net::timing::DRIVE_TIMEOUT;
+    pub use crate::os::drive::{MountPoint, free_bytes};
+    pub use crate::os::drive_call::run as run_on_drive;
+    pub use crate::transfer::caller::{CallerSave, ForCaller, Packed};
 }
 
 // The paths that these modules had in releases 0.1 and 0.2. See `docs/compatibility.md`.

@@ -1,7 +1,8 @@
-//! Small wrappers around the operating system's clock, files and locks.
+//! Small wrappers around the operating system's clock, files, drives and locks.
 
 pub mod clock;
 pub(crate) mod drive;
+pub(crate) mod drive_call;
 pub(crate) mod durable_file;
 pub(crate) mod fsync;
 pub(crate) mod mutex;

@@ -11,6 +11,7 @@
 mod asking;
 pub(crate) mod backup;
 pub mod by_code;
+pub(crate) mod caller;
 mod changes;
 mod cleanup;
 mod commands;
@@ -35,6 +36,8 @@ mod relay;
 mod removal;
 mod requests;
 mod room;
+mod save_drive;
+mod save_fault;
 mod saving;
 mod sending;
 mod serving;
@@ -67,6 +70,7 @@ use self::handle::Transfer;
 pub use self::history::HistoryStatus;
 pub use self::payload::{remove_abandoned_saves, unpack_in_memory};
 use self::requests::RequestTasks;
+pub use self::save_fault::{SaveCause, SaveFault};
 pub use self::sending::{Outgoing, SendOptions, Sent};
 use self::slots::Slots;
 pub use self::source::{Item, Measure, Patch, SourceError, Spool, measure, survey};
@@ -126,6 +130,10 @@ pub struct Status {
     pub saved: Vec<PathBuf>,
     /// The destination folder of an unfinished save.
     pub saving_to: Option<PathBuf>,
+    /// Whether that folder's drive has stopped answering. The save continues when it does again.
+    pub is_drive_silent: bool,
+    /// After [`Failure::Destination`], which file couldn't be written and why, if that is known.
+    pub save_fault: Option<SaveFault>,
 }
 
 redacted_debug!(Status { state, done_bytes });

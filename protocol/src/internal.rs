@@ -2,5 +2,6 @@
 //! and can change in any release, but their wire formats can't.
 
 pub mod copy_control;
+pub mod file_attributes;
 pub mod repair;
 pub mod signed_record;

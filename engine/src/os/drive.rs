@@ -2,10 +2,71 @@
 
 use std::path::Path;
 
+use serde::{Deserialize, Serialize};
+
 /// Returns the space that this user may still fill on the drive of `folder`, or `None` if that is
 /// unknown. Some network shares and ramfs report a size of 0, although they take files.
 #[must_use]
 pub fn free_bytes(folder: &Path) -> Option<u64> {
     let drive = fs4::statvfs(folder).ok()?;
     (drive.total_space() > 0).then(|| drive.available_space())
+}
+
+/// Whether the drive of `folder` can hold no further file, however small.
+#[cfg(unix)]
+pub(crate) fn is_out_of_inodes(folder: &Path) -> bool {
+    // A file system without a limit reports 0 for both.
+    rustix::fs::statvfs(folder).is_ok_and(|drive| drive.f_files > 0 && drive.f_favail == 0)
+}
+
+#[cfg(not(unix))]
+pub(crate) fn is_out_of_inodes(_folder: &Path) -> bool {
+    false
+}
+
+/// The folder on which a drive is mounted. It stays behind when the drive is unmounted, and what is
+/// then written into it is hidden once the drive returns.
+///
+/// Only the path is kept, because a drive may return under another device number. The default
+/// stands for a drive that can't leave such a folder behind: the root, or any drive on Windows.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MountPoint(String);
+
+redacted_debug!(MountPoint(..));
+
+impl MountPoint {
+    /// Returns where the drive of `folder` is mounted, or the default if that can't be found out.
+    #[must_use]
+    pub fn of(folder: &Path) -> Self {
+        let folder = folder.canonicalize().unwrap_or_default();
+        let found = folder.ancestors().find(|path| is_mount_point(path));
+        Self(found.and_then(Path::to_str).unwrap_or_default().to_owned())
+    }
+
+    /// Whether any drive is mounted there now.
+    #[must_use]
+    pub fn is_mounted(&self) -> bool {
+        self.0.is_empty() || is_mount_point(Path::new(&self.0))
+    }
+
+    /// Whether this is `folder` or lies inside it.
+    #[must_use]
+    pub fn is_within(&self, folder: &Path) -> bool {
+        Path::new(&self.0).starts_with(folder)
+    }
+}
+
+/// Whether `folder` is on another device than its parent.
+#[cfg(unix)]
+fn is_mount_point(folder: &Path) -> bool {
+    use std::os::unix::fs::MetadataExt as _;
+
+    let device = |path: &Path| path.metadata().ok().map(|found| found.dev());
+    let devices = device(folder).zip(folder.parent().and_then(device));
+    devices.is_some_and(|(own, outer)| own != outer)
+}
+
+#[cfg(not(unix))]
+fn is_mount_point(_folder: &Path) -> bool {
+    false
 }

@@ -23,13 +23,13 @@ pub(crate) fn folder(folder: &File) -> io::Result<()> {
     if_supported(all(folder))
 }
 
-/// Ignores the error of a file system that can't sync folders, as some network shares can't.
-pub(crate) fn if_supported(folder_sync: io::Result<()>) -> io::Result<()> {
+/// Ignores the error of a file system that lacks this sync, as some network shares do.
+pub(crate) fn if_supported(sync: io::Result<()>) -> io::Result<()> {
     #[cfg(unix)]
-    if folder_sync.as_ref().is_err_and(is_unsupported) {
+    if sync.as_ref().is_err_and(is_unsupported) {
         return Ok(());
     }
-    folder_sync
+    sync
 }
 
 /// Falls back to a plain `fsync` if the full sync is unsupported. No other error is retried,

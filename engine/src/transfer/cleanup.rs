@@ -8,7 +8,7 @@ use std::path::Path;
 
 use super::handle::Transfer;
 use super::{
-    Destination, TransferError, Transfers, blocking, folder, ignore_unknown, label_of, storage,
+    Destination, TransferError, Transfers, blocking, ignore_unknown, label_of, save_drive, storage,
 };
 use crate::group::store::Store;
 use crate::os::mutex::lock;
@@ -92,7 +92,7 @@ impl Transfers {
         partial_label: String,
     ) -> Result<(), TransferError> {
         // If the partial folder can't be removed, its row stays and the next cleanup tries again.
-        let discarded = blocking(move || folder::discard(Path::new(&folder), &partial_label));
+        let discarded = blocking(move || save_drive::discard(Path::new(&folder), &partial_label));
         if discarded.await.is_ok() {
             let remove = move |store: &Store| store.remove_partial_save(&label);
             self.group.store(remove).await?;

@@ -2,10 +2,10 @@
 //! returns, and its work continues in the background.
 
 use std::collections::BTreeMap;
-use std::io::ErrorKind;
 use std::sync::Arc;
 
 use super::handle::Transfer;
+use super::saving::{SaveKind, SaveRequest};
 use super::{Destination, TransferError, Transfers, blocking, label_of, storage};
 use crate::core::transfer::{Failure, Holdings, Plan, Task, UploadState};
 use crate::os::mutex::lock;
@@ -43,7 +43,8 @@ impl Transfers {
     ///
     /// As [`Self::fetch`]. Also fails if the destination is unusable.
     pub async fn save(&self, position: u64, destination: Destination) -> Result<(), TransferError> {
-        self.start_save(position, destination, true).await
+        self.start_save(position, destination, SaveKind::Manual { umask: None })
+            .await
     }
 
     /// Like [`Self::save`], for a save that the user didn't ask for. It creates no symlinks and no
@@ -57,14 +58,15 @@ impl Transfers {
         position: u64,
         destination: Destination,
     ) -> Result<(), TransferError> {
-        self.start_save(position, destination, false).await
+        self.start_save(position, destination, SaveKind::Automatic)
+            .await
     }
 
-    async fn start_save(
+    pub(super) async fn start_save(
         &self,
         position: u64,
         destination: Destination,
-        is_manual: bool,
+        kind: SaveKind,
     ) -> Result<(), TransferError> {
         let transfer = self.load_for_download(position).await?;
         let record = transfer.record();
@@ -72,22 +74,11 @@ impl Transfers {
             transfer.ensure_running().await;
             return Ok(());
         }
-        // Add the save to a running download without stopping it, to keep the chunks in flight.
-        let (job, wanted) = (transfer.job.lock().await, destination.clone());
-        let is_added = transfer.on_disk(move |transfer| {
-            let _updating = lock(&transfer.updating);
-            if !transfer.is_only_fetching() {
-                return Ok(false);
-            }
-            transfer.request_save(wanted, is_manual).map(|()| true)
-        });
-        let is_added = is_added.await?;
-        drop(job);
-        if !is_added {
+        let preparing = Arc::clone(&transfer);
+        let request = blocking(move || preparing.prepare_save(destination, kind)).await?;
+        if !transfer.add_save_to_download(request.clone()).await? {
             return self
-                .change(position, move |transfer| {
-                    transfer.request_save(destination, is_manual)
-                })
+                .change(position, move |transfer| transfer.request_save(request))
                 .await;
         }
         if transfer.plan().1.is_kept() {
@@ -310,23 +301,36 @@ impl Transfer {
         !plan.wants_save && plan.next_task(held) == Some(Task::Fetch(held.chunks))
     }
 
-    /// Creates the destination folder and records the save in the plan. Blocks on disk I/O.
-    fn request_save(&self, destination: Destination, is_manual: bool) -> Result<(), TransferError> {
-        let is_name_usable = destination.name.is_none() || self.offer.item_count == 1;
-        if destination.folder.to_str().is_none() || !is_name_usable {
-            return Err(TransferError::Destination(ErrorKind::InvalidInput));
+    /// Adds a save to a running download without stopping it, to keep the chunks in flight. Returns
+    /// `false` if no download is running.
+    async fn add_save_to_download(
+        self: &Arc<Self>,
+        request: SaveRequest,
+    ) -> Result<bool, TransferError> {
+        // A save may hold `updating` while its drive hangs, so check before locking too.
+        if !self.is_only_fetching() {
+            return Ok(false);
         }
-        destination.create().map_err(TransferError::destination)?;
-        self.finish_published_save(&destination);
+        let _job = self.job.lock().await;
+        self.on_disk(move |transfer| {
+            let _updating = lock(&transfer.updating);
+            if !transfer.is_only_fetching() {
+                return Ok(false);
+            }
+            transfer.request_save(request).map(|()| true)
+        })
+        .await
+    }
+
+    /// Records a save in the plan. Blocks on disk I/O.
+    fn request_save(&self, request: SaveRequest) -> Result<(), TransferError> {
+        self.finish_published_save(&request.destination);
         let (mut plan, held) = self.plan();
         plan.handle_save(held, self.should_auto_fetch())?;
         self.note_command();
         self.update(|record| {
-            // A resumed save keeps its kind, because some of its files already exist.
-            if record.destination.as_ref() != Some(&destination) {
-                record.is_manual_save = is_manual;
-            }
-            (record.plan, record.destination) = (plan, Some(destination));
+            record.plan = plan;
+            request.apply(record);
         })
     }
 }

@@ -11,10 +11,10 @@ use sealpost_protocol::limit::TAG_BYTES;
 use sealpost_protocol::transfer::PayloadKey;
 use tokio::time::Instant;
 
-use super::folder::FolderWriter;
 use super::handle::Transfer;
 use super::locating::Located;
 use super::relay::unexpected;
+use super::save_drive::SaveWriter;
 use super::slots::Slot;
 use super::storage::Count;
 use super::{Destination, TransferError, joined};
@@ -27,7 +27,7 @@ type Syncing = crate::actor::BoxFuture<Result<(), TransferError>>;
 /// The target that chunks are written to, with a reusable chunk buffer.
 struct Sink {
     /// `None` if the chunks are stored, still sealed, in the profile.
-    folder: Option<FolderWriter>,
+    folder: Option<SaveWriter>,
     chunk: Vec<u8>,
 }
 
@@ -88,6 +88,8 @@ impl Transfer {
                 return Err(Fault::Connection);
             }
             written?;
+            // The files are closed in the background, and Windows can't move an open one.
+            self.disk_work.wait().await;
         }
         self.check_current().await?;
         self.on_disk(move |transfer| transfer.publish(&destination))
@@ -109,7 +111,7 @@ impl Transfer {
             held.kept.max(start)
         };
         let sink = Sink {
-            folder: Some(writer),
+            folder: Some(SaveWriter::new(Arc::clone(self), writer)),
             chunk: Vec::new(),
         };
         let sink = self.transfer(start..here, None, sink).await?;
@@ -311,13 +313,10 @@ impl Transfer {
         }
         if let Some(writer) = &mut sink.folder {
             let (_, content) = access.open(index, chunk).map_err(|_| Failure::Damaged)?;
-            writer.write(content).map_err(TransferError::destination)?;
+            writer.write(content, index + 1 == access.layout().chunks())?;
             // Reading the source records its own stamps, and only where they prove something.
             if key.is_some() || !self.plan().0.has_source {
                 self.storage.set_stamp(index, chunk);
-            }
-            if index + 1 == access.layout().chunks() {
-                writer.complete().map_err(TransferError::destination)?;
             }
         } else {
             access.verify(index, chunk).map_err(|_| Failure::Damaged)?;
@@ -332,7 +331,7 @@ impl Transfer {
         self: &Arc<Self>,
         reading: impl Future<Output = T>,
         download: &mut Download,
-        folder: &mut Option<FolderWriter>,
+        folder: &mut Option<SaveWriter>,
         syncing: &mut Option<Syncing>,
     ) -> Result<T, TransferError> {
         let mut reading = std::pin::pin!(reading);
@@ -353,17 +352,17 @@ impl Transfer {
     fn start_sync(
         self: &Arc<Self>,
         download: &mut Download,
-        folder: &mut Option<FolderWriter>,
+        folder: &mut Option<SaveWriter>,
     ) -> Result<Option<Syncing>, TransferError> {
         let Some(count) = download.next_sync() else {
             return Ok(None);
         };
-        let checkpoint = folder.as_mut().map(FolderWriter::checkpoint).transpose();
-        let checkpoint = checkpoint.map_err(TransferError::destination)?;
+        let checkpoint = folder.as_mut().map(SaveWriter::checkpoint).transpose()?;
         let task = self.spawn(move |transfer| {
             let storage = &transfer.storage;
             if let Some(checkpoint) = checkpoint {
-                checkpoint().map_err(TransferError::destination)?;
+                let synced = transfer.on_drive(checkpoint);
+                synced.map_err(|error| transfer.save_error(error, None))?;
                 storage.set_count(Count::Saved, count)?;
                 transfer.advance(|live| live.saved = count);
             } else {

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 use twox_hash::XxHash3_128;
 
+use super::handle::Transfer;
 use super::storage::Record;
 use super::{Destination, TransferError, Transfers, blocking, parallel};
 
@@ -29,6 +30,21 @@ pub struct FinishedSave {
 redacted_debug!(FinishedSave(..));
 
 impl FinishedSave {
+    pub(super) const fn new(id: String, destination: Destination, names: Vec<String>) -> Self {
+        Self {
+            id,
+            destination,
+            names,
+            fingerprint: None,
+        }
+    }
+
+    /// Records the files' present state. Blocks on disk I/O.
+    pub(super) fn with_fingerprint(mut self) -> Self {
+        self.fingerprint = self.read_fingerprint().ok();
+        self
+    }
+
     /// The paths of all top-level items.
     pub fn paths(&self) -> impl Iterator<Item = PathBuf> {
         self.names
@@ -103,22 +119,25 @@ fn times(metadata: &Metadata) -> [u64; 2] {
 }
 
 impl Record {
-    /// Remembers the save whose files have just been published. Blocks on disk I/O.
-    pub(super) fn add_finished_save(&mut self) {
-        let Some(destination) = self.destination.clone() else {
-            return;
-        };
-        let mut save = FinishedSave {
-            id: self.partial_label.clone(),
-            destination,
-            names: self.names.clone(),
-            fingerprint: None,
-        };
-        save.fingerprint = save.read_fingerprint().ok();
+    pub(super) fn remember(&mut self, save: FinishedSave) {
         let saves = &mut self.finished_saves;
         saves.retain(|earlier| earlier.destination != save.destination);
         saves.insert(0, save);
         saves.truncate(SAVES_MAX);
+    }
+}
+
+impl Transfer {
+    /// Adds the save whose files have just been published to `record`. Blocks on disk I/O.
+    pub(super) fn add_finished_save(&self, record: &mut Record) {
+        let Some(destination) = record.destination.clone() else {
+            return;
+        };
+        let (id, names) = (record.partial_label.clone(), record.names.clone());
+        let save = FinishedSave::new(id, destination, names);
+        let read = save.clone();
+        let read = self.on_drive(move || Ok(read.with_fingerprint()));
+        record.remember(read.unwrap_or(save));
     }
 }
 

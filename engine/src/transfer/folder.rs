@@ -131,7 +131,9 @@ impl FolderWriter {
     }
 
     /// Sets the permissions of the files and folders that are still to be created.
-    pub(super) fn with_modes(self, modes: Modes) -> Self {
+    pub(super) fn with_modes(self, mut modes: Modes) -> Self {
+        // A default ACL takes the place of the umask.
+        (modes.umask).take_if(|_| modes::has_default_acl(&self.tree.root));
         Self { modes, ..self }
     }
 
@@ -191,6 +193,12 @@ impl FolderWriter {
         Ok(())
     }
 
+    /// Returns the path, from the destination on, of the entry that is being written or is next.
+    pub(super) fn current_path(&self) -> Option<PathBuf> {
+        let index = self.whole_entries();
+        (index < self.tree.names.entries().len()).then(|| self.tree.published_path_of(index))
+    }
+
     /// Returns how many entries at the start of the listing are completely written.
     fn whole_entries(&self) -> usize {
         self.next - usize::from(self.current.is_some())
@@ -204,6 +212,7 @@ impl FolderWriter {
         let (parent, name) = self.cursor.locate(index)?;
         if let Some(missing_bytes) = size {
             let file = modes::create_file(parent, name, mode)?.into_std();
+            self.modes.undo_own_umask(mode, || file.try_clone());
             mark::as_downloaded(&file, || self.tree.path_of(index));
             self.current = Some(OpenFile {
                 file,
@@ -211,6 +220,8 @@ impl FolderWriter {
             });
         } else {
             modes::create_folder(parent, &name, mode)?;
+            let open = || Ok(parent.open(&name)?.into_std());
+            self.modes.undo_own_umask(mode, open);
         }
         self.next += 1;
         self.close_if_whole();

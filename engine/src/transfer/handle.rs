@@ -1,6 +1,6 @@
 //! One transfer in memory: its offer, its record and its progress.
 
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use rand_core::{OsRng, RngCore as _};
@@ -16,7 +16,7 @@ use super::job::Job;
 use super::reading::Sealing;
 use super::rebuilding::SavedCopy;
 use super::storage::{Count, Record, Storage};
-use super::{Group, Status, TransferError, folder, joined, label_of};
+use super::{Group, Status, TransferError, joined, label_of, save_drive};
 use crate::core::transfer::{Failure, Holdings, Plan, Search, Speed, State, UploadState, Wait};
 use crate::group::store::offers::{Departure, OfferRow};
 use crate::os::mutex::lock;
@@ -38,6 +38,8 @@ pub(super) struct Transfer {
     pub(super) job: tokio::sync::Mutex<Option<Job>>,
     /// Tracks blocking disk tasks. They outlive a cancelled job, so `stop` waits for them.
     pub(super) disk_work: TaskTracker,
+    /// How many [`save_drive::Hurry`] guards exist.
+    pub(super) hurries: AtomicU32,
     pub(super) sealing: Mutex<Option<Arc<Sealing>>>,
     pub(super) saved_copy: Mutex<Option<Arc<SavedCopy>>>,
     /// Notified when a member answers a request for this transfer.
@@ -151,6 +153,7 @@ impl Transfer {
             storage,
             job: tokio::sync::Mutex::default(),
             disk_work,
+            hurries: AtomicU32::new(0),
             sealing: Mutex::default(),
             saved_copy: Mutex::default(),
             answered: Notify::new(),
@@ -239,6 +242,10 @@ impl Transfer {
                 .map(|record| record.saved.clone())
                 .unwrap_or_default(),
             saving_to: destination.map(|destination| destination.folder.clone()),
+            is_drive_silent: record.is_some_and(Record::is_drive_silent),
+            save_fault: record
+                .filter(|_| state == State::Failed(Failure::Destination))
+                .and_then(|record| record.save_fault.clone()),
         }
     }
 
@@ -315,7 +322,10 @@ impl Transfer {
             self.storage.remove_count(Count::Saved)?;
             self.live().saved = 0;
             if let Some(destination) = &before.destination {
-                drop(folder::discard(&destination.folder, &before.partial_label));
+                drop(save_drive::discard(
+                    &destination.folder,
+                    &before.partial_label,
+                ));
             }
         }
         let plan = record.plan;

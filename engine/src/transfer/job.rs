@@ -44,6 +44,7 @@ impl Transfer {
             transfer: self,
             job: self.job.lock().await,
         };
+        let _hurry = self.hurry();
         if let Some(running) = stopped.job.as_mut() {
             running.end.cancel();
             joined(&mut running.task).await;
@@ -182,7 +183,7 @@ impl Transfer {
     /// Completes a save that was stopped while it moved its files to their final names, before a
     /// save to `next` replaces it. Those files would otherwise stay without being recorded.
     pub(super) fn finish_published_save(&self, next: &Destination) {
-        let record = self.record();
+        let (record, _hurry) = (self.record(), self.hurry());
         if let Some(destination) = &record.destination
             && destination != next
             && !record.names.is_empty()
@@ -203,7 +204,7 @@ impl Transfer {
         if let (Task::Save, Ok(()), Some(destination)) = (task, outcome, &record.destination) {
             let names = record.names.iter().take(self.offer.items.len());
             record.saved = names.map(|name| destination.folder.join(name)).collect();
-            record.add_finished_save();
+            self.add_finished_save(&mut record);
         }
         if self.update(|stored| stored.clone_from(&record)).is_err() {
             record.destination = record.destination.filter(|_| record.plan.wants_save);

@@ -2,7 +2,7 @@
 //! folder as a zip archive (`docs/wire/wormhole-files.md`). All I/O in this module is blocking.
 
 mod pack;
-mod partial;
+pub(super) mod partial;
 #[cfg(test)]
 mod tests;
 mod unpack;

@@ -10,6 +10,7 @@ use super::TransferError;
 use super::folder::SavedFiles;
 use super::handle::Transfer;
 use crate::core::transfer::{Failure, UploadState};
+use crate::os::drive_call;
 use crate::os::mutex::lock;
 
 /// The files of the last save, ready to be read.
@@ -81,8 +82,11 @@ impl Transfer {
         let found = self.saved_copy().zip(self.storage.stamp(index));
         let (copy, stamp) = found.ok_or(Failure::SourceMissing)?;
         let read = |offset, content: &mut [u8]| {
-            let read = copy.files.read_at(offset, content);
-            read.map_err(|_| Failure::SourceMissing.into())
+            let (copy, mut bytes) = (Arc::clone(&copy), vec![0; content.len()]);
+            let read = move || copy.files.read_at(offset, &mut bytes).map(|()| bytes);
+            let bytes = drive_call::run(|silence| self.gives_up(silence), read);
+            content.copy_from_slice(&bytes.map_err(|_| Failure::SourceMissing)?);
+            Ok(())
         };
         let (access, listing) = (&self.offer.access, &copy.encoded_listing);
         access

@@ -16,7 +16,7 @@ use super::parallel::for_each_index;
 use super::reading::Sealing;
 use super::source::Source;
 use super::storage::{self, Record, Storage};
-use super::{Group, Item, SMALL_BYTES_MAX, TransferError, Transfers, blocking, joined};
+use super::{Group, Item, SMALL_BYTES_MAX, TransferError, Transfers, blocking, caller, joined};
 use crate::core::error::EngineError;
 use crate::core::group::message::AppMessageId;
 use crate::core::status::Status;
@@ -51,6 +51,8 @@ pub struct SendOptions {
     pub skips_unreadable: bool,
     /// Whether all files are marked as private, also those from a spool.
     pub is_private: bool,
+    /// Whether the only item is a spool that holds [`caller::Packed`] files.
+    pub(super) is_packed: bool,
 }
 
 impl SendOptions {
@@ -61,6 +63,7 @@ impl SendOptions {
             reply_to,
             skips_unreadable: false,
             is_private: false,
+            is_packed: false,
         }
     }
 
@@ -320,7 +323,10 @@ impl Group {
         options: SendOptions,
     ) -> Result<Prepared, TransferError> {
         let seed = TransferSeed::generate(&mut OsRng);
-        let (source, findings) = Source::scan_for_sending(items, options.skips_unreadable)?;
+        let (source, findings) = match options.is_packed {
+            true => caller::unpack(items)?,
+            false => Source::scan_for_sending(items, options.skips_unreadable)?,
+        };
         let sealing = Sealing::new(&seed, source)?;
         let (source, access) = (&sealing.source, sealing.sealer.access());
         let mut offer = FileOffer::new(

@@ -187,9 +187,23 @@ pub(crate) struct Source {
     ends: Vec<u64>,
     /// The block hashes of the files that may grow, by their index in the listing.
     hashes: BTreeMap<u32, Vec<u8>>,
+    /// The whole content stream, if another process has read the files. There are no roots then.
+    packed: Option<Spool>,
 }
 
 impl Source {
+    /// Returns a source whose content stream is at the start of `spool`.
+    pub(super) fn packed(listing: Listing, spool: Spool) -> Self {
+        Self {
+            listing,
+            roots: Vec::new(),
+            modified_ns: Vec::new(),
+            ends: Vec::new(),
+            hashes: BTreeMap::new(),
+            packed: Some(spool),
+        }
+    }
+
     /// Lists the items, checks that every file can be opened, and hashes those that may be logs.
     ///
     /// # Errors
@@ -220,6 +234,7 @@ impl Source {
             listing,
             modified_ns: times,
             hashes,
+            packed: None,
         })
     }
 
@@ -238,6 +253,10 @@ impl Source {
         mut offset: u64,
         mut buffer: &mut [u8],
     ) -> Result<(), SourceError> {
+        if let Some(spool) = &self.packed {
+            let read = spool.read_at(offset, buffer);
+            return read.map_err(|error| SourceError::Unreadable(PathBuf::new(), error.kind()));
+        }
         let mut open_root = None;
         while !buffer.is_empty() {
             let index = self.ends.partition_point(|end| *end <= offset);

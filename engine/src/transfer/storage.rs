@@ -29,7 +29,7 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
 use super::file_name::Naming;
-use super::{Changes, Destination, FinishedSave, TransferError};
+use super::{Changes, Destination, FinishedSave, SaveFault, TransferError};
 use crate::core::group::message::AppMessageId;
 use crate::core::transfer::{Failure, Plan};
 use crate::os::{drive, durable_file};
@@ -67,6 +67,12 @@ pub(super) struct Record {
     pub(super) naming: Naming,
     /// Whether the user asked for the save in progress. Release 0.2 didn't record that.
     pub(super) is_manual_save: bool,
+    /// The umask of the program that asked for the save in progress, if it gave one.
+    pub(super) umask: Option<u32>,
+    /// Where the destination's drive was mounted when the save was requested.
+    pub(super) mount_point: drive::MountPoint,
+    /// Why a save last failed.
+    pub(super) save_fault: Option<SaveFault>,
     /// What the send or the last save changed or left out.
     pub(super) changes: Option<Changes>,
     /// The path, for display, of the source file that last couldn't be read.

@@ -170,12 +170,12 @@ impl FileAttributes {
         removed
     }
 
-    pub(super) fn encode(&self) -> Vec<u8> {
+    pub(crate) fn encode(&self) -> Vec<u8> {
         self.to_wire().encode_to_vec()
     }
 
     /// Malformed or oversized attributes count as truncated, so that no private file is exposed.
-    pub(super) fn decode(bytes: &[u8]) -> Self {
+    pub(crate) fn decode(bytes: &[u8]) -> Self {
         let wire = WireAttributes::decode(bytes).ok();
         let wire = wire.filter(|wire| wire.encoded_len() <= FILE_ATTRIBUTES_BYTES_MAX);
         wire.and_then(Self::from_wire).unwrap_or_else(|| Self {

@@ -1,7 +1,7 @@
-//! Creates files and folders with their permissions. The umask applies, and no mode has a setuid,
-//! setgid or sticky bit.
+//! Creates files and folders with their permissions. The umask of the program that asked for the
+//! save applies, and no mode has a setuid, setgid or sticky bit.
 
-use std::io;
+use std::{fs, io};
 
 use cap_std::fs::{File, Metadata, OpenOptions};
 use sealpost_protocol::transfer::{Entry, FileAttributes};
@@ -14,6 +14,8 @@ pub(crate) struct Modes {
     pub(crate) attributes: FileAttributes,
     /// Whether the user asked for this save. Only then does it create symlinks and executable files.
     pub(crate) is_manual: bool,
+    /// The umask to apply in place of this process's own.
+    pub(crate) umask: Option<u32>,
 }
 
 impl Modes {
@@ -30,13 +32,49 @@ impl Modes {
     pub(super) fn of(&self, index: usize, entry: &Entry) -> u32 {
         let is_executable =
             entry.size.is_none() || (self.is_manual && self.is_program(index, entry));
-        match (self.is_private(index, entry), is_executable) {
+        let mode = match (self.is_private(index, entry), is_executable) {
             (true, true) => 0o700,
             (true, false) => 0o600,
             (false, true) => 0o777,
             (false, false) => 0o666,
+        };
+        // The owner keeps its permissions, which the save itself needs.
+        mode & !(self.umask.unwrap_or(0) & 0o077)
+    }
+
+    /// Gives a new file or folder the permissions in `mode` that this process's umask has removed,
+    /// if another umask applies. Errors are ignored, because some drives have no permissions.
+    pub(super) fn undo_own_umask(&self, mode: u32, open: impl FnOnce() -> io::Result<fs::File>) {
+        if self.umask.is_some() {
+            drop(open().and_then(|file| add_permissions(&file, mode)));
         }
     }
+}
+
+/// Keeps the other bits, such as the setgid bit that a folder has inherited.
+#[cfg(unix)]
+fn add_permissions(file: &fs::File, mode: u32) -> io::Result<()> {
+    use std::os::unix::fs::PermissionsExt as _;
+    match file.metadata()?.permissions().mode() {
+        found if found & mode == mode => Ok(()),
+        found => file.set_permissions(fs::Permissions::from_mode(found | mode)),
+    }
+}
+
+#[cfg(windows)]
+fn add_permissions(_: &fs::File, _mode: u32) -> io::Result<()> {
+    Ok(())
+}
+
+#[cfg(target_os = "linux")]
+pub(super) fn has_default_acl(folder: &Dir) -> bool {
+    let read = |folder| rustix::fs::fgetxattr(folder, "system.posix_acl_default", &mut [0_u8; 0]);
+    folder.open(".").is_ok_and(|folder| read(folder).is_ok())
+}
+
+#[cfg(not(target_os = "linux"))]
+pub(super) fn has_default_acl(_: &Dir) -> bool {
+    false
 }
 
 /// Creates a file. `create_new` doesn't follow symlinks.

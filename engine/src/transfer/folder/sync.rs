@@ -67,9 +67,9 @@ impl Syncer {
                 continue;
             }
             let (parent, name) = cursor.locate(index)?;
-            let file = parent.open_with(name, OpenOptions::new().write(true))?;
-            let file = file.into_std();
-            flush(&file)?;
+            let file = open_to_sync(parent, name)?;
+            // A drive that can't sync at all takes files nevertheless.
+            fsync::if_supported(flush(&file))?;
             #[cfg(target_os = "linux")]
             if self.tree.names.entries()[index].size > Some(CACHED_BYTES_MAX) {
                 let _ = rustix::fs::fadvise(&file, 0, None, rustix::fs::Advice::DontNeed);
@@ -82,6 +82,16 @@ impl Syncer {
         fsync::folder(&self.root)?;
         Ok(())
     }
+}
+
+/// Some drives, such as cloud storage, let a file be written only once. Unix can sync a file that
+/// is open for reading, but Windows can't.
+fn open_to_sync(parent: &Dir, name: String) -> io::Result<File> {
+    let opened = match parent.open_with(name.clone(), OpenOptions::new().write(true)) {
+        Err(_) if cfg!(unix) => parent.open_with(name, OpenOptions::new().read(true)),
+        opened => opened,
+    };
+    Ok(opened?.into_std())
 }
 
 /// Whether `syncfs` works on this file system. FUSE reports success without syncing.

@@ -4,6 +4,8 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use sealpost_protocol::transfer::safe_item_name;
+
 use super::{Destination, Dir, open_partial, partial_name};
 use crate::transfer::file_name::UniqueNames;
 
@@ -12,6 +14,8 @@ pub(super) struct Tree {
     pub(super) root: Dir,
     pub(super) path: PathBuf,
     pub(super) names: Arc<UniqueNames>,
+    /// See [`Destination::name`].
+    item_name: Option<String>,
 }
 
 impl Tree {
@@ -25,6 +29,7 @@ impl Tree {
             root: open_partial(&destination.open()?, &name)?,
             path: destination.folder.join(name),
             names,
+            item_name: destination.name.clone(),
         }))
     }
 
@@ -37,6 +42,16 @@ impl Tree {
         let mut path = self.path.clone();
         path.extend(self.chain(Some(index)).iter().map(|at| self.names.get(*at)));
         path
+    }
+
+    /// The path that an entry will have in the destination, unless its item's name is taken.
+    pub(super) fn published_path_of(&self, index: usize) -> PathBuf {
+        let name_of = |at: usize| match (self.parent_of(at), &self.item_name) {
+            (Some(_), _) => self.names.get(at),
+            (None, Some(name)) => name.clone(),
+            (None, None) => safe_item_name(&self.names.entries()[at].name),
+        };
+        self.chain(Some(index)).into_iter().map(name_of).collect()
     }
 
     /// Returns the indices of the ancestors of `last`, outermost first, followed by `last`.

@@ -24,7 +24,7 @@ const LOCK_SUFFIX: &str = ".receiving";
 pub(super) const SYNC_BYTES: usize = 16 << 20;
 
 /// The claim to a partial folder. Dropping it removes the folder.
-pub(super) struct Partial {
+pub(in crate::transfer) struct Partial {
     destination: Destination,
     label: String,
     _lock: File,
@@ -33,7 +33,7 @@ pub(super) struct Partial {
 
 impl Partial {
     /// Creates the destination, and checks that it is writable and has room for `bytes`.
-    pub(super) fn claim(destination: Destination, bytes: u64) -> io::Result<Self> {
+    pub(in crate::transfer) fn claim(destination: Destination, bytes: u64) -> io::Result<Self> {
         destination.create()?;
         remove_abandoned_saves(&destination.folder);
         check_room(&destination.folder, bytes)?;
@@ -51,17 +51,26 @@ impl Partial {
 
     /// Starts to write the files of a listing that has one top-level item.
     pub(super) fn start(self, listing: Listing, attributes: FileAttributes) -> io::Result<Save> {
+        // As in an automatic save, no symlink or executable file is created.
+        let modes = Modes {
+            attributes,
+            ..Modes::default()
+        };
+        self.start_with(listing, modes)
+    }
+
+    /// Starts to write the files of any listing.
+    pub(in crate::transfer) fn start_with(
+        self,
+        listing: Listing,
+        modes: Modes,
+    ) -> io::Result<Save> {
         let naming = match listing.entries() {
             [_] => Naming::default(),
             _ => folder::probe_naming(&self.destination, &self.label)?,
         };
         let names = Arc::new(UniqueNames::new(listing, naming));
         let writer = FolderWriter::open(&self.destination, &self.label, Arc::clone(&names), 0)?;
-        // As in an automatic save, no symlink or executable file is created.
-        let modes = Modes {
-            attributes,
-            is_manual: false,
-        };
         Ok(Save {
             writer: writer.with_modes(modes.clone()),
             partial: self,
@@ -85,7 +94,7 @@ impl Drop for Partial {
 }
 
 /// Files that are being written into a partial folder.
-pub(super) struct Save {
+pub(in crate::transfer) struct Save {
     /// It is dropped before `partial`, because Windows can't remove an open folder.
     writer: FolderWriter,
     partial: Partial,
@@ -96,7 +105,7 @@ pub(super) struct Save {
 
 impl Save {
     /// Appends to the content stream.
-    pub(super) fn write(&mut self, content: &[u8]) -> io::Result<()> {
+    pub(in crate::transfer) fn write(&mut self, content: &[u8]) -> io::Result<()> {
         self.writer.write(content)?;
         self.unsynced_bytes = self.unsynced_bytes.saturating_add(content.len());
         let syncing = self.partial.syncing.as_ref();
@@ -108,8 +117,13 @@ impl Save {
         Ok(())
     }
 
+    /// See [`FolderWriter::current_path`].
+    pub(in crate::transfer) fn current_path(&self) -> Option<PathBuf> {
+        self.writer.current_path()
+    }
+
     /// Makes all files durable. Call it after the last write.
-    pub(super) fn complete(&mut self) -> io::Result<()> {
+    pub(in crate::transfer) fn complete(&mut self) -> io::Result<()> {
         self.writer.complete()?;
         self.partial.wait_for_sync()?;
         self.writer.checkpoint()?()
@@ -117,12 +131,19 @@ impl Save {
 
     /// Moves the completed item to a free name, and returns its path and what the save changed.
     pub(super) fn publish(self) -> io::Result<(PathBuf, Changes)> {
+        let folder = self.partial.destination.folder.clone();
+        let (items, changes) = self.publish_all()?;
+        Ok((folder.join(&items[0]), changes))
+    }
+
+    /// Like [`Self::publish`], but returns the names of all top-level items.
+    pub(in crate::transfer) fn publish_all(self) -> io::Result<(Vec<String>, Changes)> {
         drop(self.writer);
         let (destination, label) = (&self.partial.destination, &self.partial.label);
         let mut items = folder::choose_names(destination, self.names.listing())?;
         let changes = folder::finish(destination, label, &self.names, &items, &self.modes)?;
         folder::publish(destination, label, &mut items)?;
-        Ok((destination.folder.join(&items[0]), changes))
+        Ok((items, changes))
     }
 }
 

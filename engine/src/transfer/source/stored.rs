@@ -46,6 +46,9 @@ redacted_debug!(StoredPatch(..));
 impl Source {
     /// Serialises the source. Returns `None` if it has a spool, whose keys exist only in memory.
     pub(crate) fn encode(&self) -> Option<Vec<u8>> {
+        if self.packed.is_some() {
+            return None;
+        }
         let mut stored = StoredSource {
             listing: self.listing.encode(),
             modified_ns: self.modified_ns.clone(),
