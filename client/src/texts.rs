@@ -112,16 +112,23 @@ impl Catalogue {
         }
         let code = serde_json::to_value(error.code).unwrap_or_default();
         let general = format!("error-{}", code.as_str().unwrap_or("internal"));
-        let reason = error.reason.chars().flat_map(|letter| {
-            let dash = letter.is_ascii_uppercase().then_some('-');
-            dash.into_iter().chain([letter.to_ascii_lowercase()])
-        });
-        let specific = format!("{general}-{}", String::from_iter(reason));
+        let specific = |word: &str| {
+            let word = word.chars().flat_map(|letter| {
+                let dash = letter.is_ascii_uppercase().then_some('-');
+                dash.into_iter().chain([letter.to_ascii_lowercase()])
+            });
+            format!("{general}-{}", String::from_iter(word))
+        };
         let line = |key: &str| {
             let part = |attribute| self.find(key, attribute, &arguments);
             Some(format!("{}. {}", part(None)?, part(Some("action"))?))
         };
-        line(&specific)
+        let of_kind = match error.args.get("kind") {
+            Some(ErrorArgument::Word(kind)) => line(&specific(kind)),
+            _ => None,
+        };
+        of_kind
+            .or_else(|| line(&specific(&error.reason)))
             .or_else(|| line(&general))
             .unwrap_or(general)
     }

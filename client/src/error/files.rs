@@ -4,7 +4,7 @@ use std::io;
 use std::path::PathBuf;
 
 use sealpost_engine::core::error::StorageFault;
-use sealpost_engine::transfer::{Failure, SourceError, TransferError};
+use sealpost_engine::transfer::{Failure, SaveCause, SaveFault, SourceError, TransferError};
 use sealpost_protocol::limit;
 
 use super::{Error, ErrorCode};
@@ -92,6 +92,24 @@ impl Error {
     /// Names the member from which a transfer is to come.
     pub(crate) fn awaited_member(name: &str) -> Self {
         unavailable("awaitedMember").with_word("name", name)
+    }
+}
+
+impl From<SaveFault> for Error {
+    fn from(fault: SaveFault) -> Self {
+        let not_saved = |kind| of_kind(ErrorCode::FileNotSaved, kind);
+        let error = match fault.cause {
+            SaveCause::Unmounted => not_saved("driveUnmounted"),
+            SaveCause::Full => not_saved("driveFull"),
+            SaveCause::NoInodes => not_saved("noInodes"),
+            SaveCause::TooLarge => not_saved("tooLargeForDrive"),
+            SaveCause::System(words) => not_saved("refused").with_word("system", words),
+            _ => ErrorCode::FileNotSaved.into(),
+        };
+        Self {
+            path: Some(fault.path),
+            ..error
+        }
     }
 }
 

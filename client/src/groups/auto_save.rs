@@ -7,24 +7,32 @@
 //!   requested or finished save. A save that the user cancels is not restarted.
 //! - A message stays on the persistent [`AutoSave`] list until its save has ended, so no file is
 //!   skipped because of a restart, a missing folder or a full disk.
-//! - No save is requested while the folder is missing. Saving would recreate the folder, although
-//!   its drive may only be disconnected.
+//! - No save is requested while the folder is missing or its drive is unmounted. The files would
+//!   land under the empty mount point, and be hidden once the drive returns.
+//! - Choosing another folder never waits for the present one, which may hang.
 
+mod probe;
+mod problem;
 pub(crate) mod room;
+mod unrecorded_drive;
 
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use sealpost_engine::group::Engine;
+use sealpost_engine::internal::MountPoint;
 use sealpost_engine::transfer::{Failure, State, Status, TransferError, Transfers, Wait};
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
 
+use self::probe::{Expected, Probe};
+use self::problem::FolderProblem;
 use self::room::{Room, is_being_saved};
+use self::unrecorded_drive::Clues;
 use super::files::{Files, absolute, file_rows_after, into_folder};
 use super::scope::Scope;
-use crate::error::{Error, ErrorCode, destination_not_unicode, folder_unusable};
+use crate::error::{Error, ErrorCode, destination_not_unicode};
 use crate::profile::settings::{AUTO_SAVE, AUTO_SAVE_DECLINED_GROUPS, AutoSave};
 use crate::runtime::{blocking, lock};
 use crate::view::AutoSaveView;
@@ -33,7 +41,7 @@ use crate::view::timeline::is_from_elsewhere;
 /// The minimum time between two passes over a group's list of pending saves.
 const PASS_INTERVAL: Duration = Duration::from_millis(100);
 
-/// How often a folder that couldn't be used is tried again.
+/// How often a folder that couldn't be used is tried again, and a running save is checked.
 const RETRY_INTERVAL: Duration = Duration::from_secs(10);
 
 /// One group's automatic saving. The persistent state is in [`AutoSave`].
@@ -43,27 +51,11 @@ pub(crate) struct AutoSaver {
     /// Wakes the auto-save task. [`Files`] does so too, when a transfer changes.
     due: watch::Sender<()>,
     /// Held while the list of pending saves is read, processed and written back. Each group has its
-    /// own lock, because a folder on a network drive may block for minutes.
-    list_lock: tokio::sync::Mutex<()>,
+    /// own lock, because a pass may wait for a network drive. It guards the probe of the list's folder.
+    list_lock: tokio::sync::Mutex<Probe>,
+    /// Asks the pass that holds `list_lock` to give way.
+    give_way: Notify,
     trouble: Mutex<Option<FolderProblem>>,
-}
-
-/// A problem with the destination folder that delays saving.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum FolderProblem {
-    Missing,
-    Full,
-    Unwritable,
-}
-
-impl From<FolderProblem> for Error {
-    fn from(trouble: FolderProblem) -> Self {
-        folder_unusable(match trouble {
-            FolderProblem::Missing => "folderMissing",
-            FolderProblem::Full => "folderFull",
-            FolderProblem::Unwritable => "folderUnwritable",
-        })
-    }
 }
 
 /// The state of one pass over a group's list of pending saves.
@@ -72,6 +64,8 @@ struct Pass<'a> {
     list: &'a mut AutoSave,
     /// The space that no transfer has claimed yet.
     room: Room,
+    /// Why `room` has no folder, if it has none.
+    absence: FolderProblem,
     /// Whether to retry saves that failed to write. This is `false` for a pass that an event
     /// triggered, because each failure is itself an event and retrying would loop.
     retries: bool,
@@ -85,6 +79,7 @@ impl AutoSaver {
             files,
             due,
             list_lock: tokio::sync::Mutex::default(),
+            give_way: Notify::new(),
             trouble: Mutex::default(),
         })
     }
@@ -94,7 +89,7 @@ impl AutoSaver {
         Some(AutoSaveView {
             folder: list.folder.display().to_string(),
             waiting: list.waiting.len() as u64,
-            trouble: lock(&self.trouble).map(Error::from),
+            trouble: (lock(&self.trouble).as_ref()).map(|trouble| trouble.to_error(&list.folder)),
         })
     }
 
@@ -105,19 +100,25 @@ impl AutoSaver {
         folder: Option<PathBuf>,
         from: Option<u64>,
     ) -> Result<(), Error> {
-        let _saving = self.list_lock.lock().await;
+        let folder = match folder {
+            Some(folder) => Some(self.validate(folder).await?),
+            None => None,
+        };
+        self.give_way.notify_one();
+        let mut probe = self.list_lock.lock().await;
+        *probe = Probe::default();
         self.scope.check_open()?;
         let newest = self.scope.engine.messages_before(None, 1).await?.pop();
         let list = match folder {
             None => None,
-            Some(folder) => {
+            Some((folder, mount_point)) => {
                 let mut list = self.list().unwrap_or_else(|| AutoSave {
                     seen_to: from.map_or(newest.map_or(0, |row| row.position), |from| {
                         from.saturating_sub(1)
                     }),
                     ..AutoSave::default()
                 });
-                list.folder = blocking(move || validate_folder(folder)).await??;
+                (list.folder, list.mount_point) = (folder, Some(mount_point));
                 Some(list)
             }
         };
@@ -131,6 +132,17 @@ impl AutoSaver {
         Ok(())
     }
 
+    /// Checks that `folder` is an existing directory with an absolute Unicode path.
+    async fn validate(&self, folder: PathBuf) -> Result<(PathBuf, MountPoint), Error> {
+        let folder = absolute(folder)?;
+        folder.to_str().ok_or_else(destination_not_unicode)?;
+        let (mut probe, profile) = (Probe::default(), self.scope.context.setup.directory());
+        match probe.run(folder.clone(), Expected::Any, profile).await? {
+            Ok(found) => Ok((folder, found.mount_point)),
+            Err(problem) => Err(problem.to_error(&folder)),
+        }
+    }
+
     /// Whether the user has turned automatic saving off, or declined the offer of it.
     pub(crate) fn is_declined(&self) -> bool {
         self.scope.is_on(AUTO_SAVE_DECLINED_GROUPS)
@@ -142,10 +154,10 @@ impl AutoSaver {
         tokio::spawn(async move {
             let mut retries = true;
             while let Some(saver) = this.upgrade() {
-                let has_trouble = saver.save_due_files(retries).await.unwrap_or(true);
+                let is_unfinished = saver.save_due_files(retries).await.unwrap_or(true);
                 drop(saver);
                 sleep(PASS_INTERVAL).await;
-                let wait = if has_trouble {
+                let wait = if is_unfinished {
                     RETRY_INTERVAL
                 } else {
                     Duration::MAX
@@ -158,41 +170,78 @@ impl AutoSaver {
         });
     }
 
-    /// Requests the pending saves. Returns whether a problem with the folder is delaying any.
+    /// Requests the pending saves. Returns whether any is running, or is delayed by the folder.
     async fn save_due_files(&self, retries: bool) -> Result<bool, Error> {
-        let _saving = self.list_lock.lock().await;
+        let mut probe = self.list_lock.lock().await;
         let Some(mut list) = self.list().filter(|_| self.scope.check_open().is_ok()) else {
             return Ok(false);
         };
-        let transfers = self.files.with_fetch_limit();
         let before = list.clone();
         add_arrivals(&self.scope.engine, &mut list).await?;
-        let known = *lock(&self.trouble);
-        let mut trouble = None;
-        if !list.waiting.is_empty() || !list.running.is_empty() {
-            let (folder, profile) = (list.folder.clone(), self.scope.context.setup.directory());
-            let on_disk = blocking(move || Room::on_disk(&folder, &profile));
-            let room = Room::unclaimed(transfers, &list, on_disk).await?;
-            let pass = Pass {
-                transfers,
-                list: &mut list,
-                room,
-                retries,
-                trouble: None,
-            };
-            trouble = pass.run().await?;
-        }
+        let known = lock(&self.trouble).clone();
+        // An unfinished pass loses nothing: the next one finds the saves that it has requested.
+        let trouble = tokio::select! {
+            biased;
+            () = self.give_way.notified() => {
+                self.due.send_replace(());
+                return Ok(true);
+            }
+            trouble = self.pass_over(&mut list, &mut probe, retries) => trouble?,
+        };
         // Keep reporting an unwritable folder during a retry, because the retry may still fail.
-        let is_unproven = known == Some(FolderProblem::Unwritable) && !list.running.is_empty();
-        let trouble = trouble.or(known.filter(|_| is_unproven));
-        *lock(&self.trouble) = trouble;
+        let is_running = !list.running.is_empty();
+        let is_unproven = matches!(known, Some(FolderProblem::Unwritable(_))) && is_running;
+        let trouble = trouble.or_else(|| known.clone().filter(|_| is_unproven));
+        lock(&self.trouble).clone_from(&trouble);
         if trouble != known || (trouble.is_some() && list.waiting != before.waiting) {
             self.scope.context.changed();
         }
         if list != before {
             self.store_list(Some(list)).await?;
         }
-        Ok(trouble.is_some())
+        Ok(trouble.is_some() || is_running)
+    }
+
+    /// Looks at the folder, and advances every save on the list. Returns what delays any.
+    async fn pass_over(
+        &self,
+        list: &mut AutoSave,
+        probe: &mut Probe,
+        retries: bool,
+    ) -> Result<Option<FolderProblem>, Error> {
+        let transfers = self.files.with_fetch_limit();
+        let expected = match list.mount_point.clone() {
+            Some(_) if list.waiting.is_empty() && list.running.is_empty() => return Ok(None),
+            Some(mount_point) => Expected::At(mount_point),
+            None => {
+                Expected::Unrecorded(Clues::collect(&self.scope.engine, transfers, list).await?)
+            }
+        };
+        let (mut absence, mut mount_point) = (FolderProblem::Missing, list.mount_point.clone());
+        let on_disk = async {
+            let (folder, profile) = (list.folder.clone(), self.scope.context.setup.directory());
+            match probe.run(folder, expected, profile.clone()).await? {
+                Ok(found) => {
+                    mount_point = Some(found.mount_point);
+                    Ok(found.room)
+                }
+                Err(problem) => {
+                    absence = problem;
+                    blocking(move || Room::without_folder(&profile)).await
+                }
+            }
+        };
+        let room = Room::unclaimed(transfers, list, on_disk).await?;
+        list.mount_point = mount_point;
+        let pass = Pass {
+            transfers,
+            list,
+            room,
+            absence,
+            retries,
+            trouble: None,
+        };
+        Ok(pass.run().await?)
     }
 
     fn list(&self) -> Option<AutoSave> {
@@ -222,8 +271,7 @@ impl Pass<'_> {
             match self.advance(position, running.contains(&position)).await {
                 Ok(()) | Err(TransferError::Unknown | TransferError::Failed(_)) => {}
                 Err(TransferError::Engine(error)) => return Err(error.into()),
-                Err(TransferError::DiskFull) => self.hold(position, FolderProblem::Full),
-                Err(_) => self.hold(position, FolderProblem::Unwritable),
+                Err(refusal) => self.hold(position, refusal.into()),
             }
         }
         Ok(self.trouble)
@@ -257,9 +305,11 @@ impl Pass<'_> {
         }
         let is_moved = status.saving_to.as_ref() != Some(&self.list.folder);
         let trouble = match self.room.folder {
-            None => FolderProblem::Missing,
+            None => self.absence.clone(),
             Some(room) if room < status.total_bytes => FolderProblem::Full,
-            Some(_) if could_not_write && !is_moved && !self.retries => FolderProblem::Unwritable,
+            Some(_) if could_not_write && !is_moved && !self.retries => {
+                FolderProblem::Unwritable(status.save_fault.clone())
+            }
             Some(_) => return self.request(position, &status).await,
         };
         self.hold(position, trouble);
@@ -280,6 +330,8 @@ impl Pass<'_> {
         self.list.running.insert(position);
         if status.state == State::Waiting(Wait::DiskFull) {
             self.trouble.get_or_insert(FolderProblem::Full);
+        } else if status.is_drive_silent {
+            self.trouble.get_or_insert(FolderProblem::Silent);
         }
     }
 
@@ -311,14 +363,4 @@ async fn add_arrivals(engine: &Engine, list: &mut AutoSave) -> Result<(), Error>
         list.waiting.extend(details.into_keys());
     }
     Ok(())
-}
-
-/// Checks that `folder` is an existing directory with an absolute Unicode path. This blocks.
-fn validate_folder(folder: PathBuf) -> Result<PathBuf, Error> {
-    let folder = absolute(folder)?;
-    folder.to_str().ok_or_else(destination_not_unicode)?;
-    match folder.is_dir() {
-        true => Ok(folder),
-        false => Err(FolderProblem::Missing.into()),
-    }
 }

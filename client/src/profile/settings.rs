@@ -11,6 +11,7 @@ use std::sync::Mutex;
 
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::core::phone_feed::Sharing;
+use sealpost_engine::internal::MountPoint;
 use sealpost_engine::profile::{Profile, ProfileError, stored_setting};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoisePublic;
@@ -103,6 +104,9 @@ static UPDATING: Mutex<()> = Mutex::new(());
 pub(crate) struct AutoSave {
     /// Absolute, and valid Unicode.
     pub(crate) folder: PathBuf,
+    /// Where the folder's drive is mounted. Release 0.3 didn't record that.
+    #[serde(default)]
+    pub(crate) mount_point: Option<MountPoint>,
     /// The position up to which messages were looked at.
     pub(crate) seen_to: u64,
     /// The positions of the messages whose save is still to be requested.

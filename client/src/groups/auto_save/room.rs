@@ -32,6 +32,15 @@ impl Room {
         }
     }
 
+    /// Like [`Self::on_disk`], for a folder that can't be used.
+    pub(super) fn without_folder(profile: &Path) -> Self {
+        Self {
+            folder: None,
+            profile: available_bytes(profile),
+            is_shared: false,
+        }
+    }
+
     /// Returns what `on_disk` reports, less what the transfers on `list` have yet to write.
     ///
     /// Their progress is read before the disk. Bytes that are written in between then count twice,
@@ -80,7 +89,7 @@ pub(super) fn is_being_saved(status: &Status, folder: &Path) -> bool {
     match (&status.saving_to, status.state) {
         (None, _) | (_, State::Failed(Failure::Destination)) => false,
         (Some(destination), State::Waiting(Wait::DiskFull)) => destination == folder,
-        (Some(_), _) => true,
+        (Some(destination), _) => !status.is_drive_silent || destination == folder,
     }
 }
 

@@ -114,7 +114,8 @@ pub(super) fn transfer_view(status: Status) -> TransferView {
         State::Paused => TransferState::Paused,
         State::Done => TransferState::Done,
         State::Failed(cause) => {
-            let mut error = Error::from(cause);
+            let fault = status.save_fault.clone();
+            let mut error = fault.map_or_else(|| cause.into(), Error::from);
             if error.code == ErrorCode::FileSourceUnusable {
                 error.path.clone_from(&status.failed_source);
             }

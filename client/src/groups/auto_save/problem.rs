@@ -1,0 +1,49 @@
+//! What keeps automatic saving from using its folder.
+
+use std::io::ErrorKind;
+use std::path::Path;
+
+use sealpost_engine::transfer::{SaveFault, TransferError};
+
+use crate::error::{Error, folder_unusable};
+
+/// A problem with the destination folder that delays saving.
+#[derive(Clone, PartialEq, Eq)]
+pub(super) enum FolderProblem {
+    Missing,
+    /// Its drive isn't mounted, although the path may exist.
+    Unmounted,
+    /// Its drive doesn't answer.
+    Silent,
+    Full,
+    /// A save has failed, for this cause if it is known.
+    Unwritable(Option<SaveFault>),
+}
+
+impl FolderProblem {
+    /// The API has promised three reasons, so the others are kinds of one of them.
+    pub(super) fn to_error(&self, folder: &Path) -> Error {
+        let mut error = match self {
+            Self::Missing => folder_unusable("folderMissing"),
+            Self::Unmounted => folder_unusable("folderUnmounted").with_reason("folderMissing"),
+            Self::Silent => folder_unusable("folderSilent").with_reason("folderUnwritable"),
+            Self::Full => folder_unusable("folderFull"),
+            Self::Unwritable(None) => folder_unusable("folderUnwritable"),
+            Self::Unwritable(Some(fault)) => {
+                Error::from(fault.clone()).with_reason("folderUnwritable")
+            }
+        };
+        error.path.get_or_insert(folder.display().to_string());
+        error
+    }
+}
+
+impl From<TransferError> for FolderProblem {
+    fn from(refusal: TransferError) -> Self {
+        match refusal {
+            TransferError::DiskFull => Self::Full,
+            TransferError::Destination(ErrorKind::TimedOut) => Self::Silent,
+            _ => Self::Unwritable(None),
+        }
+    }
+}
