@@ -108,8 +108,10 @@ pub mod fuzzing {
 #[doc(hidden)]
 pub mod internal {
     pub use sealpost_engine::core::wormhole::timing::CODE_LIFE_MS;
+    pub use sealpost_engine::transfer::Spool;
     pub use sealpost_engine::transfer::by_code::Server as CodeServer;
 
     pub use crate::codes::exchange::{CodeExchange, CodeProgress, CodeRequest};
     pub use crate::relay::{KEY_FILE, STORE_FILE};
+    pub use crate::rpc::caller_files::{Access, CallerFiles, EarlierSave};
 }

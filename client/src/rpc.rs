@@ -3,6 +3,7 @@
 //! The process that holds a profile's lock (the *holder*) serves all others. A [`Connection`]
 //! connects to the holder or becomes it, and does so again when the holder exits.
 
+pub(crate) mod caller_files;
 mod channel;
 mod connection;
 pub(crate) mod fuzzing;

@@ -106,6 +106,11 @@ the-file = { $has_path ->
         [yes] { $path }
        *[no] A file
     }
+at-path = { $has_path ->
+        [yes] : { $path }
+       *[no] {""}
+    }
+-out-of-reach = It sees another folder there than this command does, or has other permissions, as a service with a private /tmp or a read-only home does.
 the-transfer = { $has_position ->
         [yes] Transfer { $position }
        *[no] The transfer
@@ -1379,15 +1384,34 @@ error-transfer-none = No files have arrived.
            *[no] No other device has sent any that reached this one.
         }
     .action = `sealpost save --wait SECONDS` and `sealpost tail --save-to DIR` wait for them.
-error-save-failed = The files can't be saved in that folder.
+error-save-failed = { $has_path ->
+        [yes] { $path } can't be written.
+       *[no] The files can't be saved in that folder.
+    }
     .why = { $has_system ->
             [yes] { system-says }
            *[no] { $reason ->
                     [nameNotUnicode] Its path isn't valid Unicode.
+                    [driveUnmounted] Its drive is no longer mounted.
+                    [driveFull] Its drive is full.
+                    [noInodes] Its drive has run out of inodes, so it takes no further file even if it has free space.
+                    [tooLargeForDrive] Its drive doesn't take a file of this size. FAT32, for example, holds less than 4 GiB in one file.
                    *[other] It may be gone, read-only or someone else's, or its file system refuses a name or a size.
                 }
         }
     .action = Check the folder and try again, or name another one.
+error-save-folder-missing = The folder for saving automatically isn't there{ at-path }.
+error-save-folder-full = The folder for saving automatically is full{ at-path }.
+error-save-folder-unwritable = Saving automatically can't write{ $has_path ->
+        [yes] {" "}to { $path }
+       *[no] {" "}to its folder
+    }.
+error-save-folder-out-of-reach = The daemon or the app can't save in { $path }.
+    .why = { -out-of-reach }
+    .action = Name a folder that it can write to, or run `sealpost tail --save-to DIR` here.
+error-backup-out-of-reach = The daemon or the app can't write { $path }.
+    .why = { -out-of-reach }
+    .action = Run `sealpost backup - > FILE`, or name another folder. { -unchanged }
 error-save-name = That name can't be used.
     .why = `--name` takes a name without a folder, for a single file or folder that is saved into a folder.
     .action = Leave it out, and name the folder with `--to`.

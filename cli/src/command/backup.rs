@@ -5,6 +5,7 @@ mod stream;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use sealpost_client::internal::{Access, CallerFiles};
 use sealpost_client::rpc::Connection;
 use sealpost_client::view::{self, GroupView};
 use sealpost_client::{Error, ErrorCode};
@@ -66,6 +67,12 @@ async fn make(
         return stream::write(api, passphrase, backup.with_files).await;
     }
     let path = std::path::absolute(&backup.file).unwrap_or_else(|_| backup.file.clone());
+    if let Some(folder) = path.parent().filter(|folder| folder.is_dir())
+        && is_out_of_reach(api, folder, Access::Write).await?
+    {
+        let failure = Failure::new("backup-out-of-reach", Exit::Data);
+        return Err(failure.with("path", path.to_string_lossy()));
+    }
     if backup.with_files {
         return Ok(api.write_backup_with_files(file(path, passphrase)).await?);
     }
@@ -119,6 +126,11 @@ async fn restore_file(
     passphrase_file: Option<&Path>,
 ) -> Result<view::RestoredBackup, Failure> {
     let api = cli.api().await?;
+    if let Ok(real) = path.canonicalize()
+        && is_out_of_reach(api, &real, Access::Read).await?
+    {
+        return stream::restore(cli, path, passphrase_file).await;
+    }
     let passphrase = BACKUP.existing(passphrase_file)?;
     // Another process has another working folder, and another `/dev/stdin`.
     let path = match api.is_holder().await {
@@ -126,6 +138,11 @@ async fn restore_file(
         false => path.canonicalize().map_err(|error| unreadable(&error))?,
     };
     follow(api, api.read_backup(file(path, &passphrase)), cli.output).await
+}
+
+async fn is_out_of_reach(api: &Connection, path: &Path, access: Access) -> Result<bool, Error> {
+    let paths = vec![path.to_owned()];
+    CallerFiles(api).is_out_of_reach(paths, access).await
 }
 
 pub(super) fn cancelled() -> Failure {

@@ -2,7 +2,9 @@
 
 pub(super) mod auto_save;
 pub(super) mod changes;
+mod direct;
 mod follow;
+mod route;
 pub(super) mod save;
 pub(super) mod save_all;
 pub(super) mod send;

@@ -13,6 +13,7 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 
+use sealpost_engine::internal::ForCaller;
 use sealpost_engine::profile::{Profile, files_path};
 use sealpost_engine::transfer::{Destination, State, Transfers};
 use sealpost_protocol::limit::TRANSFER_BYTES_MAX;
@@ -30,6 +31,7 @@ use crate::view::{FileSpace, SaveFile, TransferChanged, TransferView};
 
 pub(crate) use self::reading::count_file_messages;
 pub(super) use self::reading::file_rows_after;
+pub(crate) use self::sending::{read_sources, thumbnail_of};
 pub(super) use self::view::upload_state;
 
 /// The maximum number of transfer change notifications that are coalesced into one batch.
@@ -164,12 +166,15 @@ impl Files {
 
     /// Starts writing a transfer to a folder, and returns once that request is durable.
     pub(crate) async fn save(&self, args: SaveFile) -> Result<(), Error> {
-        let destination = Destination {
-            folder: absolute(args.folder)?,
-            name: args.name,
-            replace: args.replace,
-        };
-        self.save_to(args.position, destination).await
+        self.save_to(args.position, destination_of(args)?).await
+    }
+
+    /// Like [`Self::save`], for a program whose umask may differ from this one's.
+    pub(crate) async fn save_with_umask(&self, args: SaveFile, umask: u32) -> Result<(), Error> {
+        let (position, destination) = (args.position, destination_of(args)?);
+        self.check_save_to(position, &destination).await?;
+        let transfers = ForCaller(self.transfers.clone());
+        Ok(transfers.save(position, destination, umask).await?)
     }
 
     pub(crate) async fn save_to(
@@ -177,11 +182,15 @@ impl Files {
         position: u64,
         destination: Destination,
     ) -> Result<(), Error> {
+        self.check_save_to(position, &destination).await?;
+        Ok(self.transfers.save(position, destination).await?)
+    }
+
+    async fn check_save_to(&self, position: u64, destination: &Destination) -> Result<(), Error> {
         if destination.folder.to_str().is_none() {
             return Err(destination_not_unicode());
         }
-        self.check_available(position).await?;
-        Ok(self.transfers.save(position, destination).await?)
+        self.check_available(position).await
     }
 
     /// Fails if the files at `position` aren't stored locally and there is no relay to fetch them
@@ -253,6 +262,14 @@ pub(crate) fn absolute(path: impl Into<PathBuf>) -> Result<PathBuf, Error> {
     Some(path.into())
         .filter(|path| path.is_absolute())
         .ok_or_else(|| invalid("path"))
+}
+
+fn destination_of(args: SaveFile) -> Result<Destination, Error> {
+    Ok(Destination {
+        folder: absolute(args.folder)?,
+        name: args.name,
+        replace: args.replace,
+    })
 }
 
 /// Returns a destination at which files keep their names, and replace nothing.

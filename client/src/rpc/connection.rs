@@ -129,7 +129,7 @@ impl Connection {
         }
     }
 
-    async fn call(
+    pub(super) async fn call(
         &self,
         method: &str,
         params: &Value,

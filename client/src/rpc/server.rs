@@ -28,7 +28,7 @@ use zeroize::Zeroizing;
 use super::connection::{Acquired, acquire};
 use super::payload::{self, READ_BACKUP, READ_BYTES, SPOOL_BYTES, WRITE_RESTORE, WithPayload};
 use super::socket::{self, Socket};
-use super::{CLOSING, EVENTS_MAX, Stream, frame, unavailable};
+use super::{CLOSING, EVENTS_MAX, Stream, caller_files, frame, unavailable};
 use crate::api::json::{Source, decode};
 use crate::api::session::Session;
 use crate::client::Client;
@@ -321,6 +321,10 @@ impl Peer {
             READ_BYTES => payload::serve_read(&self.session, params.json).await,
             READ_BACKUP => payload::serve_backup(&self.session).await,
             WRITE_RESTORE => payload::serve_restore(&self.session, params).await,
+            _ if caller_files::holder::serves(method, &params.json) => {
+                let result = caller_files::holder::serve(&self.session, method, params.json);
+                Ok(Box::pin(result).await?.into())
+            }
             _ => {
                 let result = self.session.call_caught_up(method, params.json).await?;
                 Ok(result.into())

@@ -12,8 +12,9 @@ use sealpost_client::{Error, ErrorCode};
 use serde_json::json;
 
 use super::follow::{Limit, follow, stopped};
+use super::route::Route;
 use super::stream::write_to_output;
-use super::target::{Earlier, Step, Target, is_saving};
+use super::target::{Earlier, Step};
 use super::{fetch_messages, files_of, message_at, newest_first, unknown};
 use crate::arguments::{Save, is_stream};
 use crate::command::backup::cancelled;
@@ -45,20 +46,19 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Save) -> Result<(),
         return Err(Failure::new("save-name", Exit::Input));
     }
     let folder = Folder::create(&args.to)?;
-    let mut target = Target::new(&group, position, &folder, args.name.clone());
+    let mut route = Route::choose(&group, position, &folder, args.name.clone()).await?;
     let mut transfer = group.api.file_status(group.at(position)).await?;
-    if let Earlier::Unchanged(paths) = target.find_earlier(&transfer).await? {
+    if let Earlier::Unchanged(paths) = route.find_earlier(&transfer).await? {
         let fields = json!({ "position": position });
         cli.output.note("already-saved", &fields);
         super::changes::note(&group, position).await?;
         return cli.output.print_all(saved(position, paths, true));
     }
-    target.start(&transfer).await?;
+    route.start(&transfer).await?;
     loop {
-        let last_saved = transfer.saved;
-        let has_save_ended = |now: &TransferView| !is_saving(now) || now.saved != last_saved;
-        transfer = follow(&group, position, &mut limit, has_save_ended).await?;
-        match target.advance(&transfer).await? {
+        let is_due = |now: &TransferView| route.is_due(&transfer, now);
+        transfer = follow(&group, position, &mut limit, is_due).await?;
+        match route.advance(&transfer).await? {
             Step::Saved(paths) => {
                 super::changes::note(&group, position).await?;
                 return cli.output.print_all(saved(position, paths, false));
@@ -139,11 +139,12 @@ impl Folder {
         unicode(path)?;
         let created = std::fs::create_dir_all(path).and_then(|()| path.canonicalize());
         let created = created.map_err(|error| {
-            let kind = match error.kind() {
-                io::ErrorKind::AlreadyExists => io::ErrorKind::NotADirectory,
-                kind => kind,
+            let error = match error.kind() {
+                io::ErrorKind::AlreadyExists => io::ErrorKind::NotADirectory.into(),
+                _ => error,
             };
-            failure("").with_system(&kind.into())
+            let failure = failure("").with("system", error.to_string());
+            failure.with("path", path.to_string_lossy())
         })?;
         unicode(&created).map(|()| Self(created))
     }

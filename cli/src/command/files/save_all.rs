@@ -11,8 +11,9 @@ use sealpost_client::view::{TransferState, TransferView};
 use serde_json::json;
 
 use super::follow::{Display, stopped};
+use super::route::Route;
 use super::save::{Folder, saved};
-use super::target::{Earlier, Step, Target};
+use super::target::{Earlier, Step};
 use crate::failure::{Exit, Failure};
 use crate::open_group::OpenGroup;
 
@@ -20,7 +21,7 @@ pub(in crate::command) struct Saver<'a> {
     group: &'a OpenGroup<'a>,
     folder: Folder,
     /// The unfinished saves, by position.
-    pending: BTreeMap<u64, (Target<'a>, Display)>,
+    pending: BTreeMap<u64, (Route<'a>, Display)>,
     /// The last failure, which has been printed.
     failure: Option<Failure>,
 }
@@ -59,23 +60,23 @@ impl<'a> Saver<'a> {
         let Some(transfer) = self.status(position).await? else {
             return Ok(());
         };
-        let mut target = Target::new(self.group, position, &self.folder, None);
-        let is_unfinished = target.is_folder_of(&transfer);
-        let started = match target.find_earlier(&transfer).await {
+        let mut route = Route::choose(self.group, position, &self.folder, None).await?;
+        let is_unfinished = route.is_folder_of(&transfer);
+        let started = match route.find_earlier(&transfer).await {
             Ok(Earlier::Unchanged(paths)) => return output.print_all(saved(position, paths, true)),
             Ok(Earlier::Changed) if !is_unfinished => {
                 output.note("saved-and-changed", &json!({ "position": position }));
                 return Ok(());
             }
             Ok(_) if is_unfinished && transfer.state == TransferState::Paused => Ok(()),
-            Ok(_) => target.start(&transfer).await,
+            Ok(_) => route.start(&transfer).await,
             Err(failure) => Err(failure),
         };
         if let Err(failure) = started {
             return self.fail_call(failure, position).await;
         }
         self.pending
-            .insert(position, (target, Display::new(output, position)));
+            .insert(position, (route, Display::new(output, position)));
         self.update(position).await
     }
 
@@ -86,11 +87,11 @@ impl<'a> Saver<'a> {
         }
         let transfer = self.status(position).await?;
         let pending = self.pending.remove(&position);
-        let Some((transfer, (mut target, mut display))) = transfer.zip(pending) else {
+        let Some((transfer, (mut route, mut display))) = transfer.zip(pending) else {
             return Ok(());
         };
         display.show(&transfer);
-        match target.advance(&transfer).await {
+        match route.advance(&transfer).await {
             Ok(Step::Saved(paths)) => {
                 super::changes::note(self.group, position).await?;
                 self.group.output.print_all(saved(position, paths, false))?;
@@ -98,7 +99,7 @@ impl<'a> Saver<'a> {
             Ok(Step::Stopped) if transfer.state != TransferState::Paused => {
                 self.fail(stopped(&transfer, position));
             }
-            Ok(_) => drop(self.pending.insert(position, (target, display))),
+            Ok(_) => drop(self.pending.insert(position, (route, display))),
             Err(failure) => self.fail_call(failure, position).await?,
         }
         Ok(())

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use sealpost_client::internal::{Access, CallerFiles, Spool};
 use sealpost_client::view::{self, FileSource, TransferState, TransferView};
 use sealpost_client::{Error, ErrorCode};
 use serde_json::json;
@@ -37,14 +38,8 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
         _ => resolve(path).map(|path| FileSource::Path { path: path.into() }),
     };
     let items = attachments.paths().map(source);
-    let items = items.collect::<Result<_, _>>()?;
+    let items: Vec<_> = items.collect::<Result<_, _>>()?;
     let group = cli.group(args.group.group.as_ref()).await?;
-    if attachments.inputs() > 0 {
-        group.api.check_files(group.args()).await?;
-        spool_input(&group, &spool, &mut Limit::new(None)).await?;
-    }
-    group.prepare_to_write().await?;
-    let mut limit = Limit::new(args.wait);
     let files = view::SendFiles {
         group: group.id.clone(),
         items,
@@ -52,15 +47,12 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
         remove_location: attachments.remove_location,
         id: Some(view::new_client_id()),
     };
-    let sent = match &args.reply {
-        _ if attachments.skip_unreadable => {
-            super::changes::send_readable(&group, args, files).await?
-        }
-        Some(id) => {
-            let reply = view::ReplyWithFiles::new(files, group.message(id).await?.position);
-            group.api.reply_with_files(reply).await?
-        }
-        None => group.api.send_files(files).await?,
+    let paths = attachments.paths().filter(|path| !is_stream(path));
+    let paths = paths.map(|path| resolve(path)).collect::<Result<_, _>>()?;
+    let caller = CallerFiles(group.api);
+    let (sent, mut limit) = match caller.is_out_of_reach(paths, Access::Read).await? {
+        true => queue_directly(&group, args, files).await?,
+        false => queue_by_holder(&group, args, files, &spool).await?,
     };
     let outbox = print_queued(&group, sent.id.clone()).await?;
     if sent.skipped > 0 {
@@ -81,6 +73,56 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
         Some(until) => wait_for_receipts(&group, &sent.id, until, &mut limit.interrupt).await,
         None => Ok(()),
     }
+}
+
+/// Lets the holder read the files. Also returns the limit, which starts once the input has ended.
+async fn queue_by_holder(
+    group: &OpenGroup<'_>,
+    args: &Send,
+    files: view::SendFiles,
+    spool: &str,
+) -> Result<(view::SentFiles, Limit), Failure> {
+    if args.attachments.inputs() > 0 {
+        group.api.check_files(group.args()).await?;
+        read_input(async |offset, piece| Ok(group.api.spool_bytes(spool, offset, piece).await?))
+            .await?;
+    }
+    group.prepare_to_write().await?;
+    let limit = Limit::new(args.wait);
+    let sent = match &args.reply {
+        _ if args.attachments.skip_unreadable => {
+            super::changes::send_readable(group, args, files).await?
+        }
+        Some(id) => {
+            let reply = view::ReplyWithFiles::new(files, group.message(id).await?.position);
+            group.api.reply_with_files(reply).await?
+        }
+        None => group.api.send_files(files).await?,
+    };
+    Ok((sent, limit))
+}
+
+/// Like [`queue_by_holder`], but this command reads the files, because the holder can't reach them.
+async fn queue_directly(
+    group: &OpenGroup<'_>,
+    args: &Send,
+    files: view::SendFiles,
+) -> Result<(view::SentFiles, Limit), Failure> {
+    group.api.check_files(group.args()).await?;
+    let mut input = None;
+    if args.attachments.inputs() > 0 {
+        let no_room = |error| Failure::new("scratch", Exit::Data).with_system(&error);
+        let spool = input.insert(Spool::new(std::env::temp_dir()).map_err(no_room)?);
+        read_input(async |_, piece| spool.append(piece).map_err(no_room)).await?;
+    }
+    group.prepare_to_write().await?;
+    let (mut send, mut limit) = (view::SendTransfer::new(files), Limit::new(args.wait));
+    send.skip_unreadable = args.attachments.skip_unreadable;
+    if let Some(id) = &args.reply {
+        send.reply_to = Some(group.message(id).await?.position);
+    }
+    let sent = CallerFiles(group.api).send(send, input, &mut limit.interrupt);
+    Ok((sent.await?.ok_or_else(cancelled)?, limit))
 }
 
 /// Waits for the message that announces an upload, as for a text.
@@ -148,8 +190,11 @@ pub(in crate::command) fn resolve(path: &Path) -> Result<PathBuf, Failure> {
     }
 }
 
-/// Passes the whole input to the holder, which keeps it encrypted.
-async fn spool_input(group: &OpenGroup<'_>, spool: &str, limit: &mut Limit) -> Result<(), Failure> {
+/// Passes the whole input to `keep`, in pieces with their offsets.
+async fn read_input(
+    mut keep: impl AsyncFnMut(u64, &[u8]) -> Result<(), Failure>,
+) -> Result<(), Failure> {
+    let mut limit = Limit::new(None);
     let mut pieces = input::read_pieces(PathBuf::from("-"));
     let mut offset = 0;
     loop {
@@ -159,7 +204,7 @@ async fn spool_input(group: &OpenGroup<'_>, spool: &str, limit: &mut Limit) -> R
             piece = pieces.recv() => piece.ok_or_else(cancelled)?,
         };
         let piece = piece.map_err(|error| input::unreadable(&error))?;
-        group.api.spool_bytes(spool, offset, &piece).await?;
+        keep(offset, &piece).await?;
         offset += piece.len() as u64;
         if piece.len() < input::PIECE_BYTES {
             let signal = timeout(SIGNAL_DELAY, &mut limit.interrupt).await;

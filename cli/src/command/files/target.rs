@@ -9,6 +9,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use sealpost_client::internal::CallerFiles;
 use sealpost_client::view::{self, TransferState, TransferView, TransferWait};
 
 use super::follow::is_running;
@@ -136,7 +137,7 @@ impl<'a> Target<'a> {
             name: self.name.clone(),
             replace: false,
         };
-        Ok(self.group.api.save_file(save).await?)
+        Ok(CallerFiles(self.group.api).save_by_holder(save).await?)
     }
 
     /// The latest finished save to this destination.

@@ -4,8 +4,9 @@
 use std::io;
 use std::path::Path;
 
-use sealpost_engine::transfer::{Item, Outgoing, SendOptions, SourceError};
+use sealpost_engine::transfer::{Item, Outgoing, SendOptions, SourceError, Spool};
 use sealpost_protocol::key::MemberId;
+use sealpost_protocol::transfer::Thumbnail;
 
 use super::spools::Spools;
 use super::{Files, absolute, transfer_view};
@@ -35,11 +36,9 @@ impl Files {
             self.transfers.check_relay().await?;
         }
         let (items, thumbnail) = blocking(move || -> Result<_, Error> {
-            let items = read_sources(sources, &spools, remove_location, options.skips_unreadable)?;
-            let thumbnail = match items.as_deref() {
-                Some([Item::Path { path, .. }]) => photo::thumbnail_of_file(path),
-                _ => None,
-            };
+            let (take, skips) = (|id: &str| spools.take(id), options.skips_unreadable);
+            let items = read_sources(sources, take, remove_location, skips)?;
+            let thumbnail = items.as_deref().and_then(thumbnail_of);
             Ok((items, thumbnail))
         })
         .await??;
@@ -106,10 +105,18 @@ impl Files {
     }
 }
 
+/// Makes a thumbnail if the only item is an image. This blocks.
+pub(crate) fn thumbnail_of(items: &[Item]) -> Option<Thumbnail> {
+    match items {
+        [Item::Path { path, .. }] => photo::thumbnail_of_file(path),
+        _ => None,
+    }
+}
+
 /// Converts `sources` to transfer items. Returns `None` if a spool is missing. This blocks.
-fn read_sources(
+pub(crate) fn read_sources(
     sources: Vec<FileSource>,
-    spools: &Spools,
+    mut take_spool: impl FnMut(&str) -> Result<Option<Spool>, Error>,
     remove_location: bool,
     skips_unreadable: bool,
 ) -> Result<Option<Vec<Item>>, Error> {
@@ -124,7 +131,7 @@ fn read_sources(
         // Location data can't be removed from a spool, so fail rather than silently leak it.
         FileSource::Spooled { .. } if remove_location => Err(invalid("removeLocation")),
         FileSource::Spooled { spool, name } => {
-            let spool = spools.take(&spool)?;
+            let spool = take_spool(&spool)?;
             Ok(spool.map(|spool| Item::Spooled { name, spool }))
         }
     });
