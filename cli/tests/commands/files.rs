@@ -4,7 +4,13 @@
 
 mod captions;
 #[cfg(target_os = "linux")]
+mod confined_daemon;
+#[cfg(target_os = "linux")]
+mod drives;
+#[cfg(target_os = "linux")]
 mod folders;
+#[cfg(target_os = "linux")]
+mod mounts;
 mod pipes;
 mod saving_again;
 
@@ -31,7 +37,10 @@ struct Pair {
 
 impl Pair {
     fn new() -> Self {
-        let folder = tempfile::tempdir().unwrap();
+        Self::in_folder(tempfile::tempdir().unwrap())
+    }
+
+    fn in_folder(folder: TempDir) -> Self {
         let (relay, ports) = paired_with_ports(folder.path());
         Self {
             relay: Some(relay),

@@ -50,10 +50,17 @@ impl Running {
         variables: &[(&str, &str)],
     ) -> Self {
         announce(profile, arguments);
-        let mut child = program(folder)
-            .args(["--json", "--profile", profile])
-            .args(arguments)
-            .envs(variables.iter().copied())
+        Self::spawn(
+            program(folder)
+                .args(["--json", "--profile", profile])
+                .args(arguments)
+                .envs(variables.iter().copied()),
+        )
+    }
+
+    /// Starts a command that prints JSON.
+    pub(crate) fn spawn(command: &mut Command) -> Self {
+        let mut child = command
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(Stdio::inherit())
