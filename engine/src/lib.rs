@@ -88,7 +88,11 @@ pub use self::os::{clock, utc};
 pub mod internal {
     pub use crate::group::handle::issues::MemberIssuesExt;
     pub use crate::group::handle::text::WriteBatchExt;
+    pub use crate::net::timing::DRIVE_TIMEOUT;
+    pub use crate::os::drive::{MountPoint, free_bytes};
+    pub use crate::os::drive_call::run as run_on_drive;
     pub use crate::profile::names::NameIndex;
+    pub use crate::transfer::caller::{CallerSave, ForCaller, Packed};
     pub use crate::transfer::lookup::TransferSearchExt;
 }
 

@@ -12,6 +12,7 @@ mod asking;
 pub(crate) mod backup;
 pub mod by_code;
 mod cache;
+pub(crate) mod caller;
 mod changes;
 mod cleanup;
 mod commands;
@@ -38,6 +39,8 @@ mod relay;
 mod removal;
 mod requests;
 mod room;
+mod save_drive;
+mod save_fault;
 mod saving;
 mod sending;
 mod serving;
@@ -73,6 +76,7 @@ use self::handle::{Stored, Transfer};
 pub use self::history::HistoryStatus;
 pub use self::payload::{remove_abandoned_saves, unpack_in_memory};
 use self::requests::RequestTasks;
+pub use self::save_fault::{SaveCause, SaveFault};
 pub use self::sending::{Outgoing, SendOptions, Sent};
 use self::slots::Slots;
 pub use self::source::{Item, Measure, Patch, SourceError, Spool, measure, survey};
@@ -134,6 +138,12 @@ pub struct Status {
     pub saved: Vec<PathBuf>,
     /// The destination folder of an unfinished save.
     pub saving_to: Option<PathBuf>,
+    /// Whether [`Transfers::save_automatically`] was ever called, also if that save was cancelled.
+    pub had_automatic_save: bool,
+    /// Whether the drive of [`Self::saving_to`] has stopped answering. The save continues when it does again.
+    pub is_drive_silent: bool,
+    /// After [`Failure::Destination`], which file couldn't be written and why, if that is known.
+    pub save_fault: Option<SaveFault>,
 }
 
 redacted_debug!(Status { state, done_bytes });

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use sealpost_engine::internal::free_bytes;
 use sealpost_engine::transfer::{Failure, State, Status, Transfers, Wait};
 
 use crate::error::Error;
@@ -28,6 +29,15 @@ impl Room {
             folder: available_bytes(folder),
             profile: available_bytes(profile),
             is_shared: disk_of(folder) == disk_of(profile),
+        }
+    }
+
+    /// Like [`Self::on_disk`], for a folder that can't be used.
+    pub(super) fn without_folder(profile: &Path) -> Self {
+        Self {
+            folder: None,
+            profile: available_bytes(profile),
+            is_shared: false,
         }
     }
 
@@ -79,7 +89,7 @@ pub(super) fn is_being_saved(status: &Status, folder: &Path) -> bool {
     match (&status.saving_to, status.state) {
         (None, _) | (_, State::Failed(Failure::Destination)) => false,
         (Some(destination), State::Waiting(Wait::DiskFull)) => destination == folder,
-        (Some(_), _) => true,
+        (Some(destination), _) => !status.is_drive_silent || destination == folder,
     }
 }
 
@@ -109,7 +119,7 @@ fn disk_of(folder: &Path) -> Option<std::ffi::OsString> {
 
 fn available_bytes(folder: &Path) -> Option<u64> {
     // Some network drives don't report their free space, so assume that there is enough.
-    let free = || fs4::available_space(folder).unwrap_or(u64::MAX);
+    let free = || free_bytes(folder).unwrap_or(u64::MAX);
     folder
         .is_dir()
         .then(|| free().saturating_sub(RESERVED_BYTES))
