@@ -5,12 +5,14 @@
 //! Invariants:
 //! - Each transfer is saved once. A save is requested only if the transfer has no record of a
 //!   requested or finished save. A save that the user cancels is not restarted.
-//! - A message stays on the persistent [`AutoSave`] list until its save has ended, so no file is
-//!   skipped because of a restart, a missing folder or a full disk.
+//! - A message stays on the persistent [`AutoSave`] list, or beyond its end, until its save has
+//!   ended. So no file is skipped because of a restart, a missing folder or a full disk.
 //! - No save is requested while the folder is missing or its drive is unmounted. The files would
 //!   land under the empty mount point, and be hidden once the drive returns.
 //! - Choosing another folder never waits for the present one, which may hang.
 
+mod list;
+mod parked;
 mod probe;
 mod problem;
 pub(crate) mod room;
@@ -26,14 +28,16 @@ use sealpost_engine::transfer::{Failure, State, Status, TransferError, Transfers
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
 
+use self::list::List;
+use self::parked::Parked;
 use self::probe::{Expected, Probe};
 use self::problem::FolderProblem;
 use self::room::{Room, is_being_saved};
 use self::unrecorded_drive::Clues;
 use super::files::{Files, absolute, file_rows_after, into_folder};
 use super::scope::Scope;
-use crate::error::{Error, ErrorCode, destination_not_unicode};
-use crate::profile::settings::{AUTO_SAVE, AUTO_SAVE_DECLINED_GROUPS, AutoSave};
+use crate::error::{Error, destination_not_unicode};
+use crate::profile::settings::{AUTO_SAVE_DECLINED_GROUPS, AutoSave};
 use crate::runtime::{blocking, lock};
 use crate::view::AutoSaveView;
 use crate::view::timeline::is_from_elsewhere;
@@ -48,6 +52,8 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(10);
 pub(crate) struct AutoSaver {
     scope: Arc<Scope>,
     files: Arc<Files>,
+    list: List,
+    parked: Mutex<Parked>,
     /// Wakes the auto-save task. [`Files`] does so too, when a transfer changes.
     due: watch::Sender<()>,
     /// Held while the list of pending saves is read, processed and written back. Each group has its
@@ -62,6 +68,7 @@ pub(crate) struct AutoSaver {
 struct Pass<'a> {
     transfers: &'a Transfers,
     list: &'a mut AutoSave,
+    parked: &'a mut Parked,
     /// The space that no transfer has claimed yet.
     room: Room,
     /// Why `room` has no folder, if it has none.
@@ -75,6 +82,8 @@ struct Pass<'a> {
 impl AutoSaver {
     pub(super) fn new(scope: Arc<Scope>, files: Arc<Files>, due: watch::Sender<()>) -> Arc<Self> {
         Arc::new(Self {
+            list: List::new(Arc::clone(&scope)),
+            parked: Mutex::default(),
             scope,
             files,
             due,
@@ -125,7 +134,7 @@ impl AutoSaver {
         self.scope
             .save_switch(AUTO_SAVE_DECLINED_GROUPS, list.is_none())
             .await?;
-        self.store_list(list).await?;
+        self.list.store(list).await?;
         *lock(&self.trouble) = None;
         self.due.send_replace(());
         self.scope.context.changed();
@@ -152,9 +161,10 @@ impl AutoSaver {
     pub(super) fn start(self: &Arc<Self>) {
         let (this, mut requests) = (Arc::downgrade(self), self.due.subscribe());
         tokio::spawn(async move {
-            let mut retries = true;
+            let (mut retries, mut is_first) = (true, true);
             while let Some(saver) = this.upgrade() {
-                let is_unfinished = saver.save_due_files(retries).await.unwrap_or(true);
+                let pass = saver.save_due_files(retries, std::mem::take(&mut is_first));
+                let is_unfinished = pass.await.unwrap_or(true);
                 drop(saver);
                 sleep(PASS_INTERVAL).await;
                 let wait = if is_unfinished {
@@ -171,7 +181,7 @@ impl AutoSaver {
     }
 
     /// Requests the pending saves. Returns whether any is running, or is delayed by the folder.
-    async fn save_due_files(&self, retries: bool) -> Result<bool, Error> {
+    async fn save_due_files(&self, retries: bool, is_first: bool) -> Result<bool, Error> {
         let mut probe = self.list_lock.lock().await;
         let Some(mut list) = self.list().filter(|_| self.scope.check_open().is_ok()) else {
             return Ok(false);
@@ -196,9 +206,9 @@ impl AutoSaver {
         if trouble != known || (trouble.is_some() && list.waiting != before.waiting) {
             self.scope.context.changed();
         }
-        if list != before {
-            self.store_list(Some(list)).await?;
-        }
+        // Without a daemon, a command reports the waiting files from the stored list.
+        let may_lag = !is_first && trouble.is_none() && known.is_none();
+        self.list.advance(list, may_lag).await?;
         Ok(trouble.is_some() || is_running)
     }
 
@@ -231,35 +241,30 @@ impl AutoSaver {
                 }
             }
         };
-        let room = Room::unclaimed(transfers, list, on_disk).await?;
+        let mut parked = std::mem::take(&mut *lock(&self.parked));
+        parked.release_next();
+        let unparked = AutoSave {
+            waiting: &list.waiting - &parked.positions(),
+            ..list.clone()
+        };
+        let room = Room::unclaimed(transfers, &unparked, on_disk).await?;
         list.mount_point = mount_point;
         let pass = Pass {
             transfers,
             list,
+            parked: &mut parked,
             room,
             absence,
             retries,
             trouble: None,
         };
-        Ok(pass.run().await?)
+        let trouble = pass.run().await?;
+        *lock(&self.parked) = parked;
+        Ok(trouble)
     }
 
-    fn list(&self) -> Option<AutoSave> {
-        self.scope.context.setting(AUTO_SAVE).remove(&self.scope.id)
-    }
-
-    async fn store_list(&self, list: Option<AutoSave>) -> Result<(), Error> {
-        self.scope.check_open()?;
-        let profile = self.scope.context.profile().ok_or(ErrorCode::Closed)?;
-        let group = self.scope.id.clone();
-        blocking(move || {
-            AUTO_SAVE.update(&profile, |all| match list {
-                Some(list) => all.insert(group, list),
-                None => all.remove(&group),
-            })
-        })
-        .await??;
-        Ok(())
+    pub(crate) fn list(&self) -> Option<AutoSave> {
+        self.list.get()
     }
 }
 
@@ -267,7 +272,15 @@ impl Pass<'_> {
     async fn run(mut self) -> Result<Option<FolderProblem>, TransferError> {
         let running = std::mem::take(&mut self.list.running);
         let waiting = std::mem::take(&mut self.list.waiting);
+        if let Some(room) = self.room.folder {
+            self.parked.release_fitting(room);
+        }
+        let parked = self.parked.positions();
         for &position in running.iter().chain(&waiting) {
+            if parked.contains(&position) {
+                self.hold(position, self.lack_of_room());
+                continue;
+            }
             match self.advance(position, running.contains(&position)).await {
                 Ok(()) | Err(TransferError::Unknown | TransferError::Failed(_)) => {}
                 Err(TransferError::Engine(error)) => return Err(error.into()),
@@ -292,7 +305,7 @@ impl Pass<'_> {
                 return Ok(());
             }
             Some(_) => {}
-            None if was_requested => return Ok(()),
+            None if was_requested || status.had_automatic_save => return Ok(()),
             None if matches!(status.state, State::Failed(_)) && !status.is_readable => {
                 return Ok(());
             }
@@ -304,16 +317,31 @@ impl Pass<'_> {
             None => {}
         }
         let is_moved = status.saving_to.as_ref() != Some(&self.list.folder);
-        let trouble = match self.room.folder {
-            None => self.absence.clone(),
-            Some(room) if room < status.total_bytes => FolderProblem::Full,
-            Some(_) if could_not_write && !is_moved && !self.retries => {
-                FolderProblem::Unwritable(status.save_fault.clone())
+        if self
+            .room
+            .folder
+            .is_none_or(|room| room < status.total_bytes)
+        {
+            self.hold(position, self.lack_of_room());
+            if status.is_kept {
+                self.parked.add(position, status.total_bytes);
             }
-            Some(_) => return self.request(position, &status).await,
-        };
-        self.hold(position, trouble);
+        } else if could_not_write && !is_moved && !self.retries {
+            self.hold(
+                position,
+                FolderProblem::Unwritable(status.save_fault.clone()),
+            );
+        } else {
+            return self.request(position, &status).await;
+        }
         self.keep_copy(position, &status).await
+    }
+
+    fn lack_of_room(&self) -> FolderProblem {
+        match self.room.folder {
+            None => self.absence.clone(),
+            Some(_) => FolderProblem::Full,
+        }
     }
 
     async fn request(&mut self, position: u64, status: &Status) -> Result<(), TransferError> {

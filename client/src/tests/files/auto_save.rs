@@ -28,9 +28,9 @@ impl Device {
 
     /// Waits until the messages up to `position` were looked at, and their saves have ended.
     async fn until_handled(&self, position: u64) {
-        let profile = self.api().context.profile().unwrap();
+        let group = self.api().client.groups.get(&self.group).unwrap();
         let is_done = || {
-            let list = AUTO_SAVE.get(&profile).remove(&self.group).unwrap();
+            let list = group.auto_save.list().unwrap();
             list.seen_to >= position && list.waiting.is_empty() && list.running.is_empty()
         };
         until("the saves", is_done).await;
@@ -222,6 +222,48 @@ async fn cancelled_save_is_not_requested_again() {
     ben.until_handled(scene.offer_bytes("next", b"a").await)
         .await;
     assert_eq!(names_in(&folder), ["next"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn list_that_lags_behind_repeats_no_finished_or_cancelled_save() {
+    let mut scene = Scene::new().await;
+    let (ben, folder) = (&scene.recipient, scene.downloads());
+    ben.save_automatically(Some(&folder)).await;
+    ben.until_handled(scene.offer_bytes("first", b"a").await)
+        .await;
+    let moved = scene.offer_bytes("moved", b"a").await;
+    ben.until_handled(moved).await;
+    fs::remove_file(folder.join("moved")).unwrap();
+    scene.gate.downloads.stop_at(MIDDLE);
+    let position = scene.offer(&scene.file("large", LARGE).0).await.1;
+    ben.until(position, |status| status.done_bytes > 0).await;
+    ben.api().cancel_file(ben.at(position)).await.unwrap();
+    scene.gate.downloads.lift();
+    assert!(ben.api().context.setting(AUTO_SAVE)[&ben.group].seen_to < moved);
+
+    scene.recipient.quit().await;
+    scene.recipient.start().await;
+    let next = scene.offer_bytes("next", b"a").await;
+    scene.recipient.until_handled(next).await;
+    assert_eq!(names_in(&folder), ["first", "next"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn many_files_that_wait_for_their_folder_are_all_saved_when_it_is_back() {
+    let scene = Scene::new().await;
+    let (ben, folder) = (&scene.recipient, scene.downloads());
+    ben.save_automatically(Some(&folder)).await;
+    fs::remove_dir(&folder).unwrap();
+    // More than a pass looks at.
+    for number in 0..40 {
+        let position = scene.offer_bytes(&number.to_string(), b"a").await;
+        ben.until(position, |status| status.is_kept).await;
+    }
+    ben.until_waiting(40, Some("folderMissing")).await;
+    fs::create_dir(&folder).unwrap();
+    ben.until_handled(scene.offer_bytes("last", b"a").await)
+        .await;
+    assert_eq!(names_in(&folder).len(), 41);
 }
 
 #[cfg(target_os = "linux")]
