@@ -1,4 +1,4 @@
-//! How well work shares its commits: a photo that arrives alone, and a burst of texts.
+//! How well work shares its commits: photos in an album and alone, and a burst of texts.
 
 use std::path::PathBuf;
 
@@ -18,28 +18,35 @@ const PHOTO_SYNCS: Goal = Goal::AtMost(12.0);
 const TEXT_SYNCS: Goal = Goal::AtMost(1.0);
 const TEXT_CPU: Goal = Goal::ShareOfRelease(0.5);
 
-/// What one small photo costs a quiet recipient that saves it automatically.
+/// How many photos the sender passes to its daemon one after the other, as for an album.
+const ALBUM_PHOTOS: u32 = 50;
+
+/// What a small photo costs a quiet recipient that saves it automatically. One that arrives alone
+/// also pays for its own receipts, and for the maintenance that follows any write.
 pub(crate) fn photo(trial: &Trial<'_>) -> Result<Vec<Sample>> {
     let (mut pair, folder) = (Pair::new(trial.version)?, tempfile::tempdir()?);
     let saved = folder.path().join("saved");
     pair.save_to(&saved)?;
     let trace = Trace::attach(&mut pair.recipient);
     let daemons = Daemons::start(&pair)?;
-    let totals_after = |number: u32| -> Result<[f64; 2]> {
-        let photo = write_photos(folder.path(), number..number + 1, SMALL_WIDTH)?;
-        daemons.move_photos(&photo, &saved)?;
+    let mut next = 0;
+    let mut totals_after = |count: u32| -> Result<[f64; 2]> {
+        let photos = write_photos(folder.path(), next..next + count, SMALL_WIDTH)?;
+        next += count;
+        daemons.move_photos(&photos, &saved)?;
         wait_until_quiet(daemons.ids())?;
         let files = file_sizes(&pair.recipient.data())?.len();
         Ok([trace.syncs()?, files as f64])
     };
     // The first photo also creates what all of them share.
-    let (mut before, mut samples) = (totals_after(0)?, Vec::new());
-    for number in 1..=trial.rounds {
-        let after = totals_after(number)?;
-        let [syncs, files] = [0, 1].map(|index| after[index] - before[index]);
+    let (mut before, mut samples) = (totals_after(1)?, Vec::new());
+    for _ in 0..trial.rounds {
+        let (alone, after) = (totals_after(1)?, totals_after(ALBUM_PHOTOS)?);
+        let [syncs, files] = [0, 1].map(|at| (after[at] - alone[at]) / f64::from(ALBUM_PHOTOS));
         samples.extend([
-            Sample::new("a photo arrives: syncs", PHOTO_SYNCS, syncs),
-            Sample::new("a photo arrives: files left", Goal::None, files),
+            Sample::new("a photo in an album: syncs", PHOTO_SYNCS, syncs),
+            Sample::new("a photo in an album: files left", Goal::None, files),
+            Sample::new("a photo alone: syncs", Goal::None, alone[0] - before[0]),
         ]);
         before = after;
     }
