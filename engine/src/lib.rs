@@ -86,7 +86,9 @@ pub use self::os::{clock, utc};
 /// change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::core::transfer::duplicates::CopyCursor;
     pub use crate::group::handle::issues::MemberIssuesExt;
+    pub use crate::transfer::duplicates::{CopyPass, Duplicate, VerifiedDuplicate};
 }
 
 // The paths that these modules had in releases 0.1 and 0.2. See `docs/compatibility.md`.

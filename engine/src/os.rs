@@ -3,5 +3,6 @@
 pub mod clock;
 pub(crate) mod durable_file;
 pub(crate) mod fsync;
+pub(crate) mod mounts;
 pub(crate) mod mutex;
 pub mod utc;

@@ -16,6 +16,7 @@ mod cleanup;
 mod commands;
 mod connecting;
 mod download;
+pub(crate) mod duplicates;
 mod error;
 mod file_name;
 mod finished_saves;

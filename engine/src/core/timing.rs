@@ -304,6 +304,12 @@ pub(crate) const BACKLOG_COPIES_MIN: usize = 4;
 /// How often an ending group tries a connected relay with copies that another relay already has.
 pub(crate) const ENDING_ATTEMPTS_MAX: u32 = 3;
 
+/// How long the profile keeps its copy of files that also exist as ordinary files: 30 days.
+pub(crate) const COPY_KEPT_MS: u64 = 30 * 24 * 60 * 60 * 1_000;
+
+/// How often the copies that couldn't be dropped are looked at again.
+pub(crate) const COPY_SWEEP_INTERVAL_MS: u64 = COPY_KEPT_MS;
+
 /// Exponential backoff: `first_ms` doubled `times` times, but at most `most_ms`.
 pub(crate) fn doubled_ms(first_ms: u64, times: u32, most_ms: u64) -> u64 {
     let factor = 1_u64.checked_shl(times).unwrap_or(u64::MAX);

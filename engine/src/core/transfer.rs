@@ -7,16 +7,20 @@
 //! durable. After a crash, a transfer continues from that number.
 
 mod asking;
+pub(crate) mod duplicates;
 mod flow;
 mod placement;
+mod places;
 mod plan;
 mod retries;
 mod search;
 mod speed;
 
 pub(crate) use asking::{Asking, AskingStep, RequestState, SentRequest};
+pub(crate) use duplicates::{CopyCursor, KeptCopy, Visit};
 pub use flow::{Download, Upload};
 pub(crate) use placement::{FileRelay, Placement};
+pub(crate) use places::{Mount, Places};
 pub use plan::{Holdings, Plan, Task, UploadState};
 pub use retries::{Fault, Next, Retries};
 pub(crate) use search::Search;

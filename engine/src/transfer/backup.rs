@@ -57,7 +57,7 @@ impl Transfers {
     }
 
     /// Frees what reading has cached, because a group can have thousands of transfers.
-    async fn free_after_reading(&self, position: u64, was_loaded: bool) {
+    pub(super) async fn free_after_reading(&self, position: u64, was_loaded: bool) {
         if let Some(transfer) = self.find_loaded(position) {
             transfer.drop_readers();
             if !was_loaded {

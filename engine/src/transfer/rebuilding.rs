@@ -12,9 +12,11 @@ use super::handle::Transfer;
 use crate::core::transfer::{Failure, UploadState};
 use crate::os::mutex::lock;
 
-/// The files of the last save, ready to be read.
+/// The saved files, ready to be read.
 pub(super) struct SavedCopy {
-    files: SavedFiles,
+    /// The save for which the profile's copy was dropped, if there is one.
+    only_copy: Option<SavedFiles>,
+    last_save: SavedFiles,
     encoded_listing: Vec<u8>,
 }
 
@@ -80,24 +82,31 @@ impl Transfer {
     fn read_from_saved(&self, index: u32, chunk: &mut Vec<u8>) -> Result<(), TransferError> {
         let found = self.saved_copy().zip(self.storage.stamp(index));
         let (copy, stamp) = found.ok_or(Failure::SourceMissing)?;
-        let read = |offset, content: &mut [u8]| {
-            let read = copy.files.read_at(offset, content);
-            read.map_err(|_| Failure::SourceMissing.into())
-        };
         let (access, listing) = (&self.offer.access, &copy.encoded_listing);
-        access
-            .rebuild(index, &stamp, listing, chunk, read)
-            .map_err(as_changed)
+        let mut rebuild = |files: &SavedFiles| {
+            let read = |offset, content: &mut [u8]| {
+                let read = files.read_at(offset, content);
+                read.map_err(|_| Failure::SourceMissing.into())
+            };
+            access
+                .rebuild(index, &stamp, listing, chunk, read)
+                .map_err(as_changed)
+        };
+        match copy.only_copy.as_ref().map(&mut rebuild) {
+            Some(Ok(())) => Ok(()),
+            _ => rebuild(&copy.last_save),
+        }
     }
 
     fn saved_copy(&self) -> Option<Arc<SavedCopy>> {
         let mut cached = lock(&self.saved_copy);
         if cached.is_none() {
-            let files = SavedFiles::decode(&self.storage.saved_files().ok()??)?;
-            let encoded_listing = files.listing().encode();
+            let last_save = SavedFiles::decode(&self.storage.saved_files().ok()??)?;
+            let (listing, place) = (last_save.listing(), self.record().only_copy);
             *cached = Some(Arc::new(SavedCopy {
-                files,
-                encoded_listing,
+                only_copy: place.map(|place| place.files(listing.clone())),
+                encoded_listing: listing.encode(),
+                last_save,
             }));
         }
         cached.clone()
@@ -108,7 +117,8 @@ impl Transfer {
         let is_stored = self.storage.set_saved_files(&files.encode()).is_ok();
         *lock(&self.saved_copy) = None;
         if let Some(record) = &mut self.live().record {
-            record.plan.has_saved_files = is_stored;
+            record.saved_at_ms = self.group.engine.now_ms();
+            record.plan.has_saved_files = is_stored || record.only_copy.is_some();
             record.plan.unreadable_chunk.take_if(|_| is_stored);
         }
     }

@@ -341,11 +341,14 @@ impl Group {
         }
         // An earlier attempt with this id may have left files, sealed under another seed.
         storage.remove_all()?;
-        let in_place = (access.content_bytes() > SMALL_BYTES_MAX).then(|| source.encode());
-        if let Some(encoded) = in_place.flatten() {
+        // The source of a small transfer isn't read again unless its copy is dropped one day.
+        if let Some(encoded) = source.encode() {
             storage.set_source(&encoded)?;
-            record.plan.has_source = true;
-        } else if let Err(error) = self.copy(&sealing, &storage) {
+            record.plan.has_source = access.content_bytes() > SMALL_BYTES_MAX;
+        }
+        if !record.plan.has_source
+            && let Err(error) = self.copy(&sealing, &storage)
+        {
             drop(storage.remove_all());
             return Err(error);
         }

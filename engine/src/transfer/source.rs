@@ -227,6 +227,14 @@ impl Source {
         &self.listing
     }
 
+    /// The paths of the top-level files and folders. A spool has none.
+    pub(crate) fn paths(&self) -> impl Iterator<Item = &Path> {
+        self.roots.iter().filter_map(|(_, item)| match item {
+            Item::Path { path, .. } => Some(path.as_path()),
+            Item::Spooled { .. } => None,
+        })
+    }
+
     /// Fills `buffer` from the content stream.
     ///
     /// # Errors

@@ -28,6 +28,7 @@ use sealpost_protocol::transfer::{ChunkStamp, Layout, TransferAccess};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
+use super::duplicates::SavePlace;
 use super::file_name::Naming;
 use super::{Changes, Destination, FinishedSave, TransferError};
 use crate::core::group::message::AppMessageId;
@@ -77,6 +78,10 @@ pub(super) struct Record {
     pub(super) finished_saves: Vec<FinishedSave>,
     /// The paths from the last completed save, one for each top-level item that the offer names.
     pub(super) saved: Vec<PathBuf>,
+    /// When the last save was completed; 0 if release 0.2 or 0.3 made it.
+    pub(super) saved_at_ms: u64,
+    /// The save for which the profile's copy was dropped. A later save doesn't take its place.
+    pub(super) only_copy: Option<SavePlace>,
     /// For an outgoing history, the store's count of deleted messages when it was exported.
     pub(super) deletions: u64,
 }
@@ -173,6 +178,12 @@ impl Storage {
             let moved = file.seek(stamp_offset(index));
             drop(moved.and_then(|_| file.write_all(stamp.as_bytes())));
         }
+    }
+
+    /// Records the stamps of all chunks, durably.
+    pub(super) fn set_stamps(&self, stamps: &[ChunkStamp]) -> Result<(), TransferError> {
+        let bytes = Vec::from_iter(stamps.iter().flat_map(|stamp| *stamp.as_bytes()));
+        durable_file::replace(&self.path(STAMPS), &bytes).map_err(TransferError::storage)
     }
 
     /// Reads a chunk count. Returns 0 if it is missing, damaged or exceeds the stored chunks.

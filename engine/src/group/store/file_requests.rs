@@ -105,6 +105,17 @@ impl Store {
         self.connection.value(&sql, [id])
     }
 
+    /// Whether a member waits for this device to send the offer at `position`, or to serve it.
+    pub(crate) fn is_awaited(&self, position: u64) -> Result<bool, StorageFault> {
+        let sql = "SELECT EXISTS (SELECT 1 FROM received_file_request
+                                  WHERE position = ?1 AND NOT is_served AND until_ms > ?2)
+                       OR EXISTS (SELECT 1 FROM delivery
+                                  WHERE position = ?1 AND state = 'waiting'
+                                      AND position > (SELECT withdrawn_to FROM device))";
+        self.connection
+            .value(sql, [integer(position), integer(self.now_ms)])
+    }
+
     /// Records that a received request may have an upload on the relay, and whether that is complete.
     pub(crate) fn note_serving(&self, id: i64, is_served: bool) -> Result<(), StorageFault> {
         let sql = "UPDATE received_file_request SET is_started = 1, is_served = ?2 WHERE id = ?1";

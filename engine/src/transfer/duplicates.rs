@@ -1,0 +1,276 @@
+//! Finds the copies in the profile that only duplicate ordinary files, and drops them.
+//!
+//! A [`CopyPass`] yields each [`Duplicate`]. Comparing its bytes turns it into a
+//! [`VerifiedDuplicate`], and only that can be dropped. `rebuilding.rs` reads the files afterwards.
+//! Nothing here writes to a file outside the profile.
+
+mod locations;
+mod ordinary_files;
+
+use std::collections::{BTreeSet, VecDeque};
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use sealpost_protocol::transfer::ChunkStamp;
+
+use self::locations::Locations;
+use self::ordinary_files::OrdinaryFiles;
+pub(super) use self::ordinary_files::SavePlace;
+use super::handle::Transfer;
+use super::{TransferError, Transfers, blocking, label_of, storage};
+use crate::core::transfer::{CopyCursor, KeptCopy, Visit};
+use crate::group::store::Store;
+use crate::group::store::offers::OfferRow;
+
+/// How many offers are read at a time. Most passes stop at their first.
+const PAGE_ROWS: usize = 32;
+
+/// One pass over the copies of a group that have become due. It keeps no transfer in memory.
+pub struct CopyPass {
+    transfers: Transfers,
+    profile: PathBuf,
+    cursor: CopyCursor,
+    /// For a sweep, the labels of the transfers that have a copy.
+    copies: Option<BTreeSet<String>>,
+    rows: VecDeque<OfferRow>,
+    /// Read when the first copy needs it.
+    locations: Option<Arc<Locations>>,
+}
+
+impl CopyPass {
+    /// Continues where the pass that returned `cursor` ended. `profile` is the profile's folder.
+    pub async fn begin(transfers: &Transfers, profile: PathBuf, mut cursor: CopyCursor) -> Self {
+        let mut copies = None;
+        if cursor.begin(transfers.group.engine.now_ms()) {
+            let folder = transfers.group.folder.clone();
+            let list = move || storage::copies(&folder).map(|(label, _)| label).collect();
+            copies = Some(blocking(list).await);
+        }
+        Self {
+            transfers: transfers.clone(),
+            profile,
+            cursor,
+            copies,
+            rows: VecDeque::new(),
+            locations: None,
+        }
+    }
+
+    /// Whether this pass looks at all copies, and so yields those of earlier passes again.
+    #[must_use]
+    pub const fn is_sweep(&self) -> bool {
+        self.copies.is_some()
+    }
+
+    /// Where the next pass continues.
+    #[must_use]
+    pub const fn cursor(&self) -> CopyCursor {
+        self.cursor
+    }
+
+    /// Returns the next duplicate, or `None` at the end of the pass.
+    ///
+    /// # Errors
+    ///
+    /// The group is closed, or its store can't be read.
+    pub async fn next_duplicate(&mut self) -> Result<Option<Duplicate>, TransferError> {
+        while let Some(row) = self.next_old_offer().await? {
+            let may_have_copy = |copies: &BTreeSet<String>| copies.contains(&label_of(&row));
+            if row.is_history || !self.copies.as_ref().is_none_or(may_have_copy) {
+                continue;
+            }
+            if let Some(duplicate) = unless_skipped(self.examine(row.position).await)?.flatten() {
+                return Ok(Some(duplicate));
+            }
+        }
+        Ok(None)
+    }
+
+    async fn next_old_offer(&mut self) -> Result<Option<OfferRow>, TransferError> {
+        let group = &self.transfers.group;
+        loop {
+            group.check_open()?;
+            if self.rows.is_empty() {
+                let next = self.cursor.next();
+                let read = move |store: &Store| store.offer_rows(next, PAGE_ROWS);
+                self.rows = group.store(read).await?.into();
+            }
+            let Some(row) = self.rows.pop_front() else {
+                return Ok(None);
+            };
+            let now_ms = group.engine.now_ms();
+            match self.cursor.visit(row.position, row.stored_at_ms, now_ms) {
+                Visit::Examine => return Ok(Some(row)),
+                Visit::Skip => {}
+                Visit::Stop => return Ok(None),
+            }
+        }
+    }
+
+    async fn examine(&mut self, position: u64) -> Result<Option<Duplicate>, TransferError> {
+        let (transfers, group) = (self.transfers.clone(), Arc::clone(&self.transfers.group));
+        let transfer = group.read_stored(position).await?;
+        let (plan, held) = transfer.plan();
+        if !held.is_kept() {
+            // A sweep comes here only if the transfer has chunks.
+            if self.is_sweep() && plan.has_files() && !plan.wants_copy {
+                change(&transfers, position, remove_leftover_chunks).await?;
+            }
+            return Ok(None);
+        }
+        let copy = KeptCopy {
+            plan,
+            held,
+            stored_at_ms: transfer.stored_at_ms,
+            saved_at_ms: transfer.record().saved_at_ms,
+            is_awaited: group.store(move |store| store.is_awaited(position)).await?,
+        };
+        if !copy.is_due(group.engine.now_ms()) {
+            return Ok(None);
+        }
+        let locations = self.locations().await?;
+        Ok(blocking(move || {
+            let candidates = OrdinaryFiles::find(&transfer, &locations);
+            (!candidates.is_empty()).then(|| Duplicate {
+                bytes: transfer.storage.chunk_bytes(),
+                transfers,
+                transfer,
+                candidates,
+            })
+        })
+        .await)
+    }
+
+    async fn locations(&mut self) -> Result<Arc<Locations>, TransferError> {
+        if let Some(locations) = &self.locations {
+            return Ok(Arc::clone(locations));
+        }
+        let profile = self.profile.clone();
+        let read = blocking(move || Locations::read(&profile)).await;
+        let locations = Arc::new(read.map_err(TransferError::storage)?);
+        Ok(Arc::clone(self.locations.insert(locations)))
+    }
+}
+
+/// A copy that is due, and whose files are in a safe place and look unchanged.
+pub struct Duplicate {
+    transfers: Transfers,
+    /// A snapshot that isn't shared, so that comparing holds up no command.
+    transfer: Transfer,
+    candidates: Vec<OrdinaryFiles>,
+    bytes: u64,
+}
+
+impl Duplicate {
+    /// The space that the copy takes.
+    #[must_use]
+    pub const fn bytes(&self) -> u64 {
+        self.bytes
+    }
+
+    /// Reads all bytes of the files. Returns `None` unless they are those that the author signed.
+    pub async fn verify(mut self) -> Option<VerifiedDuplicate> {
+        let stop = self.transfer.group.closing.child_token();
+        let _stop_if_cancelled = stop.clone().drop_guard();
+        blocking(move || {
+            let mut candidates = std::mem::take(&mut self.candidates).into_iter();
+            let (stamps, files) = candidates
+                .find_map(|files| Some((files.compare(&self.transfer, &stop)?, files)))?;
+            Some(VerifiedDuplicate {
+                duplicate: self,
+                files,
+                stamps,
+            })
+        })
+        .await
+    }
+}
+
+/// A copy whose bytes have just been found in ordinary files.
+pub struct VerifiedDuplicate {
+    duplicate: Duplicate,
+    files: OrdinaryFiles,
+    stamps: Vec<ChunkStamp>,
+}
+
+impl VerifiedDuplicate {
+    /// Drops the copy, and returns the bytes freed. That is 0 if the transfer has changed since it
+    /// was examined, or if its state can't be written.
+    ///
+    /// # Errors
+    ///
+    /// As [`CopyPass::next_duplicate`].
+    pub async fn drop_copy(self) -> Result<u64, TransferError> {
+        let Duplicate {
+            transfers,
+            transfer,
+            bytes,
+            ..
+        } = &self.duplicate;
+        let (transfers, position, bytes) = (transfers.clone(), transfer.position, *bytes);
+        let dropped = change(&transfers, position, move |current| self.replace(current)).await;
+        Ok(unless_skipped(dropped)?.map_or(0, |()| bytes))
+    }
+
+    /// Makes all that is needed to read the files durable before it removes the chunks, so that the
+    /// transfer is readable after a crash at any point. Blocks on disk I/O.
+    fn replace(self, current: &Transfer) -> Result<(), TransferError> {
+        let (examined, storage) = (&self.duplicate.transfer, &current.storage);
+        let is_same = storage.label() == examined.storage.label()
+            && current.record() == examined.record()
+            && current.plan().1.is_kept();
+        if !is_same {
+            return Err(TransferError::Unknown);
+        }
+        storage.set_stamps(&self.stamps)?;
+        // Release 0.2 stored no listing with a save.
+        if let OrdinaryFiles::Saved(_, files) = &self.files
+            && storage.saved_files()?.is_none()
+        {
+            storage.set_saved_files(&files.encode())?;
+        }
+        current.update(|record| {
+            match self.files {
+                OrdinaryFiles::Saved(place, _) => {
+                    (record.only_copy, record.plan.has_saved_files) = (Some(place), true);
+                }
+                OrdinaryFiles::Source(_) => record.plan.has_source = true,
+            }
+            record.plan.unreadable_chunk = None;
+            record.plan.handle_copy_removed();
+        })?;
+        current.drop_readers();
+        let removed = current.remove_chunks();
+        current.report();
+        removed
+    }
+}
+
+/// Completes a drop that a crash interrupted after the count of the chunks was removed.
+fn remove_leftover_chunks(transfer: &Transfer) -> Result<(), TransferError> {
+    let (plan, held) = transfer.plan();
+    if held.is_kept() || plan.wants_copy || plan.needs_copy(held) {
+        return Ok(());
+    }
+    transfer.remove_chunks()
+}
+
+/// Like [`Transfers::change`], but doesn't leave the transfer in memory.
+async fn change(
+    transfers: &Transfers,
+    position: u64,
+    change: impl FnOnce(&Transfer) -> Result<(), TransferError> + Send + 'static,
+) -> Result<(), TransferError> {
+    let was_loaded = transfers.find_loaded(position).is_some();
+    let outcome = transfers.change(position, change).await;
+    transfers.free_after_reading(position, was_loaded).await;
+    outcome
+}
+
+/// Turns the errors of one transfer into `None`, because a later sweep tries it again.
+fn unless_skipped<T>(result: Result<T, TransferError>) -> Result<Option<T>, TransferError> {
+    match result {
+        Err(error @ TransferError::Engine(_)) => Err(error),
+        other => Ok(other.ok()),
+    }
+}

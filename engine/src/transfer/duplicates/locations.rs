@@ -1,0 +1,58 @@
+//! Looks at where files really are, so that [`Places`] can judge them. All I/O here is blocking.
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+use crate::core::transfer::{Mount, Places};
+use crate::os::mounts;
+
+/// The places of this computer at the start of a pass.
+pub(super) struct Locations {
+    places: Places,
+    /// Whether the system lists its mounts. If not, only the profile's own drive is safe.
+    knows_mounts: bool,
+}
+
+impl Locations {
+    pub(super) fn read(profile: &Path) -> io::Result<Self> {
+        let (profile, mounts) = (profile.canonicalize()?, mounts::read());
+        let temporary = std::env::temp_dir().canonicalize();
+        let whole_tree = Mount {
+            point: PathBuf::new(),
+            device: String::new(),
+            is_built_in: false,
+        };
+        Ok(Self {
+            knows_mounts: mounts.is_some(),
+            places: Places {
+                profile,
+                temporary: temporary.into_iter().collect(),
+                mounts: mounts.unwrap_or_else(|| vec![whole_tree]),
+            },
+        })
+    }
+
+    /// Whether `path` exists and may be the only copy. It is judged before it is touched, so that a
+    /// network share that hangs holds nothing up.
+    pub(super) fn is_safe(&self, path: &Path) -> bool {
+        let is_safe_target = |target: PathBuf| {
+            self.places.is_safe(&target)
+                && (self.knows_mounts || is_on_same_drive(&target, &self.places.profile))
+        };
+        (!self.knows_mounts || self.places.is_safe(path))
+            && path.canonicalize().is_ok_and(is_safe_target)
+    }
+}
+
+#[cfg(unix)]
+fn is_on_same_drive(one: &Path, other: &Path) -> bool {
+    use std::os::unix::fs::MetadataExt as _;
+    let device = |path: &Path| path.metadata().ok().map(|metadata| metadata.dev());
+    device(one).is_some_and(|found| Some(found) == device(other))
+}
+
+/// A canonical path begins with its volume, also if that is mounted in a folder.
+#[cfg(not(unix))]
+fn is_on_same_drive(one: &Path, other: &Path) -> bool {
+    one.components().next() == other.components().next()
+}
