@@ -258,6 +258,12 @@ api! {
         file_space() -> FileSpace = this.client.groups.file_space(false).await;
         /// Removes the profile's copies of all complete transfers, unless an upload or a save needs them.
         free_file_space() -> FileSpace = this.client.groups.file_space(true).await;
+        /// Returns the space that each group takes, and how much `set_keep_once` could free.
+        storage() -> StorageView = this.client.groups.storage().await;
+        /// Sets whether to [keep files once](../storage.md). Warn first that a saved file becomes the only copy.
+        set_keep_once(args: SetKeepOnce) -> () = this.client.groups.set_keep_once(args.on).await;
+        /// If that is on, drops the copies that are due, and returns the bytes freed.
+        drop_due_copies() -> u64 = this.client.groups.drop_due_copies().await;
         /// Sets the size up to which files are fetched automatically.
         set_auto_fetch(args: SetAutoFetch) -> () = this.client.groups.set_auto_fetch(args.bytes).await;
         /// Sets whether a group's files are fetched whatever their size.

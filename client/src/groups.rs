@@ -8,6 +8,7 @@ mod access;
 mod albums;
 pub(crate) mod auto_save;
 mod conversation;
+mod copies;
 mod deletion;
 mod device_info;
 mod events;
@@ -48,6 +49,7 @@ use tokio::sync::watch;
 use self::access::RelayAccess;
 use self::auto_save::AutoSaver;
 use self::conversation::Conversation;
+use self::copies::Copies;
 use self::device_info::Devices;
 use self::files::Files;
 use self::issues::Issues;
@@ -102,6 +104,7 @@ pub(crate) struct Group {
     scope: Arc<Scope>,
     pub(crate) files: Arc<Files>,
     pub(crate) auto_save: Arc<AutoSaver>,
+    pub(crate) copies: Arc<Copies>,
     pub(crate) conversation: Conversation,
     pub(crate) invitations: Invitations,
     pub(crate) issues: Issues,
@@ -116,6 +119,7 @@ impl Group {
         let files = Files::open(Arc::clone(&scope), profile, saves_due.clone());
         Self {
             auto_save: AutoSaver::new(Arc::clone(&scope), Arc::clone(&files), saves_due),
+            copies: Copies::new(Arc::clone(&scope), Arc::clone(&files)),
             conversation: Conversation::new(Arc::clone(&scope), Arc::clone(&files)),
             invitations: Invitations::new(Arc::clone(&scope), Arc::clone(&files)),
             issues: Issues::new(Arc::clone(&scope)),

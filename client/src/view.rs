@@ -30,6 +30,7 @@ mod relay_test;
 mod relays;
 mod saves;
 mod settings;
+mod storage;
 pub(crate) mod timeline;
 mod wormholes;
 
@@ -59,6 +60,7 @@ pub use relay_test::*;
 pub use relays::*;
 pub use saves::*;
 pub use settings::*;
+pub use storage::*;
 pub use wormholes::*;
 
 /// The name of the event that carries an [`AppView`].

@@ -24,6 +24,7 @@ use ts_rs::{Config, ExportError, TS};
 use crate::api::session::Session;
 use crate::error::{Error, ErrorCode, invalid};
 use crate::media::passive_file;
+use crate::profile::settings::KEEP_ONCE;
 use crate::view::timeline::Content;
 use crate::view::{
     AppView, AutoSaveView, ClipboardSender, CodeDetails, DeviceProtection, FileDownload,
@@ -193,7 +194,8 @@ pub fn export_bindings(config: &Config) -> Result<(), ExportError> {
 }
 
 /// The JSON of the whole state, in which each group is a [`GroupJson`]. While the app or a daemon
-/// has the profile open, it also has `phoneSettings`. It has `codeDetails` unless they are empty.
+/// has the profile open, it also has `phoneSettings`. It has `codeDetails` unless they are empty,
+/// `keepOnce` once the user has chosen, and `keepOnceOffer` while the user should be asked to.
 pub(crate) fn app_view(session: &Session, mut view: AppView) -> Result<Value, Error> {
     let groups = std::mem::take(&mut view.groups).into_iter();
     let groups = Vec::from_iter(groups.map(|group| GroupJson::new(session, group)));
@@ -205,6 +207,12 @@ pub(crate) fn app_view(session: &Session, mut view: AppView) -> Result<Value, Er
     let details = session.client.codes.details();
     if details != CodeDetails::default() {
         json["codeDetails"] = encode(details)?;
+    }
+    if let Some(on) = session.client.context.setting(KEEP_ONCE) {
+        json["keepOnce"] = json!(on);
+    }
+    if let Some(bytes) = session.client.groups.keep_once_offer() {
+        json["keepOnceOffer"] = json!(bytes);
     }
     Ok(json)
 }

@@ -73,6 +73,7 @@ impl Groups {
         let group = self.get(group)?;
         group.scope.engine.clear_history().await?;
         group.files.transfers().clean_up().await;
+        group.copies.forget_count().await;
         group.state().members_are_current = false;
         group.conversation.invalidate_summary();
         Ok(())

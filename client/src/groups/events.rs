@@ -36,6 +36,7 @@ impl Groups {
         if self.context.is_resident() {
             open.start_receiving();
             open.auto_save.start();
+            open.copies.start();
         }
         self.handle_messages(group, engine);
     }

@@ -235,9 +235,11 @@ impl Groups {
     pub(crate) async fn file_space(&self, free: bool) -> Result<FileSpace, Error> {
         self.ensure_all_open().await?;
         let (mut used_bytes, mut freed_bytes) = (0, 0);
-        for (_, transfers) in self.all_transfers() {
+        for group in self.all() {
+            let transfers = group.files.transfers();
             if free {
                 freed_bytes += transfers.free_space().await;
+                group.copies.forget_count().await;
             }
             used_bytes += transfers.space_used().await;
         }

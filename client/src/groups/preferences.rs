@@ -14,8 +14,8 @@ use super::Groups;
 use super::scope::Scope;
 use crate::error::Error;
 use crate::profile::settings::{
-    AUTO_SAVE, AUTO_SAVE_DECLINED_GROUPS, CLIPBOARD_GROUP, CLIPBOARD_SENDERS, FETCH_ALL_GROUPS,
-    KEEP_LOCATION_GROUPS, MUTED_GROUPS, STAND_IN_GROUPS,
+    AUTO_SAVE, AUTO_SAVE_DECLINED_GROUPS, CLIPBOARD_GROUP, CLIPBOARD_SENDERS, COPY_PROGRESS,
+    FETCH_ALL_GROUPS, KEEP_LOCATION_GROUPS, MUTED_GROUPS, STAND_IN_GROUPS,
 };
 use crate::runtime::blocking;
 use crate::view::{ClipboardSender, GroupView, MuteGroup, ReceiptChoice, SetFetchAll};
@@ -176,6 +176,7 @@ pub(super) fn forget(profile: &Profile, group: &str) -> Result<(), ProfileError>
     }
     AUTO_SAVE.update(profile, |all| all.remove(group))?;
     CLIPBOARD_SENDERS.update(profile, |all| all.remove(group))?;
+    COPY_PROGRESS.update(profile, |all| all.remove(group))?;
     STAND_IN_GROUPS.update(profile, |all| all.remove(group))?;
     CLIPBOARD_GROUP.update(profile, |chosen| chosen.take_if(|chosen| chosen == group))?;
     Ok(())

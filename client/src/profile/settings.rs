@@ -11,6 +11,7 @@ use std::sync::Mutex;
 
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::core::phone_feed::Sharing;
+use sealpost_engine::internal::CopyCursor;
 use sealpost_engine::profile::{Profile, ProfileError, stored_setting};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoisePublic;
@@ -83,6 +84,12 @@ pub(crate) const AUTO_SAVE_DECLINED_GROUPS: Key<BTreeSet<String>> = Key::new("au
 /// The groups whose files are saved automatically.
 pub(crate) const AUTO_SAVE: Key<BTreeMap<String, AutoSave>> = Key::new("autoSave");
 
+/// Whether copies that duplicate ordinary files are dropped. Absent until the user has chosen.
+pub(crate) const KEEP_ONCE: Key<Option<bool>> = Key::new("keepOnce");
+
+/// By group, how far the passes over its copies have come.
+pub(crate) const COPY_PROGRESS: Key<BTreeMap<String, CopyProgress>> = Key::new("copyProgress");
+
 /// By group, the devices whose messages land on the clipboard. Digests, because this file isn't
 /// encrypted.
 pub(crate) const CLIPBOARD_SENDERS: Key<BTreeMap<String, BTreeSet<String>>> =
@@ -109,6 +116,17 @@ pub(crate) struct AutoSave {
     pub(crate) waiting: BTreeSet<u64>,
     /// Those whose save was requested and hasn't ended.
     pub(crate) running: BTreeSet<u64>,
+}
+
+/// How far the passes over a group's copies have come.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub(crate) struct CopyProgress {
+    pub(crate) cursor: CopyCursor,
+    /// Whether they dropped the duplicates, or only counted them.
+    pub(crate) is_dropping: bool,
+    /// The size of the duplicates that they counted.
+    pub(crate) freeable_bytes: u64,
 }
 
 /// How the relay on this computer is set up. There once it has run.

@@ -9,6 +9,7 @@ mod forwarding;
 mod gate;
 mod interruptions;
 mod keeping;
+mod keeping_once;
 mod opening;
 mod receiving;
 mod removal;

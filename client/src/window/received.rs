@@ -156,11 +156,13 @@ impl WindowSession {
 
     /// Asks for the folder in which a group's files are saved automatically.
     pub(super) async fn choose_auto_save_folder(&self, args: ChooseAutoSave) -> Result<(), Error> {
-        match self.choose_save_folder().await? {
-            Some(folder) => {
-                let group = self.client.groups.get(&args.group)?;
-                group.auto_save.set(Some(folder), args.from).await
-            }
+        let Some(folder) = self.choose_save_folder().await? else {
+            return Ok(());
+        };
+        let group = self.client.groups.get(&args.group)?;
+        group.auto_save.set(Some(folder), args.from).await?;
+        match args.keep_once {
+            Some(on) => self.client.groups.set_keep_once(on).await,
             None => Ok(()),
         }
     }

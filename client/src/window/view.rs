@@ -155,12 +155,16 @@ pub struct ForwardMessages {
 
 /// The arguments of `choose_auto_save`.
 #[derive(Clone, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct ChooseAutoSave {
     /// The group.
     pub group: String,
     /// The position of the first message to save; null for the next that arrives.
     pub from: Option<u64>,
+    /// The choice for `set_keep_once`, which counts only if a folder is chosen.
+    #[ts(optional)]
+    pub keep_once: Option<bool>,
 }
 
 /// The arguments of `set_keeps_location`.

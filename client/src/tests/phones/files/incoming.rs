@@ -245,6 +245,29 @@ async fn album_outlasts_a_slow_connection_but_not_a_minute() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn saved_photo_is_served_to_its_phone_after_the_copy_was_dropped() {
+    let home = Home::new().await;
+    home.folder();
+    home.json("choose_auto_save", json!({ "keepOnce": true }))
+        .await;
+    let (upload, files) = home.phone.send_whole().await;
+    let at = json!({ "position": files.position });
+    let status = async || home.json("file_status", at.clone()).await;
+    until_async("the save", async || status().await["saved"] != json!([])).await;
+    home.app.clock.advance(31 * 24 * 60 * 60 * 1_000);
+    assert_ne!(home.json("drop_due_copies", json!({})).await, 0);
+    let status = status().await;
+    assert!(status["state"] == "done" && status["isKept"] == false);
+    // The phone isn't asked to upload it again.
+    let count = home.phone.ask("GET", &upload.transfer, &[]).await;
+    assert_eq!(count.0, "204 2");
+    for (index, chunk) in upload.chunks.iter().enumerate() {
+        let path = format!("{}/{index}", upload.transfer);
+        assert!(home.phone.ask("GET", &path, &[]).await.1 == *chunk);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn folder_that_goes_away_during_an_upload_is_not_created_again() {
     let home = Home::new().await;
     let folder = home.folder();
