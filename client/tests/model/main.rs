@@ -11,6 +11,7 @@
 
 mod device;
 mod fetching;
+mod keeping_once;
 mod model;
 mod prekeys;
 mod reading;
@@ -31,6 +32,30 @@ const STEPS_PER_HISTORY: usize = 80;
 #[tokio::test(flavor = "multi_thread")]
 async fn every_text_reaches_its_audience_and_nobody_else_until_it_is_deleted() {
     run_histories(by_tier(2, 12), run).await;
+}
+
+/// Chance seldom moves a file after its copy was dropped, and then asks for it.
+#[tokio::test(flavor = "multi_thread")]
+async fn file_that_is_moved_after_its_copy_was_dropped_comes_from_a_member() {
+    let mut world = World::new(1).await;
+    for (actor, step) in [
+        (0, Step::Admit { has_history: false }),
+        (0, Step::File),
+        (1, Step::FetchAgain),
+        (1, Step::SaveFile { is_in_trash: false }),
+        (1, Step::DropCopies),
+        (0, Step::DropCopies),
+        (1, Step::MoveFile),
+        (1, Step::FetchAgain),
+        (1, Step::DropCopies),
+        (0, Step::DeleteFile),
+        (0, Step::Converge),
+    ] {
+        world.take_as(actor, step).await;
+    }
+    let replaced = world.ordinary_files.iter().map(|one| one.has_replaced_copy);
+    assert_eq!(Vec::from_iter(replaced), [true, true]);
+    world.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

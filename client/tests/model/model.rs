@@ -41,6 +41,8 @@ impl fmt::Display for Marker {
 pub(crate) struct Model {
     pub(crate) members: BTreeSet<usize>,
     pub(crate) timer_s: Option<u32>,
+    /// The devices whose user has agreed that copies are dropped.
+    pub(crate) keeping_once: BTreeSet<usize>,
     messages: Vec<Message>,
 }
 

@@ -123,16 +123,21 @@ async fn messages_of(device: &Device) -> Vec<MessageView> {
 /// A file holds the marker of its message.
 async fn check_contents(device: &Device, message: &MessageView) {
     if matches!(&message.content, Content::Files(files) if files.transfer.is_readable) {
-        let piece = device.api().read_file(ReadFile {
-            group: device.group.clone(),
-            position: message.position,
-            offset: 0,
-            length: 1_024,
-        });
         // A command that has copies to send also fetches, and may get the deletion meanwhile.
-        if let Ok(piece) = piece.await {
-            let contents = BASE64_STANDARD.decode(piece.bytes_base64).unwrap();
-            assert_eq!(contents, marker_of(message).to_string().as_bytes());
+        if let Some(contents) = contents_of(device, message).await {
+            assert_eq!(contents, marker_of(message).to_string());
         }
     }
+}
+
+/// Returns `None` if the message's file can't be read on the device.
+pub(crate) async fn contents_of(device: &Device, message: &MessageView) -> Option<String> {
+    let piece = device.api().read_file(ReadFile {
+        group: device.group.clone(),
+        position: message.position,
+        offset: 0,
+        length: 1_024,
+    });
+    let contents = BASE64_STANDARD.decode(piece.await.ok()?.bytes_base64);
+    Some(String::from_utf8(contents.unwrap()).unwrap())
 }

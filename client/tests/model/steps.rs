@@ -11,6 +11,7 @@ use sealpost_client::view::{
 use sealpost_testkit::wait::{until_async, until_some};
 
 use crate::device::Device;
+use crate::keeping_once::OrdinaryFile;
 use crate::model::Marker;
 use crate::reading::marker_of;
 use crate::world::World;
@@ -35,6 +36,13 @@ pub(crate) enum Step {
     AskAgain,
     /// Fetches a file again while all members run.
     FetchAgain,
+    SaveFile {
+        is_in_trash: bool,
+    },
+    /// Agrees to keep files once, and lets a month pass.
+    DropCopies,
+    /// Moves a saved or sent file away.
+    MoveFile,
     SetTimer,
     Admit {
         has_history: bool,
@@ -52,7 +60,7 @@ pub(crate) enum Step {
 }
 
 /// How often each step is chosen while the relay is up, and while it is down.
-const WEIGHTS: [(Step, usize, usize); 20] = [
+const WEIGHTS: [(Step, usize, usize); 24] = [
     (Step::Text, 10, 6),
     (Step::Reply, 2, 1),
     (Step::File, 6, 1),
@@ -62,6 +70,10 @@ const WEIGHTS: [(Step, usize, usize); 20] = [
     (Step::DeleteLocally, 1, 0),
     (Step::AskAgain, 4, 0),
     (Step::FetchAgain, 2, 0),
+    (Step::SaveFile { is_in_trash: false }, 4, 1),
+    (Step::SaveFile { is_in_trash: true }, 1, 0),
+    (Step::DropCopies, 3, 0),
+    (Step::MoveFile, 3, 1),
     (Step::SetTimer, 3, 0),
     (Step::Admit { has_history: false }, 3, 0),
     (Step::Admit { has_history: true }, 3, 0),
@@ -111,7 +123,7 @@ impl World {
         self.pick(members.filter(|&member| member != than)).unwrap()
     }
 
-    async fn take_as(&mut self, actor: usize, step: Step) {
+    pub(crate) async fn take_as(&mut self, actor: usize, step: Step) {
         let (device, is_up) = (&mut self.devices[actor], self.relay.is_up());
         let has_daemon = device.mode().is_some();
         eprintln!("device {actor}: {step:?} (daemon: {has_daemon}, relay: {is_up})");
@@ -122,6 +134,7 @@ impl World {
             Step::Sleep => self.clock.advance(SLEEP_MS),
             Step::Converge => self.converge().await,
             Step::FetchAgain => self.fetch_again(actor).await,
+            Step::DropCopies => self.drop_copies(actor).await,
             command => {
                 device.start(Mode::Command).await;
                 self.run_command(actor, command).await;
@@ -135,6 +148,8 @@ impl World {
             Step::Text => self.send_text(actor, None).await,
             Step::File => self.send_file(actor).await,
             Step::AskAgain => drop(self.ask_again(actor).await),
+            Step::SaveFile { is_in_trash } => self.save_file(actor, is_in_trash).await,
+            Step::MoveFile => self.move_file(actor).await,
             Step::SetTimer => self.set_timer(actor).await,
             Step::Admit { has_history } => self.admit(actor, has_history).await,
             Step::Remove => self.remove(actor).await,
@@ -178,6 +193,8 @@ impl World {
         let (marker, device) = (self.new_marker(actor).await, &self.devices[actor]);
         let path = device.path(&format!("{marker}.txt"));
         std::fs::write(&path, marker.to_string()).unwrap();
+        let source = OrdinaryFile::new(actor, marker, path.clone());
+        self.ordinary_files.push(source);
         let sent = device.api().send_files(SendFiles {
             group: device.group.clone(),
             items: vec![FileSource::Path { path: path.into() }],
@@ -294,7 +311,7 @@ impl World {
     }
 
     /// Exchanges what waits, so that it is judged by the model as it is before the step.
-    async fn catch_up(&mut self, actor: usize) {
+    pub(crate) async fn catch_up(&mut self, actor: usize) {
         if self.relay.is_up() {
             self.devices[actor].fetch().await;
             self.devices[actor].flush().await;

@@ -18,6 +18,7 @@ use sealpost_testkit::wait::{TIMEOUT, until};
 
 use crate::device::Device;
 use crate::fetching::SeenRequest;
+use crate::keeping_once::OrdinaryFile;
 use crate::model::{Marker, Model};
 use crate::reading::marker_of;
 use crate::relay::RecordingRelay;
@@ -32,6 +33,7 @@ pub(crate) struct World {
     /// The number of each offer, by the id in its body.
     offers: BTreeMap<[u8; 16], usize>,
     pub(crate) requests: Vec<SeenRequest>,
+    pub(crate) ordinary_files: Vec<OrdinaryFile>,
     sealed_markers: usize,
     rng: ChaCha8Rng,
 }
@@ -59,6 +61,7 @@ impl World {
             transfers: BTreeMap::new(),
             offers: BTreeMap::new(),
             requests: Vec::new(),
+            ordinary_files: Vec::new(),
             sealed_markers: 0,
             rng: ChaCha8Rng::seed_from_u64(seed),
         }
@@ -101,6 +104,7 @@ impl World {
             }
         }
         self.check_sealed();
+        self.check_ordinary_files();
     }
 
     /// Starts the daemons of the members that are off, and returns those members.
