@@ -124,6 +124,13 @@ pub(crate) enum Command {
     Save(Save),
     /// List the group's file transfers, or pause, resume or cancel one.
     Files(Files),
+    /// Print what takes the space in the profile, or choose to keep each file only once.
+    Storage {
+        /// Delete the profile's copy of a file after 30 days if the saved file or your original is
+        /// unchanged. That file is then the only one on this computer.
+        #[arg(long, value_name = "SWITCH")]
+        keep_once: Option<Switch>,
+    },
     /// Print stored messages, then new ones as they come.
     Tail(Tail),
     /// Print stored messages and end.

@@ -24,6 +24,7 @@ mod relay_access;
 mod relays;
 mod send;
 mod status;
+mod storage;
 mod tail;
 mod wormhole;
 
@@ -61,6 +62,7 @@ pub(crate) async fn run(cli: &Invocation, command: &Command) -> Result<(), Failu
         },
         Command::Save(save) => files::save::run(cli, save).await,
         Command::Files(files) => files::run(cli, files).await,
+        Command::Storage { keep_once } => storage::run(cli, *keep_once).await,
         Command::Tail(tail) => tail::run(cli, tail).await,
         Command::Messages(messages) => messages::run(cli, messages).await,
         Command::Members(members) => members::run(cli, members).await,

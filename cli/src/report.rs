@@ -10,6 +10,7 @@ mod messages;
 mod phones;
 mod protection;
 mod relays;
+mod storage;
 
 use sealpost_client::ErrorArgument;
 use sealpost_client::view::{
@@ -30,6 +31,7 @@ pub(crate) use self::messages::ReceiptReport;
 pub(crate) use self::phones::{PhoneReport, SharingReport};
 pub(crate) use self::protection::ProtectionReport;
 pub(crate) use self::relays::RelayList;
+pub(crate) use self::storage::{GroupStorageReport, StorageReport};
 use crate::arguments::Lifetime;
 use crate::output::to_json;
 use crate::texts::{self, Fields, issue_text, junk_text};
@@ -279,6 +281,8 @@ pub(crate) enum Report {
         freed_bytes: u64,
         used_bytes: u64,
     },
+    GroupStorage(GroupStorageReport),
+    Storage(StorageReport),
     /// A delivery issue as it is raised.
     Issue {
         issue: String,
@@ -679,6 +683,8 @@ impl Report {
                 freed_bytes,
                 used_bytes,
             } => json!({ "freed": size_text(*freed_bytes), "used": size_text(*used_bytes) }),
+            Self::GroupStorage(report) => report.text_fields(),
+            Self::Storage(report) => report.text_fields(),
             Self::Membership { hash, .. } => json!({ "hash": hash.get(..16) }),
             Self::Invitation { seconds, .. } => json!({ "in_minutes": seconds.is_multiple_of(60) }),
             Self::Member { shows_key, .. } => json!({ "shows_key": shows_key }),

@@ -5,14 +5,16 @@ use std::collections::BTreeSet;
 use sealpost_client::view::{
     CohesionView, DeviceProtection, DroppedReason, GroupRelaysView, GroupStatus, IssueView,
     MemberView, MessageView, ProtectionState, RelayTestState, RelayTestStep, RelayTestStepName,
-    SpentCode,
+    SpentCode, StorageView,
 };
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use crate::command::leave::destroy_limits;
 use crate::output::to_json;
-use crate::report::{DiagnosisReport, PhoneReport, ProtectionReport, Report, StatusReport};
+use crate::report::{
+    DiagnosisReport, PhoneReport, ProtectionReport, Report, StatusReport, StorageReport,
+};
 
 const AT_MS: u64 = 1_790_812_800_000;
 
@@ -514,6 +516,26 @@ fn auto_save_names_its_folder_safely_or_says_that_it_is_off() {
     );
     assert!(text(&report(Some("/a\u{1b}[2J"))).ends_with("are saved in /a\\u{1b}[2J"));
     assert_eq!(text(&report(None)), "Files aren't saved automatically");
+}
+
+#[test]
+fn storage_adds_up_the_groups_and_names_only_space_that_could_be_freed() {
+    let group = |freeable_bytes: u64| {
+        json!({
+            "group": "1", "name": "Home", "messageBytes": 1_024, "fileBytes": 4_096,
+            "freeableBytes": freeable_bytes,
+        })
+    };
+    let all: StorageView = view(json!({ "groups": [group(0), group(2_048)] }), &json!({}));
+    let total = Report::Storage(StorageReport::new(&all, 0));
+    assert_eq!(
+        to_json(&total),
+        r#"{"type":"storage","keep_once":false,"message_bytes":2048,"file_bytes":8192,"freeable_bytes":2048,"freed_bytes":0}"#
+    );
+    assert!(text(&total).ends_with("could be freed)"));
+    assert!(total.to_text().1.unwrap().contains("--keep-once on"));
+    let first = text(&Report::GroupStorage(all.groups[0].clone().into()));
+    assert!(first.starts_with("Home: messages 1") && first.ends_with("KiB"));
 }
 
 #[test]
