@@ -161,6 +161,8 @@ fn export_file_types(directory: &Path) {
         view::ReadEntries,
         view::SetAutoFetch,
         view::SetFetchAll,
+        view::SetKeepOnce,
+        view::StorageView,
         view::TransferChanged,
         window::view::AttachText,
         window::view::Attached,

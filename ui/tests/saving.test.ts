@@ -129,7 +129,7 @@ describe("automatic saving", () => {
     const page = await open(`${ALBUM}5`);
     await at(page, "auto-save-offer").getByTestId("auto-save-choose").click();
     await gone(page, "auto-save-offer");
-    expect(await calls(page)).toEqual([["autoSave", { group: "devices", from: 2 }]]);
+    expect(await calls(page)).toEqual([["autoSave", { group: "devices", from: 2, keepOnce: true }]]);
     await at(page, "show-files").click();
     expect(await at(page, "auto-save-folder").innerText()).toBe("/home/anna/Pictures");
     await at(page, "auto-save").click();

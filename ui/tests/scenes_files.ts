@@ -95,6 +95,16 @@ export const fileScenes: Record<string, Scene> = {
   },
   "files-auto-save": { address: `${ALBUM}2`, go: after(savedTo(null), press("show-files"), shown("auto-save-folder")) },
   "files-auto-save-trouble": { address: `${ALBUM}2`, go: after(savedTo("folderMissing"), shown("auto-save-trouble")) },
+  "files-keep-once-offer": { address: `${ALBUM}2`, go: shown("keep-once") },
+  "files-keep-once-setup": {
+    address: `${ALBUM}2`,
+    go: after(press("auto-save-decline", "show-files", "auto-save"), shown("auto-save-set-up")),
+  },
+  "files-keep-once-question": {
+    address: `${ALBUM}2`,
+    go: after(savedTo(null), (page) => play(page, "set", { keepOnceOffer: 1.4 * 2 ** 30 }), shown("keep-once-yes")),
+  },
+  "files-keep-once-confirm": { address: FILES, go: dialog(null, "settings", "keep-once") },
   "files-reply": { address: `${ALBUM}2`, go: after(photoMenu("IMG_2.jpg", "reply"), attach) },
   "files-clipboard": {
     address: FILES,

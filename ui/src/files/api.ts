@@ -3,6 +3,7 @@
 
 import type { Attached } from "../bindings/Attached";
 import type { AttachmentPreview } from "../bindings/AttachmentPreview";
+import type { ChooseAutoSave } from "../bindings/ChooseAutoSave";
 import type { FileChanges } from "../bindings/FileChanges";
 import type { FileSpace } from "../bindings/FileSpace";
 import type { ImageView } from "../bindings/ImageView";
@@ -14,6 +15,7 @@ import type { ReadMessages } from "../bindings/ReadMessages";
 import type { SavedFile } from "../bindings/SavedFile";
 import type { SendAttachments } from "../bindings/SendAttachments";
 import type { SentAttachments } from "../bindings/SentAttachments";
+import type { StorageView } from "../bindings/StorageView";
 import type { TransferChanged } from "../bindings/TransferChanged";
 import type { TransferView } from "../bindings/TransferView";
 
@@ -49,7 +51,7 @@ export function makeFilesApi(call: Call, listen: Listen) {
     open: (at: MessageIn): Promise<OpenedFile> => call("open_file", at),
     copy: (at: MessageIn): Promise<boolean> => call("copy_file", at),
     saveMany: (group: string, positions: number[]): Promise<SavedFile> => call("save_many", { group, positions }),
-    chooseAutoSave: (group: string, from: number | null): Promise<void> => call("choose_auto_save", { group, from }),
+    chooseAutoSave: (args: ChooseAutoSave): Promise<void> => call("choose_auto_save", args),
     stopAutoSave: (group: string): Promise<void> => call("stop_auto_save", { group }),
     fetch: (at: MessageIn): Promise<void> => call("fetch_file", at),
     saveToDownloads: (at: MessageIn): Promise<void> => call("save_to_downloads", at),
@@ -60,7 +62,9 @@ export function makeFilesApi(call: Call, listen: Listen) {
     cancelDownload: (at: MessageIn): Promise<void> => call("cancel_download", at),
     withdraw: (at: MessageIn): Promise<void> => call("cancel_file", at),
     removeCopy: (at: MessageIn): Promise<void> => call("remove_file_copy", at),
-    space: (): Promise<FileSpace> => call("file_space"),
+    storage: (): Promise<StorageView> => call("storage"),
+    setKeepOnce: (on: boolean): Promise<void> => call("set_keep_once", { on }),
+    dropDueCopies: (): Promise<number> => call("drop_due_copies"),
     freeSpace: (): Promise<FileSpace> => call("free_file_space"),
     setAutoFetch: (bytes: number): Promise<void> => call("set_auto_fetch", { bytes }),
     setFetchAll: (group: string, on: boolean): Promise<void> => call("set_fetch_all", { group, on }),

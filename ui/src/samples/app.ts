@@ -15,6 +15,7 @@ import type { RelayTestStepName } from "../bindings/RelayTestStepName";
 import type { RelayTestView } from "../bindings/RelayTestView";
 import type { ViewWithCodeDetails } from "../by_code/status";
 import { plainText } from "../content";
+import type { ViewWithKeepOnce } from "../files/keep_once";
 import type { ViewWithPhoneSettings } from "../phone_settings";
 import { chatMessages, quoteOf } from "./conversation";
 import { albumFromPhone, everydayFiles, filesInEveryState } from "./files";
@@ -22,7 +23,7 @@ import { sampleIssues, sampleMemberIssues } from "./lists";
 import { keptMessages, messagesInEveryState, sampleMessages, unchanged } from "./messages";
 import { member, otherWords, sceneView } from "./view";
 
-type SampleView = ViewWithPhoneSettings & ViewWithCodeDetails;
+type SampleView = ViewWithPhoneSettings & ViewWithCodeDetails & ViewWithKeepOnce;
 export type Args = Record<string, unknown>;
 
 export class SampleState {

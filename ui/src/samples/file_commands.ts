@@ -6,6 +6,7 @@ import type { FileChanges } from "../bindings/FileChanges";
 import type { GroupJson } from "../bindings/GroupJson";
 import type { MessagePage } from "../bindings/MessagePage";
 import type { SentAttachments } from "../bindings/SentAttachments";
+import type { StorageView } from "../bindings/StorageView";
 import type { TransferView } from "../bindings/TransferView";
 import { type FileMessage, isFileMessage } from "../files/offer";
 import { type Args, refusal, type SampleState } from "./app";
@@ -15,6 +16,7 @@ const DOWNLOADS = "/home/anna/Downloads";
 const IMAGE = /\.(jpg|png)$/;
 const IMAGE_SIZE: [number, number] = [4000, 3000];
 const FILE_BYTES = 2_400_000;
+const DATABASE_BYTES = 1_300_000;
 const FOLDER_CHANGES: FileChanges = {
   named: [
     { path: "Holiday photos/Last year", kind: "linkOutside", newName: null },
@@ -103,7 +105,7 @@ export class SampleFiles {
         change(this.#message(args).own ? { state: "failed", failure } : { state: "offered", savingTo: null })(args);
       },
       remove_file_copy: change({ isKept: false, isReadable: false }),
-      file_space: () => ({ usedBytes: this.#keptBytes(), freedBytes: 0 }),
+      ...this.#storageCommands(),
       free_file_space: () => {
         const freedBytes = this.#keptBytes();
         for (const { id } of app.view.groups)
@@ -114,6 +116,38 @@ export class SampleFiles {
         app.set({ settings: { ...app.view.settings, autoFetchBytes: Number(bytes) } }),
       set_fetch_all: ({ group, on }: Args) => app.change(String(group), { fetchesAllFiles: on === true }),
     };
+  }
+
+  /** Here a copy is due as soon as its files are saved. */
+  #storageCommands() {
+    const app = this.#app;
+    const keptIn = (group: string) => this.#rows(group).filter(({ transfer }) => transfer.isKept);
+    const dueIn = (group: string) => keptIn(group).filter(({ transfer }) => transfer.saved.length > 0);
+    const size = (rows: FileMessage[]) => rows.reduce((sum, { bytes }) => sum + bytes, 0);
+    return {
+      storage: (): StorageView => ({
+        keepOnce: app.view.keepOnce ?? null,
+        groups: app.view.groups.map(({ id, name }) => ({
+          group: id,
+          name,
+          messageBytes: DATABASE_BYTES,
+          fileBytes: size(keptIn(id)),
+          freeableBytes: size(dueIn(id)),
+        })),
+      }),
+      set_keep_once: ({ on }: Args) => this.#setKeepOnce(on === true),
+      drop_due_copies: () => {
+        const before = this.#keptBytes();
+        for (const { id } of app.view.keepOnce === true ? app.view.groups : [])
+          for (const { position } of dueIn(id)) this.move(id, position, { isKept: false });
+        return before - this.#keptBytes();
+      },
+    };
+  }
+
+  #setKeepOnce(keepOnce: boolean): void {
+    delete this.#app.view.keepOnceOffer;
+    this.#app.set({ keepOnce });
   }
 
   #outsideCommands() {
@@ -132,9 +166,10 @@ export class SampleFiles {
         for (const position of positions as number[]) this.#save({ group, position }, "/home/anna/Pictures");
         return { saved: true };
       }),
-      choose_auto_save: recorded("autoSave", ({ group }) =>
-        app.change(String(group), { autoSave: { folder: "/home/anna/Pictures", waiting: 0, trouble: null } }),
-      ),
+      choose_auto_save: recorded("autoSave", ({ group, keepOnce }) => {
+        app.change(String(group), { autoSave: { folder: "/home/anna/Pictures", waiting: 0, trouble: null } });
+        if (typeof keepOnce === "boolean") this.#setKeepOnce(keepOnce);
+      }),
       stop_auto_save: ({ group }: Args) => {
         const changed: GroupJson = app.group(group);
         delete changed.autoSave;

@@ -24,6 +24,7 @@
   import EmptyGroup from "../parts/EmptyGroup.svelte";
   import EndedGroup from "../parts/EndedGroup.svelte";
   import AutoSaveNotice from "../parts/files/AutoSaveNotice.svelte";
+  import KeepOnceQuestion from "../parts/files/KeepOnceQuestion.svelte";
   import GroupTrouble from "../parts/GroupTrouble.svelte";
   import MessageList from "../parts/MessageList.svelte";
   import Notice from "../parts/Notice.svelte";
@@ -262,6 +263,7 @@
       {#if desk.codeClosed}<Notice text={t("code-closed-left")} onclose={() => (desk.codeClosed = false)} testid="code-closed-left" />{/if}
       <HistoryProgress {group} />
       <StandInQuestion {group} onanswered={() => composer?.focus()} />
+      <KeepOnceQuestion onanswered={() => composer?.focus()} />
       <AutoSaveNotice {group} messages={store.rows} />
     </div>
     <GroupTrouble {group} />

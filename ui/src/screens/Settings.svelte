@@ -10,6 +10,7 @@
   import Notifications from "../parts/settings/Notifications.svelte";
   import ProxySettings from "../parts/settings/Proxy.svelte";
   import Startup from "../parts/settings/Startup.svelte";
+  import Storage from "../parts/settings/Storage.svelte";
   import ThisDevice from "../parts/settings/ThisDevice.svelte";
 
   const desk = useDesk();
@@ -23,6 +24,7 @@
     <Notifications {settings} />
     <Startup {settings} />
     <Files {settings} />
+    <Storage />
     <Clipboard />
     <ProxySettings proxy={settings.proxy} />
     <Keys {settings} />

@@ -45,8 +45,11 @@
 
   $effect(() => {
     const { position, bytes } = message;
+    // Reading a saved file can find that it has gone, which makes this run again.
+    if (isReadable || bytes > FETCH_BYTES_MAX) return;
     const download = (): void => {
-      if (desk.files.statuses.of(group, message).state !== "offered" || bytes > FETCH_BYTES_MAX) return;
+      const { state } = desk.files.statuses.of(group, message);
+      if (state !== "offered" && state !== "done") return;
       // If this fails, the card still has its Download button, which reports why.
       void desk.api.files.fetch({ group, position }).catch(() => undefined);
     };
