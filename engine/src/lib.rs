@@ -89,6 +89,7 @@ pub mod internal {
     pub use crate::core::transfer::duplicates::CopyCursor;
     pub use crate::group::handle::issues::MemberIssuesExt;
     pub use crate::transfer::duplicates::{CopyPass, Duplicate, VerifiedDuplicate};
+    pub use crate::transfer::lookup::TransferSearchExt;
 }
 
 // The paths that these modules had in releases 0.1 and 0.2. See `docs/compatibility.md`.

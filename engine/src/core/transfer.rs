@@ -21,6 +21,7 @@ pub(crate) use duplicates::{CopyCursor, KeptCopy, Visit};
 pub use flow::{Download, Upload};
 pub(crate) use placement::{FileRelay, Placement};
 pub(crate) use places::{Mount, Places};
+pub(crate) use plan::Stage;
 pub use plan::{Holdings, Plan, Task, UploadState};
 pub use retries::{Fault, Next, Retries};
 pub(crate) use search::Search;

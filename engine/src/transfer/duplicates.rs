@@ -114,7 +114,7 @@ impl CopyPass {
         if !held.is_kept() {
             // A sweep comes here only if the transfer has chunks.
             if self.is_sweep() && plan.has_files() && !plan.wants_copy {
-                change(&transfers, position, remove_leftover_chunks).await?;
+                transfers.change(position, remove_leftover_chunks).await?;
             }
             return Ok(None);
         }
@@ -208,8 +208,8 @@ impl VerifiedDuplicate {
             ..
         } = &self.duplicate;
         let (transfers, position, bytes) = (transfers.clone(), transfer.position, *bytes);
-        let dropped = change(&transfers, position, move |current| self.replace(current)).await;
-        Ok(unless_skipped(dropped)?.map_or(0, |()| bytes))
+        let dropped = transfers.change(position, move |current| self.replace(current));
+        Ok(unless_skipped(dropped.await)?.map_or(0, |()| bytes))
     }
 
     /// Makes all that is needed to read the files durable before it removes the chunks, so that the
@@ -225,9 +225,9 @@ impl VerifiedDuplicate {
         storage.set_stamps(&self.stamps)?;
         // Release 0.2 stored no listing with a save.
         if let OrdinaryFiles::Saved(_, files) = &self.files
-            && storage.saved_files()?.is_none()
+            && current.saved_files()?.is_none()
         {
-            storage.set_saved_files(&files.encode())?;
+            current.set_saved_files(&files.encode())?;
         }
         current.update(|record| {
             match self.files {
@@ -253,18 +253,6 @@ fn remove_leftover_chunks(transfer: &Transfer) -> Result<(), TransferError> {
         return Ok(());
     }
     transfer.remove_chunks()
-}
-
-/// Like [`Transfers::change`], but doesn't leave the transfer in memory.
-async fn change(
-    transfers: &Transfers,
-    position: u64,
-    change: impl FnOnce(&Transfer) -> Result<(), TransferError> + Send + 'static,
-) -> Result<(), TransferError> {
-    let was_loaded = transfers.find_loaded(position).is_some();
-    let outcome = transfers.change(position, change).await;
-    transfers.free_after_reading(position, was_loaded).await;
-    outcome
 }
 
 /// Turns the errors of one transfer into `None`, because a later sweep tries it again.

@@ -101,7 +101,7 @@ impl Transfer {
     fn saved_copy(&self) -> Option<Arc<SavedCopy>> {
         let mut cached = lock(&self.saved_copy);
         if cached.is_none() {
-            let last_save = SavedFiles::decode(&self.storage.saved_files().ok()??)?;
+            let last_save = SavedFiles::decode(&self.saved_files().ok()??)?;
             let (listing, place) = (last_save.listing(), self.record().only_copy);
             *cached = Some(Arc::new(SavedCopy {
                 only_copy: place.map(|place| place.files(listing.clone())),
@@ -114,7 +114,7 @@ impl Transfer {
 
     /// Records where a save has put the files. The save succeeds even if that can't be stored.
     pub(super) fn note_saved_files(&self, files: &SavedFiles) {
-        let is_stored = self.storage.set_saved_files(&files.encode()).is_ok();
+        let is_stored = self.set_saved_files(&files.encode()).is_ok();
         *lock(&self.saved_copy) = None;
         if let Some(record) = &mut self.live().record {
             record.saved_at_ms = self.group.engine.now_ms();

@@ -335,15 +335,13 @@ async fn pass_looks_at_each_copy_once_and_a_monthly_sweep_retries_the_rest() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn save_without_a_listing_or_stamps_replaces_the_copy() {
+async fn save_without_stamps_replaces_the_copy() {
     let mut scene = Scene::new().await;
     let file = scene.share_and_save("a", 2 * MIB).await;
     let ben = &mut scene.recipient;
     ben.quit().await;
-    // Release 0.2 wrote neither.
-    for extension in [".paths", ".stamps"] {
-        fs::remove_file(ben.stored_file(extension)).unwrap();
-    }
+    // Release 0.2 wrote none, and a crash can lose them.
+    fs::remove_file(ben.stored_file(".stamps")).unwrap();
     ben.restart_after_days(31).await;
     assert!(ben.keep_once(true).await > 0);
     assert!(ben.contents(file.received).await == file.bytes);
@@ -354,7 +352,7 @@ async fn drop_that_a_crash_interrupted_is_completed() {
     let mut scene = Scene::new().await;
     let file = scene.share_and_save("a", 9).await;
     let ben = &mut scene.recipient;
-    let copy = [".chunks", ".kept"].map(|extension| ben.stored_file(extension));
+    let copy = [".chunks", ".complete"].map(|extension| ben.stored_file(extension));
     let copy = copy.map(|path| (fs::read(&path).unwrap(), path));
     ben.app.clock.advance(31 * DAY_MS);
     ben.keep_once(true).await;

@@ -15,7 +15,7 @@ use crate::transfer::file_name::{Naming, UniqueNames};
 use crate::transfer::folder::SavedFiles;
 use crate::transfer::handle::Transfer;
 use crate::transfer::reading::Sealing;
-use crate::transfer::storage::Record;
+use crate::transfer::records::Record;
 
 /// Where one save has put a transfer's top-level items.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
@@ -136,7 +136,7 @@ impl OrdinaryFiles {
 
 /// Prefers the listing that was stored with the last save, because the copy's costs a whole chunk.
 fn listing_of(transfer: &Transfer) -> Option<Listing> {
-    let stored = transfer.storage.saved_files().ok()?;
+    let stored = transfer.saved_files().ok()?;
     match stored.and_then(|bytes| SavedFiles::decode(&bytes)) {
         Some(files) => Some(files.listing().clone()),
         None => transfer.listing().ok(),
