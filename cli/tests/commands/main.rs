@@ -1,6 +1,7 @@
 //! The commands as a script sees them: what they say, and how they end.
 
 mod backup;
+mod bursts;
 mod catching_up;
 mod conversation;
 mod files;
@@ -9,6 +10,7 @@ mod full_disk;
 mod giving_up;
 #[cfg(target_os = "linux")]
 mod gone;
+mod group_names;
 mod half_made;
 mod holder;
 mod join_prompt;

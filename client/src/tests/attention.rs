@@ -3,6 +3,7 @@
 use super::*;
 use crate::view::{Arrived, IssueIn, MarkRead, NotificationPrivacy, Place, SetSettings, Showing};
 use sealpost_engine::core::issue::DeliveryIssue;
+use serde_json::json;
 
 impl RecordedWindow {
     /// Waits until something was done about a subject: shown (what it says) or withdrawn.

@@ -8,8 +8,8 @@ use std::path::Path;
 
 use super::handle::Transfer;
 use super::{
-    Destination, Group, TransferError, Transfers, blocking, folder, ignore_unknown, label_of,
-    labels_of, storage,
+    Destination, Group, TransferError, Transfers, blocking, ignore_unknown, label_of, labels_of,
+    save_drive, storage,
 };
 use crate::group::store::Store;
 use crate::group::store::transfer_cleanup::DeletedOffer;
@@ -166,7 +166,7 @@ impl Group {
         let Some((folder, partial_label)) = partial.await? else {
             return Ok(());
         };
-        let discarded = blocking(move || folder::discard(Path::new(&folder), &partial_label));
+        let discarded = blocking(move || save_drive::discard(Path::new(&folder), &partial_label));
         discarded.await.map_err(TransferError::destination)
     }
 

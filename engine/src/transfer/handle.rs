@@ -1,6 +1,6 @@
 //! One transfer in memory: its offer, its record and its progress.
 
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use rand_core::{OsRng, RngCore as _};
@@ -17,7 +17,7 @@ use super::reading::Sealing;
 use super::rebuilding::SavedCopy;
 use super::records::{Durability, Record};
 use super::storage::{Count, Storage};
-use super::{Group, Status, TransferError, folder, joined, label_of};
+use super::{Group, Status, TransferError, joined, label_of, save_drive};
 use crate::core::error::StorageFault;
 use crate::core::transfer::{
     Failure, Holdings, Plan, Search, Speed, Stage, State, UploadState, Wait,
@@ -44,6 +44,8 @@ pub(super) struct Transfer {
     pub(super) job: tokio::sync::Mutex<Option<Job>>,
     /// Tracks blocking disk tasks. They outlive a cancelled job, so `stop` waits for them.
     pub(super) disk_work: TaskTracker,
+    /// How many [`save_drive::Hurry`] guards exist.
+    pub(super) hurries: AtomicU32,
     pub(super) sealing: Mutex<Option<Arc<Sealing>>>,
     pub(super) saved_copy: Mutex<Option<Arc<SavedCopy>>>,
     /// Notified when a member answers a request for this transfer.
@@ -194,6 +196,7 @@ impl Transfer {
             storage,
             job: tokio::sync::Mutex::default(),
             disk_work,
+            hurries: AtomicU32::new(0),
             sealing: Mutex::default(),
             saved_copy: Mutex::default(),
             answered: Notify::new(),
@@ -287,6 +290,11 @@ impl Transfer {
                 .map(|record| record.saved.clone())
                 .unwrap_or_default(),
             saving_to: destination.map(|destination| destination.folder.clone()),
+            had_automatic_save: record.is_some_and(|record| record.had_automatic_save),
+            is_drive_silent: record.is_some_and(Record::is_drive_silent),
+            save_fault: record
+                .filter(|_| state == State::Failed(Failure::Destination))
+                .and_then(|record| record.save_fault.clone()),
         }
     }
 
@@ -371,7 +379,10 @@ impl Transfer {
             self.storage.remove_count(Count::Saved)?;
             self.live().saved = 0;
             if let Some(destination) = &before.destination {
-                drop(folder::discard(&destination.folder, &before.partial_label));
+                drop(save_drive::discard(
+                    &destination.folder,
+                    &before.partial_label,
+                ));
             }
         }
         let plan = record.plan;

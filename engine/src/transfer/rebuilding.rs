@@ -10,13 +10,14 @@ use super::TransferError;
 use super::folder::SavedFiles;
 use super::handle::Transfer;
 use crate::core::transfer::{Failure, UploadState};
+use crate::os::drive_call;
 use crate::os::mutex::lock;
 
 /// The saved files, ready to be read.
 pub(super) struct SavedCopy {
     /// The save for which the profile's copy was dropped, if there is one.
-    only_copy: Option<SavedFiles>,
-    last_save: SavedFiles,
+    only_copy: Option<Arc<SavedFiles>>,
+    last_save: Arc<SavedFiles>,
     encoded_listing: Vec<u8>,
 }
 
@@ -83,10 +84,13 @@ impl Transfer {
         let found = self.saved_copy().zip(self.storage.stamp(index));
         let (copy, stamp) = found.ok_or(Failure::SourceMissing)?;
         let (access, listing) = (&self.offer.access, &copy.encoded_listing);
-        let mut rebuild = |files: &SavedFiles| {
+        let mut rebuild = |files: &Arc<SavedFiles>| {
             let read = |offset, content: &mut [u8]| {
-                let read = files.read_at(offset, content);
-                read.map_err(|_| Failure::SourceMissing.into())
+                let (files, mut bytes) = (Arc::clone(files), vec![0; content.len()]);
+                let read = move || files.read_at(offset, &mut bytes).map(|()| bytes);
+                let bytes = drive_call::run(|silence| self.gives_up(silence), read);
+                content.copy_from_slice(&bytes.map_err(|_| Failure::SourceMissing)?);
+                Ok(())
             };
             access
                 .rebuild(index, &stamp, listing, chunk, read)
@@ -104,9 +108,9 @@ impl Transfer {
             let last_save = SavedFiles::decode(&self.saved_files().ok()??)?;
             let (listing, place) = (last_save.listing(), self.record().only_copy);
             *cached = Some(Arc::new(SavedCopy {
-                only_copy: place.map(|place| place.files(listing.clone())),
+                only_copy: place.map(|place| Arc::new(place.files(listing.clone()))),
                 encoded_listing: listing.encode(),
-                last_save,
+                last_save: Arc::new(last_save),
             }));
         }
         cached.clone()

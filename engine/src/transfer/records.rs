@@ -12,11 +12,12 @@ use super::duplicates::SavePlace;
 use super::file_name::Naming;
 use super::handle::Transfer;
 use super::storage::Storage;
-use super::{Changes, Destination, FinishedSave, Group, TransferError};
+use super::{Changes, Destination, FinishedSave, Group, SaveFault, TransferError};
 use crate::core::error::StorageFault;
 use crate::core::transfer::{Failure, Plan};
 use crate::group::store::Store;
 use crate::group::store::transfers::{RecordKind, TransferState};
+use crate::os::drive::MountPoint;
 
 /// A transfer's persistent state, stored as sealed JSON. Missing fields take their default.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -40,6 +41,14 @@ pub(super) struct Record {
     pub(super) naming: Naming,
     /// Whether the user asked for the save in progress. Release 0.2 didn't record that.
     pub(super) is_manual_save: bool,
+    /// Whether an automatic save was ever requested. Release 0.3 didn't record that.
+    pub(super) had_automatic_save: bool,
+    /// The umask of the program that asked for the save in progress, if it gave one.
+    pub(super) umask: Option<u32>,
+    /// Where the destination's drive was mounted when the save was requested.
+    pub(super) mount_point: MountPoint,
+    /// Why a save last failed.
+    pub(super) save_fault: Option<SaveFault>,
     /// What the send or the last save changed or left out.
     pub(super) changes: Option<Changes>,
     /// The path, for display, of the source file that last couldn't be read.
