@@ -86,6 +86,7 @@ pub use self::os::{clock, utc};
 /// change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::core::transfer::duplicates::CopyCursor;
     pub use crate::group::handle::issues::MemberIssuesExt;
     pub use crate::group::handle::text::WriteBatchExt;
     pub use crate::net::timing::DRIVE_TIMEOUT;
@@ -93,6 +94,7 @@ pub mod internal {
     pub use crate::os::drive_call::run as run_on_drive;
     pub use crate::profile::names::NameIndex;
     pub use crate::transfer::caller::{CallerSave, ForCaller, Packed};
+    pub use crate::transfer::duplicates::{CopyPass, Duplicate, VerifiedDuplicate};
     pub use crate::transfer::lookup::TransferSearchExt;
 }
 

@@ -5,5 +5,6 @@ pub(crate) mod drive;
 pub(crate) mod drive_call;
 pub(crate) mod durable_file;
 pub(crate) mod fsync;
+pub(crate) mod mounts;
 pub(crate) mod mutex;
 pub mod utc;

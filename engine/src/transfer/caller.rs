@@ -88,6 +88,7 @@ impl ForCaller {
         let recorded = self.0.change(position, |transfer| {
             transfer.update(|record| {
                 record.remember(save);
+                record.saved_at_ms = transfer.group.engine.now_ms();
                 record.changes = Some(changes);
             })
         });

@@ -8,6 +8,7 @@ use std::path::PathBuf;
 use sealpost_protocol::limit::KEY_BYTES;
 use serde::{Deserialize, Serialize};
 
+use super::duplicates::SavePlace;
 use super::file_name::Naming;
 use super::handle::Transfer;
 use super::storage::Storage;
@@ -58,6 +59,10 @@ pub(super) struct Record {
     pub(super) finished_saves: Vec<FinishedSave>,
     /// The paths from the last completed save, one for each top-level item that the offer names.
     pub(super) saved: Vec<PathBuf>,
+    /// When the last save was completed; 0 if release 0.2 or 0.3 made it.
+    pub(super) saved_at_ms: u64,
+    /// The save for which the profile's copy was dropped. A later save doesn't take its place.
+    pub(super) only_copy: Option<SavePlace>,
     /// For an outgoing history, the store's count of deleted messages when it was exported.
     pub(super) deletions: u64,
 }

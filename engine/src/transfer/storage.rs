@@ -147,6 +147,12 @@ impl Storage {
         }
     }
 
+    /// Records the stamps of all chunks, durably.
+    pub(super) fn set_stamps(&self, stamps: &[ChunkStamp]) -> Result<(), TransferError> {
+        let bytes = Vec::from_iter(stamps.iter().flat_map(|stamp| *stamp.as_bytes()));
+        self.replace(STAMPS, &bytes)
+    }
+
     /// Reads a chunk count. Returns 0 if it is missing, damaged or exceeds the stored chunks.
     pub(super) fn count(&self, count: Count) -> u32 {
         let value = if matches!(count, Count::Kept) && self.path(COMPLETE).exists() {
