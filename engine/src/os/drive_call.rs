@@ -11,7 +11,7 @@
 use std::collections::BTreeMap;
 use std::io;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::mpsc::{self, RecvTimeoutError};
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
 use std::sync::{Condvar, Mutex, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -77,14 +77,20 @@ pub(crate) fn in_queue<T: Send + 'static>(
 ) -> io::Result<T> {
     let ticket = Ticket::new(queue);
     let id = ticket.0;
-    let in_turn = move || {
+    let (sender, receiver) = mpsc::channel();
+    thread::Builder::new().spawn(move || {
         ticket.wait_for_turn();
-        work()
+        // An abandoned result may hold open files, which are closed here before the next call starts.
+        drop(sender.send(work()));
+        drop(ticket);
+    })?;
+    let Some(outcome) = receive(&receiver, || gives_up(silence(queue))) else {
+        if let Some(unfinished) = lock(&CALLS).get_mut(&id) {
+            unfinished.is_abandoned = true;
+        }
+        return Err(io::ErrorKind::TimedOut.into());
     };
-    let outcome = run(|_| gives_up(silence(queue)), in_turn);
-    if let Some(unfinished) = lock(&CALLS).get_mut(&id) {
-        unfinished.is_abandoned = true;
-    }
+    lock(&CALLS).remove(&id);
     outcome
 }
 
@@ -106,13 +112,22 @@ pub fn run<T: Send + 'static>(
 ) -> io::Result<T> {
     let (started, (sender, receiver)) = (Instant::now(), mpsc::channel());
     thread::Builder::new().spawn(move || drop(sender.send(work())))?;
+    let outcome = receive(&receiver, || gives_up(started.elapsed()));
+    outcome.unwrap_or_else(|| Err(io::ErrorKind::TimedOut.into()))
+}
+
+/// Waits for a call's outcome. Returns `None` if the caller gives up first.
+fn receive<T>(
+    receiver: &Receiver<io::Result<T>>,
+    gives_up: impl Fn() -> bool,
+) -> Option<io::Result<T>> {
     loop {
         match receiver.recv_timeout(POLL_INTERVAL) {
-            Ok(outcome) => return outcome,
-            Err(RecvTimeoutError::Timeout) if !gives_up(started.elapsed()) => {}
-            Err(RecvTimeoutError::Timeout) => return Err(io::ErrorKind::TimedOut.into()),
+            Ok(outcome) => return Some(outcome),
+            Err(RecvTimeoutError::Timeout) if gives_up() => return None,
+            Err(RecvTimeoutError::Timeout) => {}
             // The thread has panicked.
-            Err(RecvTimeoutError::Disconnected) => return Err(io::ErrorKind::Other.into()),
+            Err(RecvTimeoutError::Disconnected) => return Some(Err(io::ErrorKind::Other.into())),
         }
     }
 }

@@ -8,6 +8,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
+use std::thread::sleep;
 use std::time::Duration;
 
 use sealpost_protocol::transfer::safe_item_name;
@@ -19,6 +20,9 @@ use super::{Destination, SaveCause, TransferError};
 use crate::net::timing::{DRIVE_STOP_GRACE, DRIVE_TIMEOUT};
 use crate::os::drive::MountPoint;
 use crate::os::drive_call;
+
+/// The delays before further attempts to remove a partial folder.
+const REMOVAL_RETRIES: [Duration; 2] = [Duration::from_millis(100), Duration::from_secs(1)];
 
 const ABANDONED: TransferError = TransferError::Destination(io::ErrorKind::TimedOut);
 
@@ -110,7 +114,16 @@ impl Record {
 /// Removes a partial folder. If its drive doesn't answer, that is left to happen in the background.
 pub(super) fn discard(folder: &Path, label: &str) -> io::Result<()> {
     let (folder, partial_label) = (folder.to_owned(), label.to_owned());
-    let remove = move || folder::discard(&folder, &partial_label);
+    let remove = move || {
+        // FUSE and NFS keep a deleted file under a hidden name until they have seen it closed.
+        for delay in REMOVAL_RETRIES {
+            match folder::discard(&folder, &partial_label) {
+                Err(error) if error.kind() == io::ErrorKind::DirectoryNotEmpty => sleep(delay),
+                outcome => return outcome,
+            }
+        }
+        folder::discard(&folder, &partial_label)
+    };
     drive_call::in_queue(label, |silence| silence >= DRIVE_TIMEOUT, remove)
 }
 
