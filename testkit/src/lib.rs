@@ -8,6 +8,7 @@
 //! | to wait for a condition or a future | [`wait`] |
 //! | everything that is logged | [`CapturedLog`] |
 //! | what is left in an encrypted database | [`sqlcipher`] |
+//! | a disk that fills up, on Linux | `disk` |
 //! | the file locks of a process | [`locks`] |
 //! | profiles that are already paired | [`template`] |
 //! | a test in a process of its own | [`subprocess`] |
@@ -25,6 +26,8 @@
 
 mod clock;
 pub mod devices;
+#[cfg(target_os = "linux")]
+pub mod disk;
 pub mod locks;
 mod log;
 mod relay;
