@@ -102,6 +102,17 @@ pub(crate) trait Queries {
     /// Checkpoints and truncates the WAL, so that it keeps no copy of deleted rows. A failure is
     /// only logged, because closing the connection checkpoints too.
     fn truncate_wal(&self);
+
+    /// Rewrites the file and truncates the WAL. `secure_delete` misses the WAL, and the copies that
+    /// SQLite leaves when it moves a row. The cost grows with the file, so this suits small stores.
+    fn vacuum(&self) -> Result<()>;
+
+    /// Vacuums after a deletion. A failure is only logged, because the deletion is committed.
+    fn erase_traces(&self) {
+        if let Err(fault) = self.vacuum() {
+            tracing::warn!(%fault, "a store can't be vacuumed");
+        }
+    }
 }
 
 impl Queries for Connection {
@@ -146,5 +157,11 @@ impl Queries for Connection {
             let fault = fault(error);
             tracing::debug!(%fault, "the write-ahead log stays for now");
         }
+    }
+
+    fn vacuum(&self) -> Result<()> {
+        let vacuumed = self.execute_batch("VACUUM");
+        self.truncate_wal();
+        vacuumed.map_err(fault)
     }
 }

@@ -21,7 +21,7 @@ use std::path::{Path, PathBuf};
 use rusqlite::Connection;
 
 use crate::core::error::StorageFault;
-use crate::db::{OpenFault, Queries as _, encrypted, fault};
+use crate::db::{OpenFault, Queries as _, encrypted};
 use crate::profile::LINKS_DATABASE;
 
 pub(super) use self::apply::{EndRecord, Of};
@@ -53,23 +53,14 @@ impl LinkStore {
         let store = Self { connection };
         if has_chains {
             // The last process may have ended between replacing a key and erasing its traces.
-            store.erase_traces();
+            store.connection.erase_traces();
         }
         Ok(store)
     }
 
-    /// `secure_delete` misses the WAL, and copies that SQLite leaves when it moves a row.
+    /// Erases the traces of deleted rows from the file and its WAL.
     pub(super) fn vacuum(&self) -> Result<(), StorageFault> {
-        let vacuumed = self.connection.execute_batch("VACUUM");
-        self.connection.truncate_wal();
-        vacuumed.map_err(fault)
-    }
-
-    /// Vacuums after a deletion. A failure is only logged, because the deletion is committed.
-    fn erase_traces(&self) {
-        if let Err(fault) = self.vacuum() {
-            tracing::warn!(%fault, "the store of the links can't be vacuumed");
-        }
+        self.connection.vacuum()
     }
 }
 

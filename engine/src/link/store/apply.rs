@@ -65,7 +65,7 @@ impl LinkStore {
         let had_link_key = keys.map_or(Ok(false), |keys| writing.replace_keys(keys))?;
         transaction.commit().map_err(fault)?;
         if had_link_key || changes.contains(&LinkChange::Forgotten) {
-            self.erase_traces();
+            self.connection.erase_traces();
         } else if keys.is_some() {
             self.connection.truncate_wal();
         }

@@ -204,7 +204,7 @@ impl LinkStore {
             None => self.change("DELETE FROM app_data WHERE link = ?1", [link])?,
         };
         if previous.is_some() {
-            self.erase_traces();
+            self.connection.erase_traces();
         }
         Ok(())
     }
@@ -212,7 +212,7 @@ impl LinkStore {
     /// Forgets what is left of a link.
     pub(in crate::link) fn remove_link(&self, link: i64) -> Read<bool> {
         let is_gone = self.change("DELETE FROM link WHERE position = ?1", [link])?;
-        self.erase_traces();
+        self.connection.erase_traces();
         Ok(is_gone)
     }
 

@@ -51,7 +51,7 @@ impl WormholeStore {
         transaction.commit().map_err(fault)?;
         let mut changes = batches.iter().flat_map(|batch| &batch.changes);
         if changes.any(|change| *change == WormholeChange::Removed) {
-            self.connection.truncate_wal();
+            self.connection.erase_traces();
         }
         Ok(Some(position))
     }

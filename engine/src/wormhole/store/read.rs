@@ -130,7 +130,7 @@ impl WormholeStore {
     pub(in crate::wormhole) fn remove(&self, wormhole: i64) -> Read<usize> {
         let sql = "DELETE FROM wormhole WHERE position = ?1";
         let removed = self.connection.run(sql, [wormhole])?;
-        self.connection.truncate_wal();
+        self.connection.erase_traces();
         Ok(removed)
     }
 }

@@ -186,6 +186,31 @@ fn nothing_can_be_read_in_the_file_and_of_what_is_over_nothing_stays() {
 }
 
 #[test]
+fn the_end_of_a_wormhole_erases_what_is_left_in_unused_space() {
+    type End = fn(&mut WormholeStore, &Of);
+    let removal: End = |store, of| assert_eq!(store.remove(of.position.unwrap()), Ok(1));
+    let ending: End = |store, of| {
+        let removed = batch(vec![WormholeChange::Removed]);
+        store.apply(of, &removed, None, 0).unwrap();
+    };
+    for end in [removal, ending] {
+        let folder = tempfile::tempdir().unwrap();
+        let path = path(folder.path());
+        let (mut store, of) = filled(&path);
+        // This stands for a copy that SQLite has left on a page that the deletion doesn't touch.
+        let stray = "PRAGMA secure_delete = OFF;
+                     CREATE TABLE other (text); INSERT INTO other VALUES ('a stray copy'), ('kept');
+                     DELETE FROM other WHERE rowid = 1; PRAGMA secure_delete = ON";
+        store.connection.execute_batch(stray).unwrap();
+        store.connection.truncate_wal();
+        let has_copy = || sealpost_testkit::sqlcipher::contains(&path, &KEY, "stray copy");
+        assert!(has_copy());
+        end(&mut store, &of);
+        assert!(!has_copy());
+    }
+}
+
+#[test]
 fn a_wrong_key_and_a_newer_version_change_nothing() {
     let folder = tempfile::tempdir().unwrap();
     let path = path(folder.path());
