@@ -25,17 +25,28 @@ pub(super) fn remove_from_outbox(
     sequence: u64,
     applied: &mut Applied,
 ) -> Result<(), StorageFault> {
-    let sql = format!(
-        "SELECT (SELECT position FROM message WHERE {IS_OFFER} AND own AND body = queued.body
-                 ORDER BY position DESC) IS NULL
-         FROM outbox_message AS queued WHERE sequence = ?1 AND {IS_OFFER}"
-    );
-    if connection.optional(&sql, [integer(sequence)])? == Some(true) {
+    let sql = format!("SELECT body FROM outbox_message WHERE sequence = ?1 AND {IS_OFFER}");
+    if let Some(offer) = connection.optional::<Vec<u8>>(&sql, [integer(sequence)])?
+        && !is_own_message(connection, &offer)?
+    {
         request_vacuum(connection)?;
         applied.has_erased = true;
     }
     let sql = "DELETE FROM outbox_message WHERE sequence = ?1";
     connection.write(sql, [integer(sequence)])
+}
+
+/// Whether the history has an own message with this body.
+fn is_own_message(connection: &Connection, body: &[u8]) -> Result<bool, StorageFault> {
+    // The index of ids begins with the author. Stepping through the few authors avoids a scan.
+    let sql = "WITH RECURSIVE authors (id) AS (
+                   SELECT min(author) FROM message
+                   UNION ALL
+                   SELECT (SELECT min(author) FROM message WHERE author > authors.id)
+                   FROM authors WHERE id IS NOT NULL)
+               SELECT EXISTS (SELECT 1 FROM authors CROSS JOIN message
+                   WHERE author = authors.id AND app_id = ?1 AND own AND body = ?2)";
+    connection.value(sql, (Body::decode(body).id, body))
 }
 
 /// Erases the history offers that have been queued. One that waits for a prekey is still sent.
