@@ -3,8 +3,12 @@
 pub(crate) mod encrypted;
 mod fault;
 pub(crate) mod file;
+mod page;
 mod query;
+mod scrubbed;
+mod wal;
 
 pub(crate) use self::encrypted::{integer, number};
 pub(crate) use self::fault::{OpenFault, fault, io_fault};
 pub(crate) use self::query::{Queries, begin};
+pub(crate) use self::scrubbed::ScrubbedConnection;

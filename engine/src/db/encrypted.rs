@@ -50,7 +50,8 @@ pub(crate) fn reserve_heap() {
 }
 
 /// Opens the database at `path` or creates it, and returns it with the version that it has. A
-/// version below `floor` or beyond `scripts` is refused, and the file is left unchanged.
+/// version below `floor` or beyond `scripts` is refused, and the file is left unchanged. The
+/// checkpoint on close is still disabled.
 pub(crate) fn open(
     path: &Path,
     key: &[u8; 32],
@@ -63,7 +64,6 @@ pub(crate) fn open(
     if is_outdated(found, floor) {
         return Err(OpenFault::Outdated { found });
     }
-    set_checkpoint_on_close(&connection, true)?;
     configure(&connection).map_err(fault)?;
     Ok((connection, found))
 }
@@ -80,6 +80,7 @@ pub(crate) fn open_migrated(
     scripts: &[&str],
 ) -> Result<Connection, OpenFault> {
     let (mut connection, found) = open(path, key, scripts, 1)?;
+    set_checkpoint_on_close(&connection, true)?;
     migrate(&mut connection, scripts, found, |_| Ok(()))?;
     Ok(connection)
 }

@@ -45,13 +45,14 @@ mod timers;
 mod transfer_cleanup;
 pub(crate) mod transfer_requests;
 mod unread_from_phone;
+mod upgrade;
 mod wal;
 mod wipe;
 
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
-use rusqlite::{Connection, params};
+use rusqlite::params;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::{MemberId, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
@@ -61,6 +62,7 @@ pub(crate) use self::backup::{HistoryWriter, RestoreFault, TIME_MS_MAX};
 pub(crate) use self::passed_on::HistoryOffer;
 pub(crate) use self::schema::FLOOR;
 pub(crate) use self::search::Query;
+pub(crate) use self::upgrade::OnUpgrade;
 use crate::core::error::StorageFault;
 use crate::core::group::conversation::Resendable;
 use crate::core::group::message::AppMessageId;
@@ -68,11 +70,11 @@ use crate::core::group::step::{Lookup, LookupError, StoredContent};
 #[cfg(test)]
 use crate::db::encrypted::key_text;
 use crate::db::encrypted::{configure, connect};
-use crate::db::{OpenFault, Queries, encrypted, fault, integer, io_fault};
+use crate::db::{OpenFault, Queries, ScrubbedConnection, encrypted, integer, io_fault};
 use crate::keys::IdentityId;
 
 pub(crate) struct Store {
-    connection: Connection,
+    connection: ScrubbedConnection,
     path: PathBuf,
     /// Whether the table `sent` may hold an unfinished send, which must be finished before the
     /// state machine's next write. See `store/sent.rs`.
@@ -86,7 +88,7 @@ pub(crate) struct Store {
 impl Store {
     /// Opens the store at `path`, or creates it with `first` as its identity.
     pub(crate) fn open(path: &Path, key: &[u8; 32], first: &IdentityId) -> Result<Self, OpenFault> {
-        Self::open_above(FLOOR, path, key, first)
+        Self::open_above(FLOOR, path, key, first, &|_| {})
     }
 
     /// Like [`Store::open`], but fails with [`OpenFault::Outdated`] below version `floor`.
@@ -95,16 +97,17 @@ impl Store {
         path: &Path,
         key: &[u8; 32],
         first: &IdentityId,
+        on_upgrade: OnUpgrade<'_>,
     ) -> Result<Self, OpenFault> {
         let (connection, found) = encrypted::open(path, key, &schema::MIGRATIONS, floor)?;
         let mut store = Self {
-            connection,
+            connection: ScrubbedConnection::new(connection, path)?,
             path: path.to_owned(),
             has_pending_sends: true,
             next_vacuum: None,
             now_ms: 0,
         };
-        schema::migrate(&mut store.connection, found, first)?;
+        upgrade::run(&mut store.connection, found, first, on_upgrade)?;
         match store.finish_pending_sends() {
             // A full disk doesn't prevent opening. The next write finishes the pending sends first.
             Err(StorageFault::Full) => tracing::warn!("what was sent last can't be written yet"),
@@ -115,7 +118,7 @@ impl Store {
 
     /// Closes the file by swapping in an empty in-memory database, so all later queries fail.
     pub(crate) fn close_file(&mut self) -> Result<(), StorageFault> {
-        self.connection = Connection::open_in_memory().map_err(fault)?;
+        self.connection = ScrubbedConnection::closed()?;
         Ok(())
     }
 

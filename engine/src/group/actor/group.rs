@@ -18,7 +18,7 @@ use crate::core::group::sessions::run_marker::RunMarker;
 use crate::core::group::step::{Change, Step};
 use crate::core::profile_id::ProfileId;
 use crate::db::{self, OpenFault};
-use crate::group::store::{Applied, FLOOR, Store, salvage};
+use crate::group::store::{Applied, FLOOR, OnUpgrade, Store, salvage};
 use crate::keys::{GroupKeys, Identity, IdentityId, KeyItemName, KeyStore, KeyStoreError};
 use crate::os::durable_file;
 use crate::profile::database_path;
@@ -66,17 +66,18 @@ impl KeyLocation {
 }
 
 impl Group {
-    /// Opens or creates the group. Blocks on the disk and on the key store, which may show a
-    /// prompt.
+    #[cfg(test)]
     pub(super) fn open(options: &OpenOptions, now_ms: u64) -> Result<Self, OpenError> {
-        Self::open_above(FLOOR, options, now_ms)
+        Self::open_above(FLOOR, options, now_ms, &|_| {})
     }
 
-    /// Like [`Group::open`], but resets a store whose version is below `floor`.
+    /// Opens or creates the group, and resets a store whose version is below `floor`. Blocks on the
+    /// disk and on the key store, which may show a prompt.
     pub(super) fn open_above(
         floor: u32,
         options: &OpenOptions,
         now_ms: u64,
+        on_upgrade: OnUpgrade<'_>,
     ) -> Result<Self, OpenError> {
         durable_file::create_private_directory(&options.directory)
             .map_err(|error| db::io_fault(&error))?;
@@ -96,7 +97,7 @@ impl Group {
             name: options.device_name.clone(),
             settings,
         };
-        let (opened, is_reset) = match opening.open_or_repair(&keys, now_ms)? {
+        let (opened, is_reset) = match opening.open_or_repair(&keys, now_ms, on_upgrade)? {
             Some(opened) => (opened, false),
             None => (opening.reset(&home, &mut keys, now_ms)?, true),
         };
@@ -243,7 +244,12 @@ type Opened = (Store, IdentityId, Device);
 
 impl Opening {
     /// Like [`Self::open`], but repairs the store if that was requested or it is damaged.
-    fn open_or_repair(&self, keys: &GroupKeys, now_ms: u64) -> Result<Option<Opened>, OpenError> {
+    fn open_or_repair(
+        &self,
+        keys: &GroupKeys,
+        now_ms: u64,
+        on_upgrade: OnUpgrade<'_>,
+    ) -> Result<Option<Opened>, OpenError> {
         salvage::finish(&self.path)?;
         if salvage::is_wanted(&self.path) {
             // A failed repair can be ignored here, because `open` below reports any remaining
@@ -251,20 +257,26 @@ impl Opening {
             let repaired = self.repair(keys, now_ms);
             tracing::info!(is_repaired = repaired.is_ok(), "a repair was wanted");
         }
-        match self.open(keys, now_ms) {
+        match self.open(keys, now_ms, on_upgrade) {
             Err(OpenError::Storage(StorageFault::Damaged)) => {
                 self.repair(keys, now_ms)?;
-                self.open(keys, now_ms)
+                self.open(keys, now_ms, on_upgrade)
             }
             opened => opened,
         }
     }
 
     /// Returns `None` if the store is too old to migrate and must be reset.
-    fn open(&self, keys: &GroupKeys, now_ms: u64) -> Result<Option<Opened>, OpenError> {
+    fn open(
+        &self,
+        keys: &GroupKeys,
+        now_ms: u64,
+        on_upgrade: OnUpgrade<'_>,
+    ) -> Result<Option<Opened>, OpenError> {
         let first = first_of(keys)?;
         salvage::finish(&self.path)?;
-        let store = match Store::open_above(self.floor, &self.path, keys.database_key(), &first) {
+        let key = keys.database_key();
+        let store = match Store::open_above(self.floor, &self.path, key, &first, on_upgrade) {
             Err(OpenFault::Outdated { .. }) => return Ok(None),
             opened => opened?,
         };
@@ -314,7 +326,8 @@ impl Opening {
         keys.keep_only(&fresh);
         home.save(keys)?;
         // A store that is still outdated after a reset can't be used.
-        Ok(self.open(keys, now_ms)?.ok_or(StorageFault::Unavailable)?)
+        let opened = self.open(keys, now_ms, &|_| {})?;
+        Ok(opened.ok_or(StorageFault::Unavailable)?)
     }
 }
 

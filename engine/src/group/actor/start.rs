@@ -21,6 +21,7 @@ use crate::core::group::event::Event;
 use crate::core::group::sessions::catch_up::Receiving;
 use crate::core::status::{Status, StatusReason};
 use crate::group::notices::Notices;
+use crate::group::store::{FLOOR, OnUpgrade};
 use crate::net::monitor::ClockJumps;
 
 /// How long closing waits for the relays by default. Otherwise a command would exit while its message
@@ -57,11 +58,15 @@ pub(crate) enum Delivery {
 }
 
 /// Opens the group on a thread of its own and returns its handle.
-pub(crate) async fn start(options: OpenOptions, mode: Mode) -> Result<ActorHandle, OpenError> {
+pub(crate) async fn start(
+    options: OpenOptions,
+    mode: Mode,
+    on_upgrade: impl Fn(u8) + Send + 'static,
+) -> Result<ActorHandle, OpenError> {
     let (inputs, inputs_rx) = mpsc::channel();
     let runtime = Handle::current();
     ActorHandle::spawn("sealpost-group", move || {
-        let mut actor = Actor::build(options, runtime, inputs, inputs_rx)?;
+        let mut actor = Actor::build(options, runtime, inputs, inputs_rx, &on_upgrade)?;
         actor.set_mode(mode);
         Ok((Arc::clone(&actor.shared), move || actor.run()))
     })
@@ -74,9 +79,10 @@ impl Actor {
         runtime: Handle,
         inputs: Sender<Input>,
         inputs_rx: Receiver<Input>,
+        on_upgrade: OnUpgrade<'_>,
     ) -> Result<Self, OpenError> {
         let now_ms = options.clock.now_ms();
-        let group = Group::open(&options, now_ms)?;
+        let group = Group::open_above(FLOOR, &options, now_ms, on_upgrade)?;
         Self::of(group, options, runtime, inputs, inputs_rx)
     }
 

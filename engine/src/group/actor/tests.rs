@@ -54,7 +54,7 @@ impl Home {
     }
 
     async fn open(&self) -> Result<ActorHandle, OpenError> {
-        start(options(self), Mode::default()).await
+        start(options(self), Mode::default(), drop).await
     }
 
     fn item(&self) -> KeyItemName {
@@ -390,7 +390,8 @@ async fn wake_runs_the_timers_that_are_due() {
 /// Builds an actor without a thread. The test drives it by calling `turn`.
 fn manual_actor(home: &Home) -> Actor {
     let (inputs, inputs_rx) = mpsc::channel();
-    let mut actor = Actor::build(options(home), Handle::current(), inputs, inputs_rx).unwrap();
+    let mut actor =
+        Actor::build(options(home), Handle::current(), inputs, inputs_rx, &|_| {}).unwrap();
     actor.set_mode(Mode::default());
     actor.commit(Vec::new());
     // Disable idle maintenance, which these tests don't cover.

@@ -86,9 +86,10 @@ impl Actor {
         }
     }
 
-    /// Runs one step of idle maintenance, if it is due. After the last step, vacuums if needed and
-    /// truncates the WAL, so that an idle group wastes no disk space and stops writing.
+    /// Runs a checkpoint and one step of idle maintenance, if they are due. After the last step,
+    /// vacuums if needed and truncates the WAL, so that an idle group stops writing.
     pub(super) fn tidy(&mut self) {
+        self.group.store.checkpoint_if_due();
         let now = Instant::now();
         if self.tidy_at.is_none_or(|due| due > now) {
             return;

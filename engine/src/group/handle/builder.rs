@@ -17,6 +17,7 @@ const CLOSE_TIMEOUT_MAX: Duration = Duration::from_secs(3600);
 pub struct EngineBuilder {
     options: OpenOptions,
     mode: Mode,
+    on_upgrade: Option<Box<dyn Fn(u8) + Send + Sync>>,
 }
 
 redacted_debug!(EngineBuilder(..));
@@ -41,6 +42,15 @@ impl EngineBuilder {
         self
     }
 
+    /// Sets a function that is told the progress, in percent, while [`Self::open`] upgrades a database
+    /// from an earlier release. The upgrade is over when `open` returns, which may be before 100.
+    ///
+    /// It runs on the group's thread, and isn't called for a database that is new or up to date.
+    pub fn on_upgrade(mut self, report: impl Fn(u8) + Send + Sync + 'static) -> Self {
+        self.on_upgrade = Some(Box::new(report));
+        self
+    }
+
     /// Opens the group, creating its keys and database on first use. Connections to relays are made
     /// in the background.
     ///
@@ -51,7 +61,8 @@ impl EngineBuilder {
     /// Any [`OpenError`].
     pub async fn open(self) -> Result<Engine, OpenError> {
         let clock = Arc::new(AssertUnwindSafe(Arc::clone(&self.options.clock)));
-        let actor = Arc::new(actor::start(self.options, self.mode).await?);
+        let on_upgrade = self.on_upgrade.unwrap_or_else(|| Box::new(drop));
+        let actor = Arc::new(actor::start(self.options, self.mode, on_upgrade).await?);
         Ok(Engine { actor, clock })
     }
 
@@ -77,7 +88,10 @@ impl Engine {
     /// - It reads its inbox before it sends, to learn of removed members. Without a handler,
     ///   messages therefore stay in the outbox.
     pub fn builder(options: OpenOptions) -> EngineBuilder {
-        let mode = Mode::default();
-        EngineBuilder { options, mode }
+        EngineBuilder {
+            options,
+            mode: Mode::default(),
+            on_upgrade: None,
+        }
     }
 }

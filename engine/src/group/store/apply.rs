@@ -77,6 +77,7 @@ impl Store {
         if applied.has_erased {
             self.truncate_wal();
         }
+        self.checkpoint_if_due();
         Ok(applied)
     }
 

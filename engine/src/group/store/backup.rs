@@ -446,10 +446,7 @@ impl HistoryWriter {
             .and_then(|_| connection.execute_batch("COMMIT"))
             .map_err(fault)?;
         // Checkpoint the WAL first, because only the main file is synced below.
-        let blocked: i64 = connection.value("PRAGMA wal_checkpoint(TRUNCATE)", [])?;
-        if blocked != 0 {
-            return Err(StorageFault::Unavailable.into());
-        }
+        connection.try_truncate_wal()?;
         let path = self.store.path.clone();
         drop(self.store);
         durable_file::sync(&path).map_err(|error| super::io_fault(&error).into())
@@ -459,10 +456,10 @@ impl HistoryWriter {
         self.rows = self.rows.saturating_add(1);
         if self.rows >= COMMIT_ROWS || self.bytes >= COMMIT_BODY_BYTES {
             (self.rows, self.bytes) = (0, 0);
-            self.store
-                .connection
-                .execute_batch("COMMIT; BEGIN IMMEDIATE")
-                .map_err(fault)?;
+            let connection = &self.store.connection;
+            connection.execute_batch("COMMIT").map_err(fault)?;
+            connection.checkpoint_if_due();
+            connection.execute_batch("BEGIN IMMEDIATE").map_err(fault)?;
         }
         Ok(())
     }

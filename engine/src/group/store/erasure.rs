@@ -2,8 +2,9 @@
 //!
 //! `secure_delete` zeroes a deleted row, the search index erases its entries, and the WAL is
 //! truncated after the commit. One trace can remain: when SQLite moves a row to another page, it
-//! sometimes leaves a copy in the old page's unused space. A VACUUM removes those once the group is
-//! idle, unless the file is too large to be rewritten unnoticed.
+//! sometimes leaves a copy in the old page's unused space. The
+//! [connection](crate::db::ScrubbedConnection) keeps those out of the file. In a program whose SQLite
+//! can't do that, a VACUUM removes them once the group is idle.
 
 use std::time::{Duration, Instant};
 
@@ -33,8 +34,12 @@ const EXPIRED_BYTES_AT_ONCE: u64 = 8 << 20;
 const CACHE_KIB: i64 = 2_000;
 const EXPIRY_CACHE_KIB: i64 = 16_000;
 
-/// The largest file that is vacuumed, not counting free pages. The WAL grows to this size.
-const VACUUM_BYTES_MAX: i64 = 32 << 20;
+/// The least free space for which the file is shrunk.
+const SHRINK_FREE_BYTES_MIN: u64 = 1 << 20;
+
+/// The most data that is rewritten to shrink the file. That blocks the group, and takes as much
+/// memory and WAL. A larger file keeps its free pages for later messages.
+const SHRINK_USED_BYTES_MAX: u64 = 32 << 20;
 
 /// The shortest time between two VACUUMs.
 const VACUUM_INTERVAL: Duration = Duration::from_secs(600);
@@ -87,7 +92,7 @@ pub(super) fn delete(
     Ok(())
 }
 
-/// Schedules a VACUUM, which removes the stray copies of a deleted row.
+/// Schedules a VACUUM for the stray copies of a deleted row, in case pages can't be scrubbed.
 pub(super) fn request_vacuum(connection: &Connection) -> Result<(), StorageFault> {
     let sql = "UPDATE device SET wants_vacuum = 1 WHERE NOT wants_vacuum";
     connection.write(sql, [])
@@ -169,11 +174,9 @@ impl Store {
         self.connection.value("SELECT cleared_ms FROM device", [])
     }
 
-    /// Vacuums the file after a deletion. If the last VACUUM was too recent, returns when to retry.
+    /// Vacuums the file if that is needed. If the last VACUUM was too recent, returns when to retry.
     pub(crate) fn vacuum(&mut self, now: Instant) -> Result<Option<Instant>, StorageFault> {
-        let sql = "SELECT wants_vacuum AND (page_count - freelist_count) * page_size <= ?1
-                   FROM device, pragma_page_count, pragma_freelist_count, pragma_page_size";
-        if !self.connection.value(sql, [VACUUM_BYTES_MAX])? {
+        if !self.needs_vacuum()? {
             return Ok(None);
         }
         if self.next_vacuum.is_some_and(|next| now < next) {
@@ -184,7 +187,19 @@ impl Store {
         self.connection.execute_batch(sql).map_err(fault)?;
         Ok(None)
     }
+
+    /// Whether stray copies may be left, or the file is worth shrinking. At least half of it is free
+    /// then, so a VACUUM never rewrites more than was erased.
+    fn needs_vacuum(&self) -> Result<bool, StorageFault> {
+        let sql = "SELECT wants_vacuum, (page_count - freelist_count) * page_size,
+                       freelist_count * page_size
+                   FROM device, pragma_page_count, pragma_freelist_count, pragma_page_size";
+        let (has_erased, used, free): (bool, u64, u64) = self.connection.tuple(sql, [])?;
+        let is_worth_shrinking =
+            used <= SHRINK_USED_BYTES_MAX && free >= used.max(SHRINK_FREE_BYTES_MIN);
+        Ok(has_erased && (is_worth_shrinking || !self.connection.can_scrub()))
+    }
 }
 
 #[cfg(test)]
-mod tests;
+pub(super) mod tests;

@@ -35,7 +35,6 @@ pub(super) const MIGRATIONS: [&str; 19] = [
 ];
 
 /// The Store Version that this program writes.
-#[cfg(test)]
 pub(super) const VERSION: u32 = MIGRATIONS.len() as u32;
 
 /// The oldest version that can be migrated. Raising it resets older stores, so a release that does
@@ -50,15 +49,13 @@ pub(super) fn version(connection: &Connection) -> Result<u32, OpenFault> {
 /// How many outbox messages a migration moves per transaction. A body has up to 60 KiB.
 const MESSAGES_AT_ONCE: i64 = 100;
 
-/// Migrates a store from version `found` to the current version.
+/// Migrates a store from version `found` to the current version. [`move_outbox`] must follow.
 pub(super) fn migrate(
     connection: &mut Connection,
     found: u32,
     first: &IdentityId,
 ) -> Result<(), StorageFault> {
-    migrate_by(&MIGRATIONS, connection, found, first)?;
-    while !move_outbox(connection)? {}
-    Ok(())
+    migrate_by(&MIGRATIONS, connection, found, first)
 }
 
 /// Moves one batch of the version 3 outbox to the current tables. Returns `true` when it is done.
@@ -231,13 +228,14 @@ mod tests {
     #[test]
     fn every_earlier_version_migrates_and_keeps_its_rows() {
         let mut newest = store_of(MIGRATIONS.len());
-        migrate(&mut newest, VERSION, &FIRST).unwrap();
+        while !move_outbox(&mut newest).unwrap() {}
         let fresh = schema_of(&newest);
         for from in 1..=MIGRATIONS.len() {
             let mut connection = store_of(from);
             let found = version(&connection).unwrap();
             assert_eq!(usize::try_from(found).unwrap(), from);
             migrate(&mut connection, found, &FIRST).unwrap();
+            while !move_outbox(&mut connection).unwrap() {}
             assert_eq!(version(&connection), Ok(VERSION));
             assert_eq!(schema_of(&connection), fresh, "from {from}");
             let row: (String, i64) = connection

@@ -8,14 +8,18 @@
 
 use super::Store;
 use crate::core::error::StorageFault;
-use crate::db::Queries as _;
 
 impl Store {
     /// Runs one batch of idle maintenance, and returns `true` if no work is left. A job that fails
     /// doesn't block the others; its error is returned once they are done.
     pub(crate) fn tidy_step(&self) -> Result<bool, StorageFault> {
         let mut failed = None;
-        for step in [Self::clear_step, Self::withdraw_step, Self::index_step] {
+        for step in [
+            Self::pass_step,
+            Self::clear_step,
+            Self::withdraw_step,
+            Self::index_step,
+        ] {
             match step(self) {
                 Ok(true) => {}
                 Ok(false) => return Ok(false),
@@ -23,6 +27,16 @@ impl Store {
             }
         }
         failed.map_or(Ok(true), Err)
+    }
+
+    /// Continues a pass that a full disk has interrupted or caused.
+    fn pass_step(&self) -> Result<bool, StorageFault> {
+        self.connection.pass_step()
+    }
+
+    /// Checkpoints if the WAL has grown long. SQLite doesn't, so every loop of commits calls this.
+    pub(crate) fn checkpoint_if_due(&self) {
+        self.connection.checkpoint_if_due();
     }
 
     /// Checkpoints and truncates the WAL. A failure is only logged.

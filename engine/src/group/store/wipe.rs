@@ -85,6 +85,7 @@ impl Store {
     /// Deletes one batch from the outboxes that wipes have renamed, and returns `true` if none is
     /// left. If one outbox can't be cleared, the next one is tried.
     pub(super) fn clear_step(&self) -> Result<bool, StorageFault> {
+        self.checkpoint_if_due();
         let mut failed = None;
         for messages in self.outboxes_aside()? {
             match self.clear_outbox(&messages) {

@@ -176,7 +176,7 @@ async fn make_outdated(home: &Home) -> DeviceKeys {
 }
 
 fn open_above_floor(home: &Home) -> Result<Group, OpenError> {
-    Group::open_above(FLOOR, &options(home), NOW_MS)
+    Group::open_above(FLOOR, &options(home), NOW_MS, &|_| {})
 }
 
 #[tokio::test]

@@ -1,10 +1,18 @@
+#[cfg(target_os = "linux")]
+mod cost;
+mod stray_copies;
+
+use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::control_message::{ControlMessage, DeviceInfo};
 use sealpost_protocol::conversation::{Attributes, Serial};
-use sealpost_protocol::transfer::{Entry, FileOffer, Listing, TransferAccess, TransferSeed};
+use sealpost_protocol::transfer::{
+    Entry, FileOffer, Listing, Thumbnail, TransferAccess, TransferSeed,
+};
 use sealpost_testkit::sqlcipher;
 
 use super::*;
 use crate::core::group::conversation::Options;
+use crate::core::group::message::NewMessage;
 use crate::core::group::step::Change;
 use crate::group::store::Query;
 use crate::group::store::actions::tests::{action, delete, edit, text};
@@ -118,9 +126,10 @@ fn clearing_erases_everything_and_the_index_works_afterwards() {
 }
 
 #[test]
-fn a_deletion_is_followed_by_one_vacuum_and_the_next_has_to_wait() {
+fn without_scrubbing_a_deletion_is_followed_by_one_vacuum_and_the_next_has_to_wait() {
     let (home, now) = (Home::new(), Instant::now());
     let mut store = filled(&home);
+    store.connection.stop_scrubbing();
     let is_wanted = |store: &Store| {
         store
             .connection
@@ -233,16 +242,97 @@ fn clearing_finds_and_erases_a_text_that_only_the_outbox_holds() {
     assert!(!has_marker(&home));
 }
 
-/// Stores an offer in the history and the outbox, and returns a search for its content key.
-fn queue_offer(home: &Home, store: &mut Store) -> impl Fn() -> bool + use<> {
+/// An offer of one file, with the keys that follow from `seed`.
+fn offer(seed: u8) -> FileOffer {
     let entry = Entry {
         parent: None,
         name: "plan".to_owned(),
         size: Some(1),
         modified_s: 0,
     };
-    let access = TransferAccess::new(&TransferSeed::from_bytes([1; 32]), 1, 70).unwrap();
-    let offer = FileOffer::new(access, &Listing::new(vec![entry]).unwrap(), 0);
+    let access = TransferAccess::new(&TransferSeed::from_bytes([seed; 32]), 1, 70).unwrap();
+    FileOffer::new(access, &Listing::new(vec![entry]).unwrap(), 0)
+}
+
+/// An offer with a thumbnail of a typical size.
+pub(in crate::group::store) fn photo() -> FileOffer {
+    let mut photo = offer(9);
+    photo.thumbnail = Some(Thumbnail {
+        jpeg: vec![0xd8; 12_000],
+        width: 4_000,
+        height: 3_000,
+    });
+    photo
+}
+
+/// Makes the messages of one author. Unlike [`text`], it derives that author's keys only once.
+pub(in crate::group::store) struct Author(NewMessage);
+
+impl Author {
+    pub(in crate::group::store) fn new() -> Self {
+        Self(text(2, 0, ""))
+    }
+
+    pub(in crate::group::store) fn text(&self, number: u64, text: &str) -> NewMessage {
+        self.message(number, |id| {
+            let (kind, via) = (AppMessageKind::Text(text.to_owned()), None);
+            AppMessage { id, kind, via }.encode()
+        })
+    }
+
+    pub(in crate::group::store) fn files(&self, number: u64, offer: &FileOffer) -> NewMessage {
+        self.message(number, |id| offer.to_body(id, None))
+    }
+
+    fn message(&self, number: u64, body: impl FnOnce([u8; 16]) -> Vec<u8>) -> NewMessage {
+        let app_id = u128::from(number).to_be_bytes();
+        NewMessage {
+            id: MessageId::derive(&self.0.author.signing_key().unwrap(), number),
+            app_id: Some(app_id),
+            body: body(app_id),
+            ..self.0.clone()
+        }
+    }
+}
+
+/// Applies `changes` in transactions of a usual size.
+fn apply_all(store: &mut Store, changes: impl IntoIterator<Item = Change>) {
+    for batch in Vec::from_iter(changes).chunks(500) {
+        store.apply(batch, None).unwrap();
+    }
+}
+
+/// Does what the actor does when the group is idle.
+fn idle(store: &mut Store) {
+    while !store.tidy_step().unwrap() {
+        store.checkpoint_if_due();
+    }
+    store.vacuum(Instant::now()).unwrap();
+    store.truncate_wal();
+}
+
+#[test]
+fn the_file_shrinks_once_half_of_it_is_free() {
+    let (home, author, photo) = (Home::new(), Author::new(), photo());
+    let mut store = home.open();
+    let photos = (1..=400).map(|number| author.files(number, &photo));
+    apply_all(&mut store, photos.map(Change::MessageStored));
+    let mut size_without = |positions: std::ops::Range<u64>| {
+        apply_all(
+            &mut store,
+            positions.map(|position| Change::MessageDeleted { position }),
+        );
+        idle(&mut store);
+        std::fs::metadata(home.path()).unwrap().len()
+    };
+    let full = size_without(0..0);
+    assert!(size_without(1..150) >= full);
+    assert!(size_without(150..400) < full / 5);
+}
+
+/// Stores an offer in the history and the outbox, and returns a search for its content key.
+fn queue_offer(home: &Home, store: &mut Store) -> impl Fn() -> bool + use<> {
+    let offer = offer(1);
     let (mut row, path) = (text(1, 1, ""), home.path());
     (row.own, row.body) = (true, offer.to_body(row.app_id.unwrap(), None));
     let sql = "INSERT INTO outbox_message (sequence, kind, sent_at_ms, body) VALUES (1, 2, 0, ?1)";
@@ -269,6 +359,17 @@ fn a_content_key_is_erased_with_the_last_row_that_needs_it() {
         store.apply(&[last], None).unwrap();
         assert!(!has_key(), "{case}");
     }
+}
+
+#[test]
+fn an_offer_that_leaves_the_outbox_erases_nothing_while_its_message_is_there() {
+    let home = Home::new();
+    let mut store = home.open();
+    let others = (2..6).map(|author| Change::MessageStored(text(author, 1, "the same id")));
+    apply_all(&mut store, others);
+    assert!(queue_offer(&home, &mut store)());
+    let confirmed = Change::OutboxMessageRemoved { sequence: 1 };
+    assert!(!store.apply(&[confirmed], None).unwrap().has_erased);
 }
 
 #[test]
