@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 use std::time::Duration;
 
+use sealpost_client::internal::connect_reporting_upgrades;
 use sealpost_client::profile::{self, APP_PROFILE};
 use sealpost_client::rpc::Connection;
 use sealpost_client::{Error, Mode, Setup, view};
@@ -17,7 +18,7 @@ use crate::arguments::{Command, Global};
 use crate::failure::{Exit, Failure};
 use crate::open_group::OpenGroup;
 use crate::output::Output;
-use crate::passphrase;
+use crate::{passphrase, progress};
 
 /// The profile of the command line.
 const DEFAULT_PROFILE: &str = "cli";
@@ -98,10 +99,9 @@ impl Invocation {
                 .clone()
                 .or_else(|| passphrase::KEY_FILE.prompt("current").ok())
         };
-        Ok(self
-            .api
-            .get_or_try_init(|| Connection::open(setup, Box::new(ask)))
-            .await?)
+        let on_upgrade = progress::upgrade_bar(self.output);
+        let open = || connect_reporting_upgrades(setup, Box::new(ask), on_upgrade);
+        Ok(self.api.get_or_try_init(open).await?)
     }
 
     /// The group that the user named, or the only one.

@@ -1,9 +1,11 @@
-//! A transfer's progress on stderr: a bar on a terminal, objects with `--json`, else nothing.
+//! Progress on stderr. A transfer has a bar on a terminal, objects with `--json`, else nothing. An
+//! upgrade has only the bar.
 
 use std::io::{self, IsTerminal as _};
-use std::sync::OnceLock;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use indicatif::{MultiProgress, ProgressBar, ProgressFinish, ProgressStyle};
+use sealpost_client::internal::UpgradeListener;
 use sealpost_client::view::{TransferState, TransferView, TransferWait};
 use serde::Serialize;
 use serde_json::json;
@@ -110,16 +112,38 @@ impl Progress {
     }
 
     fn clear(&mut self) {
-        if let Some((bar, bars)) = self.bar.take().zip(BARS.get()) {
-            bar.finish_and_clear();
-            bars.remove(&bar);
-        }
+        remove_bar(&mut self.bar);
     }
 }
 
 impl Drop for Progress {
     fn drop(&mut self) {
         self.clear();
+    }
+}
+
+/// Returns a listener that shows a bar while a group's database is being upgraded.
+pub(crate) fn upgrade_bar(output: Output) -> UpgradeListener {
+    let bar = Mutex::new(None);
+    Arc::new(move |percent| {
+        let mut bar = bar.lock().unwrap_or_else(PoisonError::into_inner);
+        let Some(percent) = percent.filter(|_| !output.json && io::stderr().is_terminal()) else {
+            return remove_bar(&mut bar);
+        };
+        let bar = bar.get_or_insert_with(new_bar);
+        bar.set_prefix(texts::text("bar-upgrade", &json!({})));
+        bar.set_message(texts::text("bar-percent", &json!({ "percent": percent })));
+        bar.update(|state| {
+            state.set_len(100);
+            state.set_pos(percent.into());
+        });
+    })
+}
+
+fn remove_bar(bar: &mut Option<ProgressBar>) {
+    if let Some((bar, bars)) = bar.take().zip(BARS.get()) {
+        bar.finish_and_clear();
+        bars.remove(&bar);
     }
 }
 

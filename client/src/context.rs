@@ -5,7 +5,7 @@
 //! - Every operation that opens, closes or replaces the profile, the keys, a group or the relay
 //!   holds [`Context::lifecycle`], so that two such operations never interleave.
 
-use std::sync::{Arc, Mutex, MutexGuard, Weak};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, Weak};
 
 use sealpost_engine::keys::KeyStore;
 use sealpost_engine::profile::Profile;
@@ -50,13 +50,20 @@ pub(crate) struct Access {
     pub(crate) preferences: Preferences,
     /// A snapshot that subscribers see while the groups are closed for a change of key store.
     pub(crate) frozen_view: Option<AppView>,
+    /// How far the upgrade of a group's database is, while one runs.
+    pub(crate) upgrade_percent: Option<u8>,
 }
+
+/// Is told how far the upgrade of a group's database is, in percent, and `None` when it is over.
+pub type UpgradeListener = Arc<dyn Fn(Option<u8>) + Send + Sync>;
 
 pub(crate) type Unlocked = (Arc<Profile>, Arc<dyn KeyStore>);
 
 pub(crate) struct Context {
     pub(crate) setup: Setup,
     pub(crate) lifecycle: tokio::sync::Mutex<()>,
+    /// For a program that can't read the state meanwhile, because its own call opens the group.
+    pub(crate) upgrade_listener: OnceLock<UpgradeListener>,
     access: Mutex<Access>,
     listeners: Mutex<Vec<Weak<dyn Listener>>>,
     changes: watch::Sender<()>,
@@ -67,6 +74,7 @@ impl Context {
         Arc::new(Self {
             setup,
             lifecycle: tokio::sync::Mutex::default(),
+            upgrade_listener: OnceLock::new(),
             access: Mutex::default(),
             listeners: Mutex::default(),
             changes: watch::Sender::new(()),
@@ -94,6 +102,23 @@ impl Context {
         access.stage = stage;
         access.stage_changes += 1;
         drop(access);
+        self.changed();
+    }
+
+    /// Reports the progress of a group's upgrade, or with `None` that the group has been opened.
+    pub(crate) fn report_upgrade(&self, percent: Option<u8>) {
+        let mut access = self.access();
+        if std::mem::replace(&mut access.upgrade_percent, percent) == percent {
+            return;
+        }
+        // The keys have been unlocked, so the window can leave the screen that asked for them.
+        if percent.is_some() && matches!(access.stage, Stage::Passphrase | Stage::Keychain(_)) {
+            access.stage = Stage::Starting;
+        }
+        drop(access);
+        if let Some(listener) = self.upgrade_listener.get() {
+            listener(percent);
+        }
         self.changed();
     }
 

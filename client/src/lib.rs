@@ -111,5 +111,7 @@ pub mod internal {
     pub use sealpost_engine::transfer::by_code::Server as CodeServer;
 
     pub use crate::codes::exchange::{CodeExchange, CodeProgress, CodeRequest};
+    pub use crate::context::UpgradeListener;
     pub use crate::relay::{KEY_FILE, STORE_FILE};
+    pub use crate::rpc::connection::connect_reporting_upgrades;
 }

@@ -4,7 +4,7 @@
 //! connects to the holder or becomes it, and does so again when the holder exits.
 
 mod channel;
-mod connection;
+pub(crate) mod connection;
 pub(crate) mod fuzzing;
 mod payload;
 mod server;

@@ -32,6 +32,7 @@ mod rpc;
 mod settings;
 mod suspension;
 mod trouble;
+mod upgrade;
 
 use std::net::TcpListener;
 use std::path::Path;

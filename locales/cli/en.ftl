@@ -119,6 +119,8 @@ bar-label = { $state ->
         [yes] {" "}{ $position }
        *[no] {""}
     }
+bar-upgrade = Upgrading a group's data
+bar-percent = { $percent }%
 bar-figures = { $progress }{ $has_speed ->
         [yes] , { $speed }/s, { $left } left
        *[no] {""}

@@ -55,7 +55,7 @@ export function restrict(): void {
 /** Loads the window and waits for its first view: until then it takes no keys. */
 export async function visit(page: Page, url: string): Promise<void> {
   await page.goto(url);
-  const staysStarting = new URL(url).searchParams.get("scene") === "starting";
+  const staysStarting = new URL(url).searchParams.get("scene")?.startsWith("starting") === true;
   await page.waitForSelector(staysStarting ? "main" : 'main:not([data-testid="starting"])');
 }
 

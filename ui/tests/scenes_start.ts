@@ -12,6 +12,7 @@ const refused = (refusal: JoinRefusal) => async (page: Page) => {
 
 export const startScenes: Record<string, Scene> = {
   starting: { address: "?scene=starting" },
+  "starting-upgrade": { address: "?scene=starting:upgrade", isVariant: true },
   "first-start": { address: "?scene=first" },
   "first-start-address": { address: "?scene=first", gate: "light", go: press("relay-elsewhere") },
   "first-start-without-name": { address: "?scene=first", isVariant: true, go: async (page) => at(page, "device-name").fill("") },

@@ -193,7 +193,8 @@ pub fn export_bindings(config: &Config) -> Result<(), ExportError> {
 }
 
 /// The JSON of the whole state, in which each group is a [`GroupJson`]. While the app or a daemon
-/// has the profile open, it also has `phoneSettings`. It has `codeDetails` unless they are empty.
+/// has the profile open, it also has `phoneSettings`. It has `codeDetails` unless they are empty,
+/// and `upgradePercent` while a group's database is being upgraded.
 pub(crate) fn app_view(session: &Session, mut view: AppView) -> Result<Value, Error> {
     let groups = std::mem::take(&mut view.groups).into_iter();
     let groups = Vec::from_iter(groups.map(|group| GroupJson::new(session, group)));
@@ -205,6 +206,9 @@ pub(crate) fn app_view(session: &Session, mut view: AppView) -> Result<Value, Er
     let details = session.client.codes.details();
     if details != CodeDetails::default() {
         json["codeDetails"] = encode(details)?;
+    }
+    if let Some(percent) = session.client.context.access().upgrade_percent {
+        json["upgradePercent"] = percent.into();
     }
     Ok(json)
 }

@@ -148,7 +148,14 @@ impl Groups {
             clock: Arc::clone(&self.context.setup.clock),
             max_payload_bytes: None,
         };
-        let engine = Engine::builder(options).receive_on_demand().open().await?;
+        let context = Arc::clone(&self.context);
+        let opened = Engine::builder(options)
+            .receive_on_demand()
+            .on_upgrade(move |percent| context.report_upgrade(Some(percent)))
+            .open()
+            .await;
+        self.context.report_upgrade(None);
+        let engine = opened?;
         self.access.grant_as_owner(unlocked, &engine).await;
         // Ignore a failure, so that the group opens on a full disk with its old receipt setting.
         let _ = self.apply_receipts(&engine).await;

@@ -20,6 +20,7 @@ use super::server::Server;
 use super::{EVENTS_MAX, socket, unavailable};
 use crate::api::json::{decode, encode};
 use crate::client::Client;
+use crate::context::UpgradeListener;
 use crate::error::{Error, ErrorCode};
 use crate::profile;
 use crate::profile::keys;
@@ -46,6 +47,7 @@ pub type PassphraseSource = Box<dyn Fn() -> Option<Zeroizing<String>> + Send + S
 pub struct Connection {
     setup: Setup,
     ask_passphrase: PassphraseSource,
+    on_upgrade: UpgradeListener,
     passphrase: OnceLock<Option<Zeroizing<String>>>,
     route: tokio::sync::Mutex<Option<Route>>,
     events: broadcast::Sender<Box<Event>>,
@@ -74,6 +76,14 @@ impl Connection {
     /// `profile-missing`, `profile-in-use`, `locked`, `passphrase-needed`, `api-unavailable`, and
     /// what keeps the profile or its keys from being opened.
     pub async fn open(setup: Setup, ask_passphrase: PassphraseSource) -> Result<Self, Error> {
+        Self::open_with(setup, ask_passphrase, Arc::new(drop)).await
+    }
+
+    async fn open_with(
+        setup: Setup,
+        ask_passphrase: PassphraseSource,
+        on_upgrade: UpgradeListener,
+    ) -> Result<Self, Error> {
         profile::check_name(&setup.profile)?;
         if !profile::exists(&setup.directory()) {
             return Err(ErrorCode::ProfileMissing.into());
@@ -84,6 +94,7 @@ impl Connection {
         let connection = Self {
             setup,
             ask_passphrase,
+            on_upgrade,
             passphrase: OnceLock::new(),
             route: tokio::sync::Mutex::default(),
             events,
@@ -272,7 +283,10 @@ impl Connection {
             )
         })
         .await?;
-        let (keys, server) = (keys?, Server::new(Client::new(self.setup.clone())));
+        let (keys, client) = (keys?, Client::new(self.setup.clone()));
+        let listener = &client.context.upgrade_listener;
+        listener.get_or_init(|| Arc::clone(&self.on_upgrade));
+        let server = Server::new(client);
         if let Err(error) = server.start_unlocked(profile, keys).await {
             server.close().await;
             return Err(error);
@@ -288,6 +302,19 @@ impl Connection {
         let given = self.passphrase.get_or_init(&self.ask_passphrase);
         given.as_ref().map(|given| given.as_str())
     }
+}
+
+/// Like [`Connection::open`], but reports the upgrades that this process runs as the holder.
+///
+/// # Errors
+///
+/// As [`Connection::open`].
+pub async fn connect_reporting_upgrades(
+    setup: Setup,
+    ask_passphrase: PassphraseSource,
+    on_upgrade: UpgradeListener,
+) -> Result<Connection, Error> {
+    Connection::open_with(setup, ask_passphrase, on_upgrade).await
 }
 
 /// Takes a profile's lock, from a command if need be, or connects to the program that keeps it.

@@ -207,7 +207,7 @@ function sampleGroups(): GroupView[] {
 export function sceneView(scene: string, language: string): AppView {
   const [name, detail] = scene.split(":");
   if (name === "first") return base("firstStart", language);
-  if (name === "starting") return base("starting", language);
+  if (name === "starting") return Object.assign(base("starting", language), detail === "upgrade" ? { upgradePercent: 40 } : {});
   if (name === "passphrase") return base("passphrase", language);
   if (name === "failed") {
     return { ...base("failed", language), isDataOpen: detail === "storage", failure: { code: (detail ?? "profile-in-use") as AppErrorCode, args: detail === "storage" ? { kind: "damaged" } : { found: 3, known: 2 } } };
