@@ -5,7 +5,7 @@
 
 pub(crate) mod caller_files;
 mod channel;
-mod connection;
+pub(crate) mod connection;
 pub(crate) mod fuzzing;
 mod payload;
 mod server;

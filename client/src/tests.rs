@@ -33,6 +33,7 @@ mod rpc;
 mod settings;
 mod suspension;
 mod trouble;
+mod upgrade;
 
 use std::net::TcpListener;
 use std::path::Path;

@@ -195,7 +195,8 @@ pub fn export_bindings(config: &Config) -> Result<(), ExportError> {
 
 /// The JSON of the whole state, in which each group is a [`GroupJson`]. While the app or a daemon
 /// has the profile open, it also has `phoneSettings`. It has `codeDetails` unless they are empty,
-/// `keepOnce` once the user has chosen, and `keepOnceOffer` while the user should be asked to.
+/// `keepOnce` once the user has chosen, `keepOnceOffer` while the user should be asked to,
+/// and `upgradePercent` while a group's database is being upgraded.
 pub(crate) fn app_view(session: &Session, mut view: AppView) -> Result<Value, Error> {
     let groups = std::mem::take(&mut view.groups).into_iter();
     let groups = Vec::from_iter(groups.map(|group| GroupJson::new(session, group)));
@@ -213,6 +214,9 @@ pub(crate) fn app_view(session: &Session, mut view: AppView) -> Result<Value, Er
     }
     if let Some(bytes) = session.client.groups.keep_once_offer() {
         json["keepOnceOffer"] = json!(bytes);
+    }
+    if let Some(percent) = session.client.context.access().upgrade_percent {
+        json["upgradePercent"] = percent.into();
     }
     Ok(json)
 }

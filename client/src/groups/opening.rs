@@ -164,7 +164,14 @@ impl Groups {
             clock: Arc::clone(&self.context.setup.clock),
             max_payload_bytes: None,
         };
-        let engine = Engine::builder(options).receive_on_demand().open().await?;
+        let context = Arc::clone(&self.context);
+        let opened = Engine::builder(options)
+            .receive_on_demand()
+            .on_upgrade(move |percent| context.report_upgrade(Some(percent)))
+            .open()
+            .await;
+        self.context.report_upgrade(None);
+        let engine = opened?;
         self.access.grant_as_owner(unlocked, &engine).await;
         // Opening has made the group's entry void, and the keys are gone by the time it is closed.
         self.names.load(unlocked).await;
