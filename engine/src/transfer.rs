@@ -139,8 +139,8 @@ pub struct Status {
     pub saved: Vec<PathBuf>,
     /// The destination folder of an unfinished save.
     pub saving_to: Option<PathBuf>,
-    /// Whether [`Transfers::save_automatically`] was ever called, also if that save was cancelled.
-    pub had_automatic_save: bool,
+    /// Whether a save was ever requested, also if it was cancelled. Release 0.3 didn't record that.
+    pub was_save_requested: bool,
     /// Whether the drive of [`Self::saving_to`] has stopped answering. The save continues when it does again.
     pub is_drive_silent: bool,
     /// After [`Failure::Destination`], which file couldn't be written and why, if that is known.

@@ -305,7 +305,7 @@ impl Pass<'_> {
                 return Ok(());
             }
             Some(_) => {}
-            None if was_requested || status.had_automatic_save => return Ok(()),
+            None if was_requested || status.was_save_requested => return Ok(()),
             None if matches!(status.state, State::Failed(_)) && !status.is_readable => {
                 return Ok(());
             }

@@ -12,12 +12,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
+use std::time::Duration;
 
 use sealpost_engine::internal::ForCaller;
 use sealpost_engine::profile::{Profile, files_path};
 use sealpost_engine::transfer::{Destination, State, Transfers};
 use sealpost_protocol::limit::TRANSFER_BYTES_MAX;
 use tokio::sync::{mpsc, watch};
+use tokio::time::timeout;
 
 use self::reading::file_positions;
 use self::view::transfer_view;
@@ -36,6 +38,9 @@ pub(super) use self::view::upload_state;
 
 /// The maximum number of transfer change notifications that are coalesced into one batch.
 const CHANGES_PER_ROUND: usize = 1_024;
+
+/// How often a refresh or a cleanup is repeated without a reason, in case the last one has failed.
+const RETRY_INTERVAL: Duration = Duration::from_secs(300);
 
 pub(super) fn files_folder(profile: &Profile, group: &str) -> PathBuf {
     files_path(profile.directory(), group)
@@ -107,8 +112,10 @@ impl Files {
         let (this, mut requests) = (Arc::downgrade(self), due.subscribe());
         requests.mark_changed();
         tokio::spawn(async move {
-            while requests.changed().await.is_ok()
-                && let Some(this) = while_open(&this)
+            while !matches!(
+                timeout(RETRY_INTERVAL, requests.changed()).await,
+                Ok(Err(_))
+            ) && let Some(this) = while_open(&this)
             {
                 work(this).await;
             }

@@ -4,6 +4,7 @@
 //! a cleanup, and a cleanup touches only the transfers that it concerns. All files are searched only
 //! after an event that may have left some without an offer, such as an interrupted send.
 
+use std::io::ErrorKind;
 use std::path::Path;
 
 use super::handle::Transfer;
@@ -13,6 +14,8 @@ use super::{
 };
 use crate::group::store::Store;
 use crate::group::store::transfer_cleanup::DeletedOffer;
+use crate::net::timing::DRIVE_TIMEOUT;
+use crate::os::drive_call;
 
 impl Transfers {
     /// Removes the files of deleted messages, ends transfers from and to removed members, and
@@ -55,7 +58,10 @@ impl Transfers {
         {
             outcome = self.sweep_if_due().await.and(outcome);
         }
-        outcome?;
+        self.erase_from_histories().await.and(outcome)
+    }
+
+    async fn erase_from_histories(&self) -> Result<(), TransferError> {
         for history in self.history_offers().await? {
             if history.is_own {
                 self.load(history.position).await?.erase_deleted().await?;
@@ -147,13 +153,14 @@ impl Transfers {
         for row in self.rows_from(0).await? {
             orphans.remove(&label_of(&row));
         }
-        let mut removed = Vec::new();
+        let (mut removed, mut outcome) = (Vec::new(), Ok(()));
         for label in orphans {
-            if self.group.remove_files(label.clone()).await.is_ok() {
-                removed.push(label);
+            match self.group.remove_files(label.clone()).await {
+                Ok(()) => removed.push(label),
+                Err(error) => outcome = Err(error),
             }
         }
-        self.group.forget(removed, Vec::new()).await
+        self.group.forget(removed, Vec::new()).await.and(outcome)
     }
 }
 
@@ -166,6 +173,10 @@ impl Group {
         let Some((folder, partial_label)) = partial.await? else {
             return Ok(());
         };
+        // Each attempt on a drive that hangs would leave another thread waiting.
+        if drive_call::silence(&partial_label) >= DRIVE_TIMEOUT {
+            return Err(TransferError::Destination(ErrorKind::TimedOut));
+        }
         let discarded = blocking(move || save_drive::discard(Path::new(&folder), &partial_label));
         discarded.await.map_err(TransferError::destination)
     }

@@ -61,7 +61,10 @@ impl Transfer {
 
     /// Downloads chunks until the profile holds the first `end` of them.
     async fn fetch(self: &Arc<Self>, end: u32, request: Option<&SentRequest>) -> Result<(), Fault> {
-        let room = self.on_disk(move |transfer| transfer.storage.check_room(end));
+        let room = self.on_disk(move |transfer| {
+            transfer.storage.mark_incomplete()?;
+            transfer.storage.check_room(end)
+        });
         room.await?;
         let start = self.live().held.kept;
         let sink = Sink {

@@ -108,6 +108,8 @@ pub(super) struct Stored {
     offer: FileOffer,
     sealed_record: Option<Vec<u8>>,
     is_finished: bool,
+    /// Whether this device has asked a member for the files.
+    is_requested: bool,
 }
 
 impl Stored {
@@ -119,9 +121,22 @@ impl Stored {
         Ok(Some(Self {
             sealed_record: store.transfer_record(&label_of(&row), RecordKind::State)?,
             is_finished: store.is_transfer_finished(position)?,
+            is_requested: !store.sent_requests(position)?.is_empty(),
             row,
             offer,
         }))
+    }
+
+    /// Keeps a copy that somebody has deleted from the profile's folder from being fetched again.
+    fn forget_copy(&self, plan: &mut Plan, now_ms: u64) {
+        // A record from an earlier release has no stage. Those releases resumed no old download.
+        let is_old = now_ms.saturating_sub(self.row.stored_at_ms) >= TRANSFER_LIFE_MS_MAX;
+        let is_wanted = self.is_requested || plan.wants_save || plan.is_paused;
+        if self.is_finished {
+            plan.handle_copy_removed();
+        } else if self.sealed_record.is_none() && is_old && !is_wanted {
+            plan.wants_copy = false;
+        }
     }
 
     /// Returns the offer without its caption and thumbnail, and with an expiry that can be trusted.
@@ -144,7 +159,8 @@ impl Stored {
 impl Transfer {
     /// Adds a transfer's chunk counts to what is `stored`. Blocks on disk I/O.
     pub(super) fn load(group: Arc<Group>, stored: Stored) -> Result<Self, TransferError> {
-        let (offer, row) = (stored.trimmed_offer(group.engine.now_ms()), stored.row);
+        let now_ms = group.engine.now_ms();
+        let (offer, row) = (stored.trimmed_offer(now_ms), stored.row.clone());
         let storage = Storage::new(&group.folder, label_of(&row), &offer.access);
         let mut record = Record::read(&storage, stored.sealed_record.as_deref())?;
         let chunks = offer.access.layout().chunks();
@@ -154,12 +170,8 @@ impl Transfer {
             listing_chunks: chunks.min(offer.access.chunk_of(0) + 1),
             kept: storage.count(Count::Kept),
         };
-        // Somebody may have deleted the copy from the profile's folder.
-        if let Some(record) = record
-            .as_mut()
-            .filter(|_| stored.is_finished && !held.is_kept())
-        {
-            record.plan.handle_copy_removed();
+        if let Some(record) = record.as_mut().filter(|_| !held.is_kept()) {
+            stored.forget_copy(&mut record.plan, now_ms);
         }
         let deletions = record.as_ref().map_or(0, |record| record.deletions);
         let live = Live {
@@ -290,7 +302,7 @@ impl Transfer {
                 .map(|record| record.saved.clone())
                 .unwrap_or_default(),
             saving_to: destination.map(|destination| destination.folder.clone()),
-            had_automatic_save: record.is_some_and(|record| record.had_automatic_save),
+            was_save_requested: record.is_some_and(|record| record.was_save_requested),
             is_drive_silent: record.is_some_and(Record::is_drive_silent),
             save_fault: record
                 .filter(|_| state == State::Failed(Failure::Destination))

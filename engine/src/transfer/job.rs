@@ -176,11 +176,12 @@ impl Transfer {
             }
             Task::Fetch(_) | Task::Save => self.receive(task).await,
             Task::Release => {
-                // The notice's commit makes the download's outcome durable, before the relay can
-                // delete the chunks.
-                self.notify(&self.author, FileNoticeKind::Downloaded)
-                    .await?;
-                Ok(self.release(Durability::Deferred).await?)
+                // A synced commit must cover the download's outcome before the relay deletes chunks.
+                let durability = match self.confirm_download().await? {
+                    true => Durability::Deferred,
+                    false => Durability::Synced,
+                };
+                Ok(self.release(durability).await?)
             }
         }
     }

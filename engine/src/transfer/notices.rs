@@ -21,6 +21,15 @@ impl Group {
         member: MemberId,
         notice: FileNotice,
     ) -> Result<(), TransferError> {
+        self.queue_notice(member, notice).await.map(drop)
+    }
+
+    /// Returns whether the notice was queued for anybody, which takes a synced commit.
+    async fn queue_notice(
+        &self,
+        member: MemberId,
+        notice: FileNotice,
+    ) -> Result<bool, TransferError> {
         self.has_sent_notices.store(true, Ordering::Relaxed);
         let actor = self.engine.actor();
         let queued =
@@ -48,6 +57,15 @@ impl Group {
 }
 
 impl Transfer {
+    /// Tells the author that the files have arrived. Returns whether that took a synced commit.
+    pub(super) async fn confirm_download(&self) -> Result<bool, TransferError> {
+        let Some(offer) = self.message else {
+            return Ok(false);
+        };
+        let notice = FileNotice::new(offer, FileNoticeKind::Downloaded);
+        self.group.queue_notice(self.author.clone(), notice).await
+    }
+
     /// Sends `member` a notice about this transfer. A history has no message that one could name.
     pub(super) async fn notify(
         &self,

@@ -41,8 +41,8 @@ pub(super) struct Record {
     pub(super) naming: Naming,
     /// Whether the user asked for the save in progress. Release 0.2 didn't record that.
     pub(super) is_manual_save: bool,
-    /// Whether an automatic save was ever requested. Release 0.3 didn't record that.
-    pub(super) had_automatic_save: bool,
+    /// Whether a save was ever requested. Release 0.3 didn't record that.
+    pub(super) was_save_requested: bool,
     /// The umask of the program that asked for the save in progress, if it gave one.
     pub(super) umask: Option<u32>,
     /// Where the destination's drive was mounted when the save was requested.
@@ -144,7 +144,13 @@ impl Transfer {
             partial_save,
             finished_save: record.finished_saves.first().map(|save| save.id.clone()),
         };
-        self.in_store(move |store| durability.run(store, |store| store.set_transfer_state(&state)))
+        self.in_store(move |store| {
+            durability.run(store, |store| store.set_transfer_state(&state))
+        })?;
+        if matches!(durability, Durability::Synced) {
+            self.storage.remove_record_file();
+        }
+        Ok(())
     }
 
     /// Returns what [`Self::set_saved_files`] has stored, unless it is damaged.

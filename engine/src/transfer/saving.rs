@@ -48,7 +48,7 @@ impl SaveRequest {
             record.umask = umask;
         }
         (record.destination, record.mount_point) = (Some(self.destination), self.mount_point);
-        record.had_automatic_save |= self.kind == SaveKind::Automatic;
+        record.was_save_requested = true;
         record.save_fault = None;
     }
 }

@@ -249,12 +249,15 @@ impl Transfers {
                 let label = storage::label(&group.engine.me().id, &id);
                 group.begin_creating().await?;
                 let created = async {
-                    let prepared = prepare(Arc::clone(group), label).await?;
+                    let prepared = prepare(Arc::clone(group), label.clone()).await?;
                     skipped = prepared.offer.attributes.omitted_count.into();
                     group.commit(id, via, prepared).await
                 };
                 let created = created.await;
-                group.end_creating().await;
+                let folder = group.folder.clone();
+                if created.is_ok() || !blocking(move || storage::has_files(&folder, &label)).await {
+                    group.end_creating().await;
+                }
                 created?;
             }
             let (position, id) = group.find(id).await?.ok_or(TransferError::Unknown)?;

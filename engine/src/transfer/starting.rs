@@ -100,7 +100,11 @@ impl Transfer {
         // This lock keeps commands out, so only a job can change the stage, and only from `Active`.
         // That job stores the next stage itself, and an outdated `Active` is harmless.
         let _job = self.job.lock().await;
-        let stage = self.stage();
+        // A command that was cancelled may still be writing.
+        let stage = match self.disk_work.is_empty() {
+            true => self.stage(),
+            false => Stage::Active,
+        };
         let bytes = self.auto_fetch_bytes().filter(|_| stage == Stage::Waiting);
         let found = Examined {
             id: *self.offer.access.id(),

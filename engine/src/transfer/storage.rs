@@ -117,6 +117,12 @@ impl Storage {
         self.replace(RECORD, sealed)
     }
 
+    /// Removes the record's file, which a durable record in the database has replaced.
+    pub(super) fn remove_record_file(&self) {
+        // If it stays, it is read only after the database has lost the record.
+        drop(durable_file::remove_unsynced(&self.path(RECORD)));
+    }
+
     pub(super) fn source(&self) -> Result<Option<Vec<u8>>, TransferError> {
         self.read_sealed(SOURCE)
     }
@@ -261,8 +267,13 @@ impl Storage {
         self.remove_durably(count.extension())
     }
 
+    /// Removes the mark of a complete copy, which may have outlived the chunks.
+    pub(super) fn mark_incomplete(&self) -> Result<(), TransferError> {
+        self.remove_durably(COMPLETE)
+    }
+
     pub(super) fn remove_chunks(&self) -> Result<(), TransferError> {
-        self.remove_durably(COMPLETE)?;
+        self.mark_incomplete()?;
         self.remove_count(Count::Kept)?;
         durable_file::remove_unsynced(&self.path(CHUNKS)).map_err(TransferError::storage)
     }
@@ -349,6 +360,12 @@ pub(super) fn remove_files(folder: &Path, label: &str) -> Result<(), TransferErr
         .into_iter()
         .try_for_each(remove)
         .map_err(TransferError::storage)
+}
+
+/// Whether the transfer called `label` has any file.
+pub(super) fn has_files(folder: &Path, label: &str) -> bool {
+    let exists = |extension| folder.join(label).with_extension(extension).exists();
+    EXTENSIONS.into_iter().any(exists)
 }
 
 /// Makes the removals from `folder` durable.

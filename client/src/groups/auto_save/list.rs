@@ -1,7 +1,7 @@
 //! A group's list of pending saves, and when it is written to the profile.
 //!
-//! An older list leads to the same saves, because each transfer records whether it was saved
-//! automatically. So the list isn't written for every file, which would cost four syncs.
+//! An older list leads to the same saves, because each transfer records whether a save was
+//! requested. So the list isn't written for every file, which would cost four syncs.
 
 use std::sync::{Arc, Mutex};
 

@@ -188,7 +188,7 @@ pub enum ConversationEvent {
         position: u64,
         /// Its Message ID.
         id: MessageId,
-        /// Whether it offered files; see [`crate::transfer::Transfers::delete_orphans`].
+        /// Whether it offered files; see [`crate::transfer::Transfers::clean_up`].
         had_files: bool,
     },
     /// The text of the message at this position changed.

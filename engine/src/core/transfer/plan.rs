@@ -184,7 +184,7 @@ impl Plan {
             || self.next_task(held).is_some()
         {
             Stage::Active
-        } else if self.is_finished(held) {
+        } else if self.is_finished(held) && !self.is_receiving(held) {
             Stage::Finished
         } else {
             Stage::Waiting

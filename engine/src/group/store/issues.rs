@@ -69,6 +69,10 @@ pub(super) fn add(
             issue.detail(),
         ],
     )?;
+    if matches!(issue, DeliveryIssue::StoreRestored) {
+        // The profile may have the files of offers that this older store has never seen.
+        transaction.write("UPDATE device SET sweeps_due = sweeps_due + 1", [])?;
+    }
     let excess = || -> Result<i64, StorageFault> {
         transaction.value("SELECT count(*) - ?1 FROM delivery_issue", [ISSUES_MAX])
     };

@@ -47,5 +47,4 @@ CREATE TRIGGER history_offer_deleted AFTER DELETE ON history_offer BEGIN
 END;
 
 -- Counts the events that may have left files which belong to no offer, such as interrupted sends.
-ALTER TABLE device ADD COLUMN sweeps_due INTEGER NOT NULL DEFAULT 0;
-UPDATE device SET sweeps_due = 1;
+ALTER TABLE device ADD COLUMN sweeps_due INTEGER NOT NULL DEFAULT 1;

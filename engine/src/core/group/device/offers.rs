@@ -128,13 +128,14 @@ impl Device {
     }
 
     /// Records a notice for `member`, and queues it if that is one of [`Self::file_peers`]. A
-    /// cancellation is queued for all of them, and a lack of room for those that answer.
+    /// cancellation is queued for all of them, and a lack of room for those that answer. Returns
+    /// whether it was queued for anybody.
     pub(crate) fn handle_file_notice(
         &mut self,
         member: MemberId,
         notice: FileNotice,
         now_ms: u64,
-    ) -> Result<(), EngineError> {
+    ) -> Result<bool, EngineError> {
         let is_recipient = |peer: &Member| match notice.kind {
             FileNoticeKind::Cancelled => true,
             FileNoticeKind::NoRoom => {
@@ -154,6 +155,6 @@ impl Device {
             sent_at_ms: now_ms,
         };
         self.cx.save(Change::FileNoticeSent(stored.into()));
-        Ok(())
+        Ok(!recipients.is_empty())
     }
 }

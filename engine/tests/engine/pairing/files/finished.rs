@@ -67,3 +67,23 @@ async fn an_offer_is_found_by_its_id_before_and_after_it_was_examined() {
         b.transfers.refresh().await;
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_paused_download_of_a_file_that_was_saved_once_stays_paused_after_a_restart() {
+    let (mut relay, [a, mut b]) = members().await;
+    a.upload(b"photo").await;
+    let position = b.arrival(1).await;
+    b.save(position).await;
+    b.assert_saved(position, b"photo").await;
+    until_relay_holds(&relay, 0).await;
+    b.transfers.remove_copy(position).await.unwrap();
+    fs::remove_dir_all(b.path("out")).unwrap();
+    relay.stop().await;
+    b.transfers.fetch(position).await.unwrap();
+    b.transfers.pause(position).await.unwrap();
+    b.restart().await;
+    assert_eq!(
+        b.transfers.status(position).await.unwrap().state,
+        State::Paused
+    );
+}
