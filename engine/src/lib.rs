@@ -86,6 +86,7 @@ pub use self::os::{clock, utc};
 /// change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::core::transfer::drive_folders::MissingDrive;
     pub use crate::core::transfer::duplicates::CopyCursor;
     pub use crate::group::handle::issues::MemberIssuesExt;
     pub use crate::group::handle::text::WriteBatchExt;

@@ -7,6 +7,7 @@
 //! durable. After a crash, a transfer continues from that number.
 
 mod asking;
+pub(crate) mod drive_folders;
 pub(crate) mod duplicates;
 mod flow;
 mod placement;
@@ -17,6 +18,7 @@ mod search;
 mod speed;
 
 pub(crate) use asking::{Asking, AskingStep, RequestState, SentRequest};
+pub(crate) use drive_folders::{DriveFolders, MissingDrive};
 pub(crate) use duplicates::{CopyCursor, KeptCopy, Visit};
 pub use flow::{Download, Upload};
 pub(crate) use placement::{FileRelay, Placement};

@@ -4,6 +4,9 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
+use super::mounts;
+use crate::core::transfer::MissingDrive;
+
 /// Returns the space that this user may still fill on the drive of `folder`, or `None` if that is
 /// unknown. Some network shares and ramfs report a size of 0, although they take files.
 #[must_use]
@@ -46,13 +49,17 @@ impl MountPoint {
     /// Whether any drive is mounted there now.
     #[must_use]
     pub fn is_mounted(&self) -> bool {
-        self.0.is_empty() || is_mount_point(Path::new(&self.0))
+        self.0.is_empty() || is_mount_point(self.path())
     }
 
-    /// Whether this is `folder` or lies inside it.
+    /// Whether the canonical `path`, which is on this drive now, seems to belong on another one.
     #[must_use]
-    pub fn is_within(&self, folder: &Path) -> bool {
-        Path::new(&self.0).starts_with(folder)
+    pub fn missing_drive(&self, path: &Path) -> Option<MissingDrive> {
+        mounts::drive_folders().missing_drive(path, self.path())
+    }
+
+    pub(crate) fn path(&self) -> &Path {
+        Path::new(&self.0)
     }
 }
 

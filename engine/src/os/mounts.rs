@@ -6,7 +6,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::core::transfer::Mount;
+use crate::core::transfer::{DriveFolders, Mount};
 
 /// Desktops mount the drives that a user attaches or opens in these folders.
 const MEDIA_FOLDERS: [&str; 2] = ["/media", "/run/media"];
@@ -26,6 +26,11 @@ pub(crate) fn read() -> Option<Vec<Mount>> {
         device.is_some_and(|device| is_built_in(&device))
     };
     Some(parse(&String::from_utf8_lossy(&table), is_built_in))
+}
+
+/// Returns the folders in which this system expects drives. Blocks.
+pub(crate) fn drive_folders() -> DriveFolders {
+    DriveFolders::parse(&fs::read_to_string("/etc/fstab").unwrap_or_default())
 }
 
 /// Parses the format of `proc_pid_mountinfo(5)`. `is_built_in` is asked about device nodes.

@@ -9,14 +9,11 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
 use sealpost_engine::group::Engine;
-use sealpost_engine::internal::MountPoint;
+use sealpost_engine::internal::{MissingDrive, MountPoint};
 use sealpost_engine::transfer::Transfers;
 
 use crate::error::Error;
 use crate::profile::settings::AutoSave;
-
-/// The folders in which systems and their users mount further drives.
-const USUAL_PLACES: [&str; 4] = ["/media", "/mnt", "/run/media", "/Volumes"];
 
 /// How many file messages are searched for one that was saved in the folder.
 const SEARCHED_MAX: usize = 50;
@@ -55,12 +52,13 @@ impl Clues {
         let Ok(real) = folder.canonicalize() else {
             return false;
         };
-        let lacks_drive_at = |place: &Path| real.starts_with(place) && !current.is_within(place);
         let is_empty = || fs::read_dir(folder).is_ok_and(|mut names| names.next().is_none());
-        let table = fs::read_to_string("/etc/fstab").unwrap_or_default();
         self.is_older_than_last_save(folder)
-            || listed_mount_points(&table).any(|place| lacks_drive_at(&place))
-            || (USUAL_PLACES.map(Path::new).into_iter().any(lacks_drive_at) && is_empty())
+            || match current.missing_drive(&real) {
+                Some(MissingDrive::Listed) => true,
+                Some(MissingDrive::Presumed) => is_empty(),
+                None => false,
+            }
     }
 
     /// Saving a file changes its folder's time, and so does taking it away. A folder that lacks the
@@ -71,31 +69,5 @@ impl Clues {
         };
         let changed = folder.metadata().and_then(|found| found.modified());
         !path.exists() && changed.is_ok_and(|changed| changed + TIME_RESOLUTION < *arrived)
-    }
-}
-
-/// The mount points in an `fstab`, without the root and bind mounts, which need no drive of their own.
-fn listed_mount_points(table: &str) -> impl Iterator<Item = PathBuf> {
-    table.lines().filter_map(|line| {
-        let mut fields = line.split_whitespace();
-        let (source, target) = (fields.next()?, fields.next()?);
-        let mut options = fields.nth(1).unwrap_or_default().split(',');
-        let is_bind = options.any(|option| matches!(option, "bind" | "rbind"));
-        let is_drive = !source.starts_with('#') && !is_bind && target != "/";
-        (is_drive && target.starts_with('/')).then(|| target.replace("\\040", " ").into())
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_further_drives_are_read_from_fstab() {
-        let table = "# /dev/sdc1 /old ext4 defaults\n\nUUID=1 / ext4 defaults 0 1\n\
-            /swapfile none swap sw 0 0\n/home/a /srv/a none ro,bind 0 0\n\
-            LABEL=USB\t/srv/My\\040Photos exfat nofail 0 0\nnas:/all /nas nfs\n";
-        let found = Vec::from_iter(listed_mount_points(table));
-        assert_eq!(found, ["/srv/My Photos", "/nas"].map(PathBuf::from));
     }
 }

@@ -6,16 +6,21 @@
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
+use super::DriveFolders;
+
 /// The names of folders that the system or the user empties without looking, in lower case.
-const DISPOSABLE_FOLDERS: [&str; 10] = [
+const DISPOSABLE_FOLDERS: [&str; 13] = [
     "$recycle.bin",
     ".cache",
     ".trash",
     ".trashes",
+    "cache",
     "caches",
     "inetcache",
+    "localcache",
     "temp",
     "temporaryitems",
+    "tempstate",
     "tmp",
     "trash",
 ];
@@ -37,10 +42,11 @@ pub(crate) struct Mount {
 pub(crate) struct Places {
     /// The profile's folder, without symlinks.
     pub(crate) profile: PathBuf,
-    /// The system's folders for temporary files.
+    /// The system's folders for temporary files and caches.
     pub(crate) temporary: Vec<PathBuf>,
     /// The mounts, of which a later one hides an earlier one at the same point.
     pub(crate) mounts: Vec<Mount>,
+    pub(crate) drive_folders: DriveFolders,
 }
 
 impl Places {
@@ -48,7 +54,15 @@ impl Places {
     /// followed, so ask about their target too.
     pub(crate) fn is_safe(&self, path: &Path) -> bool {
         let overlaps_profile = path.starts_with(&self.profile) || self.profile.starts_with(path);
-        !overlaps_profile && !self.is_temporary(path) && self.is_on_lasting_drives(path)
+        !overlaps_profile
+            && !self.is_temporary(path)
+            && !self.is_under_empty_mount_point(path)
+            && self.is_on_lasting_drives(path)
+    }
+
+    fn is_under_empty_mount_point(&self, path: &Path) -> bool {
+        let missing = |mount: &Mount| self.drive_folders.missing_drive(path, &mount.point);
+        self.mount_of(path).and_then(missing).is_some()
     }
 
     fn is_temporary(&self, path: &Path) -> bool {
@@ -92,6 +106,7 @@ mod tests {
             ("/data", "second disk", true),
             ("/data/camera", "card", false),
             ("/media/stick", "stick", false),
+            ("/mnt/disk", "fourth disk", true),
             ("/mnt/covered", "third disk", true),
             ("/mnt/covered", "share", false),
         ];
@@ -104,6 +119,7 @@ mod tests {
             profile: profile.into(),
             temporary: vec!["/scratch".into()],
             mounts: mounts.map(mount).into(),
+            drive_folders: DriveFolders::parse("/dev/sdb1 /data ext4\nnas:/all /nas nfs"),
         }
     }
 
@@ -114,7 +130,16 @@ mod tests {
             ("/home/anna/Pictures/a.jpg", true),
             ("/home/anna/Pictures/Trash", true),
             ("/data/a.jpg", true),
-            ("/media/sticker/a.jpg", true),
+            ("/data/cameras/a.jpg", true),
+            ("/mnt/disk/a.jpg", true),
+            ("/mnt/unmounted/a.jpg", false),
+            ("/media/sticker/a.jpg", false),
+            ("/run/media/anna/unmounted/a.jpg", false),
+            ("/Volumes/unmounted/a.jpg", false),
+            ("/nas/a.jpg", false),
+            ("/home/anna/.var/app/org.example.Mail/cache/a.jpg", false),
+            ("/home/anna/Packages/Mail/LocalCache/a.jpg", false),
+            ("/home/anna/Packages/Mail/TempState/a.jpg", false),
             ("/home/anna/.local/share/sealpost/app/files/a.jpg", false),
             ("/home/anna/.local", false),
             ("/home/anna/.local/share/Trash/files/a.jpg", false),

@@ -4,6 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use crate::core::transfer::{Mount, Places};
+use crate::os::drive::MountPoint;
 use crate::os::mounts;
 
 /// The places of this computer at the start of a pass.
@@ -16,18 +17,16 @@ pub(super) struct Locations {
 impl Locations {
     pub(super) fn read(profile: &Path) -> io::Result<Self> {
         let (profile, mounts) = (profile.canonicalize()?, mounts::read());
-        let temporary = std::env::temp_dir().canonicalize();
-        let whole_tree = Mount {
-            point: PathBuf::new(),
-            device: String::new(),
-            is_built_in: false,
-        };
+        let cache = std::env::var_os("XDG_CACHE_HOME").map(PathBuf::from);
+        let temporary = cache.into_iter().chain([std::env::temp_dir()]);
+        let temporary = temporary.filter_map(|folder| folder.canonicalize().ok());
         Ok(Self {
             knows_mounts: mounts.is_some(),
             places: Places {
+                temporary: temporary.collect(),
+                mounts: mounts.unwrap_or_else(|| assumed_mounts(&profile)),
+                drive_folders: mounts::drive_folders(),
                 profile,
-                temporary: temporary.into_iter().collect(),
-                mounts: mounts.unwrap_or_else(|| vec![whole_tree]),
             },
         })
     }
@@ -42,6 +41,16 @@ impl Locations {
         (!self.knows_mounts || self.places.is_safe(path))
             && path.canonicalize().is_ok_and(is_safe_target)
     }
+}
+
+/// Without a list of mounts, every path is taken to be on the profile's drive until it is touched.
+fn assumed_mounts(profile: &Path) -> Vec<Mount> {
+    let mount = |point: &Path| Mount {
+        point: point.to_owned(),
+        device: String::new(),
+        is_built_in: false,
+    };
+    vec![mount(Path::new("")), mount(MountPoint::of(profile).path())]
 }
 
 #[cfg(unix)]
