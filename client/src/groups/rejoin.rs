@@ -22,6 +22,8 @@ struct Contents {
     messages: BTreeSet<MessageId>,
     /// The messages whose files have a copy in the profile.
     kept_files: BTreeSet<MessageId>,
+    /// Those, and the messages whose files are read from a save or from their source.
+    readable_files: BTreeSet<MessageId>,
 }
 
 /// A group of which this device is no longer a member.
@@ -33,12 +35,13 @@ struct EndedHistory {
 
 impl EndedHistory {
     /// Returns whether this history was restored from a backup and is contained in `other`. An
-    /// empty history never matches, because it would be a subset of every group's.
-    fn is_restored_copy_of(&self, other: &Contents) -> bool {
+    /// empty history never matches, because it would be a subset of every group's. `files` are
+    /// the messages whose files count as present in `other`.
+    fn is_restored_copy_of(&self, other: &Contents, files: &BTreeSet<MessageId>) -> bool {
         self.is_restored
             && !self.contents.messages.is_empty()
             && self.contents.messages.is_subset(&other.messages)
-            && self.contents.kept_files.is_subset(&other.kept_files)
+            && self.contents.kept_files.is_subset(files)
     }
 }
 
@@ -90,7 +93,8 @@ impl Groups {
         }
         let contents = self.contents_of(group).await?;
         for copy in ended {
-            if copy.group != group && copy.is_restored_copy_of(&contents) {
+            // Ordinary files may have gone unnoticed, so only copies justify a deletion.
+            if copy.group != group && copy.is_restored_copy_of(&contents, &contents.kept_files) {
                 self.delete_ended_group(copy.group).await?;
             }
         }
@@ -105,7 +109,7 @@ impl Groups {
         };
         let original = ended
             .iter()
-            .filter(|one| copy.is_restored_copy_of(&one.contents))
+            .filter(|one| copy.is_restored_copy_of(&one.contents, &one.contents.readable_files))
             .max_by_key(|one| {
                 (
                     !one.is_restored,
@@ -138,10 +142,13 @@ impl Groups {
 
     async fn contents_of(&self, group: &str) -> Result<Contents, Error> {
         let (engine, transfers) = (self.engine(group)?, self.transfers(group)?);
-        let mut kept_files = BTreeSet::new();
+        let (mut kept_files, mut readable_files) = (BTreeSet::new(), BTreeSet::new());
         for row in file_rows_after(&engine, 0).await? {
             match transfers.status(row.position).await {
-                Ok(status) => kept_files.extend(status.is_kept.then_some(row.id)),
+                Ok(status) => {
+                    kept_files.extend(status.is_kept.then_some(row.id));
+                    readable_files.extend(status.is_readable.then_some(row.id));
+                }
                 // The offer is malformed, or has just been deleted.
                 Err(TransferError::Unknown) => {}
                 Err(error) => return Err(error.into()),
@@ -150,6 +157,7 @@ impl Groups {
         Ok(Contents {
             messages: message_ids(&engine).await?,
             kept_files,
+            readable_files,
         })
     }
 }
