@@ -221,7 +221,7 @@ note-not-fetched = New messages couldn't be fetched, so there may be newer files
        *[no] The relay did not answer in time.
     }
 note-not-caught-up = The waiting messages couldn't all be fetched in 30 seconds. If a member was removed meanwhile, it may still get what you send now. Run `sealpost tail` to fetch the rest.
-note-keep-once-warning = After 30 days, a file that you saved or sent is the only copy on this computer. If you move, change or delete it, Sealpost can get it back only from another device that still has it.
+note-keep-once-warning = Copies older than 30 days are deleted now, and the others at that age. A file that you saved or sent is then the only copy on this computer. If you move, change or delete it, Sealpost can get it back only from another device that still has it.
 note-nothing-to-resume = No transfer is interrupted or paused.
 note-transfer-waiting = Transfer { $position } is waiting. { transfer-wait }.
 note-held = { -held } { -held-action }
@@ -646,7 +646,7 @@ report-group-storage = { $name }: messages { $messages }, copies of files { $fil
 report-storage = Total: messages { $messages }, copies of files { $files }{ storage-freeable }
     .status = { $keep_once ->
         [yes] Files are kept once. Freed { $freed }.
-       *[no] `sealpost storage --keep-once on` deletes the copies of saved and sent files after 30 days.
+       *[no] `sealpost storage --keep-once on` deletes the copies of saved and sent files after 30 days, and older ones at once.
     }
 storage-freeable = { $freeable_bytes ->
         [0] {""}

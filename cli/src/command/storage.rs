@@ -12,10 +12,10 @@ pub(super) async fn run(cli: &Invocation, keep_once: Option<Switch>) -> Result<(
     let api = cli.api().await?;
     if let Some(switch) = keep_once {
         let on = switch == Switch::On;
-        api.set_keep_once(SetKeepOnce::new(on)).await?;
         if on {
             cli.output.note("keep-once-warning", &Value::Null);
         }
+        api.set_keep_once(SetKeepOnce::new(on)).await?;
     }
     let freed_bytes = api.drop_due_copies().await?;
     let view = api.storage().await?;
