@@ -47,6 +47,7 @@ mod sending;
 mod serving;
 mod slots;
 mod source;
+pub(crate) mod special_saves;
 mod starting;
 mod storage;
 mod symlinks;

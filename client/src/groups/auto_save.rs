@@ -23,7 +23,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use sealpost_engine::group::Engine;
-use sealpost_engine::internal::MountPoint;
+use sealpost_engine::internal::{MountPoint, SpecialSavesExt as _};
 use sealpost_engine::transfer::{Failure, State, Status, TransferError, Transfers, Wait};
 use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
@@ -346,8 +346,10 @@ impl Pass<'_> {
 
     async fn request(&mut self, position: u64, status: &Status) -> Result<(), TransferError> {
         let destination = into_folder(self.list.folder.clone());
+        // The drive may have left since this pass looked at it.
+        let drive = self.list.mount_point.clone().unwrap_or_default();
         self.transfers
-            .save_automatically(position, destination)
+            .save_automatically_on(position, destination, drive)
             .await?;
         self.room.claim_in_folder(status.total_bytes);
         self.list.running.insert(position);

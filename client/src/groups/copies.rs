@@ -104,7 +104,7 @@ impl Copies {
     }
 
     async fn drop_from(&self, cursor: CopyCursor) -> Result<u64, Error> {
-        let (mut pass, mut freed_bytes) = (self.begin(cursor).await, 0);
+        let (mut pass, mut freed_bytes) = (self.begin(cursor).await.completing_drops(), 0);
         while let Some(duplicate) = pass.next_duplicate().await? {
             let verified = duplicate.verify().await;
             // Check this last, because verifying a large file takes minutes.

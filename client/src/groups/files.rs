@@ -13,7 +13,7 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 
-use sealpost_engine::internal::ForCaller;
+use sealpost_engine::internal::{ForCaller, SpecialSavesExt as _};
 use sealpost_engine::profile::{Profile, files_path};
 use sealpost_engine::transfer::{Destination, State, Transfers};
 use sealpost_protocol::limit::TRANSFER_BYTES_MAX;
@@ -184,6 +184,20 @@ impl Files {
     ) -> Result<(), Error> {
         self.check_save_to(position, &destination).await?;
         Ok(self.transfers.save(position, destination).await?)
+    }
+
+    /// Saves files in `folder` only so that another program can have them.
+    pub(crate) async fn save_for_opening(
+        &self,
+        position: u64,
+        folder: PathBuf,
+    ) -> Result<(), Error> {
+        let destination = into_folder(folder);
+        self.check_save_to(position, &destination).await?;
+        Ok(self
+            .transfers
+            .save_for_opening(position, destination)
+            .await?)
     }
 
     async fn check_save_to(&self, position: u64, destination: &Destination) -> Result<(), Error> {

@@ -96,7 +96,9 @@ impl WindowSession {
             return Ok(saved);
         }
         if status.saving_to.is_none() || matches!(status.state, State::Failed(_) | State::Paused) {
-            self.save_in_downloads(args).await?;
+            let folder = self.downloads_folder().await?;
+            let group = self.client.groups.get(&args.group)?;
+            group.files.save_for_opening(args.position, folder).await?;
         }
         let ended = self
             .until_transfer(args, |status| status.saving_to.is_none())
@@ -191,9 +193,13 @@ impl WindowSession {
     ///
     /// As [`Self::save_where_chosen`].
     pub(super) async fn save_in_downloads(&self, args: &MessageIn) -> Result<(), Error> {
-        let folder = self.on_desktop(|window| window.downloads_folder()).await?;
-        let folder = folder.ok_or(ErrorCode::FileNotSaved)?;
+        let folder = self.downloads_folder().await?;
         self.save_to(args, into_folder(folder)).await
+    }
+
+    async fn downloads_folder(&self) -> Result<PathBuf, Error> {
+        let folder = self.on_desktop(|window| window.downloads_folder()).await?;
+        folder.ok_or_else(|| ErrorCode::FileNotSaved.into())
     }
 
     /// Shows the first of the saved items that is still there.

@@ -82,9 +82,10 @@ impl ForCaller {
     pub async fn record_save(
         &self,
         position: u64,
-        save: FinishedSave,
+        mut save: FinishedSave,
         changes: Changes,
     ) -> Result<(), TransferError> {
+        save.leaves_copy = true;
         let recorded = self.0.change(position, |transfer| {
             transfer.update(|record| {
                 record.remember(save);

@@ -10,6 +10,7 @@ use super::saving::{SaveKind, SaveRequest};
 use super::{Destination, TransferError, Transfers, blocking, label_of, save_drive, storage};
 use crate::core::transfer::{Failure, Holdings, Plan, Task, UploadState};
 use crate::group::store::Store;
+use crate::os::drive::MountPoint;
 use crate::os::mutex::lock;
 
 impl Transfers {
@@ -60,8 +61,8 @@ impl Transfers {
         position: u64,
         destination: Destination,
     ) -> Result<(), TransferError> {
-        self.start_save(position, destination, SaveKind::Automatic)
-            .await
+        let kind = SaveKind::Automatic(MountPoint::default());
+        self.start_save(position, destination, kind).await
     }
 
     pub(super) async fn start_save(

@@ -8,6 +8,7 @@ mod locations;
 mod ordinary_files;
 
 use std::collections::{BTreeSet, VecDeque};
+use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -21,6 +22,8 @@ use super::{TransferError, Transfers, blocking, label_of, storage};
 use crate::core::transfer::{CopyCursor, KeptCopy, Visit};
 use crate::group::store::Store;
 use crate::group::store::offers::OfferRow;
+use crate::net::timing::DRIVE_TIMEOUT;
+use crate::os::drive_call;
 
 /// How many offers are read at a time. Most passes stop at their first.
 const PAGE_ROWS: usize = 32;
@@ -32,6 +35,7 @@ pub struct CopyPass {
     cursor: CopyCursor,
     /// For a sweep, the labels of the transfers that have a copy.
     copies: Option<BTreeSet<String>>,
+    completes_drops: bool,
     rows: VecDeque<OfferRow>,
     /// Read when the first copy needs it.
     locations: Option<Arc<Locations>>,
@@ -51,9 +55,17 @@ impl CopyPass {
             profile,
             cursor,
             copies,
+            completes_drops: false,
             rows: VecDeque::new(),
             locations: None,
         }
+    }
+
+    /// Lets the pass complete the drops that a crash interrupted. Otherwise it deletes nothing.
+    #[must_use]
+    pub const fn completing_drops(mut self) -> Self {
+        self.completes_drops = true;
+        self
     }
 
     /// Whether this pass looks at all copies, and so yields those of earlier passes again.
@@ -68,7 +80,8 @@ impl CopyPass {
         self.cursor
     }
 
-    /// Returns the next duplicate, or `None` at the end of the pass.
+    /// Returns the next duplicate, or `None` at the end of the pass. A drive that doesn't answer
+    /// ends the pass early, and the next one continues with the following offer.
     ///
     /// # Errors
     ///
@@ -79,7 +92,11 @@ impl CopyPass {
             if row.is_history || !self.copies.as_ref().is_none_or(may_have_copy) {
                 continue;
             }
-            if let Some(duplicate) = unless_skipped(self.examine(row.position).await)?.flatten() {
+            let examined = self.examine(row.position).await;
+            if let Err(TransferError::Destination(io::ErrorKind::TimedOut)) = examined {
+                break;
+            }
+            if let Some(duplicate) = unless_skipped(examined)?.flatten() {
                 return Ok(Some(duplicate));
             }
         }
@@ -113,7 +130,7 @@ impl CopyPass {
         let (plan, held) = transfer.plan();
         if !held.is_kept() {
             // A sweep comes here only if the transfer has chunks.
-            if self.is_sweep() && plan.has_files() && !plan.wants_copy {
+            if self.completes_drops && self.is_sweep() && is_half_dropped(&transfer) {
                 transfers.change(position, remove_leftover_chunks).await?;
             }
             return Ok(None);
@@ -129,16 +146,16 @@ impl CopyPass {
             return Ok(None);
         }
         let locations = self.locations().await?;
-        Ok(blocking(move || {
-            let candidates = OrdinaryFiles::find(&transfer, &locations);
-            (!candidates.is_empty()).then(|| Duplicate {
+        let found = blocking(move || -> io::Result<_> {
+            let candidates = OrdinaryFiles::find(&transfer, locations)?;
+            Ok((!candidates.is_empty()).then(|| Duplicate {
                 bytes: transfer.storage.chunk_bytes(),
                 transfers,
                 transfer,
                 candidates,
-            })
-        })
-        .await)
+            }))
+        });
+        found.await.map_err(TransferError::destination)
     }
 
     async fn locations(&mut self) -> Result<Arc<Locations>, TransferError> {
@@ -146,8 +163,8 @@ impl CopyPass {
             return Ok(Arc::clone(locations));
         }
         let profile = self.profile.clone();
-        let read = blocking(move || Locations::read(&profile)).await;
-        let locations = Arc::new(read.map_err(TransferError::storage)?);
+        let read = blocking(move || with_timeout(move || Locations::read(&profile))).await;
+        let locations = Arc::new(read.map_err(TransferError::destination)?);
         Ok(Arc::clone(self.locations.insert(locations)))
     }
 }
@@ -236,7 +253,7 @@ impl VerifiedDuplicate {
                 }
                 OrdinaryFiles::Source(_) => record.plan.has_source = true,
             }
-            record.plan.unreadable_chunk = None;
+            (record.was_copy_dropped, record.plan.unreadable_chunk) = (true, None);
             record.plan.handle_copy_removed();
         })?;
         current.drop_readers();
@@ -246,13 +263,25 @@ impl VerifiedDuplicate {
     }
 }
 
-/// Completes a drop that a crash interrupted after the count of the chunks was removed.
-fn remove_leftover_chunks(transfer: &Transfer) -> Result<(), TransferError> {
+/// Whether any chunks of the transfer are what a crash left of a drop, after their count was removed.
+fn is_half_dropped(transfer: &Transfer) -> bool {
     let (plan, held) = transfer.plan();
-    if held.is_kept() || plan.wants_copy || plan.needs_copy(held) {
-        return Ok(());
+    let is_wanted = held.is_kept() || plan.wants_copy || plan.needs_copy(held);
+    !is_wanted && plan.is_readable(held) && transfer.record().was_copy_dropped
+}
+
+fn remove_leftover_chunks(transfer: &Transfer) -> Result<(), TransferError> {
+    if is_half_dropped(transfer) {
+        transfer.remove_chunks()?;
     }
-    transfer.remove_chunks()
+    Ok(())
+}
+
+/// Runs I/O outside the profile, where a dead share may never answer. Blocks.
+fn with_timeout<T: Send + 'static>(
+    work: impl FnOnce() -> io::Result<T> + Send + 'static,
+) -> io::Result<T> {
+    drive_call::run(|silence| silence >= DRIVE_TIMEOUT, work)
 }
 
 /// Turns the errors of one transfer into `None`, because a later sweep tries it again.

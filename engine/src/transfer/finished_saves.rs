@@ -25,6 +25,10 @@ pub struct FinishedSave {
     names: Vec<String>,
     /// The files' fingerprint at the end of the save, if it could be read.
     fingerprint: Option<String>,
+    /// Whether the files must never replace the profile's copy: a caller wrote them, or they were
+    /// saved only to be opened.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) leaves_copy: bool,
 }
 
 redacted_debug!(FinishedSave(..));
@@ -36,6 +40,7 @@ impl FinishedSave {
             destination,
             names,
             fingerprint: None,
+            leaves_copy: false,
         }
     }
 
@@ -134,7 +139,8 @@ impl Transfer {
             return;
         };
         let (id, names) = (record.partial_label.clone(), record.names.clone());
-        let save = FinishedSave::new(id, destination, names);
+        let mut save = FinishedSave::new(id, destination, names);
+        save.leaves_copy = record.is_save_for_opening;
         let read = save.clone();
         let read = self.on_drive(move || Ok(read.with_fingerprint()));
         record.remember(read.unwrap_or(save));

@@ -22,17 +22,23 @@ pub(super) struct SavedCopy {
 }
 
 impl Transfer {
-    /// Reads a chunk from the source, or else from the saved files. It also tries files that were
+    /// Reads a chunk from the source or from the saved files. It also tries files that were
     /// missing before, because their drive may be back.
     pub(super) fn read_from_files(
         &self,
         index: u32,
         chunk: &mut Vec<u8>,
     ) -> Result<(), TransferError> {
+        // The only copy was found in a safe place, whereas the source may be on a dead share.
+        let has_only_copy = (self.live().record.as_ref()).is_some_and(|it| it.only_copy.is_some());
+        let saved = has_only_copy.then(|| self.read_from_saved(index, chunk));
+        if saved == Some(Ok(())) {
+            return Ok(());
+        }
         let Err(source_error) = self.read_from_source(index, chunk) else {
             return Ok(());
         };
-        let Err(saved_error) = self.read_from_saved(index, chunk) else {
+        let Err(saved_error) = saved.unwrap_or_else(|| self.read_from_saved(index, chunk)) else {
             return Ok(());
         };
         self.live().failed_chunk = index;

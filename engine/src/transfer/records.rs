@@ -43,6 +43,8 @@ pub(super) struct Record {
     pub(super) is_manual_save: bool,
     /// Whether an automatic save was ever requested. Release 0.3 didn't record that.
     pub(super) had_automatic_save: bool,
+    /// Whether the save in progress only serves to hand the files to another program.
+    pub(super) is_save_for_opening: bool,
     /// The umask of the program that asked for the save in progress, if it gave one.
     pub(super) umask: Option<u32>,
     /// Where the destination's drive was mounted when the save was requested.
@@ -63,6 +65,8 @@ pub(super) struct Record {
     pub(super) saved_at_ms: u64,
     /// The save for which the profile's copy was dropped. A later save doesn't take its place.
     pub(super) only_copy: Option<SavePlace>,
+    /// Whether the profile's copy was ever dropped in favour of a save or the source.
+    pub(super) was_copy_dropped: bool,
     /// For an outgoing history, the store's count of deleted messages when it was exported.
     pub(super) deletions: u64,
 }

@@ -20,13 +20,27 @@ use crate::os::drive_call;
 const IN_FLIGHT_BYTES: u64 = CHUNKS_IN_FLIGHT_MAX as u64 * CHUNK_BYTES as u64;
 
 /// Who wants a save.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub(super) enum SaveKind {
-    Automatic,
+    /// Nobody asked. The save is refused unless a drive is mounted at this point.
+    Automatic(MountPoint),
     /// The user does, perhaps from a program with its own umask.
-    Manual {
-        umask: Option<u32>,
-    },
+    Manual { umask: Option<u32> },
+    /// The user wants the files in another program, but hasn't chosen to keep them.
+    ForOpening,
+}
+
+impl SaveKind {
+    const fn is_automatic(&self) -> bool {
+        matches!(self, Self::Automatic(_))
+    }
+
+    fn check_drive(&self) -> io::Result<()> {
+        match self {
+            Self::Automatic(drive) if !drive.is_mounted() => Err(ErrorKind::NotFound.into()),
+            _ => Ok(()),
+        }
+    }
 }
 
 /// A save whose destination exists.
@@ -41,14 +55,15 @@ impl SaveRequest {
     pub(super) fn apply(self, record: &mut Record) {
         // A resumed save keeps its kind, because some of its files already exist.
         if record.destination.as_ref() != Some(&self.destination) {
-            record.is_manual_save = self.kind != SaveKind::Automatic;
+            record.is_manual_save = !self.kind.is_automatic();
             record.umask = None;
         }
         if let SaveKind::Manual { umask } = self.kind {
             record.umask = umask;
         }
         (record.destination, record.mount_point) = (Some(self.destination), self.mount_point);
-        record.had_automatic_save |= self.kind == SaveKind::Automatic;
+        record.had_automatic_save |= self.kind.is_automatic();
+        record.is_save_for_opening = self.kind == SaveKind::ForOpening;
         record.save_fault = None;
     }
 }
@@ -65,14 +80,18 @@ impl Transfer {
             return Err(TransferError::Destination(ErrorKind::InvalidInput));
         }
         // Other files queue up behind an automatic request.
+        let is_automatic = kind.is_automatic();
         let gives_up = |silence| {
-            self.group.closing.is_cancelled()
-                || (kind == SaveKind::Automatic && silence >= DRIVE_TIMEOUT)
+            self.group.closing.is_cancelled() || (is_automatic && silence >= DRIVE_TIMEOUT)
         };
         let create = move || {
+            kind.check_drive()?;
             destination.create()?;
+            let mount_point = MountPoint::of(&destination.folder);
+            // If the drive has left meanwhile, that is the mount point of another one.
+            kind.check_drive()?;
             Ok(SaveRequest {
-                mount_point: MountPoint::of(&destination.folder),
+                mount_point,
                 destination,
                 kind,
             })

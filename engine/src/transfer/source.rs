@@ -250,6 +250,24 @@ impl Source {
         })
     }
 
+    /// Whether the metadata of the file at `index` fits the scan. The file isn't opened.
+    pub(crate) fn looks_unchanged(&self, index: usize) -> bool {
+        if self.packed.is_some() {
+            return false;
+        }
+        let (root, inner) = self.locate(index);
+        let Item::Path { path, .. } = &self.roots[root].1 else {
+            return false;
+        };
+        let size = self.listing.entries()[index].size.unwrap_or(0);
+        let may_grow = self.hashes.contains_key(&(index as u32));
+        let path = path.iter().chain(&inner).collect::<PathBuf>();
+        path.metadata().is_ok_and(|now| {
+            let is_same = now.len() == size && modified_ns(&now) == self.modified_ns[index];
+            now.is_file() && (is_same || (may_grow && now.len() >= size))
+        })
+    }
+
     /// Fills `buffer` from the content stream.
     ///
     /// # Errors

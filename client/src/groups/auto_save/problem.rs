@@ -43,6 +43,7 @@ impl From<TransferError> for FolderProblem {
         match refusal {
             TransferError::DiskFull => Self::Full,
             TransferError::Destination(ErrorKind::TimedOut) => Self::Silent,
+            TransferError::Destination(ErrorKind::NotFound) => Self::Missing,
             _ => Self::Unwritable(None),
         }
     }

@@ -360,3 +360,19 @@ async fn download_from_an_earlier_pass_claims_what_it_has_left_in_the_profile() 
     assert_eq!(folder, 0);
     assert!((2 << 20..18 << 20).contains(&profile), "{profile}");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn request_creates_no_folder_under_an_empty_mount_point() {
+    use sealpost_engine::internal::SpecialSavesExt as _;
+
+    let scene = Scene::new().await;
+    let (_, position) = scene.offer(&scene.file("a", 9).0).await;
+    let (ben, empty) = (&scene.recipient, scene.data.path().join("usb"));
+    fs::create_dir(&empty).unwrap();
+    let drive = serde_json::from_value(json!(empty)).unwrap();
+    let destination = crate::groups::into_folder(empty.join("photos"));
+    let transfers = ben.api().client.groups.transfers(&ben.group).unwrap();
+    let saving = transfers.save_automatically_on(position, destination, drive);
+    assert!(saving.await.is_err());
+    assert!(names_in(&empty).is_empty());
+}

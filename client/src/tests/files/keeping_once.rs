@@ -364,10 +364,38 @@ async fn drop_that_a_crash_interrupted_is_completed() {
         }
         ben.restart_after_days(31).await;
         assert_eq!(ben.contents(file.received).await, file.bytes);
+        assert!(ben.storage().await.file_bytes > 0, "counting has deleted");
         ben.api().drop_due_copies().await.unwrap();
         assert_eq!(ben.used_bytes().await, 0);
         assert_eq!(ben.contents(file.received).await, file.bytes);
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn chunks_that_lost_their_count_without_a_drop_stay() {
+    let mut scene = Scene::new().await;
+    scene.share_and_save("a", 9).await;
+    let ben = &mut scene.recipient;
+    ben.quit().await;
+    fs::remove_file(ben.stored_file(".complete")).unwrap();
+    ben.restart_after_days(31).await;
+    assert_eq!(ben.keep_once(true).await, 0);
+    assert!(ben.used_bytes().await > 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn file_that_was_saved_only_for_opening_never_replaces_the_copy() {
+    let scene = Scene::new().await;
+    let (ben, position) = (&scene.recipient, scene.share("a", 9).await.received);
+    let group = ben.api().client.groups.get(&ben.group).unwrap();
+    let saving = group.files.save_for_opening(position, scene.downloads());
+    saving.await.unwrap();
+    ben.until(position, |status| !status.saved.is_empty()).await;
+    scene.pass_days(31);
+    assert_eq!(ben.keep_once(true).await, 0);
+    ben.save_in(position, &scene.data.path().join("kept")).await;
+    scene.pass_days(31);
+    assert!(ben.keep_once(true).await > 0);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -1,7 +1,8 @@
 //! Finds the ordinary files that may hold the same bytes as a transfer's copy, and compares them.
 //! All I/O in this module is blocking.
 
-use std::path::PathBuf;
+use std::io;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use sealpost_protocol::transfer::{ChunkStamp, Listing};
@@ -9,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use tokio_util::sync::CancellationToken;
 
 use super::locations::Locations;
+use super::with_timeout;
 use crate::core::transfer::Failure;
 use crate::transfer::TransferError;
 use crate::transfer::file_name::{Naming, UniqueNames};
@@ -26,12 +28,13 @@ pub(in crate::transfer) struct SavePlace {
 }
 
 impl SavePlace {
-    /// Returns the places of all saves that `record` knows, without repetitions.
+    /// Returns the places of the saves that may replace the copy, without repetitions.
     fn all_in(record: &Record) -> Vec<Self> {
         let finished = record.finished_saves.iter();
+        let finished = finished.filter(|save| !save.leaves_copy);
         let paths = finished.map(|save| save.paths().collect());
-        // Release 0.2 recorded only the paths of the last save.
-        let paths = paths.chain([record.saved.clone()]);
+        // Release 0.2 recorded only the paths of the last save, and not its time.
+        let paths = paths.chain((record.saved_at_ms == 0).then(|| record.saved.clone()));
         let mut places = Vec::from_iter(record.only_copy.clone());
         for place in paths.filter_map(|paths| Self::of(&paths, record.naming)) {
             if !places.contains(&place) {
@@ -69,10 +72,16 @@ pub(super) enum OrdinaryFiles {
 }
 
 impl OrdinaryFiles {
-    /// Returns those that are in a safe place and look unchanged. Their bytes aren't compared.
-    pub(super) fn find(transfer: &Transfer, locations: &Locations) -> Vec<Self> {
-        let mut places = SavePlace::all_in(&transfer.record());
-        places.retain(|place| place.paths().all(|path| locations.is_safe(&path)));
+    /// Returns those that are in a safe place and look unchanged. No file is opened, because that
+    /// would make a cloud client download it. Fails with `TimedOut` if a drive doesn't answer.
+    pub(super) fn find(transfer: &Transfer, locations: Arc<Locations>) -> io::Result<Vec<Self>> {
+        let (mut places, sealing) = (SavePlace::all_in(&transfer.record()), transfer.sealing());
+        let (places, source) = with_timeout(move || {
+            let is_safe = |path: &Path| locations.is_safe(path);
+            places.retain(|place| place.paths().all(|path| is_safe(&path)));
+            let source = sealing.ok().filter(|one| one.source.paths().all(is_safe));
+            Ok((places, source))
+        })?;
         let mut found = Vec::new();
         if !places.is_empty()
             && let Some(listing) = listing_of(transfer)
@@ -82,13 +91,11 @@ impl OrdinaryFiles {
                 found.push(Self::Saved(place, files));
             }
         }
-        if let Ok(sealing) = transfer.sealing()
-            && sealing.source.paths().all(|path| locations.is_safe(path))
-        {
-            found.push(Self::Source(sealing));
-        }
-        found.retain(Self::has_last_byte);
-        found
+        found.extend(source.map(Self::Source));
+        with_timeout(move || {
+            found.retain(Self::has_last_file);
+            Ok(found)
+        })
     }
 
     /// Rebuilds every chunk from the files, which hashes it and checks the author's signature.
@@ -111,9 +118,13 @@ impl OrdinaryFiles {
         (0..access.layout().chunks()).map(compare_chunk).collect()
     }
 
-    fn has_last_byte(&self) -> bool {
-        let last = self.listing().content_bytes().checked_sub(1);
-        last.is_none_or(|offset| self.read_at(offset, &mut [0]).is_ok())
+    fn has_last_file(&self) -> bool {
+        let entries = self.listing().entries();
+        let last = entries.iter().rposition(|entry| entry.size.is_some());
+        last.is_none_or(|index| match self {
+            Self::Saved(_, files) => files.looks_unchanged(index),
+            Self::Source(sealing) => sealing.source.looks_unchanged(index),
+        })
     }
 
     fn listing(&self) -> &Listing {
@@ -146,6 +157,7 @@ fn listing_of(transfer: &Transfer) -> Option<Listing> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::transfer::{Destination, FinishedSave};
 
     #[test]
     fn save_of_release_0_2_is_found_by_its_paths() {
@@ -154,5 +166,28 @@ mod tests {
         let places = SavePlace::all_in(&record);
         assert_eq!(places.len(), 1);
         assert_eq!(Vec::from_iter(places[0].paths()), record.saved);
+    }
+
+    #[test]
+    fn save_that_leaves_the_copy_is_skipped() {
+        let save = |folder: &str| {
+            let destination = Destination {
+                folder: folder.into(),
+                name: None,
+                replace: false,
+            };
+            FinishedSave::new(String::new(), destination, vec!["a".to_owned()])
+        };
+        let (chosen, mut opened) = (save("/photos"), save("/downloads"));
+        opened.leaves_copy = true;
+        let record = Record {
+            saved: opened.paths().collect(),
+            saved_at_ms: 1,
+            finished_saves: vec![opened, chosen],
+            ..Record::default()
+        };
+        let places = SavePlace::all_in(&record);
+        let paths = Vec::from_iter(places.iter().flat_map(SavePlace::paths));
+        assert_eq!(paths, [Path::new("/photos/a")]);
     }
 }

@@ -72,6 +72,11 @@ impl SavedFiles {
         self.names.listing()
     }
 
+    /// Whether the entry at `index` still has its type and size. It isn't opened.
+    pub(crate) fn looks_unchanged(&self, index: usize) -> bool {
+        self.locate(index, &mut None).is_ok()
+    }
+
     /// Fills `buffer` from the content stream.
     ///
     /// # Errors
