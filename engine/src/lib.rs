@@ -86,6 +86,7 @@ pub use self::os::{clock, utc};
 /// change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::core::transfer::drive_folders::MissingDrive;
     pub use crate::core::transfer::duplicates::CopyCursor;
     pub use crate::group::handle::issues::MemberIssuesExt;
     pub use crate::group::handle::text::WriteBatchExt;
@@ -96,6 +97,7 @@ pub mod internal {
     pub use crate::transfer::caller::{CallerSave, ForCaller, Packed};
     pub use crate::transfer::duplicates::{CopyPass, Duplicate, VerifiedDuplicate};
     pub use crate::transfer::lookup::TransferSearchExt;
+    pub use crate::transfer::special_saves::SpecialSavesExt;
 }
 
 // The paths that these modules had in releases 0.1 and 0.2. See `docs/compatibility.md`.
