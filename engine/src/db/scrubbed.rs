@@ -168,7 +168,7 @@ impl ScrubbedConnection {
         };
         if self.file_must_grow()? {
             // Otherwise the pass could fill the disk with a WAL that no checkpoint can empty.
-            self.try_truncate_wal()?;
+            self.truncate_wal_during_pass()?;
         }
         let last = done.saturating_add(PASS_PAGES_AT_ONCE);
         let reached = match last < self.page_count()? {
@@ -178,11 +178,22 @@ impl ScrubbedConnection {
         let pages = (done..last).map(|before| before + 1).collect();
         if self.scrub(&pages, reached).is_err() {
             // The WAL may have taken the last free space.
-            self.try_truncate_wal()?;
+            self.truncate_wal_during_pass()?;
             self.scrub(&pages, reached)?;
         }
         self.checkpoint_if_due();
         Ok(false)
+    }
+
+    /// Fails if the truncation has reset the pass, because the current step would skip the pages
+    /// before it. Starting over at once could loop forever on a full disk.
+    fn truncate_wal_during_pass(&self) -> Result<()> {
+        let before = self.pass_position();
+        self.try_truncate_wal()?;
+        match self.pass_position() == before {
+            true => Ok(()),
+            false => Err(StorageFault::Unavailable),
+        }
     }
 
     fn pass_position(&self) -> Option<u32> {

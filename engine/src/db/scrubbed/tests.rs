@@ -155,6 +155,23 @@ fn a_wal_that_can_not_be_listed_is_left_to_a_pass() {
     assert!(!home.has_marker());
 }
 
+#[test]
+fn a_step_does_not_undo_a_reset_of_the_pass() {
+    let home = Home::new();
+    let mut connection = home.open();
+    connection.stop_scrubbing();
+    leave_stray_copies(&connection);
+    drop(connection);
+    let mut connection = home.open();
+    assert_eq!(connection.pass_step(), Ok(false));
+    assert_eq!(connection.pass_position(), Some(PASS_PAGES_AT_ONCE));
+    // The file now seems too short, so the step truncates a WAL that can't be listed.
+    connection.path = home.0.path().join("empty");
+    fs::write(&connection.path, b"").unwrap();
+    assert_eq!(connection.pass_step(), Err(StorageFault::Unavailable));
+    assert_eq!(Scrubbed::read(&connection), Ok(Scrubbed::NONE));
+}
+
 #[cfg(target_os = "linux")]
 #[test]
 fn a_wal_that_can_not_grow_is_scrubbed_in_its_own_space() {
