@@ -9,7 +9,7 @@ use crate::open_group::OpenGroup;
 use crate::report::Report;
 
 /// How many messages are read and printed at a time.
-const PAGE_ROWS: u32 = 200;
+pub(super) const PAGE_ROWS: u32 = 200;
 
 pub(super) async fn run(cli: &Invocation, args: &Messages) -> Result<(), Failure> {
     let group = cli.group(args.group.group.as_ref()).await?;
@@ -44,7 +44,25 @@ pub(super) async fn at_most_after(
     let page = group.api.messages_after(view::MessagesAfter {
         group: group.id.clone(),
         after,
-        limit: PAGE_ROWS.min(count.try_into().unwrap_or(PAGE_ROWS)),
+        limit: page_rows(count),
     });
     Ok(page.await?)
+}
+
+/// The last stored messages before a position, oldest first. `count` must be at least 1.
+pub(super) async fn at_most_before(
+    group: &OpenGroup<'_>,
+    before: u64,
+    count: u64,
+) -> Result<Vec<view::MessageView>, Failure> {
+    let page = group.api.messages(view::ReadMessages {
+        group: group.id.clone(),
+        before: Some(before),
+        limit: page_rows(count),
+    });
+    Ok(page.await?.messages)
+}
+
+fn page_rows(count: u64) -> u32 {
+    PAGE_ROWS.min(count.try_into().unwrap_or(PAGE_ROWS))
 }

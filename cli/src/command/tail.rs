@@ -24,7 +24,7 @@ use self::group_changes::GroupChanges;
 use self::printed::{Part, Printed};
 use super::files::save_all::Saver;
 use super::members::membership;
-use super::messages::at_most_after;
+use super::messages::{PAGE_ROWS, at_most_after, at_most_before};
 use super::pair::admission_report;
 use super::send::queue_all;
 use crate::arguments::Tail;
@@ -146,8 +146,7 @@ impl Follower<'_> {
                 self.print_change(position, Part::Reactions).await
             }
             Event::MessageConfirmed { position, .. } if output.json && position <= self.printed => {
-                self.confirmed.insert(position);
-                Ok(())
+                self.handle_receipt(position).await
             }
             Event::MessageDeleted { position, id, .. } => {
                 let deleted = self.messages.delete(position, id);
@@ -240,15 +239,28 @@ impl Follower<'_> {
         }
     }
 
+    async fn handle_receipt(&mut self, position: u64) -> Result<(), Failure> {
+        if self.args.after > 0 {
+            // A page could reach the messages that `--after` skipped, and start their timers.
+            return self.print_change(position, Part::Receipts).await;
+        }
+        self.confirmed.insert(position);
+        Ok(())
+    }
+
     /// Prints the new receipts. Consecutive messages are read as one page.
+    ///
+    /// Reading a message can start its timer, and other messages fill the places of deleted ones.
+    /// The page is therefore read backwards, where all messages have been printed.
     async fn print_receipts(&mut self) -> Result<(), Failure> {
         while let Some(&first) = self.confirmed.first() {
-            let consecutive = (first..).take_while(|position| self.confirmed.contains(position));
+            let positions = first..first + u64::from(PAGE_ROWS);
+            let consecutive = positions.take_while(|position| self.confirmed.contains(position));
             let count = consecutive.count() as u64;
-            let mut page = at_most_after(self.group, first.saturating_sub(1), count).await?;
-            let last = page.last().map_or(u64::MAX, |last| last.position);
-            page.retain(|message| self.confirmed.contains(&message.position));
-            self.confirmed.retain(|position| *position > last);
+            let end = first + count;
+            let mut page = at_most_before(self.group, end, count).await?;
+            page.retain(|message| message.position >= first);
+            self.confirmed = self.confirmed.split_off(&end);
             let changes = page.into_iter();
             let reports = changes.map(|message| self.messages.change(message, Part::Receipts));
             self.group.output.print_all(reports)?;
