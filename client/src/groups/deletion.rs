@@ -8,6 +8,7 @@ use std::{fs, io};
 
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::core::status::Status;
+use sealpost_engine::internal::NameIndex;
 use sealpost_engine::keys::KeyItemName;
 use sealpost_engine::profile::database_path;
 
@@ -50,6 +51,8 @@ impl Groups {
             group: group.clone(),
         });
         blocking(move || -> Result<(), Error> {
+            // The index holds a digest of the group's name. It is rebuilt without that entry.
+            removed_or_absent(NameIndex::remove(&profile))?;
             removed_or_absent(fs::remove_dir_all(files_folder(&profile, &group)))?;
             let database = database_path(profile.directory(), &namespace);
             for end in SQLITE_SUFFIXES {

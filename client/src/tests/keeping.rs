@@ -119,6 +119,18 @@ async fn who_is_let_in_later_gets_what_is_written_from_then_on() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn deleting_a_group_removes_the_index_of_names() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let group = app.start_group().await;
+    let index = data.path().join("default/names");
+    std::fs::write(&index, b"an entry for the group").unwrap();
+    let deleted = app.controller.delete_group_history(in_group(&group)).await;
+    deleted.unwrap();
+    assert!(!index.exists());
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_group_that_nobody_else_was_in_can_be_deleted_with_what_was_kept() {
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;

@@ -103,6 +103,15 @@ impl NameIndex {
         self.write()
     }
 
+    /// Removes a profile's index, if it has one.
+    ///
+    /// # Errors
+    ///
+    /// The file can't be removed.
+    pub fn remove(profile: &Profile) -> io::Result<()> {
+        durable_file::remove_unsynced(&profile.directory().join(FILE_NAME))
+    }
+
     fn read(&self) -> Option<Entries> {
         let bytes = fs::read(self.directory.join(FILE_NAME)).ok()?;
         let (nonce, sealed) = bytes.split_first_chunk::<NONCE_BYTES>()?;
