@@ -53,14 +53,22 @@ fn with_failed_message(home: &Home) -> Actor {
     actor
 }
 
+/// Runs two inputs in one turn, or in two if the first one uses up the turn's time.
+fn run_back_to_back(actor: &mut Actor, first: Input, second: Input) {
+    actor.shared.input(second);
+    actor.turn(Some(first));
+    while let Ok(input) = actor.inputs.try_recv() {
+        actor.turn(Some(input));
+    }
+}
+
 #[tokio::test]
 async fn of_two_retries_at_once_the_second_finds_nothing_to_send() {
     let home = Home::new();
     let mut actor = with_failed_message(&home);
     let (first, first_answer) = retrying_call();
     let (second, second_answer) = retrying_call();
-    actor.shared.input(second);
-    actor.turn(Some(first));
+    run_back_to_back(&mut actor, first, second);
     assert_eq!(first_answer.recv_timeout(TIMEOUT).unwrap(), Ok(()));
     let refused = Err(EngineError::MemberNotFound);
     assert_eq!(second_answer.recv_timeout(TIMEOUT).unwrap(), refused);
@@ -73,8 +81,7 @@ async fn a_retry_after_a_delete_sends_nothing() {
     let mut actor = with_failed_message(&home);
     let (delete, deleted) = deleting_call();
     let (retry, retried) = retrying_call();
-    actor.shared.input(retry);
-    actor.turn(Some(delete));
+    run_back_to_back(&mut actor, delete, retry);
     assert_eq!(deleted.recv_timeout(TIMEOUT).unwrap(), Ok(()));
     let refused = Err(EngineError::MemberNotFound);
     assert_eq!(retried.recv_timeout(TIMEOUT).unwrap(), refused);
@@ -92,8 +99,7 @@ async fn delete_after_a_retry_sees_the_resent_id() {
         device.handle_delete_message(message);
         Ok(())
     });
-    actor.shared.input(delete);
-    actor.turn(Some(retry));
+    run_back_to_back(&mut actor, retry, delete);
     assert_eq!(retried.recv_timeout(TIMEOUT).unwrap(), Ok(()));
     assert_eq!(deleted.recv_timeout(TIMEOUT).unwrap(), Ok(()));
     assert_eq!(actor.group.store.message_handle(1), Ok(None));
