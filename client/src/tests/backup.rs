@@ -126,19 +126,27 @@ async fn work_that_is_cancelled_is_shown_until_then_and_leaves_nothing() {
     let pair = with_messages().await;
     let laptop = &pair.laptop;
     let file = data.path().join("a.sealpost-backup");
-    *laptop.window.file.lock().unwrap() = Some(file.clone());
-    let working = laptop.controller.clone();
-    let made = tokio::spawn(async move { working.back_up(passphrase("four plain words")).await });
-    // The key from the passphrase takes longer than the first look at it.
-    laptop
-        .window
-        .until("a backup on its way", |view| view.data_work.is_some())
-        .await;
-    laptop.controller.cancel_data_work().await.unwrap();
-    let made = made.await.unwrap().unwrap();
-    assert_eq!(made.file, None);
-    assert!(!file.exists());
-    assert!(laptop.controller.view().await.data_work.is_none());
+    // Deriving the key usually takes longer than showing the backup. If not, it is too late to cancel.
+    for _ in 0..5 {
+        *laptop.window.file.lock().unwrap() = Some(file.clone());
+        let mut working = std::pin::pin!(laptop.controller.back_up(passphrase("four plain words")));
+        let made = tokio::select! {
+            made = &mut working => made,
+            _ = laptop.window.until("a running backup", |view| view.data_work.is_some()) => {
+                laptop.controller.cancel_data_work().await.unwrap();
+                working.await
+            }
+        };
+        assert!(laptop.controller.view().await.data_work.is_none());
+        if made.unwrap().file.is_none() {
+            assert!(!file.exists());
+            return;
+        }
+        std::fs::remove_file(&file).unwrap();
+        let is_idle = |view: &AppView| view.data_work.is_none();
+        laptop.window.until("the backup's end", is_idle).await;
+    }
+    panic!("no backup was shown and cancelled");
 }
 
 /// Makes the database of the group one that doesn't open.
