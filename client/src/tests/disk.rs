@@ -1,12 +1,6 @@
 //! Tests of an app whose disk is full or read-only, or holds data that can't be opened.
-//!
-//! The small disk is an in-memory file system. The test re-executes itself in its own namespaces to
-//! mount it, which needs no privileges if the system allows user namespaces. The disk is larger
-//! than the free space that the relay reserves.
 
 use std::fs;
-#[cfg(target_os = "linux")]
-use std::io::Write as _;
 #[cfg(target_os = "linux")]
 use std::process::Command;
 
@@ -15,52 +9,17 @@ use super::*;
 use crate::view::Mute;
 use crate::view::Screen;
 
-/// Names the small disk to the test that runs on it.
+/// A disk for all temporary folders, which is larger than the free space that the relay reserves.
 #[cfg(target_os = "linux")]
-const DISK: &str = "SEALPOST_TEST_DISK";
-
-/// Runs a test of this file anew with a small disk; nothing when it does run there.
-#[cfg(target_os = "linux")]
-fn small_disk(test: &str) -> Option<PathBuf> {
-    own_disk(&format!("tests::disk::{test}"), "400m", &["TMPDIR"])
-}
-
-/// Runs a test anew with a disk of `size`, as `mount` reads it, whose path is in `variables`.
-#[cfg(target_os = "linux")]
-pub(super) fn own_disk(test: &str, size: &str, variables: &[&str]) -> Option<PathBuf> {
-    const SCRIPT: &str = r#"mount -t tmpfs -o size="$2",mode=700 tmpfs "$SEALPOST_TEST_DISK" || exit 99
-        exec "$0" --exact "$1""#;
-    if let Some(disk) = std::env::var_os(DISK) {
-        return Some(disk.into());
-    }
-    if sealpost_testkit::skip::without_namespaces() {
-        return None;
-    }
-    let folder = tempfile::tempdir().unwrap();
-    let ran = Command::new("unshare")
-        .args(["--user", "--map-root-user", "--mount", "sh", "-c", SCRIPT])
-        .arg(std::env::current_exe().unwrap())
-        .args([test, size])
-        .env(DISK, folder.path())
-        .envs(variables.iter().map(|name| (name, folder.path())))
-        .output();
-    sealpost_testkit::subprocess::assert_one_test_passed(&ran.unwrap());
-    None
+#[track_caller]
+fn small_disk() -> Option<PathBuf> {
+    sealpost_testkit::disk::small("400m", &["TMPDIR"])
 }
 
 #[cfg(target_os = "linux")]
 fn texts(messages: &[MessageView]) -> Vec<&str> {
     let texts = messages.iter().filter_map(|one| one.content.plain_text());
     texts.collect()
-}
-
-#[cfg(target_os = "linux")]
-fn fill(path: &Path) {
-    let ballast = fs::File::options().create(true).append(true).open(path);
-    let mut ballast = ballast.unwrap();
-    for size in [1 << 20, 4_096] {
-        while ballast.write_all(&vec![0; size]).is_ok() {}
-    }
 }
 
 /// Fills the disk and writes, until a write fails. Returns how many succeeded, and the error. One
@@ -71,7 +30,7 @@ async fn write_until_refused<T>(
     write: impl AsyncFn(u64) -> Result<T, Error>,
 ) -> (u64, Error) {
     for accepted in 0..10 {
-        fill(ballast);
+        sealpost_testkit::disk::fill(ballast);
         if let Err(error) = write(accepted).await {
             return (accepted, error);
         }
@@ -82,8 +41,7 @@ async fn write_until_refused<T>(
 #[cfg(target_os = "linux")]
 #[tokio::test(flavor = "multi_thread")]
 async fn a_full_disk_refuses_what_it_can_not_keep_and_needs_no_restart() {
-    let Some(disk) = small_disk("a_full_disk_refuses_what_it_can_not_keep_and_needs_no_restart")
-    else {
+    let Some(disk) = small_disk() else {
         return;
     };
     // All temporary folders are on it.
@@ -140,7 +98,7 @@ async fn a_full_disk_refuses_what_it_can_not_keep_and_needs_no_restart() {
 #[cfg(target_os = "linux")]
 #[tokio::test(flavor = "multi_thread")]
 async fn a_folder_that_takes_no_writes_is_named_and_left_alone() {
-    let Some(disk) = small_disk("a_folder_that_takes_no_writes_is_named_and_left_alone") else {
+    let Some(disk) = small_disk() else {
         return;
     };
     let mount_as = |how: &str| {

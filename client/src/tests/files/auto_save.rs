@@ -269,8 +269,7 @@ async fn many_files_that_wait_for_their_folder_are_all_saved_when_it_is_back() {
 #[cfg(target_os = "linux")]
 #[tokio::test(flavor = "multi_thread")]
 async fn one_gib_stays_free_and_what_waits_goes_to_the_next_folder() {
-    let test = "tests::files::auto_save::one_gib_stays_free_and_what_waits_goes_to_the_next_folder";
-    let Some(disk) = disk::own_disk(test, "1027m", &[]) else {
+    let Some(disk) = sealpost_testkit::disk::small("1027m", &[]) else {
         return;
     };
     let scene = Scene::new().await;
