@@ -71,6 +71,7 @@ pub(crate) struct ScrubbedConnection {
     connection: Connection,
     path: PathBuf,
     can_scrub: bool,
+    is_pass_postponed: bool,
     /// Each scrub stores it. Until then it may differ from the stored value.
     scrubbed: Cell<Scrubbed>,
     is_checkpoint_due: Arc<AtomicBool>,
@@ -88,6 +89,7 @@ impl ScrubbedConnection {
         let mut this = Self {
             path: path.to_owned(),
             can_scrub: connection.value(sql, [])?,
+            is_pass_postponed: false,
             scrubbed: Cell::new(scrubbed),
             is_checkpoint_due: Arc::default(),
             connection,
@@ -111,6 +113,7 @@ impl ScrubbedConnection {
             connection: Connection::open_in_memory().map_err(fault)?,
             path: PathBuf::new(),
             can_scrub: false,
+            is_pass_postponed: false,
             scrubbed: Cell::new(Scrubbed::NONE),
             is_checkpoint_due: Arc::default(),
         })
@@ -150,6 +153,11 @@ impl ScrubbedConnection {
         if let Err(fault) = self.try_truncate_wal() {
             tracing::debug!(%fault, "the write-ahead log stays for now");
         }
+    }
+
+    /// Leaves the pass to the next connection. The pages that this one writes are still scrubbed.
+    pub(crate) const fn postpone_pass(&mut self) {
+        self.is_pass_postponed = true;
     }
 
     /// How far the pass is, in percent, or `None` if there is none to run.
@@ -198,7 +206,7 @@ impl ScrubbedConnection {
 
     fn pass_position(&self) -> Option<u32> {
         match self.scrubbed.get() {
-            Scrubbed::Through(done) if self.can_scrub => Some(done),
+            Scrubbed::Through(done) if self.can_scrub && !self.is_pass_postponed => Some(done),
             _ => None,
         }
     }

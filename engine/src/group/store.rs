@@ -101,8 +101,33 @@ impl Store {
         on_upgrade: OnUpgrade<'_>,
     ) -> Result<Self, OpenFault> {
         let (connection, found) = encrypted::open(path, key, &schema::MIGRATIONS, floor)?;
+        let connection = ScrubbedConnection::new(connection, path)?;
+        Self::start(connection, path, found, first, on_upgrade)
+    }
+
+    /// Like [`Store::open`], for a file that may have a damaged page. The pass would read that page,
+    /// after which every query on the connection fails.
+    pub(crate) fn open_without_pass(
+        path: &Path,
+        key: &[u8; 32],
+        first: &IdentityId,
+    ) -> Result<Self, OpenFault> {
+        let (connection, found) = encrypted::open(path, key, &schema::MIGRATIONS, FLOOR)?;
+        let mut connection = ScrubbedConnection::new(connection, path)?;
+        connection.postpone_pass();
+        Self::start(connection, path, found, first, &|_| {})
+    }
+
+    /// Upgrades a database of version `found`, and finishes the sends that were interrupted.
+    fn start(
+        connection: ScrubbedConnection,
+        path: &Path,
+        found: u32,
+        first: &IdentityId,
+        on_upgrade: OnUpgrade<'_>,
+    ) -> Result<Self, OpenFault> {
         let mut store = Self {
-            connection: ScrubbedConnection::new(connection, path)?,
+            connection,
             path: path.to_owned(),
             has_pending_sends: true,
             next_vacuum: None,

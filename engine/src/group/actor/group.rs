@@ -153,7 +153,9 @@ impl Group {
         }
         if self.repair == Repair::Closed {
             salvage::finish(path)?;
-            self.store = Store::open(path, key, &self.identity).map_err(|fault| match fault {
+            // If the repair has failed, the file is still damaged.
+            let reopened = Store::open_without_pass(path, key, &self.identity);
+            self.store = reopened.map_err(|fault| match fault {
                 OpenFault::Storage(fault) => fault,
                 OpenFault::TooNew { .. } | OpenFault::Outdated { .. } => StorageFault::Unavailable,
             })?;
@@ -258,12 +260,20 @@ impl Opening {
             tracing::info!(is_repaired = repaired.is_ok(), "a repair was wanted");
         }
         match self.open(keys, now_ms, on_upgrade) {
-            Err(OpenError::Storage(StorageFault::Damaged)) => {
-                self.repair(keys, now_ms)?;
-                self.open(keys, now_ms, on_upgrade)
-            }
+            Err(OpenError::Storage(StorageFault::Damaged)) => match self.repair(keys, now_ms) {
+                Ok(()) => self.open(keys, now_ms, on_upgrade),
+                Err(error) => self.open_damaged(keys, now_ms).map(Some).or(Err(error)),
+            },
             opened => opened,
         }
+    }
+
+    /// Opens a store that couldn't be repaired. That works if only the pass reads the damaged pages.
+    fn open_damaged(&self, keys: &GroupKeys, now_ms: u64) -> Result<Opened, OpenError> {
+        salvage::finish(&self.path)?;
+        let store = Store::open_without_pass(&self.path, keys.database_key(), &first_of(keys)?)?;
+        let (identity, device) = self.build(&store, keys, now_ms)?;
+        Ok((store, identity, device))
     }
 
     /// Returns `None` if the store is too old to migrate and must be reset.

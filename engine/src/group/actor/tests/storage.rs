@@ -143,6 +143,35 @@ async fn repeated_damage_is_repaired_once_while_open_and_once_at_the_next_start(
     }
 }
 
+#[cfg(unix)]
+#[tokio::test(flavor = "multi_thread")]
+async fn damage_that_only_the_pass_finds_does_not_keep_an_unrepairable_store_closed() {
+    use crate::db::{Queries as _, encrypted, file};
+    let home = Home::new();
+    let me = make_history(&home).await;
+    // Most of the file is now a table that nothing reads, and it needs a pass.
+    let keys = home.group_keys();
+    let connection = encrypted::connect(&home.database(), keys.database_key()).unwrap();
+    let sql = "CREATE TABLE ballast AS SELECT zeroblob(4000000) AS bytes; PRAGMA user_version = 0";
+    connection.execute_batch(sql).unwrap();
+    connection.truncate_wal();
+    drop(connection);
+    damage(&home);
+    // A repair fails if it has no name left for the damaged file.
+    while let Ok(path) = file::next_damaged_path(&home.database()) {
+        fs::write(path, b"").unwrap();
+    }
+    let actor = home.open().await.unwrap();
+    assert_eq!(actor.view().me.keys, me);
+    let tidy = |store: &Store| {
+        while !store.tidy_step()? {}
+        Ok(())
+    };
+    actor.change_store(tidy).await.unwrap();
+    assert_eq!(history(&actor).await.unwrap().len() as u64, MESSAGES);
+    actor.close().await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn locked_store_fails_as_in_use_and_opens_intact_once_released() {
     let home = Home::new();
