@@ -71,6 +71,7 @@ pub(crate) struct ScrubbedConnection {
     connection: Connection,
     path: PathBuf,
     can_scrub: bool,
+    is_pass_postponed: bool,
     /// Each scrub stores it. Until then it may differ from the stored value.
     scrubbed: Cell<Scrubbed>,
     is_checkpoint_due: Arc<AtomicBool>,
@@ -88,6 +89,7 @@ impl ScrubbedConnection {
         let mut this = Self {
             path: path.to_owned(),
             can_scrub: connection.value(sql, [])?,
+            is_pass_postponed: false,
             scrubbed: Cell::new(scrubbed),
             is_checkpoint_due: Arc::default(),
             connection,
@@ -111,6 +113,7 @@ impl ScrubbedConnection {
             connection: Connection::open_in_memory().map_err(fault)?,
             path: PathBuf::new(),
             can_scrub: false,
+            is_pass_postponed: false,
             scrubbed: Cell::new(Scrubbed::NONE),
             is_checkpoint_due: Arc::default(),
         })
@@ -152,6 +155,11 @@ impl ScrubbedConnection {
         }
     }
 
+    /// Leaves the pass to the next connection. The pages that this one writes are still scrubbed.
+    pub(crate) const fn postpone_pass(&mut self) {
+        self.is_pass_postponed = true;
+    }
+
     /// How far the pass is, in percent, or `None` if there is none to run.
     pub(crate) fn pass_percent(&self) -> Result<Option<u8>> {
         let Some(done) = self.pass_position() else {
@@ -168,7 +176,7 @@ impl ScrubbedConnection {
         };
         if self.file_must_grow()? {
             // Otherwise the pass could fill the disk with a WAL that no checkpoint can empty.
-            self.try_truncate_wal()?;
+            self.truncate_wal_during_pass()?;
         }
         let last = done.saturating_add(PASS_PAGES_AT_ONCE);
         let reached = match last < self.page_count()? {
@@ -178,16 +186,27 @@ impl ScrubbedConnection {
         let pages = (done..last).map(|before| before + 1).collect();
         if self.scrub(&pages, reached).is_err() {
             // The WAL may have taken the last free space.
-            self.try_truncate_wal()?;
+            self.truncate_wal_during_pass()?;
             self.scrub(&pages, reached)?;
         }
         self.checkpoint_if_due();
         Ok(false)
     }
 
+    /// Fails if the truncation has reset the pass, because the current step would skip the pages
+    /// before it. Starting over at once could loop forever on a full disk.
+    fn truncate_wal_during_pass(&self) -> Result<()> {
+        let before = self.pass_position();
+        self.try_truncate_wal()?;
+        match self.pass_position() == before {
+            true => Ok(()),
+            false => Err(StorageFault::Unavailable),
+        }
+    }
+
     fn pass_position(&self) -> Option<u32> {
         match self.scrubbed.get() {
-            Scrubbed::Through(done) if self.can_scrub => Some(done),
+            Scrubbed::Through(done) if self.can_scrub && !self.is_pass_postponed => Some(done),
             _ => None,
         }
     }
