@@ -33,7 +33,8 @@ impl Clues {
         transfers: &Transfers,
         list: &AutoSave,
     ) -> Result<Self, Error> {
-        let before = list.waiting.first().copied();
+        // The stored list may lag behind, so the first files on it may be saved already.
+        let before = list.waiting.iter().nth(SEARCHED_MAX / 2).copied();
         for row in engine.file_messages(before, SEARCHED_MAX).await? {
             if let Ok(mut status) = transfers.status(row.position).await
                 && let Some(path) = status.saved.pop()
