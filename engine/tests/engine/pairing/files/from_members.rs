@@ -3,6 +3,7 @@
 use sealpost_engine::core::conversation::Receipts;
 use sealpost_protocol::conversation::{FileNotice, FileNoticeKind, MessageRef};
 use sealpost_protocol::transfer::{OfferProof, UploadSecret};
+use tokio::sync::watch;
 
 use super::*;
 
@@ -11,11 +12,18 @@ const GONE: State = State::Failed(Failure::Released);
 impl Member {
     /// Answers requests for files from now on, as the client does.
     pub(super) async fn serve(&self) {
-        let (transfers, runtime) = (self.transfers.clone(), tokio::runtime::Handle::current());
-        drop(self.device.engine.on_conversation_event(move |_| {
-            let transfers = transfers.clone();
-            runtime.spawn(async move { transfers.refresh().await });
-        }));
+        // A listener that held the transfers would keep its own engine open until the process exits.
+        let (transfers, (wake, mut woken)) = (self.transfers.clone(), watch::channel(()));
+        drop(
+            self.device
+                .engine
+                .on_conversation_event(move |_| wake.send_replace(())),
+        );
+        tokio::spawn(async move {
+            while woken.changed().await.is_ok() {
+                transfers.refresh().await;
+            }
+        });
         self.transfers.refresh().await;
     }
 
