@@ -162,11 +162,15 @@ async fn a_save_that_stopped_after_its_last_chunk_keeps_the_empty_entries_at_the
     fs::create_dir_all(path("album/z")).unwrap();
     fs::write(path("album/a"), "a").unwrap();
     let position = alone.send(1, path("album")).await;
-    let destination = Destination {
-        folder: path("out"),
+    let [first, destination] = ["first", "out"].map(|name| Destination {
+        folder: path(name),
         name: None,
         replace: false,
-    };
+    });
+    // This records which names the drive can hold, so the next save writes no record before its end.
+    transfers.save(position, first).await.unwrap();
+    let is_done = |status: &Status| status.state == State::Done;
+    transfers.wait_for(position, is_done).await.unwrap();
     let transfer = transfers.load(position).await.unwrap();
     let stopped = transfer.stop().await.unwrap();
     let request = transfer.on_disk(|transfer| {
@@ -183,7 +187,6 @@ async fn a_save_that_stopped_after_its_last_chunk_keeps_the_empty_entries_at_the
     assert_eq!(status.saved_bytes, status.total_bytes);
     alone.rename_table("hidden", "transfer_record").await;
     transfers.resume(position).await.unwrap();
-    let is_done = |status: &Status| status.state == State::Done;
     transfers.wait_for(position, is_done).await.unwrap();
     assert!(path("out/album/a").is_file() && path("out/album/z").is_dir());
 }
