@@ -36,6 +36,8 @@ describe("a file's card", () => {
     await row(page, 5).getByTestId("file-download").click();
     await at(page, "file-pause").waitFor();
     await sample(page, (app) => app.files.move("devices", 5, { doneBytes: 1e9, bytesPerSecond: 1e7 }));
+    // The downloaded photo replaces its thumbnail a moment after the page has opened.
+    await row(page, 4).locator('[data-sharp="true"]').waitFor();
     await settled(page);
     const others = await sample(page, async (app) => {
       const found: string[] = [];
