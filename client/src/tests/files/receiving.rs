@@ -184,13 +184,18 @@ async fn a_subscriber_follows_a_download_without_changes_of_messages() {
     let recipient = &scene.recipient;
     recipient.set_auto_fetch(0).await;
     let (_, position) = scene.offer(&scene.file("a.bin", 3 * MIB).0).await;
-    let api = recipient.command().await;
+    let (offer, api) = (
+        recipient.message(position).await.id,
+        recipient.command().await,
+    );
     api.fetch_file(recipient.at(position)).await.unwrap();
     let last = within("the last event", async {
         loop {
             match api.next_event().await {
                 Event::Transfer(change) if change.transfer.is_kept => return change,
-                Event::Message { .. } | Event::MessageChanged { .. } => panic!("rows are reloaded"),
+                Event::Message { .. } => panic!("rows are reloaded"),
+                // The hidden notice about the download has an id too, but no row.
+                Event::MessageChanged { id, .. } => assert_ne!(id, offer, "its row is reloaded"),
                 _ => {}
             }
         }
