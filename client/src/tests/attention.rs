@@ -318,19 +318,12 @@ async fn a_message_that_arrives_during_a_mute_stays_silent_if_it_is_loaded_after
             }
         };
         mute(true).await;
+        let mut rows = phone.window.rows.subscribe();
         pair.laptop.send(&pair.laptop_group, "muted").await;
         let has_arrived = |view: &AppView| group_is(view, group, |group| group.unread == unread);
         phone.window.until("the count", has_arrived).await;
-        // A group emits a message's event before it answers the next query.
-        phone
-            .controller
-            .client
-            .groups
-            .engine(group)
-            .unwrap()
-            .unread()
-            .await
-            .unwrap();
+        // The window hears of the row only after the message's event.
+        within("the row", rows.changed()).await.unwrap();
         mute(false).await;
         phone.controller.handle_stored(group, unread).await;
         phone.controller.show_notifications();
