@@ -91,7 +91,7 @@ pub mod internal {
     pub use crate::group::handle::issues::MemberIssuesExt;
     pub use crate::group::handle::text::WriteBatchExt;
     pub use crate::net::timing::DRIVE_TIMEOUT;
-    pub use crate::os::drive::{MountPoint, free_bytes};
+    pub use crate::os::drive::{MountPoint, free_bytes, is_on_same_drive};
     pub use crate::os::drive_call::run as run_on_drive;
     pub use crate::profile::names::NameIndex;
     pub use crate::transfer::caller::{CallerSave, ForCaller, Packed};

@@ -15,6 +15,25 @@ pub fn free_bytes(folder: &Path) -> Option<u64> {
     (drive.total_space() > 0).then(|| drive.available_space())
 }
 
+/// Whether both paths exist and are on one drive.
+#[must_use]
+pub fn is_on_same_drive(one: &Path, other: &Path) -> bool {
+    drive_of(one).is_some_and(|drive| Some(drive) == drive_of(other))
+}
+
+#[cfg(unix)]
+fn drive_of(path: &Path) -> Option<u64> {
+    use std::os::unix::fs::MetadataExt as _;
+
+    Some(path.metadata().ok()?.dev())
+}
+
+/// A canonical path begins with its volume or share, also if that is mounted in a folder.
+#[cfg(not(unix))]
+fn drive_of(path: &Path) -> Option<std::ffi::OsString> {
+    Some(path.canonicalize().ok()?.iter().next()?.to_owned())
+}
+
 /// Whether the drive of `folder` can hold no further file, however small.
 #[cfg(unix)]
 pub(crate) fn is_out_of_inodes(folder: &Path) -> bool {

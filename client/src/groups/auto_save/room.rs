@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use sealpost_engine::internal::free_bytes;
+use sealpost_engine::internal::{free_bytes, is_on_same_drive};
 use sealpost_engine::transfer::{Failure, State, Status, Transfers, Wait};
 
 use crate::error::Error;
@@ -28,7 +28,7 @@ impl Room {
         Self {
             folder: available_bytes(folder),
             profile: available_bytes(profile),
-            is_shared: disk_of(folder) == disk_of(profile),
+            is_shared: is_on_same_drive(folder, profile),
         }
     }
 
@@ -102,19 +102,6 @@ const fn is_being_fetched(status: &Status) -> bool {
 
 fn subtract(room: &mut Option<u64>, bytes: u64) {
     *room = room.map(|room| room.saturating_sub(bytes));
-}
-
-#[cfg(unix)]
-fn disk_of(folder: &Path) -> Option<u64> {
-    use std::os::unix::fs::MetadataExt as _;
-
-    Some(folder.metadata().ok()?.dev())
-}
-
-/// Returns the drive or network share.
-#[cfg(not(unix))]
-fn disk_of(folder: &Path) -> Option<std::ffi::OsString> {
-    Some(folder.canonicalize().ok()?.iter().next()?.to_owned())
 }
 
 fn available_bytes(folder: &Path) -> Option<u64> {

@@ -4,7 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use crate::core::transfer::{Mount, Places};
-use crate::os::drive::MountPoint;
+use crate::os::drive::{MountPoint, is_on_same_drive};
 use crate::os::mounts;
 
 /// The places of this computer at the start of a pass.
@@ -51,17 +51,4 @@ fn assumed_mounts(profile: &Path) -> Vec<Mount> {
         is_built_in: false,
     };
     vec![mount(Path::new("")), mount(MountPoint::of(profile).path())]
-}
-
-#[cfg(unix)]
-fn is_on_same_drive(one: &Path, other: &Path) -> bool {
-    use std::os::unix::fs::MetadataExt as _;
-    let device = |path: &Path| path.metadata().ok().map(|metadata| metadata.dev());
-    device(one).is_some_and(|found| Some(found) == device(other))
-}
-
-/// A canonical path begins with its volume, also if that is mounted in a folder.
-#[cfg(not(unix))]
-fn is_on_same_drive(one: &Path, other: &Path) -> bool {
-    one.components().next() == other.components().next()
 }
