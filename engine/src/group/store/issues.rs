@@ -69,8 +69,11 @@ pub(super) fn add(
             issue.detail(),
         ],
     )?;
-    if matches!(issue, DeliveryIssue::StoreRestored) {
-        // The profile may have the files of offers that this older store has never seen.
+    if matches!(
+        issue,
+        DeliveryIssue::StoreRestored | DeliveryIssue::StoreRepaired
+    ) {
+        // The profile may have the files of offers that this store has lost or never seen.
         transaction.write("UPDATE device SET sweeps_due = sweeps_due + 1", [])?;
     }
     let excess = || -> Result<i64, StorageFault> {

@@ -165,7 +165,6 @@ fn copy_readable(
              DELETE FROM delivery WHERE position NOT IN (SELECT position FROM message);
              DELETE FROM outbox_entry WHERE sequence NOT IN (SELECT sequence FROM outbox_message);
              DELETE FROM outbox_message WHERE sequence NOT IN (SELECT sequence FROM outbox_entry);
-             UPDATE device SET sweeps_due = sweeps_due + 1;
              COMMIT; PRAGMA foreign_keys = ON;",
         )
         .map_err(fault)?;
