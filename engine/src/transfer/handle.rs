@@ -105,6 +105,7 @@ impl Live {
 /// What the database has about a transfer.
 pub(super) struct Stored {
     row: OfferRow,
+    /// The offer without its caption and thumbnail.
     offer: FileOffer,
     sealed_record: Option<Vec<u8>>,
     is_finished: bool,
@@ -115,9 +116,10 @@ pub(super) struct Stored {
 impl Stored {
     /// Returns `None` if the message at `position` is not a valid offer.
     pub(super) fn read(store: &Store, position: u64) -> Result<Option<Self>, StorageFault> {
-        let Some((row, offer)) = store.offer_row(position)?.zip(store.offer(position)?) else {
+        let Some((row, mut offer)) = store.offer_row(position)?.zip(store.offer(position)?) else {
             return Ok(None);
         };
+        (offer.caption, offer.thumbnail) = (String::new(), None);
         Ok(Some(Self {
             sealed_record: store.transfer_record(&label_of(&row), RecordKind::State)?,
             is_finished: store.is_transfer_finished(position)?,
@@ -139,10 +141,9 @@ impl Stored {
         }
     }
 
-    /// Returns the offer without its caption and thumbnail, and with an expiry that can be trusted.
-    fn trimmed_offer(&self, now_ms: u64) -> FileOffer {
+    /// Returns the offer with an expiry that can be trusted.
+    fn capped_offer(&self, now_ms: u64) -> FileOffer {
         let mut offer = self.offer.clone();
-        (offer.caption, offer.thumbnail) = (String::new(), None);
         // Cap the expiry that the sender claims. For a passed-on offer, count from now: the
         // admitter chose its timestamp, and the author's own message may still arrive.
         let since_ms = if self.row.is_passed_on {
@@ -160,7 +161,7 @@ impl Transfer {
     /// Adds a transfer's chunk counts to what is `stored`. Blocks on disk I/O.
     pub(super) fn load(group: Arc<Group>, stored: Stored) -> Result<Self, TransferError> {
         let now_ms = group.engine.now_ms();
-        let (offer, row) = (stored.trimmed_offer(now_ms), stored.row.clone());
+        let (offer, row) = (stored.capped_offer(now_ms), stored.row.clone());
         let storage = Storage::new(&group.folder, label_of(&row), &offer.access);
         let mut record = Record::read(&storage, stored.sealed_record.as_deref())?;
         let chunks = offer.access.layout().chunks();
