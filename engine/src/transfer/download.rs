@@ -315,8 +315,7 @@ impl Transfer {
             None => self.read_sealed(index, chunk)?,
         }
         if let Some(writer) = &mut sink.folder {
-            let (_, content) = access.open(index, chunk).map_err(|_| Failure::Damaged)?;
-            writer.write(content, index + 1 == access.layout().chunks())?;
+            writer.write(index, chunk)?;
             // Reading the source records its own stamps, and only where they prove something.
             if key.is_some() || !self.plan().0.has_source {
                 self.storage.set_stamp(index, chunk);

@@ -5,6 +5,7 @@
 //! I/O on it is therefore a [`drive_call`], in a queue that is named after the partial folder.
 
 use std::io;
+use std::mem;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -17,6 +18,7 @@ use super::folder::{self, Checkpoint, FolderWriter};
 use super::handle::Transfer;
 use super::records::Record;
 use super::{Destination, SaveCause, TransferError};
+use crate::core::transfer::Failure;
 use crate::net::timing::{DRIVE_STOP_GRACE, DRIVE_TIMEOUT};
 use crate::os::drive::MountPoint;
 use crate::os::drive_call;
@@ -130,35 +132,40 @@ pub(super) fn discard(folder: &Path, label: &str) -> io::Result<()> {
 /// A [`FolderWriter`] that is used and closed only in calls that can be abandoned.
 pub(super) struct SaveWriter {
     transfer: Arc<Transfer>,
-    /// The writer and a reusable buffer. An abandoned call keeps them.
-    parts: Option<(FolderWriter, Vec<u8>)>,
+    /// An abandoned call keeps it.
+    writer: Option<FolderWriter>,
 }
 
 impl SaveWriter {
     pub(super) const fn new(transfer: Arc<Transfer>, writer: FolderWriter) -> Self {
-        let parts = Some((writer, Vec::new()));
-        Self { transfer, parts }
+        let writer = Some(writer);
+        Self { transfer, writer }
     }
 
-    /// Appends to the content stream, and completes the files if that `is_last`.
-    pub(super) fn write(&mut self, content: &[u8], is_last: bool) -> Result<(), TransferError> {
-        let (mut writer, mut buffer) = self.parts.take().ok_or(ABANDONED)?;
-        content.clone_into(&mut buffer);
+    /// Verifies chunk `index`, decrypts it in place and appends its content to the files. The last
+    /// chunk completes them. The call borrows the buffer, so that no content is copied.
+    pub(super) fn write(&mut self, index: u32, chunk: &mut Vec<u8>) -> Result<(), TransferError> {
+        let mut writer = self.writer.take().ok_or(ABANDONED)?;
+        let (access, mut buffer) = (self.transfer.offer.access.clone(), mem::take(chunk));
+        let is_last = index + 1 == access.layout().chunks();
         let called = self.transfer.on_drive(move || {
-            let written = writer.write(&buffer);
-            let written = written.and_then(|()| if is_last { writer.complete() } else { Ok(()) });
+            let written = access.open(index, &mut buffer).map(|(_, content)| {
+                writer.write(content)?;
+                if is_last { writer.complete() } else { Ok(()) }
+            });
             Ok((writer, buffer, written))
         });
         let failed = |error, entry| self.transfer.save_error(error, entry);
         let (writer, buffer, written) = called.map_err(|error| failed(error, None))?;
-        let written = written.map_err(|error| failed(error, writer.current_path()));
-        self.parts = Some((writer, buffer));
-        written
+        *chunk = buffer;
+        let writer = self.writer.insert(writer);
+        let written = written.map_err(|_| Failure::Damaged)?;
+        written.map_err(|error| failed(error, writer.current_path()))
     }
 
     /// See [`FolderWriter::checkpoint`]. This doesn't block.
     pub(super) fn checkpoint(&mut self) -> Result<Checkpoint, TransferError> {
-        let (writer, _) = self.parts.as_mut().ok_or(ABANDONED)?;
+        let writer = self.writer.as_mut().ok_or(ABANDONED)?;
         writer.checkpoint().map_err(TransferError::destination)
     }
 }
@@ -166,9 +173,9 @@ impl SaveWriter {
 impl Drop for SaveWriter {
     /// Closes the files as disk work of the transfer, because closing waits for a network share too.
     fn drop(&mut self) {
-        if let Some(parts) = self.parts.take() {
+        if let Some(writer) = self.writer.take() {
             let close = move || {
-                drop(parts);
+                drop(writer);
                 Ok(())
             };
             drop(self.transfer.spawn(|transfer| transfer.on_drive(close)));
