@@ -9,6 +9,8 @@
 //! - nothing is pushed, acknowledged, answered or emitted before the commit that it follows from.
 //!   The one exception: the handler may be called for the next message while the record of the
 //!   previous one waits to share a commit;
+//! - every commit is synced, except the rest of a send and the outcomes of pushes, which are
+//!   repeated after a power failure;
 //! - a failed commit drops the machine and everything in flight, and a new machine is built from
 //!   the store;
 //! - a new identity is added to the key store, then committed to the database, and only then is the
@@ -114,8 +116,8 @@ struct Actor {
     _monitor: MonitorGuard,
     /// Whether the message handler was started early, before the current batch's commit.
     is_ahead: bool,
-    /// Whether the WAL has unsynced writes from an offline send, which no commit will sync soon.
-    needs_sync: bool,
+    /// Whether the WAL has unsynced rows of a send, which the next send would have to wait for.
+    has_unsynced_send: bool,
     /// When idle maintenance is due. Every write postpones it.
     tidy_at: Option<Instant>,
     /// Requests for pairing words whose computation hasn't started.
@@ -151,16 +153,21 @@ impl Actor {
     /// Waits for the next input or timer. If the actor is idle, it first syncs the WAL, so that the
     /// next send doesn't pay for the previous one's unsynced writes.
     fn wait(&mut self) -> Option<Input> {
-        if self.needs_sync {
+        if self.needs_sync() {
             if let Ok(input) = self.inputs.try_recv() {
                 return Some(input);
             }
-            self.needs_sync = false;
+            self.has_unsynced_send = false;
             if let Err(fault) = self.group.store.sync_wal() {
                 tracing::debug!(%fault, "the WAL is synced with the next commit instead");
             }
         }
         self.inputs.recv_timeout(self.input_timeout()).ok()
+    }
+
+    /// Whether no commit will sync a send's rows soon. Online, the relay's acknowledgement causes one.
+    fn needs_sync(&self) -> bool {
+        self.has_unsynced_send && self.group.device.connection() != Connection::Connected
     }
 
     /// Processes one batch: feeds `first` and the inputs queued behind it to the state machine, and
@@ -409,9 +416,14 @@ impl Actor {
             .group
             .device
             .drain(now_ms, &mut OsRng, &self.group.store);
-        match self.group.commit(&step) {
+        let is_awaited = !answers.is_empty() || self.has_unsynced_send;
+        let committed = match step.holds_only_push_outcomes() && !is_awaited {
+            true => self.group.store.apply_without_sync(&step.changes),
+            false => self.group.commit(&step),
+        };
+        match committed {
             Ok(applied) => {
-                self.needs_sync &= !applied.has_written;
+                self.has_unsynced_send &= !applied.has_written;
                 self.note_write(&applied);
                 self.publish_view();
                 for answer in answers {
@@ -438,15 +450,13 @@ impl Actor {
     /// Commits a step that contains only sends, and replies as soon as they are durable, before any
     /// envelope is sealed. Returns `false` if a write failed and the state machine was discarded.
     fn commit_sends(&mut self, step: Step, mut answers: Vec<Answer>) -> bool {
-        // When online, the commit of the relay's acknowledgement follows soon and syncs the WAL.
-        let is_offline = self.group.device.connection() != Connection::Connected;
         let store = &mut self.group.store;
         let committed = match store.begin_send(&step.changes) {
             Ok(true) => {
                 for answer in answers.drain(..) {
                     answer(Ok(()));
                 }
-                self.needs_sync = is_offline;
+                self.has_unsynced_send = true;
                 store.finish_send(&step.changes)
             }
             Ok(false) => store.apply(&step.changes, None),

@@ -89,6 +89,23 @@ impl Step {
             && self.batches.is_empty()
     }
 
+    /// Whether the step only records that relays have accepted copies. Losing it in a power failure
+    /// is like a crash before its commit: the copies are pushed again, and recipients drop duplicates.
+    pub(crate) fn holds_only_push_outcomes(&self) -> bool {
+        let is_outcome = |change: &Change| match change {
+            Change::DeliveryChanged { state, .. } => matches!(state, DeliveryState::OnRelay { .. }),
+            Change::MarksSaved(..)
+            | Change::OutboxEntryRemoved { .. }
+            | Change::OutboxMessageRemoved { .. } => true,
+            _ => false,
+        };
+        let is_event = |effect: &Effect| matches!(effect, Effect::Tell(_));
+        !self.changes.is_empty()
+            && self.changes.iter().all(is_outcome)
+            && self.effects.iter().all(is_event)
+            && self.batches.is_empty()
+    }
+
     /// Whether the step may delete a text. A [`Lookup`] still finds that, so a resend could revive it.
     pub(super) fn may_delete(&self) -> bool {
         self.changes.iter().any(|change| match change {
@@ -681,3 +698,51 @@ redacted_debug!(StoredContent(..));
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the store can't be read")]
 pub struct LookupError;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn delivery(state: DeliveryState) -> Change {
+        Change::DeliveryChanged {
+            message: MessageId::from_bytes([1; 32]),
+            member: SigningPublic::from_bytes([2; 32]).member_id(),
+            state,
+        }
+    }
+
+    fn accepted_push() -> Step {
+        let (sequence, recipient) = (1, NoisePublic::from_bytes([3; 32]));
+        Step {
+            changes: vec![
+                delivery(DeliveryState::OnRelay { at_ms: 1 }),
+                Change::OutboxEntryRemoved {
+                    sequence,
+                    recipient,
+                },
+                Change::OutboxMessageRemoved { sequence },
+                Change::MarksSaved(recipient, None),
+            ],
+            ..Step::default()
+        }
+    }
+
+    #[test]
+    fn push_outcomes_need_a_sync_beside_any_other_change_or_an_acknowledgement() {
+        assert!(accepted_push().holds_only_push_outcomes());
+        assert!(!Step::default().holds_only_push_outcomes());
+        for change in [
+            delivery(DeliveryState::Withdrawn),
+            Change::SequenceSaved(2),
+            Change::MessageDeleted { position: 1 },
+        ] {
+            let mut step = accepted_push();
+            step.changes.push(change);
+            assert!(!step.holds_only_push_outcomes());
+        }
+        let mut step = accepted_push();
+        let (session, blob) = (SessionId(1), 1);
+        step.effects.push(Effect::Acknowledge { session, blob });
+        assert!(!step.holds_only_push_outcomes());
+    }
+}

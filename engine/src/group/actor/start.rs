@@ -141,7 +141,7 @@ impl Actor {
             jumps: ClockJumps::new(Instant::now(), opened_ms),
             _monitor: monitor,
             is_ahead: false,
-            needs_sync: false,
+            has_unsynced_send: false,
             tidy_at: Instant::now().checked_add(TIDY_AFTER),
             words: VecDeque::new(),
             is_computing: false,

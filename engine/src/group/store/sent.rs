@@ -141,6 +141,19 @@ impl Store {
         self.sync_commits(true).and(written)
     }
 
+    /// Like [`Self::apply`], with the durability of [`Self::without_sync`].
+    pub(crate) fn apply_without_sync(
+        &mut self,
+        changes: &[Change],
+    ) -> Result<Applied, StorageFault> {
+        if self.has_pending_sends {
+            self.finish_pending_sends()?;
+        }
+        self.sync_commits(false)?;
+        let applied = self.apply(changes, None);
+        self.sync_commits(true).and(applied)
+    }
+
     /// Sets whether each commit waits for its data to reach the disk.
     fn sync_commits(&self, is_synced: bool) -> Result<(), StorageFault> {
         let mode = if is_synced { "FULL" } else { "NORMAL" };

@@ -314,22 +314,22 @@ async fn wal_is_synced_when_idle_after_an_offline_send() {
     actor.turn(Some(call));
     let (call, _answer) = sending_call(b"one");
     actor.turn(Some(call));
-    assert!(actor.needs_sync);
+    assert!(actor.needs_sync());
     let (call, _answer) = sending_call(b"two");
     actor.shared.input(call);
     let next = actor.wait().unwrap();
-    assert!(actor.needs_sync, "the next one goes first");
+    assert!(actor.needs_sync(), "the next one goes first");
     actor.turn(Some(next));
-    assert!(actor.needs_sync);
+    assert!(actor.needs_sync());
     // No input is queued now. Make a timer due, so that `wait` returns at once.
     actor.tidy_at = Some(Instant::now());
     assert!(actor.wait().is_none());
-    assert!(!actor.needs_sync);
+    assert!(!actor.needs_sync());
     // When connected, the commit of the relay's acknowledgement will sync the WAL instead.
     connect(&mut actor);
     let (call, _answer) = sending_call(b"three");
     actor.turn(Some(call));
-    assert!(!actor.needs_sync);
+    assert!(!actor.needs_sync());
 }
 
 #[tokio::test]
