@@ -144,16 +144,17 @@ async fn copy_stays_unless_a_safe_file_has_the_same_bytes() {
     fs::remove_file(&deleted.source).unwrap();
     fs::remove_file(downloads.join("deleted")).unwrap();
     let temporary = scene.share(".cache/temporary", 9).await;
-    let mut folders = vec![
+    let trash = || scene.data.path().join("Trash/files");
+    let folders = [
         ben.setup().directory().join("saved"),
-        scene.data.path().join("Trash/files"),
+        trash(),
+        #[cfg(unix)]
+        {
+            let link = scene.data.path().join("link to the trash");
+            std::os::unix::fs::symlink(trash(), &link).unwrap();
+            link
+        },
     ];
-    #[cfg(unix)]
-    {
-        let link = scene.data.path().join("link to the trash");
-        std::os::unix::fs::symlink(&folders[1], &link).unwrap();
-        folders.push(link);
-    }
     for folder in &folders {
         ben.save_in(temporary.received, folder).await;
     }
