@@ -5,6 +5,7 @@
 
 use std::fs;
 use std::path::Path;
+use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use sealpost_tests::fixtures::file_tree::digest;
@@ -19,6 +20,9 @@ use crate::usage::wait_until_quiet;
 
 const AGE_MINUTES: i32 = 400 * DAY;
 const GOAL: Goal = Goal::AtMost(0.1);
+
+/// A daemon first looks for copies that can go this long after its start.
+const FIRST_PASS_DELAY: Duration = Duration::from_secs(2 * 60);
 
 pub(crate) fn measure(trial: &Trial<'_>) -> Result<Vec<Sample>> {
     // A temporary folder counts as lasting storage if it holds the profiles too, as this one does.
@@ -43,7 +47,9 @@ pub(crate) fn measure(trial: &Trial<'_>) -> Result<Vec<Sample>> {
     pair.relay.resume()?;
     pair.sender.step_clock(AGE_MINUTES)?;
     pair.recipient.step_clock(AGE_MINUTES)?;
-    let daemons = Daemons::start_quiet(&pair)?;
+    let daemons = Daemons::start(&pair)?;
+    std::thread::sleep(FIRST_PASS_DELAY);
+    wait_until_quiet(daemons.ids())?;
     let ratios = [
         total_bytes(&pair.sender.data())? / photo_bytes,
         total_bytes(&pair.recipient.data())? / photo_bytes,
