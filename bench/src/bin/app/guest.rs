@@ -1,7 +1,7 @@
 //! The second device, which writes the long history.
 //!
 //! Most messages bypass its engine and are pushed many at a time, without a wrapper, because they
-//! only fill the history. Those that arrive while somebody types come from the engine, wrapped.
+//! only fill the history. The last 2,000 texts come from the engine, wrapped.
 
 use std::path::Path;
 use std::sync::Arc;

@@ -2,10 +2,11 @@
 //!
 //! The built app runs with its own display, session bus, keychain and tray, and with its embedded
 //! relay on. A second device in this program sends it `MESSAGES` messages with images and reactions
-//! among them, and 2,000 of the texts through a real engine while keys are typed. The relay between
-//! them has no limits: at the default of 20 pushes per second to a recipient, 50,000 messages would
-//! take 40 minutes. `MESSAGES=2000 SECONDS=30 make bench NAME=app` is a short run, `ONLY=album`
-//! scrolls only through the album, and `ONLY=year` only starts the app with a year's profile.
+//! among them, and 2,000 of the texts through a real engine. Keys are typed during the second half.
+//! The relay between them has no limits: at the default of 20 pushes per second to a recipient,
+//! 50,000 messages would take 40 minutes. `MESSAGES=4000 SECONDS=30 make bench NAME=app` is a short
+//! run, `ONLY=album` scrolls only through the album, and `ONLY=year` only starts the app with a
+//! year's profile.
 //!
 //! - A start lasts from launching the app and its driver until the group can be chosen. For a cold
 //!   start, the files of the app and the web view are first evicted from the page cache.
@@ -48,7 +49,7 @@ use self::usage::{Memory, drop_from_cache, family, mapped_files, worked};
 /// How many messages the long history has, unless `MESSAGES` says otherwise.
 const MESSAGES: u64 = 50_000;
 
-/// How many of them arrive while somebody types.
+/// How many of them are sent by a real engine while somebody types.
 const WHILE_TYPING: u64 = 2_000;
 
 /// How many follow those, so that the end of the list has images and reactions too.
@@ -203,7 +204,7 @@ fn web_view_browser() -> Option<PathBuf> {
     sealpost_tests::fixtures::program::library_file("webkit2gtk-4.1/MiniBrowser")
 }
 
-/// Lets a second device into a new group and has it write the long history, the end of it
+/// Lets a second device into a new group and has it write the long history, the second half of it
 /// while somebody types.
 async fn fill(window: &AppWindow, relay: &RelayProcess, messages: u64) -> anyhow::Result<()> {
     let mut guest = pair(window, relay).await?;
@@ -220,14 +221,21 @@ async fn fill(window: &AppWindow, relay: &RelayProcess, messages: u64) -> anyhow
     );
 
     let at_once = messages.saturating_sub(WHILE_TYPING);
+    let undisturbed = at_once / 2;
     let begin = Instant::now();
-    guest.pour(at_once).await?;
-    arrive(window, at_once).await?;
+    guest.pour(undisturbed).await?;
+    arrive(window, undisturbed).await?;
     report(
         "messages received in a second",
-        rate(at_once, begin.elapsed()),
+        rate(undisturbed, begin.elapsed()),
         "-",
     );
+
+    let all_are_there = async || Ok(last_position(window).await? >= at_once);
+    let flood = guest.pour(at_once - undisturbed);
+    let ((), keys) = tokio::try_join!(flood, type_until(window, all_are_there))?;
+    let what = format!("key press to glyph, {} arrive", at_once - undisturbed);
+    report(&what, spread(&keys), "100 ms");
 
     let begin = Instant::now();
     let writing = guest.write(messages - at_once);
