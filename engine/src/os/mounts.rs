@@ -17,7 +17,7 @@ const EXTERNAL_BUSES: [&str; 5] = ["usb", "mmc", "fw", "session", "nvme-fabrics"
 
 /// Returns the mounts, or `None` if the system doesn't list them. Blocks.
 pub(crate) fn read() -> Option<Vec<Mount>> {
-    let table = fs::read("/proc/self/mountinfo").ok()?;
+    let table = read_table("/proc/self/mountinfo")?;
     let is_built_in = |source: &Path| {
         let node = source.canonicalize().unwrap_or_default();
         let device = node
@@ -25,12 +25,18 @@ pub(crate) fn read() -> Option<Vec<Mount>> {
             .map(|name| Path::new("/sys/class/block").join(name));
         device.is_some_and(|device| is_built_in(&device))
     };
-    Some(parse(&String::from_utf8_lossy(&table), is_built_in))
+    Some(parse(&table, is_built_in))
 }
 
 /// Returns the folders in which this system expects drives. Blocks.
 pub(crate) fn drive_folders() -> DriveFolders {
-    DriveFolders::parse(&fs::read_to_string("/etc/fstab").unwrap_or_default())
+    DriveFolders::parse(&read_table("/etc/fstab").unwrap_or_default())
+}
+
+/// On Windows, such a path would name a file on the current drive, which any user may have made.
+fn read_table(path: &str) -> Option<String> {
+    let table = cfg!(unix).then(|| fs::read(path).ok())??;
+    Some(String::from_utf8_lossy(&table).into_owned())
 }
 
 /// Parses the format of `proc_pid_mountinfo(5)`. `is_built_in` is asked about device nodes.
