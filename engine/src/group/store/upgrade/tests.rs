@@ -209,8 +209,9 @@ mod full_disk {
         let refused = open(&path, &|_| {}).err();
         assert_eq!(refused, Some(StorageFault::Full.into()));
 
-        // The pass leaves the last free space to the pages that the schema has gained.
-        leave_free(256 << 10);
+        // The pass leaves the last free space to the pages that the schema has gained. They hold a
+        // row for each offer, and need room both in the WAL and in the file.
+        leave_free((256 << 10) + 128 * history.photos);
         assert_scrubbed(&open(&path, &|_| {}).unwrap());
 
         // The disk fills up during the pass, which ends at a later start.
