@@ -9,8 +9,8 @@
 //! - nothing is pushed, acknowledged, answered or emitted before the commit that it follows from.
 //!   The one exception: the handler may be called for the next message while the record of the
 //!   previous one waits to share a commit;
-//! - every commit is synced, except the rest of a send and the outcomes of pushes, which are
-//!   repeated after a power failure;
+//! - every commit is synced, except those that are repeated after a power failure: the rest of a
+//!   send, the outcomes of pushes, and the transfers' deferred records;
 //! - a failed commit drops the machine and everything in flight, and a new machine is built from
 //!   the store;
 //! - a new identity is added to the key store, then committed to the database, and only then is the

@@ -11,6 +11,7 @@ use sealpost_protocol::key::MemberId;
 use sealpost_protocol::message_id::MessageId;
 
 use super::Store;
+use super::transfer_cleanup::request_sweep;
 use crate::core::error::StorageFault;
 use crate::core::group::history::{IssueSummary, PAGE_ROWS_MAX, RepeatedIssue, StoredIssue};
 use crate::core::group::issue::DeliveryIssue;
@@ -74,7 +75,7 @@ pub(super) fn add(
         DeliveryIssue::StoreRestored | DeliveryIssue::StoreRepaired
     ) {
         // The profile may have the files of offers that this store has lost or never seen.
-        transaction.write("UPDATE device SET sweeps_due = sweeps_due + 1", [])?;
+        request_sweep(transaction)?;
     }
     let excess = || -> Result<i64, StorageFault> {
         transaction.value("SELECT count(*) - ?1 FROM delivery_issue", [ISSUES_MAX])

@@ -9,7 +9,9 @@
 //! - a pending send is finished before the state machine's next write, or that write fails;
 //! - a state machine that is rebuilt in the meantime includes the pending send;
 //! - finishing a send deletes its `sent` row in the same transaction, so it is stored only once;
-//! - every other commit is synced, even if finishing a send fails.
+//! - syncing is switched on again, even if finishing a send fails.
+
+use std::ops::Deref;
 
 use rusqlite::{Row, params};
 use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
@@ -66,14 +68,14 @@ impl Store {
     /// [`Self::sync_wal`] syncs them.
     pub(crate) fn finish_send(&mut self, changes: &[Change]) -> Result<Applied, StorageFault> {
         let sequence = only_send(changes).map(|(sequence, _)| integer(sequence));
-        self.sync_commits(false)?;
-        let applied = self.apply_after(changes, None, |transaction| {
-            transaction.write("DELETE FROM sent WHERE sequence = ?1", [sequence])
-        });
-        // A failure loses nothing, because the row stays in `sent` to be finished later.
-        self.has_pending_sends = applied.is_err();
-        self.sync_commits(true)?;
-        applied
+        unsynced(self, |store| {
+            let applied = store.apply_after(changes, None, |transaction| {
+                transaction.write("DELETE FROM sent WHERE sequence = ?1", [sequence])
+            });
+            // A failure loses nothing, because the row stays in `sent` to be finished later.
+            store.has_pending_sends = applied.is_err();
+            applied
+        })
     }
 
     /// Syncs the WAL, so that the next `send` doesn't wait for these pages. Durability doesn't
@@ -136,9 +138,7 @@ impl Store {
         &self,
         write: impl FnOnce(&Self) -> Result<T, StorageFault>,
     ) -> Result<T, StorageFault> {
-        self.sync_commits(false)?;
-        let written = write(self);
-        self.sync_commits(true).and(written)
+        unsynced(self, |store| write(store))
     }
 
     /// Like [`Self::apply`], with the durability of [`Self::without_sync`].
@@ -149,9 +149,7 @@ impl Store {
         if self.has_pending_sends {
             self.finish_pending_sends()?;
         }
-        self.sync_commits(false)?;
-        let applied = self.apply(changes, None);
-        self.sync_commits(true).and(applied)
+        unsynced(self, |store| store.apply(changes, None))
     }
 
     /// Sets whether each commit waits for its data to reach the disk.
@@ -161,6 +159,17 @@ impl Store {
             .pragma_update(None, "synchronous", mode)
             .map_err(fault)
     }
+}
+
+/// Runs `write` with syncing switched off, and switches it on again even if `write` fails. `store`
+/// is a shared or an exclusive reference, whichever `write` needs.
+fn unsynced<S: Deref<Target = Store>, T>(
+    mut store: S,
+    write: impl FnOnce(&mut S) -> Result<T, StorageFault>,
+) -> Result<T, StorageFault> {
+    store.sync_commits(false)?;
+    let written = write(&mut store);
+    store.sync_commits(true).and(written)
 }
 
 /// Returns the sequence number and the message if `changes` are exactly those of one send.

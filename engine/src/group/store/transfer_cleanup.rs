@@ -42,6 +42,11 @@ pub(super) fn note_replaced(connection: &Connection, position: i64) -> Result<()
     connection.write(sql, [position])
 }
 
+/// Like [`Store::request_sweep`], for a caller that is inside a transaction.
+pub(super) fn request_sweep(connection: &Connection) -> Result<(), StorageFault> {
+    connection.write("UPDATE device SET sweeps_due = sweeps_due + 1", [])
+}
+
 /// Selects the offers that have expired by `?1`. They stay in the store while the disk is full, and
 /// removing their files makes room.
 fn expired_offers() -> String {
@@ -75,8 +80,7 @@ impl Store {
 
     /// Requests a search for files that belong to no offer.
     pub(crate) fn request_sweep(&self) -> Result<(), StorageFault> {
-        let sql = "UPDATE device SET sweeps_due = sweeps_due + 1";
-        self.connection.write(sql, [])
+        request_sweep(&self.connection)
     }
 
     /// Takes back `count` calls of [`Self::request_sweep`].
