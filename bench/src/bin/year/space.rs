@@ -21,7 +21,8 @@ use crate::usage::wait_until_quiet;
 const AGE_MINUTES: i32 = 400 * DAY;
 const GOAL: Goal = Goal::AtMost(0.1);
 
-/// A daemon first looks for copies that can go this long after its start.
+/// A daemon first looks for copies that can go this long after its start. This is `START_DELAY` of
+/// `client/src/groups/copies.rs`; the benchmark knows the client only as a program.
 const FIRST_PASS_DELAY: Duration = Duration::from_secs(2 * 60);
 
 pub(crate) fn measure(trial: &Trial<'_>) -> Result<Vec<Sample>> {
