@@ -22,10 +22,9 @@ pub const DEFAULT_ROUTE_PROBES: [SocketAddr; 2] = [
 
 /// The beginnings of the names, in lower case, of interfaces that lead to nobody outside of this
 /// computer, or nowhere that a relay is.
-const INNER_PREFIXES: [&str; 30] = [
+const INNER_PREFIXES: [&str; 29] = [
     "anpi",
     "awdl",
-    "br-",
     "bridge1",
     "cali",
     "cilium",
@@ -78,6 +77,9 @@ const TUNNEL_PREFIXES: [&str; 16] = [
 /// What the names of tunnels contain on Windows.
 const TUNNEL_WORDS: [&str; 6] = ["vpn", "wireguard", "wintun", "zerotier", "mullvad", "warp"];
 
+/// The fewest hexadecimal digits that count as a container network's id. Docker uses twelve.
+const CONTAINER_ID_DIGITS_MIN: usize = 6;
+
 /// One address of one interface.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct InterfaceFact<'a> {
@@ -126,8 +128,17 @@ impl InterfaceFact<'_> {
             && self.address.is_ipv4()
             && !is_link_local(self.address)
             && !looks_like_gateway(self.address);
-        has_prefix(&name, &INNER_PREFIXES) && !is_external_switch
+        (has_prefix(&name, &INNER_PREFIXES) && !is_external_switch) || is_container_bridge(&name)
     }
+}
+
+/// Whether a name is that of Docker's bridges, `br-` and a network's id, or of OpenStack's inner
+/// ones. A bridge that a person or OpenWrt has named, such as `br-lan`, is a real network.
+fn is_container_bridge(name: &str) -> bool {
+    let is_id = |id: &str| {
+        id.len() >= CONTAINER_ID_DIGITS_MIN && id.bytes().all(|byte| byte.is_ascii_hexdigit())
+    };
+    matches!(name, "br-int" | "br-tun") || name.strip_prefix("br-").is_some_and(is_id)
 }
 
 /// The addresses at which other devices reach this computer, best first, each once. Empty
@@ -318,6 +329,7 @@ mod tests {
         for name in [
             "docker0",
             "br-0123456789ab",
+            "br-int",
             "veth12ab",
             "podman1",
             "cni0",
@@ -353,8 +365,26 @@ mod tests {
             assert_eq!(chosen(&[(name, "10.1.2.3")]), [""; 0], "{name}");
         }
         for name in [
-            "eth0", "enp3s0", "wlan0", "wlp2s0", "en0", "en5", "br0", "bridge0", "bond0",
-            "eth0.12", "Ethernet", "Wi-Fi", "usb0", "wwan0", "team0", "eno1",
+            "eth0",
+            "enp3s0",
+            "wlan0",
+            "wlp2s0",
+            "en0",
+            "en5",
+            "br0",
+            "bridge0",
+            "bond0",
+            "eth0.12",
+            "Ethernet",
+            "Wi-Fi",
+            "usb0",
+            "wwan0",
+            "team0",
+            "eno1",
+            "br-lan",
+            "br-lan.10",
+            "br-internal",
+            "br-0",
         ] {
             assert_eq!(chosen(&[(name, "10.1.2.3")]), ["10.1.2.3"], "{name}");
         }
@@ -394,6 +424,7 @@ mod tests {
             ("docker0", UP, &["172.17.0.1"], 0),
             ("veth12ab", UP, &["fe80::4"], 0),
             ("br-1a2b3c", UP, &["172.18.0.1"], 0),
+            ("br-lan", UP, &["192.168.1.1"], 1),
             ("virbr0", UP, &["192.168.122.1"], 0),
             ("vEthernet (WSL)", UP, &["172.20.0.1"], 0),
             ("awdl0", UP, &["fe80::5"], 0),
