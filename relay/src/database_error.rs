@@ -1,6 +1,9 @@
 //! Why a PostgreSQL database can't be used.
 
 use std::io;
+use std::sync::Mutex;
+
+use crate::mutex::lock;
 
 /// See the module. It never repeats the server's words, which can contain parts of the DSN or of a
 /// row.
@@ -110,6 +113,36 @@ pub enum DatabaseError {
         "~/.postgresql/root.crl exists, but the relay doesn't support revocation lists (sslcrl)"
     )]
     RevocationList,
+    /// The relay's tables are in a schema that is not the first on the search path.
+    #[error("another schema on the search path hides the relay's tables")]
+    Hidden(&'static HiddenTables),
+}
+
+/// The schemas of [`DatabaseError::Hidden`]. They are not part of its text, which is logged.
+#[derive(Eq, PartialEq)]
+#[non_exhaustive]
+pub struct HiddenTables {
+    /// The first schema on the search path, which has no tables of a relay.
+    pub first_schema: String,
+    /// The schema that has them.
+    pub tables_schema: String,
+}
+
+redacted_debug!(HiddenTables(..));
+
+impl HiddenTables {
+    /// Keeps the names until the process ends, because [`DatabaseError`] is `Copy`. Each pair is
+    /// kept once, however often a relay reconnects.
+    pub(crate) fn intern(self) -> &'static Self {
+        static KNOWN: Mutex<Vec<&'static HiddenTables>> = Mutex::new(Vec::new());
+        let mut known = lock(&KNOWN);
+        if let Some(same) = known.iter().find(|one| ***one == self) {
+            return same;
+        }
+        let kept = Box::leak(Box::new(self));
+        known.push(kept);
+        kept
+    }
 }
 
 impl DatabaseError {

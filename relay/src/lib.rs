@@ -71,7 +71,7 @@ pub use config::{
     WebConfig, WormholeConfig, effective_toml, effective_toml_in, effective_toml_with, everywhere,
     parse_duration, parse_size,
 };
-pub use database_error::DatabaseError;
+pub use database_error::{DatabaseError, HiddenTables};
 pub use endpoints::link::{
     DirectionRequest, MailboxRequest, Route, RouteError, WATCH_PROTOCOL, bearer_of_header,
     bearer_of_protocols,

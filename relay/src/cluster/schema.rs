@@ -8,7 +8,7 @@ use rusqlite::params;
 use sealpost_protocol::key::NoisePublic;
 
 use super::transaction::Transaction;
-use crate::database_error::DatabaseError;
+use crate::database_error::{DatabaseError, HiddenTables};
 use crate::sql::{Result, Sql as _};
 
 /// The SQL that leads to each version, the oldest first.
@@ -38,7 +38,7 @@ pub(super) fn migrate(transaction: &Transaction<'_>, may_create: bool) -> Result
         WHERE schemaname = current_schema() AND tablename = 'sealpost_meta')";
     let found: u32 = match sql.value(exists, &[])? {
         true => checked_version(transaction)?,
-        false => 0,
+        false => check_not_hidden(transaction, may_create).map(|()| 0)?,
     };
     if !may_create && (found == 0 || relay_key(transaction)?.is_none()) {
         return Err(DatabaseError::Empty.into());
@@ -48,6 +48,32 @@ pub(super) fn migrate(transaction: &Transaction<'_>, may_create: bool) -> Result
         sql.run("UPDATE sealpost_meta SET version = ?1", params![version])?;
     }
     Ok(())
+}
+
+/// Refuses a first schema without tables if a later one on the search path has them.
+///
+/// The default path starts with the schema that has the user's name, so creating that schema hides
+/// the tables in `public`. New tables there would be an empty, open cluster. Only an operator who
+/// has put another schema first may start a new cluster in it.
+fn check_not_hidden(transaction: &Transaction<'_>, may_create: bool) -> Result<()> {
+    let query = "SELECT current_schema()::text, nspname::text, current_schema() = current_user
+        FROM pg_catalog.pg_class JOIN pg_catalog.pg_namespace ON pg_namespace.oid = relnamespace
+        WHERE relname = 'sealpost_meta' AND nspname = ANY (current_schemas(false))
+            AND has_table_privilege(pg_class.oid, 'UPDATE')
+        ORDER BY array_position(current_schemas(false), nspname) LIMIT 1";
+    let found = transaction.sql().optional(query, &[], |row| {
+        let tables = HiddenTables {
+            first_schema: row.get(0)?,
+            tables_schema: row.get(1)?,
+        };
+        Ok((tables, row.get::<bool>(2)?))
+    })?;
+    match found {
+        Some((tables, is_users_schema)) if is_users_schema || !may_create => {
+            Err(DatabaseError::Hidden(tables.intern()).into())
+        }
+        _ => Ok(()),
+    }
 }
 
 /// The version of existing tables, unless it is too new or their restore hasn't finished. A dump

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use sealpost_relay::cluster::{Cluster, ClusterError, ImportError};
-use sealpost_relay::{ClusterConfig, DatabaseError, StoreOpenError};
+use sealpost_relay::{ClusterConfig, DatabaseError, HiddenTables, StoreOpenError};
 use tokio::runtime::Runtime;
 
 use super::arguments::Place;
@@ -157,6 +157,7 @@ pub(super) fn explain_database(setup: &Setup, what: &str, error: DatabaseError) 
             "use a release at least as new as the cluster's newest relay."
         }
         DatabaseError::Empty => return store_choice::explain_empty(setup, what),
+        DatabaseError::Hidden(tables) => return explain_hidden(what, tables),
         DatabaseError::Incomplete => {
             "wait until the restore has finished, or repeat it in a new database."
         }
@@ -167,4 +168,24 @@ pub(super) fn explain_database(setup: &Setup, what: &str, error: DatabaseError) 
         _ => "look at the database server's log.",
     };
     Explanation::new(what, format!("{error}."), advice)
+}
+
+fn explain_hidden(what: &str, tables: &HiddenTables) -> Explanation {
+    let [first, real] = [&tables.first_schema, &tables.tables_schema].map(|name| quoted(name));
+    Explanation::new(
+        what,
+        format!(
+            "the relay's tables are in the schema {real}, but the schema {first} comes first on \
+             the database user's search path."
+        ),
+        format!(
+            "rename or drop the schema {first}, or run `ALTER ROLE CURRENT_USER SET search_path = \
+             {real}` as the relay's database user."
+        ),
+    )
+}
+
+/// An SQL identifier that can be pasted into a statement.
+fn quoted(name: &str) -> String {
+    format!("\"{}\"", name.replace('"', "\"\""))
 }

@@ -104,6 +104,30 @@ fn neither_a_restart_nor_a_command_fills_a_recreated_database() -> anyhow::Resul
 }
 
 #[test]
+fn schema_that_hides_the_tables_is_named_and_not_filled() -> anyhow::Result<()> {
+    let server = Postgres::start()?;
+    let dsn = Postgres::dsn(&[&server]);
+    let mut relay = start(&dsn)?;
+    make_private(&relay)?;
+    relay.stop()?;
+    server.relay_sql("CREATE SCHEMA relay AUTHORIZATION relay")?;
+    let cause = r#"are in the schema "public", but the schema "relay" comes first"#;
+    // The second relay has no marker, so it would create a new, open cluster.
+    for relay in [&relay, &member(&dsn, &key(), &[])?] {
+        expect_refusal(relay, &["run"], cause)?;
+        expect_refusal(relay, &["token", "list"], cause)?;
+    }
+    let created = server.relay_sql("SELECT to_regclass('relay.access')")?;
+    ensure!(created.is_empty());
+    // The error names this remedy.
+    server.relay_sql(r#"ALTER ROLE relay SET search_path = "public""#)?;
+    relay.resume()?;
+    let tokens = run(&relay, &["token", "list"]).map_err(anyhow::Error::msg)?;
+    ensure!(tokens.contains("family"));
+    Ok(())
+}
+
+#[test]
 fn start_before_migrate_is_refused_and_migrate_still_works() -> anyhow::Result<()> {
     let (server, mut relay) = (Postgres::start()?, stopped_private_relay()?);
     configure_for(&mut relay, &server);
