@@ -6,6 +6,7 @@
 mod conversation;
 mod files;
 mod group_relays;
+mod help;
 mod kept_wormhole;
 mod link;
 mod phone;
@@ -56,6 +57,7 @@ are objects of type \"error\" on the error output.";
 /// Private messages between a person's own devices and small groups.
 #[derive(Debug, Parser)]
 #[command(name = "sealpost", version = version(), after_help = EXIT_CODES)]
+#[command(help_template = help::template())]
 pub(crate) struct Arguments {
     #[command(flatten)]
     pub(crate) global: Global,
