@@ -34,6 +34,14 @@ impl Pair {
         blocking_until_some(name, || fs::read(self.path(name)).ok())
     }
 
+    /// Waits until the save of the only transfer has ended.
+    #[track_caller]
+    fn until_saved(&self) {
+        blocking_until("the save's end", || {
+            self.succeed("guest", &["files"])[0]["state"] == "done"
+        });
+    }
+
     /// Checks that saving the newest transfer fails, and how the error names the file and the cause.
     #[track_caller]
     fn assert_refused(&self, folder: &str, file: &str, cause: &str) {
@@ -225,9 +233,7 @@ fn folder_of_release_0_3_waits_for_its_drive_whether_or_not_that_is_there_at_the
     pair.save_automatically("usb");
     pair.send(&pair.file("first", "a"));
     pair.until_file("usb/first");
-    blocking_until("the save's end", || {
-        pair.succeed("guest", &["files"])[0]["state"] == "done"
-    });
+    pair.until_saved();
     quit(daemon);
     drop(drive);
 
@@ -276,6 +282,9 @@ fn folder_that_hangs_is_reported_and_can_be_turned_off() {
     pair.until_warned("save-folder-unwritable", "hangs");
     share.recover();
     pair.until_file("share/first");
+    // The save still has files open when its result appears, and the kernel lets no process end
+    // before FUSE has closed its files.
+    pair.until_saved();
 
     share.hang();
     pair.send(&pair.file("second", "b"));
