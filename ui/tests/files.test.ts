@@ -139,6 +139,9 @@ describe("an image", () => {
 
   itFull("is downloaded when it is opened, and replaces its thumbnail then", async () => {
     const page = await open(FILES);
+    // The list renders only the rows near those in view.
+    await row(page, 5).hover();
+    await page.mouse.wheel(0, -4_000);
     await row(page, 1).getByTestId("file-open").click();
     await at(page, "viewer").getByTestId("file-pause").waitFor();
     await sample(page, (app) => app.files.move("devices", 1, { state: "done", isKept: true, isReadable: true }));
