@@ -3,11 +3,13 @@
 //! It selects network interfaces by the same rule as a relay that announces itself.
 
 use std::collections::BTreeSet;
+use std::net::IpAddr;
 use std::time::Duration;
 
 use futures_util::future::OptionFuture;
 use mdns_sd::{
     IfKind, IfPredicate, Receiver, ResolvedService, ScopedIp, ServiceDaemon, ServiceEvent,
+    VERIFY_TIMEOUT_DEFAULT,
 };
 use sealpost_protocol::announcement::{Announcement, SERVICE};
 use sealpost_protocol::key::NoisePublic;
@@ -17,6 +19,7 @@ use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
 
 use super::{Heard, Look, Most};
 use crate::core::discovery::neighbourhood::{AnnouncedAddress, Neighbourhood};
+use crate::core::timing::ANNOUNCED_RELAYS_MAX;
 use crate::net::monitor::{self, fact};
 
 /// The interval, in seconds, at which `mdns-sd` checks the interfaces just after a network change.
@@ -97,6 +100,8 @@ struct Browser {
     service: String,
     events: Receiver<ServiceEvent>,
     following: AbortHandle,
+    /// The services that [`Self::complete`] has queried since everybody was last asked.
+    completed: BTreeSet<String>,
 }
 
 impl Drop for Browser {
@@ -122,7 +127,28 @@ impl Browser {
             service,
             events,
             following,
+            completed: BTreeSet::new(),
         })
+    }
+
+    /// Asks for all addresses of a service that has only link-local IPv6 ones so far, which no URL
+    /// or invitation can name.
+    ///
+    /// A relay answers separately over IPv4 and IPv6, each with that family's addresses. The IPv4
+    /// answer may be lost or held back by its rate limit, and later queries list the relay as known.
+    fn complete(&mut self, service: &ResolvedService) {
+        let is_link_local = |address: &ScopedIp| match address.to_ip_addr() {
+            IpAddr::V6(address) => address.is_unicast_link_local(),
+            IpAddr::V4(_) => false,
+        };
+        let name = service.get_fullname();
+        if service.get_addresses().iter().all(is_link_local)
+            && self.completed.len() < ANNOUNCED_RELAYS_MAX
+            && self.completed.insert(name.to_owned())
+        {
+            // If the thread has exited, its event stream ends too.
+            drop(self.daemon.verify(name.to_owned(), VERIFY_TIMEOUT_DEFAULT));
+        }
     }
 
     fn set_up(daemon: &ServiceDaemon) -> mdns_sd::Result<()> {
@@ -146,7 +172,11 @@ async fn follow(daemon: ServiceDaemon) {
 
 impl Source for Browser {
     async fn next(&mut self) -> Option<ServiceEvent> {
-        self.events.recv_async().await.ok()
+        let event = self.events.recv_async().await.ok()?;
+        if let ServiceEvent::ServiceResolved(service) = &event {
+            self.complete(service);
+        }
+        Some(event)
     }
 
     fn ask(&mut self) -> Option<Vec<ServiceEvent>> {
@@ -154,6 +184,7 @@ impl Source for Browser {
         drop(self.daemon.stop_browse(&self.service));
         let events = self.daemon.browse(&self.service).ok()?;
         let before = std::mem::replace(&mut self.events, events);
+        self.completed.clear();
         Some(before.drain().collect())
     }
 
