@@ -9,4 +9,4 @@ mod pairing;
 
 pub use handshake::{Handshake, HandshakeError};
 pub(crate) use pacer::Pacer;
-pub(crate) use pairing::Pairing;
+pub(crate) use pairing::{Access, Pairing};

@@ -8,12 +8,12 @@ mod routes;
 #[cfg(test)]
 mod tests;
 
-use std::net::{IpAddr, Ipv4Addr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use futures_util::stream::FuturesUnordered;
 use futures_util::{FutureExt as _, StreamExt as _};
 use rand_core::{OsRng, RngCore as _};
-use sealpost_protocol::limit::TRANSIT_DIRECT_HINTS_MAX;
+use sealpost_protocol::limit::{TRANSIT_DIRECT_HINTS_MAX, TRANSIT_RELAY_HINTS_MAX};
 use sealpost_protocol::wormhole::hints::{Endpoint, Hints};
 use sealpost_protocol::wormhole::transit::{CHOSEN, PAIRED, Role, TransitKey};
 use tokio::io::AsyncReadExt as _;
@@ -92,7 +92,20 @@ impl Transit {
     /// The hints to send to the other side.
     pub(crate) fn hints(&self) -> Hints {
         let direct = self.listeners.iter().map(|one| one.address.into());
-        Hints::new(direct.collect(), self.relay.iter().cloned().collect())
+        let relays = self.relay.iter().cloned().chain(self.relay_aliases());
+        let relays = relays.take(TRANSIT_RELAY_HINTS_MAX);
+        Hints::new(direct.collect(), relays.collect())
+    }
+
+    /// If the transit relay is on this computer, the addresses at which others reach it. Other
+    /// clients don't learn of it from the mailbox server.
+    fn relay_aliases(&self) -> impl Iterator<Item = Endpoint> {
+        let is_here = |relay: &&Endpoint| relay.ip().is_some_and(|ip| ip.is_loopback());
+        let port = self.relay.as_ref().filter(is_here).map(Endpoint::port);
+        let addresses = self.listeners.iter().map(|one| one.address.ip());
+        addresses
+            .filter(|ip| !ip.is_loopback())
+            .filter_map(move |ip| Some(SocketAddr::new(ip, port?).into()))
     }
 
     /// Connects to the other side, once the offer is accepted. `scope` is that of the mailbox

@@ -47,6 +47,17 @@ impl Default for TransitConfig {
 }
 
 impl TransitConfig {
+    /// The limits on an app's code port, which carries only its own computer's files.
+    pub(crate) fn of_code_port() -> Self {
+        Self {
+            // A sender waits for half an hour while its recipient unpacks a folder.
+            idle_timeout: Duration::from_mins(30),
+            pair_bytes_max: *BYTES.end(),
+            bytes_per_second: *BYTES.end(),
+            ..Self::default()
+        }
+    }
+
     /// Names the first setting that is out of its range.
     pub(crate) fn check(&self) -> Result<(), ConfigError> {
         let (total, each) = (self.connections_max, self.connections_per_address_max);

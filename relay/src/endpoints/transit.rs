@@ -3,6 +3,9 @@
 //! Each connection has a task until it finds a waiting partner; then it hands its socket to the
 //! partner's task, which serves the pair. Nothing is stored, and an address is kept in memory only
 //! while it has a connection.
+//!
+//! An app's code port passes its transit connections here too. One side of each such pair must be on
+//! this computer, so that strangers can't use the app for their own files.
 
 mod pair;
 
@@ -22,7 +25,7 @@ use crate::listener::{Acceptor, bind};
 use crate::metrics::{TransitEnding as Ending, TransitMetrics};
 use crate::mutex::lock;
 use crate::occupancy::{Occupancy, Occupant};
-use crate::transit::{Handshake, HandshakeError, Pacer, Pairing};
+use crate::transit::{Access, Handshake, HandshakeError, Pacer, Pairing};
 
 /// How long a closing connection is drained. Closing a socket with unread data resets it, and the
 /// client would lose the last bytes that were written to it.
@@ -72,7 +75,7 @@ impl Transit {
             let (stream, address) = acceptor.accept_with_address().await;
             match self.admit(stream, address.into()) {
                 Some(connection) => {
-                    let serving = Arc::clone(&self).serve(connection);
+                    let serving = Arc::clone(&self).serve(connection, Access::Full);
                     tokio::spawn(stop.clone().run_until_cancelled_owned(serving));
                 }
                 None => self.metrics.close(Ending::TooManyConnections),
@@ -80,7 +83,23 @@ impl Transit {
         }
     }
 
-    /// Only the accept loop calls this, so the total can't grow between its check and its increase.
+    /// Serves a connection to the code port. Only one from this computer has full access.
+    pub(crate) async fn serve_on_code_port(self: Arc<Self>, stream: TcpStream) {
+        let (Ok(local), Ok(peer)) = (stream.local_addr(), stream.peer_addr()) else {
+            return;
+        };
+        let [local, peer] = [local, peer].map(|address| address.ip().to_canonical());
+        let access = match peer.is_loopback() || peer == local {
+            true => Access::Full,
+            false => Access::Guest,
+        };
+        if let Some(connection) = self.admit(stream, peer.into()) {
+            self.serve(connection, access).await;
+        }
+    }
+
+    /// The total is exact on the transit port, where only the accept loop calls this. On the code
+    /// port, each thread may exceed it by one.
     fn admit(self: &Arc<Self>, stream: TcpStream, address: AddressKey) -> Option<Connection> {
         if self.metrics.open.get() >= self.config.connections_max as u64 {
             return None;
@@ -96,7 +115,7 @@ impl Transit {
         })
     }
 
-    async fn serve(self: Arc<Self>, mut connection: Connection) {
+    async fn serve(self: Arc<Self>, mut connection: Connection, access: Access) {
         let deadline = Instant::now() + self.config.wait_timeout;
         let handshake = timeout_at(deadline, read_handshake(&mut connection.stream)).await;
         let handshake = match handshake.unwrap_or(Err(Ending::WaitTimeout)) {
@@ -104,7 +123,7 @@ impl Transit {
             Err(ending) => return connection.close(ending).await,
         };
         let (sender, partner) = oneshot::channel();
-        let arrival = lock(&self.pairing).arrive(&handshake, sender);
+        let arrival = lock(&self.pairing).arrive(&handshake, access, sender);
         let ticket = match arrival {
             // If the partner has just given up, this connection closes with it.
             Ok(waiting) => return drop(waiting.send(connection)),
@@ -127,6 +146,13 @@ impl Transit {
             Err(ending) => connection.close(ending).await,
         }
     }
+}
+
+/// Waits for a connection's first byte without consuming it, and returns whether that starts a
+/// transit handshake.
+pub(super) async fn is_transit(stream: &TcpStream) -> bool {
+    let mut first = [0];
+    matches!(stream.peek(&mut first).await, Ok(1)) && Handshake::can_start_with(first[0])
 }
 
 async fn read_handshake(stream: &mut TcpStream) -> Result<Handshake, Ending> {

@@ -3,7 +3,8 @@
 //! This module enforces connection timeouts, checks each request's host, origin and rate, and
 //! routes it: `/v1/transfers/…` goes to [`files`], `/v1/sessions/…` to the native endpoint, the
 //! rest of `/v1/…` to the link endpoint, `/p` to the page for phones, and exactly `/` and `/v1` to
-//! the wormhole endpoint. Addresses, paths and headers are never logged or stored.
+//! the wormhole endpoint. An app's code port also takes transit connections. Addresses, paths and
+//! headers are never logged or stored.
 //!
 //! Invariants:
 //! - a client that sends nothing, only trickles or doesn't read times out, and blocks no other;
@@ -58,9 +59,10 @@ use self::tls::Tls;
 use super::link::{self, EXPOSED, Problem};
 use super::native::{NativeEndpoint, SessionKind};
 use super::page;
+use super::transit::{Transit, is_transit};
 use super::wormhole::{self, Wormholes};
 use crate::clock::Clock;
-use crate::config::{Claims, WebConfig};
+use crate::config::{Claims, TransitConfig, WebConfig};
 use crate::in_process::Mailboxes;
 use crate::limits::{AddressKey, WebLimits};
 use crate::listener::{Acceptor, listen, local_port};
@@ -96,6 +98,9 @@ pub(crate) struct WebEndpoint {
     uploads: Occupancy<(MailboxId, TransferId)>,
     /// Set if native sessions are served here too.
     native: Option<Arc<NativeEndpoint>>,
+    /// Set on a code port without TLS, which also carries this computer's files.
+    transit: Option<Arc<Transit>>,
+    port: u16,
     names: Names,
     front_end: FrontEnd,
     addresses: Addresses,
@@ -167,7 +172,6 @@ impl WebPort {
 /// A web port that is served.
 pub(crate) struct OpenEndpoint {
     endpoint: Arc<WebEndpoint>,
-    port: u16,
 }
 
 impl OpenEndpoint {
@@ -180,6 +184,7 @@ impl OpenEndpoint {
         metrics: Arc<WebMetrics>,
     ) -> Self {
         let rates = port.config.wormhole.as_ref().map(|wormhole| wormhole.rates);
+        let carries_files = !port.serves_links && port.tls.is_none();
         let endpoint = Arc::new(WebEndpoint {
             mailboxes,
             wormholes,
@@ -193,6 +198,8 @@ impl OpenEndpoint {
             computers: Computers::default(),
             uploads: Occupancy::unlimited(),
             native: native.filter(|_| port.serves_links),
+            transit: carries_files.then(|| Transit::new(TransitConfig::of_code_port())),
+            port: port.number,
             tls: port.tls,
             metrics,
             stopping: CancellationToken::new(),
@@ -205,15 +212,12 @@ impl OpenEndpoint {
             let interval = wormhole.times.prune_interval;
             endpoint.spawn(endpoint.wormholes.clone().prune(wormhole.rules, interval));
         }
-        Self {
-            endpoint,
-            port: port.number,
-        }
+        Self { endpoint }
     }
 
     /// The port's number.
     pub(crate) fn port(&self) -> u16 {
-        self.port
+        self.endpoint.port
     }
 
     pub(crate) fn front_end(&self) -> &FrontEnd {
@@ -262,6 +266,11 @@ impl WebEndpoint {
         self.clock.now_ms()
     }
 
+    /// This port's number, if it also takes transit connections.
+    pub(super) fn transit_port(&self) -> Option<u16> {
+        self.transit.as_ref().map(|_| self.port)
+    }
+
     /// A watch outlives its request; closing the endpoint waits for it.
     pub(super) fn count_watch(&self) -> TaskTrackerToken {
         self.tasks.token()
@@ -287,9 +296,26 @@ impl WebEndpoint {
                 continue;
             };
             let endpoint = Arc::clone(&self);
-            self.tasks
-                .spawn(endpoint.connection(stream, address, place));
+            self.tasks.spawn(endpoint.dispatch(stream, address, place));
         }
+    }
+
+    /// Serves a connection as HTTP, or passes it to the transit relay.
+    async fn dispatch(
+        self: Arc<Self>,
+        stream: TcpStream,
+        address: IpAddr,
+        place: (OwnedSemaphorePermit, PeerPlace),
+    ) {
+        if let Some(transit) = self.transit.clone() {
+            let first_byte = timeout(self.config.limits.header_read, is_transit(&stream));
+            match self.stopping.run_until_cancelled(first_byte).await {
+                Some(Ok(true)) => return self.spawn(transit.serve_on_code_port(stream)),
+                Some(Ok(false)) => {}
+                Some(Err(_)) | None => return,
+            }
+        }
+        self.connection(stream, address, place).await;
     }
 
     /// What is due now and then.

@@ -152,6 +152,7 @@ async fn connect(
     let session = Session::new(wormholes.clone(), config, (caller, endpoint.stopping()));
     let session = Box::new(session);
     let transit_port = wormholes.transit_port.get().copied();
+    let transit_port = transit_port.or_else(|| endpoint.transit_port());
     let welcome = config
         .welcome
         .text_with_transit(Some(address), transit_port, endpoint.now_ms());

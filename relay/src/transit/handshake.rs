@@ -34,6 +34,12 @@ impl Handshake {
     /// The length of the longest handshake, with its line feed.
     pub const BYTES_MAX: usize = GREETING.len() + TOKEN_BYTES + SIDE_PREFIX.len() + SIDE_BYTES + 1;
 
+    /// Whether a connection that starts with `byte` is meant for a transit relay. An HTTP request
+    /// starts with a capital letter.
+    pub(crate) fn can_start_with(byte: u8) -> bool {
+        GREETING.starts_with(&[byte])
+    }
+
     /// Parses everything that a client has sent so far. `None` means that the line is incomplete,
     /// which only happens below [`Self::BYTES_MAX`] bytes.
     ///

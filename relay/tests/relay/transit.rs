@@ -108,9 +108,29 @@ async fn welcome_announces_the_transit_port_once_it_is_open() {
     let web = WebConfig::bundled(loopback, Vec::new());
     let mailbox = relay.open_wormhole_port(web).unwrap();
     let welcome = async || Person::connect(mailbox).await.welcomed().await;
-    assert_eq!(welcome().await.get("transit-port"), None);
+    assert_eq!(welcome().await["transit-port"], mailbox);
     let port = relay.open_transit().unwrap().unwrap();
     assert_eq!(welcome().await["transit-port"], port);
+}
+
+#[tokio::test]
+async fn only_the_code_port_carries_files_beside_http() {
+    let (relay, _folder) = start_relay(|_| {}).await.unwrap();
+    let web = || WebConfig::bundled(([127, 0, 0, 1], 0).into(), Vec::new());
+    let phone_port = relay.open_web(web()).unwrap();
+    let welcome = Person::connect(phone_port).await.welcomed().await;
+    assert_eq!(welcome.get("transit-port"), None);
+    let port = relay.open_wormhole_port(web()).unwrap();
+    let transit = Transit {
+        relay,
+        port,
+        _folder,
+    };
+    let (mut one, mut other) = transit.pair(1).await;
+    one.write_all(b"GET").await.unwrap();
+    expect(&mut other, b"GET").await;
+    transit.relay.stop().await;
+    assert_eq!(rest(other).await, b"");
 }
 
 #[tokio::test]
