@@ -3022,5 +3022,7 @@ by-code-passing = Der Code stimmt. Der Text ist unterwegs …
 by-code-done = Die andere Seite hat den Text.
 by-code-again = Anderen Code eingeben
 by-code-code-hint = Von der anderen Seite, etwa 7-velvet-cottage-abbey. Du siehst Name und Größe einer Datei, bevor du sie annimmst.
+by-code-literal = Den Code genau so verwenden, wie ich ihn getippt habe
+    .about = Wähle das nur, wenn die andere Seite den Code selbst ausgedacht hat. Ein Code erlaubt einen Versuch.
 by-code-arrived = Text empfangen
 by-code-receiving = Der Code stimmt. Warten auf die andere Seite …

@@ -3014,5 +3014,7 @@ by-code-passing = The code is correct. Sending the text…
 by-code-done = The other side received the text.
 by-code-again = Enter another code
 by-code-code-hint = From the sender, for example 7-velvet-cottage-abbey. You’ll see a file’s name and size before you accept it.
+by-code-literal = Use the code exactly as I typed it
+    .about = Choose this only if the sender made up the code. A code allows one attempt.
 by-code-arrived = Text received
 by-code-receiving = The code is correct. Waiting for the sender…

@@ -5,3 +5,5 @@ pub mod copy_control;
 pub mod file_attributes;
 pub mod repair;
 pub mod signed_record;
+
+pub use crate::wormhole::code::readings::CodeReadings;

@@ -130,6 +130,22 @@ describe("receiving files", () => {
     expect((await calls(page)).slice(2)).toEqual([["accept", { folder: "/home/anna/Documents" }]]);
   });
 
+  it.each([
+    [[], "7-velvet-cottage-abbey"],
+    [["code-literal"], "wormhole-transfer:7-velvet-cott-abbey%3F"],
+  ])("corrects a code only if the user doesn't want it as typed: %j", async (choices, code) => {
+    const page = await open();
+    await press("add-group", "texts-way", "tab-receive-text")(page);
+    await at(page, "code-relay").fill("192.168.178.24");
+    await at(page, "text-code-input").fill("7 velvet cott abbey");
+    await shows(page, "code-understood", "7-velvet-cottage-abbey");
+    expect(await at(page, "code-literal").count()).toBe(0);
+    await at(page, "text-code-input").fill("7-velvet-cott-abbey?");
+    await at(page, "code-literal").waitFor();
+    await press(...choices, "receive-text")(page);
+    await expect.poll(() => calls(page)).toEqual([["receive", { code, relay: "192.168.178.24" }]]);
+  });
+
   it("names a link's relay, and uses the public servers only once they are chosen", async () => {
     const page = await open();
     await press("add-group", "texts-way", "tab-receive-text")(page);

@@ -86,6 +86,7 @@ export const codeScenes: Record<string, Scene> = {
   "by-code-sending": { address: "", go: after(sendFolder, (page) => sample(page, (app) => app.byCode.move("given", 310_000_000))) },
   "by-code-failed": { address: "", isVariant: true, go: after(sendFolder, (page) => sample(page, (app) => app.byCode.fail("given", { code: "code-wrong", args: {} }))) },
   "by-code-link": { address: "", go: after(receive, async (page) => at(page, "text-code-input").fill("wormhole-transfer:4-purple-sausages"), press("link-public")) },
+  "by-code-ambiguous": { address: "", isVariant: true, go: after(receive, async (page) => at(page, "text-code-input").fill("7-velvet-cott-abbey")) },
   "by-code-offer": { address: "?lang=de", go: offered },
   "by-code-saved": { address: "", go: after(accepted, (page) => sample(page, (app) => app.byCode.finish("taken"))) },
   "texts-send": { address: "", go: texts },

@@ -4,6 +4,7 @@ use sealpost_engine::discovery::FoundRelay;
 use sealpost_engine::link::RelayUrl;
 use sealpost_engine::net;
 use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::internal::CodeReadings;
 use sealpost_protocol::invitation::Invitation;
 use sealpost_protocol::wormhole::WormholeCode;
 use sealpost_protocol::wormhole::code::{self, CodeError};
@@ -103,13 +104,15 @@ impl Codes {
             return CodeReading::default();
         }
         let (place, words) = offered(text);
-        let read = if any {
-            WormholeCode::read_any(text)
-        } else {
-            WormholeCode::read_typed(text)
+        let read = match any {
+            true => CodeReadings::of(text).map(|read| (read.likely, read.literal.is_some())),
+            false => WormholeCode::read_typed(text).map(|typed| (typed, false)),
         };
         let (code, corrected, failure) = match read {
-            Ok(typed) => (Some(typed.code), !typed.corrected.is_empty(), None),
+            Ok((typed, is_ambiguous)) => {
+                let is_corrected = is_ambiguous || !typed.corrected.is_empty();
+                (Some(typed.code), is_corrected, None)
+            }
             Err(error) => (None, false, Some(error)),
         };
         // A word that can't be one is more urgent than the one being typed.

@@ -7,6 +7,7 @@
 //! Codes are normalised to NFC, because the key exchange needs identical bytes on both devices.
 
 mod near;
+pub(crate) mod readings;
 #[cfg(test)]
 mod tests;
 mod words;
@@ -111,6 +112,15 @@ pub struct TypedCode {
     pub corrected: Vec<usize>,
 }
 
+impl TypedCode {
+    const fn uncorrected(code: WormholeCode) -> Self {
+        Self {
+            code,
+            corrected: Vec::new(),
+        }
+    }
+}
+
 impl WormholeCode {
     /// Makes a code with words of the list.
     #[must_use]
@@ -169,9 +179,11 @@ impl WormholeCode {
         Ok(TypedCode { code, corrected })
     }
 
-    /// Reads a typed code that may be any client's. What another client could have made is put
-    /// right only where all words but one are this program's, whole or begun: a right code
-    /// that is corrected could never be entered.
+    /// Reads a typed code that may be any client's, without asking the user.
+    ///
+    /// A correct code that is changed could never be entered. So a text that is a valid code is
+    /// corrected only if all words but one are Sealpost's, whole or begun, and they aren't all in
+    /// the other clients' list. Words from that list may be separated by spaces.
     ///
     /// # Errors
     ///
@@ -183,13 +195,12 @@ impl WormholeCode {
                 .filter(|part| completions(part, 1).is_empty())
                 .count()
         };
-        match (Self::read_typed(text), Self::parse(text)) {
-            (Ok(own), _) if slips() <= 1 => Ok(own),
-            (_, Ok(code)) => Ok(TypedCode {
-                code,
-                corrected: Vec::new(),
-            }),
-            (own, Err(_)) => own,
+        let stock = readings::in_pgp_words(text);
+        match (Self::read_typed(text), Self::parse(text), stock) {
+            (Ok(own), ..) if own.corrected.is_empty() => Ok(own),
+            (Ok(own), _, None) if slips() <= 1 => Ok(own),
+            (_, Ok(code), _) | (_, Err(_), Some(code)) => Ok(TypedCode::uncorrected(code)),
+            (own, Err(_), None) => own,
         }
     }
 

@@ -6,7 +6,8 @@ use proptest::prelude::*;
 use rand_core::SeedableRng as _;
 use sha2::{Digest as _, Sha256};
 
-use super::words::WORDS;
+use super::readings::CodeReadings;
+use super::words::{PGP_WORDS, WORDS};
 use super::*;
 
 fn plate(text: &str) -> Nameplate {
@@ -32,6 +33,49 @@ fn a_code_of_any_client_is_put_right_only_where_it_is_plainly_ours() {
         assert_eq!(read(other).unwrap(), other);
     }
     assert_eq!(read("7 velvet"), Err(CodeError::WordCount { found: 1 }));
+}
+
+#[test]
+fn no_code_of_another_client_is_corrected() {
+    let is_near_ours = |word: &&str| near::meant(word).is_ok();
+    let near_ours = Vec::from_iter(PGP_WORDS.into_iter().filter(is_near_ours));
+    assert!(near_ours.len() > 30);
+    let codes = near_ours.windows(3).map(|words| words.join("-"));
+    for words in codes.step_by(3).chain(["pioneer-wallet-unicorn".into()]) {
+        let text = format!("7-{words}");
+        assert_eq!(*WormholeCode::read_any(&text).unwrap().code.to_text(), text);
+        assert!(CodeReadings::of(&text).unwrap().literal.is_none(), "{text}");
+    }
+}
+
+#[test]
+fn user_chooses_between_two_readings_and_a_script_keeps_its_own() {
+    let (stock, own) = ("7-guitarist-revenge", "7-velvet-cottage-abbey");
+    // The text, its likely reading, whether it has another, and the reading for a script.
+    for (typed, likely, is_ambiguous, unasked) in [
+        (stock, stock, false, stock),
+        ("7-Guitarist-revenge", stock, true, "7-Guitarist-revenge"),
+        ("7-guitarist-revenge.", stock, true, "7-guitarist-revenge."),
+        (" 7 Guitarist revenge.\n", stock, false, stock),
+        ("7\u{2013}guitarist\u{2013}revenge", stock, false, stock),
+        (
+            "7-Guitarist-Zq.",
+            "7-Guitarist-Zq.",
+            false,
+            "7-Guitarist-Zq.",
+        ),
+        ("7-Velvet-cottage-abbey", own, true, own),
+        ("7-velvet-cotage-abbey", own, true, own),
+        ("7 velvet cottage abbey", own, false, own),
+    ] {
+        let readings = CodeReadings::of(typed).unwrap();
+        assert_eq!(*readings.likely.code.to_text(), likely, "{typed}");
+        let literal = readings.literal.map(|code| code.to_text().to_string());
+        assert_eq!(literal.as_deref(), is_ambiguous.then_some(typed));
+        let read = WormholeCode::read_any(typed).unwrap();
+        assert_eq!(*read.code.to_text(), unasked, "{typed}");
+    }
+    assert!(CodeReadings::of("7 guitarist zq").is_err());
 }
 
 #[test]
@@ -151,6 +195,7 @@ proptest! {
     fn no_text_makes_reading_panic(text in ".{0,40}") {
         let _ = WormholeCode::parse(&text);
         let _ = WormholeCode::read_typed(&text);
+        let _ = CodeReadings::of(&text);
         let _ = completions(&text, 3);
     }
 }

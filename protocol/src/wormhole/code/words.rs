@@ -10,3 +10,7 @@ use crate::word_list::lines;
 
 /// The words, in alphabetical order; each stands for ten bits.
 pub(super) static WORDS: [&str; 1_024] = lines(include_str!("../../../words/codes.txt"));
+
+/// The PGP word list by Patrick Juola and Philip Zimmermann, from which the other Magic Wormhole
+/// clients make their codes. It is in lower case and alphabetical order, and only used for reading.
+pub(super) static PGP_WORDS: [&str; 512] = lines(include_str!("../../../words/pgp.txt"));

@@ -24,6 +24,7 @@
   let reading = $state.raw<CodeReading | null>(null);
   let link = $state.raw<CodeLink | null>(null);
   let allowsPublic = $state(false);
+  let isLiteral = $state(false);
   let failure = $state.raw<AppError | null>(null);
   let busy = $state(false);
   let field: HTMLInputElement | undefined = $state();
@@ -35,9 +36,14 @@
   const here = $derived(desk.view?.relay.state === "on" ? [hereOption(true)] : []);
   const going = $derived(busy ? taken : null);
   const count = $derived(Math.max(0, typed.trim().split(/[\s-]+/).length - 1));
+  /** Whether the text was corrected, although a sender may have chosen exactly that as the code. */
+  const isAmbiguous = $derived(reading?.corrected === true && /^\d+-\S+$/.test(typed.trim()));
   const request = $derived.by((): TakeCode | null => {
     if (link !== null) return link.isPublic && !allowsPublic ? null : { code: typed, relay: link.relay };
-    return reading?.code != null && relay.trim() !== "" ? { code: typed, relay: relay.trim() } : null;
+    if (reading?.code == null || relay.trim() === "") return null;
+    // The code of a link is never corrected.
+    const chosen = isLiteral ? `wormhole-transfer:${encodeURIComponent(typed.trim())}` : reading.code;
+    return { code: isAmbiguous ? chosen : typed, relay: relay.trim() };
   });
 
   // Nobody waits any more for what the code stands for.
@@ -45,16 +51,18 @@
     if (busy) reception.giveUp();
   });
 
-  async function read(): Promise<void> {
+  /** Reads the field. Returns false if a later reading has replaced this one. */
+  async function read(): Promise<boolean> {
     const turn = ++turns;
     const refused = await attempt(async () => {
       const asLink = await desk.api.readCodeLink(typed);
       const asCode = asLink === null ? await desk.api.readCode(typed, true) : null;
       if (turn === turns) [link, reading] = [asLink, asCode];
     });
-    if (turn !== turns) return;
+    if (turn !== turns) return false;
     failure = refused;
     if (refused !== null) [link, reading] = [null, null];
+    return true;
   }
 
   function choose(word: string): void {
@@ -69,6 +77,9 @@
 
   async function receive(event: SubmitEvent): Promise<void> {
     event.preventDefault();
+    // Enter may come before the last letters were read, and so before their choice was shown.
+    const wasAmbiguous = isAmbiguous;
+    if (!(await read()) || (isAmbiguous && !wasAmbiguous)) return;
     const args = request;
     if (busy || args === null) return;
     busy = true;
@@ -86,6 +97,7 @@
     reading = null;
     link = null;
     allowsPublic = false;
+    isLiteral = false;
     failure = null;
     if (files === null) reception.forget();
     else reception.giveUp();
@@ -135,6 +147,12 @@
           onchoose={choose}
           onleave={() => field?.focus()}
         />{/if}
+      {#if isAmbiguous}
+        <label class="check">
+          <input type="checkbox" bind:checked={isLiteral} data-testid="code-literal" />
+          <span>{t("by-code-literal")} <span class="hint">{t("by-code-literal.about")}</span></span>
+        </label>
+      {/if}
       {#if link === null}
         <CodeRelay bind:relay further={[...here, publicOption()]} />
       {:else if link.isPublic}
