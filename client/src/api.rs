@@ -157,6 +157,8 @@ api! {
         set_access_token(args: SetAccessToken) -> () = this.client.groups.set_access_token(&args).await;
         /// Asks a group's relay whether it is private or full, and what it rejects.
         check_relay(args: InGroup) -> RelayCheck = this.client.groups.check_relay(&args.group).await;
+        /// Returns whether a group's only relay is the embedded one, and is off because neither the app nor the daemon runs.
+        needs_daemon(args: InGroup) -> bool = this.client.needs_daemon(&args.group).await;
         /// Dismisses the notice that a group's relay was found at a new address.
         note_found_again(args: InGroup) -> () = this.client.groups.note_found_again(&args.group);
 
@@ -369,6 +371,8 @@ api! {
     false => {
         /// Creates a named group on the relay at `address`.
         create_group(args: CreateGroup) -> OpenedGroup = this.client.create_group(args).await;
+        /// Creates a named group on the embedded relay, which runs in the app or the daemon.
+        host_group(args: HostGroup) -> OpenedGroup = this.client.host_group(args).await;
         /// Creates a group with a default name, and opens an invitation.
         start_group(args: StartGroup) -> OpenedGroup = this.client.start_group(args).await;
         /// Asks to join a group. `relayAddress` is needed only if the invitation is a bare pairing token.

@@ -8,7 +8,8 @@ use crate::error::{Error, ErrorCode};
 use crate::groups::{Grant, read_address};
 use crate::profile::settings::GROUPS_ON_RELAY_HERE;
 use crate::view::{
-    CreateGroup, JoinGroup, OpenedGroup, RelayChoice, SetGroupRelay, StartCode, StartGroup,
+    CreateGroup, HostGroup, JoinGroup, OpenedGroup, RelayChoice, SetGroupRelay, StartCode,
+    StartGroup,
 };
 
 impl Client {
@@ -54,6 +55,23 @@ impl Client {
         self.add_group(async {
             let group = self.groups.create(name, relay).await?;
             self.groups.grant(&group, grant).await?;
+            Ok(group)
+        })
+        .await
+    }
+
+    /// Creates a named group on the embedded relay. In a command, the relay runs only long enough
+    /// to get its key and ports. The app and the daemon start it from then on.
+    pub(crate) async fn host_group(&self, args: HostGroup) -> Result<OpenedGroup, Error> {
+        let name = name::clean(&args.name).ok_or(EngineError::GroupNameEmpty)?;
+        self.add_group(async {
+            let (profile, _) = self.context.opened()?;
+            let relay = self.chosen_relay(&RelayChoice::ThisComputer).await?;
+            if !self.context.is_resident() {
+                self.stop_relay().await;
+            }
+            let group = self.groups.create(name, relay).await?;
+            GROUPS_ON_RELAY_HERE.update(&profile, |all| all.insert(group.clone()))?;
             Ok(group)
         })
         .await

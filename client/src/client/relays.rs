@@ -1,10 +1,12 @@
 //! The commands on a group's relays that also involve the embedded relay.
 
-use sealpost_engine::core::relay_list::{AddedServers, RelayListError};
+use sealpost_engine::core::relay_list::{AddedServers, GroupRelay, RelayListError};
+use sealpost_engine::core::status::Connection;
 
 use super::Client;
 use crate::error::Error;
 use crate::groups::relays::{current_view, is_active, probe_unconnected, relays_view};
+use crate::profile::settings::GROUPS_ON_RELAY_HERE;
 use crate::view::{
     GroupRelayView, GroupRelaysView, MemberIn, RelayIn, RemovalPreview, RemoveMember, SetStandIn,
     StandInState,
@@ -22,6 +24,20 @@ impl Client {
         let mut list = engine.relays();
         probe_unconnected(&engine, &mut list.relays).await;
         Ok(relays_view(&list, self.stand_in_state(group)))
+    }
+
+    /// Whether a group can't work until the app or the daemon starts the embedded relay.
+    pub(crate) async fn needs_daemon(&self, group: &str) -> Result<bool, Error> {
+        let engine = self.groups.engine(group)?;
+        let is_own = self.context.setting(GROUPS_ON_RELAY_HERE).contains(group);
+        let mut relays = engine.relays().relays;
+        if self.context.is_resident() || !is_own || relays.len() > 1 {
+            return Ok(false);
+        }
+        // `sealpost relay run` may be serving the same key.
+        probe_unconnected(&engine, &mut relays).await;
+        let is_up = |relay: &GroupRelay| relay.connection == Connection::Connected;
+        Ok(!relays.iter().any(is_up))
     }
 
     /// Retires a server or this computer's relay, unless the group has no other.

@@ -478,6 +478,21 @@ pub struct CreateGroup {
     pub access_token: Option<String>,
 }
 
+/// The arguments of `host_group`.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct HostGroup {
+    /// The group's name.
+    pub name: String,
+}
+
+impl HostGroup {
+    /// Asks for a group with this name.
+    pub const fn new(name: String) -> Self {
+        Self { name }
+    }
+}
+
 /// The arguments of `receive`.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct Receive {
