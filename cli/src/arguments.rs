@@ -217,7 +217,7 @@ pub(crate) struct Relays {
 }
 
 // Arguments of `init`.
-#[derive(Args, Debug)]
+#[derive(Args, Debug, Default)]
 pub(crate) struct Init {
     /// Name that the others see; this computer's name when left out.
     #[arg(long)]
@@ -241,7 +241,7 @@ pub(crate) enum KeyStoreChoice {
 // Arguments of `group`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Group {
-    /// Make a group on a relay.
+    /// Make a group, on this computer's relay or on a server.
     New(GroupNew),
     /// List the groups of this profile.
     List,
@@ -307,9 +307,10 @@ pub(crate) struct TokenSource {
 pub(crate) struct GroupNew {
     /// Name of the group.
     pub(crate) name: String,
-    /// Address of the relay, as `sealpost-relay address` prints it.
+    /// Address of a server, as `sealpost-relay address` prints it. Without it, the group uses the
+    /// relay in this computer's app or daemon, and a missing profile is created.
     #[arg(long, value_name = "ADDRESS")]
-    pub(crate) relay: String,
+    pub(crate) relay: Option<String>,
     #[command(flatten)]
     pub(crate) token: TokenSource,
 }
@@ -399,7 +400,7 @@ pub(crate) struct Pair {
 #[derive(Args, Debug)]
 pub(crate) struct Join {
     /// Invitation, pairing token or typed code; left out, the join that is waiting goes on.
-    pub(crate) invitation: Option<String>,
+    pub(crate) invitation: Vec<String>,
     /// Address of the relay, where the code names none.
     #[arg(long, value_name = "ADDRESS", requires = "invitation")]
     pub(crate) relay: Option<String>,

@@ -4,10 +4,11 @@
 use std::collections::VecDeque;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, IsTerminal as _, Read};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use sealpost_client::{Error, ErrorCode};
 use sealpost_relay::command_line::{decode_text, without_bom};
+use serde_json::Value;
 use tokio::sync::mpsc;
 
 use crate::arguments::is_stream;
@@ -55,6 +56,21 @@ pub(crate) fn exact(argument: &str) -> Result<String, Failure> {
         return Err(too_large());
     }
     not_empty(decode_text(&bytes).map_err(|error| not_utf8(error.line))?)
+}
+
+/// Whether the argument for a text is the path of an existing file or folder.
+pub(crate) fn is_path(argument: &str) -> bool {
+    // Windows would contact the host that `\\HOST\SHARE` names.
+    let is_remote = matches!(argument.as_bytes(), [b'/' | b'\\', b'/' | b'\\', ..]);
+    // A text such as `...` or `/` is punctuation, whatever it means as a path.
+    argument.contains(char::is_alphanumeric) && !is_remote && Path::new(argument).exists()
+}
+
+/// Warns that only the name of a file is sent.
+pub(crate) fn note_if_path(argument: &str, output: Output) {
+    if is_path(argument) {
+        output.note("text-is-path", &Value::Null);
+    }
 }
 
 /// A line without its line break, or why it can't be read.

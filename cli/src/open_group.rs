@@ -93,9 +93,22 @@ impl OpenGroup<'_> {
 
     /// Reads the inbox, and warns if that can't be finished.
     pub(crate) async fn prepare_to_write(&self) -> Result<(), Error> {
-        let freshness = self.read_inbox().await?;
-        if freshness == Freshness::Overdue {
-            self.output.note("not-caught-up", &Value::Null);
+        match self.read_inbox().await? {
+            Freshness::Overdue => self.output.note("not-caught-up", &Value::Null),
+            Freshness::Offline => self.note_if_daemon_needed().await?,
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Whether the group's only relay is the one in this computer's app or daemon, and neither runs.
+    pub(crate) async fn needs_daemon(&self) -> Result<bool, Error> {
+        or_default_if_unknown(self.api.needs_daemon(self.args()).await)
+    }
+
+    pub(crate) async fn note_if_daemon_needed(&self) -> Result<(), Error> {
+        if self.needs_daemon().await? {
+            self.output.note("relay-needs-daemon", &Value::Null);
         }
         Ok(())
     }

@@ -51,6 +51,11 @@ impl Output {
         Self { json, is_listing }
     }
 
+    /// Whether a person is there to answer a question that a script wouldn't expect.
+    pub(crate) fn is_interactive(self) -> bool {
+        !self.json && io::stdin().is_terminal() && io::stdout().is_terminal()
+    }
+
     pub(crate) fn print(self, report: Report) -> Result<(), Failure> {
         self.print_all([report])
     }

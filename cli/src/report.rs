@@ -481,6 +481,8 @@ pub(crate) enum Report {
 
     WormholeCode {
         code: String,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        relay: Option<String>,
     },
     CodeCorrected {
         code: String,

@@ -16,6 +16,8 @@ pub(crate) mod exchange;
 mod files;
 mod invitation;
 mod link;
+pub(crate) mod local_relay;
+pub(crate) mod shared_address;
 mod text;
 mod view;
 
@@ -129,7 +131,7 @@ impl HandedOver {
         self.status.borrow().files.is_some()
     }
 
-    /// Whether its files were accepted and are unfinished. They no longer need the code's relay.
+    /// Whether its files were accepted and are unfinished. They no longer need the code's mailbox.
     fn is_transferring(&self) -> bool {
         self.has_files() && self.goes_on() && !is_offer_open(&self.status.borrow())
     }

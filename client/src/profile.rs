@@ -43,7 +43,7 @@ pub fn host_name() -> String {
 }
 
 /// This computer's name as a device name, without the domain that some systems append.
-fn computer_name() -> String {
+pub(crate) fn computer_name() -> String {
     let name = host_name().split('.').next().and_then(name::clean);
     name.unwrap_or_else(|| crate::texts::PRODUCT_NAME.to_owned())
 }

@@ -98,6 +98,7 @@ pub mod internal {
     pub use crate::transfer::duplicates::{CopyPass, Duplicate, VerifiedDuplicate};
     pub use crate::transfer::lookup::TransferSearchExt;
     pub use crate::transfer::special_saves::SpecialSavesExt;
+    pub use crate::wormhole::lookup::has_sender;
 }
 
 // The paths that these modules had in releases 0.1 and 0.2. See `docs/compatibility.md`.

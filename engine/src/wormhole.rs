@@ -15,6 +15,7 @@ pub(crate) mod course;
 mod error;
 mod event;
 mod info;
+pub(crate) mod lookup;
 mod meeting;
 mod name;
 mod server;

@@ -137,8 +137,22 @@ receive-instructions =
         [yes] --relay-url { $url } receive
        *[no] receive
     } { $code }
+receive-instructions-nearby =
+    On another computer in this network, run:
+    {"  "}sealpost wormhole receive { $code }
+    If it asks for a relay, choose { $name }, { $relay }. If it doesn't find this computer, add `--relay { $relay }`.
+    With another Magic Wormhole client, run:
+    {"  "}wormhole --relay-url { $url } receive { $code }
+receive-instructions-unreachable =
+    Other computers can't reach the relay at the address that you gave. The other side needs its own address for the same relay:
+    {"  "}sealpost wormhole receive { $code } --relay ADDRESS
 usage-code-stream = Files that travel by a code need a path, not `-`.
-usage-relay-needed = Both sides need the same server. Name a relay with `--relay URL`, or use `--relay public` for the Magic Wormhole project's servers, which other clients use by default.
+-name-a-relay = Both sides need the same server. Name a relay with `--relay URL`, or use `--relay public` for the Magic Wormhole project's servers, which other clients use by default.
+usage-relay-needed = No relay on this network was found or chosen, and the code is still valid. { -name-a-relay }
+usage-several-relays = This network has several relays, and the code is still valid. Name the sender's with `--relay URL`: { $relays }.
+usage-relay-needed-by-proxy = A proxy is set, so the local network isn't used. { -name-a-relay }
+usage-no-network = This computer has no network address, so no other computer can reach it. Connect it to a network, or name a relay on this computer with `--relay URL`.
+usage-token-without-relay = `--token-file` is only for a server, which `--relay ADDRESS` names.
 usage-transit = `--transit` needs a host and a port, as in relay.example.org:4001.
 usage-caption-is-file = { $path } is a file, but would become the caption, because `--file` takes one path. Use `--files` to send several files, or `--caption` if you meant this caption.
 usage-backup-terminal = With `-`, a backup needs a pipe or a redirected file, not a terminal.
@@ -164,10 +178,12 @@ question-forget = Stop notifying the others? Those who don't know yet will keep 
 question-forget-destroying = Stop notifying the others that the group has ended? Those who don't know yet will keep using it.
 question-leave = Leave this group? Only another member can admit this device again.
 question-leave_soon = A device was admitted only minutes ago. If another member leaves now too, the devices that the two admitted never learn of each other. It is safer to wait ten minutes. Leave anyway? Only another member can admit this device again.
+question-likely_code = Use that instead of the code as you typed it?
 question-public_servers = This link uses the Magic Wormhole project's public servers. They see your IP address and may see the size, but not the contents. Connect to them?
 question-phone-digits = Does the phone show the same six digits?
 question-relay = Connect to this relay?
 question-remove = Remove this device from the group? It keeps what it has, and gets nothing more.
+question-send_file = A file or folder has this name. Send its contents instead of the name?
 question-unpair = End this link? Its keys and its unsent messages are deleted.
 question-unpair-phone = Unpair this phone? It gets nothing more, and erases its messages when it next connects.
 question-words = Are these the same four words as on the other screen?
@@ -189,6 +205,12 @@ note-already-saved = Transfer { $position } was saved here before. Nothing was w
 note-backup-without-files = The contents of files are not included, only their names ({ message-count }). `--with-files` includes them.
 note-join-adds-group = The inviting device is not known from any restored group, so this adds a new group. To continue a restored one instead, use `sealpost join INVITATION --group NAME`.
 note-join-continues = This continues the restored group { $name }.
+note-code-as-typed = The code is used exactly as it was given. If it fails, the sender's code was probably { $code }.
+note-code-differs = This looks like the code { $code }. A code allows one attempt.
+note-code-relay = Using the relay { $name }, { $web }.
+note-no-sender = Nobody is waiting at { $relay } with this code's number. Check the number and the relay. Still waiting; Ctrl+C cancels.
+note-relay-needs-daemon = The group's relay is on this computer, and runs only in the daemon or the app. { -start-daemon }
+note-text-is-path = A file or folder has this name, but only the name is sent. To send its contents, use `--file PATH`.
 note-files-not-included = The contents of files are not included, only their names ({ $count ->
         [one] 1 message
        *[other] { $count } messages
@@ -1794,6 +1816,13 @@ error-relay-store-too-new =
 error-daemon-needed = Nothing serves this profile's phones.
     .why = Neither the daemon nor the app is running with the profile { $profile }.
     .action = Run `systemctl --user start sealpost` or `sealpost daemon`, or open the app. For the app's phones, add --profile default.
+-start-daemon = Run `sealpost daemon` with the same profile, or open the app if this is the app's profile.
+error-relay-needs-daemon = No device can join, because the group's relay is off.
+    .why = That relay runs in the daemon or the app, and neither is running with the profile { $profile }.
+    .action = { -start-daemon } Then try again.
+error-temporary-folder = This computer's relay can't start.
+    .why = Its temporary folder can't be created: { $system }.
+    .action = Check the system's folder for temporary files, or name a relay with `--relay URL`.
 error-daemon-too-old = The running daemon or app can't do this.
     .why = It is an older version than this command.
     .action = Restart it, for example with `systemctl --user restart sealpost`.

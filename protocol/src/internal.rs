@@ -1,8 +1,10 @@
 //! Items that only Sealpost's own crates use. They are outside the promise of compatibility
 //! and can change in any release, but their wire formats can't.
 
+pub mod code_relay;
 pub mod copy_control;
 pub mod file_attributes;
+pub mod nameplate_list;
 pub mod repair;
 pub mod signed_record;
 

@@ -89,3 +89,10 @@ pub use limits::{
 pub use relay::{Numbers, Ports, Relay};
 pub use start_error::{CertificateError, Port, StartError};
 pub use store::StoreOpenError;
+
+/// Items that only Sealpost's own crates use. They are outside the promise of compatibility and can
+/// change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::relay::code_announcement::AnnounceCodesExt;
+}

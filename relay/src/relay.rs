@@ -4,6 +4,7 @@
 //! disk is touched. Shutdown stops accepting connections, lets pushes in progress commit, cancels
 //! the remaining sessions and closes the store.
 
+pub(crate) mod code_announcement;
 mod startup;
 mod upkeep;
 
@@ -211,7 +212,8 @@ impl Relay {
     }
 
     /// Opens a second web port that serves only wormholes, until the relay stops, and returns its
-    /// number. It is announced instead of the web port.
+    /// number. It is announced instead of the web port. Without TLS, it is also a transit relay for
+    /// files that this computer sends or receives.
     ///
     /// # Errors
     ///

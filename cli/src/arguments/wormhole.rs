@@ -39,8 +39,9 @@ pub(crate) struct WormholeSend {
 // Arguments of `wormhole receive`.
 #[derive(Args, Debug)]
 pub(crate) struct WormholeReceive {
-    /// The code, or a `wormhole-transfer:` link.
-    pub(crate) code: String,
+    /// The code, with hyphens or spaces, or a `wormhole-transfer:` link.
+    #[arg(required = true)]
+    pub(crate) code: Vec<String>,
     /// Folder to save files into, created if it is missing; the current one when left out.
     #[arg(long, value_name = "DIR")]
     pub(crate) to: Option<PathBuf>,
@@ -55,7 +56,8 @@ pub(crate) struct WormholeReceive {
 #[derive(Args, Clone, Debug)]
 pub(crate) struct AtServer {
     /// Web port of the relay that both sides use: a host, http://HOST:PORT or https://HOST.
-    /// `public` uses the Magic Wormhole project's servers, as other clients do by default.
+    /// `public` uses the Magic Wormhole project's servers, as other clients do by default. Without
+    /// it, the sender's computer is the relay, and the recipient looks for it on this network.
     #[arg(long, value_name = "URL", env = RELAY_VARIABLE)]
     pub(crate) relay: Option<String>,
     /// Transit relay for files that can't go directly; the relay's own when left out.

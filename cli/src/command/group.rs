@@ -1,37 +1,24 @@
 //! `group`: creates, lists, renames and moves groups.
 
 use sealpost_client::doctor::probe;
+use sealpost_client::profile::is_created;
 use sealpost_client::view::{self, GroupView, RelayChoice};
 use sealpost_client::{Error, ErrorCode, read_address};
 use sealpost_protocol::name;
 
 use crate::access_token::with_token;
-use crate::arguments::{Group, GroupRelay, GroupToken};
-use crate::failure::Failure;
+use crate::arguments::{Group, GroupNew, GroupRelay, GroupToken, Init};
+use crate::failure::{Exit, Failure};
 use crate::invocation::Invocation;
 use crate::open_group::{OpenGroup, check_connection, end_reason};
 use crate::report::{Report, script_status};
 
 pub(super) async fn run(cli: &Invocation, command: &Group) -> Result<(), Failure> {
     match command {
-        Group::New(new) => {
-            let relay = read_address(&new.relay)?;
-            let name = name::clean(&new.name).ok_or(Error::new(ErrorCode::GroupNameInvalid))?;
-            let token = new.token.given()?;
-            let (api, output) = (cli.api().await?, cli.output);
-            check_connection(probe(&relay).await, output)?;
-            let create = async |access_token| {
-                let (name, address) = (name.clone(), relay.to_text());
-                api.create_group(view::CreateGroup {
-                    name,
-                    address,
-                    access_token,
-                })
-                .await
-            };
-            let id = with_token(token, create).await?.group;
-            print(&OpenGroup { api, output, id }).await
-        }
+        Group::New(new) => match &new.relay {
+            Some(relay) => create_on_server(cli, new, relay).await,
+            None => create_here(cli, new).await,
+        },
         Group::List => {
             for group in cli.groups(None).await? {
                 print(&group).await?;
@@ -63,6 +50,48 @@ pub(super) async fn run(cli: &Invocation, command: &Group) -> Result<(), Failure
         Group::Token(args) => set_token(cli, args).await,
         Group::Destroy(confirmed) => super::leave::destroy(cli, confirmed).await,
     }
+}
+
+async fn create_on_server(cli: &Invocation, new: &GroupNew, relay: &str) -> Result<(), Failure> {
+    let (relay, name) = (read_address(relay)?, group_name(new)?);
+    let token = new.token.given()?;
+    let (api, output) = (cli.api().await?, cli.output);
+    check_connection(probe(&relay).await, output)?;
+    let create = async |access_token| {
+        let (name, address) = (name.clone(), relay.to_text());
+        api.create_group(view::CreateGroup {
+            name,
+            address,
+            access_token,
+        })
+        .await
+    };
+    let id = with_token(token, create).await?.group;
+    print(&OpenGroup { api, output, id }).await
+}
+
+async fn create_here(cli: &Invocation, new: &GroupNew) -> Result<(), Failure> {
+    let name = group_name(new)?;
+    if new.token.token_file.is_some() {
+        return Err(Failure::usage("usage-token-without-relay"));
+    }
+    if !is_created(&cli.setup()?.data_dir, &cli.profile) {
+        super::profile::init(cli, &Init::default()).await?;
+    }
+    let (api, output) = (cli.api().await?, cli.output);
+    let id = match api.host_group(view::HostGroup::new(name)).await {
+        Err(error) if error.is_unknown_method() => {
+            return Err(Failure::new("daemon-too-old", Exit::Profile));
+        }
+        hosted => hosted?.group,
+    };
+    let group = OpenGroup { api, output, id };
+    print(&group).await?;
+    Ok(group.note_if_daemon_needed().await?)
+}
+
+fn group_name(new: &GroupNew) -> Result<String, Error> {
+    name::clean(&new.name).ok_or(Error::new(ErrorCode::GroupNameInvalid))
 }
 
 async fn move_to_relay(cli: &Invocation, args: &GroupRelay) -> Result<(), Failure> {

@@ -4,29 +4,40 @@
 
 mod files;
 mod server;
+mod typed_code;
+
+use std::time::Duration;
 
 use sealpost_client::internal::{CODE_LIFE_MS, CodeExchange, CodeProgress, CodeRequest};
 use sealpost_client::view::CodeFiles;
 use sealpost_client::{Error, ErrorCode, read_code_link};
 use sealpost_protocol::wormhole::WormholeCode;
-use sealpost_protocol::wormhole::code::{CodeError, TypedCode};
+use serde_json::json;
+use tokio::time::timeout;
 use zeroize::Zeroizing;
 
+use self::server::{Directions, SenderRelay};
+pub(super) use self::typed_code::understood;
 use super::code_relay;
 use crate::arguments::{AtServer, Join, WormholeReceive, WormholeSend};
 use crate::failure::Failure;
-use crate::input::{self, Lines};
+use crate::input::Lines;
 use crate::interrupt::{interrupted, terminal_closed};
 use crate::invocation::Invocation;
 use crate::output::{Output, print_status};
 use crate::progress::Progress;
 use crate::report::Report;
 
+/// How long a recipient waits for its sender before it suspects the code's number.
+const SENDER_DELAY: Duration = Duration::from_secs(5);
+
 /// A hand-over, and what has been printed of it.
 pub(super) struct HandOver {
     exchange: CodeExchange,
     output: Output,
     role: Role,
+    /// What a sender tells the other side.
+    directions: Option<Directions>,
     is_code_printed: bool,
     is_contact_printed: bool,
     printed_files: Option<CodeFiles>,
@@ -43,29 +54,33 @@ enum Role {
 
 /// `wormhole send`.
 pub(super) async fn send(args: &WormholeSend, output: Output) -> Result<(), Failure> {
-    let server = server::named(&args.server)?;
+    let named = server::for_sender(&args.server)?;
     let request = match &args.text {
-        Some(text) => CodeRequest::text(input::exact(text)?)?,
-        None => files::scan(args)?,
+        Some(text) => files::text_or_named_file(text, output).await?,
+        None => files::scan(&args.file, args.skip_unreadable)?,
     };
-    let exchange = CodeExchange::begin(request, server, life_ms(&args.server));
-    let hand_over = HandOver::new(exchange, Role::Sender, output);
-    hand_over.run(HandOver::finish).await?;
-    output.print(Report::WormholeReceived)
+    let relay = SenderRelay::open(named, &args.server).await?;
+    let exchange = CodeExchange::begin(request, relay.server.clone(), life_ms(&args.server));
+    let mut hand_over = HandOver::new(exchange, Role::Sender, output);
+    hand_over.directions = Some(relay.directions().await);
+    let outcome = hand_over.run(HandOver::finish).await;
+    relay.close().await;
+    outcome.and_then(|()| output.print(Report::WormholeReceived))
 }
 
 /// `wormhole receive`.
 pub(super) async fn receive(args: &WormholeReceive, output: Output) -> Result<(), Failure> {
-    let link = read_code_link(&args.code)?;
+    let typed = args.code.join(" ");
+    let (link, mut lines) = (read_code_link(&typed)?, None);
     let code = match &link {
         Some(link) => WormholeCode::parse(&link.code).map_err(Error::from)?,
-        None => understood(WormholeCode::read_any(&args.code), output)?,
+        None => typed_code::of_any_client(&typed, &mut lines, output).await?,
     };
     let destination = files::are_wanted(args, output).then(|| files::destination(args));
-    let (destination, mut lines) = (destination.transpose()?, None);
+    let destination = destination.transpose()?;
     let server = match &link {
         Some(link) => server::of_link(link, &args.server, &mut lines, output).await?,
-        None => server::named(&args.server)?,
+        None => server::for_recipient(&code, &args.server, &mut lines, output).await?,
     };
     let request = match destination {
         Some(_) => CodeRequest::TakeAny(code),
@@ -102,7 +117,7 @@ pub(super) async fn take_invitation(
     cli.api().await?;
     let url = match url {
         Some(url) => url,
-        None => code_relay::choose((!args.yes).then_some(lines), cli.output).await?,
+        None => code_relay::for_join((!args.yes).then_some(lines), cli.output).await?,
     };
     let exchange = CodeExchange::begin(CodeRequest::TakeInvitation(code), url.into(), CODE_LIFE_MS);
     let work = async |this: &mut HandOver| {
@@ -112,20 +127,6 @@ pub(super) async fn take_invitation(
     };
     let hand_over = HandOver::new(exchange, Role::Joiner, cli.output);
     hand_over.run(work).await
-}
-
-/// The code that was typed; prints it if it had to be corrected.
-pub(super) fn understood(
-    read: Result<TypedCode, CodeError>,
-    output: Output,
-) -> Result<WormholeCode, Failure> {
-    let typed = read.map_err(Error::from)?;
-    if !typed.corrected.is_empty() {
-        output.print(Report::CodeCorrected {
-            code: typed.code.to_text().to_string(),
-        })?;
-    }
-    Ok(typed.code)
 }
 
 fn life_ms(args: &AtServer) -> u64 {
@@ -174,6 +175,7 @@ impl HandOver {
             exchange,
             output,
             role,
+            directions: None,
             is_code_printed: false,
             is_contact_printed: false,
             printed_files: None,
@@ -199,8 +201,18 @@ impl HandOver {
 
     /// Waits for what the other side gives. Returns `None` for an offer of files.
     async fn arrival(&mut self) -> Result<Option<Zeroizing<String>>, Failure> {
+        // The sender may still come, so only an invitation's code is refused for its silence.
+        let (mut is_note_due, mut is_waiting) = (self.role == Role::Recipient, false);
         loop {
-            let status = self.next().await?;
+            let Ok(status) = timeout(SENDER_DELAY, self.next()).await else {
+                if is_waiting && std::mem::take(&mut is_note_due) {
+                    let relay = self.exchange.server().to_spoken();
+                    self.output.note("no-sender", &json!({ "relay": relay }));
+                }
+                continue;
+            };
+            let status = status?;
+            is_waiting = status.is_waiting;
             if status.arrived.is_some() || status.files.is_some() {
                 return Ok(status.arrived);
             }
@@ -237,9 +249,10 @@ impl HandOver {
         {
             self.output.print(Report::WormholeCode {
                 code: code.to_string(),
+                relay: self.directions.as_ref().and_then(Directions::own_relay),
             })?;
-            if self.role == Role::Sender && !self.output.json {
-                print_status(&server::instructions(code, self.exchange.server()));
+            if let Some(directions) = self.directions.as_ref().filter(|_| !self.output.json) {
+                print_status(&directions.to_text(code));
             }
         }
         if let Some(trouble) = status.new_trouble.clone() {

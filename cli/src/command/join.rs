@@ -39,7 +39,9 @@ const WORDS: Question = Question {
 
 pub(super) async fn run(cli: &Invocation, args: &Join) -> Result<(), Failure> {
     let mut lines = None;
-    let group = match args.invitation.as_deref() {
+    // A shell splits a code that is typed with spaces.
+    let invitation = (!args.invitation.is_empty()).then(|| args.invitation.join(" "));
+    let group = match invitation.as_deref() {
         None => find_waiting(cli, args).await?,
         Some(typed) if code::is_typed(typed) => {
             let link = take_invitation(cli, typed, args, &mut lines).await?;

@@ -60,6 +60,10 @@ pub(super) async fn run(cli: &Invocation, args: &Pair) -> Result<(), Failure> {
         return cli.output.print(Report::InvitationCancelled);
     }
     let group = cli.group(args.group.group.as_ref()).await?;
+    // This command keeps the profile, so the daemon couldn't start while the invitation is open.
+    if group.needs_daemon().await? {
+        return Err(Failure::new("relay-needs-daemon", Exit::Profile));
+    }
     if args.history != History::None {
         // A device can be admitted only once.
         group.api.check_history(group.args()).await?;

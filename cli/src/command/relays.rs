@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use sealpost_engine::discovery::{Discovery, FoundRelay};
+use sealpost_protocol::internal::code_relay::serves_groups;
 use tokio::time::{Instant, sleep_until};
 
 use crate::arguments::Relays;
@@ -21,7 +22,8 @@ const LOOK_MAX: Duration = Duration::from_secs(10);
 const WAIT_MAX: Duration = Duration::from_secs(365 * 24 * 3_600);
 
 pub(super) async fn run(relays: &Relays, output: Output) -> Result<(), Failure> {
-    let Looked { found, is_blocked } = look(relays.wait.map(Duration::from_secs)).await;
+    let wait = relays.wait.map(Duration::from_secs);
+    let Looked { found, is_blocked } = look(wait, |one| serves_groups(&one.relay)).await;
     if found.is_empty() {
         return Err(Failure::new("relays-none", Exit::TimedOut).with("blocked", is_blocked));
     }
@@ -34,19 +36,21 @@ pub(super) struct Looked {
     is_blocked: bool,
 }
 
-/// Looks for as long as a person said, or as it takes.
-pub(super) async fn look(wait: Option<Duration>) -> Looked {
+/// Looks for the relays that `is_wanted` accepts, for as long as a person said, or as it takes.
+pub(super) async fn look(wait: Option<Duration>, is_wanted: fn(&FoundRelay) -> bool) -> Looked {
+    let wanted =
+        |discovery: &Discovery| Vec::from_iter(discovery.found().into_iter().filter(is_wanted));
     let mut discovery = Discovery::begin();
     let mut deadline = Deadline::new(wait, Instant::now());
     while !deadline.is_over(discovery.is_quiet(), discovery.is_blocked()) {
-        deadline.handle_found(discovery.found().len(), Instant::now());
+        deadline.handle_found(wanted(&discovery).len(), Instant::now());
         tokio::select! {
             () = discovery.changed() => {}
             () = sleep_until(deadline.end) => break,
         }
     }
     Looked {
-        found: discovery.found(),
+        found: wanted(&discovery),
         is_blocked: discovery.is_blocked(),
     }
 }

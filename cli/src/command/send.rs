@@ -26,7 +26,9 @@ use crate::report::{ReceiptReport, Report};
 pub(super) const DEFAULT_WAIT: Duration = Duration::from_secs(5);
 
 pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
-    let text = input::message(send.text.as_deref().unwrap_or_default()).map_err(suggest_file)?;
+    let argument = send.text.as_deref().unwrap_or_default();
+    let text = input::message(argument).map_err(suggest_file)?;
+    input::note_if_path(argument, cli.output);
     let group = cli.group(send.group.group.as_ref()).await?;
     group.prepare_to_write().await?;
     let reply_to = match &send.reply {

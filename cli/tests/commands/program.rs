@@ -60,10 +60,15 @@ impl Running {
 
     /// Starts a command that prints JSON.
     pub(crate) fn spawn(command: &mut Command) -> Self {
+        Self::spawn_with_errors(command, Stdio::inherit())
+    }
+
+    /// Like [`Self::spawn`], with the error output going to `errors`.
+    pub(crate) fn spawn_with_errors(command: &mut Command, errors: Stdio) -> Self {
         let mut child = command
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
-            .stderr(Stdio::inherit())
+            .stderr(errors)
             .spawn()
             .expect("the program starts");
         let output = BufReader::new(child.stdout.take().expect("the output is a pipe"));

@@ -177,6 +177,8 @@ fn number(code: &str) -> &str {
 #[test]
 fn what_is_wrong_with_a_code_is_said_before_it_is_tried() {
     let folder = tempfile::tempdir().unwrap();
+    let unquoted = Ended::run(folder.path(), "any", &["join", "7", "abbey", "cabin"]);
+    assert_eq!(unquoted.only_code(), "code-word-count");
     for (typed, expected) in [
         ("7", "code-no-words"),
         ("7 abbey cabin", "code-word-count"),

@@ -157,7 +157,6 @@ fn unusable_folder_does_not_spend_the_code_and_a_text_still_arrives() {
 fn wrong_arguments_fail_before_any_code_is_made() {
     let scene = Scene::new();
     for (line, expected) in [
-        ("send hello", (2, "usage")),
         ("receive 7-purple-sausages", (2, "usage")),
         ("send hello --file a --relay URL", (2, "usage")),
         ("send --file - --relay URL", (2, "usage")),

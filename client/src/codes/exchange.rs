@@ -76,6 +76,8 @@ pub struct CodeExchange {
 pub struct CodeProgress {
     /// The code to pass on, if this side gives.
     pub code: Option<Zeroizing<String>>,
+    /// Whether the relay was reached, and nobody else has come with the code's number.
+    pub is_waiting: bool,
     /// Whether the other side has proved that it knows the code, and the contents are on their way.
     pub is_passing: bool,
     /// The text or invitation that has arrived, until [`CodeExchange::keep`] confirms it.
@@ -113,6 +115,7 @@ impl CodeExchange {
         let code = standing.code.as_ref().filter(|_| self.gives);
         Ok(CodeProgress {
             code: code.map(WormholeCode::to_text),
+            is_waiting: standing.stage == Stage::Waiting,
             is_passing: standing.stage == Stage::Passing,
             arrived: standing
                 .arrived

@@ -5,6 +5,7 @@
 
 use sealpost_protocol::wormhole::WormholeCode;
 
+use super::shared_address::for_other_side;
 use super::{CodeRequest, Codes, WaitedFor, Which, link, read_place};
 use crate::error::{Error, ErrorCode};
 use crate::view::{ReceivedByCode, ReceivedText, SendText, TakeCode};
@@ -40,7 +41,11 @@ impl Codes {
         let _lifecycle = self.context.lifecycle.lock().await;
         self.check_ready(Which::TextGiven)?;
         let place = match relay {
-            Some(typed) => read_place(typed)?,
+            Some(typed) => {
+                let mut place = read_place(typed)?;
+                place.told = for_other_side(&place.server).await.unwrap_or(place.told);
+                place
+            }
             None => {
                 self.relay.wait_for_address().await;
                 self.code_place_here()?

@@ -5,6 +5,7 @@
 #![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
 
 mod commands;
+mod first_steps;
 mod home_server;
 mod page;
 

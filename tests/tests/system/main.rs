@@ -30,6 +30,7 @@ mod macos_package;
 mod manifests;
 mod membership;
 mod membership_simulation;
+mod nearby_codes;
 mod network_change;
 mod pairing;
 mod phone_commands;

@@ -117,6 +117,10 @@ class Network:
         for host in hosts:
             nft(f"insert rule inet test forward oifname to-{host} tcp flags syn / syn,ack drop")
 
+    def allow_connections_to(self, host: str, port: int) -> None:
+        """Makes an exception to `block_connections_to`."""
+        nft(f"insert rule inet test forward oifname to-{host} tcp dport {port} accept")
+
     def block_transit_relay(self) -> None:
         """Lets clients connect to it, as wormhole-william requires, but drops their requests."""
         nft(f"add rule inet test prerouting tcp dport {TRANSIT_PORT} tcp flags psh drop")

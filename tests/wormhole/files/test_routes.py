@@ -105,6 +105,20 @@ def test_stock_servers_carry_a_file(network, source, target, sender, recipient):
     assert network.direct_bytes() == 0
 
 
+@pytest.mark.parametrize(
+    "recipient", [Python, *(pytest.param(other, marks=slow) for other in [Rust, William])]
+)
+def test_port_of_the_senders_own_relay_is_enough(network, left, source, target, recipient):
+    network.block_connections_to("left", "right")
+    network.block_transit_relay()
+    network.allow_connections_to("left", 7703)
+    sending = left.run("send", "--file", source)
+    other = recipient(network, "right", "ws://10.77.1.2:7703/v1")
+    other.receive(code_of(sending), target).succeeds()
+    sending.succeeds()
+    assert digests(target / source.name) == digests(source)
+
+
 @slow
 def test_link_names_the_server(network, relay, left, source, target):
     sending = Python(network, "right", relay.url).send(source)

@@ -1,6 +1,6 @@
 //! The files of a hand-over: listing them, answering their offer, and printing their progress.
 
-use std::io::{self, IsTerminal as _};
+use std::io;
 use std::path::{Path, PathBuf};
 
 use sealpost_client::internal::CodeRequest;
@@ -8,30 +8,41 @@ use sealpost_client::view::{CodeFiles, TransferState};
 use sealpost_client::{Error, ErrorCode};
 
 use super::HandOver;
-use crate::arguments::{WormholeReceive, WormholeSend, is_stream};
+use crate::arguments::{WormholeReceive, is_stream};
 use crate::command::files::{changes, send::resolve};
 use crate::failure::{Exit, Failure};
-use crate::input::Lines;
+use crate::input::{self, Lines, is_path, note_if_path};
 use crate::output::Output;
 use crate::question::{Prompt, Question};
 use crate::report::Report;
 
 const ACCEPT: Question = Question::new("files");
+const SEND_FILE: Question = Question::new("send_file");
 
 /// Lists the files to send. Blocks.
-pub(super) fn scan(args: &WormholeSend) -> Result<CodeRequest, Failure> {
-    let paths = args.file.iter().map(|path| resolve(not_a_stream(path)?));
-    Ok(CodeRequest::files(
-        paths.collect::<Result<_, _>>()?,
-        args.skip_unreadable,
-    )?)
+pub(super) fn scan(paths: &[PathBuf], skips_unreadable: bool) -> Result<CodeRequest, Failure> {
+    let paths = paths.iter().map(|path| resolve(not_a_stream(path)?));
+    let paths = paths.collect::<Result<_, _>>()?;
+    Ok(CodeRequest::files(paths, skips_unreadable)?)
+}
+
+/// Sends a text. If it names a file, a person is asked which is meant, and a script gets a note.
+pub(super) async fn text_or_named_file(text: &str, output: Output) -> Result<CodeRequest, Failure> {
+    if !output.is_interactive() {
+        note_if_path(text, output);
+    } else if is_path(text) {
+        SEND_FILE.ask(output)?;
+        if SEND_FILE.answer(&mut None, output).await? {
+            return scan(&[text.into()], false);
+        }
+    }
+    Ok(CodeRequest::text(input::exact(text)?)?)
 }
 
 /// Whether an offer of files is considered at all. A script that expects a text is never asked,
 /// because its input might answer by accident.
 pub(super) fn are_wanted(args: &WormholeReceive, output: Output) -> bool {
-    let is_interactive = !output.json && io::stdin().is_terminal() && io::stdout().is_terminal();
-    args.to.is_some() || args.accept || is_interactive
+    args.to.is_some() || args.accept || output.is_interactive()
 }
 
 /// Where files are saved. Call it before the code is tried, since that works only once.

@@ -1,11 +1,14 @@
 //! Which server a code is used at. The public one is used only if the user has chosen it.
 
 use sealpost_client::Error;
-use sealpost_client::internal::CodeServer as Server;
+use sealpost_client::internal::{CodeServer as Server, LocalCodeRelay, for_other_side};
 use sealpost_client::view::CodeLink;
+use sealpost_protocol::wormhole::WormholeCode;
+use sealpost_relay::own_addresses;
 use serde_json::json;
 
 use crate::arguments::AtServer;
+use crate::command::code_relay;
 use crate::failure::{Exit, Failure};
 use crate::input::Lines;
 use crate::output::Output;
@@ -14,11 +17,107 @@ use crate::texts;
 
 const USE_PUBLIC: Question = Question::new("public_servers");
 
-/// The server that the options name.
-pub(super) fn named(args: &AtServer) -> Result<Server, Failure> {
-    let relay = args.relay.as_deref();
-    let relay = relay.ok_or_else(|| Failure::usage("usage-relay-needed"))?;
-    read(relay, args)
+/// The relay at which a sender makes its code.
+pub(super) struct SenderRelay {
+    pub(super) server: Server,
+    /// Set if the options name no relay.
+    local: Option<LocalCodeRelay>,
+}
+
+/// How the other side finds a sender's relay.
+pub(super) struct Directions {
+    /// `None` if other computers can't use the address that the sender has.
+    server: Option<Server>,
+    /// The name under which the local network lists it.
+    name: Option<String>,
+    is_local: bool,
+}
+
+impl SenderRelay {
+    /// Uses the server from [`for_sender`], or else a relay on this computer.
+    pub(super) async fn open(named: Option<Server>, args: &AtServer) -> Result<Self, Failure> {
+        if let Some(server) = named {
+            return Ok(Self {
+                server,
+                local: None,
+            });
+        }
+        let folder = tempfile::Builder::new().prefix("sealpost-").tempdir();
+        let unusable = |error| Failure::new("temporary-folder", Exit::Data).with_system(&error);
+        let local = LocalCodeRelay::open(folder.map_err(unusable)?).await?;
+        match with_routes(local.server.clone(), args) {
+            Ok(server) => Ok(Self {
+                server,
+                local: Some(local),
+            }),
+            Err(failure) => {
+                local.close().await;
+                Err(failure)
+            }
+        }
+    }
+
+    pub(super) async fn directions(&self) -> Directions {
+        Directions {
+            server: for_other_side(&self.server).await,
+            name: self.local.as_ref().and_then(|local| local.name.clone()),
+            is_local: self.local.is_some(),
+        }
+    }
+
+    pub(super) async fn close(self) {
+        if let Some(local) = self.local {
+            local.close().await;
+        }
+    }
+}
+
+impl Directions {
+    /// The relay's address, unless the user has named the relay.
+    pub(super) fn own_relay(&self) -> Option<String> {
+        let server = self.server.as_ref().filter(|_| self.is_local);
+        server.map(Server::to_spoken)
+    }
+
+    /// The commands with which the other side receives what `code` stands for.
+    pub(super) fn to_text(&self, code: &str) -> String {
+        let Some(server) = &self.server else {
+            return texts::text("receive-instructions-unreachable", &json!({ "code": code }));
+        };
+        let fields = json!({
+            "code": code,
+            "name": self.name,
+            "relay": shell_word(server.to_spoken()),
+            "url": (!server.is_public()).then(|| shell_word(server.mailbox().to_server())),
+        });
+        match self.name {
+            Some(_) => texts::text("receive-instructions-nearby", &fields),
+            None => texts::text("receive-instructions", &fields),
+        }
+    }
+}
+
+/// The server that a sender's options name; `None` for a relay on this computer.
+pub(super) fn for_sender(args: &AtServer) -> Result<Option<Server>, Failure> {
+    match &args.relay {
+        Some(relay) => read(relay, args).map(Some),
+        None if own_addresses().is_empty() => Err(Failure::usage("usage-no-network")),
+        None => code_relay::check_no_proxy().map(|()| None),
+    }
+}
+
+/// The server that a recipient's options name, or else one on this network.
+pub(super) async fn for_recipient(
+    code: &WormholeCode,
+    args: &AtServer,
+    lines: &mut Option<Lines>,
+    output: Output,
+) -> Result<Server, Failure> {
+    if let Some(relay) = &args.relay {
+        return read(relay, args);
+    }
+    let nearby = code_relay::for_receive(code.nameplate(), lines, output).await?;
+    with_routes(nearby.into(), args)
 }
 
 /// The server of a link. `--relay` overrides it, because some clients leave theirs out of a link.
@@ -28,8 +127,10 @@ pub(super) async fn of_link(
     lines: &mut Option<Lines>,
     output: Output,
 ) -> Result<Server, Failure> {
-    if args.is_relay_typed() || args.relay.as_ref() == Some(&link.relay) {
-        return named(args);
+    if let Some(relay) = &args.relay
+        && (args.is_relay_typed() || *relay == link.relay)
+    {
+        return read(relay, args);
     }
     if link.is_public {
         let agreed = USE_PUBLIC.confirm(false, lines, output).await;
@@ -40,18 +141,12 @@ pub(super) async fn of_link(
     read(&link.relay, args)
 }
 
-/// The commands with which the other side receives what `code` stands for.
-pub(super) fn instructions(code: &str, server: &Server) -> String {
-    let fields = json!({
-        "code": code,
-        "relay": shell_word(server.to_spoken()),
-        "url": (!server.is_public()).then(|| shell_word(server.mailbox().to_server())),
-    });
-    texts::text("receive-instructions", &fields)
+fn read(relay: &str, args: &AtServer) -> Result<Server, Failure> {
+    with_routes(Server::read_typed(relay).map_err(Error::from)?, args)
 }
 
-fn read(relay: &str, args: &AtServer) -> Result<Server, Failure> {
-    let mut server = Server::read_typed(relay).map_err(Error::from)?;
+/// Applies the options that choose the routes of files.
+fn with_routes(mut server: Server, args: &AtServer) -> Result<Server, Failure> {
     if let Some(transit) = &args.transit {
         server = server
             .with_transit(transit)
@@ -86,7 +181,12 @@ mod tests {
             ),
             ("[::1]:9", "\"[::1]:9\"", "--relay-url \"ws://[::1]:9/v1\" "),
         ] {
-            let text = instructions("7-a-b", &Server::read_typed(relay).unwrap());
+            let directions = Directions {
+                server: Some(Server::read_typed(relay).unwrap()),
+                name: None,
+                is_local: false,
+            };
+            let text = directions.to_text("7-a-b");
             let ours = format!("  sealpost wormhole receive 7-a-b --relay {ours}\n");
             let theirs = format!("  wormhole {theirs}receive 7-a-b");
             assert!(text.contains(&ours) && text.ends_with(&theirs), "{text}");

@@ -68,9 +68,9 @@ fn examples_use_only_existing_commands_and_options() {
 }
 
 #[test]
-fn first_steps_deliver_a_message() {
+fn example_with_a_server_delivers_a_message() {
     let script: String = (Page::read("docs/cli.md").shell_blocks.into_iter())
-        .filter_map(|(heading, block)| (heading == "first-steps").then_some(block))
+        .filter_map(|(heading, block)| (heading == "try-a-server").then_some(block))
         .collect();
     Program::Client.built().unwrap();
     let home = tempfile::tempdir().unwrap();
