@@ -125,6 +125,11 @@ class Network:
         """Lets clients connect to it, as wormhole-william requires, but drops their requests."""
         nft(f"add rule inet test prerouting tcp dport {TRANSIT_PORT} tcp flags psh drop")
 
+    def refuse_transit_relay(self, host: str) -> None:
+        """Resets a host's connections to it, so that the host has nothing left to retransmit."""
+        match = f"iifname to-{host} tcp dport {TRANSIT_PORT}"
+        nft(f"add rule inet test prerouting {match} reject with tcp reset")
+
     def listening_sockets(self, host: str) -> list[str]:
         listing = self.start(host, ["ss", "--no-header", "--numeric", "--tcp", "--listening"])
         listing.succeeds()

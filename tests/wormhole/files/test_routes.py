@@ -110,7 +110,7 @@ def test_stock_servers_carry_a_file(network, source, target, sender, recipient):
 )
 def test_port_of_the_senders_own_relay_is_enough(network, left, source, target, recipient):
     network.block_connections_to("left", "right")
-    network.block_transit_relay()
+    network.refuse_transit_relay("left")
     network.allow_connections_to("left", 7703)
     sending = left.run("send", "--file", source)
     other = recipient(network, "right", "ws://10.77.1.2:7703/v1")
