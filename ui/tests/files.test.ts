@@ -181,6 +181,6 @@ describe("the settings", () => {
     expect(await at(page, "confirm").innerText()).toContain("only while the relay or another device");
     await at(page, "confirm-go").click();
     expect(await at(page, "space-freed").innerText()).toContain("7.6\u00a0MiB");
-    expect(await at(page, "free-space").isDisabled()).toBe(true);
+    await expect.poll(() => at(page, "free-space").isDisabled()).toBe(true);
   });
 });
