@@ -104,6 +104,9 @@ fn corrupt(path: &Path) {
 async fn copies_go_only_after_30_days_and_with_consent_and_stay_readable() {
     let mut scene = Scene::new().await;
     let photo = scene.share_and_save("photo", 2 * MIB).await;
+    // An offer that is unconfirmed after 30 days is sent again, and keeps its copy meanwhile.
+    let is_delivered = async || scene.sender.delivery(photo.sent).await.delivered == 1;
+    until_async("the receipt", is_delivered).await;
     let both = [&scene.sender, &scene.recipient];
     scene.pass_days(29);
     for device in both {
