@@ -5,6 +5,7 @@
 
 mod diagnosis;
 mod files;
+mod history;
 mod member_issue;
 mod messages;
 mod phones;
@@ -14,10 +15,10 @@ mod storage;
 
 use sealpost_client::ErrorArgument;
 use sealpost_client::view::{
-    AllowedGroup, CohesionView, ConnectReason, DroppedReason, FileItem, GroupStatus, HistoryEntry,
-    IssueView, JUNK_CODE, LinkArrived, LinkBody, LinkSent, LinkSummary, MessageView, OutsideState,
-    OwnGroups, ReceiptChoice, RelayChangeView, RelayRejection, RelayTestState, RelayTestStepName,
-    SpentCode, StatusReason, WaitingView, WormholeMessage, WormholeSummary,
+    AllowedGroup, CohesionView, ConnectReason, DroppedReason, FileItem, GroupStatus, IssueView,
+    JUNK_CODE, LinkArrived, LinkBody, LinkSent, LinkSummary, MessageView, OutsideState, OwnGroups,
+    ReceiptChoice, RelayChangeView, RelayRejection, RelayTestState, RelayTestStepName, SpentCode,
+    StatusReason, WaitingView, WormholeMessage, WormholeSummary,
 };
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -26,6 +27,7 @@ pub(crate) use self::diagnosis::DiagnosisReport;
 pub(crate) use self::files::{
     TransferReport, awaited_member, progress_text, size_text, wait_cause,
 };
+use self::history::NoteReport;
 use self::messages::MessageReport;
 pub(crate) use self::messages::ReceiptReport;
 pub(crate) use self::phones::{PhoneReport, SharingReport};
@@ -578,20 +580,6 @@ pub(crate) struct StatusReport {
 }
 
 #[derive(Clone, PartialEq, Serialize)]
-pub(crate) struct NoteReport {
-    position: u64,
-    seen_at_ms: u64,
-    what: String,
-    member: String,
-    name: String,
-    is_me: bool,
-    by: Option<String>,
-    by_name: Option<String>,
-    by_me: bool,
-    version: Option<u64>,
-}
-
-#[derive(Clone, PartialEq, Serialize)]
 pub(crate) struct IssueReport {
     id: u64,
     issue: String,
@@ -717,35 +705,6 @@ impl Report {
 impl From<MessageView> for Report {
     fn from(message: MessageView) -> Self {
         Self::Message(message.into())
-    }
-}
-
-impl From<HistoryEntry> for Report {
-    fn from(entry: HistoryEntry) -> Self {
-        if entry.details.position == 0 {
-            return Self::MemberChange {
-                seen_at_ms: entry.at_ms,
-                what: entry.details.event,
-                member: entry.details.member,
-                name: entry.who,
-                is_me: entry.who_is_me,
-                other_name: entry.other_name,
-                number: entry.number,
-                warning: entry.is_warning,
-            };
-        }
-        Self::MembershipNote(NoteReport {
-            position: entry.details.position,
-            seen_at_ms: entry.at_ms,
-            what: entry.details.event,
-            member: entry.details.member,
-            name: entry.who,
-            is_me: entry.who_is_me,
-            by: entry.details.by_member,
-            by_name: Some(entry.by).filter(|name| !name.is_empty()),
-            by_me: entry.by_is_me,
-            version: entry.version,
-        })
     }
 }
 
