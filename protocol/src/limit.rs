@@ -134,6 +134,12 @@ pub const GROUP_SERVERS_MAX: usize = 8;
 /// The maximum number of choices in a statement about relays, and of member tokens.
 pub const RELAY_STATEMENT_ENTRIES_MAX: usize = 2 * GROUP_SERVERS_MAX;
 
+/// The maximum number of addresses that a host states for its relay, besides the outside one.
+pub const HOST_ADDRESSES_MAX: usize = 8;
+
+/// The maximum number of ports that a host states besides those for messages.
+pub const HOST_WEB_PORTS_MAX: usize = 2;
+
 /// The maximum size of a message's text: the body limit minus the id and the protobuf headers.
 pub const TEXT_BYTES_MAX: usize = BODY_BYTES_MAX - (2 + APP_MESSAGE_ID_BYTES) - (1 + 3);
 

@@ -4,9 +4,13 @@ use subtle::ConstantTimeEq as _;
 
 use crate::access::{MemberToken, derive};
 use crate::address::RelayAddress;
+use crate::interface::is_routable;
 use crate::key::{NoisePublic, NoiseSecret, SigningPublic};
 use crate::label;
-use crate::limit::{EXTENSION_KEYS_MAX, HASH_BYTES, KEY_BYTES, RELAY_STATEMENT_ENTRIES_MAX};
+use crate::limit::{
+    EXTENSION_KEYS_MAX, HASH_BYTES, HOST_ADDRESSES_MAX, HOST_WEB_PORTS_MAX, KEY_BYTES,
+    RELAY_STATEMENT_ENTRIES_MAX,
+};
 
 /// A member's part of the relay list. Entries beyond [`RELAY_STATEMENT_ENTRIES_MAX`] in each list
 /// are neither written nor read.
@@ -35,6 +39,26 @@ pub struct HostedRelay {
     pub since_ms: u64,
     /// One proof of ownership for each recipient.
     proofs: Vec<HostProof>,
+    other_addresses: Vec<HostAddress>,
+    web_ports: Vec<u16>,
+}
+
+/// An address at which a host says that its relay listens.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct HostAddress {
+    /// The address.
+    pub address: RelayAddress,
+    /// Whether only the devices in one of the host's VPNs reach it.
+    pub is_vpn: bool,
+}
+
+impl HostAddress {
+    /// Describes an address.
+    #[must_use]
+    pub const fn new(address: RelayAddress, is_vpn: bool) -> Self {
+        Self { address, is_vpn }
+    }
 }
 
 #[derive(Clone, PartialEq, Eq)]
@@ -51,7 +75,62 @@ impl HostedRelay {
             address: address.filter(|address| *address.public_key() == key),
             since_ms,
             proofs: Vec::new(),
+            other_addresses: Vec::new(),
+            web_ports: Vec::new(),
         }
+    }
+
+    /// Sets the relay's other addresses, best first, of which [`HOST_ADDRESSES_MAX`] are kept. An
+    /// address is left out if it is repeated, has another key, or is loopback or link-local.
+    #[must_use]
+    pub fn with_other_addresses(mut self, stated: impl IntoIterator<Item = HostAddress>) -> Self {
+        self.other_addresses.clear();
+        for one in stated {
+            let address = &one.address;
+            if self.other_addresses.len() < HOST_ADDRESSES_MAX
+                && *address.public_key() == self.key
+                && address.ip().is_none_or(is_routable)
+                && self.all_addresses().all(|known| known != address)
+            {
+                self.other_addresses.push(one);
+            }
+        }
+        self
+    }
+
+    /// Sets the ports for short codes and phones, of which [`HOST_WEB_PORTS_MAX`] are kept.
+    #[must_use]
+    pub fn with_web_ports(mut self, ports: impl IntoIterator<Item = u16>) -> Self {
+        let ports = ports.into_iter().filter(|port| *port != 0);
+        self.web_ports = ports.take(HOST_WEB_PORTS_MAX).collect();
+        self
+    }
+
+    /// Returns a copy that has no proofs.
+    #[must_use]
+    pub fn without_proofs(&self) -> Self {
+        Self {
+            proofs: Vec::new(),
+            ..self.clone()
+        }
+    }
+
+    /// The addresses besides [`Self::address`], best first. Releases up to 0.3 state none.
+    #[must_use]
+    pub fn other_addresses(&self) -> &[HostAddress] {
+        &self.other_addresses
+    }
+
+    /// The other addresses, and then the outside one.
+    pub fn all_addresses(&self) -> impl Iterator<Item = &RelayAddress> {
+        let others = self.other_addresses.iter().map(|one| &one.address);
+        others.chain(&self.address)
+    }
+
+    /// The ports for short codes and phones. They serve only to advise on the host's firewall.
+    #[must_use]
+    pub fn web_ports(&self) -> &[u16] {
+        &self.web_ports
     }
 
     /// Adds the proof for `recipient` that the member `host` holds the private key `relay`.
@@ -171,6 +250,22 @@ struct WireHosted {
     since_ms: u64,
     #[prost(bytes = "vec", tag = "4")]
     proofs: Vec<u8>,
+    #[prost(message, repeated, tag = "5")]
+    other_addresses: Vec<WireHostAddress>,
+    #[prost(uint32, repeated, tag = "6")]
+    web_ports: Vec<u32>,
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct WireHostAddress {
+    #[prost(string, tag = "1")]
+    host: String,
+    #[prost(uint32, tag = "2")]
+    receive_port: u32,
+    #[prost(uint32, tag = "3")]
+    push_port: u32,
+    #[prost(bool, tag = "4")]
+    is_vpn: bool,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -214,11 +309,19 @@ impl From<&RelayStatement> for WireStatement {
 
 impl From<&HostedRelay> for WireHosted {
     fn from(hosted: &HostedRelay) -> Self {
+        let other_addresses = hosted.other_addresses.iter().map(|one| WireHostAddress {
+            host: one.address.host().to_owned(),
+            receive_port: one.address.receive_port().into(),
+            push_port: one.address.push_port().into(),
+            is_vpn: one.is_vpn,
+        });
         Self {
             key: hosted.key.as_bytes().to_vec(),
             address: hosted.address.as_ref().map(RelayAddress::to_text),
             since_ms: hosted.since_ms,
             proofs: hosted.proofs.iter().flat_map(|proof| proof.0).collect(),
+            other_addresses: other_addresses.collect(),
+            web_ports: hosted.web_ports.iter().copied().map(u32::from).collect(),
         }
     }
 }
@@ -260,11 +363,27 @@ impl WireHosted {
             .address
             .and_then(|text| RelayAddress::parse(&text).ok());
         let proofs = self.proofs.as_chunks().0.iter().take(EXTENSION_KEYS_MAX);
-        Some(HostedRelay {
+        let hosted = HostedRelay {
             proofs: proofs.copied().map(HostProof).collect(),
             // Databases store signed integers, and a restart must not change the hosts' order.
             ..HostedRelay::new(key, address, self.since_ms.min(i64::MAX.unsigned_abs()))
-        })
+        };
+        let addresses = self.other_addresses.iter().take(HOST_ADDRESSES_MAX);
+        let ports = self.web_ports.into_iter();
+        Some(
+            hosted
+                .with_other_addresses(addresses.filter_map(|one| one.decoded(key)))
+                .with_web_ports(ports.filter_map(|port| port.try_into().ok())),
+        )
+    }
+}
+
+impl WireHostAddress {
+    fn decoded(&self, key: NoisePublic) -> Option<HostAddress> {
+        let receive_port = self.receive_port.try_into().ok()?;
+        let push_port = self.push_port.try_into().ok()?;
+        let address = RelayAddress::new(key, &self.host, receive_port, push_port).ok()?;
+        Some(HostAddress::new(address, self.is_vpn))
     }
 }
 

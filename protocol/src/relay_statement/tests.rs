@@ -87,3 +87,54 @@ fn malformed_and_surplus_entries_are_skipped() {
         statement("a", RELAY_STATEMENT_ENTRIES_MAX - 3)
     );
 }
+
+fn stated(host: &str) -> HostAddress {
+    HostAddress::new(RelayAddress::new(RELAY, host, 1, 2).unwrap(), true)
+}
+
+#[test]
+fn other_addresses_and_web_ports_have_the_documented_fields() {
+    let hosted = HostedRelay::new(RELAY, None, 5)
+        .with_other_addresses([stated("a")])
+        .with_web_ports([3, 4]);
+    let wire = WireHosted::from(&hosted);
+    assert_eq!(
+        hex::encode(prost::Message::encode_to_vec(&wire)),
+        format!("0a20{}18052a090a016110011802200132020304", "07".repeat(32))
+    );
+    assert_eq!(wire.decoded(), Some(hosted));
+}
+
+#[test]
+fn received_addresses_are_bounded_and_none_leads_to_the_readers_computer_or_link() {
+    let read = |hosts: &[&str]| {
+        let mut wire = WireHosted::from(&HostedRelay::new(RELAY, Some(stated("out").address), 5));
+        wire.other_addresses = Vec::from_iter(hosts.iter().map(|host| WireHostAddress {
+            host: (*host).to_owned(),
+            receive_port: 1,
+            push_port: 2,
+            is_vpn: true,
+        }));
+        wire.web_ports = vec![0, 70_000, 1, 2, 3];
+        let hosted = wire.decoded().unwrap();
+        assert_eq!(hosted.web_ports(), [1, 2]);
+        hosted.other_addresses().to_vec()
+    };
+    for unusable in [
+        "127.0.0.1",
+        "::1",
+        "::ffff:127.0.0.1",
+        "0.0.0.0",
+        "169.254.169.254",
+        "fe80::1%eth0",
+        "224.0.0.251",
+        "no name",
+        "out",
+        "10.0.0.7",
+    ] {
+        assert_eq!(read(&["10.0.0.7", unusable]), [stated("10.0.0.7")]);
+    }
+    let many = Vec::from_iter((1..100).map(|number| format!("10.0.0.{number}")));
+    let many = Vec::from_iter(many.iter().map(String::as_str));
+    assert_eq!(read(&many).len(), HOST_ADDRESSES_MAX);
+}
