@@ -192,6 +192,12 @@ pub const fn is_shared(address: IpAddr) -> bool {
     matches!(address, IpAddr::V4(address) if matches!(address.octets(), [100, 64..128, ..]))
 }
 
+/// Whether a host name or address leads only to the computer on which it is used.
+#[must_use]
+pub fn is_loopback_host(host: &str) -> bool {
+    host.eq_ignore_ascii_case("localhost") || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback())
+}
+
 /// Whether devices anywhere on the internet could reach an address.
 #[must_use]
 pub const fn is_public(address: IpAddr) -> bool {

@@ -1,10 +1,10 @@
 //! The address of a code's relay that the other side is told. A loopback address would lead it to
 //! its own computer.
 
-use std::net::IpAddr;
 use std::time::Duration;
 
 use sealpost_engine::transfer::by_code::Server;
+use sealpost_protocol::interface::is_loopback_host;
 use sealpost_relay::own_addresses;
 use tokio::net::TcpStream;
 use tokio::time::timeout;
@@ -18,9 +18,7 @@ const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
 /// same port is open. Returns `None` if there is none.
 pub async fn for_other_side(server: &Server) -> Option<Server> {
     let url = server.mailbox();
-    let is_loopback =
-        url.host() == "localhost" || url.host().parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
-    if !is_loopback {
+    if !is_loopback_host(url.host()) {
         return Some(server.clone());
     }
     // A certificate or a reverse proxy's path is valid only under the original name.

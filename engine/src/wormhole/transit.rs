@@ -13,6 +13,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use futures_util::stream::FuturesUnordered;
 use futures_util::{FutureExt as _, StreamExt as _};
 use rand_core::{OsRng, RngCore as _};
+use sealpost_protocol::interface::is_loopback_host;
 use sealpost_protocol::limit::{TRANSIT_DIRECT_HINTS_MAX, TRANSIT_RELAY_HINTS_MAX};
 use sealpost_protocol::wormhole::hints::{Endpoint, Hints};
 use sealpost_protocol::wormhole::transit::{CHOSEN, PAIRED, Role, TransitKey};
@@ -100,7 +101,7 @@ impl Transit {
     /// If the transit relay is on this computer, the addresses at which others reach it. Other
     /// clients don't learn of it from the mailbox server.
     fn relay_aliases(&self) -> impl Iterator<Item = Endpoint> {
-        let is_here = |relay: &&Endpoint| relay.ip().is_some_and(|ip| ip.is_loopback());
+        let is_here = |relay: &&Endpoint| is_loopback_host(relay.host());
         let port = self.relay.as_ref().filter(is_here).map(Endpoint::port);
         let addresses = self.listeners.iter().map(|one| one.address.ip());
         addresses
