@@ -1,9 +1,9 @@
 //! Discovers relays on the local network, and finds a relay again when it stops answering.
 //!
 //! [`Discovery`] is the mDNS browser, and [`Finder`] the search built on it. The rules are in
-//! [`crate::core::discovery::neighbourhood`] and [`crate::core::discovery::finding`]. This module never connects to an
-//! address that wasn't announced, never sends anything to a relay that hasn't proven its key, and
-//! never logs an address, a key or a name.
+//! [`crate::core::discovery::neighbourhood`] and [`crate::core::discovery::finding`]. This module connects only to an
+//! address that was announced or that the relay list allows, never sends anything to a relay that
+//! hasn't proven its key, and never logs an address, a key or a name.
 //!
 //! A query reveals to the whole network that this device is looking for a relay. So queries are
 //! sent only if the relay has a local address, the relay doesn't answer, or the user is viewing the
@@ -12,7 +12,10 @@
 mod browser;
 mod candidates;
 mod finder;
+pub(crate) mod locating;
+mod per_relay;
 mod stand_ins;
+mod stated;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};

@@ -86,9 +86,12 @@ pub use self::os::{clock, utc};
 /// change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::core::discovery::diagnosis::remedy::firewall_remedies;
     pub use crate::core::transfer::drive_folders::MissingDrive;
     pub use crate::core::transfer::duplicates::CopyCursor;
+    pub use crate::discovery::locating::LocateExt;
     pub use crate::group::handle::issues::MemberIssuesExt;
+    pub use crate::group::handle::roll_call::RollCallExt;
     pub use crate::group::handle::text::WriteBatchExt;
     pub use crate::net::timing::DRIVE_TIMEOUT;
     pub use crate::os::drive::{MountPoint, free_bytes, is_on_same_drive};

@@ -99,6 +99,15 @@ pub(crate) const FINDING_LOCAL_TRIAL_MS: u64 = 1_500;
 /// How many public addresses of a relay are tried. Only a dishonest member sends a second one.
 pub(crate) const FINDING_PUBLIC_MAX: usize = 4;
 
+/// The head start that each of a relay's addresses has over the next when they are tried together.
+pub(crate) const FINDING_HEAD_START_MS: u64 = 150;
+
+/// How long a listing of the relays waits for a missing one to announce itself.
+pub(crate) const FINDING_ONCE_MS: u64 = 1_500;
+
+/// How long the members have to answer a roll call, without the allowance for a proxy.
+pub(crate) const ROLL_CALL_MS: u64 = 3_000;
+
 /// How long a short-lived program that reaches no relay searches for another member's.
 pub(crate) const FINDING_STAND_IN_MS: u64 = 3_000;
 

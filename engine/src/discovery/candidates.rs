@@ -22,6 +22,12 @@ pub(super) fn announced(discovery: &Discovery, key: &NoisePublic) -> Vec<Announc
     services
 }
 
+/// The addresses of all those services.
+pub(super) fn announced_addresses(discovery: &Discovery, key: &NoisePublic) -> Vec<RelayAddress> {
+    let services = announced(discovery, key).into_iter();
+    services.flat_map(|service| service.addresses).collect()
+}
+
 /// The public addresses that the other members have sent for their relays.
 pub(super) async fn public_addresses(engine: &Engine) -> Vec<RelayAddress> {
     let mut infos = engine.device_infos().await.unwrap_or_default();

@@ -6,14 +6,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures_util::future::{OptionFuture, join};
+use futures_util::future::{OptionFuture, join3};
 use sealpost_protocol::address::RelayAddress;
 use tokio::sync::watch;
 use tokio::task::AbortHandle;
 use tokio::time::{sleep, timeout};
 
 use super::candidates::{announced, outside, public_addresses};
-use super::{Discovery, Wish, stand_ins};
+use super::{Discovery, Wish, locating, per_relay, stand_ins, stated};
 use crate::core::discovery::finding::{Finding, Look, RelayPlaces};
 use crate::core::group::relays::relay_list::RelayRole;
 use crate::core::status::{ConnectFailure, Connection};
@@ -39,7 +39,7 @@ redacted_debug!(FoundAgain);
 /// It holds a handle of the group, which so stays open as long as this lives.
 pub struct Finder {
     task: AbortHandle,
-    routes: watch::Receiver<Routes>,
+    search: per_relay::Search,
 }
 
 impl Drop for Finder {
@@ -65,14 +65,14 @@ impl Finder {
                 noticed.send_replace(());
             }
         });
-        let routes = engine.actor().routes();
-        let others = stand_ins::Search {
+        let listed = per_relay::Search {
             engine: engine.clone(),
             discovery: discovery.clone(),
             network_changes: changes.clone(),
+            on_home_move: Arc::new(on_move),
         };
-        let search = Search {
-            routes: routes.clone(),
+        let home = Search {
+            routes: engine.actor().routes(),
             reported_route: None,
             is_public_stale: true,
             changes,
@@ -81,17 +81,30 @@ impl Finder {
             wish: discovery.wish(Look::Away),
             discovery,
             clock,
-            on_move: Box::new(on_move),
+            on_move: Arc::clone(&listed.on_home_move),
         };
-        let task = tokio::spawn(join(search.run(), others.run())).abort_handle();
-        Self { task, routes }
+        let searches = join3(
+            home.run(),
+            listed
+                .clone()
+                .run(stand_ins::is_searched, stand_ins::follow),
+            listed.clone().run(stated::is_searched, stated::follow),
+        );
+        Self {
+            task: tokio::spawn(searches).abort_handle(),
+            search: listed,
+        }
+    }
+
+    pub(super) const fn search(&self) -> &per_relay::Search {
+        &self.search
     }
 
     /// Gives the search a few seconds to connect the group to another member's relay, and returns
     /// whether it has. A short-lived program calls this before it reports that it is offline.
     /// Returns `false` at once if the group has no such relay.
     pub fn wait_for_stand_in(&self) -> impl Future<Output = bool> + Send + use<> {
-        stand_ins::wait_for_connection(self.routes.clone())
+        locating::wait_for_connection(self.search.engine.actor().routes())
     }
 }
 
@@ -107,7 +120,7 @@ struct Search {
     discovery: Discovery,
     clock: Arc<dyn Clock>,
     wish: Wish,
-    on_move: Box<dyn Fn(FoundAgain) + Send + Sync>,
+    on_move: Arc<dyn Fn(FoundAgain) + Send + Sync>,
 }
 
 impl Search {

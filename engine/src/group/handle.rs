@@ -42,6 +42,7 @@ pub(crate) mod issues;
 mod offers;
 mod own_delivery;
 mod relays;
+pub(crate) mod roll_call;
 mod roster;
 mod search;
 pub(crate) mod text;

@@ -167,7 +167,12 @@ impl Store {
         let sql = "SELECT relay_found FROM device";
         let text: Option<String> = self.connection.value(sql, [])?;
         // An invalid address is ignored, because discovery can find the relay again.
-        Ok(text.and_then(|text| RelayAddress::parse(&text).ok()))
+        let found = text.and_then(|text| RelayAddress::parse(&text).ok());
+        let sql = "SELECT relay_found_is_public_only FROM device";
+        Ok(match self.connection.value(sql, [])? {
+            true => found.map(RelayAddress::public_only),
+            false => found,
+        })
     }
 
     /// The key of the relay that was last found to speak the TrueSeal dialect of the protocol.
@@ -191,8 +196,12 @@ impl Store {
         found: Option<&RelayAddress>,
     ) -> Result<(), StorageFault> {
         self.connection.write(
-            "UPDATE device SET relay = ?1, relay_found = ?2",
-            (relay.to_text(), found.map(RelayAddress::to_text)),
+            "UPDATE device SET relay = ?1, relay_found = ?2, relay_found_is_public_only = ?3",
+            (
+                relay.to_text(),
+                found.map(RelayAddress::to_text),
+                found.is_some_and(RelayAddress::is_public_only),
+            ),
         )
     }
 }

@@ -11,11 +11,13 @@ use sealpost_protocol::interface::is_routable;
 use tokio::time::timeout;
 
 use super::dial::look_up;
-use super::is_proxied;
+use super::monitor::fact;
 use super::probe::probe_relay;
 use super::timing::probe_timeout;
+use super::{is_proxied, proxy_in_use};
 use crate::core::discovery::finding::{OwnNetwork, is_outside};
 use crate::core::discovery::relay_url::RelayUrl;
+use crate::core::group::relays::Surroundings;
 use crate::core::status::{ConnectFailure, Connection};
 
 /// The hosts to which a connection may lead.
@@ -93,6 +95,15 @@ async fn is_known_to_be_public(relay: &RelayAddress) -> Result<bool, ConnectFail
     Ok(found
         .iter()
         .any(|address| Scope::Public.allows(address.ip())))
+}
+
+/// Reads what this computer is connected to.
+pub(crate) fn surroundings() -> Surroundings {
+    Surroundings {
+        networks: own_networks(|one| !fact(one).is_tunnel()),
+        tunnels: own_networks(|one| fact(one).is_tunnel() && fact(one).is_uplink()),
+        is_proxied: proxy_in_use().is_some(),
+    }
 }
 
 /// The networks of this computer's chosen interfaces.

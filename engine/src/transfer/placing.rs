@@ -66,7 +66,7 @@ impl Group {
                     .last_heard_on(&member)
                     .or(device.home().filter(|_| is_old(&member)))
             });
-            let own = relays.iter().find(|relay| relay.is_own_stand_in);
+            let own = relays.iter().find(|relay| relay.is_own_stand_in());
             let is_own_relay_used = own.is_some_and(|own| device.is_answering_on(own.key));
             let relays = Placement {
                 shared,

@@ -11,7 +11,7 @@ mod cause;
 mod clock;
 mod network;
 mod port;
-mod remedy;
+pub(crate) mod remedy;
 mod witnesses;
 
 pub use self::cause::{Cause, ClockOf, Door, MendedAt, Program};

@@ -25,6 +25,7 @@
 
 mod near;
 mod stand_in;
+mod stated;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -33,6 +34,7 @@ use sealpost_protocol::interface::is_local;
 
 pub(crate) use self::near::{OwnNetwork, is_near, is_outside};
 pub(crate) use self::stand_in::StandInFinding;
+pub(crate) use self::stated::StatedFinding;
 use super::neighbourhood::AnnouncedService;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::timing::{
@@ -62,8 +64,11 @@ impl RelayPlaces {
     /// else the one that was the last to work, if it means anything to others.
     #[must_use]
     pub fn for_others(&self) -> &RelayAddress {
-        if is_of_one_network(&self.given) && !self.current().has_zone() {
-            self.current()
+        let current = self.current();
+        // As text, a name from a member would lose the mark that keeps it from private hosts.
+        let is_guarded_name = current.is_public_only() && current.ip().is_none();
+        if is_of_one_network(&self.given) && !current.has_zone() && !is_guarded_name {
+            current
         } else {
             &self.given
         }
@@ -460,9 +465,10 @@ impl Finding {
 
     /// Many routers serve their public address to their own network too, but slowly.
     fn begin_to_return_home(&mut self) {
+        let current = self.places.current();
         if self.reach == Reach::Reached
             && self.probe == LivenessProbe::No
-            && self.public.contains(self.places.current())
+            && (current.is_public_only() || self.public.contains(current))
             && std::mem::take(&mut self.may_be_home)
             && let Some(given) = self.other_given()
         {
@@ -646,6 +652,19 @@ impl Finding {
             at_place.flatten()
         });
         in_turns.filter(|address| self.is_other(address))
+    }
+}
+
+/// How soon a search starts for a relay in this state, or `None` if the relay isn't missing. The
+/// connection is `None` while the relay has no address.
+const fn search_delay_ms(connection: Option<Connection>) -> Option<u64> {
+    match connection {
+        // The second case is an address that vetting has refused.
+        None | Some(Connection::Disconnected(Some(ConnectFailure::NoRelay))) => Some(0),
+        Some(Connection::Disconnected(Some(failure))) if is_silence(failure) => Some(0),
+        // Dialling an address that the host has left takes ten seconds to fail.
+        Some(Connection::Connecting) => Some(FINDING_AFTER_CHANGE_MS),
+        Some(_) => None,
     }
 }
 

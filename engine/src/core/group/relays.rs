@@ -8,10 +8,13 @@ use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::interface::is_public;
 use sealpost_protocol::key::{NoisePublic, SigningPublic};
 use sealpost_protocol::limit::{GROUP_HOSTS_MAX, GROUP_SERVERS_MAX};
+use sealpost_protocol::relay_statement::HostedRelay;
 
 pub(in crate::core) use self::overview::Overview;
 pub(in crate::core) use self::registrations::Registrations;
 use self::relay_list::{Hosting, ListedState, RelayList, RelayRole, RelayRoute, Selected};
+use self::stated::Stated;
+pub(crate) use self::stated::Surroundings;
 use super::context::Context;
 use super::features::Features;
 use super::sessions::catch_up::RelaySlot;
@@ -24,6 +27,7 @@ mod registrations;
 pub mod relay_access;
 pub mod relay_list;
 mod routing;
+mod stated;
 mod statements;
 #[cfg(test)]
 mod tests;
@@ -41,6 +45,9 @@ pub(in crate::core) struct Relays {
     access: Option<(NoisePublic, AccessToken)>,
     home: Option<RelayAddress>,
     hosting: Option<Hosting>,
+    /// When this device's stated addresses have changed within the last sweep interval.
+    address_changes_ms: Vec<u64>,
+    around: Surroundings,
     /// The time of the last update, for the inputs and queries that aren't given one.
     now_ms: u64,
     /// When the statements were last compared with those sent, or `None` if that is due.
@@ -83,6 +90,7 @@ impl Relays {
     pub(crate) fn take_over(&mut self, cx: &Context, last: &Self) {
         self.home.clone_from(&last.home);
         self.hosting.clone_from(&last.hosting);
+        self.around.clone_from(&last.around);
         self.follow_features(cx);
     }
 
@@ -102,10 +110,21 @@ impl Relays {
         }
     }
 
+    pub(crate) fn set_surroundings(&mut self, cx: &Context, around: Surroundings) {
+        self.around = around;
+        self.update_routes(cx);
+    }
+
     pub(crate) fn handle_found(&mut self, cx: &mut Context, address: RelayAddress) {
+        let key = *address.public_key();
+        let hosted = self.selected(key).and_then(|of| self.list.statement_on(of));
+        let others = hosted.into_iter().flat_map(HostedRelay::other_addresses);
+        let mut others = others.map(|stated| stated.address.clone());
+        let reached = others.find(|stated| stated.clone().public_only() == address);
         self.change(cx, self.now_ms, |list| {
-            if let Some(listing) = list.relays.get_mut(address.public_key()) {
+            if let Some(listing) = list.relays.get_mut(&key) {
                 listing.trusted = Some(address).filter(|address| !address.is_public_only());
+                listing.reached = reached;
             }
         });
     }
@@ -141,10 +160,11 @@ impl Relays {
         now_ms: u64,
         change: impl FnOnce(&mut RelayList) -> T,
     ) -> T {
-        let home = self.home();
+        let (home, home_address) = (self.home(), self.home.clone());
         let list = self.stored_list();
         let before = list.clone();
         let result = change(list);
+        list.approve_used(home_address.as_ref());
         list.discard_fatal_claims(home);
         list.place_activated(&before, home);
         list.note_ends(home, now_ms);
@@ -219,6 +239,16 @@ impl Relays {
         self.uses_list() && cx.members.pin(member).is_some() && announced.unwrap_or_else(is_recent)
     }
 
+    /// Whether an invitation may pass over the first relay for a better one. A user who gives out a
+    /// VPN's address has chosen this device's relay, and two older members need the same home.
+    pub(crate) fn may_invite_elsewhere(&self, cx: &Context) -> bool {
+        let own = self.list.hosted_by(cx.own_key());
+        let given_out = own.and_then(|own| own.other_addresses().first());
+        let mut others = cx.members.others();
+        given_out.is_none_or(|stated| !stated.is_vpn)
+            && others.all(|member| self.serves_everywhere(cx, &member.keys.signing, self.now_ms))
+    }
+
     /// Whether the relay has been out of use for so long that no copy can be left on it.
     pub(crate) fn has_lapsed(&self, relay: NoisePublic) -> bool {
         let listing = self.list.relays.get(&relay);
@@ -247,6 +277,17 @@ impl Relays {
 
     fn selected(&self, key: NoisePublic) -> Option<&Selected> {
         self.selected.iter().find(|relay| relay.key == key)
+    }
+
+    /// The addresses of `relay`, if another member hosts it and has it switched on.
+    fn stated<'a>(&'a self, cx: &Context, relay: &Selected) -> Option<Stated<'a>> {
+        let hosted = self.list.statement_on(relay);
+        Some(Stated {
+            hosted: hosted
+                .filter(|_| relay.host != Some(cx.own_key()) && !relay.state.has_ended())?,
+            approvals: &self.list.relays.get(&relay.key)?.approvals,
+            around: &self.around,
+        })
     }
 
     const fn uses_list(&self) -> bool {
@@ -309,21 +350,34 @@ impl Relays {
         let is_own = local.is_some() || relay.host == Some(cx.own_key());
         let listing = self.list.relays.get(&relay.key).filter(|_| !is_own);
         let trusted = home.or(local).or_else(|| listing?.trusted.as_ref());
+        let stated = self.stated(cx, relay).filter(|_| !is_own);
+        let others = stated
+            .as_ref()
+            .map_or(&[][..], |of| of.hosted.other_addresses());
         let shared = listing.and_then(|listing| {
-            let shared = if relay.is_owned {
-                &relay.stated
-            } else {
-                &listing.pinned
+            let is_stated =
+                |reached: &&RelayAddress| others.iter().any(|of| of.address == **reached);
+            let shared = match relay.is_owned {
+                true => listing
+                    .reached
+                    .as_ref()
+                    .filter(is_stated)
+                    .or(relay.stated.as_ref()),
+                false => listing.pinned.as_ref(),
             };
-            shared
-                .as_ref()
-                .filter(|address| address.ip().is_none_or(is_public))
+            shared.filter(|address| address.ip().is_none_or(is_public))
         });
+        let address = trusted.or(shared);
+        let mut alternatives = match &stated {
+            Some(stated) => stated.allowed(),
+            None => Vec::from_iter(shared.map(|shared| shared.clone().public_only())),
+        };
+        alternatives.retain(|other| address.is_none_or(|used| used.to_text() != other.to_text()));
         // Home always has a route, but a removed device must not be dialled for ever.
         let is_given_up = role == RelayRole::Dropped && self.has_lapsed(relay.key);
         RelayRoute {
             key: relay.key,
-            address: trusted.or(shared).filter(|_| !is_given_up).cloned(),
+            address: address.filter(|_| !is_given_up).cloned(),
             is_address_trusted: trusted.is_some(),
             shared_address: shared.cloned(),
             role,
@@ -331,6 +385,10 @@ impl Relays {
             is_home: home.is_some(),
             is_own,
             host: is_own.then_some(cx.own_key()).or(relay.host),
+            alternatives,
+            is_by_vpn: others
+                .iter()
+                .any(|of| of.is_vpn && Some(&of.address) == address),
         }
     }
 }

@@ -17,8 +17,8 @@ pub(crate) struct FileRelay {
     pub(crate) is_home: bool,
     pub(crate) is_preferred: bool,
     pub(crate) is_retired: bool,
-    /// Whether it runs on this device and isn't home.
-    pub(crate) is_own_stand_in: bool,
+    /// Whether it runs on this device.
+    pub(crate) is_own: bool,
 }
 
 impl FileRelay {
@@ -31,7 +31,7 @@ impl FileRelay {
             is_home: true,
             is_preferred: false,
             is_retired: false,
-            is_own_stand_in: false,
+            is_own: false,
         }
     }
 
@@ -50,8 +50,12 @@ impl FileRelay {
             is_home: route.is_home,
             is_preferred: route.is_preferred,
             is_retired: route.role == RelayRole::Fallback,
-            is_own_stand_in: route.is_own && !route.is_home,
+            is_own: route.is_own,
         })
+    }
+
+    pub(crate) const fn is_own_stand_in(&self) -> bool {
+        self.is_own && !self.is_home
     }
 
     pub(crate) fn is_connected(&self) -> bool {
@@ -88,7 +92,7 @@ impl Placement {
         relays.retain(|relay| {
             let is_chosen = [self.shared, self.started].contains(&Some(relay.key));
             relay.address.is_some()
-                && (!relay.is_own_stand_in || self.is_own_relay_used || is_chosen)
+                && (!relay.is_own_stand_in() || self.is_own_relay_used || is_chosen)
         });
         relays.sort_by_key(|relay| {
             (
@@ -98,7 +102,8 @@ impl Placement {
                 !relay.attracts_uploads(),
                 self.started != Some(relay.key),
                 !relay.is_connected(),
-                relay.is_own_stand_in,
+                // A file on the sender's own relay is out of reach as soon as the sender is off.
+                relay.is_own,
             )
         });
         relays
@@ -141,6 +146,8 @@ pub(super) mod tests {
                 is_home: false,
                 is_own: false,
                 host: None,
+                alternatives: Vec::new(),
+                is_by_vpn: false,
             };
             let listed = FileRelay::listed(&route, Connection::Disconnected(None));
             assert_eq!(listed.is_some(), is_listed);
@@ -188,9 +195,18 @@ pub(super) mod tests {
     }
 
     #[test]
+    fn founders_own_relay_comes_after_the_other_connected_ones() {
+        let mut relays = relays();
+        relays[0].is_own = true;
+        assert_eq!(order(Placement::default(), &relays), [2, 3, 1]);
+        relays[1].connection = Connection::Connecting;
+        assert_eq!(order(Placement::default(), &relays), [3, 1, 2]);
+    }
+
+    #[test]
     fn own_relay_is_used_only_while_a_member_is_heard_there() {
         let mut relays = relays();
-        relays[1].is_own_stand_in = true;
+        relays[1].is_own = true;
         assert_eq!(order(Placement::default(), &relays), [1, 3]);
         let placement = Placement {
             is_own_relay_used: true,

@@ -178,6 +178,24 @@ impl Engine {
             .await?
     }
 
+    /// Approves exactly these addresses of members' relays, which this device then tries whenever
+    /// such a relay is missing. Call it only with addresses that the user has seen. Declining them
+    /// instead ends the suggestion to approve them.
+    ///
+    /// # Errors
+    ///
+    /// [`RelayListError::Unknown`] unless other members host all those relays, or
+    /// [`RelayListError::Engine`].
+    pub async fn set_approval(
+        &self,
+        addresses: Vec<RelayAddress>,
+        is_approved: bool,
+    ) -> Result<(), RelayListError> {
+        self.actor
+            .call(move |device, _, _| Ok(device.handle_approval(addresses, is_approved)))
+            .await?
+    }
+
     /// Returns which relays [`Self::remove_with`] would drop, and which members that would strand.
     ///
     /// # Errors

@@ -4,7 +4,7 @@ use rusqlite::{Connection, Row, params};
 use sealpost_protocol::access::{AccessToken, MemberToken};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::{NoisePublic, SigningPublic};
-use sealpost_protocol::relay_statement::{HostedRelay, ServerChoice, ServerState};
+use sealpost_protocol::relay_statement::{HostAddress, HostedRelay, ServerChoice, ServerState};
 
 use super::Store;
 use crate::core::error::StorageFault;
@@ -21,8 +21,8 @@ pub(super) fn save(connection: &Connection, list: &RelayList) -> Result<(), Stor
     for (relay, listing) in &list.relays {
         connection.write(
             "INSERT INTO relay_listing (relay, place, pinned, trusted, access_token, ended_ms,
-                 is_retained)
-             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)",
+                 is_retained, reached, approvals)
+             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)",
             params![
                 relay.as_bytes(),
                 listing.place,
@@ -31,6 +31,8 @@ pub(super) fn save(connection: &Connection, list: &RelayList) -> Result<(), Stor
                 listing.access.as_ref().map(AccessToken::as_bytes),
                 listing.ended_ms.map(integer),
                 listing.is_retained,
+                listing.reached.as_ref().map(RelayAddress::to_text),
+                flagged_lines(listing.approvals.iter()),
             ],
         )?;
         for (member, entry) in &listing.entries {
@@ -49,10 +51,12 @@ fn save_entry(
     entry: &Entry,
 ) -> Result<(), StorageFault> {
     let (hosted, choice) = (entry.hosted.as_ref(), entry.choice.as_ref());
+    let addresses = hosted.into_iter().flat_map(HostedRelay::other_addresses);
+    let web_ports = hosted.into_iter().flat_map(HostedRelay::web_ports);
     connection.write(
         "INSERT INTO relay_entry (relay, member, is_owner, is_claimed, hosted_ms, hosted_at,
-             address, state, version, is_adder, member_token)
-         VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)",
+             address, state, version, is_adder, member_token, hosted_addresses, hosted_web_ports)
+         VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13)",
         params![
             relay.as_bytes(),
             member.as_bytes(),
@@ -65,6 +69,8 @@ fn save_entry(
             choice.map(|choice| integer(choice.version)),
             choice.map(|choice| choice.is_adder),
             entry.token.as_ref().map(MemberToken::as_bytes),
+            flagged_lines(addresses.map(|one| (&one.address, one.is_vpn))),
+            Vec::from_iter(web_ports.map(u16::to_string)).join(" "),
         ],
     )
 }
@@ -141,6 +147,8 @@ fn read_listing(row: &Row<'_>) -> rusqlite::Result<(NoisePublic, Listing)> {
         is_retained: row.get("is_retained")?,
         pinned: address(row, "pinned")?,
         trusted: address(row, "trusted")?,
+        reached: address(row, "reached")?,
+        approvals: flagged_addresses(row, "approvals")?.into_iter().collect(),
         access: row
             .get::<_, Option<_>>("access_token")?
             .map(AccessToken::from_bytes),
@@ -152,18 +160,29 @@ fn read_listing(row: &Row<'_>) -> rusqlite::Result<(NoisePublic, Listing)> {
 
 fn read_entry(row: &Row<'_>) -> rusqlite::Result<(NoisePublic, SigningPublic, Entry)> {
     let relay = NoisePublic::from_bytes(row.get("relay")?);
-    let hosted_at = address(row, "hosted_at")?;
     let entry = Entry {
         is_owner: row.get("is_owner")?,
         is_claimed: row.get("is_claimed")?,
-        hosted: unsigned(row, "hosted_ms")?
-            .map(|since_ms| HostedRelay::new(relay, hosted_at, since_ms)),
+        hosted: read_hosted(row, relay)?,
         choice: read_choice(row)?,
         token: row
             .get::<_, Option<_>>("member_token")?
             .map(MemberToken::from_bytes),
     };
     Ok((relay, SigningPublic::from_bytes(row.get("member")?), entry))
+}
+
+fn read_hosted(row: &Row<'_>, relay: NoisePublic) -> rusqlite::Result<Option<HostedRelay>> {
+    let Some(since_ms) = unsigned(row, "hosted_ms")? else {
+        return Ok(None);
+    };
+    let addresses = flagged_addresses(row, "hosted_addresses")?.into_iter();
+    let web_ports: String = row.get("hosted_web_ports")?;
+    Ok(Some(
+        HostedRelay::new(relay, address(row, "hosted_at")?, since_ms)
+            .with_other_addresses(addresses.map(|(at, is_vpn)| HostAddress::new(at, is_vpn)))
+            .with_web_ports(web_ports.split(' ').filter_map(|port| port.parse().ok())),
+    ))
 }
 
 fn read_choice(row: &Row<'_>) -> rusqlite::Result<Option<ServerChoice>> {
@@ -203,6 +222,21 @@ pub(super) fn address(row: &Row<'_>, column: &str) -> rusqlite::Result<Option<Re
     Ok(text.and_then(|text| RelayAddress::parse(&text).ok()))
 }
 
+fn flagged_lines<'a>(addresses: impl Iterator<Item = (&'a RelayAddress, bool)>) -> String {
+    let lines = addresses.map(|(address, flag)| format!("{flag} {}", address.to_text()));
+    Vec::from_iter(lines).join("\n")
+}
+
+/// Reads what [`flagged_lines`] has written.
+fn flagged_addresses(row: &Row<'_>, column: &str) -> rusqlite::Result<Vec<(RelayAddress, bool)>> {
+    let text: String = row.get(column)?;
+    let read = |line: &str| {
+        let (flag, address) = line.split_once(' ')?;
+        Some((RelayAddress::parse(address).ok()?, flag.parse().ok()?))
+    };
+    Ok(text.lines().filter_map(read).collect())
+}
+
 fn unsigned(row: &Row<'_>, column: &str) -> rusqlite::Result<Option<u64>> {
     Ok(row.get::<_, Option<i64>>(column)?.map(i64::unsigned_abs))
 }
@@ -223,10 +257,14 @@ mod tests {
         let at = |host| RelayAddress::new(relay, host, 1, 2).unwrap();
         let mut choice = ServerChoice::new(at("chosen"), ServerState::Preferred, 1);
         choice.is_adder = true;
+        let others = [("lan", false), ("vpn", true)];
+        let hosted = HostedRelay::new(relay, Some(at("hosted")), 2)
+            .with_other_addresses(others.map(|(host, is_vpn)| HostAddress::new(at(host), is_vpn)))
+            .with_web_ports([13, 14]);
         let entry = Entry {
             is_owner: true,
             is_claimed: true,
-            hosted: Some(HostedRelay::new(relay, Some(at("hosted")), 2)),
+            hosted: Some(hosted),
             choice: Some(choice),
             token: Some(MemberToken::from_bytes([3; 32])),
         };
@@ -235,6 +273,8 @@ mod tests {
             is_retained: true,
             pinned: Some(at("pinned")),
             trusted: Some(at("fe80::1%eth0")),
+            reached: Some(at("reached")),
+            approvals: [(at("yes"), true), (at("no"), false)].into_iter().collect(),
             access: Some(AccessToken::from_bytes([5; 32])),
             ended_ms: Some(6),
             entries: [(member, entry), (other, Entry::default())].into(),
@@ -261,6 +301,17 @@ mod tests {
         assert_eq!(store.roster().unwrap().relays, list);
         store.apply(&[Change::GroupWiped], None).unwrap();
         assert_eq!(store.roster().unwrap().relays, RelayList::default());
+    }
+
+    #[test]
+    fn name_from_a_member_stays_public_only_after_a_restart() {
+        let at = |host| RelayAddress::new(keys(1).noise, host, 1, 2).unwrap();
+        let home = Home::new();
+        for found in [at("home.example").public_only(), at("192.168.1.8")] {
+            let given = at("192.168.1.7");
+            home.open().set_relay(&given, Some(&found)).unwrap();
+            assert_eq!(home.open().relay_found(), Ok(Some(found)));
+        }
     }
 
     #[test]

@@ -6,6 +6,8 @@ use sealpost_protocol::address::RelayAddress;
 
 use super::{Cause, ClockOf, Door, MendedAt, System};
 
+const SYSTEMS: [System; 3] = [System::Linux, System::Windows, System::Mac];
+
 /// A remedy: a shell command for one operating system.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mend {
@@ -20,9 +22,8 @@ pub struct Mend {
 /// system, because the relay's is unknown.
 #[must_use]
 pub fn mends(cause: Cause, relay: &RelayAddress, web_port: u16, here: System) -> Vec<Mend> {
-    let systems = [System::Linux, System::Windows, System::Mac];
     let is_meant = |system: &System| cause.mended_at() == MendedAt::Relay || *system == here;
-    systems
+    SYSTEMS
         .into_iter()
         .filter(is_meant)
         .flat_map(|system| {
@@ -32,6 +33,16 @@ pub fn mends(cause: Cause, relay: &RelayAddress, web_port: u16, here: System) ->
                 .map(move |command| Mend { system, command })
         })
         .collect()
+}
+
+/// Returns the commands that let connections to these TCP ports in, for every system.
+#[must_use]
+pub fn firewall_remedies(ports: &[u16]) -> Vec<Mend> {
+    let of_system = |system| {
+        let commands = let_in(ports, system).into_iter();
+        commands.map(move |command| Mend { system, command })
+    };
+    SYSTEMS.into_iter().flat_map(of_system).collect()
 }
 
 fn commands(cause: Cause, relay: &RelayAddress, web_port: u16, system: System) -> Vec<String> {

@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 
 use sealpost_protocol::address::RelayAddress;
 
-use super::{Failed, Look, is_silence};
+use super::{Failed, Look, search_delay_ms};
 use crate::core::status::Connection;
 use crate::core::timing::{
-    FINDING_AFTER_CHANGE_MS, FINDING_ANY_PAUSE_FIRST_MS, FINDING_ANY_PAUSE_MAX_MS,
-    FINDING_PAUSE_FIRST_MS, FINDING_PAUSE_MAX_MS, QUIET_AFTER_MS,
+    FINDING_ANY_PAUSE_FIRST_MS, FINDING_ANY_PAUSE_MAX_MS, FINDING_PAUSE_FIRST_MS,
+    FINDING_PAUSE_MAX_MS, QUIET_AFTER_MS,
 };
 
 /// The search for one relay. Its times come from a monotonic clock.
@@ -38,18 +38,12 @@ impl StandInFinding {
         now_ms: u64,
     ) {
         self.is_improving = has_zone && connection == Some(Connection::Connected);
-        let delay_ms = match connection {
-            None => 0,
-            Some(_) if self.is_improving => 0,
-            Some(Connection::Disconnected(Some(failure))) if is_silence(failure) => 0,
-            // Dialling an address that the host has left takes ten seconds to fail.
-            Some(Connection::Connecting) => FINDING_AFTER_CHANGE_MS,
-            Some(_) => {
-                self.start_ms = None;
-                self.backoffs.clear();
-                self.shared_backoff.times = 0;
-                return;
-            }
+        let improving = self.is_improving.then_some(0);
+        let Some(delay_ms) = improving.or(search_delay_ms(connection)) else {
+            self.start_ms = None;
+            self.backoffs.clear();
+            self.shared_backoff.times = 0;
+            return;
         };
         self.start_ms.get_or_insert(now_ms.saturating_add(delay_ms));
     }
@@ -63,7 +57,7 @@ impl StandInFinding {
     /// Replaces the addresses to try. One that was withdrawn and returns has no backoff of its own.
     pub(crate) fn handle_candidates(&mut self, mut candidates: Vec<RelayAddress>) {
         if self.is_improving {
-            candidates.retain(|address| !address.has_zone() && !address.is_public_only());
+            candidates.retain(|address| !address.has_zone());
         }
         self.backoffs
             .retain(|address, _| candidates.contains(address));
@@ -169,7 +163,7 @@ mod tests {
         let zoned = RelayAddress::new(*address(1).public_key(), "fe80::1%eth0", 1, 1).unwrap();
         let mut finding = StandInFinding::default();
         finding.handle_connection(Some(Connection::Connected), true, 0);
-        finding.handle_candidates(vec![zoned.clone(), address(2).public_only()]);
+        finding.handle_candidates(vec![zoned.clone()]);
         assert_eq!(finding.next_trial(0), None);
         finding.handle_candidates(vec![zoned, address(1)]);
         assert_eq!(finding.next_trial(0), Some(address(1)));

@@ -2,12 +2,14 @@
 //!
 //! The rules are in `docs/wire/several-relays.md`.
 
+use std::collections::BTreeMap;
+
 use rand_core::CryptoRngCore;
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::copy_control::CopyControl;
 use sealpost_protocol::internal::copy_control;
 use sealpost_protocol::internal::repair::{RepairFields, Request};
-use sealpost_protocol::key::{DeviceKeys, NoisePublic};
+use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic};
 
 use super::Device;
 use crate::core::group::outbox::holds::Holds;
@@ -142,6 +144,36 @@ impl Device {
             };
             self.push_copy_control(outgoing, now_ms, rng);
         }
+    }
+
+    /// Pushes an empty query to each member on each connected relay, and returns their number.
+    pub(crate) fn handle_roll_call(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) -> usize {
+        let (relays, holds) = (self.relays_being_read(), self.holds());
+        for relay in &relays {
+            for to in holds.released() {
+                let query = Outgoing::empty_query(*to, *relay, RepairFields::default());
+                self.push_copy_control(query, now_ms, rng);
+            }
+        }
+        relays.len() * holds.released().len()
+    }
+
+    /// Returns the members that have been heard on each connected relay since `since_ms`.
+    pub(crate) fn heard_since(&self, since_ms: u64) -> BTreeMap<NoisePublic, Vec<MemberId>> {
+        let heard = |relay| {
+            let members = self.cx.outbox.heard_since(relay, since_ms);
+            (
+                relay,
+                members.map(|keys| keys.signing.member_id()).collect(),
+            )
+        };
+        self.relays_being_read().into_iter().map(heard).collect()
+    }
+
+    pub(super) fn relays_being_read(&self) -> Vec<NoisePublic> {
+        let mut relays = Vec::from_iter(self.session_routes().iter().map(|route| route.key));
+        relays.retain(|relay| self.is_connected_to(Some(*relay)) && self.listens_on(*relay));
+        relays
     }
 
     /// Pushes a query or an answer, with the highest sequence number seen from its recipient.

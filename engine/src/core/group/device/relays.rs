@@ -7,11 +7,11 @@ use sealpost_protocol::key::{MemberId, NoisePublic, SigningPublic};
 
 use super::Device;
 use crate::core::group::features::Features;
-use crate::core::group::relays::Overview;
 use crate::core::group::relays::relay_access::{AccessPlan, RelayState, WaitingCopies};
 use crate::core::group::relays::relay_list::{
     AddedServers, GroupRelays, Hosting, RelayListError, RelayRoute, RemovalImpact,
 };
+use crate::core::group::relays::{Overview, Surroundings};
 use crate::core::status::Connection;
 
 /// The list of relays.
@@ -34,8 +34,14 @@ impl Device {
         }
     }
 
-    /// Saves the address at which a listed relay has proven its key. After a
-    /// [public-only](RelayAddress::public_only) one, the device returns to the shared address.
+    /// Reports the networks that this computer is in.
+    pub(crate) fn handle_surroundings(&mut self, around: Surroundings) {
+        self.relays.set_surroundings(&self.cx, around);
+    }
+
+    /// Saves the address at which a listed relay has proven its key. A
+    /// [public-only](RelayAddress::public_only) one counts only if the relay's host states it. After
+    /// any other of those, the device returns to the shared address.
     pub fn handle_relay_found(&mut self, address: RelayAddress) {
         self.relays.handle_found(&mut self.cx, address);
     }
@@ -100,6 +106,16 @@ impl Device {
     /// [`RelayListError::Unknown`].
     pub fn handle_approve_relay(&mut self, address: RelayAddress) -> Result<(), RelayListError> {
         self.relays.approve(&mut self.cx, address)
+    }
+
+    /// Approves or declines exactly these addresses of members' relays.
+    pub(crate) fn handle_approval(
+        &mut self,
+        addresses: Vec<RelayAddress>,
+        is_approved: bool,
+    ) -> Result<(), RelayListError> {
+        self.relays
+            .set_approval(&mut self.cx, addresses, is_approved)
     }
 
     /// Returns whether [`Device::enable_several_relays`] has taken effect.

@@ -85,8 +85,7 @@ impl Device {
 
     /// Pushes the probes that are due to the relays that are being read.
     pub(super) fn push_probes(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
-        let mut connected = Vec::from_iter(self.session_routes().iter().map(|route| route.key));
-        connected.retain(|relay| self.is_connected_to(Some(*relay)) && self.listens_on(*relay));
+        let connected = self.relays_being_read();
         if connected.is_empty() || !self.cx.members.is_listed() || !self.may_send_sync() {
             return;
         }

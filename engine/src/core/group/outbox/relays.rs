@@ -24,6 +24,17 @@ impl Outbox {
             .any(|(_, lane)| lane.heard_ms.is_some())
     }
 
+    /// The members that have been heard on `relay` since `since_ms`.
+    pub(in crate::core) fn heard_since(
+        &self,
+        relay: NoisePublic,
+        since_ms: u64,
+    ) -> impl Iterator<Item = DeviceKeys> {
+        self.lanes_on(relay)
+            .filter(move |(_, lane)| lane.heard_ms >= Some(since_ms))
+            .map(|(queue, _)| queue.recipient)
+    }
+
     /// Whether there are such relays, and each member is heard on one of them. An old member whose
     /// relay is known doesn't count.
     pub(in crate::core) fn is_everybody_heard_on(&self, relays: &[NoisePublic]) -> bool {

@@ -328,6 +328,9 @@ impl Invitations {
 
     /// Chooses the first active relay that is connected. An open window keeps its relay until that
     /// fails, because another relay means another invitation.
+    ///
+    /// This device reaches its own relay whatever its firewall does to others, so a relay on another
+    /// computer comes first. That doesn't hold for one behind a VPN, which a newcomer may not be in.
     pub(in crate::core) fn choose_relay(
         &mut self,
         cx: &mut Context,
@@ -338,10 +341,14 @@ impl Invitations {
         let is_active = |route: &&RelayRoute| route.role == RelayRole::Active;
         let active = relays.named_routes().iter().filter(is_active);
         // The newcomer trusts the address, and only a session shows that it has passed vetting.
-        let mut active = active
+        let usable = active
             .filter(|route| route.is_home || !route.has_zone())
-            .filter(|route| route.is_address_trusted || is_up(&Some(route.key)))
-            .map(|route| Some(route.key));
+            .filter(|route| route.is_address_trusted || is_up(&Some(route.key)));
+        let mut usable = Vec::from_iter(usable);
+        if relays.may_invite_elsewhere(cx) {
+            usable.sort_by_key(|route| (route.is_by_vpn, route.is_own));
+        }
+        let mut active = usable.iter().map(|route| Some(route.key));
         let is_open = self.is_open();
         let current = active.clone().find(|relay| is_open && *relay == self.relay);
         let has_not_failed = |relay: &RelaySlot| sessions.may_connect_to(*relay);

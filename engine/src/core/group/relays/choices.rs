@@ -9,6 +9,11 @@ use sealpost_protocol::relay_statement::{HostedRelay, ServerChoice, ServerState}
 use super::Relays;
 use super::relay_list::{AddedServers, Hosting, ListedState, RelayListError, Selected};
 use crate::core::group::context::Context;
+use crate::core::timing::SWEEP_INTERVAL_MS;
+
+/// How often the stated addresses change in one sweep interval. Each change is a message for every
+/// member, so a network that flaps would otherwise fill the inboxes of those that are off.
+const ADDRESS_CHANGES_MAX: usize = 12;
 
 impl Relays {
     pub(crate) fn set_hosting(&mut self, cx: &mut Context, hosting: Option<Hosting>, now_ms: u64) {
@@ -90,7 +95,37 @@ impl Relays {
             .ok_or(RelayListError::Unknown)?;
         self.change(cx, self.now_ms, |list| {
             if let Some(listing) = list.relays.get_mut(&key) {
+                if listing.approvals.is_declined(&address) {
+                    listing.approvals.answer(address.clone(), true);
+                }
                 (listing.pinned, listing.trusted) = (Some(address.clone()), Some(address));
+            }
+        });
+        Ok(())
+    }
+
+    /// Records the user's answer about some addresses of members' relays.
+    pub(crate) fn set_approval(
+        &mut self,
+        cx: &mut Context,
+        addresses: Vec<RelayAddress>,
+        is_approved: bool,
+    ) -> Result<(), RelayListError> {
+        let is_hosted = |address: &RelayAddress| {
+            let relay = self.selected(*address.public_key());
+            relay.is_some_and(|relay| self.stated(cx, relay).is_some())
+        };
+        if !addresses.iter().all(is_hosted) {
+            return Err(RelayListError::Unknown);
+        }
+        self.change(cx, self.now_ms, |list| {
+            for address in addresses.into_iter().rev() {
+                if let Some(listing) = list.relays.get_mut(address.public_key()) {
+                    listing
+                        .trusted
+                        .take_if(|used| !is_approved && *used == address);
+                    listing.approvals.answer(address, is_approved);
+                }
             }
         });
         Ok(())
@@ -124,12 +159,35 @@ impl Relays {
             return;
         };
         let (me, key) = (cx.own_key(), *hosting.local.public_key());
-        let since_ms = match self.list.hosted_by(me) {
+        let listed = self.list.hosted_by(me);
+        let since_ms = match listed {
             _ if self.home() == Some(key) => 0,
             Some(hosted) => hosted.since_ms,
             None => now_ms,
         };
-        let hosted = HostedRelay::new(key, hosting.public.clone(), since_ms);
+        let (stated, stated_ports) = listed
+            .map(|of| (of.other_addresses(), of.web_ports()))
+            .unwrap_or_default();
+        let ports = hosting.web_ports.as_deref().unwrap_or(stated_ports);
+        let mut hosted = HostedRelay::new(key, hosting.public.clone(), since_ms)
+            .with_other_addresses(
+                hosting
+                    .other_addresses
+                    .as_deref()
+                    .unwrap_or(stated)
+                    .to_vec(),
+            )
+            .with_web_ports(ports.to_vec());
+        // Withdrawing all addresses, as after setting a proxy, is never delayed.
+        if hosted.other_addresses() != stated && !hosted.other_addresses().is_empty() {
+            let changes_ms = &mut self.address_changes_ms;
+            changes_ms.retain(|at_ms| at_ms.abs_diff(now_ms) < SWEEP_INTERVAL_MS);
+            if changes_ms.len() < ADDRESS_CHANGES_MAX {
+                changes_ms.push(now_ms);
+            } else {
+                hosted = hosted.with_other_addresses(stated.to_vec());
+            }
+        }
         let token = AccessToken::of_owner(&hosting.secret);
         self.change(cx, now_ms, |list| {
             list.add_owner(me, key);

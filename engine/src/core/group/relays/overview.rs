@@ -1,11 +1,12 @@
 //! Describes the relays for the user, and what removing a member would do to them.
 
+use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::key::{MemberId, NoisePublic};
 
 use super::relay_list::{
-    AddedServers, GroupRelay, GroupRelays, ListedState, RelayKind, RelayRole, RemovalImpact,
-    Selected,
+    AddedServers, GroupRelay, GroupRelays, ListedState, RelayKind, RelayRole, RelayRoute,
+    RemovalImpact, Selected,
 };
 use super::{Registrations, Relays};
 use crate::core::group::context::Context;
@@ -18,6 +19,15 @@ pub(in crate::core) struct Overview<'a, F> {
     pub(crate) relays: &'a Relays,
     pub(crate) registrations: &'a Registrations,
     pub(crate) connection: F,
+}
+
+/// What the user could approve for one relay.
+#[derive(Default)]
+struct Approval {
+    /// The address to approve, if the relay isn't dialled at all without that.
+    required: Option<RelayAddress>,
+    unapproved: Vec<RelayAddress>,
+    is_suggested: bool,
 }
 
 impl<F: Fn(NoisePublic) -> Connection> Overview<'_, F> {
@@ -72,12 +82,16 @@ impl<F: Fn(NoisePublic) -> Connection> Overview<'_, F> {
     fn describe(&self, relay: &Selected) -> GroupRelay {
         let route = self.relays.route_to(self.cx, relay, RelayRole::Active);
         let connection = (self.connection)(relay.key);
-        let is_refused = !route.is_address_trusted && self.relays.refused.contains(&relay.key);
-        let is_new = relay.stated != route.address && relay.stated != route.shared_address;
-        let is_wanted = relay.state <= ListedState::Active && connection != Connection::Connected;
-        let is_local = route.is_home || route.is_own;
-        let needs_approval =
-            is_wanted && !is_local && relay.stated.is_some() && (is_refused || is_new);
+        let approval = self.approval(relay, &route, connection);
+        let hosted = self.relays.list.statement_on(relay);
+        // The loopback address at which this device dials its own relay is of no use to others.
+        let own = hosted.filter(|_| route.is_own && !route.is_home);
+        let own = own.and_then(|hosted| hosted.all_addresses().next());
+        let address = approval
+            .required
+            .as_ref()
+            .or(own)
+            .or(route.address.as_ref());
         let member = route.host.or(relay.adder);
         let member = member.and_then(|member| match self.cx.members.pin(&member) {
             Some(pin) => Some(Member::of(&pin.member)),
@@ -86,17 +100,48 @@ impl<F: Fn(NoisePublic) -> Connection> Overview<'_, F> {
         GroupRelay {
             key: relay.key,
             rejection: self.registrations.rejection(&route),
-            address: route
-                .address
-                .filter(|_| !needs_approval)
-                .or_else(|| relay.stated.clone()),
+            address: address.or(relay.stated.as_ref()).cloned(),
             kind: route.host.map_or(RelayKind::Server, |_| RelayKind::Hosted),
             member,
             state: relay.state,
             is_home: route.is_home,
             is_own: route.is_own,
             connection,
-            needs_approval,
+            needs_approval: approval.required.is_some(),
+            unapproved: approval.unapproved,
+            suggests_approval: approval.is_suggested,
+            alternatives: route.alternatives.clone(),
+            outside_address: hosted.and_then(|hosted| hosted.address.clone()),
+            web_ports: hosted.map_or(Vec::new(), |hosted| hosted.web_ports().to_vec()),
+        }
+    }
+
+    fn approval(&self, relay: &Selected, route: &RelayRoute, connection: Connection) -> Approval {
+        let is_refused = !route.is_address_trusted && self.relays.refused.contains(&relay.key);
+        let is_wanted = relay.state <= ListedState::Active && connection != Connection::Connected;
+        let may_require = is_wanted && !route.is_home && !route.is_own;
+        let Some(stated) = self.relays.stated(self.cx, relay) else {
+            let is_new = relay.stated != route.address && relay.stated != route.shared_address;
+            return Approval {
+                required: relay
+                    .stated
+                    .clone()
+                    .filter(|_| may_require && (is_refused || is_new)),
+                ..Approval::default()
+            };
+        };
+        let mut unapproved = Vec::from_iter(stated.unapproved().cloned());
+        // Only resolving a name shows that it is private.
+        let refused = route.address.clone().filter(|_| is_refused);
+        unapproved.extend(refused.filter(|address| !unapproved.contains(address)));
+        let has_no_way = (is_refused || route.address.is_none()) && route.alternatives.is_empty();
+        Approval {
+            required: unapproved
+                .first()
+                .filter(|_| may_require && has_no_way)
+                .cloned(),
+            is_suggested: is_wanted && stated.is_approval_promising(),
+            unapproved,
         }
     }
 

@@ -11,12 +11,14 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::{NoisePublic, SigningPublic};
 use sealpost_protocol::relay_statement::{HostedRelay, RelayStatement, ServerChoice};
 
+pub(crate) use self::approvals::Approvals;
 pub(in crate::core) use self::selection::Selected;
 pub use self::view::{
     AddedServers, GroupRelay, GroupRelays, Hosting, ListedState, RelayKind, RelayListError,
     RelayRole, RelayRoute, RemovalImpact,
 };
 
+mod approvals;
 mod merge;
 mod retention;
 mod selection;
@@ -48,6 +50,9 @@ pub(crate) struct Listing {
     pub(crate) pinned: Option<RelayAddress>,
     /// The address that the local user or mDNS gave.
     pub(crate) trusted: Option<RelayAddress>,
+    /// The public address at which a host's relay last answered, if it isn't its outside address.
+    pub(crate) reached: Option<RelayAddress>,
+    pub(crate) approvals: Approvals,
     /// This device's access token, which is never sent to a member.
     pub(crate) access: Option<AccessToken>,
     /// When this device saw the relay being retired, dropped or left without a place.
@@ -152,6 +157,31 @@ impl RelayList {
     pub(in crate::core) fn hosted_by(&self, member: SigningPublic) -> Option<&HostedRelay> {
         self.entries_of(member)
             .find_map(|entry| entry.hosted.as_ref())
+    }
+
+    /// What the host of `relay` states about it, while it has the relay switched on.
+    pub(in crate::core) fn statement_on(&self, relay: &Selected) -> Option<&HostedRelay> {
+        let entry = self.relays.get(&relay.key)?.entries.get(&relay.host?)?;
+        entry.hosted.as_ref().filter(|_| relay.is_owned)
+    }
+
+    /// Counts a stated address as approved once this device uses it, because the user, an
+    /// invitation or mDNS has given it. It then stays allowed while another one is in use.
+    pub(in crate::core) fn approve_used(&mut self, home: Option<&RelayAddress>) {
+        for listing in self.relays.values_mut() {
+            let mut entries = listing.entries.values();
+            let Some(hosted) = entries.find_map(|entry| entry.hosted.as_ref()) else {
+                continue;
+            };
+            for used in listing.trusted.iter().chain(home) {
+                let approvals = &mut listing.approvals;
+                let is_answered = approvals.is_approved(used) || approvals.is_declined(used);
+                if !is_answered && hosted.all_addresses().any(|stated| stated == used) {
+                    approvals.answer(used.clone(), true);
+                }
+            }
+            listing.approvals.prune(hosted);
+        }
     }
 
     /// Whether this device saw `member` leave. A later merge may have removed it once more.

@@ -3,7 +3,9 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::{ControlMessage, DeviceInfo};
 use sealpost_protocol::extension::{Rejection, Request};
 use sealpost_protocol::key::{NoisePublic, NoiseSecret, SigningPublic};
-use sealpost_protocol::relay_statement::{HostedRelay, RelayStatement, ServerChoice, ServerState};
+use sealpost_protocol::relay_statement::{
+    HostAddress, HostedRelay, RelayStatement, ServerChoice, ServerState,
+};
 
 use crate::core::group::device::Device;
 use crate::core::group::relays::relay_list::RelayRole::{Active, Dropped, Fallback};
@@ -206,6 +208,91 @@ fn a_private_or_changed_address_is_used_only_after_approval() {
         assert_eq!(device.relay_routes()[0].address, in_use);
         assert!(!device.group_relays().relays[0].needs_approval);
     }
+}
+
+/// Makes the second member host a relay, and state these addresses for it.
+fn state_addresses(post: &mut Post, addresses: &[RelayAddress]) {
+    let stated = addresses
+        .iter()
+        .map(|address| HostAddress::new(address.clone(), false));
+    let hosting = Hosting::new(secret(OTHER), address_at(OTHER, "127.0.0.1"), None)
+        .with_other_addresses(stated.collect());
+    act(post, 1, |device| {
+        device.handle_hosting(Some(hosting), START_MS)
+    });
+}
+
+/// The addresses of that relay that a member dials without the guard against private hosts.
+fn unguarded(post: &Post, index: usize) -> Vec<RelayAddress> {
+    let route = post.rigs[index].device.relay_route(key(OTHER)).unwrap();
+    let all = route
+        .guarded_address()
+        .into_iter()
+        .chain(route.alternatives.clone());
+    all.filter(|address| !address.is_public_only()).collect()
+}
+
+#[test]
+fn approval_covers_exactly_the_shown_addresses_on_one_device() {
+    let mut post = group(2, &[]);
+    let hosts = [
+        "192.168.1.2",
+        "fd00::2",
+        "100.64.0.2",
+        "home.example",
+        "203.0.113.9",
+    ];
+    let stated = hosts.map(|host| address_at(OTHER, host));
+    state_addresses(&mut post, &stated);
+    assert_eq!(unguarded(&post, 0), []);
+    let shown = post.rigs[0]
+        .device
+        .group_relays()
+        .relays
+        .remove(1)
+        .unapproved;
+    assert_eq!(shown, stated[..3]);
+
+    // The host changes its statement while the user reads the question.
+    let other_port = RelayAddress::new(key(OTHER), hosts[0], 80, 2).unwrap();
+    let changed = [other_port, address_at(OTHER, "192.168.1.1")];
+    state_addresses(&mut post, &changed);
+    act(&mut post, 0, |device| {
+        device.handle_approval(shown.clone(), true)
+    })
+    .unwrap();
+    post.rigs[0].restart_online();
+    assert_eq!(unguarded(&post, 0), shown);
+    assert_eq!(
+        post.rigs[0].device.group_relays().relays[1].unapproved,
+        changed
+    );
+
+    admit(&mut post, 2);
+    assert_eq!(unguarded(&post, 2), []);
+}
+
+#[test]
+fn approved_addresses_are_not_tried_after_their_host_is_removed() {
+    let mut post = group(3, &[]);
+    let stated = vec![address_at(OTHER, "192.168.1.2")];
+    state_addresses(&mut post, &stated);
+    act(&mut post, 0, |device| {
+        device.handle_approval(stated.clone(), true)
+    })
+    .unwrap();
+    remove(&mut post, 0, 1, AddedServers::Drop);
+    let device = &mut post.rigs[0].device;
+    assert!(
+        device
+            .relay_routes()
+            .iter()
+            .all(|route| route.alternatives.is_empty())
+    );
+    assert_eq!(
+        device.handle_approval(stated, true),
+        Err(RelayListError::Unknown)
+    );
 }
 
 #[test]

@@ -36,7 +36,7 @@ impl RelayList {
     pub(crate) fn set_hosted(&mut self, member: SigningPublic, hosted: Option<&HostedRelay>) {
         for (key, entry) in self.entries_of_mut(member) {
             let hosted = hosted.filter(|hosted| hosted.key == key && entry.is_owner);
-            entry.hosted = hosted.map(|of| HostedRelay::new(key, of.address.clone(), of.since_ms));
+            entry.hosted = hosted.map(HostedRelay::without_proofs);
         }
     }
 

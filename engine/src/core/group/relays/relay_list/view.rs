@@ -3,6 +3,7 @@
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret, SigningPublic};
+use sealpost_protocol::relay_statement::HostAddress;
 
 use crate::core::error::EngineError;
 use crate::core::group::event::Member;
@@ -30,6 +31,10 @@ pub struct RelayRoute {
     pub is_own: bool,
     /// The member in whose app it runs.
     pub host: Option<SigningPublic>,
+    /// Where else it may be tried, best first. Only approved addresses aren't public-only.
+    pub(crate) alternatives: Vec<RelayAddress>,
+    /// Whether its host states that `address` is that of a VPN.
+    pub(crate) is_by_vpn: bool,
 }
 
 impl RelayRoute {
@@ -66,6 +71,9 @@ pub struct Hosting {
     pub(crate) secret: NoiseSecret,
     pub(crate) local: RelayAddress,
     pub(crate) public: Option<RelayAddress>,
+    /// `None` keeps what the members were last told, here and in `web_ports`.
+    pub(crate) other_addresses: Option<Vec<HostAddress>>,
+    pub(crate) web_ports: Option<Vec<u16>>,
 }
 
 impl Hosting {
@@ -81,7 +89,24 @@ impl Hosting {
             secret,
             local,
             public,
+            other_addresses: None,
+            web_ports: None,
         }
+    }
+
+    /// Also sends the members these addresses, best first. They try the public ones, and the others
+    /// once their user has approved them. Without this call, the addresses last sent remain.
+    #[must_use]
+    pub fn with_other_addresses(mut self, addresses: Vec<HostAddress>) -> Self {
+        self.other_addresses = Some(addresses);
+        self
+    }
+
+    /// Also tells the members the ports for short codes and phones, for advice on the firewall.
+    #[must_use]
+    pub fn with_web_ports(mut self, ports: Vec<u16>) -> Self {
+        self.web_ports = Some(ports);
+        self
     }
 }
 
@@ -122,6 +147,16 @@ pub struct GroupRelay {
     pub needs_approval: bool,
     /// Why the relay hasn't registered this device or its group.
     pub rejection: Option<Rejection>,
+    /// The addresses that its host states, and that aren't dialled until the user approves them.
+    pub unapproved: Vec<RelayAddress>,
+    /// Whether the relay is missing, and approving `unapproved` would probably reach it.
+    pub suggests_approval: bool,
+    /// Where else it is tried, best first. Only the approved addresses aren't public-only.
+    pub alternatives: Vec<RelayAddress>,
+    /// The address from outside that its host states. Dial it only as a public-only one.
+    pub outside_address: Option<RelayAddress>,
+    /// The ports for short codes and phones that its host states.
+    pub web_ports: Vec<u16>,
 }
 
 /// Where a relay runs.
