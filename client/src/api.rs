@@ -174,6 +174,12 @@ api! {
         [wait_for_inbox] retire_relay(args: RelayIn) -> GroupRelayView = this.client.retire_relay(args).await;
         /// Lets this device connect to a listed relay whose address it can't check, or at the address in `relay`.
         approve_relay(args: RelayIn) -> GroupRelayView = this.client.groups.approve_relay(&args).await;
+        /// Returns the listed relay that a name, key or address means.
+        find_relay(args: RelayIn) -> GroupRelayView = this.client.groups.find_relay(&args).map(|(_, relay)| crate::groups::relays::relay_view(&relay));
+        /// Lets this device try exactly these addresses of members' relays, or declines them.
+        set_approval(args: SetApproval) -> () = this.client.groups.set_approval(&args).await;
+        /// Tests every relay of a group and asks the members which ones they read. It can take 15 s.
+        diagnose_group(args: InGroup) -> GroupDiagnosis = this.client.diagnose_group(&args.group).await;
         /// Returns the latest changes to a group's relays, newest first.
         relay_history(args: InGroup) -> Vec<RelayChangeView> = this.client.groups.relay_history(&args.group).await;
         /// Returns whether to suggest `set_stand_in` for an invitation's group, without connecting.
@@ -289,6 +295,8 @@ api! {
         leaving_warning(args: InGroup) -> LeavingWarning = this.client.groups.leaving_warning(args).await;
         /// Opens an invitation, unless one is open. The group's state then has it, and the requests to join.
         start_pairing(args: InGroup) -> () = this.client.start_pairing(&args.group).await;
+        /// Returns the open invitation for a device in another network, if a relay has an outside address.
+        outside_invitation(args: InGroup) -> Option<OutsideInvitation> = this.client.groups.outside_invitation(&args.group).await;
         /// Closes the open invitation.
         cancel_pairing(args: InGroup) -> () = this.client.groups.get(&args.group)?.invitations.cancel().await;
         /// Parses an invitation and returns its relay, without connecting.
@@ -314,10 +322,14 @@ api! {
         set_relay_interface(args: SetRelayInterface) -> () = this.client.set_relay_interface(args.interface).await;
         /// Sets whether the router forwards the ports of the embedded relay, which must be private.
         set_relay_outside(args: SetRelayOutside) -> () = this.client.relay.set_outside(args.on).await;
+        /// Returns the name or address that members are told for reaching the embedded relay from outside.
+        outside_address() -> Option<String> = this.client.relay.outside_address();
+        /// Sets or removes that address, and returns it as it is stored. The relay must be private.
+        set_outside_address(args: SetOutsideAddress) -> Option<String> = this.client.relay.set_outside_address(args.address.as_deref()).await;
         /// Returns the proxy that outgoing connections use, if there is one.
         proxy() -> Option<ProxyView> = this.client.context.opened().map(|_| crate::network::proxy::view());
         /// Sets the profile's proxy, or removes it if `url` is absent, and reconnects.
-        set_proxy(args: SetProxy) -> () = crate::network::proxy::set(&this.client.context, args.url.as_deref());
+        set_proxy(args: SetProxy) -> () = crate::network::proxy::set(&this.client.context, &this.client.groups, args.url.as_deref());
         /// Returns the groups and access tokens that use the embedded relay.
         relay_users() -> RelayUsers = this.client.relay.usage(&this.client.groups).await;
         /// Makes the embedded relay private or open. `keepDevices` first registers the unknown devices that used it recently.

@@ -1,13 +1,17 @@
 //! The embedded relay: the stand-alone relay's library, run in this process.
 //!
 //! Its ports are chosen once (the defaults, or free ones if those are taken) and then kept, because
-//! groups and invitations contain them. If its key is missing, starting fails instead of generating
-//! a new key. Callers of `start` and `stop` hold the lifecycle lock.
+//! groups and invitations contain them; `busy_ports` has the exception. If its key is missing,
+//! starting fails instead of generating a new key. Callers of `start` and `stop` hold the lifecycle
+//! lock.
 
 mod access;
 mod addresses;
+mod busy_ports;
 mod outside;
+mod outside_address;
 mod router;
+mod statement;
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, SocketAddr};
@@ -274,13 +278,16 @@ impl EmbeddedRelay {
         let settings = RELAY.get(profile);
         let key = self.prepare(unlocked).await?;
         let serve = |ports| self.serve(profile, &key, ports);
-        let relay = match settings {
-            Some(settings) => serve((settings.receive_port, settings.push_port)).await,
-            // The usual ports, or free ones where another program has one of those.
-            None => match serve(self.context.setup.usual_ports).await {
-                Err(error) if error.code == ErrorCode::RelayPortInUse => serve((0, 0)).await,
-                started => started,
-            },
+        let stored = settings.map(|settings| (settings.receive_port, settings.push_port));
+        let ports = stored.unwrap_or(self.context.setup.usual_ports);
+        let relay = match serve(ports).await {
+            Err(error)
+                if error.code == ErrorCode::RelayPortInUse
+                    && (stored.is_none() || self.should_move(key.public(), ports).await) =>
+            {
+                serve((0, 0)).await
+            }
+            started => started,
         }?;
         let ports = relay.ports();
         let settings = RelaySettings {

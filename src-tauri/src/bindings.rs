@@ -40,6 +40,7 @@ fn export_types(directory: &Path) {
     export!(config; view::LookForRelays, view::NetworkView, view::SetAccessToken, view::SetRelayPrivate);
     export!(config; view::NewAccessToken, view::RelayUserName, view::RelayUsers);
     export!(config; view::SetProxy, view::SetRelayInterface, view::SetRelayOutside);
+    export!(config; view::GroupDiagnosis, view::OutsideInvitation, view::SetApproval, view::SetOutsideAddress);
     export!(config; view::Accepted, view::AcceptRequest, view::EditMessage, view::React);
     export!(config; view::MessageText, view::SendMessage, view::SentMessage);
     export!(config; view::Mute, view::MuteGroup, view::SetDeviceName, view::SetReceipts, view::SetTimer);

@@ -204,6 +204,20 @@ impl Client {
         }
     }
 
+    /// Starts a relay that has been waiting for its ports, if they are free now.
+    pub(super) async fn retry_relay(&self) {
+        let Ok(_lifecycle) = self.context.lifecycle.try_lock() else {
+            return;
+        };
+        if self.context.is_resident()
+            && self.relay.can_start_again()
+            && let Ok(unlocked) = self.context.opened()
+        {
+            // A failure appears in the relay's status.
+            let _ = self.run_relay(&unlocked).await;
+        }
+    }
+
     pub(super) async fn stop_relay(&self) {
         self.codes.end_codes_here();
         self.phones.part_phones_from_relay().await;

@@ -1,15 +1,16 @@
 //! The commands on a group's relays that also involve the embedded relay.
 
-use sealpost_engine::core::relay_list::{AddedServers, GroupRelay, RelayListError};
+use sealpost_engine::core::relay_list::{AddedServers, GroupRelay, GroupRelays, RelayListError};
 use sealpost_engine::core::status::Connection;
 
 use super::Client;
 use crate::error::Error;
-use crate::groups::relays::{current_view, is_active, probe_unconnected, relays_view};
+use crate::groups::relays::{current_view, is_active, relays_view};
+use crate::network::diagnosis::diagnose;
 use crate::profile::settings::GROUPS_ON_RELAY_HERE;
 use crate::view::{
-    GroupRelayView, GroupRelaysView, MemberIn, RelayIn, RemovalPreview, RemoveMember, SetStandIn,
-    StandInState,
+    GroupDiagnosis, GroupRelayView, GroupRelaysView, MemberIn, RelayIn, RemovalPreview,
+    RemoveMember, SetStandIn, StandInState,
 };
 
 impl Client {
@@ -20,22 +21,32 @@ impl Client {
 
     /// Like [`Self::group_relays`], but also accurate for a group that isn't receiving.
     pub(crate) async fn check_relays(&self, group: &str) -> Result<GroupRelaysView, Error> {
-        let engine = self.groups.engine(group)?;
-        let mut list = engine.relays();
-        probe_unconnected(&engine, &mut list.relays).await;
+        let list = self.probe_relays(group).await?;
         Ok(relays_view(&list, self.stand_in_state(group)))
+    }
+
+    /// Tests every relay of a group, and the ways between its members.
+    pub(crate) async fn diagnose_group(&self, group: &str) -> Result<GroupDiagnosis, Error> {
+        let list = self.probe_relays(group).await?;
+        diagnose(&self.groups, &self.relay, group, list.relays).await
+    }
+
+    async fn probe_relays(&self, group: &str) -> Result<GroupRelays, Error> {
+        let own = self
+            .relay
+            .stopped_address(group, &self.groups.engine(group)?);
+        self.groups.probe_relays(group, own).await
     }
 
     /// Whether a group can't work until the app or the daemon starts the embedded relay.
     pub(crate) async fn needs_daemon(&self, group: &str) -> Result<bool, Error> {
         let engine = self.groups.engine(group)?;
         let is_own = self.context.setting(GROUPS_ON_RELAY_HERE).contains(group);
-        let mut relays = engine.relays().relays;
-        if self.context.is_resident() || !is_own || relays.len() > 1 {
+        if self.context.is_resident() || !is_own || engine.relays().relays.len() > 1 {
             return Ok(false);
         }
         // `sealpost relay run` may be serving the same key.
-        probe_unconnected(&engine, &mut relays).await;
+        let relays = self.probe_relays(group).await?.relays;
         let is_up = |relay: &GroupRelay| relay.connection == Connection::Connected;
         Ok(!relays.iter().any(is_up))
     }

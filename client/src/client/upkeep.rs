@@ -81,6 +81,7 @@ async fn tick(this: Weak<Client>) {
         }
         client.relay.refresh_stats();
         if slept || tick == 0 {
+            client.retry_relay().await;
             client.refresh_addresses().await;
             for group in client.groups.all() {
                 group.poll();

@@ -88,7 +88,8 @@ impl Groups {
         self.visit(id, |group| {
             // Show no notice if the relay has a public address, because switching between that and
             // its local address is routine.
-            let has_public = group.devices.has_public_relay();
+            let has_public =
+                group.devices.has_public_relay() || found.places.current().is_public_only();
             group.state().found_again = (!has_public).then(|| host.clone());
         });
         self.context.publish(&Event::RelayFound {

@@ -3,6 +3,7 @@
 use sealpost_engine::core::relay_list::Hosting;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoiseSecret;
+use sealpost_protocol::relay_statement::HostAddress;
 
 use super::Groups;
 use crate::error::Error;
@@ -16,6 +17,23 @@ pub(crate) struct OwnRelay {
     pub(crate) shared: Option<RelayAddress>,
     /// Where members reach it from outside its network.
     pub(crate) public: Option<RelayAddress>,
+    /// Where else members may reach it. This and `web_ports` are `None` while they are unknown.
+    pub(crate) others: Option<Vec<HostAddress>>,
+    pub(crate) web_ports: Option<Vec<u16>>,
+}
+
+impl OwnRelay {
+    fn into_hosting(self, secret: &NoiseSecret) -> Hosting {
+        let secret = NoiseSecret::from_bytes(*secret.as_bytes());
+        let mut hosting = Hosting::new(secret, self.local, self.public);
+        if let Some(others) = self.others {
+            hosting = hosting.with_other_addresses(others);
+        }
+        match self.web_ports {
+            Some(ports) => hosting.with_web_ports(ports),
+            None => hosting,
+        }
+    }
 }
 
 /// What an engine was last told about the embedded relay.
@@ -41,13 +59,7 @@ impl Groups {
         if self.with(group, |group| group.hosted == wanted) == Some(true) {
             return Ok(());
         }
-        let hosting = relay.map(|(secret, relay)| {
-            Hosting::new(
-                NoiseSecret::from_bytes(*secret.as_bytes()),
-                relay.local,
-                relay.public,
-            )
-        });
+        let hosting = relay.map(|(secret, relay)| relay.into_hosting(secret));
         self.engine(group)?.set_hosting(hosting).await?;
         self.with(group, |group| group.hosted = wanted);
         Ok(())

@@ -4,24 +4,32 @@
 //! pairing screen. This module records the reason for the UI. The engine validates join requests.
 
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
+use futures_util::future::join_all;
 use sealpost_engine::core::event::{JoinRequest, JoinRequestId, PairingWindow};
+use sealpost_engine::core::status::Connection;
 use sealpost_engine::group::Engine;
+use sealpost_engine::probe_relay;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::invitation::Invitation;
+use tokio::time::timeout;
 
 use super::files::Files;
 use super::hosting::Hosted;
-use super::relays::{is_home_dropped, main_relay};
+use super::relays::{is_active, is_home_dropped, main_relay};
 use super::scope::Scope;
 use super::{Group, Groups};
 use crate::error::{Error, ErrorCode};
 use crate::media::qr_code;
 use crate::runtime::lock;
 use crate::view::{
-    AcceptRequest, Accepted, DroppedAdmissionView, JoinRequestView, PairingClosed, PairingView,
-    StaleRequestView,
+    AcceptRequest, Accepted, DroppedAdmissionView, JoinRequestView, OutsideInvitation,
+    PairingClosed, PairingView, StaleRequestView,
 };
+
+/// How long an invitation waits for a member's relay to answer at its outside address.
+const OUTSIDE_PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// One group's invitations, and the requests to join that answer them.
 pub(crate) struct Invitations {
@@ -199,6 +207,30 @@ impl Groups {
         link.ok_or_else(|| ErrorCode::RelayNeeded.into())
     }
 
+    /// Returns the open invitation with an outside address, unless no relay has one or the usual
+    /// link names it anyway. Another member's address counts only if its relay answers there.
+    pub(crate) async fn outside_invitation(
+        &self,
+        group: &str,
+    ) -> Result<Option<OutsideInvitation>, Error> {
+        let engine = self.engine(group)?;
+        let window = engine.pairing().window.ok_or(ErrorCode::PairingClosed)?;
+        let own = self.with(group, |group| match &group.hosted {
+            Hosted::At(own) => own.public.clone().filter(|_| own.shared.is_some()),
+            Hosted::Unknown | Hosted::No => None,
+        });
+        let relay = match own.flatten() {
+            Some(own) => Some(own),
+            None => members_outside_address(&engine).await,
+        };
+        let usual = DrawnCode::link(&window, self.invitation_relay(group));
+        let link = DrawnCode::link(&window, relay).filter(|link| Some(link) != usual.as_ref());
+        Ok(link.and_then(DrawnCode::new).map(|code| OutsideInvitation {
+            link: code.link,
+            qr_svg: code.svg,
+        }))
+    }
+
     pub(crate) fn invitation_relay(&self, group: &str) -> Option<RelayAddress> {
         self.get(group).ok()?.invitation_relay()
     }
@@ -216,6 +248,19 @@ impl Groups {
         }
         group.invitations.open().await
     }
+}
+
+/// The outside address of the first connected relay that proves its key there, in a public network.
+async fn members_outside_address(engine: &Engine) -> Option<RelayAddress> {
+    let mut relays = engine.relays().relays;
+    relays.retain(|relay| is_active(relay) && relay.connection == Connection::Connected);
+    let addresses = relays.into_iter().filter_map(|relay| relay.outside_address);
+    let probes = addresses.map(async |address| {
+        let address = address.public_only();
+        let answer = timeout(OUTSIDE_PROBE_TIMEOUT, probe_relay(&address)).await;
+        (answer == Ok(Connection::Connected)).then_some(address)
+    });
+    join_all(probes).await.into_iter().flatten().next()
 }
 
 /// Resolves a request id from the API. Fails unless that join request is still pending.

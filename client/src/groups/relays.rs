@@ -1,34 +1,28 @@
 //! Commands that list and change a group's relays. The engine keeps the list and shares it.
 
+mod probing;
 mod view;
-
-use std::time::Duration;
 
 use sealpost_engine::core::history::PAGE_ROWS_MAX;
 use sealpost_engine::core::relay_list::{AddedServers, GroupRelay, ListedState, RelayListError};
-use sealpost_engine::core::status::{ConnectFailure, Connection};
 use sealpost_engine::group::Engine;
-use sealpost_engine::{net, probe_relay};
+use sealpost_engine::probe_relay;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoisePublic;
-use tokio::task::JoinSet;
-use tokio::time::timeout;
 
-use self::view::{relay_name, relay_view, removal_outcome};
+use self::view::{relay_name, removal_outcome};
 use super::membership::member_id;
 use super::{Groups, read_address};
 use crate::error::{Error, ErrorCode, connection_error};
-use crate::view::{AddRelay, GroupRelayView, MemberIn, RelayChangeView, RelayIn, RemovalPreview};
+use crate::view::{
+    AddRelay, GroupRelayView, MemberIn, RelayChangeView, RelayIn, RemovalPreview, SetApproval,
+};
 
 pub(super) use self::view::change_view;
-pub(crate) use self::view::relays_view;
+pub(crate) use self::view::{relay_view, relays_view};
 
 /// The fewest hexadecimal digits of a key that select a relay.
 const KEY_PREFIX_DIGITS_MIN: usize = 8;
-
-/// How long a listing waits for a relay that doesn't answer.
-const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
-const PROBE_TIMEOUT_BY_PROXY: Duration = Duration::from_secs(20);
 
 impl Groups {
     /// Refreshes the views whenever a group's relays change. This publishes no event of its own,
@@ -86,6 +80,13 @@ impl Groups {
         engine.approve_relay(address.clone()).await?;
         self.follow_home(&engine, &address).await?;
         Ok(current_view(&engine, relay))
+    }
+
+    pub(crate) async fn set_approval(&self, args: &SetApproval) -> Result<(), Error> {
+        let addresses = args.addresses.iter().map(|text| read_address(text));
+        let addresses = addresses.collect::<Result<_, _>>()?;
+        let engine = self.engine(&args.group)?;
+        Ok(engine.set_approval(addresses, args.approved).await?)
     }
 
     /// Applies a new address of the group's home relay, which is stored apart from the list.
@@ -200,33 +201,8 @@ pub(crate) fn main_relay(engine: &Engine) -> Result<RelayAddress, Error> {
     }
 }
 
-/// Probes the relays to which the engine isn't connected, and records whether each one answers.
-pub(crate) async fn probe_unconnected(engine: &Engine, relays: &mut [GroupRelay]) {
-    let mut probes = JoinSet::new();
-    for (index, relay) in relays.iter().enumerate() {
-        if relay.connection != Connection::Connected
-            && !relay.needs_approval
-            && let Some(address) = engine.dial_address(relay.key)
-        {
-            probes.spawn(async move { (index, probe(&address).await) });
-        }
-    }
-    for (index, connection) in probes.join_all().await {
-        relays[index].connection = connection;
-    }
-}
-
-async fn probe(address: &RelayAddress) -> Connection {
-    let limit = match net::is_proxied(address.host()) {
-        true => PROBE_TIMEOUT_BY_PROXY,
-        false => PROBE_TIMEOUT,
-    };
-    let silent = Connection::Disconnected(Some(ConnectFailure::NoAnswer));
-    timeout(limit, probe_relay(address)).await.unwrap_or(silent)
-}
-
 /// The group's entry for the relay whose key is `key`.
-pub(super) fn listed(engine: &Engine, key: NoisePublic) -> Option<GroupRelay> {
+pub(crate) fn listed(engine: &Engine, key: NoisePublic) -> Option<GroupRelay> {
     let mut relays = engine.relays().relays.into_iter();
     relays.find(|relay| relay.key == key)
 }

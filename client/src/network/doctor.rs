@@ -14,15 +14,15 @@ use sealpost_engine::net;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::interface;
 
+use super::hosted::{Host, Hosts, cause_without_test, set_commands};
 use crate::context::Context;
 use crate::error::{Error, ErrorCode, connection_error, session_fault};
 use crate::groups::invitation::parse_invitation;
-use crate::groups::relays::main_relay;
+use crate::groups::relays::{listed, main_relay};
 use crate::groups::{Groups, check_relay, read_address};
 use crate::relay::EmbeddedRelay;
 use crate::view::{
-    RelayCheck, RelayTestCause, RelayTestCommand, RelayTestState, RelayTestStep, RelayTestStepName,
-    RelayTestView,
+    RelayCheck, RelayTestCause, RelayTestState, RelayTestStep, RelayTestStepName, RelayTestView,
 };
 
 /// How many of the newest messages are compared with this computer's clock.
@@ -38,6 +38,8 @@ pub struct RelayTest {
     exam: RelayExam,
     /// The group that it is for.
     group: Option<Engine>,
+    /// The app in which the relay runs, unless it is a server.
+    host: Option<Host>,
     /// Why the relay, which runs in this app, can't be reached from outside.
     outside_failure: Option<Error>,
 }
@@ -61,6 +63,7 @@ impl RelayTest {
                 ..RelayExam::of(relay)
             },
             group: None,
+            host: None,
             outside_failure: None,
         })
     }
@@ -75,7 +78,10 @@ impl RelayTest {
     ) -> Result<Self, Error> {
         let web = web.map(RelayUrl::read_typed).transpose()?;
         let engine = groups.engine(group)?;
-        let relay = main_relay(&engine)?;
+        let (relay, hosts) = (main_relay(&engine)?, Hosts::new(groups, embedded, group)?);
+        let key = *relay.public_key();
+        let host = listed(&engine, key).and_then(|relay| hosts.of(&relay));
+        let relay = hosts.stopped_address(key).unwrap_or(relay);
         let is_member = engine.status() == Status::Member;
         if is_member {
             groups.receive(Some(group)).await?;
@@ -89,7 +95,7 @@ impl RelayTest {
         {
             witnesses.handle(&message.author, message.sent_at_ms, message.stored_at_ms);
         }
-        let is_here = embedded.public_key() == Some(*relay.public_key());
+        let is_here = embedded.public_key() == Some(key);
         Ok(Self {
             exam: RelayExam {
                 relay,
@@ -99,6 +105,7 @@ impl RelayTest {
                 own: is_member.then(|| engine.clone()),
             },
             group: Some(engine),
+            host,
             outside_failure: embedded.view().outside.failure.filter(|_| is_here),
         })
     }
@@ -106,7 +113,7 @@ impl RelayTest {
     /// Runs the test and reports all steps after each change.
     pub async fn run(self, run: u32, mut report: impl FnMut(&RelayTestView) + Send) {
         let mut view = beginning(run);
-        let (exam, mut web_took) = (&self.exam, None);
+        let (exam, host, mut web_took) = (&self.exam, self.host.as_ref(), None);
         // The result is in the steps.
         let _ = sealpost_engine::test_relay(exam, |step| match (step.step, step.state) {
             // Any web server passes that step. One that the user has named must be the relay.
@@ -114,13 +121,13 @@ impl RelayTest {
                 web_took = Some(took);
             }
             _ => {
-                take(&mut view, step, exam);
+                take(&mut view, step, exam, host);
                 report(&view);
             }
         })
         .await;
         if let Some((url, took)) = exam.web.as_ref().zip(web_took) {
-            take(&mut view, check_web(url, took).await, exam);
+            take(&mut view, check_web(url, took).await, exam, host);
             report(&view);
         }
         let is_reached = |step: &RelayTestStep| {
@@ -133,6 +140,26 @@ impl RelayTest {
         finish(&mut view);
         report(&view);
     }
+}
+
+/// Tests a relay without any group's keys, and returns the cause of the first step that fails.
+pub(super) async fn first_cause(
+    relay: RelayAddress,
+    host: Option<&Host>,
+) -> Option<RelayTestCause> {
+    let exam = RelayExam::of(relay);
+    let failed = sealpost_engine::test_relay(&exam, drop).await.err()?;
+    Some(explain(failed.step, failed.cause, &exam, host))
+}
+
+fn explain(step: RelayStep, cause: Cause, exam: &RelayExam, host: Option<&Host>) -> RelayTestCause {
+    refined_cause(step, cause, exam).unwrap_or_else(|| {
+        let mut view = cause_view(cause, exam);
+        if let Some(host) = host {
+            host.correct(cause, &exam.relay, &mut view);
+        }
+        view
+    })
 }
 
 /// Checks that requests and WebSocket upgrades reach a relay at `url`.
@@ -157,7 +184,7 @@ async fn check_web(url: &RelayUrl, took: Duration) -> RelayStepReport {
 }
 
 /// A more precise cause than the engine's, whose list of causes can't grow.
-fn refined_cause(step: RelayStep, cause: Cause, exam: &RelayExam) -> Option<(&'static str, Error)> {
+fn refined_cause(step: RelayStep, cause: Cause, exam: &RelayExam) -> Option<RelayTestCause> {
     let is_silent = cause == Cause::NoAnswer || matches!(cause, Cause::Firewall(_));
     let fault = match (step, &exam.web) {
         (RelayStep::Web, Some(url)) => net::path_fault(url.host(), url.port()),
@@ -165,14 +192,12 @@ fn refined_cause(step: RelayStep, cause: Cause, exam: &RelayExam) -> Option<(&'s
         _ => None,
     };
     let is_shared = cause == Cause::NoAnswer && exam.relay.ip().is_some_and(interface::is_shared);
-    let shared = is_shared.then(|| {
-        let code = "sharedAddress";
-        (
-            code,
-            Error::new(ErrorCode::RelayTestFailed).with_reason(code),
-        )
+    let of_path = fault.map(|fault| RelayTestCause {
+        code: fault.code().to_owned(),
+        error: Some(fault.into()),
+        ..RelayTestCause::default()
     });
-    fault.map(|fault| (fault.code(), fault.into())).or(shared)
+    of_path.or_else(|| is_shared.then(|| cause_without_test("sharedAddress")))
 }
 
 fn beginning(run: u32) -> RelayTestView {
@@ -210,12 +235,6 @@ fn waiting(name: RelayTestStepName) -> RelayTestStep {
 }
 
 fn cause_view(cause: Cause, exam: &RelayExam) -> RelayTestCause {
-    let commands = exam.mends(cause, System::here()).into_iter();
-    let commands = commands.map(|remedy| RelayTestCommand {
-        system: remedy.system.code().to_owned(),
-        command: remedy.command,
-    });
-    let all_commands: Vec<_> = commands.collect();
     let mut error = Error::new(ErrorCode::RelayTestFailed).with_reason(cause.code());
     let (mut ahead_ms, mut clock_of, mut other_program) = (None, None, None);
     match cause {
@@ -230,26 +249,23 @@ fn cause_view(cause: Cause, exam: &RelayExam) -> RelayTestCause {
     }
     let minutes =
         |ms: i64| i32::try_from(ms / 60_000).unwrap_or(if ms < 0 { i32::MIN } else { i32::MAX });
-    RelayTestCause {
+    let mut view = RelayTestCause {
         code: cause.code().to_owned(),
         door: cause.door().map(|door| door.code().to_owned()),
         program: other_program,
         clock_ahead_minutes: ahead_ms.map(minutes),
         clock_of,
         at_relay: cause.mended_at() == MendedAt::Relay,
-        commands: all_commands
-            .iter()
-            .filter(|one| one.system == System::here().code())
-            .cloned()
-            .collect(),
-        all_commands,
         clock_ahead_ms: ahead_ms,
         error: Some(error),
-    }
+        ..RelayTestCause::default()
+    };
+    set_commands(&mut view, exam.mends(cause, System::here()));
+    view
 }
 
 /// Takes over what the engine says of a step.
-fn take(view: &mut RelayTestView, report: RelayStepReport, exam: &RelayExam) {
+fn take(view: &mut RelayTestView, report: RelayStepReport, exam: &RelayExam, host: Option<&Host>) {
     let name = name_of(report.step);
     let Some(step) = view.steps.iter_mut().find(|step| step.name == name) else {
         return;
@@ -262,14 +278,7 @@ fn take(view: &mut RelayTestView, report: RelayStepReport, exam: &RelayExam) {
             failure,
             cause,
         } => {
-            step.cause = Some(match refined_cause(report.step, cause, exam) {
-                Some((code, error)) => RelayTestCause {
-                    code: code.to_owned(),
-                    error: Some(error),
-                    ..RelayTestCause::default()
-                },
-                None => cause_view(cause, exam),
-            });
+            step.cause = Some(explain(report.step, cause, exam, host));
             (RelayTestState::Failed, Some(took), Some(failure.code()))
         }
         RelayStepState::Skipped => (RelayTestState::Skipped, None, None),

@@ -7,6 +7,7 @@ use sealpost_engine::profile::Profile;
 
 use crate::context::Context;
 use crate::error::{Error, ErrorCode};
+use crate::groups::Groups;
 use crate::profile::settings::PROXY;
 use crate::view::ProxyView;
 
@@ -22,7 +23,7 @@ pub(crate) fn apply(profile: &Profile) {
 
 /// Stores and applies a proxy; `None` or a blank text removes it. Unlike in the environment, the
 /// scheme is required: otherwise any word would be an HTTP proxy, and so would Tor's port.
-pub(crate) fn set(context: &Context, url: Option<&str>) -> Result<(), Error> {
+pub(crate) fn set(context: &Context, groups: &Groups, url: Option<&str>) -> Result<(), Error> {
     let url = url.map(str::trim).filter(|url| !url.is_empty());
     if url.is_some_and(|url| !url.contains("://") || Proxy::parse(url).is_err()) {
         return Err(ErrorCode::ProxyInvalid.into());
@@ -30,6 +31,10 @@ pub(crate) fn set(context: &Context, url: Option<&str>) -> Result<(), Error> {
     let (profile, _) = context.opened()?;
     PROXY.set(&profile, &url.map(str::to_owned))?;
     apply(&profile);
+    // The proxy also decides which of the members' addresses need approval.
+    for (_, engine) in groups.engines() {
+        engine.reconnect();
+    }
     context.changed();
     Ok(())
 }

@@ -39,6 +39,9 @@ pub(crate) const RELAY_INTERFACE: Key<Option<String>> = Key::new("relayInterface
 
 pub(crate) const RELAY_OUTSIDE: Key<OutsideSettings> = Key::new("relayOutside");
 
+/// The name or address at which the user has made the embedded relay reachable from outside.
+pub(crate) const RELAY_OUTSIDE_ADDRESS: Key<Option<String>> = Key::new("relayOutsideAddress");
+
 /// The URL of the proxy, with its credentials.
 pub(crate) const PROXY: Key<Option<String>> = Key::new("proxy");
 

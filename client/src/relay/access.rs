@@ -17,7 +17,7 @@ use sealpost_relay::store::{AccessError, Operator, Quota, TokenUsage};
 use super::{EmbeddedRelay, STORE_FILE};
 use crate::error::{Error, ErrorCode};
 use crate::groups::Groups;
-use crate::profile::settings::{RELAY, RELAY_OUTSIDE, RELAY_PRIVATE};
+use crate::profile::settings::{RELAY, RELAY_OUTSIDE, RELAY_OUTSIDE_ADDRESS, RELAY_PRIVATE};
 use crate::runtime::blocking;
 use crate::view::{AllowedGroup, NewAccessToken, OwnGroups, RelayUsers, SetRelayPrivate};
 
@@ -77,6 +77,7 @@ impl EmbeddedRelay {
         let (profile, _) = self.context.opened()?;
         if !args.is_private {
             RELAY_OUTSIDE.update(&profile, |settings| settings.on = false)?;
+            RELAY_OUTSIDE_ADDRESS.update(&profile, Option::take)?;
             self.stop_mapping().await;
         }
         let catalogue = self.context.catalogue();

@@ -4,15 +4,14 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
 use std::time::Duration;
 
+use sealpost_engine::group::Engine;
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::key::NoisePublic;
 use sealpost_relay::OwnAddress;
 use tokio::time::{Instant, sleep};
 
 use super::EmbeddedRelay;
 use crate::error::{Error, ErrorCode};
-use crate::groups::OwnRelay;
-use crate::profile::settings::{RELAY, RELAY_INTERFACE};
+use crate::profile::settings::{GROUPS_ON_RELAY_HERE, RELAY_INTERFACE};
 use crate::runtime::blocking;
 use crate::view::InterfaceView;
 
@@ -146,15 +145,16 @@ impl EmbeddedRelay {
             .unwrap_or(IpAddr::V4(Ipv4Addr::LOCALHOST))
     }
 
-    /// The addresses of the relay, whose key is `key`, or `None` if it has never run.
-    pub(crate) fn own_relay(&self, key: NoisePublic) -> Option<OwnRelay> {
-        let ports = self.context.setting(RELAY)?;
-        let host = self.loopback().to_string();
-        Some(OwnRelay {
-            local: RelayAddress::new(key, &host, ports.receive_port, ports.push_port).ok()?,
-            shared: self.address(),
-            public: self.public_address(key),
-        })
+    /// The relay's loopback address, if it belongs to a group but isn't running in this program.
+    /// The address that the group has for it may be another computer's by now.
+    pub(crate) fn stopped_address(&self, group: &str, engine: &Engine) -> Option<RelayAddress> {
+        let is_home_here = self.context.setting(GROUPS_ON_RELAY_HERE).contains(group);
+        let mut relays = engine.relays().relays.into_iter();
+        let own = relays.find(|relay| relay.is_own || (relay.is_home && is_home_here))?;
+        let stopped = self
+            .own_relay(own.key)
+            .filter(|_| self.public_key().is_none());
+        Some(stopped?.local)
     }
 
     /// The relay's present address, if a group knows it under one that is gone. After the user's

@@ -60,6 +60,32 @@ pub struct SetRelayOutside {
     pub on: bool,
 }
 
+/// The arguments of `set_outside_address`.
+#[derive(Clone, Serialize, Deserialize, TS)]
+#[non_exhaustive]
+pub struct SetOutsideAddress {
+    /// `HOST`, `HOST:RECEIVE` or `HOST:RECEIVE,PUSH`; null removes the address.
+    pub address: Option<String>,
+}
+
+impl SetOutsideAddress {
+    /// Creates the arguments.
+    pub const fn new(address: Option<String>) -> Self {
+        Self { address }
+    }
+}
+
+/// The open invitation, for a device in another network.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct OutsideInvitation {
+    /// The link, which names a relay's outside address.
+    pub link: String,
+    /// The link as a QR code.
+    pub qr_svg: String,
+}
+
 /// The proxy that outgoing connections go through.
 #[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]

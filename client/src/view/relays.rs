@@ -45,6 +45,14 @@ pub struct GroupRelayView {
     pub is_home: bool,
     /// Whether this device uses it only after `approve_relay`.
     pub needs_approval: bool,
+    /// The addresses that its host states, and that this device tries only after `set_approval`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[ts(as = "Option<Vec<String>>", optional)]
+    pub unapproved: Vec<String>,
+    /// True if it is missing, and approving those addresses would probably reach it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[ts(as = "Option<bool>", optional)]
+    pub suggests_approval: bool,
     /// Whether this device reaches it.
     pub connection: ConnectionView,
     /// Why it doesn't.
@@ -171,6 +179,29 @@ impl RelayIn {
     /// Creates the arguments.
     pub const fn new(group: String, relay: String) -> Self {
         Self { group, relay }
+    }
+}
+
+/// The arguments of `set_approval`.
+#[derive(Clone, Serialize, Deserialize, TS)]
+#[non_exhaustive]
+pub struct SetApproval {
+    /// The group.
+    pub group: String,
+    /// The addresses that the user has seen, from `unapproved`.
+    pub addresses: Vec<String>,
+    /// Whether this device may try them. If not, it stops suggesting them.
+    pub approved: bool,
+}
+
+impl SetApproval {
+    /// Creates the arguments.
+    pub const fn new(group: String, addresses: Vec<String>, approved: bool) -> Self {
+        Self {
+            group,
+            addresses,
+            approved,
+        }
     }
 }
 

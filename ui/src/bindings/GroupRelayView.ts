@@ -42,6 +42,14 @@ isHome: boolean,
  */
 needsApproval: boolean, 
 /**
+ * The addresses that its host states, and that this device tries only after `set_approval`.
+ */
+unapproved?: Array<string>, 
+/**
+ * True if it is missing, and approving those addresses would probably reach it.
+ */
+suggestsApproval?: boolean, 
+/**
  * Whether this device reaches it.
  */
 connection: ConnectionView, 

@@ -5,10 +5,11 @@ use sealpost_engine::core::relay_list::{
     GroupRelay, GroupRelays, ListedState, RelayKind, RemovalImpact,
 };
 use sealpost_engine::core::roster::{MemberChange, MemberChangeKind};
+use sealpost_engine::core::status::{ConnectFailure, Connection};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::MemberId;
 
-use crate::error::connection_error;
+use crate::error::{Error, connection_error};
 use crate::groups::fingerprint;
 use crate::view::{
     GroupRelayKind, GroupRelayState, GroupRelayView, GroupRelaysView, RelayChangeKind,
@@ -24,7 +25,7 @@ pub(crate) fn relays_view(list: &GroupRelays, stand_in: StandInState) -> GroupRe
     }
 }
 
-pub(super) fn relay_view(relay: &GroupRelay) -> GroupRelayView {
+pub(crate) fn relay_view(relay: &GroupRelay) -> GroupRelayView {
     let kind = match relay.kind {
         _ if relay.is_own => GroupRelayKind::ThisComputer,
         RelayKind::Hosted => GroupRelayKind::Member,
@@ -49,10 +50,24 @@ pub(super) fn relay_view(relay: &GroupRelay) -> GroupRelayView {
         added_by: adder.map(member_name),
         is_home: relay.is_home,
         needs_approval: relay.needs_approval,
+        unapproved: relay.unapproved.iter().map(RelayAddress::to_text).collect(),
+        suggests_approval: relay.suggests_approval,
         connection: relay.connection.into(),
-        error: connection_error(relay.connection, relay.address.as_ref()),
+        error: relay_error(relay),
         rejection: relay.rejection.map(Into::into),
     }
+}
+
+fn relay_error(relay: &GroupRelay) -> Option<Error> {
+    let error = connection_error(relay.connection, relay.address.as_ref())?;
+    // Computers swap addresses and ports all the time, so another key there is no sign of an attack.
+    let other_key = Connection::Disconnected(Some(ConnectFailure::WrongKey));
+    Some(
+        match relay.kind == RelayKind::Hosted && relay.connection == other_key {
+            true => error.with_reason("addressTaken"),
+            false => error,
+        },
+    )
 }
 
 pub(super) fn relay_name(relay: &GroupRelay) -> String {

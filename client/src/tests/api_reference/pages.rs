@@ -12,6 +12,7 @@ const METHODS_INTRODUCTION: &str = "\
 
 These are the methods of [the local API](../api.md). See also their [types](types.md),
 [errors and events](../wire/local-api.md), and the [shorthands](shorthands.md) from earlier releases.
+The methods for relays and networks have [their own page](relay-methods.md).
 
 - `?` marks a parameter that can be left out.
 - `group` is a group's id, from `list_groups` or `find_group`. `position` is a message's place in
@@ -40,6 +41,12 @@ an app or daemon of release 0.3, which lacks `send_transfer`, `create_backup` an
 
 ";
 
+const RELAY_METHODS_INTRODUCTION: &str = "\
+# Local API: methods for relays and networks
+
+This page continues [the methods](methods.md), in the same notation.
+";
+
 const TABLE_HEADER: &str = "| Method | Description | Parameters | Result |\n|---|---|---|---|\n";
 
 const TYPES_INTRODUCTION: &str = "\
@@ -57,6 +64,7 @@ This page continues [the types](types.md) of [the methods](methods.md), in the s
 ";
 
 const METHODS_PAGE: &str = "methods.md";
+const RELAY_METHODS_PAGE: &str = "relay-methods.md";
 const SHORTHANDS_PAGE: &str = "shorthands.md";
 const TYPES_PAGE: &str = "types.md";
 const RELAY_TYPES_PAGE: &str = "relay-types.md";
@@ -64,11 +72,15 @@ const RELAY_TYPES_PAGE: &str = "relay-types.md";
 /// The files whose types are on [`RELAY_TYPES_PAGE`].
 const RELAY_FILES: &[&str] = &[
     "view/access.rs",
+    "view/diagnosis.rs",
     "view/network.rs",
     "view/reach.rs",
     "view/relay_test.rs",
     "view/relays.rs",
 ];
+
+/// The sections that are on [`RELAY_METHODS_PAGE`].
+const RELAY_SECTIONS: &[&str] = &["A group's relays", "Relays and proxies"];
 
 /// Each section's title, and the methods in `api.rs` at which a run of its methods begins.
 const SECTIONS: &[(&str, &[&str])] = &[
@@ -93,7 +105,7 @@ const SECTIONS: &[(&str, &[&str])] = &[
 ];
 
 /// Returns the file name and the text of each page.
-pub(super) fn render(methods: &[Method], types: &Types) -> [(&'static str, String); 4] {
+pub(super) fn render(methods: &[Method], types: &Types) -> [(&'static str, String); 5] {
     let mut renderer = Renderer {
         types,
         linked: BTreeSet::new(),
@@ -102,6 +114,13 @@ pub(super) fn render(methods: &[Method], types: &Types) -> [(&'static str, Strin
     let shorthands = methods.iter().filter(|method| method.is_shorthand);
     let shorthands: String = shorthands.map(|method| renderer.row(method)).collect();
     let methods = renderer.methods(methods);
+    let methods_page = |page, introduction| {
+        let own = SECTIONS.iter().zip(&methods).filter(|((title, _), _)| {
+            RELAY_SECTIONS.contains(title) == (page == RELAY_METHODS_PAGE)
+        });
+        let text: String = own.map(|(_, section)| section.as_str()).collect();
+        (page, format!("{NOTICE}{introduction}{text}"))
+    };
     let sections = renderer.linked_types();
     let types_page = |page, introduction| {
         let own = sections
@@ -111,10 +130,8 @@ pub(super) fn render(methods: &[Method], types: &Types) -> [(&'static str, Strin
         (page, format!("{NOTICE}{introduction}{text}"))
     };
     [
-        (
-            METHODS_PAGE,
-            [NOTICE, METHODS_INTRODUCTION, &methods].concat(),
-        ),
+        methods_page(METHODS_PAGE, METHODS_INTRODUCTION),
+        methods_page(RELAY_METHODS_PAGE, RELAY_METHODS_INTRODUCTION),
         (
             SHORTHANDS_PAGE,
             [NOTICE, SHORTHANDS_INTRODUCTION, TABLE_HEADER, &shorthands].concat(),
@@ -146,7 +163,8 @@ struct Renderer<'a> {
 }
 
 impl Renderer<'_> {
-    fn methods(&mut self, methods: &[Method]) -> String {
+    /// Returns the text of each of [`SECTIONS`].
+    fn methods(&mut self, methods: &[Method]) -> Vec<String> {
         let sections = SECTIONS
             .iter()
             .map(|(title, _)| format!("\n## {title}\n\n{TABLE_HEADER}"));
@@ -158,7 +176,7 @@ impl Renderer<'_> {
             current = started.unwrap_or(current);
             sections[current] += &self.row(method);
         }
-        sections.concat()
+        sections
     }
 
     fn row(&mut self, method: &Method) -> String {

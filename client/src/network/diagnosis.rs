@@ -1,0 +1,149 @@
+//! Tests a whole group: each of its relays, and which members read it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use futures_util::future::{join, join_all};
+use sealpost_engine::core::event::Member;
+use sealpost_engine::core::relay_list::{GroupRelay, RelayKind};
+use sealpost_engine::core::status::Status;
+use sealpost_engine::internal::RollCallExt as _;
+use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::key::{MemberId, NoisePublic};
+
+use super::doctor::first_cause;
+use super::hosted::{Host, Hosts, cause_without_test};
+use super::outages::{self, Reach};
+use crate::error::Error;
+use crate::groups::Groups;
+use crate::groups::relays::{is_active, relay_view};
+use crate::relay::EmbeddedRelay;
+use crate::view::{GroupDiagnosis, Outage, RelayDiagnosis, RelayTestCause};
+
+/// One relay under test.
+struct Tested {
+    relay: GroupRelay,
+    host: Option<Host>,
+    /// Where it may be dialled.
+    address: Option<RelayAddress>,
+}
+
+/// The group's computers, beginning with this one.
+struct Computers(Vec<Member>);
+
+/// Tests those of a group's `relays` that are in use. Takes a few seconds if anything is missing.
+pub(crate) async fn diagnose(
+    groups: &Groups,
+    embedded: &EmbeddedRelay,
+    group: &str,
+    relays: Vec<GroupRelay>,
+) -> Result<GroupDiagnosis, Error> {
+    let engine = groups.engine(group)?;
+    let hosts = Hosts::new(groups, embedded, group)?;
+    let tested = Vec::from_iter(relays.into_iter().filter(is_active).map(|relay| {
+        let listed = engine
+            .dial_address(relay.key)
+            .filter(|_| !relay.needs_approval);
+        Tested {
+            host: hosts.of(&relay),
+            address: hosts
+                .stopped_address(relay.key)
+                .or(listed)
+                .or(relay.alternatives.first().cloned()),
+            relay,
+        }
+    }));
+    let roll_call = async {
+        if engine.status() != Status::Member {
+            return Ok(BTreeMap::new());
+        }
+        groups.receive(Some(group)).await?;
+        groups.prepare_to_write(group).await?;
+        Ok::<_, Error>(engine.roll_call().await?)
+    };
+    let (causes, answers) = join(join_all(tested.iter().map(Tested::cause)), roll_call).await;
+    let me = engine.me();
+    let others = engine
+        .members()
+        .into_iter()
+        .filter(|member| member.id != me.id);
+    let computers = Computers(std::iter::once(me.clone()).chain(others).collect());
+    Ok(computers.conclude(&tested, causes, &answers?))
+}
+
+impl Tested {
+    async fn cause(&self) -> Option<RelayTestCause> {
+        match &self.address {
+            Some(address) => first_cause(address.clone(), self.host.as_ref()).await,
+            None if self.relay.needs_approval => Some(cause_without_test("needsApproval")),
+            None => Some(cause_without_test("notFound")),
+        }
+    }
+}
+
+impl Computers {
+    fn conclude(
+        &self,
+        tested: &[Tested],
+        causes: Vec<Option<RelayTestCause>>,
+        answers: &BTreeMap<NoisePublic, Vec<MemberId>>,
+    ) -> GroupDiagnosis {
+        let reaches = Vec::from_iter(tested.iter().map(|one| self.reach(&one.relay, answers)));
+        let on: BTreeSet<usize> = reaches.iter().flat_map(|of| of.computers.clone()).collect();
+        let relays = tested
+            .iter()
+            .zip(&reaches)
+            .zip(causes)
+            .map(|((one, reach), cause)| {
+                let missed = match reach.computers.is_empty() {
+                    true => BTreeSet::new(),
+                    false => &on - &reach.computers,
+                };
+                let own = one
+                    .host
+                    .as_ref()
+                    .filter(|host| host.is_here && !missed.is_empty());
+                RelayDiagnosis {
+                    relay: relay_view(&one.relay),
+                    cause: cause.or_else(|| Some(own?.missed(one.address.as_ref()?))),
+                    reached_by: self.names(&reach.computers),
+                    missed_by: self.names(&missed),
+                }
+            });
+        let relays = Vec::from_iter(relays);
+        let outages = relays.iter().enumerate().filter_map(|(index, lost)| {
+            let left = outages::without(&reaches, index)?;
+            Some(Outage {
+                off: lost.relay.name.clone(),
+                talking: left.talking.iter().map(|set| self.names(set)).collect(),
+                cut_off: self.names(&left.cut_off),
+                is_certain: left.is_certain,
+            })
+        });
+        GroupDiagnosis {
+            outages: outages.collect(),
+            silent: self.names(&(&(1..self.0.len()).collect() - &on)),
+            relays,
+        }
+    }
+
+    fn reach(&self, relay: &GroupRelay, answers: &BTreeMap<NoisePublic, Vec<MemberId>>) -> Reach {
+        let index = |id: &MemberId| self.0.iter().position(|member| member.id == *id);
+        let host = relay
+            .member
+            .as_ref()
+            .filter(|_| relay.kind == RelayKind::Hosted);
+        let answered = answers.get(&relay.key);
+        let computers = answered.map(|ids| ids.iter().filter_map(index).chain([0]).collect());
+        Reach {
+            host: host.and_then(|host| index(&host.id)),
+            computers: computers.unwrap_or_default(),
+        }
+    }
+
+    fn names(&self, computers: &BTreeSet<usize>) -> Vec<String> {
+        let members = computers.iter().filter_map(|index| self.0.get(*index));
+        members
+            .map(|member| member.name.as_str().to_owned())
+            .collect()
+    }
+}
