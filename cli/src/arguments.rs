@@ -543,10 +543,14 @@ pub(crate) enum Relay {
     Run(RelayRun),
     /// Test a relay step by step; the same as `doctor`.
     Test(Doctor),
-    /// Print or set whether the router forwards the ports of this profile's private relay.
+    /// Print or set how members reach this profile's private relay from other networks.
     Outside {
-        /// The new setting.
+        /// Whether to ask the router to forward the relay's ports.
         switch: Option<Switch>,
+        /// A dynamic DNS name or public address to tell the members, or `off`. Add the receive and
+        /// push ports if you have forwarded other ones than the relay's own.
+        #[arg(long, value_name = "HOST[:PORT[,PORT]]")]
+        address: Option<String>,
     },
     #[command(flatten)]
     Access(RelayAccess),

@@ -1,9 +1,10 @@
 //! The commands: each asks the user, calls the client, and prints what came of it.
 
+mod approval;
 mod backup;
 mod code_relay;
 mod conversation;
-pub(crate) mod doctor;
+mod doctor;
 mod export;
 mod files;
 mod group;
@@ -83,7 +84,9 @@ pub(crate) async fn run(cli: &Invocation, command: &Command) -> Result<(), Failu
         Command::Wormhole(wormhole) => wormhole::run(cli, wormhole).await,
         Command::Relay(Relay::Run(run)) => relay::run(cli, run).await,
         Command::Relay(Relay::Access(access)) => relay_access::run(cli, access).await,
-        Command::Relay(Relay::Outside { switch }) => reach::outside(cli, *switch).await,
+        Command::Relay(Relay::Outside { switch, address }) => {
+            reach::outside(cli, *switch, address.as_deref()).await
+        }
         Command::Proxy { url } => reach::proxy(cli, url.as_deref()).await,
         Command::Relays(relays) => relays::run(relays, cli.output).await,
         Command::Completions { shell } => {

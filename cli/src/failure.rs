@@ -4,8 +4,8 @@ pub(crate) mod codes;
 
 use std::{fmt, io};
 
-use sealpost_client::Error;
-use sealpost_client::view::Obstacle;
+use sealpost_client::view::{Obstacle, RelayTestCause};
+use sealpost_client::{Error, ErrorCode};
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -167,6 +167,29 @@ impl From<Error> for Failure {
             .with("reason", error.reason)
             .with("source", source)
             .with("path", error.path)
+    }
+}
+
+impl From<&RelayTestCause> for Failure {
+    fn from(cause: &RelayTestCause) -> Self {
+        let minutes = cause.clock_ahead_minutes.unwrap_or_default();
+        let (count, unit) = match minutes.unsigned_abs() {
+            minutes @ 1_440.. => (minutes / 1_440, "day"),
+            minutes @ 60.. => (minutes / 60, "hour"),
+            minutes => (minutes, "minute"),
+        };
+        let error = cause.error.clone();
+        let failure = Self::from(error.unwrap_or_else(|| ErrorCode::RelayTestFailed.into()))
+            .with("program", cause.program.clone())
+            .with("of", cause.clock_of.clone())
+            .with("behind", minutes < 0)
+            .with("count", count)
+            .with("unit", unit);
+        // The error of a relay that can't start has its port's number under this name.
+        match &cause.door {
+            Some(port) => failure.with("port", port.clone()),
+            None => failure,
+        }
     }
 }
 

@@ -5,6 +5,7 @@
 
 mod diagnosis;
 mod files;
+mod group_diagnosis;
 mod history;
 mod member_issue;
 mod messages;
@@ -27,12 +28,13 @@ pub(crate) use self::diagnosis::DiagnosisReport;
 pub(crate) use self::files::{
     TransferReport, awaited_member, progress_text, size_text, wait_cause,
 };
+pub(crate) use self::group_diagnosis::GroupDiagnosisReport;
 use self::history::NoteReport;
 use self::messages::MessageReport;
 pub(crate) use self::messages::ReceiptReport;
 pub(crate) use self::phones::{PhoneReport, SharingReport};
 pub(crate) use self::protection::ProtectionReport;
-pub(crate) use self::relays::RelayList;
+pub(crate) use self::relays::{RelayList, endpoints};
 pub(crate) use self::storage::{GroupStorageReport, StorageReport};
 use crate::arguments::Lifetime;
 use crate::output::to_json;
@@ -150,6 +152,9 @@ pub(crate) enum Report {
 
     Invitation {
         link: String,
+        /// The same invitation for a device in another network.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        outside_link: Option<String>,
         minutes: u64,
         seconds: u64,
     },
@@ -347,6 +352,8 @@ pub(crate) enum Report {
     RelayOutside {
         state: OutsideState,
         address: Option<String>,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        chosen_address: Option<String>,
     },
     /// The source is `none`, `profile` or `environment`. An invalid proxy has no URL.
     Proxy {
@@ -387,6 +394,7 @@ pub(crate) enum Report {
         #[serde(skip_serializing_if = "Option::is_none")]
         cause: Option<String>,
     },
+    GroupDiagnosis(GroupDiagnosisReport),
     Diagnosis(DiagnosisReport),
 
     Phone(PhoneReport),
@@ -660,6 +668,7 @@ impl Report {
             | Self::GroupStatus(StatusReport {
                 list: Some(list), ..
             }) => list.text_fields(),
+            Self::GroupDiagnosis(report) => report.text_fields(),
             Self::Transfer(report) => report.text_fields(),
             Self::Delivered(report) => json!({ "silent": names(&report.no_receipts) }),
             Self::Edited { kept_by, .. } | Self::Deleted { kept_by, .. } => {

@@ -24,6 +24,11 @@ doctor-hint = { $source ->
         [relay-unreachable] {" "}`sealpost doctor` tells what is in the way.
        *[other] {""}
     }
+relay-host = { $has_name ->
+        [yes] { $name }
+       *[no] the relay's computer
+    }
+endpoint-line = {"\u000A        "}{ $host }, ports { $receive_port } and { $push_port }
 port-name = { $port ->
         [push] push port
         [web] web port
@@ -163,6 +168,7 @@ usage-name-unused = `--name` is only for `--file -`.
 ## Questions and prompts
 
 question-accept = Does the other device show the same four words?
+question-approve = Are these that computer's addresses, so that this device may connect to them?
 question-clear = Delete all messages of this group on this device? The other members keep theirs.
 question-code-relay = { $relays_count ->
         [0] No relay that takes codes announces itself here.
@@ -255,6 +261,12 @@ note-phones-off = Phones can't connect to this computer, because its relay or it
 note-plain = { $cause }
 note-rejected = { $cause } { $action }
 note-save-folder = { $cause } { $action }
+note-approving = Approving these addresses for the relay on { $name }. They may be in a private network:{ $unapproved }
+note-approving-unapproved = { endpoint-line }
+note-approval-suggested =
+    The relay on { $name } isn't reached, and states addresses that need your approval:{ $unapproved }
+    To try them, run `sealpost group relays approve { $key } --group { $number }`.
+note-approval-suggested-unapproved = { endpoint-line }
 note-relay-private = This relay is private and keeps no inbox for a test key, so handing a message over and getting it back were not tested.
 note-relays-not-told = No relay has the update for the others yet. { -goes-later }
 note-removal-drops-relay = The group will stop using the relay on { $name }.
@@ -314,6 +326,7 @@ report-group-status =
     }
 report-group-status-waiting = { waiting-line }
 report-group-status-relays = { report-group-relays-relays }
+report-group-status-relays-unapproved = { endpoint-line }
 report-group-relays = Relays of the group:{ $relays }{ $has_old_names ->
         [yes] {"\u000A    "}Too old to use more than one relay: { $old_names }
        *[no] {""}
@@ -337,7 +350,14 @@ report-group-relays-relays = {"\u000A    "}{ $name }  ({ $kind ->
     }){ rejection-suffix }{ $has_address ->
         [yes] {"\u000A        "}{ $address }
        *[no] {""}
+    }{ $has_unapproved ->
+        [yes] {"\u000A      "}{ $has_suggests_approval ->
+            [yes] Probably reachable
+           *[no] Also tried
+        } after `sealpost group relays approve`:{ $unapproved }
+       *[no] {""}
     }
+report-group-relays-relays-unapproved = { endpoint-line }
 report-relay-change = { $at_ms }  { $has_server ->
         [yes] { $kind ->
             [preferred] { $by } made { $server } the preferred relay
@@ -469,7 +489,10 @@ report-invitation =
        *[no] { in-seconds }
     }:
 
-    { $link }{"\u000A"}
+    { $link }{"\u000A"}{ $has_outside_link ->
+        [yes] {"\u000A"}For a device in another network:{"\u000A\u000A"}{ $outside_link }{"\u000A"}
+       *[no] {""}
+    }
 in-minutes = { $minutes ->
         [one] 1 minute
        *[other] { $minutes } minutes
@@ -736,10 +759,16 @@ report-relay-running =
     }
 report-relay-stopped = The relay stopped.
 report-relay-outside = { $state ->
-        [off] The relay isn't reachable from outside. `sealpost relay outside on` asks the router to forward its ports.
+        [off] { $has_chosen_address ->
+            [yes] Sealpost doesn't ask the router to forward the relay's ports. Forward them by hand, or run `sealpost relay outside on`.
+           *[no] The relay isn't reachable from outside. `sealpost relay outside on` asks the router to forward its ports.
+        }
         [relayOff] The router will forward the relay's ports while the app or `sealpost daemon` runs the relay.
         [on] The relay is reachable from outside at { $address }
        *[other] The router doesn't forward the relay's ports yet. Sealpost asks again every minute.
+    }{ $has_chosen_address ->
+        [yes] {"\u000A"}Members are told the outside address { $chosen_address }.
+       *[no] {""}
     }
 report-proxy = { $source ->
         [none] No proxy is set.
@@ -796,7 +825,45 @@ report-diagnosis = { $ok ->
     }
 diagnosis-ok = { $has_full_inboxes ->
         [yes] The relay works, but some inboxes on it are full ({ $full_inboxes }). Messages to those devices wait until they connect.
-       *[no] All is well with this relay.
+       *[no] { $has_group_warnings ->
+            [yes] The main relay works, but the group has the problems above.
+           *[no] All is well with this relay.
+        }
+    }
+report-group-diagnosis = {"\u000A"}The whole group:{ $relays }{ $has_silent_names ->
+        [yes] {"\u000A    "}No answer from { $silent_names }: off, older than release 0.3, or without a relay in common with this computer.
+       *[no] {""}
+    }{ $outages }{"\u000A"}
+report-group-diagnosis-relays = {"\u000A    "}{ $name }: { $has_reached_by ->
+        [yes] reached by { $reached_by }{ $has_missed_by ->
+            [yes] , but not by { $missed_by }
+           *[no] {""}
+        }
+       *[no] not reached
+    }{ $has_cause ->
+        [yes] {"\u000A        "}{ $cause }{"\u000A        "}{ $action }{ $commands }
+       *[no] { $has_missed_by ->
+            [yes] {"\u000A        "}Run `sealpost doctor` on { $missed_by } for the cause.
+           *[no] {""}
+        }
+    }
+report-group-diagnosis-relays-commands = {"\u000A            "}({ $system }) { $command }
+report-group-diagnosis-outages = {"\u000A    "}If { $off } goes off: { $sets ->
+        [0] {""}
+        [1] { $talking } can still talk.
+       *[other] only these can talk among themselves: { $talking }.
+    }{ $has_cut_off ->
+        [yes] { $sets ->
+            [0] {""}
+           *[other] {" "}
+        }{ $cut_off } { $certain ->
+            [yes] will
+           *[no] may
+        } be cut off.{ $sets ->
+            [0] {" "}Another relay that they all reach would prevent that.
+           *[other] {""}
+        }
+       *[no] {""}
     }
 remedy-place = { $mended_at ->
         [relay] On the relay's computer
@@ -1641,9 +1708,21 @@ error-wormhole-cancelled =
 error-relay-name-not-found = The relay's name is not known.
     .why = Looking up its host name gave no address.
     .action = Check this computer's network, and the name in the relay's address.{ doctor-hint }
-error-relay-refused = No relay runs at this address.
-    .why = The computer is there, but nothing listens on the relay's port.
-    .action = Start the relay, or check the ports in its address.{ doctor-hint }
+error-relay-refused = { $hosted ->
+        [here] This computer's relay isn't running.
+        [member] Sealpost's relay isn't running on { relay-host }.
+       *[server] No relay runs at this address.
+    }
+    .why = { $hosted ->
+            [here] It runs only in the app and in the daemon, and only while it is switched on.
+            [member] That computer is on, but its app is closed or its relay is switched off.
+           *[server] The computer is there, but nothing listens on the relay's port.
+        }
+    .action = { $hosted ->
+            [here] { -start-daemon }
+            [member] Open the app on that computer, or start `sealpost daemon` there.
+           *[server] Start the relay, or check the ports in its address.{ doctor-hint }
+        }
 error-relay-no-answer = The relay doesn't answer.
     .why = Its computer is off, on another network, or behind a firewall.
     .action = Check this computer's network and whether the relay runs.{ doctor-hint }
@@ -1663,9 +1742,30 @@ other-program = { $program ->
         [otherRelay] another relay answers
        *[other] an unknown program answers
     }
-error-relay-wrong-key = This is not the relay that the address names.
-    .why = A relay answers there, but it doesn't hold the key in the address. The address may be mistyped, the relay newly set up, or somebody may be in between.
-    .action = Ask whoever runs the relay for its address. Nothing was sent to this relay.{ doctor-hint }
+error-relay-wrong-key = { $hosted ->
+        [here] Another relay has this relay's ports.
+        [member] Another relay answers at the last known address of { relay-host }.
+       *[server] This is not the relay that the address names.
+    }
+    .why = { $hosted ->
+            [here] Another user or profile on this computer runs a relay there.
+            [member] Another computer has been given that address, or another user of that computer has the ports.
+           *[server] A relay answers there, but it doesn't hold the key in the address. The address may be mistyped, the relay newly set up, or somebody may be in between.
+        }
+    .action = { $hosted ->
+            [here] { -start-daemon } The relay then moves to free ports, or waits for its own.
+            [member] Make sure that Sealpost runs there. This device keeps looking for it, and has sent nothing to the other relay.
+           *[server] Ask whoever runs the relay for its address. Nothing was sent to this relay.{ doctor-hint }
+        }
+error-relay-missed = Some members don't reach this computer's relay.
+    .why = They haven't approved its addresses, a firewall here blocks them, or they are in another network.
+    .action = Run `sealpost doctor` on their computers. If this one has a firewall, open the relay's ports in it.
+error-relay-needs-approval = This device hasn't tried to reach the relay.
+    .why = Its addresses came from another member, and may be in a private network.
+    .action = Check and approve them with `sealpost group relays approve NAME`.
+error-relay-not-found = The relay wasn't found.
+    .why = It doesn't announce itself on this network, and its computer has stated no address.
+    .action = Make sure that Sealpost runs there and is up to date.
 error-relay-unavailable = The relay accepts no more devices at the moment.
     .why = It answers, but refuses new connections for now.
     .action = Wait a moment; Sealpost tries again.{ doctor-hint }
@@ -1791,7 +1891,10 @@ error-clock-off = This computer's clock is { $count } { $unit }{ $count ->
     .action = Correct the clock that is wrong, and switch on automatic time. Messages that seem older than 60 days are not accepted.
 error-port-in-use = The relay can't start: port { $port } is in use.
     .why = Another program listens on its { $listener } port.
-    .action = End that program, or choose another port with --{ $listener }-port.
+    .action = { $has_standalone ->
+            [yes] End that program, or choose another port with --{ $listener }-port.
+           *[no] End that program. The relay starts by itself when the port is free.
+        }
 error-port-forbidden = The relay can't start: port { $port } is not allowed.
     .why = The system reserves this port.
     .action = Choose a port above 1023 with --{ $listener }-port.

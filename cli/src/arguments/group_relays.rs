@@ -34,7 +34,7 @@ pub(crate) enum RelayChange {
     Prefer(ListedRelay),
     /// Stop using a server or this computer's relay, for everybody. It remains a fallback.
     Retire(ListedRelay),
-    /// Let this device use an address that another member added and that can't be checked.
+    /// Let this device try a relay's addresses that came from a member and may be private.
     Approve(ListedRelay),
     /// Let this computer's relay serve the group, whenever the app or the daemon runs.
     StandIn,

@@ -1,22 +1,23 @@
 //! `doctor`: tests the route to a relay step by step and names the likely cause of a failure.
 //!
 //! With an address or an invitation it needs no profile, so a failed pairing can be examined on
-//! both sides. Without one it tests the group's relay, and the device delivers to itself too.
+//! both sides. Without one it tests the group's main relay, and the device delivers to itself too.
+//! That test decides the exit code. The group's other relays and members can only add warnings.
 
-use sealpost_client::ErrorCode;
 use sealpost_client::doctor::RelayTest;
 use sealpost_client::event::Event;
 use sealpost_client::view::{
-    self, Obstacle, RelayCheck, RelayRejection, RelayTestCause, RelayTestState, RelayTestStep,
-    RelayTestView,
+    self, Obstacle, RelayCheck, RelayRejection, RelayTestState, RelayTestStep, RelayTestView,
 };
 use serde_json::Value;
 
+use super::group_relays::{check_unless_one_server, is_worth_listing, main_relay};
 use crate::arguments::Doctor;
 use crate::failure::Failure;
 use crate::invocation::Invocation;
+use crate::open_group::{OpenGroup, or_default_if_unknown};
 use crate::output::Output;
-use crate::report::{DiagnosisReport, Report};
+use crate::report::{DiagnosisReport, GroupDiagnosisReport, Report};
 
 pub(super) async fn run(cli: &Invocation, doctor: &Doctor) -> Result<(), Failure> {
     let mut steps = Steps {
@@ -25,20 +26,23 @@ pub(super) async fn run(cli: &Invocation, doctor: &Doctor) -> Result<(), Failure
         check: RelayCheck::default(),
         printed: Ok(()),
     };
-    if let Some(address) = &doctor.address {
+    let findings = if let Some(address) = &doctor.address {
         RelayTest::of_address(address, doctor.web.as_deref())?
             .run(0, |test| steps.update(test))
             .await;
+        GroupFindings::default()
     } else {
-        test_group(cli, doctor, &mut steps).await?;
-    }
+        test_group(cli, doctor, &mut steps).await?
+    };
     steps.printed?;
     let failed = steps
         .finished
         .iter()
         .find(|step| step.state == RelayTestState::Failed);
     let cause = failed.and_then(|step| step.cause.as_ref());
-    let diagnosis = DiagnosisReport::new(failed).with_check(&steps.check);
+    let diagnosis = DiagnosisReport::new(failed)
+        .with_check(&steps.check)
+        .with_group_warnings(findings.has_warnings);
     let obstacle = steps.check.obstacle;
     let outside_failure = steps.check.outside_failure;
     let has_text = obstacle.is_none()
@@ -64,22 +68,60 @@ pub(super) async fn run(cli: &Invocation, doctor: &Doctor) -> Result<(), Failure
             .is_none_or(|obstacle| is_full(obstacle) && cause.code == "relayFull")
     });
     cause
-        .map(failure)
+        .map(|cause| Failure::from(cause).with("name", findings.main_name))
         .or(obstacle.map(Failure::from))
         .or(outside_failure.map(Failure::from))
         .map_or(Ok(()), Err)
 }
 
-/// Lists the group's relays if it has several, and tests one of them.
-async fn test_group(cli: &Invocation, doctor: &Doctor, steps: &mut Steps) -> Result<(), Failure> {
+/// What the test of a group adds to that of its main relay.
+#[derive(Default)]
+struct GroupFindings {
+    main_name: Option<String>,
+    has_warnings: bool,
+}
+
+/// Tests the group's main relay step by step, and the whole group unless it simply uses one server.
+async fn test_group(
+    cli: &Invocation,
+    doctor: &Doctor,
+    steps: &mut Steps,
+) -> Result<GroupFindings, Failure> {
     let group = cli.group(doctor.group.as_ref()).await?;
-    if let Some(list) = super::group_relays::check_several(&group).await? {
+    let Some(list) = check_unless_one_server(&group).await? else {
+        test_main_relay(&group, doctor, steps).await?;
+        return Ok(GroupFindings::default());
+    };
+    let mut findings = GroupFindings {
+        main_name: main_relay(&list.relays).map(|relay| relay.name.clone()),
+        has_warnings: false,
+    };
+    if is_worth_listing(&list) {
         cli.output.print(Report::GroupRelays {
             group: group.id.clone(),
             list: list.into(),
             told: None,
         })?;
     }
+    let (tested, diagnosis) = tokio::join!(
+        test_main_relay(&group, doctor, steps),
+        group.api.diagnose_group(group.args()),
+    );
+    tested?;
+    let diagnosis = or_default_if_unknown(diagnosis)?;
+    if !diagnosis.relays.is_empty() {
+        let report = GroupDiagnosisReport::from(diagnosis);
+        findings.has_warnings = report.has_warnings();
+        cli.output.print(Report::GroupDiagnosis(report))?;
+    }
+    Ok(findings)
+}
+
+async fn test_main_relay(
+    group: &OpenGroup<'_>,
+    doctor: &Doctor,
+    steps: &mut Steps,
+) -> Result<(), Failure> {
     let args = || view::TestRelay::Group {
         group: group.id.clone(),
         web: doctor.web.clone(),
@@ -130,25 +172,4 @@ impl Steps {
             }
         }
     }
-}
-
-pub(crate) fn failure(cause: &RelayTestCause) -> Failure {
-    let minutes = cause.clock_ahead_minutes.unwrap_or_default();
-    let (count, unit) = match minutes.unsigned_abs() {
-        minutes @ 1_440.. => (minutes / 1_440, "day"),
-        minutes @ 60.. => (minutes / 60, "hour"),
-        minutes => (minutes, "minute"),
-    };
-    Failure::from(
-        cause
-            .error
-            .clone()
-            .unwrap_or_else(|| ErrorCode::RelayTestFailed.into()),
-    )
-    .with("port", cause.door.clone())
-    .with("program", cause.program.clone())
-    .with("of", cause.clock_of.clone())
-    .with("behind", minutes < 0)
-    .with("count", count)
-    .with("unit", unit)
 }

@@ -1,7 +1,7 @@
 //! `group relays`: lists a group's relays, and changes the list for all members.
 
 use sealpost_client::view::{
-    AddRelay, GroupRelayState, GroupRelayView, GroupRelaysView, RelayIn, SetStandIn,
+    AddRelay, GroupRelayKind, GroupRelayState, GroupRelayView, GroupRelaysView, RelayIn, SetStandIn,
 };
 use sealpost_client::{Error, read_address};
 use serde_json::Value;
@@ -55,7 +55,7 @@ async fn apply(group: &OpenGroup<'_>, change: &RelayChange) -> Result<(), Failur
         }
         RelayChange::Prefer(listed) => drop(group.api.prefer_relay(args(listed)).await?),
         RelayChange::Retire(listed) => drop(group.api.retire_relay(args(listed)).await?),
-        RelayChange::Approve(listed) => drop(group.api.approve_relay(args(listed)).await?),
+        RelayChange::Approve(listed) => super::approval::approve(group, args(listed)).await?,
         RelayChange::StandIn => {
             let args = SetStandIn::new(Some(group.id.clone()), true);
             group.api.set_stand_in(args).await?;
@@ -65,12 +65,34 @@ async fn apply(group: &OpenGroup<'_>, change: &RelayChange) -> Result<(), Failur
     Ok(())
 }
 
-/// Probes and lists a group's relays for `status` and `doctor`, unless it simply uses one.
-pub(super) async fn check_several(group: &OpenGroup<'_>) -> Result<Option<GroupRelaysView>, Error> {
+/// Probes a group's relays for `status` and `doctor`, unless it simply uses one server.
+pub(super) async fn check_unless_one_server(
+    group: &OpenGroup<'_>,
+) -> Result<Option<GroupRelaysView>, Error> {
     let listed = or_default_if_unknown(group.api.group_relays(group.args()).await)?;
-    let is_dropped = |relay: &GroupRelayView| relay.state == GroupRelayState::Dropped;
-    if listed.relays.len() < 2 && !listed.relays.iter().any(is_dropped) {
+    let is_server = |relay: &GroupRelayView| relay.kind == GroupRelayKind::Server;
+    if !is_worth_listing(&listed) && listed.relays.iter().all(is_server) {
         return Ok(None);
     }
     Ok(Some(group.api.check_relays(group.args()).await?))
+}
+
+/// Whether the list says more than the result for the main relay does.
+pub(super) fn is_worth_listing(list: &GroupRelaysView) -> bool {
+    let stands_out =
+        |relay: &GroupRelayView| relay.state == GroupRelayState::Dropped || relay.suggests_approval;
+    list.relays.len() > 1 || list.relays.iter().any(stands_out)
+}
+
+/// The relay that `status` and `doctor` test: the preferred server, or else the configured relay while it
+/// is active, or else the best one that is. Never a dropped one.
+pub(super) fn main_relay(relays: &[GroupRelayView]) -> Option<&GroupRelayView> {
+    use GroupRelayState::{Active, Dropped, Preferred};
+
+    let is_active = |relay: &GroupRelayView| matches!(relay.state, Preferred | Active);
+    relays
+        .iter()
+        .filter(|relay| relay.address.is_some() && !relay.needs_approval)
+        .filter(|relay| is_active(relay) || (relay.is_home && relay.state != Dropped))
+        .min_by_key(|relay| (relay.state != Preferred, !is_active(relay), !relay.is_home))
 }

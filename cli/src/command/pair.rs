@@ -112,8 +112,11 @@ impl Invitation<'_> {
         if !args.no_qr {
             output.draw(&self.link)?;
         }
+        let outside = self.group.api.outside_invitation(self.group.args()).await;
         output.print(Report::Invitation {
             link: self.link.clone(),
+            // An older daemon has none, and the loop below reports an invitation that has closed.
+            outside_link: outside.ok().flatten().map(|outside| outside.link),
             minutes: args.good_for.div_ceil(60),
             seconds: args.good_for,
         })?;

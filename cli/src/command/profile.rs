@@ -107,6 +107,7 @@ pub(super) async fn hold(cli: &Invocation, daemon: &Daemon) -> Result<(), Failur
     tokio::select! {
         () = end => {}
         () = super::files::auto_save::report_trouble(api, cli.output) => {}
+        () = super::approval::suggest(api, cli.output) => {}
     }
     cli.close().await;
     cli.output.print(Report::DaemonStopped)

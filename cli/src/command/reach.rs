@@ -2,12 +2,15 @@
 
 use std::time::Duration;
 
-use sealpost_client::view::{OutsideState, OutsideView, SetProxy, SetRelayOutside};
+use sealpost_client::view::{
+    OutsideState, OutsideView, SetOutsideAddress, SetProxy, SetRelayOutside,
+};
 use tokio::time::Instant;
 
 use crate::arguments::Switch;
 use crate::failure::Failure;
 use crate::invocation::{Invocation, poll_until};
+use crate::open_group::or_default_if_unknown;
 use crate::report::Report;
 
 /// How long a router may take to answer one of the three protocols.
@@ -16,7 +19,7 @@ const ROUTER_TIMEOUT: Duration = Duration::from_secs(30);
 pub(super) async fn proxy(cli: &Invocation, url: Option<&str>) -> Result<(), Failure> {
     let api = cli.api().await?;
     if let Some(url) = url {
-        let url = (!url.eq_ignore_ascii_case("off")).then(|| url.to_owned());
+        let url = unless_off(url);
         api.set_proxy(SetProxy { url }).await?;
     }
     let proxy = api.proxy().await?;
@@ -29,8 +32,16 @@ pub(super) async fn proxy(cli: &Invocation, url: Option<&str>) -> Result<(), Fai
     cli.output.print(Report::Proxy { source, url })
 }
 
-pub(super) async fn outside(cli: &Invocation, switch: Option<Switch>) -> Result<(), Failure> {
+pub(super) async fn outside(
+    cli: &Invocation,
+    switch: Option<Switch>,
+    address: Option<&str>,
+) -> Result<(), Failure> {
     let api = cli.api().await?;
+    if let Some(address) = address {
+        api.set_outside_address(SetOutsideAddress::new(unless_off(address)))
+            .await?;
+    }
     if let Some(switch) = switch {
         let on = switch == Switch::On;
         api.set_relay_outside(SetRelayOutside { on }).await?;
@@ -38,7 +49,14 @@ pub(super) async fn outside(cli: &Invocation, switch: Option<Switch>) -> Result<
     let read = async || Ok(api.state().await?.relay.outside);
     let is_answered = |view: &OutsideView| view.state != OutsideState::Asking;
     let view = poll_until(api, Instant::now() + ROUTER_TIMEOUT, read, is_answered).await?;
-    let (state, address) = (view.state, view.address);
-    cli.output.print(Report::RelayOutside { state, address })?;
+    cli.output.print(Report::RelayOutside {
+        state: view.state,
+        address: view.address,
+        chosen_address: or_default_if_unknown(api.outside_address().await)?,
+    })?;
     view.failure.map_or(Ok(()), |error| Err(error.into()))
+}
+
+fn unless_off(value: &str) -> Option<String> {
+    (!value.eq_ignore_ascii_case("off")).then(|| value.to_owned())
 }

@@ -97,5 +97,5 @@ async fn start(
     options.files.bytes_max = run.files_max_bytes;
     Relay::start_with(config, options, key, Arc::new(SystemClock))
         .await
-        .map_err(|error| Error::from(error).into())
+        .map_err(|error| Failure::from(Error::from(error)).with("standalone", true))
 }

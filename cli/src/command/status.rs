@@ -3,8 +3,9 @@
 use sealpost_client::ErrorCode;
 use sealpost_client::doctor::probe;
 use sealpost_client::read_address;
-use sealpost_client::view::{GroupRelayState, GroupRelayView, GroupView, RelayCheck};
+use sealpost_client::view::{GroupView, RelayCheck};
 
+use super::group_relays::{check_unless_one_server, is_worth_listing, main_relay};
 use crate::arguments::InGroup;
 use crate::failure::Failure;
 use crate::invocation::Invocation;
@@ -13,7 +14,7 @@ use crate::report::{Report, StatusReport, script_status};
 
 pub(super) async fn run(cli: &Invocation, args: &InGroup) -> Result<(), Failure> {
     for group in cli.groups(args.group.as_ref()).await? {
-        let list = super::group_relays::check_several(&group).await?;
+        let list = check_unless_one_server(&group).await?;
         let (address, error) = match &list {
             Some(list) => main_relay(&list.relays).map_or((None, None), |relay| {
                 (relay.address.clone(), relay.error.clone())
@@ -59,21 +60,8 @@ pub(super) async fn run(cli: &Invocation, args: &InGroup) -> Result<(), Failure>
             relay_private: check.is_private,
             rejection: own.map(|obstacle| obstacle.rejection),
             waiting: view.waiting,
-            list: list.map(Into::into),
+            list: list.filter(is_worth_listing).map(Into::into),
         }))?;
     }
     Ok(())
-}
-
-/// The relay that `doctor` tests too: the preferred server, or else the configured relay while it
-/// is active, or else the best one that is. Never a dropped one.
-fn main_relay(relays: &[GroupRelayView]) -> Option<&GroupRelayView> {
-    use GroupRelayState::{Active, Dropped, Preferred};
-
-    let is_active = |relay: &GroupRelayView| matches!(relay.state, Preferred | Active);
-    relays
-        .iter()
-        .filter(|relay| relay.address.is_some() && !relay.needs_approval)
-        .filter(|relay| is_active(relay) || (relay.is_home && relay.state != Dropped))
-        .min_by_key(|relay| (relay.state != Preferred, !is_active(relay), !relay.is_home))
 }

@@ -35,6 +35,9 @@ pub(crate) struct DiagnosisReport {
     proxied: bool,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     websocket: bool,
+    /// Whether the group's diagnosis has found a problem, whatever this relay's test has.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    group_warnings: bool,
 }
 
 impl DiagnosisReport {
@@ -59,6 +62,14 @@ impl DiagnosisReport {
             recipient: None,
             proxied: false,
             websocket: false,
+            group_warnings: false,
+        }
+    }
+
+    pub(crate) fn with_group_warnings(self, group_warnings: bool) -> Self {
+        Self {
+            group_warnings,
+            ..self
         }
     }
 

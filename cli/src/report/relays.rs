@@ -1,5 +1,6 @@
 //! The list of a group's relays, as `group relays`, `status` and `doctor` print it.
 
+use sealpost_client::read_address;
 use sealpost_client::view::{
     ConnectionState, GroupRelayKind, GroupRelayState, GroupRelayView, GroupRelaysView,
     RelayRejection,
@@ -26,7 +27,28 @@ struct RelayReport {
     added_by: Option<String>,
     reachable: bool,
     needs_approval: bool,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    unapproved: Vec<Endpoint>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    suggests_approval: bool,
     rejection: Option<RelayRejection>,
+}
+
+/// A relay's address without its key.
+#[derive(Clone, PartialEq, Serialize)]
+pub(crate) struct Endpoint {
+    host: String,
+    receive_port: u16,
+    push_port: u16,
+}
+
+pub(crate) fn endpoints(addresses: &[String]) -> Vec<Endpoint> {
+    let addresses = addresses.iter().filter_map(|text| read_address(text).ok());
+    Vec::from_iter(addresses.map(|address| Endpoint {
+        host: address.host().to_owned(),
+        receive_port: address.receive_port(),
+        push_port: address.push_port(),
+    }))
 }
 
 impl RelayList {
@@ -59,6 +81,8 @@ impl From<GroupRelayView> for RelayReport {
             added_by: relay.added_by,
             reachable: relay.connection.state == ConnectionState::Connected,
             needs_approval: relay.needs_approval,
+            unapproved: endpoints(&relay.unapproved),
+            suggests_approval: relay.suggests_approval,
             rejection: relay.rejection,
         }
     }

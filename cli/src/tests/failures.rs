@@ -16,7 +16,6 @@ use sealpost_engine::transfer::by_code::FileFailure;
 use sealpost_protocol::invitation::Invitation;
 use sealpost_protocol::link::code::CodeError;
 
-use crate::command::doctor;
 use crate::failure::codes::CODES;
 use crate::failure::{Exit, Failure};
 use crate::texts::{self, issue_text};
@@ -186,7 +185,7 @@ fn cause(code: &str) -> RelayTestCause {
 
 #[test]
 fn each_cause_has_a_code_and_sentences_of_its_own() {
-    let failures = Cause::ALL.map(|one| doctor::failure(&cause(one.code())));
+    let failures = Cause::ALL.map(|one| Failure::from(&cause(one.code())));
     assert_distinct(failures.iter().flat_map(Failure::sentences).collect());
     assert_distinct(failures.map(|failure| failure.code).into());
 }
@@ -203,7 +202,7 @@ fn a_clock_is_told_in_the_largest_unit_that_fits() {
             ..cause("clockOff")
         };
         assert_eq!(
-            doctor::failure(&cause).what(),
+            Failure::from(&cause).what(),
             format!("This computer's clock is {span}.")
         );
     }
@@ -309,7 +308,7 @@ fn who_meets_no_relay_is_sent_to_the_doctor_and_the_doctor_sends_nobody_there() 
     assert!(
         !Cause::ALL
             .iter()
-            .any(|one| says_so(doctor::failure(&cause(one.code()))))
+            .any(|one| says_so(Failure::from(&cause(one.code()))))
     );
     assert!(!says_so(of(ConnectFailure::NoRelay)));
 }

@@ -187,6 +187,7 @@ fn numbers_have_their_words() {
     ] {
         let report = Report::Invitation {
             link: "L".to_owned(),
+            outside_link: None,
             minutes: u64::div_ceil(seconds, 60),
             seconds,
         };
