@@ -141,6 +141,7 @@ code-seconds-left = { $seconds ->
 code-link = Schick dem anderen Computer diesen Link
 code-copy = Link kopieren
 code-anyone = Wer ihn hat, kann um Aufnahme bitten; du bestätigst. Er gilt nur, solange diese Seite offen ist.
+code-outside = Der Computer ist in einem anderen Netz
 code-preparing = Der Code wird gemacht …
 code-new = Neuen Code holen
 code-closed-accepted = Das Gerät ist dabei. Dieser Code ist geschlossen.
@@ -971,6 +972,9 @@ outside-about = Bittet deinen Router, die beiden Ports des Relays weiterzuleiten
 outside-relay-off = Die Ports werden weitergeleitet, solange das Relay an ist.
 outside-asking = Der Router wird gefragt …
 outside-on = Erreichbar unter { $host }
+outside-name = Name oder Adresse von außen
+    .about = Optional: ein DynDNS-Name, oder deine Adresse, wenn du die Ports selbst weiterleitest. Andere Ports stehen dahinter, etwa home.example:17700,17701.
+    .told = Mitglieder versuchen unterwegs { $address }.
 relay-no-address = Dieser Computer ist gerade in keinem Netz.
 relay-first-expiry = Erste verfällt am
 relay-change = Relay wechseln
@@ -1033,6 +1037,23 @@ relays-approve = Freigeben
     .does = Dieses Gerät benutzt dann das Relay unter { $address }. Die Adresse stammt von einem anderen Mitglied.
     .mind = Sealpost konnte nicht bestätigen, dass die Adresse öffentlich ist. Sie kann in ein privates Netz führen. Gib sie nur frei, wenn du sie kennst.
     .done = { $name } wurde freigegeben.
+approval-offer = { $name } ist nicht erreichbar. Es kann helfen, die Adressen freizugeben.
+approval-review = Adressen ansehen
+approval-decline = Nicht mehr fragen
+approval-address = Dieses Gerät darf sich mit { $host } verbinden, Ports { $receive } und { $push }.
+approval-mind = Sealpost hat diese Adressen nicht geprüft. Sie stammen von { $name } und können in ein privates Netz führen. Gib sie nur frei, wenn du diesem Computer vertraust.
+diagnosis-running = Die ganze Gruppe wird getestet …
+diagnosis-title = Die ganze Gruppe
+diagnosis-reached = Erreicht von { $reached }
+diagnosis-missed = Erreicht von { $reached }, aber nicht von { $missed }
+diagnosis-unreached = Nicht erreicht
+diagnosis-silent = { $count ->
+    [one] { $names } hat nicht geantwortet. Das Gerät ist aus, hat eine ältere Version oder teilt kein Relay mit diesem Computer.
+   *[other] { $names } haben nicht geantwortet. Die Geräte sind aus, haben eine ältere Version oder teilen kein Relay mit diesem Computer.
+}
+diagnosis-talking = Fällt { $off } aus, bleiben { $names } verbunden.
+diagnosis-cut-off = Fällt { $off } aus, gibt es für { $names } keine Verbindung mehr.
+diagnosis-maybe-cut-off = Fällt { $off } aus, gibt es für { $names } vielleicht keine Verbindung mehr.
 relays-history-unknown = Ein Mitglied
 relays-history-added = { $actor ->
     [me] Dieses Gerät hat den Server { $server } hinzugefügt
@@ -1241,6 +1262,16 @@ cause-no-answer = Der Computer des Relays antwortet nicht
     .action = Er ist aus oder in einem anderen Netz, oder sein Router lässt die Ports des Relays nicht herein.
 cause-key-changed = Dort antwortet ein anderes Relay; es hat nichts bekommen
     .action = Wer das Relay betreibt, kennt seine aktuelle Adresse.
+cause-address-taken = Die letzte bekannte Adresse des Relays gehört jetzt einem anderen Computer oder Benutzer
+    .action = Prüfe, ob Sealpost auf dem Computer des Relays geöffnet ist. Dieses Gerät sucht weiter danach.
+cause-not-started = Das Relay dieses Computers konnte nicht starten
+    .action = Der Grund steht im Bereich „Relay“.
+cause-missed = Einige Mitglieder erreichen das Relay dieses Computers nicht
+    .action = Teste das Relay auf ihren Computern. Hat dieser eine Firewall, öffne darin die Ports des Relays.
+cause-needs-approval = Dieses Gerät hat die Adressen des Relays nicht versucht
+    .action = Gib sie in der Liste der Relays frei.
+cause-not-found = Das Relay wurde nicht gefunden und hat keine Adresse genannt
+    .action = Prüfe, ob Sealpost auf seinem Computer geöffnet und aktuell ist.
 cause-clock-off = { $of ->
     [here] Die Uhr dieses Computers geht { $span } { $side ->
         [behind] nach
@@ -2252,7 +2283,7 @@ error-phones-unusable-too-new = Was dieser Computer von seinen Handys weiß, ist
     .action = Aktualisiere Sealpost.
 error-relay-port-in-use = Ein anderes Programm benutzt Port { NUMBER($port, useGrouping: 0) }
     .why = Das Relay auf diesem Computer braucht seine Ports für sich. Oft ist es ein anderes Relay, das noch läuft.
-    .action = Beende das andere Programm und schalte das Relay dann wieder ein.
+    .action = Beende das andere Programm. War das Relay an, startet es dann von selbst.
 error-relay-port-forbidden = Das Relay darf Port { NUMBER($port, useGrouping: 0) } nicht benutzen
     .why = Das System hält diesen Port für andere frei.
     .action = Erlaube diesem Benutzer den Port und schalte das Relay dann wieder ein.

@@ -140,6 +140,7 @@ code-seconds-left = { $seconds ->
 code-link = Send this link to the other computer
 code-copy = Copy link
 code-anyone = Anyone with the link can ask to join, and you confirm. It works only while this page is open.
+code-outside = The computer is in another network
 code-preparing = Creating a code…
 code-new = Get a new code
 code-closed-accepted = The device was added.
@@ -966,6 +967,9 @@ outside-about = Asks your router to forward the relay’s two ports, so that mem
 outside-relay-off = The ports are forwarded while the relay is on.
 outside-asking = Asking the router…
 outside-on = Reachable at { $host }
+outside-name = Outside name or address
+    .about = Optional: a dynamic DNS name, or your address if you forward the ports yourself. Other ports follow it, as in home.example:17700,17701.
+    .told = Members try { $address } when they’re away.
 relay-no-address = This computer isn’t on a network right now.
 relay-first-expiry = Next expiry
 relay-change = Change the relay
@@ -1028,6 +1032,23 @@ relays-approve = Approve
     .does = This device starts using the relay at { $address }, an address that came from another member.
     .mind = Sealpost couldn’t confirm that the address is public, so it may lead into a private network. Approve it only if you know it.
     .done = { $name } was approved.
+approval-offer = { $name } can’t be reached. Approving its addresses may help.
+approval-review = Review addresses
+approval-decline = Don’t ask again
+approval-address = This device may connect to { $host }, ports { $receive } and { $push }.
+approval-mind = Sealpost hasn’t checked these addresses. They came from { $name } and may lead into a private network, so approve them only if you trust that computer.
+diagnosis-running = Testing the whole group…
+diagnosis-title = The whole group
+diagnosis-reached = Reached by { $reached }
+diagnosis-missed = Reached by { $reached }, but not by { $missed }
+diagnosis-unreached = Not reached
+diagnosis-silent = { $count ->
+    [one] { $names } didn’t answer. It is off, has an older version, or shares no relay with this computer.
+   *[other] { $names } didn’t answer. They are off, have an older version, or share no relay with this computer.
+}
+diagnosis-talking = If { $off } goes off, { $names } can still talk.
+diagnosis-cut-off = If { $off } goes off, { $names } will be cut off.
+diagnosis-maybe-cut-off = If { $off } goes off, { $names } may be cut off.
 relays-history-unknown = A member
 relays-history-added = { $actor ->
     [me] This device added the server { $server }
@@ -1236,6 +1257,16 @@ cause-no-answer = The relay’s computer isn’t responding
     .action = It is off or on another network, or its router blocks the relay’s ports.
 cause-key-changed = A different relay is running there, so nothing was shared with it
     .action = Ask the person who runs the relay for its current address.
+cause-address-taken = Another computer or user has the relay’s last known address
+    .action = Check that Sealpost is open on the relay’s computer. This device keeps looking for it.
+cause-not-started = This computer’s relay couldn’t start
+    .action = The Relay panel says why.
+cause-missed = Some members don’t reach this computer’s relay
+    .action = Test the relay on their computers. If this one has a firewall, open the relay’s ports in it.
+cause-needs-approval = This device hasn’t tried the relay’s addresses
+    .action = Approve them in the list of relays.
+cause-not-found = The relay wasn’t found, and has stated no address
+    .action = Check that Sealpost is open and up to date on its computer.
 cause-clock-off = { $of ->
     [here] This computer’s clock is { $span } { $side ->
         [behind] behind
@@ -2244,7 +2275,7 @@ error-phones-unusable-too-new = This computer’s phone data is newer than this 
     .action = Update Sealpost.
 error-relay-port-in-use = Another program is using port { NUMBER($port, useGrouping: 0) }
     .why = The relay on this computer needs its ports for itself. Often it is another relay that was left running.
-    .action = Stop the other program, then turn the relay on again.
+    .action = Stop the other program. If the relay was on, it starts again by itself.
 error-relay-port-forbidden = The relay may not use port { NUMBER($port, useGrouping: 0) }
     .why = The system reserves this port.
     .action = Allow your user account to use it, then turn the relay on again.

@@ -80,7 +80,8 @@ export function canRejoin(group: GroupView): boolean {
 /** The other member whose app runs the relay, if the relay seems to be off. */
 export function absentRelayOwner(group: GroupView): string | null {
   const { relayOwner, connection } = group;
-  const isOff = connection.reason !== null && ["refused", "noAnswer", "lost"].includes(connection.reason);
+  // Another key means that another computer has been given its address.
+  const isOff = connection.reason !== null && ["refused", "noAnswer", "lost", "wrongKey"].includes(connection.reason);
   return isOff && relayOwner !== null && dependsOnHome(group) ? cleanName(relayOwner) : null;
 }
 

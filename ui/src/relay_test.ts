@@ -59,8 +59,12 @@ const OWNER_ABSENT = ["relayOff", "noAnswer", "noAnswerNear"];
 /** Causes whose commands manage a relay server, which an app's relay isn't. */
 const OF_SERVER = ["relayOff", "relayFull", "relayFault"];
 
-/** What is likely to be behind a failed step; null where there are no words for it. */
-function causeTrouble(cause: RelayTestCause): { why: string; action: string } | null {
+/** A cause in words, or null if it has none. `owner` is the member whose app runs the relay. */
+export function causeTrouble(cause: RelayTestCause, owner: string | null): { why: string; action: string } | null {
+  if (owner !== null && OWNER_ABSENT.includes(cause.code)) {
+    const args = { relay: cleanName(owner) };
+    return { why: t("connection-owner-absent", args), action: t("connection-owner-absent.action", args) };
+  }
   const key = `cause-${inWords(cause.code)}`;
   if (!hasText(key)) return pathTrouble(cause.code);
   const minutes = cause.clockAheadMinutes ?? 0;
@@ -84,11 +88,7 @@ export function causeCommands(cause: RelayTestCause | null, owner: string | null
 /** What is wrong with a step and what to do; null where nothing is. `owner` is the member whose app runs the relay. */
 export function stepTrouble(step: RelayTestStep, owner: string | null = null): { why: string; action: string } | null {
   if (step.state !== "failed") return null;
-  if (owner !== null && OWNER_ABSENT.includes(step.cause?.code ?? "")) {
-    const args = { relay: cleanName(owner) };
-    return { why: t("connection-owner-absent", args), action: t("connection-owner-absent.action", args) };
-  }
-  const likely = step.cause === null ? null : causeTrouble(step.cause);
+  const likely = step.cause === null ? null : causeTrouble(step.cause, owner);
   if (likely !== null) return likely;
   const exact = `relay-test-${inWords(step.code ?? "")}`;
   const key = step.code !== null && hasText(exact) ? exact : "relay-test-failed";

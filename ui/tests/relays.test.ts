@@ -2,8 +2,10 @@
 
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
+import { sampleRelays } from "../src/samples/relays";
 import { at, DEFAULT_SIZE, play, sample, useWindows } from "./fixture";
 import { press } from "./scene";
+import { inviteFromOutside } from "./scenes_access";
 import { addPrivate, join, removeFounder } from "./scenes_relays";
 import { itFull } from "./tier";
 
@@ -78,6 +80,73 @@ describe("a server", () => {
     await at(page, "approve-relay").waitFor({ state: "detached" });
     await press("prefer-relay")(page);
     await expect.poll(() => textOf(page, "connection")).toBe("Connected through nas.example.net");
+  });
+});
+
+describe("a member's private addresses", () => {
+  const unapproved = (page: Page) => sample(page, (app) => app.group("devices").relays?.relays.at(-1)?.unapproved);
+
+  /** Opens the chat, and lets the time pass in which discovery could find the relay. */
+  async function openWithOffer(): Promise<Page> {
+    const page = await open("?scene=relays:founder-off");
+    await at(page, "composer").waitFor();
+    await page.clock.install();
+    await play(page, "change", "devices", sampleRelays("approval"));
+    await expect.poll(() => textOf(page, "connection")).toBe("Connected through Desktop");
+    expect(await at(page, "approval-offer").count()).toBe(0);
+    await page.clock.runFor(8_000);
+    await at(page, "approval-offer").waitFor();
+    return page;
+  }
+
+  it("are offered in the chat, and approved together", async () => {
+    const page = await openWithOffer();
+    await at(page, "review-addresses").click();
+    const question = await textOf(page, "confirm");
+    expect(question).toContain("192.168.178.40, ports 7700 and 7701");
+    expect(question).toContain("[fd7a:115c:a1e0::7], ports 40112 and 40113");
+    await at(page, "confirm-go").click();
+    await at(page, "approval-offer").waitFor({ state: "detached" });
+    expect(await unapproved(page)).toBeUndefined();
+  });
+
+  it("aren't approved if they were stated after the question was asked", async () => {
+    const page = await open("?scene=relays:approval");
+    await press("show-relay", "approve-relay")(page);
+    await sample(page, (app) => {
+      app.group("devices").relays?.relays.at(-1)?.unapproved?.push("trueseal://key-of-Attic@10.0.0.1");
+      app.tell();
+    });
+    await at(page, "confirm-go").click();
+    await at(page, "confirm").waitFor({ state: "detached" });
+    expect(await unapproved(page)).toContain("trueseal://key-of-Attic@10.0.0.1");
+  });
+
+  itFull("can be declined, and approved later in the list", async () => {
+    const page = await openWithOffer();
+    await at(page, "decline-addresses").click();
+    await at(page, "approval-offer").waitFor({ state: "detached" });
+    await press("show-relay", "approve-relay", "confirm-go")(page);
+    await expect.poll(() => unapproved(page)).toBeUndefined();
+  });
+});
+
+describe("an outside name", () => {
+  itFull("gives the invitation a second link", async () => {
+    const page = await open("?scene=reach");
+    await inviteFromOutside(page);
+    expect(await at(page, "invitation-link").inputValue()).toContain("@home.example");
+    await at(page, "outside-link").click();
+    expect(await at(page, "invitation-link").inputValue()).not.toContain("@home.example");
+  });
+});
+
+describe("the test of a group", () => {
+  it("covers every relay, and warns of who would be cut off", async () => {
+    const page = await open("?scene=relays:approval");
+    await press("show-relay", "test-relay")(page);
+    expect(await textOf(page, "outage-warning")).toBe("If Desktop goes off, Laptop and Attic will be cut off.");
+    expect(await textOf(page, "group-diagnosis")).toContain("Reached by Laptop and Desktop, but not by Attic");
   });
 });
 

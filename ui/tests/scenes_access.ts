@@ -9,6 +9,13 @@ export const PRIVATE_RELAY = "trueseal://38ab664bd86f77d7@private.example.org:77
 
 const see = (testid: string) => (page: Page) => at(page, testid).first().waitFor();
 const fill = (testid: string, text: string) => (page: Page) => at(page, testid).fill(text);
+export const inviteFromOutside = after(
+  press("show-relay"),
+  fill("outside-name", "home.example"),
+  (page) => page.keyboard.press("Enter"),
+  (page) => page.keyboard.press("Control+r"),
+  press("pair-device", "tab-computer", "show-link", "outside-link"),
+);
 const startOnPrivate = after(
   press("relay-elsewhere"),
   fill("relay-address", PRIVATE_RELAY),
@@ -69,8 +76,9 @@ export const accessScenes: Record<string, Scene> = {
   "reach-outside": {
     address: "?scene=reach",
     tall: 1_900,
-    go: after(press("show-relay", "outside-switch"), see("outside-address")),
+    go: after(press("show-relay", "outside-switch"), see("outside-address"), fill("outside-name", "home.example")),
   },
+  "reach-outside-link": { address: "?scene=reach", isVariant: true, go: inviteFromOutside },
   "reach-carrier-nat-german": {
     address: "?scene=reach:carrier-nat&lang=de",
     tall: 2_200,

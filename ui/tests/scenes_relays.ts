@@ -26,6 +26,13 @@ export const relayScenes: Record<string, Scene> = {
   "relays-unreached": { address: "?scene=relays:unreached", isVariant: true, go: press("show-relay") },
   "relays-add-german": { address: "?scene=relays&lang=de", go: addPrivate },
   "relays-approve": { address: "?scene=relays", go: press("show-relay", "approve-relay") },
+  "relays-approval-offer": { address: "?scene=relays:approval&lang=de", isVariant: true, go: see("approval-offer") },
+  "relays-addresses": { address: "?scene=relays:approval", go: press("show-relay", "approve-relay") },
+  "relays-diagnosis": {
+    address: "?scene=relays:approval",
+    tall: 1_900,
+    go: after(press("show-relay", "test-relay"), see("test-verdict"), see("group-diagnosis")),
+  },
   "relays-join-german": { address: "?lang=de", go: join },
   "relays-question-german": { address: "?scene=relays:question&lang=de", go: see("stand-in-question") },
   "relays-event": {

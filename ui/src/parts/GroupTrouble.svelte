@@ -12,6 +12,7 @@
   import Notice from "./Notice.svelte";
   import AccessRejected from "./access/AccessRejected.svelte";
   import StaleRequest from "./add_device/StaleRequest.svelte";
+  import ApprovalOffer from "./relays/ApprovalOffer.svelte";
 
   interface Props {
     group: GroupJson;
@@ -47,6 +48,7 @@
   <div class="caution in-column" role="status" data-testid="relay-advice"><Icon name="relay" /><p>{connectionAction(group)}</p></div>
 {/if}
 {#if canPair(group)}<div class="in-column"><AccessRejected {group} /><StaleRequest {group} offersCode /></div>{/if}
+{#if canPair(group)}<ApprovalOffer {group} />{/if}
 {#if group.foundAgain !== null}
   <div class="in-column">
     <Notice text={t("relay-found-again", { host: group.foundAgain })} onclose={() => desk.api.noteFoundAgain(group.id)} testid="found-again" />

@@ -4,7 +4,7 @@
   import type { GroupJson } from "../bindings/GroupJson";
   import { canWrite, clockSentence, connectionAction, connectionMood, connectionSentence } from "../groups";
   import { rejectionAction, rejectionText } from "../rejections";
-  import { listedRelays } from "../relays/list";
+  import { isWorthDiagnosing, listedRelays } from "../relays/list";
   import { namesArgs } from "../relays/words";
   import { t } from "../text";
   import Icon from "./Icon.svelte";
@@ -16,6 +16,7 @@
   import AddServer from "./relays/AddServer.svelte";
   import RelayEntry from "./relays/RelayEntry.svelte";
   import StandInSwitch from "./relays/StandInSwitch.svelte";
+  import WholeGroupTest from "./relays/WholeGroupTest.svelte";
 
   interface Props {
     group: GroupJson;
@@ -23,6 +24,7 @@
   const { group }: Props = $props();
 
   let open = $state<"add" | "change" | "share" | "token" | null>(null);
+  let testCount = $state(0);
   const clockOff = $derived(clockSentence(group));
   const hasRelay = $derived(group.relayHost !== "");
   const isOver = $derived(group.status === "notJoined");
@@ -61,7 +63,8 @@
     <button type="button" class="button wide" onclick={() => (open = "add")} data-testid="add-server"><Icon name="plus" />{t("relays-add")}</button>
   {/if}
   {#if !isOver}
-    {#if hasRelay}<RelayTest of={{ kind: "group", group: group.id }} />{/if}
+    {#if hasRelay}<RelayTest of={{ kind: "group", group: group.id }} onstart={() => (testCount += 1)} />{/if}
+    {#key testCount}{#if testCount > 0 && isWorthDiagnosing(group)}<WholeGroupTest group={group.id} />{/if}{/key}
     {#if hasRelay}<button type="button" class="button wide" onclick={() => (open = "share")} data-testid="share-relay"><Icon name="pair" />{t("relay-share")}</button>{/if}
     <button type="button" class="button wide" onclick={() => (open = "change")} data-testid="change-relay"><Icon name="swap" />{t("relay-change")}</button>
     {#if takesToken}<button type="button" class="button wide" onclick={() => (open = "token")} data-testid="enter-token"><Icon name="lock" />{t("token-enter")}</button>{/if}

@@ -7,15 +7,16 @@
   import { causeCommands, stepName, stepResult, stepTrouble, testAdvice, testSummary } from "../relay_test";
   import { attempt } from "../state.svelte";
   import { t } from "../text";
-  import CopyButton from "./CopyButton.svelte";
+  import CauseCommands from "./CauseCommands.svelte";
   import ErrorText from "./ErrorText.svelte";
   import Icon, { type IconName } from "./Icon.svelte";
 
   interface Props {
     of: TestRelay;
     disabled?: boolean;
+    onstart?: () => void;
   }
-  const { of, disabled = false }: Props = $props();
+  const { of, disabled = false, onstart }: Props = $props();
 
   const signs: Record<RelayTestState, IconName> = { failed: "failed", ok: "check", running: "sending", skipped: "skipped", waiting: "waiting" };
   const desk = useDesk();
@@ -29,6 +30,7 @@
   const isRunning = $derived(asked || (run !== null && !isOvertaken && !(test?.done ?? false)));
 
   async function start(): Promise<void> {
+    onstart?.();
     asked = true;
     run = null;
     failure = await attempt(async () => {
@@ -65,18 +67,7 @@
         <span class="name">{stepName(step)}</span>
         <span class="result">{stepResult(step)}</span>
         {#if trouble}<p data-testid="test-cause" data-cause={step.cause?.code}>{trouble.why}. {trouble.action}</p>{/if}
-        {#if commands.length > 0}
-          <details>
-            <summary data-testid="test-commands">{t("cause-commands")}</summary>
-            {#each commands as { where, command } (where + command)}
-              <div class="command" data-testid="test-command">
-                <span>{where}</span>
-                <code dir="ltr">{command}</code>
-                <CopyButton text={command} label={t("cause-copy")} small />
-              </div>
-            {/each}
-          </details>
-        {/if}
+        <CauseCommands {commands} />
       </li>
     {/each}
   </ol>
@@ -114,33 +105,10 @@
     text-align: end;
   }
 
-  li p {
+  li p,
+  li > :global(details) {
     grid-column: 2 / -1;
     font-size: 0.875rem;
-  }
-
-  details {
-    grid-column: 2 / -1;
-    font-size: 0.875rem;
-  }
-
-  .command {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    grid-column: 2 / -1;
-    justify-items: start;
-    gap: 0.25rem;
-    padding-block: 0.375rem;
-    font-size: 0.875rem;
-  }
-
-  .command span {
-    color: var(--ink-soft);
-  }
-
-  .command code {
-    overflow-wrap: anywhere;
-    user-select: text;
   }
 
   .ok > :global(svg) {

@@ -1,6 +1,15 @@
 // The commands for a group's list of relays.
 
-import type { AddRelay, CommandName, GroupRelayView, RelayChangeView, RelayIn, StandInOffer } from "../bindings";
+import type {
+  AddRelay,
+  CommandName,
+  GroupDiagnosis,
+  GroupRelayView,
+  RelayChangeView,
+  RelayIn,
+  SetApproval,
+  StandInOffer,
+} from "../bindings";
 
 type Call = <Answer>(command: CommandName, args?: object) => Promise<Answer>;
 
@@ -10,6 +19,8 @@ export function makeRelaysApi(call: Call) {
   return {
     add: (args: AddRelay): Promise<GroupRelayView> => call("add_relay", args),
     approve: (args: RelayIn): Promise<GroupRelayView> => call("approve_relay", args),
+    setApproval: (args: SetApproval): Promise<void> => call("set_approval", args),
+    diagnose: (group: string): Promise<GroupDiagnosis> => call("diagnose_group", { group }),
     prefer: (args: RelayIn): Promise<GroupRelayView> => call("prefer_relay", args),
     retire: (args: RelayIn): Promise<GroupRelayView> => call("retire_relay", args),
     history: (group: string): Promise<RelayChangeView[]> => call("relay_history", { group }),

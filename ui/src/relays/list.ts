@@ -5,10 +5,22 @@ import type { GroupJson, GroupRelayView } from "../bindings";
 
 export type RelayAction = "approve" | "prefer" | "retire";
 
-/** The relays to list, in order of preference. None if the group only has its home relay. */
+/** The relays to list, in order of preference. None if there is only the home relay, with nothing to decide. */
 export function listedRelays(group: GroupJson): GroupRelayView[] {
   const relays = group.relays?.relays ?? [];
-  return relays.every((relay) => relay.isHome && isServing(relay)) ? [] : relays;
+  return relays.every((relay) => relay.isHome && isServing(relay) && !isApprovable(relay)) ? [] : relays;
+}
+
+/** Whether a relay is missing and has addresses that this device may not try yet. */
+function isApprovable(relay: GroupRelayView): boolean {
+  const isMissing = isServing(relay) && relay.connection.state !== "connected";
+  return relay.needsApproval || (isMissing && relay.unapproved !== undefined);
+}
+
+/** Whether the group depends on members' computers, or has several relays. */
+export function isWorthDiagnosing(group: GroupJson): boolean {
+  const relays = group.relays?.relays.filter(isServing) ?? [];
+  return group.members.length > 0 && (relays.length > 1 || relays.some(({ kind }) => kind !== "server"));
 }
 
 /** Whether the group uses a relay routinely. */
@@ -43,7 +55,7 @@ export function invitationRelay(group: GroupJson): GroupRelayView | undefined {
 /** What any member can do to a relay. A member's relay is switched on that computer only. */
 export function relayActions(relay: GroupRelayView): RelayAction[] {
   if (relay.state === "dropped") return [];
-  const actions: RelayAction[] = relay.needsApproval ? ["approve"] : [];
+  const actions: RelayAction[] = isApprovable(relay) ? ["approve"] : [];
   if (relay.kind !== "server") return actions;
   if (relay.state !== "preferred" && !relay.needsApproval) actions.push("prefer");
   if (isServing(relay)) actions.push("retire");

@@ -1,6 +1,6 @@
 // The texts for a group's relays and their changes.
 
-import type { GroupRelayView, RelayChangeKind, RelayChangeView } from "../bindings";
+import type { GroupRelayView, Outage, RelayChangeKind, RelayChangeView, RelayDiagnosis } from "../bindings";
 import { nameForm } from "../history";
 import { cleanName } from "../names";
 import { rejectionText } from "../rejections";
@@ -37,6 +37,23 @@ export function relayChangeSentence({ kind, by, byIsMe, server }: RelayChangeVie
   const args = { by: cleanName(by) || t("relays-history-unknown"), actor: nameForm(by, byIsMe) };
   if (server === null) return t(`${changeKeys[kind]}.member`, args);
   return t(changeKeys[kind], { ...args, server: cleanName(server, SERVER_NAME_SIGNS_MAX) });
+}
+
+/** Which computers reach a relay. */
+export function reachSentence({ reachedBy, missedBy }: RelayDiagnosis): string {
+  if (reachedBy.length === 0) return t("diagnosis-unreached");
+  const reached = namesArgs(reachedBy).names;
+  if (missedBy.length === 0) return t("diagnosis-reached", { reached });
+  return t("diagnosis-missed", { reached, missed: namesArgs(missedBy).names });
+}
+
+/** What would follow if a relay went off. */
+export function outageSentences({ off, talking, cutOff, isCertain }: Outage): string {
+  const name = cleanName(off, SERVER_NAME_SIGNS_MAX);
+  const sentences = talking.map((set) => t("diagnosis-talking", { off: name, ...namesArgs(set) }));
+  const cutOffKey = isCertain ? "diagnosis-cut-off" : "diagnosis-maybe-cut-off";
+  if (cutOff.length > 0) sentences.push(t(cutOffKey, { off: name, ...namesArgs(cutOff) }));
+  return sentences.join(" ");
 }
 
 /** The variables of a text about some members or servers. */

@@ -1,7 +1,9 @@
 // The sample app's interfaces, port mapping and proxy.
 
 import type { AppView } from "../bindings/AppView";
+import type { OutsideInvitation } from "../bindings/OutsideInvitation";
 import type { OutsideView } from "../bindings/OutsideView";
+import { hostOf } from "../reach";
 import { type Args, refusal, type SampleState } from "./app";
 
 const mapped: OutsideView = { state: "on", address: "trueseal://38ab664b@203.0.113.9:7700?push=7701", failure: null };
@@ -25,7 +27,20 @@ export function sampleReach(view: AppView, scene: string | undefined): void {
 }
 
 export function reachCommands(app: SampleState) {
+  let chosen: string | null = null;
   return {
+    outside_address: () => chosen,
+    set_outside_address: ({ address }: Args) => {
+      const typed = String(address).trim();
+      if (typed.includes(" ")) throw refusal("relay-address-invalid");
+      chosen = typed === "" ? null : typed.toLowerCase();
+      return chosen;
+    },
+    outside_invitation: ({ group }: Args): OutsideInvitation | null => {
+      const { pairing } = app.group(group);
+      if (pairing === null || chosen === null) return null;
+      return { link: pairing.link.replace(hostOf(pairing.link), chosen), qrSvg: pairing.qrSvg };
+    },
     set_relay_interface: ({ interface: name }: Args) => {
       app.set({ relay: { ...app.view.relay, interface: name as string | null } });
     },

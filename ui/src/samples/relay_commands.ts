@@ -11,7 +11,7 @@ import type {
 import { hostOf } from "../reach";
 import { checkAccess } from "./access_commands";
 import type { Args, SampleState } from "./app";
-import { sampleRelay } from "./relays";
+import { sampleDiagnosis, sampleRelay } from "./relays";
 import { relayOn } from "./view";
 
 export function relayCommands(app: SampleState) {
@@ -25,6 +25,10 @@ export function relayCommands(app: SampleState) {
     },
     approve_relay: (args: Args) =>
       update(app, args, { needsApproval: false, connection: { state: "connected", reason: null } }),
+    set_approval: (args: Args) => {
+      setApproval(app, args);
+    },
+    diagnose_group: ({ group }: Args) => sampleDiagnosis(listOf(app, group).relays),
     prefer_relay: (args: Args) => {
       prefer(app, args);
     },
@@ -65,6 +69,17 @@ function update(app: SampleState, { group, relay }: Args, change: Partial<GroupR
   Object.assign(found, change);
   app.tell();
   return found;
+}
+
+function setApproval(app: SampleState, { group, addresses, approved }: Args): void {
+  const isAnswered = (address: string): boolean => (addresses as string[]).includes(address);
+  for (const relay of listOf(app, group).relays.filter(({ unapproved }) => unapproved?.every(isAnswered))) {
+    relay.suggestsApproval = false;
+    if (approved !== true) continue;
+    delete relay.unapproved;
+    Object.assign(relay, { needsApproval: false, connection: { state: "connected", reason: null } });
+  }
+  app.tell();
 }
 
 function prefer(app: SampleState, { group, relay }: Args): void {

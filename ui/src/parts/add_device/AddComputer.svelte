@@ -78,7 +78,7 @@
   {:else if group.pairing}
     <div class="invitation">
       {#if showsLink}
-        <InvitationLink group={group.id} pairing={group.pairing} />
+        {#key group.pairing.link}<InvitationLink group={group.id} pairing={group.pairing} />{/key}
       {:else}
         {#key group.pairing.link}<ShortCode {group} />{/key}
       {/if}

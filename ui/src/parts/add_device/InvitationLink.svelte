@@ -1,6 +1,8 @@
 <!-- An invitation as a link and its QR code, for a computer that is somewhere else. -->
 <script lang="ts">
+  import { onMount } from "svelte";
   import type { AppError } from "../../bindings/AppError";
+  import type { OutsideInvitation } from "../../bindings/OutsideInvitation";
   import type { PairingView } from "../../bindings/PairingView";
   import { useDesk } from "../../desk";
   import { attempt } from "../../state.svelte";
@@ -10,6 +12,7 @@
   import ErrorText from "../ErrorText.svelte";
   import Icon from "../Icon.svelte";
   import QrCard from "../QrCard.svelte";
+  import Switch from "../Switch.svelte";
 
   interface Props {
     group: string;
@@ -19,6 +22,12 @@
 
   const desk = useDesk();
   let failure = $state.raw<AppError | null>(null);
+  let outside = $state.raw<OutsideInvitation | null>(null);
+  let wantsOutside = $state(false);
+  const shown = $derived((wantsOutside ? outside : null) ?? pairing);
+
+  // A failure means that the invitation has closed, which the page around this one shows.
+  onMount(() => attempt(async () => (outside = await desk.api.reach.outsideInvitation(group))));
 
   async function saveImage(): Promise<void> {
     failure = await attempt(async () => {
@@ -29,14 +38,14 @@
 
 {#if failure}<ErrorText error={failure} />{/if}
 <div class="code-and-text">
-  <div class="stack"><QrCard svg={pairing.qrSvg} /></div>
+  <div class="stack"><QrCard svg={shown.qrSvg} /></div>
   <div class="stack">
     <label class="field">
       <span>{t("code-link")}</span>
       <input
         class="input mono"
         readonly
-        value={pairing.link}
+        value={shown.link}
         data-testid="invitation-link"
         onfocus={(event) => {
           event.currentTarget.select();
@@ -44,11 +53,21 @@
       />
     </label>
     <div class="row">
-      <CopyButton text={pairing.link} label={t("code-copy")} testid="copy-link" small />
-      <button type="button" class="button small" onclick={saveImage} data-testid="save-code">
-        <Icon name="picture" size="small" />{t("code-save")}
-      </button>
+      <CopyButton text={shown.link} label={t("code-copy")} testid="copy-link" small />
+      {#if shown === pairing}
+        <button type="button" class="button small" onclick={saveImage} data-testid="save-code">
+          <Icon name="picture" size="small" />{t("code-save")}
+        </button>
+      {/if}
     </div>
+    {#if outside !== null}
+      <Switch
+        on={wantsOutside}
+        label={t("code-outside")}
+        onchange={(on) => (wantsOutside = on)}
+        testid="outside-link"
+      />
+    {/if}
     <Countdown untilMs={pairing.expiresAtMs} />
     <p class="hint">{t("code-anyone")}</p>
   </div>

@@ -10,6 +10,7 @@
   import ErrorText from "../ErrorText.svelte";
   import Switch from "../Switch.svelte";
   import Waiting from "../Waiting.svelte";
+  import OutsideAddress from "./OutsideAddress.svelte";
 
   interface Props {
     outside: OutsideView;
@@ -53,6 +54,7 @@
   {:else if outside.state === "relayOff"}
     <p role="status">{t("outside-relay-off")}</p>
   {/if}
+  <OutsideAddress />
 </section>
 
 <style>

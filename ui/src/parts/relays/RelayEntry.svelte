@@ -11,6 +11,7 @@
   import { errorText, t } from "../../text";
   import ConfirmDialog from "../ConfirmDialog.svelte";
   import ErrorText from "../ErrorText.svelte";
+  import ApproveAddresses from "./ApproveAddresses.svelte";
 
   interface Props {
     group: string;
@@ -26,7 +27,7 @@
   /** A member's computer is often off, which needs no explanation. */
   const cause = $derived(relay.kind === "server" && isServing(relay) && !relay.needsApproval ? relay.error : null);
   let entry: HTMLElement | undefined = $state();
-  let asked = $state<"approve" | "retire" | null>(null);
+  let asked = $state<"addresses" | "approve" | "retire" | null>(null);
   /** An approval is for the address that was shown, even if a member changes it meanwhile. */
   let shownAddress = $state("");
   let failure = $state.raw<AppError | null>(null);
@@ -35,6 +36,10 @@
     const spoken = t(`${actionKeys[action]}.done`, { name });
     await desk.api.relays[action]({ group, relay: action === "approve" ? shownAddress : relay.key });
     desk.say(spoken);
+    await close();
+  }
+
+  async function close(): Promise<void> {
     asked = null;
     // The button that had the focus goes with the old state.
     await tick();
@@ -45,7 +50,7 @@
     failure = null;
     shownAddress = relay.address ?? relay.key;
     if (action === "prefer") failure = await attempt(() => run(action));
-    else asked = action;
+    else asked = action === "approve" && relay.unapproved !== undefined ? "addresses" : action;
   }
 </script>
 
@@ -78,7 +83,9 @@
     </div>
   {/if}
   {#if failure}<div class="failure"><ErrorText error={failure} /></div>{/if}
-  {#if asked !== null}
+  {#if asked === "addresses"}
+    <ApproveAddresses {group} {relay} onclose={close} />
+  {:else if asked !== null}
     {@const action = asked}
     {@const key = actionKeys[action]}
     <ConfirmDialog
