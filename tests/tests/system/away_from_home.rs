@@ -1,6 +1,5 @@
 //! The relay in a daemon at home, reached from outside: by port mappings on miniupnpd, or by a VPN.
 
-use std::process::Command;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
@@ -8,7 +7,7 @@ use sealpost_tests::fixtures::daemon::Daemon;
 use sealpost_tests::fixtures::device_process::{Device, RunningCommand, admit};
 use sealpost_tests::fixtures::internet::{HOME, HOSTS, Internet, MappingDaemon};
 use sealpost_tests::fixtures::local_network::shell;
-use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
+use sealpost_tests::fixtures::process::wait_until;
 use sealpost_tests::fixtures::time_goal;
 use serde_json::json;
 
@@ -24,7 +23,7 @@ fn enter(test: &str) -> Result<Option<Internet>> {
 
 /// Starts the desktop at home, whose daemon runs the relay of a group.
 fn start_desktop() -> Result<Daemon> {
-    Daemon::found_group(device(HOSTS[0])?, "Desktop")
+    Daemon::found_group(Device::on_host(HOSTS[0])?, "Desktop")
 }
 
 fn map(desktop: &Daemon, network: &Internet) -> Result<()> {
@@ -49,12 +48,6 @@ fn until_unmapped(network: &Internet) -> Result<()> {
     })
 }
 
-fn device(host: &str) -> Result<Device> {
-    let mut device = Device::new(host, host)?;
-    device.move_to(host);
-    Ok(device)
-}
-
 #[test]
 fn laptop_that_leaves_home_gets_its_messages_through_a_mapping() -> Result<()> {
     let Some(network) = enter("laptop_that_leaves_home_gets_its_messages_through_a_mapping")?
@@ -62,7 +55,7 @@ fn laptop_that_leaves_home_gets_its_messages_through_a_mapping() -> Result<()> {
         return Ok(());
     };
     let _router = MappingDaemon::start(false)?;
-    let (mut desktop, laptop) = (start_desktop()?, device(HOSTS[1])?);
+    let (mut desktop, laptop) = (start_desktop()?, Device::on_host(HOSTS[1])?);
     map(&desktop, &network)?;
     admit(&desktop.device, &laptop)?;
     let mut tail = laptop.start(&["tail", "--stdin"])?;
@@ -177,26 +170,19 @@ fn doctor_names_carrier_grade_nat() -> Result<()> {
 #[test]
 #[ignore = "slow"]
 fn chosen_vpn_address_works_from_another_network() -> Result<()> {
-    if sealpost_testkit::skip::without_program("wireguard-go") {
-        return Ok(());
-    }
-    if let Err(error) = std::fs::File::open("/dev/net/tun") {
-        sealpost_testkit::skip::because(&format!("/dev/net/tun can't be opened: {error}"));
+    if Internet::lacks_vpn() {
         return Ok(());
     }
     let Some(network) = enter("chosen_vpn_address_works_from_another_network")? else {
         return Ok(());
     };
     network.move_laptop("home", "cafe")?;
-    shell(
-        "ip netns exec home nft add rule inet filter prerouting udp dport 51820-51821 dnat ip to 192.168.77.20",
-    )?;
     let desktop = start_desktop()?;
     for (interface, prefix, port) in [
         ("tailscale0", "100.101.0", 51_820),
         ("wg0", "10.9.0", 51_821),
     ] {
-        let _tunnel = wireguard(interface, prefix, port)?;
+        let _tunnel = network.connect_by_vpn(interface, prefix, port)?;
         desktop.call("set_relay_interface", &json!({ "interface": interface }))?;
         let mut laptop = Device::new("laptop", interface)?;
         laptop.move_to(HOSTS[1]);
@@ -206,28 +192,4 @@ fn chosen_vpn_address_works_from_another_network() -> Result<()> {
         laptop.run_well(&["doctor"])?;
     }
     Ok(())
-}
-
-/// Connects the desktop, as `prefix.1`, and the laptop, as `prefix.2`.
-fn wireguard(interface: &str, prefix: &str, port: u16) -> Result<Vec<OwnedProcess>> {
-    let names = [interface.to_owned(), format!("{interface}-peer")];
-    let mut processes = Vec::new();
-    for (host, name) in HOSTS.iter().zip(&names) {
-        let mut command = Command::new("ip");
-        command.args(["netns", "exec", host, "wireguard-go", "--foreground", name]);
-        processes.push(OwnedProcess::start("wireguard-go", &mut command)?);
-        let show = format!("ip netns exec {host} wg show {name}");
-        wait_until("the tunnel", || shell(&show).ok())?;
-    }
-    let [own, peer] = &names;
-    shell(&format!(
-        "cd /run; umask 077; wg genkey > a; wg genkey > b
-        ip netns exec desktop wg set {own} listen-port {port} private-key a \
-            peer $(wg pubkey < b) allowed-ips {prefix}.2
-        ip netns exec laptop wg set {peer} private-key b \
-            peer $(wg pubkey < a) allowed-ips {prefix}.1 endpoint {HOME}:{port}
-        ip -n desktop address add {prefix}.1/24 dev {own}; ip -n desktop link set {own} up
-        ip -n laptop address add {prefix}.2/24 dev {peer}; ip -n laptop link set {peer} up"
-    ))?;
-    Ok(processes)
 }

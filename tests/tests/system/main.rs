@@ -36,6 +36,7 @@ mod pairing;
 mod phone_commands;
 mod platforms;
 mod private_relay;
+mod reachability;
 mod receipt_simulation;
 mod relay_program;
 mod relays_simulation;

@@ -188,6 +188,7 @@ fn proxy_keeps_both_sides_off_the_local_network() -> Result<()> {
     (computers.ben).set_variable("all_proxy", "socks5://127.0.0.1:9");
     for command in [["send", "hello"], ["receive", "7-guitarist-revenge"]] {
         let outcome = computers.ben.run(&[&["wormhole"][..], &command].concat())?;
+        assert_eq!(outcome.status.code(), Some(2));
         let error = outcome.error.context("no error")?;
         ensure!(
             error["why"].to_string().contains("A proxy is set"),

@@ -24,18 +24,12 @@ fn enter(test: &str) -> Result<Option<Internet>> {
     Internet::enter(&format!("several_relays::{test}"))
 }
 
-fn device(host: &str) -> Result<Device> {
-    let mut device = Device::new(host, host)?;
-    device.move_to(host);
-    Ok(device)
-}
-
 /// Returns the founder, `laptop`, and the members `desktop` and `attic`, which get `options`.
 fn group_of_three(network: &Internet, options: &[&str]) -> Result<[Daemon; 3]> {
     network.add_host("attic", 40)?;
-    let laptop = Daemon::found_group(device("laptop")?, "laptop")?;
-    let desktop = Daemon::start(device("desktop")?, options)?;
-    let attic = Daemon::start(device("attic")?, options)?;
+    let laptop = Daemon::found_group(Device::on_host("laptop")?, "laptop")?;
+    let desktop = Daemon::start(Device::on_host("desktop")?, options)?;
+    let attic = Daemon::start(Device::on_host("attic")?, options)?;
     admit(&laptop.device, &desktop.device)?;
     admit(&laptop.device, &attic.device)?;
     desktop.device.wait_for_members(3)?;
@@ -158,7 +152,7 @@ fn founder_that_returns_has_everything_once_and_in_order() -> Result<()> {
     let (source, sending) = start_sending_file(&attic.device, 3_000_000)?;
     finish(sending)?;
     network.add_host("tablet", 50)?;
-    let tablet = Daemon::start(device("tablet")?, &[])?;
+    let tablet = Daemon::start(Device::on_host("tablet")?, &[])?;
     admit(&desktop.device, &tablet.device)?;
     deliver(&tablet.device, &mut tail, "new here")?;
 
@@ -374,7 +368,7 @@ fn founder_that_was_off_learns_of_changes_whose_authors_are_off() -> Result<()> 
     attic.wait_for_relays(2)?;
     let laptop = laptop.stop()?;
     network.add_host("tablet", 50)?;
-    let tablet = Daemon::start(device("tablet")?, &["--stand-in"])?;
+    let tablet = Daemon::start(Device::on_host("tablet")?, &["--stand-in"])?;
     admit(&desktop.device, &tablet.device)?;
     desktop.device.run_well(&["send", "welcome"])?;
     assert_receives(&tablet.device, "desktop", &["welcome"])?;
