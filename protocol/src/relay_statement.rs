@@ -4,7 +4,7 @@ use subtle::ConstantTimeEq as _;
 
 use crate::access::{MemberToken, derive};
 use crate::address::RelayAddress;
-use crate::interface::is_routable;
+use crate::interface::{is_loopback_host, is_routable};
 use crate::key::{NoisePublic, NoiseSecret, SigningPublic};
 use crate::label;
 use crate::limit::{
@@ -90,6 +90,7 @@ impl HostedRelay {
             if self.other_addresses.len() < HOST_ADDRESSES_MAX
                 && *address.public_key() == self.key
                 && address.ip().is_none_or(is_routable)
+                && !is_loopback_host(address.host())
                 && self.all_addresses().all(|known| known != address)
             {
                 self.other_addresses.push(one);

@@ -175,8 +175,9 @@ impl Search {
         if let Some(places) = &route.places {
             finding.handle_places(places.clone());
         }
-        let mut relays = route.relays.iter();
-        finding.set_dropped(relays.any(|(one, _)| one.is_home && one.role == RelayRole::Dropped));
+        let listed = route.relays.iter().find(|(one, _)| one.is_home);
+        finding.set_dropped(listed.is_some_and(|(home, _)| home.role == RelayRole::Dropped));
+        finding.set_by_vpn(listed.is_some_and(|(home, _)| home.is_by_vpn));
         // Only what is new: a session that seems to be up is no answer of the relay.
         let home = Some((route.places, route.connection));
         if self.reported_route != home {

@@ -39,12 +39,12 @@ async fn locate(search: Search, key: NoisePublic) -> bool {
     let Some((route, _)) = route.filter(|(route, _)| is_hosted_by_another(route)) else {
         return false;
     };
-    let ways = [
+    let searches = [
         first_to_answer(stated::addresses(&route)).boxed(),
         first_announced(search.discovery.clone(), key).boxed(),
     ];
-    let ways = ways.map(|way| way.map(|found| found.ok_or(())));
-    let Ok((address, _other)) = select_ok(ways).await else {
+    let searches = searches.map(|search| search.map(|found| found.ok_or(())));
+    let Ok((address, _other)) = select_ok(searches).await else {
         return false;
     };
     if Some(&address) != route.guarded_address().as_ref() {

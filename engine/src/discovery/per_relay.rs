@@ -29,7 +29,7 @@ pub(super) struct Search {
 }
 
 impl Search {
-    /// Keeps a task running for each selected relay. A task ends when its relay is no longer.
+    /// Keeps a task running for each relay, for as long as `selects` accepts it.
     pub(super) async fn run<T>(self, selects: Selector, task: fn(Self, Followed) -> T)
     where
         T: Future<Output = ()> + Send + 'static,

@@ -62,7 +62,7 @@ use crate::core::group::step::{Change, Effect, HandlerRun, Step, WordsRequest};
 use crate::core::status::Connection;
 use crate::net::monitor::{ClockJumps, MonitorGuard, Notice};
 use crate::net::session::receive::ReceiveCommand;
-use crate::net::vetting::surroundings;
+use crate::net::vetting::local_networks;
 use crate::os::clock::Clock;
 
 /// How many inputs may share one commit. A received message takes two.
@@ -261,7 +261,7 @@ impl Actor {
     }
 
     fn handle_notice(&mut self, notice: Notice) {
-        self.group.device.handle_surroundings(surroundings());
+        self.group.device.handle_local_networks(local_networks());
         match notice.network {
             Some(NetworkChange::Renew) => self.renew_sessions(),
             Some(NetworkChange::Hurry) => self.sessions.hurry(),
@@ -352,7 +352,7 @@ impl Actor {
                 self.sessions.hurry();
                 self.sessions.register(None, device);
                 device.handle_reconnect();
-                device.handle_surroundings(surroundings());
+                device.handle_local_networks(local_networks());
             }
             // The input is outdated, or its only purpose was to wake the actor.
             _ => {}

@@ -17,7 +17,7 @@ use super::timing::probe_timeout;
 use super::{is_proxied, proxy_in_use};
 use crate::core::discovery::finding::{OwnNetwork, is_outside};
 use crate::core::discovery::relay_url::RelayUrl;
-use crate::core::group::relays::Surroundings;
+use crate::core::group::relays::LocalNetworks;
 use crate::core::status::{ConnectFailure, Connection};
 
 /// The hosts to which a connection may lead.
@@ -98,8 +98,8 @@ async fn is_known_to_be_public(relay: &RelayAddress) -> Result<bool, ConnectFail
 }
 
 /// Reads what this computer is connected to.
-pub(crate) fn surroundings() -> Surroundings {
-    Surroundings {
+pub(crate) fn local_networks() -> LocalNetworks {
+    LocalNetworks {
         networks: own_networks(|one| !fact(one).is_tunnel()),
         tunnels: own_networks(|one| fact(one).is_tunnel() && fact(one).is_uplink()),
         is_proxied: proxy_in_use().is_some(),

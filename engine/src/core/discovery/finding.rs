@@ -145,6 +145,8 @@ pub(crate) struct Finding {
     announced: Vec<AnnouncedService>,
     /// Where members say that the relay is reached from outside its network.
     public: Vec<RelayAddress>,
+    /// Whether the current address is that of a VPN.
+    is_by_vpn: bool,
     /// Whether the program has started, or the network changed, since the given address last failed.
     may_be_home: bool,
     failed: BTreeMap<RelayAddress, Failed>,
@@ -195,6 +197,7 @@ impl Finding {
             is_dropped: false,
             announced: Vec::new(),
             public: Vec::new(),
+            is_by_vpn: false,
             may_be_home: true,
             failed: BTreeMap::new(),
             backoff: Failed::default(),
@@ -274,6 +277,10 @@ impl Finding {
         ) {
             self.probe = LivenessProbe::Due;
         }
+    }
+
+    pub(crate) const fn set_by_vpn(&mut self, is_by_vpn: bool) {
+        self.is_by_vpn = is_by_vpn;
     }
 
     /// These are the public addresses that members have sent, for whichever relay.
@@ -463,12 +470,14 @@ impl Finding {
         }
     }
 
-    /// Many routers serve their public address to their own network too, but slowly.
+    /// Many routers serve their public address to their own network too, but slowly. A VPN's address
+    /// also goes on working at home, where it is of no use to a newcomer.
     fn begin_to_return_home(&mut self) {
         let current = self.places.current();
+        let is_away = current.is_public_only() || self.public.contains(current) || self.is_by_vpn;
         if self.reach == Reach::Reached
             && self.probe == LivenessProbe::No
-            && (current.is_public_only() || self.public.contains(current))
+            && is_away
             && std::mem::take(&mut self.may_be_home)
             && let Some(given) = self.other_given()
         {

@@ -13,8 +13,8 @@ use sealpost_protocol::relay_statement::HostedRelay;
 pub(in crate::core) use self::overview::Overview;
 pub(in crate::core) use self::registrations::Registrations;
 use self::relay_list::{Hosting, ListedState, RelayList, RelayRole, RelayRoute, Selected};
+pub(crate) use self::stated::LocalNetworks;
 use self::stated::Stated;
-pub(crate) use self::stated::Surroundings;
 use super::context::Context;
 use super::features::Features;
 use super::sessions::catch_up::RelaySlot;
@@ -47,7 +47,7 @@ pub(in crate::core) struct Relays {
     hosting: Option<Hosting>,
     /// When this device's stated addresses have changed within the last sweep interval.
     address_changes_ms: Vec<u64>,
-    around: Surroundings,
+    local_networks: LocalNetworks,
     /// The time of the last update, for the inputs and queries that aren't given one.
     now_ms: u64,
     /// When the statements were last compared with those sent, or `None` if that is due.
@@ -90,7 +90,7 @@ impl Relays {
     pub(crate) fn take_over(&mut self, cx: &Context, last: &Self) {
         self.home.clone_from(&last.home);
         self.hosting.clone_from(&last.hosting);
-        self.around.clone_from(&last.around);
+        self.local_networks.clone_from(&last.local_networks);
         self.follow_features(cx);
     }
 
@@ -110,8 +110,8 @@ impl Relays {
         }
     }
 
-    pub(crate) fn set_surroundings(&mut self, cx: &Context, around: Surroundings) {
-        self.around = around;
+    pub(crate) fn set_local_networks(&mut self, cx: &Context, local_networks: LocalNetworks) {
+        self.local_networks = local_networks;
         self.update_routes(cx);
     }
 
@@ -286,7 +286,7 @@ impl Relays {
             hosted: hosted
                 .filter(|_| relay.host != Some(cx.own_key()) && !relay.state.has_ended())?,
             approvals: &self.list.relays.get(&relay.key)?.approvals,
-            around: &self.around,
+            local_networks: &self.local_networks,
         })
     }
 
@@ -350,10 +350,9 @@ impl Relays {
         let is_own = local.is_some() || relay.host == Some(cx.own_key());
         let listing = self.list.relays.get(&relay.key).filter(|_| !is_own);
         let trusted = home.or(local).or_else(|| listing?.trusted.as_ref());
-        let stated = self.stated(cx, relay).filter(|_| !is_own);
-        let others = stated
-            .as_ref()
-            .map_or(&[][..], |of| of.hosted.other_addresses());
+        // These still count after the host's removal, which its relay has yet to get.
+        let hosted = self.list.statement_on(relay).filter(|_| !is_own);
+        let others = hosted.map_or(&[][..], HostedRelay::other_addresses);
         let shared = listing.and_then(|listing| {
             let is_stated =
                 |reached: &&RelayAddress| others.iter().any(|of| of.address == **reached);
@@ -368,11 +367,18 @@ impl Relays {
             shared.filter(|address| address.ip().is_none_or(is_public))
         });
         let address = trusted.or(shared);
-        let mut alternatives = match &stated {
+        let mut alternatives = match self.stated(cx, relay).filter(|_| !is_own) {
             Some(stated) => stated.allowed(),
             None => Vec::from_iter(shared.map(|shared| shared.clone().public_only())),
         };
-        alternatives.retain(|other| address.is_none_or(|used| used.to_text() != other.to_text()));
+        // The address in use remains an alternative if it is guarded now, and has been approved.
+        let is_guarded = trusted.is_none_or(RelayAddress::is_public_only);
+        alternatives.retain(|other| {
+            let is_used = address.is_some_and(|used| used.to_text() == other.to_text());
+            !is_used || (is_guarded && !other.is_public_only())
+        });
+        let is_stated_vpn =
+            |used: &RelayAddress| others.iter().any(|of| of.is_vpn && of.address == *used);
         // Home always has a route, but a removed device must not be dialled for ever.
         let is_given_up = role == RelayRole::Dropped && self.has_lapsed(relay.key);
         RelayRoute {
@@ -386,9 +392,8 @@ impl Relays {
             is_own,
             host: is_own.then_some(cx.own_key()).or(relay.host),
             alternatives,
-            is_by_vpn: others
-                .iter()
-                .any(|of| of.is_vpn && Some(&of.address) == address),
+            is_by_vpn: address
+                .is_some_and(|used| is_stated_vpn(used) || self.local_networks.is_in_vpn(used)),
         }
     }
 }

@@ -23,7 +23,7 @@ use crate::core::status::{Status, StatusReason};
 use crate::group::notices::Notices;
 use crate::group::store::{FLOOR, OnUpgrade};
 use crate::net::monitor::ClockJumps;
-use crate::net::vetting::surroundings;
+use crate::net::vetting::local_networks;
 
 /// How long closing waits for the relays by default. Otherwise a command would exit while its message
 /// is on only one relay, or before it has revoked the tokens of a member that it removed.
@@ -113,7 +113,7 @@ impl Actor {
         group
             .device
             .handle_home(relay.as_ref().map(RelayPlaces::current));
-        group.device.handle_surroundings(surroundings());
+        group.device.handle_local_networks(local_networks());
         let notices = Notices::start().map_err(|_| StorageFault::Unavailable)?;
         let opened_ms = clock.now_ms();
         if group.is_reset {

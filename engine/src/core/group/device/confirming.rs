@@ -2,8 +2,6 @@
 //!
 //! The rules are in `docs/wire/several-relays.md`.
 
-use std::collections::BTreeMap;
-
 use rand_core::CryptoRngCore;
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::copy_control::CopyControl;
@@ -146,10 +144,15 @@ impl Device {
         }
     }
 
-    /// Pushes an empty query to each member on each connected relay, and returns their number.
-    pub(crate) fn handle_roll_call(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) -> usize {
-        let (relays, holds) = (self.relays_being_read(), self.holds());
-        for relay in &relays {
+    /// Pushes an empty query to each member on each of `relays`, and returns their number.
+    pub(crate) fn handle_roll_call(
+        &mut self,
+        now_ms: u64,
+        relays: &[NoisePublic],
+        rng: &mut impl CryptoRngCore,
+    ) -> usize {
+        let holds = self.holds();
+        for relay in relays {
             for to in holds.released() {
                 let query = Outgoing::empty_query(*to, *relay, RepairFields::default());
                 self.push_copy_control(query, now_ms, rng);
@@ -158,19 +161,13 @@ impl Device {
         relays.len() * holds.released().len()
     }
 
-    /// Returns the members that have been heard on each connected relay since `since_ms`.
-    pub(crate) fn heard_since(&self, since_ms: u64) -> BTreeMap<NoisePublic, Vec<MemberId>> {
-        let heard = |relay| {
-            let members = self.cx.outbox.heard_since(relay, since_ms);
-            (
-                relay,
-                members.map(|keys| keys.signing.member_id()).collect(),
-            )
-        };
-        self.relays_being_read().into_iter().map(heard).collect()
+    /// Returns the members that have been heard on `relay` since `since_ms`.
+    pub(crate) fn heard_since(&self, relay: NoisePublic, since_ms: u64) -> Vec<MemberId> {
+        let members = self.cx.outbox.heard_since(relay, since_ms);
+        members.map(|keys| keys.signing.member_id()).collect()
     }
 
-    pub(super) fn relays_being_read(&self) -> Vec<NoisePublic> {
+    pub(crate) fn relays_being_read(&self) -> Vec<NoisePublic> {
         let mut relays = Vec::from_iter(self.session_routes().iter().map(|route| route.key));
         relays.retain(|relay| self.is_connected_to(Some(*relay)) && self.listens_on(*relay));
         relays

@@ -11,7 +11,7 @@ use crate::core::group::relays::relay_access::{AccessPlan, RelayState, WaitingCo
 use crate::core::group::relays::relay_list::{
     AddedServers, GroupRelays, Hosting, RelayListError, RelayRoute, RemovalImpact,
 };
-use crate::core::group::relays::{Overview, Surroundings};
+use crate::core::group::relays::{LocalNetworks, Overview};
 use crate::core::status::Connection;
 
 /// The list of relays.
@@ -35,13 +35,13 @@ impl Device {
     }
 
     /// Reports the networks that this computer is in.
-    pub(crate) fn handle_surroundings(&mut self, around: Surroundings) {
-        self.relays.set_surroundings(&self.cx, around);
+    pub(crate) fn handle_local_networks(&mut self, local_networks: LocalNetworks) {
+        self.relays.set_local_networks(&self.cx, local_networks);
     }
 
     /// Saves the address at which a listed relay has proven its key. A
-    /// [public-only](RelayAddress::public_only) one counts only if the relay's host states it. After
-    /// any other of those, the device returns to the shared address.
+    /// [public-only](RelayAddress::public_only) address is saved only if the relay's host states it;
+    /// otherwise the device returns to the shared address.
     pub fn handle_relay_found(&mut self, address: RelayAddress) {
         self.relays.handle_found(&mut self.cx, address);
     }

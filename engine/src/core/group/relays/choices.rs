@@ -178,8 +178,11 @@ impl Relays {
                     .to_vec(),
             )
             .with_web_ports(ports.to_vec());
-        // Withdrawing all addresses, as after setting a proxy, is never delayed.
-        if hosted.other_addresses() != stated && !hosted.other_addresses().is_empty() {
+        // Withdrawing addresses, as after setting a proxy, is never delayed.
+        let wanted = hosted.other_addresses();
+        let only_withdraws =
+            wanted.len() < stated.len() && wanted.iter().all(|one| stated.contains(one));
+        if wanted != stated && !only_withdraws {
             let changes_ms = &mut self.address_changes_ms;
             changes_ms.retain(|at_ms| at_ms.abs_diff(now_ms) < SWEEP_INTERVAL_MS);
             if changes_ms.len() < ADDRESS_CHANGES_MAX {

@@ -133,12 +133,15 @@ impl<F: Fn(NoisePublic) -> Connection> Overview<'_, F> {
         let mut unapproved = Vec::from_iter(stated.unapproved().cloned());
         // Only resolving a name shows that it is private.
         let refused = route.address.clone().filter(|_| is_refused);
-        unapproved.extend(refused.filter(|address| !unapproved.contains(address)));
-        let has_no_way = (is_refused || route.address.is_none()) && route.alternatives.is_empty();
+        let is_new = |address: &RelayAddress| {
+            !unapproved.contains(address) && !route.alternatives.contains(address)
+        };
+        unapproved.extend(refused.filter(is_new));
+        let has_no_path = (is_refused || route.address.is_none()) && route.alternatives.is_empty();
         Approval {
             required: unapproved
                 .first()
-                .filter(|_| may_require && has_no_way)
+                .filter(|_| may_require && has_no_path)
                 .cloned(),
             is_suggested: is_wanted && stated.is_approval_promising(),
             unapproved,

@@ -168,9 +168,17 @@ impl RelayList {
     /// Counts a stated address as approved once this device uses it, because the user, an
     /// invitation or mDNS has given it. It then stays allowed while another one is in use.
     pub(in crate::core) fn approve_used(&mut self, home: Option<&RelayAddress>) {
+        let has_departed = |member| {
+            self.members
+                .get(&member)
+                .is_some_and(|of| of.departure.is_some())
+        };
         for listing in self.relays.values_mut() {
-            let mut entries = listing.entries.values();
-            let Some(hosted) = entries.find_map(|entry| entry.hosted.as_ref()) else {
+            let mut entries = listing
+                .entries
+                .iter()
+                .filter(|(member, _)| !has_departed(**member));
+            let Some(hosted) = entries.find_map(|(_, entry)| entry.hosted.as_ref()) else {
                 continue;
             };
             for used in listing.trusted.iter().chain(home) {

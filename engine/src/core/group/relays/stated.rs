@@ -3,7 +3,7 @@
 //! The rules are in `docs/wire/relay-list.md`.
 
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::interface::is_routable;
+use sealpost_protocol::interface::{is_routable, is_shared};
 use sealpost_protocol::relay_statement::HostedRelay;
 
 use super::relay_list::Approvals;
@@ -12,20 +12,26 @@ use crate::core::discovery::finding::{OwnNetwork, is_outside};
 /// What this computer is connected to. It decides what is tried and offered. The guard itself
 /// doesn't depend on it, because every connection checks its destination again.
 #[derive(Clone, Default, PartialEq, Eq)]
-pub(crate) struct Surroundings {
+pub(crate) struct LocalNetworks {
     /// The networks of its interfaces, except tunnels.
     pub(crate) networks: Vec<OwnNetwork>,
     pub(crate) tunnels: Vec<OwnNetwork>,
     pub(crate) is_proxied: bool,
 }
 
-impl Surroundings {
+impl LocalNetworks {
     /// Whether `address` can be expected to pass the guard without approval.
     fn is_public(&self, address: &RelayAddress) -> bool {
         match address.ip() {
             Some(ip) => is_outside(ip, &self.networks) && is_outside(ip, &self.tunnels),
             None => !self.is_proxied,
         }
+    }
+
+    /// Whether `address` is in Tailscale's range, or in the network of one of the tunnels.
+    pub(super) fn is_in_vpn(&self, address: &RelayAddress) -> bool {
+        let has = |ip| is_shared(ip) || self.tunnels.iter().any(|tunnel| tunnel.has(ip));
+        address.ip().is_some_and(has)
     }
 
     fn is_in_own_network(&self, address: &RelayAddress) -> bool {
@@ -38,7 +44,7 @@ impl Surroundings {
 pub(super) struct Stated<'a> {
     pub(super) hosted: &'a HostedRelay,
     pub(super) approvals: &'a Approvals,
-    pub(super) around: &'a Surroundings,
+    pub(super) local_networks: &'a LocalNetworks,
 }
 
 impl Stated<'_> {
@@ -48,10 +54,10 @@ impl Stated<'_> {
             if self.approvals.is_approved(address) {
                 return Some(address.clone());
             }
-            let is_public = self.around.is_public(address);
+            let is_public = self.local_networks.is_public(address);
             is_public.then(|| address.clone().public_only())
         });
-        // A host that comes home may have no way to say so, except at its former address.
+        // A host that comes home may be able to say so only at its former address.
         let former = self.approvals.approved();
         let former = former.filter(|address| self.hosted.all_addresses().all(|of| of != *address));
         stated.chain(former.cloned()).collect()
@@ -62,26 +68,27 @@ impl Stated<'_> {
         self.hosted.all_addresses().filter(|address| {
             address.ip().is_none_or(is_routable)
                 && !self.approvals.is_approved(address)
-                && !self.around.is_public(address)
+                && !self.local_networks.is_public(address)
         })
     }
 
-    /// Whether an approval would probably open a new way to the relay, so that it is worth asking
+    /// Whether an approval would probably open a new path to the relay, so that it is worth asking
     /// for. Otherwise the user would be asked whenever a member's computer is off.
     pub(super) fn is_approval_promising(&self) -> bool {
-        let by_network = |address: &RelayAddress| self.around.is_in_own_network(address);
+        let by_network = |address: &RelayAddress| self.local_networks.is_in_own_network(address);
         let by_vpn = |address: &RelayAddress| {
             let mut stated = self.hosted.other_addresses().iter();
-            !self.around.tunnels.is_empty() && stated.any(|of| of.is_vpn && of.address == *address)
+            !self.local_networks.tunnels.is_empty()
+                && stated.any(|of| of.is_vpn && of.address == *address)
         };
-        !self.around.is_proxied && (self.opens(by_network) || self.opens(by_vpn))
+        !self.local_networks.is_proxied && (self.opens(by_network) || self.opens(by_vpn))
     }
 
-    /// Whether no approved address is on a way, and one that the user hasn't declined is.
-    fn opens(&self, is_on_way: impl Fn(&RelayAddress) -> bool) -> bool {
-        let mut on_way = self.hosted.all_addresses().filter(|of| is_on_way(of));
-        let mut unapproved = self.unapproved().filter(|of| is_on_way(of));
-        !on_way.any(|address| self.approvals.is_approved(address))
+    /// Whether no approved address is on a path, and one that the user hasn't declined is.
+    fn opens(&self, is_on_path: impl Fn(&RelayAddress) -> bool) -> bool {
+        let mut on_path = self.hosted.all_addresses().filter(|of| is_on_path(of));
+        let mut unapproved = self.unapproved().filter(|of| is_on_path(of));
+        !on_path.any(|address| self.approvals.is_approved(address))
             && unapproved.any(|address| !self.approvals.is_declined(address))
     }
 }
@@ -114,10 +121,10 @@ mod tests {
         OwnNetwork { address, prefix }
     }
 
-    fn at_home() -> Surroundings {
-        Surroundings {
+    fn at_home() -> LocalNetworks {
+        LocalNetworks {
             networks: vec![network("192.168.1.9", 24), network("2001:db8:1::9", 64)],
-            ..Surroundings::default()
+            ..LocalNetworks::default()
         }
     }
 
@@ -132,7 +139,7 @@ mod tests {
         let stated = Stated {
             hosted,
             approvals: &answered(&[(VPN, true), (LAN, false), ("10.0.0.7", true)]),
-            around: &at_home(),
+            local_networks: &at_home(),
         };
         let guarded = |host| at(host).public_only();
         assert_eq!(
@@ -144,12 +151,12 @@ mod tests {
 
     #[test]
     fn name_needs_approval_behind_a_proxy() {
-        let mut around = at_home();
-        around.is_proxied = true;
+        let mut local_networks = at_home();
+        local_networks.is_proxied = true;
         let stated = Stated {
             hosted: &hosted(&[LAN, PUBLIC, NAME]),
             approvals: &Approvals::default(),
-            around: &around,
+            local_networks: &local_networks,
         };
         assert_eq!(stated.allowed(), [at(PUBLIC).public_only()]);
         assert_eq!(Vec::from_iter(stated.unapproved()), [&at(LAN), &at(NAME)]);
@@ -157,15 +164,15 @@ mod tests {
     }
 
     #[test]
-    fn approval_is_promising_only_if_it_opens_a_new_way() {
+    fn approval_is_promising_only_if_it_opens_a_new_path() {
         let mut with_vpn = at_home();
         with_vpn.tunnels.push(network("100.64.0.9", 32));
-        let is_promising = |hosts: &[&str], answers: &[(&str, bool)], around| {
+        let is_promising = |hosts: &[&str], answers: &[(&str, bool)], local_networks| {
             let (hosted, approvals) = (&hosted(hosts), &answered(answers));
             let stated = Stated {
                 hosted,
                 approvals,
-                around,
+                local_networks,
             };
             stated.is_approval_promising()
         };

@@ -147,14 +147,50 @@ fn announcement_digest(stated: &MemberAnnouncement) -> u64 {
 fn statement_digest(mut statement: RelayStatement) -> u64 {
     let mut parts = Vec::new();
     if let Some(hosted) = statement.hosted {
-        let address = hosted.address.map(|address| address.to_text());
+        let address = hosted.address.as_ref().map(|address| address.to_text());
         parts.push(hosted.key.as_bytes().to_vec());
         parts.push(hosted.since_ms.to_be_bytes().to_vec());
         parts.push(address.unwrap_or_default().into_bytes());
+        // A member that stored the statement under release 0.3 lacks these.
+        let others = hosted.other_addresses().iter();
+        parts.extend(others.map(|other| other.address.to_text().into_bytes()));
+        parts.extend(
+            hosted
+                .web_ports()
+                .iter()
+                .map(|port| port.to_be_bytes().to_vec()),
+        );
     }
     statement.tokens.truncate(RELAY_STATEMENT_ENTRIES_MAX);
     statement.tokens.sort_by_key(|(relay, _)| *relay);
     let tokens = statement.tokens.iter();
     parts.extend(tokens.map(|(_, token)| token.as_bytes().to_vec()));
     digest(parts)
+}
+
+#[cfg(test)]
+mod tests {
+    use sealpost_protocol::address::RelayAddress;
+    use sealpost_protocol::key::NoisePublic;
+    use sealpost_protocol::relay_statement::{HostAddress, HostedRelay};
+
+    use super::*;
+
+    #[test]
+    fn digest_shows_that_a_stored_statement_lacks_the_hosts_addresses() {
+        let key = NoisePublic::from_bytes([7; 32]);
+        let digest_of = |hosted| {
+            let mut statement = RelayStatement::default();
+            statement.hosted = Some(hosted);
+            statement_digest(statement)
+        };
+        let bare = HostedRelay::new(key, None, 0);
+        let address = HostAddress::new(RelayAddress::new(key, "10.0.0.7", 1, 2).unwrap(), false);
+        for full in [
+            bare.clone().with_other_addresses([address]),
+            bare.clone().with_web_ports([3]),
+        ] {
+            assert_ne!(digest_of(full), digest_of(bare.clone()));
+        }
+    }
 }

@@ -273,6 +273,37 @@ fn approval_covers_exactly_the_shown_addresses_on_one_device() {
 }
 
 #[test]
+fn approval_lifts_the_guard_from_the_address_in_use() {
+    let mut post = group(2, &[]);
+    let name = address_at(OTHER, "home.example");
+    state_addresses(&mut post, std::slice::from_ref(&name));
+    act(&mut post, 0, |device| {
+        device.handle_relay_found(name.clone().public_only())
+    });
+    assert_eq!(unguarded(&post, 0), []);
+    act(&mut post, 0, |device| {
+        device.handle_approval(vec![name.clone()], true)
+    })
+    .unwrap();
+    assert_eq!(unguarded(&post, 0), [name]);
+}
+
+#[test]
+fn removed_hosts_relay_keeps_the_address_at_which_it_gets_the_removal() {
+    let mut post = group(3, &[]);
+    state_addresses(&mut post, &[address(OTHER)]);
+    act(&mut post, 0, |device| {
+        device.handle_relay_found(address(OTHER).public_only())
+    });
+    remove(&mut post, 0, 1, AddedServers::Drop);
+    let route = post.rigs[0].device.relay_route(key(OTHER)).unwrap();
+    assert_eq!(
+        (route.role, &route.address),
+        (Dropped, &Some(address(OTHER)))
+    );
+}
+
+#[test]
 fn approved_addresses_are_not_tried_after_their_host_is_removed() {
     let mut post = group(3, &[]);
     let stated = vec![address_at(OTHER, "192.168.1.2")];

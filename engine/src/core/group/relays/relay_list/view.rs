@@ -33,7 +33,7 @@ pub struct RelayRoute {
     pub host: Option<SigningPublic>,
     /// Where else it may be tried, best first. Only approved addresses aren't public-only.
     pub(crate) alternatives: Vec<RelayAddress>,
-    /// Whether its host states that `address` is that of a VPN.
+    /// Whether `address` is that of a VPN.
     pub(crate) is_by_vpn: bool,
 }
 
