@@ -296,7 +296,7 @@ api! {
         /// Opens an invitation, unless one is open. The group's state then has it, and the requests to join.
         start_pairing(args: InGroup) -> () = this.client.start_pairing(&args.group).await;
         /// Returns the open invitation for a device in another network, if a relay has an outside address.
-        outside_invitation(args: InGroup) -> Option<OutsideInvitation> = this.client.groups.outside_invitation(&args.group).await;
+        outside_invitation(args: InGroup) -> Option<OutsideInvitation> = this.client.groups.outside_invitation(&args.group, this.client.relay.working_outside_address()).await;
         /// Closes the open invitation.
         cancel_pairing(args: InGroup) -> () = this.client.groups.get(&args.group)?.invitations.cancel().await;
         /// Parses an invitation and returns its relay, without connecting.

@@ -31,6 +31,7 @@ use sealpost_relay::{
     SystemClock, WebConfig, everywhere,
 };
 
+pub(crate) use self::busy_ports::IfBusy;
 use self::outside::Mapping;
 use crate::context::{Context, Unlocked};
 use crate::error::{Error, ErrorCode};
@@ -57,6 +58,8 @@ pub(crate) struct EmbeddedRelay {
 #[derive(Default)]
 struct State {
     phase: Phase,
+    /// The relay's key at its last start, even if that failed.
+    last_key: Option<NoisePublic>,
     /// The addresses of this computer, best first.
     addresses: Vec<OwnAddress>,
     mapping: Option<Mapping>,
@@ -83,12 +86,12 @@ impl EmbeddedRelay {
     }
 
     /// Starts the relay unless it runs, and returns whether it was started.
-    pub(crate) async fn start(&self, unlocked: &Unlocked) -> Result<bool, Error> {
+    pub(crate) async fn start(&self, unlocked: &Unlocked, if_busy: IfBusy) -> Result<bool, Error> {
         if self.public_key().is_some() {
             return Ok(false);
         }
         self.set_phase(Phase::Starting);
-        let relay = self.start_relay(unlocked).await;
+        let relay = self.start_relay(unlocked, if_busy).await;
         let relay = relay.inspect_err(|error| self.set_phase(Phase::Failed(error.clone())))?;
         // The first code that is asked for tries again, and reports the error.
         let _ = self.open_code_port(&relay);
@@ -192,6 +195,7 @@ impl EmbeddedRelay {
             addresses: _,
             mapping,
             stats: (stats, capacity),
+            last_key: _,
         } = &*self.state();
         let (state, relay, failure) = match phase {
             Phase::Off => (RelayState::Off, None, None),
@@ -273,17 +277,20 @@ impl EmbeddedRelay {
         lock(&self.state)
     }
 
-    async fn start_relay(&self, unlocked: &Unlocked) -> Result<Relay, Error> {
+    async fn start_relay(&self, unlocked: &Unlocked, if_busy: IfBusy) -> Result<Relay, Error> {
         let profile = &unlocked.0;
         let settings = RELAY.get(profile);
         let key = self.prepare(unlocked).await?;
+        self.state().last_key = Some(key.public());
         let serve = |ports| self.serve(profile, &key, ports);
         let stored = settings.map(|settings| (settings.receive_port, settings.push_port));
         let ports = stored.unwrap_or(self.context.setup.usual_ports);
         let relay = match serve(ports).await {
             Err(error)
                 if error.code == ErrorCode::RelayPortInUse
-                    && (stored.is_none() || self.should_move(key.public(), ports).await) =>
+                    && (stored.is_none()
+                        || (if_busy == IfBusy::MayMove
+                            && self.should_move(key.public(), ports).await)) =>
             {
                 serve((0, 0)).await
             }

@@ -1760,8 +1760,8 @@ error-relay-wrong-key = { $hosted ->
 error-relay-missed = Some members don't reach this computer's relay.
     .why = They haven't approved its addresses, a firewall here blocks them, or they are in another network.
     .action = Run `sealpost doctor` on their computers. If this one has a firewall, open the relay's ports in it.
-error-relay-needs-approval = This device hasn't tried to reach the relay.
-    .why = Its addresses came from another member, and may be in a private network.
+error-relay-needs-approval = This device hasn't tried all of the relay's addresses.
+    .why = They came from another member, and may be in a private network.
     .action = Check and approve them with `sealpost group relays approve NAME`.
 error-relay-not-found = The relay wasn't found.
     .why = It doesn't announce itself on this network, and its computer has stated no address.
@@ -1893,7 +1893,7 @@ error-port-in-use = The relay can't start: port { $port } is in use.
     .why = Another program listens on its { $listener } port.
     .action = { $has_standalone ->
             [yes] End that program, or choose another port with --{ $listener }-port.
-           *[no] End that program. The relay starts by itself when the port is free.
+           *[no] End that program. A running app or daemon then starts the relay by itself.
         }
 error-port-forbidden = The relay can't start: port { $port } is not allowed.
     .why = The system reserves this port.

@@ -94,5 +94,6 @@ pub use store::StoreOpenError;
 /// change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::listener::is_free;
     pub use crate::relay::code_announcement::AnnounceCodesExt;
 }

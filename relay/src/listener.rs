@@ -25,6 +25,12 @@ pub(crate) fn listen(port: Port, address: SocketAddr) -> Result<TcpListener, Sta
     bind(address).map_err(|error| start_error(port, address.port(), error.kind()))
 }
 
+/// Whether a relay could listen at `address` now. Must be called inside a Tokio runtime.
+#[must_use]
+pub fn is_free(address: SocketAddr) -> bool {
+    bind(address).is_ok()
+}
+
 /// Like [`listen`], but returns the plain I/O error, for ports that have no [`Port`] variant.
 pub(crate) fn bind(address: SocketAddr) -> io::Result<TcpListener> {
     if !cfg!(target_os = "linux") {

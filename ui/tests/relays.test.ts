@@ -132,7 +132,7 @@ describe("a member's private addresses", () => {
 });
 
 describe("an outside name", () => {
-  itFull("gives the invitation a second link", async () => {
+  it("gives the invitation a second link", async () => {
     const page = await open("?scene=reach");
     await inviteFromOutside(page);
     expect(await at(page, "invitation-link").inputValue()).toContain("@home.example");

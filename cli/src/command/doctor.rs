@@ -108,7 +108,10 @@ async fn test_group(
         group.api.diagnose_group(group.args()),
     );
     tested?;
-    let diagnosis = or_default_if_unknown(diagnosis)?;
+    let diagnosis = or_default_if_unknown(diagnosis).unwrap_or_else(|error| {
+        cli.output.warn(&error.into(), "plain");
+        view::GroupDiagnosis::default()
+    });
     if !diagnosis.relays.is_empty() {
         let report = GroupDiagnosisReport::from(diagnosis);
         findings.has_warnings = report.has_warnings();

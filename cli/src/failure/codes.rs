@@ -81,6 +81,7 @@ pub(crate) const CODES: &[(E, &str, &str, Exit)] = &[
     (E::CodeRelayUnreached, "refused", "relay-refused", Exit::Relay),
     (E::CodeRelayUnreached, "somethingElse", "relay-something-else", Exit::Relay),
     (E::CodeRelayUnreached, "wrongKey", "relay-wrong-key", Exit::Relay),
+    (E::CodeRelayUnreached, "addressTaken", "relay-wrong-key", Exit::Relay),
     (E::CodeRelayUnreached, "unavailable", "relay-unavailable", Exit::Relay),
     (E::CodeRelayUnreached, "lost", "relay-lost", Exit::Relay),
     (E::CodeRelayUnreached, "noRelay", "relay-none", Exit::Relay),

@@ -11,6 +11,7 @@ use crate::media::qr_code;
 use crate::phones::PairingRequest;
 use crate::profile::host_name;
 use crate::profile::settings::{GROUPS_ON_RELAY_HERE, RELAY, RelaySettings};
+use crate::relay::IfBusy;
 use crate::relay::replace_key;
 use crate::view::{RelayChoice, RelayCode, SetRelayPorts, StartPhonePairing};
 
@@ -38,7 +39,8 @@ impl Client {
             return Err(ErrorCode::RelayPortsInvalid.into());
         }
         let unlocked = self.context.opened()?;
-        let (profile, on) = (&unlocked.0, self.relay.public_key().is_some());
+        let profile = &unlocked.0;
+        let on = self.relay.public_key().is_some() || self.relay.waits_for_ports();
         let before = RELAY.get(profile);
         if before.is_none() {
             self.relay.prepare(&unlocked).await?;
@@ -58,7 +60,7 @@ impl Client {
         if !on {
             return Ok(());
         }
-        let moved = self.run_relay(&unlocked).await;
+        let moved = self.run_relay_with(&unlocked, IfBusy::Fail).await;
         if let (Err(_), Some(before)) = (&moved, before) {
             RELAY.set(profile, &Some(before))?;
             // The error about the new ports is the one to report.
@@ -204,13 +206,13 @@ impl Client {
         }
     }
 
-    /// Starts a relay that has been waiting for its ports, if they are free now.
+    /// Starts a relay that has been waiting for its ports, if they are free now or it can move.
     pub(super) async fn retry_relay(&self) {
         let Ok(_lifecycle) = self.context.lifecycle.try_lock() else {
             return;
         };
         if self.context.is_resident()
-            && self.relay.can_start_again()
+            && self.relay.can_start_again().await
             && let Ok(unlocked) = self.context.opened()
         {
             // A failure appears in the relay's status.
@@ -284,7 +286,11 @@ impl Client {
     }
 
     pub(super) async fn run_relay(&self, unlocked: &Unlocked) -> Result<(), Error> {
-        if self.relay.start(unlocked).await? {
+        self.run_relay_with(unlocked, IfBusy::MayMove).await
+    }
+
+    async fn run_relay_with(&self, unlocked: &Unlocked, if_busy: IfBusy) -> Result<(), Error> {
+        if self.relay.start(unlocked, if_busy).await? {
             self.phones.let_phones_in(&unlocked.0).await;
         }
         Ok(())

@@ -25,7 +25,7 @@ impl Client {
         Ok(relays_view(&list, self.stand_in_state(group)))
     }
 
-    /// Tests every relay of a group, and the ways between its members.
+    /// Tests every relay of a group, and the paths between its members.
     pub(crate) async fn diagnose_group(&self, group: &str) -> Result<GroupDiagnosis, Error> {
         let list = self.probe_relays(group).await?;
         diagnose(&self.groups, &self.relay, group, list.relays).await

@@ -116,7 +116,7 @@ impl Client {
                 let relay = engine.relay().filter(|_| hosted.contains(group));
                 let phones = self.phones.names_in(group)?;
                 let key = relay.map(|relay| *relay.public_key());
-                let public = key.and_then(|key| self.relay.public_address(key));
+                let public = key.and_then(|key| self.relay.outside_ip_address(key));
                 let info = DeviceInfo::new(key, phones.iter().map(String::as_str));
                 Some(info.with_public_address(public))
             };

@@ -1,5 +1,6 @@
 //! Sends and receives a group invitation through a short code.
 
+use sealpost_engine::core::relay_list::RelayKind;
 use sealpost_engine::discovery::FoundRelay;
 use sealpost_engine::link::RelayUrl;
 use sealpost_engine::net;
@@ -12,6 +13,7 @@ use zeroize::Zeroizing;
 
 use super::{CodeRequest, Codes, OfWindow, Place, Which};
 use crate::error::{Error, ErrorCode};
+use crate::groups::relays::listed;
 use crate::view::{CodeReading, StartCode, TakeCode, TakenInvitation};
 
 /// How many words are offered to go on with.
@@ -37,10 +39,15 @@ impl Codes {
             .ok_or(ErrorCode::RelayNeeded)?;
         let link = Zeroizing::new(self.groups.invitation(&args.group)?);
         let is_here = self.relay.public_key() == Some(*relay.public_key());
+        let announced = announced_web(&relay, &self.context.setup.discovery.found());
+        // A member's web port that isn't announced may be closed to this network.
+        let is_at_member =
+            listed(&engine, *relay.public_key()).is_some_and(|of| of.kind == RelayKind::Hosted);
+        let prefers_own = is_at_member && announced.is_none() && self.relay.public_key().is_some();
         let place = match &args.relay {
             Some(typed) => Place::remote(RelayUrl::read_typed(typed)?),
-            None if is_here => self.code_place_here()?,
-            None => announced_web(&relay, &self.context.setup.discovery.found())
+            None if is_here || prefers_own => self.code_place_here()?,
+            None => announced
                 .or_else(|| net::web_url(&relay).ok())
                 .map(Place::remote)
                 .ok_or(ErrorCode::RelayAddressInvalid)?,

@@ -9,8 +9,9 @@ use sealpost_engine::core::status::StatusReason as EngineReason;
 use sealpost_engine::discovery::{Discovery, Finder, FoundAgain};
 use sealpost_engine::group::Engine;
 
+use super::relays::relay_error;
 use super::{Group, GroupState, Groups};
-use crate::error::{Error, ErrorCode, connection_error};
+use crate::error::{Error, ErrorCode};
 use crate::profile::settings::ENDED_GROUPS;
 use crate::runtime::blocking;
 use crate::view::event::Event;
@@ -100,10 +101,15 @@ impl Groups {
 
     fn connection_event(&self, group: String, connection: Connection) -> Event {
         let relay = self.engine(&group).ok().and_then(|engine| engine.relay());
+        let error = relay_error(
+            connection,
+            relay.as_ref(),
+            self.relay_owner(&group).is_some(),
+        );
         Event::Connection {
             group,
             connection: connection.into(),
-            error: connection_error(connection, relay.as_ref()),
+            error,
         }
     }
 

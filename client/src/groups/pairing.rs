@@ -17,7 +17,7 @@ use tokio::time::timeout;
 
 use super::files::Files;
 use super::hosting::Hosted;
-use super::relays::{is_active, is_home_dropped, main_relay};
+use super::relays::{is_active, is_home_dropped, listed, main_relay};
 use super::scope::Scope;
 use super::{Group, Groups};
 use crate::error::{Error, ErrorCode};
@@ -208,18 +208,19 @@ impl Groups {
     }
 
     /// Returns the open invitation with an outside address, unless no relay has one or the usual
-    /// link names it anyway. Another member's address counts only if its relay answers there.
+    /// link names it anyway. `own` is the embedded relay's. Another member's address counts only if
+    /// its relay answers there.
     pub(crate) async fn outside_invitation(
         &self,
         group: &str,
+        own: Option<RelayAddress>,
     ) -> Result<Option<OutsideInvitation>, Error> {
         let engine = self.engine(group)?;
         let window = engine.pairing().window.ok_or(ErrorCode::PairingClosed)?;
-        let own = self.with(group, |group| match &group.hosted {
-            Hosted::At(own) => own.public.clone().filter(|_| own.shared.is_some()),
-            Hosted::Unknown | Hosted::No => None,
-        });
-        let relay = match own.flatten() {
+        let serves = |own: &RelayAddress| {
+            listed(&engine, *own.public_key()).is_some_and(|of| is_active(&of))
+        };
+        let relay = match own.filter(serves) {
             Some(own) => Some(own),
             None => members_outside_address(&engine).await,
         };
@@ -255,12 +256,13 @@ async fn members_outside_address(engine: &Engine) -> Option<RelayAddress> {
     let mut relays = engine.relays().relays;
     relays.retain(|relay| is_active(relay) && relay.connection == Connection::Connected);
     let addresses = relays.into_iter().filter_map(|relay| relay.outside_address);
-    let probes = addresses.map(async |address| {
-        let address = address.public_only();
-        let answer = timeout(OUTSIDE_PROBE_TIMEOUT, probe_relay(&address)).await;
-        (answer == Ok(Connection::Connected)).then_some(address)
-    });
+    let probes = Vec::from_iter(addresses.map(RelayAddress::public_only).map(if_answering));
     join_all(probes).await.into_iter().flatten().next()
+}
+
+async fn if_answering(address: RelayAddress) -> Option<RelayAddress> {
+    let answer = timeout(OUTSIDE_PROBE_TIMEOUT, probe_relay(&address)).await;
+    (answer == Ok(Connection::Connected)).then_some(address)
 }
 
 /// Resolves a request id from the API. Fails unless that join request is still pending.

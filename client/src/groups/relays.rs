@@ -4,7 +4,9 @@ mod probing;
 mod view;
 
 use sealpost_engine::core::history::PAGE_ROWS_MAX;
-use sealpost_engine::core::relay_list::{AddedServers, GroupRelay, ListedState, RelayListError};
+use sealpost_engine::core::relay_list::{
+    AddedServers, GroupRelay, ListedState, RelayKind, RelayListError,
+};
 use sealpost_engine::group::Engine;
 use sealpost_engine::probe_relay;
 use sealpost_protocol::address::RelayAddress;
@@ -18,7 +20,7 @@ use crate::view::{
     AddRelay, GroupRelayView, MemberIn, RelayChangeView, RelayIn, RemovalPreview, SetApproval,
 };
 
-pub(super) use self::view::change_view;
+pub(super) use self::view::{change_view, relay_error};
 pub(crate) use self::view::{relay_view, relays_view};
 
 /// The fewest hexadecimal digits of a key that select a relay.
@@ -72,9 +74,16 @@ impl Groups {
     /// Lets this device dial a relay at the address that the user gave, or else at the listed one.
     pub(crate) async fn approve_relay(&self, args: &RelayIn) -> Result<GroupRelayView, Error> {
         let (engine, relay) = self.find_relay(args)?;
-        let address = read_address(&args.relay)
-            .ok()
-            .or_else(|| relay.address.clone());
+        let typed = read_address(&args.relay).ok();
+        // Nobody has been asked about this address, which its host may have made up.
+        if typed.is_none()
+            && relay.kind == RelayKind::Hosted
+            && relay.address.is_some()
+            && !relay.needs_approval
+        {
+            return Ok(relay_view(&relay));
+        }
+        let address = typed.or_else(|| relay.address.clone());
         let unknown = || Error::new(ErrorCode::RelayNeeded).with_reason("noAddress");
         let address = address.ok_or_else(unknown)?;
         engine.approve_relay(address.clone()).await?;

@@ -15,8 +15,9 @@ use super::conversation::max_text_bytes;
 use super::device_info::Devices;
 use super::membership::known_members;
 use super::relay_state::waiting_views;
+use super::relays::relay_error;
 use super::{Group, GroupState, Groups, fingerprint};
-use crate::error::{Error, connection_error};
+use crate::error::Error;
 use crate::view::{
     CohesionView, ConnectReason, ConnectionState, ConnectionView, GroupStatus, GroupView,
     JoinProgress, JoinRefusal, JoinView, ManifestView, MemberView, StatusReason,
@@ -190,7 +191,7 @@ fn group_view(parts: &Group) -> GroupView {
         status: group_status(engine, group.status_reason),
         status_reason: group.status_reason,
         connection: engine.connection().into(),
-        connection_error: connection_error(engine.connection(), relay.as_ref()),
+        connection_error: relay_error(engine.connection(), relay.as_ref(), relay_owner.is_some()),
         rejection: relay_state.rejection.map(Into::into),
         waiting: waiting_views(&relay_state),
         relay_address: engine

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use futures_util::future::{join, join_all};
 use sealpost_engine::core::event::Member;
 use sealpost_engine::core::relay_list::{GroupRelay, RelayKind};
-use sealpost_engine::core::status::Status;
+use sealpost_engine::core::status::{Connection, Status};
 use sealpost_engine::internal::RollCallExt as _;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::{MemberId, NoisePublic};
@@ -31,6 +31,7 @@ struct Tested {
 struct Computers(Vec<Member>);
 
 /// Tests those of a group's `relays` that are in use. Takes a few seconds if anything is missing.
+/// The result is empty unless this device is a member among others.
 pub(crate) async fn diagnose(
     groups: &Groups,
     embedded: &EmbeddedRelay,
@@ -38,6 +39,9 @@ pub(crate) async fn diagnose(
     relays: Vec<GroupRelay>,
 ) -> Result<GroupDiagnosis, Error> {
     let engine = groups.engine(group)?;
+    if engine.status() != Status::Member {
+        return Ok(GroupDiagnosis::default());
+    }
     let hosts = Hosts::new(groups, embedded, group)?;
     let tested = Vec::from_iter(relays.into_iter().filter(is_active).map(|relay| {
         let listed = engine
@@ -53,12 +57,13 @@ pub(crate) async fn diagnose(
         }
     }));
     let roll_call = async {
-        if engine.status() != Status::Member {
-            return Ok(BTreeMap::new());
-        }
         groups.receive(Some(group)).await?;
         groups.prepare_to_write(group).await?;
-        Ok::<_, Error>(engine.roll_call().await?)
+        let working = tested
+            .iter()
+            .filter(|one| one.relay.connection == Connection::Connected);
+        let working = Vec::from_iter(working.map(|one| one.relay.key));
+        Ok::<_, Error>(engine.roll_call(&working).await?)
     };
     let (causes, answers) = join(join_all(tested.iter().map(Tested::cause)), roll_call).await;
     let me = engine.me();
@@ -72,11 +77,21 @@ pub(crate) async fn diagnose(
 
 impl Tested {
     async fn cause(&self) -> Option<RelayTestCause> {
-        match &self.address {
-            Some(address) => first_cause(address.clone(), self.host.as_ref()).await,
-            None if self.relay.needs_approval => Some(cause_without_test("needsApproval")),
-            None => Some(cause_without_test("notFound")),
-        }
+        let Some(address) = self.address.clone() else {
+            let code = if self.relay.needs_approval {
+                "needsApproval"
+            } else {
+                "notFound"
+            };
+            return Some(cause_without_test(code));
+        };
+        let cause = first_cause(address, self.host.as_ref()).await?;
+        // The address in use may belong to a network that one of the two computers has left.
+        let is_elsewhere = ["noAnswer", "noNetwork", "vpn"].contains(&cause.code.as_str());
+        Some(match is_elsewhere && self.relay.suggests_approval {
+            true => cause_without_test("needsApproval"),
+            false => cause,
+        })
     }
 }
 

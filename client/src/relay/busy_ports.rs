@@ -3,12 +3,12 @@
 //! It waits for them, because members know them. It moves only away from another relay on the usual
 //! ports, which is that of another user of this computer and will be there again tomorrow.
 
-use std::net::TcpListener;
 use std::time::Duration;
 
 use sealpost_engine::core::status::{ConnectFailure, Connection};
 use sealpost_engine::probe_relay;
 use sealpost_protocol::key::NoisePublic;
+use sealpost_relay::internal::is_free;
 use tokio::time::timeout;
 
 use super::{EmbeddedRelay, Phase};
@@ -17,6 +17,14 @@ use crate::profile::settings::{RELAY, RELAY_OUTSIDE_ADDRESS};
 
 /// How long the program on the relay's port has to show that it is a relay.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// What a start may do if the stored ports are in use.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum IfBusy {
+    MayMove,
+    /// The user has just chosen them.
+    Fail,
+}
 
 impl EmbeddedRelay {
     /// Why the relay isn't running, if it has failed to start.
@@ -27,21 +35,34 @@ impl EmbeddedRelay {
         }
     }
 
-    /// Whether the relay should run, has failed because of its ports, and would get them now. A
-    /// start reads the keychain, so it isn't simply repeated.
-    pub(crate) fn can_start_again(&self) -> bool {
-        let is_free = |port| TcpListener::bind(self.listen_address(port)).is_ok();
+    pub(crate) fn waits_for_ports(&self) -> bool {
         self.failure()
             .is_some_and(|error| error.code == ErrorCode::RelayPortInUse)
-            && self.context.setting(RELAY).is_some_and(|settings| {
-                settings.on && is_free(settings.receive_port) && is_free(settings.push_port)
-            })
     }
 
-    /// Whether the relay with `key` should leave its stored `ports`, which are in use. Ports that
-    /// the user has chosen or forwarded stay.
+    /// Whether the relay waits for its ports, and would now get them or move. A start reads the
+    /// keychain, so it isn't simply repeated.
+    pub(crate) async fn can_start_again(&self) -> bool {
+        let key = self.state().last_key;
+        let stored = self
+            .context
+            .setting(RELAY)
+            .filter(|_| self.waits_for_ports());
+        let Some((key, stored)) = key.zip(stored) else {
+            return false;
+        };
+        let (receive, push) = (stored.receive_port, stored.push_port);
+        let are_free = [receive, push]
+            .iter()
+            .all(|port| is_free(self.listen_address(*port)));
+        are_free || self.should_move(key, (receive, push)).await
+    }
+
+    /// Whether the relay with `key` should leave its stored `ports`, which are in use. They stay if
+    /// the user has given the relay an address, to which they may have been forwarded.
     pub(super) async fn should_move(&self, key: NoisePublic, ports: (u16, u16)) -> bool {
         let is_movable = ports == self.context.setup.usual_ports
+            && self.context.setup.relay_host.is_none()
             && self.context.setting(RELAY_OUTSIDE_ADDRESS).is_none();
         let Some(own) = self.own_relay(key).filter(|_| is_movable) else {
             return false;

@@ -5,12 +5,13 @@ use std::net::Ipv6Addr;
 
 use sealpost_engine::net::authority;
 use sealpost_protocol::address::{AddressError, RelayAddress, SCHEME};
-use sealpost_protocol::interface::is_routable;
+use sealpost_protocol::interface::{is_loopback_host, is_public, is_routable};
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 
 use super::{EmbeddedRelay, access};
 use crate::error::{Error, ErrorCode};
 use crate::profile::settings::{RELAY, RELAY_OUTSIDE_ADDRESS};
+use crate::view::OutsideState;
 
 impl EmbeddedRelay {
     /// Stores the address, or removes it for `None` or a blank text. Returns it as it is stored.
@@ -39,7 +40,23 @@ impl EmbeddedRelay {
         Ok(RELAY_OUTSIDE_ADDRESS.get(&self.context.opened()?.0))
     }
 
-    /// That address for the relay whose key is `key`. Unless it names ports, it has those that the
+    /// The running relay's chosen address, or else the one that the router forwards at the moment.
+    pub(crate) fn working_outside_address(&self) -> Option<RelayAddress> {
+        let key = self.public_key()?;
+        let is_mapped = self.view().outside.state == OutsideState::On;
+        self.chosen_address(key)
+            .or(self.public_address(key).filter(|_| is_mapped))
+    }
+
+    /// The outside address for the device info, in which releases up to 0.3 accept no name.
+    pub(crate) fn outside_ip_address(&self, key: NoisePublic) -> Option<RelayAddress> {
+        let chosen = self
+            .chosen_address(key)
+            .filter(|at| at.ip().is_some_and(is_public));
+        chosen.or(self.public_address(key))
+    }
+
+    /// The stored address for the relay whose key is `key`. Unless it names ports, it has those that the
     /// router has mapped, or else the relay's own.
     pub(super) fn chosen_address(&self, key: NoisePublic) -> Option<RelayAddress> {
         let chosen = OutsideAddress::parse(&self.context.setting(RELAY_OUTSIDE_ADDRESS)?).ok()?;
@@ -83,7 +100,7 @@ impl OutsideAddress {
             receive,
             push,
         )?;
-        if checked.host() == "localhost" || !checked.ip().is_none_or(is_routable) {
+        if is_loopback_host(checked.host()) || !checked.ip().is_none_or(is_routable) {
             return Err(AddressError::Host);
         }
         let host = checked.host().to_owned();

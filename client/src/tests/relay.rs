@@ -4,7 +4,7 @@ use sealpost_protocol::address::RelayAddress;
 
 use super::*;
 use crate::error::ErrorArgument;
-use crate::view::{ConnectionState, DeliveryState, RelayState, SetRelayRunning};
+use crate::view::{ConnectionState, DeliveryState, RelayState, SetRelayPorts, SetRelayRunning};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn messages_wait_while_the_relay_is_off() {
@@ -125,6 +125,30 @@ async fn a_port_that_another_program_took_is_named() {
         .set_relay_running(SetRelayRunning { on: true })
         .await
         .unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn choosing_the_ports_of_another_users_relay_fails_and_keeps_the_old_ones() {
+    let data = tempfile::tempdir().unwrap();
+    let other = App::fresh(data.path(), "other").await;
+    other.start_group().await;
+    let busy = other.controller.view().await.relay;
+    let (receive_port, push_port) = (busy.receive_port, busy.push_port);
+    let keychain = Arc::new(MemoryStore::new());
+    let same_ports = |setup: &mut Setup| setup.usual_ports = (receive_port, push_port);
+    let app = App::start_with(data.path(), "default", &keychain, same_ports).await;
+    app.start_group().await;
+    let before = app.controller.view().await.relay.receive_port;
+    let refused = app
+        .controller
+        .set_relay_ports(SetRelayPorts {
+            receive_port,
+            push_port,
+        })
+        .await;
+    assert_eq!(refused.unwrap_err().code, ErrorCode::RelayPortInUse);
+    let relay = app.controller.view().await.relay;
+    assert_eq!((relay.state, relay.receive_port), (RelayState::On, before));
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -72,7 +72,7 @@ impl Groups {
         });
         let silent = Connection::Disconnected(Some(ConnectFailure::NoAnswer));
         let mut answer = address.is_some().then_some(silent);
-        let ways = [
+        let searches = [
             async {
                 answer = OptionFuture::from(address.as_ref().map(probe_relay)).await;
                 answer
@@ -84,14 +84,14 @@ impl Groups {
             async {
                 let locate = locate
                     .flatten()
-                    .filter(|_| relay.kind == RelayKind::Hosted)
+                    .filter(|_| relay.kind == RelayKind::Hosted && !relay.is_own)
                     .ok_or(())?;
                 sleep(HEAD_START).await;
                 locate.await.then_some(()).ok_or(())
             }
             .boxed(),
         ];
-        let is_found = matches!(timeout(limit, select_ok(ways)).await, Ok(Ok(_)));
+        let is_found = matches!(timeout(limit, select_ok(searches)).await, Ok(Ok(_)));
         is_found.then_some(Connection::Connected).or(answer)
     }
 }

@@ -53,21 +53,30 @@ pub(crate) fn relay_view(relay: &GroupRelay) -> GroupRelayView {
         unapproved: relay.unapproved.iter().map(RelayAddress::to_text).collect(),
         suggests_approval: relay.suggests_approval,
         connection: relay.connection.into(),
-        error: relay_error(relay),
+        error: relay_error(
+            relay.connection,
+            relay.address.as_ref(),
+            relay.kind == RelayKind::Hosted,
+        ),
         rejection: relay.rejection.map(Into::into),
     }
 }
 
-fn relay_error(relay: &GroupRelay) -> Option<Error> {
-    let error = connection_error(relay.connection, relay.address.as_ref())?;
+/// Why a relay isn't connected. `is_hosted` if it runs in a member's app.
+pub(in crate::groups) fn relay_error(
+    connection: Connection,
+    address: Option<&RelayAddress>,
+    is_hosted: bool,
+) -> Option<Error> {
+    let error = connection_error(connection, address)?;
     // Computers swap addresses and ports all the time, so another key there is no sign of an attack.
     let other_key = Connection::Disconnected(Some(ConnectFailure::WrongKey));
-    Some(
-        match relay.kind == RelayKind::Hosted && relay.connection == other_key {
-            true => error.with_reason("addressTaken"),
-            false => error,
-        },
-    )
+    Some(match is_hosted && connection == other_key {
+        true => error
+            .with_reason("addressTaken")
+            .with_word("hosted", "member"),
+        false => error,
+    })
 }
 
 pub(super) fn relay_name(relay: &GroupRelay) -> String {

@@ -31,6 +31,15 @@ impl Findings {
         })
     }
 
+    /// Repeats the test until every member has answered in time, which a busy one may not.
+    fn with_all_members(device: &Device) -> Result<Self> {
+        wait_until("all members to answer", || {
+            Self::on(device)
+                .ok()
+                .filter(|findings| findings.group["silent"] == json!([]))
+        })
+    }
+
     fn without(&self, name: &str) -> Result<&Value> {
         let mut outages = self.group["outages"].as_array().into_iter().flatten();
         outages
@@ -52,7 +61,7 @@ fn doctor_says_beforehand_that_two_firewalls_leave_no_path() -> Result<()> {
     desktop
         .device
         .run_well(&["group", "relays", "approve", "laptop"])?;
-    let findings = Findings::on(&desktop.device)?;
+    let findings = Findings::with_all_members(&desktop.device)?;
     assert_eq!(findings.verdict["group_warnings"], true);
     assert_eq!(
         *findings.without("founder")?,
@@ -79,7 +88,7 @@ fn missing_approval_is_reported_until_it_is_given() -> Result<()> {
         .iter()
         .try_for_each(|host| network.block_multicast(host))?;
     let [founder, desktop, laptop] = three_hosts()?;
-    let findings = Findings::on(&desktop.device)?;
+    let findings = Findings::with_all_members(&desktop.device)?;
     assert_eq!(
         relay_in(&findings.group, "laptop")?["cause"],
         "needsApproval"
@@ -107,7 +116,7 @@ fn missing_approval_is_reported_until_it_is_given() -> Result<()> {
         }
         here.wait_for_relays(3)?;
     }
-    let findings = Findings::on(&desktop.device)?;
+    let findings = Findings::with_all_members(&desktop.device)?;
     assert_eq!(
         findings.without("founder")?["talking"],
         json!([["desktop", "laptop"]])
@@ -127,6 +136,12 @@ fn closed_app_is_not_taken_for_a_server() -> Result<()> {
         return Ok(());
     };
     let founder = found_group()?;
+    let alone = founder.device.run_well(&["doctor"])?;
+    assert!(
+        alone
+            .iter()
+            .all(|report| report["type"] != "group_diagnosis")
+    );
     let desktop = join(&founder, Device::on_host("desktop")?)?;
     desktop.wait_for_relays(2)?;
     let founder = founder.stop()?;
@@ -152,7 +167,10 @@ fn hosts_that_swap_addresses_are_not_called_impostors() -> Result<()> {
     else {
         return Ok(());
     };
-    let [founder, desktop, laptop] = three_hosts()?;
+    let founder = found_group()?;
+    let desktop = join(&founder, Device::on_host("desktop")?)?;
+    founder.wait_for_relays(2)?;
+    let laptop = join(&founder, Device::on_host("laptop")?)?;
     laptop.wait_for_relays(3)?;
     let laptop = laptop.stop()?;
     shell(
@@ -162,14 +180,22 @@ fn hosts_that_swap_addresses_are_not_called_impostors() -> Result<()> {
         ip -n desktop address add 192.168.77.40/24 dev lan0
         ip -n laptop neighbour flush all",
     )?;
-    founder.wait_for_relays(2)?;
-    desktop.wait_for_relays(2)?;
-    let status = &laptop.run_well(&["status"])?[0];
-    assert_eq!(status["relay"], "answers");
-    for (host, address) in [
+    let swapped = [
         ("founder", "@192.168.77.20:"),
         ("desktop", "@192.168.77.40:"),
-    ] {
+    ];
+    wait_until("the hosts to announce their new addresses", || {
+        let found = laptop.run_well(&["relays"]).ok()?;
+        let is_announced = |(host, address): &(&str, &str)| {
+            found.iter().any(|relay| {
+                relay["name"] == *host && relay["address"].to_string().contains(address)
+            })
+        };
+        swapped.iter().all(is_announced).then_some(())
+    })?;
+    let status = &laptop.run_well(&["status"])?[0];
+    assert_eq!(status["relay"], "answers");
+    for (host, address) in swapped {
         let relay = relay_in(status, host)?;
         assert!(
             relay["reachable"] == true && relay["address"].to_string().contains(address),

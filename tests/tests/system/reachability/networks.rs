@@ -1,6 +1,6 @@
 //! With the founder off, a text and a file arrive in each network in which there is a path.
 
-use anyhow::Result;
+use anyhow::{Context as _, Result};
 use sealpost_tests::fixtures::daemon::Daemon;
 use sealpost_tests::fixtures::device_process::Device;
 use sealpost_tests::fixtures::file_tree::write_random;
@@ -9,7 +9,7 @@ use sealpost_tests::fixtures::local_network::{replace_file, shell};
 use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
 use serde_json::Value;
 
-use super::{HOSTS, deliver, enter, found_group, join, listed, stand_in, three_hosts};
+use super::{HOSTS, deliver, enter, found_group, join, listed, relay_in, stand_in, three_hosts};
 
 const FILE_BYTES: u64 = 30_000_000;
 
@@ -106,6 +106,14 @@ fn away_with_vpn(network: &Internet) -> Result<Scene> {
     hosts[2].wait_for_relays(3)?;
     network.move_laptop("home", "cafe")?;
     hosts[2].wait_for_relays(1)?;
+    let reports = hosts[2].device.run(&["doctor"])?.said;
+    let diagnosis = reports
+        .iter()
+        .find(|report| report["type"] == "group_diagnosis");
+    assert_eq!(
+        relay_in(diagnosis.context("no diagnosis")?, "desktop")?["cause"],
+        "needsApproval"
+    );
     Ok(Scene {
         hosts,
         _tunnel: tunnel,

@@ -4,7 +4,7 @@ use anyhow::Result;
 use sealpost_tests::fixtures::daemon::Daemon;
 use sealpost_tests::fixtures::device_process::{Device, admit, admit_by};
 use sealpost_tests::fixtures::file_tree::write_random;
-use sealpost_tests::fixtures::internet::HOME;
+use sealpost_tests::fixtures::internet::{HOME, Internet};
 use sealpost_tests::fixtures::local_network::{replace_file, shell};
 use sealpost_tests::fixtures::process::wait_until;
 
@@ -121,4 +121,37 @@ fn stated_addresses_lead_to_no_private_host_and_around_no_proxy() -> Result<()> 
     assert_eq!(listed(&laptop, "desktop")?["reachable"], false);
     laptop.device.run(&["doctor"])?;
     assert_none_sent()
+}
+
+#[test]
+#[ignore = "slow"]
+fn laptop_that_is_back_home_stops_giving_out_the_vpn_address() -> Result<()> {
+    if Internet::lacks_vpn() {
+        return Ok(());
+    }
+    let Some(network) =
+        enter("other_side::laptop_that_is_back_home_stops_giving_out_the_vpn_address")?
+    else {
+        return Ok(());
+    };
+    let _tunnel = network.connect_by_vpn("tailscale0", "100.101.0", 51_820)?;
+    let desktop = Daemon::found_group(Device::on_host("desktop")?, "desktop")?;
+    let laptop = Daemon::start(Device::on_host("laptop")?, &[])?;
+    admit(&desktop.device, &laptop.device)?;
+    deliver(&desktop, &laptop, "at home")?;
+    laptop
+        .device
+        .run_well(&["group", "relays", "approve", "desktop"])?;
+    for (from, to, host) in [
+        ("home", "cafe", "@100.101.0.1:"),
+        ("cafe", "home", "@192.168.77.20:"),
+    ] {
+        network.move_laptop(from, to)?;
+        deliver(&desktop, &laptop, &format!("now at {to}"))?;
+        wait_until(host, || {
+            let address = listed(&laptop, "desktop").ok()?["address"].to_string();
+            address.contains(host).then_some(())
+        })?;
+    }
+    Ok(())
 }
