@@ -137,6 +137,8 @@ pub(crate) const CODES: &[(E, &str, &str, Exit)] = &[
     (E::GroupWornOut, "", "group-worn-out", Exit::Group),
     (E::Internal, "listen", "port-unavailable", Exit::Relay),
     (E::Internal, "", "internal", Exit::Other),
+    (E::InvalidRequest, "outsideHost", "outside-host-invalid", Exit::Input),
+    (E::InvalidRequest, "outsidePorts", "outside-ports-invalid", Exit::Input),
     (E::InvalidRequest, "pushHost", "push-host-invalid", Exit::Input),
     (E::InvalidRequest, "ntfyTopic", "ntfy-topic-invalid", Exit::Input),
     (E::InvitationInvalid, "empty", "invitation-empty", Exit::Input),

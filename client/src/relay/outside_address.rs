@@ -9,7 +9,7 @@ use sealpost_protocol::interface::{is_loopback_host, is_public, is_routable};
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 
 use super::{EmbeddedRelay, access};
-use crate::error::{Error, ErrorCode};
+use crate::error::{Error, ErrorCode, invalid};
 use crate::profile::settings::{RELAY, RELAY_OUTSIDE_ADDRESS};
 use crate::view::OutsideState;
 
@@ -18,7 +18,7 @@ impl EmbeddedRelay {
     ///
     /// # Errors
     ///
-    /// `outside-needs-private`, `relay-address-invalid`, or the profile can't be written.
+    /// `outside-needs-private`, `invalid-request`, or the profile can't be written.
     pub(crate) async fn set_outside_address(
         &self,
         typed: Option<&str>,
@@ -26,7 +26,10 @@ impl EmbeddedRelay {
         let _lifecycle = self.context.lifecycle.lock().await;
         let (profile, _) = self.context.opened()?;
         let typed = typed.map(str::trim).filter(|typed| !typed.is_empty());
-        let address = typed.map(OutsideAddress::parse).transpose()?;
+        let address = typed
+            .map(OutsideAddress::parse)
+            .transpose()
+            .map_err(refusal)?;
         if address.is_some() && !access::is_private(&profile) {
             return Err(ErrorCode::OutsideNeedsPrivate.into());
         }
@@ -68,6 +71,14 @@ impl EmbeddedRelay {
             .or(mapped)
             .unwrap_or((own.receive_port, own.push_port));
         RelayAddress::new(key, &chosen.host, receive, push).ok()
+    }
+}
+
+/// The usual texts for a relay's address would tell the user to copy it from the relay.
+fn refusal(error: AddressError) -> Error {
+    match error {
+        AddressError::ReceivePort | AddressError::PushPort => invalid("outsidePorts"),
+        _ => invalid("outsideHost"),
     }
 }
 

@@ -32,7 +32,6 @@ export function reachCommands(app: SampleState) {
     outside_address: () => chosen,
     set_outside_address: ({ address }: Args) => {
       const typed = String(address).trim();
-      if (typed.includes(" ")) throw refusal("relay-address-invalid");
       chosen = typed === "" ? null : typed.toLowerCase();
       return chosen;
     },

@@ -79,6 +79,10 @@
     border-top: 1px solid var(--line);
   }
 
+  .caution {
+    scroll-margin-block: 0.75rem;
+  }
+
   .cause {
     font-size: 0.875rem;
   }
