@@ -6,7 +6,7 @@ use sealpost_protocol::access::{AccessToken, MemberToken};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::interface::is_public;
-use sealpost_protocol::key::{NoisePublic, SigningPublic};
+use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 use sealpost_protocol::limit::{GROUP_HOSTS_MAX, GROUP_SERVERS_MAX};
 use sealpost_protocol::relay_statement::HostedRelay;
 
@@ -48,6 +48,8 @@ pub(in crate::core) struct Relays {
     /// When this device's stated addresses have changed within the last sweep interval.
     address_changes_ms: Vec<u64>,
     local_networks: LocalNetworks,
+    /// Whether another device has reached the own relay since the start or a change of network.
+    is_own_relay_reached: bool,
     /// The time of the last update, for the inputs and queries that aren't given one.
     now_ms: u64,
     /// When the statements were last compared with those sent, or `None` if that is due.
@@ -111,8 +113,16 @@ impl Relays {
     }
 
     pub(crate) fn set_local_networks(&mut self, cx: &Context, local_networks: LocalNetworks) {
+        // Another network may come with other firewall rules.
+        self.is_own_relay_reached &= self.local_networks == local_networks;
         self.local_networks = local_networks;
         self.update_routes(cx);
+    }
+
+    /// Records that another device has just put a blob on `relay`.
+    pub(crate) fn note_reached(&mut self, relay: NoisePublic) {
+        let is_own = |own: &Hosting| *own.local.public_key() == relay;
+        self.is_own_relay_reached |= self.hosting.as_ref().is_some_and(is_own);
     }
 
     pub(crate) fn handle_found(&mut self, cx: &mut Context, address: RelayAddress) {
@@ -239,14 +249,40 @@ impl Relays {
         self.uses_list() && cx.members.pin(member).is_some() && announced.unwrap_or_else(is_recent)
     }
 
-    /// Whether an invitation may pass over the first relay for a better one. A user who gives out a
-    /// VPN's address has chosen this device's relay, and two older members need the same home.
-    pub(crate) fn may_invite_elsewhere(&self, cx: &Context) -> bool {
+    /// Sorts `routes`, which are in the group's order of preference, by their use to a newcomer.
+    ///
+    /// This device reaches its own relay whatever its firewall does, so that one comes first only
+    /// while members are heard there. A relay behind a VPN comes last.
+    pub(crate) fn sort_for_newcomer(&self, cx: &Context, routes: &mut [&RelayRoute]) {
+        let may_be_old = |member: &&DeviceKeys| {
+            cx.members
+                .has_feature(&member.signing, Capabilities::SEVERAL_RELAYS)
+                != Some(true)
+        };
+        if let Some(old) = cx
+            .members
+            .others()
+            .map(|member| &member.keys)
+            .find(may_be_old)
+        {
+            // The newcomer may be old too, and two old members need the same home.
+            let read = cx
+                .outbox
+                .heard_on(&old.noise)
+                .or(cx.outbox.primary_of(&old.noise));
+            if routes.first().is_some_and(|first| first.is_own) {
+                routes.sort_by_key(|route| Some(route.key) != read);
+            }
+            return;
+        }
+        // A user who gives out a VPN's address has chosen this device's relay.
         let own = self.list.hosted_by(cx.own_key());
         let given_out = own.and_then(|own| own.other_addresses().first());
-        let mut others = cx.members.others();
-        given_out.is_none_or(|stated| !stated.is_vpn)
-            && others.all(|member| self.serves_everywhere(cx, &member.keys.signing, self.now_ms))
+        if given_out.is_some_and(|stated| stated.is_vpn) {
+            return;
+        }
+        let is_reached = |relay| self.is_own_relay_reached && cx.outbox.is_heard_on(relay);
+        routes.sort_by_key(|route| (route.is_by_vpn, route.is_own && !is_reached(route.key)));
     }
 
     /// Whether the relay has been out of use for so long that no copy can be left on it.

@@ -271,6 +271,12 @@ impl Sessions {
         state.is_some_and(|state| state.catch_up.state() != InboxState::Offline)
     }
 
+    /// Whether the blobs that were waiting on the relay have been read, so that any other is new.
+    pub(crate) fn has_caught_up_on(&self, relay: RelaySlot) -> bool {
+        let state = self.connections.get(relay);
+        state.is_some_and(|state| state.catch_up.state() == InboxState::Current)
+    }
+
     /// Whether a session is up with a relay that other members use too.
     pub(crate) fn is_online(&self, cx: &Context) -> bool {
         let mut sources = self.connections.sources().iter();

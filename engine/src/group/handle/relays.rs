@@ -45,8 +45,9 @@ impl Engine {
         self.actor.set_relay(None, places).await.map(drop)
     }
 
-    /// Returns the relay to name in an invitation: a connected one, preferably on another computer,
-    /// or else [`Self::relay`]. While a pairing window is open, it changes only if that relay fails.
+    /// Returns the relay to name in an invitation: a connected one that a newcomer is likely to
+    /// reach, or else [`Self::relay`]. While a pairing window is open, it changes only if that
+    /// relay fails.
     ///
     /// The address of this device's own relay is the local one, which others may be unable to dial.
     #[must_use]

@@ -76,3 +76,37 @@ fn old_members_get_everything_when_their_relay_returns() -> Result<()> {
     }
     Ok(())
 }
+
+#[test]
+fn old_members_of_a_founder_behind_a_firewall_get_the_same_relay() -> Result<()> {
+    let test =
+        "before_0_3::several_relays::old_members_of_a_founder_behind_a_firewall_get_the_same_relay";
+    let Some(network) = Internet::enter(test)? else {
+        return Ok(());
+    };
+    let laptop = Daemon::found_group(on_host(New.bare_device(), "laptop")?, "laptop")?;
+    let desktop = Daemon::start(on_host(New.bare_device(), "desktop")?, &["--stand-in"])?;
+    admit(&laptop.device, &desktop.device)?;
+    laptop.wait_for_relays(2)?;
+    let laptop = laptop.stop()?;
+    network.turn_firewall_on("laptop")?;
+    let laptop = Daemon::start(laptop, &[])?;
+    laptop.wait_for_relays(2)?;
+    exchange(&[&laptop.device, &desktop.device], "behind the firewall");
+
+    network.add_host("first", 50)?;
+    network.add_host("second", 60)?;
+    let old = [
+        on_host(Old.bare_device(), "first")?,
+        on_host(Old.bare_device(), "second")?,
+    ];
+    for member in &old {
+        admit(&laptop.device, member)?;
+    }
+    old[0].wait_for_members(4)?;
+    exchange(
+        &[&old[0], &old[1], &laptop.device],
+        "on the desktop's relay",
+    );
+    Ok(())
+}

@@ -168,9 +168,9 @@ fn hosts_that_swap_addresses_are_not_called_impostors() -> Result<()> {
         return Ok(());
     };
     let founder = found_group()?;
-    let desktop = join(&founder, Device::on_host("desktop")?)?;
-    founder.wait_for_relays(2)?;
+    // It joins first, so that its main relay is the founder's.
     let laptop = join(&founder, Device::on_host("laptop")?)?;
+    let _desktop = join(&founder, Device::on_host("desktop")?)?;
     laptop.wait_for_relays(3)?;
     let laptop = laptop.stop()?;
     shell(
@@ -203,11 +203,11 @@ fn hosts_that_swap_addresses_are_not_called_impostors() -> Result<()> {
         );
     }
 
-    // The laptop has joined through the desktop, whose address now goes back to the founder.
-    desktop.stop()?;
+    // The founder goes off, and the desktop gets its address.
+    founder.stop()?;
     shell(
-        "ip -n desktop address flush dev lan0 scope global
-        ip -n founder address add 192.168.77.40/24 dev lan0
+        "ip -n founder address flush dev lan0 scope global
+        ip -n desktop address add 192.168.77.20/24 dev lan0
         ip -n laptop neighbour flush all",
     )?;
     assert_eq!(
@@ -216,7 +216,7 @@ fn hosts_that_swap_addresses_are_not_called_impostors() -> Result<()> {
     );
     let error = Findings::on(&laptop)?.error.to_string();
     assert!(
-        error.contains("last known address of desktop") && !error.contains("in between"),
+        error.contains("last known address of founder") && !error.contains("in between"),
         "{error}"
     );
     Ok(())

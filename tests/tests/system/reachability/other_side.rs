@@ -42,7 +42,17 @@ fn founder_behind_a_firewall_invites_through_another_member() -> Result<()> {
     let founder = found_group()?;
     let desktop = join(&founder, Device::on_host("desktop")?)?;
     founder.wait_for_relays(2)?;
+    deliver(&desktop, &founder, "no firewall yet")?;
+    let mut pair = founder.device.start(&["pair"])?;
+    let link = pair.wait_for("invitation")?["link"].to_string();
+    assert!(link.contains("@192.168.77.40:"), "{link}");
+    pair.terminate()?;
+
+    let founder = founder.stop()?;
     network.turn_firewall_on("founder")?;
+    let founder = Daemon::start(founder, &[])?;
+    founder.wait_for_relays(2)?;
+    deliver(&desktop, &founder, "through the desktop's relay")?;
     let laptop = Daemon::start(Device::on_host("laptop")?, &[])?;
     let invitation = admit(&founder.device, &laptop.device)?;
     assert!(invitation.contains("@192.168.77.20:"), "{invitation}");
@@ -61,6 +71,16 @@ fn device_in_another_network_joins_by_the_outside_link() -> Result<()> {
     network.move_laptop("home", "cafe")?;
     network.forward_to_desktop("tcp dport 7700-7701")?;
     let desktop = Daemon::found_group(Device::on_host("desktop")?, "desktop")?;
+    for (typed, code) in [
+        ("my home", "outside-host-invalid"),
+        ("home.example:0", "outside-ports-invalid"),
+    ] {
+        let refusal = desktop
+            .device
+            .run(&["relay", "outside", "--address", typed])?
+            .error;
+        assert_eq!(refusal.unwrap_or_default()["code"], code);
+    }
     desktop
         .device
         .run_well(&["relay", "outside", "--address", HOME])?;

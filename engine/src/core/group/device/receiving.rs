@@ -182,6 +182,9 @@ impl Device {
         if let Some(relay) = self.relay_of(at.session) {
             self.relays
                 .note_heard(&mut self.cx, &opened.author, relay, now_ms);
+            if opened.author != self.cx.own_key() && self.sessions.has_caught_up_on(Some(relay)) {
+                self.relays.note_reached(relay);
+            }
         }
         let verdict = match opened.tag {
             MessageTag::Sync => return self.receive_sync(at, opened, now_ms, lookup),

@@ -328,9 +328,6 @@ impl Invitations {
 
     /// Chooses the first active relay that is connected. An open window keeps its relay until that
     /// fails, because another relay means another invitation.
-    ///
-    /// This device reaches its own relay whatever its firewall does to others, so a relay on another
-    /// computer comes first. That doesn't hold for one behind a VPN, which a newcomer may not be in.
     pub(in crate::core) fn choose_relay(
         &mut self,
         cx: &mut Context,
@@ -345,9 +342,7 @@ impl Invitations {
             .filter(|route| route.is_home || !route.has_zone())
             .filter(|route| route.is_address_trusted || is_up(&Some(route.key)));
         let mut usable = Vec::from_iter(usable);
-        if relays.may_invite_elsewhere(cx) {
-            usable.sort_by_key(|route| (route.is_by_vpn, route.is_own));
-        }
+        relays.sort_for_newcomer(cx, &mut usable);
         let mut active = usable.iter().map(|route| Some(route.key));
         let is_open = self.is_open();
         let current = active.clone().find(|relay| is_open && *relay == self.relay);
