@@ -6,6 +6,7 @@
 
 use std::net::IpAddr;
 
+use if_addrs::{IfAddr, Interface};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::interface::is_routable;
 use tokio::time::timeout;
@@ -99,27 +100,29 @@ async fn is_known_to_be_public(relay: &RelayAddress) -> Result<bool, ConnectFail
 
 /// Reads what this computer is connected to.
 pub(crate) fn local_networks() -> LocalNetworks {
+    let all = if_addrs::get_if_addrs().unwrap_or_default();
     LocalNetworks {
-        networks: own_networks(|one| !fact(one).is_tunnel()),
-        tunnels: own_networks(|one| fact(one).is_tunnel() && fact(one).is_uplink()),
+        networks: networks_of(&all, |one| !fact(one).is_tunnel()),
+        tunnels: networks_of(&all, |one| fact(one).is_tunnel() && fact(one).is_uplink()),
         is_proxied: proxy_in_use().is_some(),
     }
 }
 
 /// The networks of this computer's chosen interfaces.
-pub(crate) fn own_networks(is_chosen: fn(&if_addrs::Interface) -> bool) -> Vec<OwnNetwork> {
-    let interfaces = if_addrs::get_if_addrs().unwrap_or_default();
-    let own = interfaces
-        .into_iter()
-        .filter(is_chosen)
-        .map(|one| OwnNetwork {
-            address: one.ip(),
-            prefix: match &one.addr {
-                if_addrs::IfAddr::V4(address) => address.prefixlen,
-                if_addrs::IfAddr::V6(address) => address.prefixlen,
-            },
-        });
-    own.collect()
+pub(crate) fn own_networks(is_chosen: fn(&Interface) -> bool) -> Vec<OwnNetwork> {
+    networks_of(&if_addrs::get_if_addrs().unwrap_or_default(), is_chosen)
+}
+
+fn networks_of(interfaces: &[Interface], is_chosen: fn(&Interface) -> bool) -> Vec<OwnNetwork> {
+    let chosen = interfaces.iter().filter(|one| is_chosen(one));
+    let networks = chosen.map(|one| OwnNetwork {
+        address: one.ip(),
+        prefix: match &one.addr {
+            IfAddr::V4(address) => address.prefixlen,
+            IfAddr::V6(address) => address.prefixlen,
+        },
+    });
+    networks.collect()
 }
 
 #[cfg(test)]
