@@ -7,6 +7,7 @@ use std::sync::{LazyLock, Mutex};
 
 use hyper::Uri;
 use hyper_util::client::proxy::matcher::{Intercept, Matcher};
+use sealpost_protocol::interface::is_loopback_host;
 use tokio_util::sync::CancellationToken;
 
 use super::monitor;
@@ -153,10 +154,8 @@ impl Rule {
 /// Whether `host` is this computer. Such hosts bypass the proxy, which would connect to its own
 /// loopback interface instead, or couldn't reach them.
 fn is_this_computer(host: &str) -> bool {
-    match host.parse::<IpAddr>() {
-        Ok(ip) => ip.is_loopback() || monitor::source_to(ip) == Some(ip),
-        Err(_) => host.eq_ignore_ascii_case("localhost"),
-    }
+    let is_own = |ip: IpAddr| monitor::source_to(ip) == Some(ip);
+    is_loopback_host(host) || host.parse().is_ok_and(is_own)
 }
 
 struct State {

@@ -30,7 +30,7 @@ mod stated;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::interface::is_local;
+use sealpost_protocol::interface::{is_local, is_loopback_host};
 
 pub(crate) use self::near::{OwnNetwork, is_near, is_outside};
 pub(crate) use self::stand_in::StandInFinding;
@@ -87,11 +87,6 @@ impl RelayPlaces {
 /// Whether an address means this relay on one network only.
 fn is_of_one_network(relay: &RelayAddress) -> bool {
     relay.ip().is_some_and(is_local)
-}
-
-/// Whether an address leads to nobody but this computer itself.
-fn is_of_this_computer(relay: &RelayAddress) -> bool {
-    relay.host() == "localhost" || relay.ip().is_some_and(|address| address.is_loopback())
 }
 
 /// What the search needs of the network at this moment.
@@ -562,7 +557,7 @@ impl Finding {
 
     /// What the search needs of the network.
     pub(crate) fn look(&self, now_ms: u64) -> Look {
-        if self.is_dropped || is_of_this_computer(self.places.current()) {
+        if self.is_dropped || is_loopback_host(self.places.current().host()) {
             // No network has anything to say of it.
             Look::Away
         } else if self
