@@ -20,6 +20,7 @@ use crate::view::{
     AddRelay, GroupRelayView, MemberIn, RelayChangeView, RelayIn, RemovalPreview, SetApproval,
 };
 
+pub(crate) use self::probing::address_to_test;
 pub(super) use self::view::{change_view, relay_error};
 pub(crate) use self::view::{relay_view, relays_view};
 

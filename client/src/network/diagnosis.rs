@@ -15,7 +15,7 @@ use super::hosted::{Host, Hosts, cause_without_test};
 use super::outages::{self, Reach};
 use crate::error::Error;
 use crate::groups::Groups;
-use crate::groups::relays::{is_active, relay_view};
+use crate::groups::relays::{address_to_test, is_active, relay_view};
 use crate::relay::EmbeddedRelay;
 use crate::view::{GroupDiagnosis, Outage, RelayDiagnosis, RelayTestCause};
 
@@ -44,15 +44,10 @@ pub(crate) async fn diagnose(
     }
     let hosts = Hosts::new(groups, embedded, group)?;
     let tested = Vec::from_iter(relays.into_iter().filter(is_active).map(|relay| {
-        let listed = engine
-            .dial_address(relay.key)
-            .filter(|_| !relay.needs_approval);
+        let address = address_to_test(&engine, &relay, hosts.stopped.as_ref());
         Tested {
             host: hosts.of(&relay),
-            address: hosts
-                .stopped_address(relay.key)
-                .or(listed)
-                .or(relay.alternatives.first().cloned()),
+            address: address.or(relay.alternatives.first().cloned()),
             relay,
         }
     }));

@@ -14,7 +14,7 @@ use sealpost_engine::net;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::interface;
 
-use super::hosted::{Host, Hosts, cause_without_test, set_commands};
+use super::hosted::{Host, Hosts, cause_of_error, cause_without_test, set_commands};
 use crate::context::Context;
 use crate::error::{Error, ErrorCode, connection_error, session_fault};
 use crate::groups::invitation::parse_invitation;
@@ -192,11 +192,7 @@ fn refined_cause(step: RelayStep, cause: Cause, exam: &RelayExam) -> Option<Rela
         _ => None,
     };
     let is_shared = cause == Cause::NoAnswer && exam.relay.ip().is_some_and(interface::is_shared);
-    let of_path = fault.map(|fault| RelayTestCause {
-        code: fault.code().to_owned(),
-        error: Some(fault.into()),
-        ..RelayTestCause::default()
-    });
+    let of_path = fault.map(|fault| cause_of_error(fault.code(), fault.into()));
     of_path.or_else(|| is_shared.then(|| cause_without_test("sharedAddress")))
 }
 

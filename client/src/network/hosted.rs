@@ -27,7 +27,7 @@ pub(super) struct Host {
 pub(super) struct Hosts<'a> {
     embedded: &'a EmbeddedRelay,
     /// The embedded relay's address, while it is off.
-    stopped: Option<RelayAddress>,
+    pub(super) stopped: Option<RelayAddress>,
     /// A founder of release 0.2 says that it runs the home relay, but doesn't list it.
     has_home_owner: bool,
 }
@@ -75,11 +75,7 @@ impl Host {
     /// Corrects `view`, which describes the `cause` that was found at `address`.
     pub(super) fn correct(&self, cause: Cause, address: &RelayAddress, view: &mut RelayTestCause) {
         if let Some(failure) = &self.failure {
-            *view = RelayTestCause {
-                code: "notStarted".to_owned(),
-                error: Some(failure.clone()),
-                ..RelayTestCause::default()
-            };
+            *view = cause_of_error("notStarted", failure.clone());
             return;
         }
         match cause {
@@ -118,9 +114,17 @@ impl Host {
 
 /// A cause that isn't one of the engine's.
 pub(super) fn cause_without_test(code: &str) -> RelayTestCause {
+    cause_of_error(
+        code,
+        Error::new(ErrorCode::RelayTestFailed).with_reason(code),
+    )
+}
+
+/// A cause that has the sentences of `error`, and no commands.
+pub(super) fn cause_of_error(code: &str, error: Error) -> RelayTestCause {
     RelayTestCause {
         code: code.to_owned(),
-        error: Some(Error::new(ErrorCode::RelayTestFailed).with_reason(code)),
+        error: Some(error),
         ..RelayTestCause::default()
     }
 }

@@ -6,6 +6,7 @@ use futures_util::FutureExt as _;
 use futures_util::future::{OptionFuture, join_all, select_ok};
 use sealpost_engine::core::relay_list::{GroupRelay, GroupRelays, RelayKind};
 use sealpost_engine::core::status::{ConnectFailure, Connection};
+use sealpost_engine::group::Engine;
 use sealpost_engine::internal::LocateExt as _;
 use sealpost_engine::{net, probe_relay};
 use sealpost_protocol::address::RelayAddress;
@@ -21,9 +22,22 @@ const PROBE_TIMEOUT_BY_PROXY: Duration = Duration::from_secs(20);
 /// How long a member's relay has to answer at its address, before it is looked for elsewhere too.
 const HEAD_START: Duration = Duration::from_millis(300);
 
+/// Where `relay` may be tested. `own` is the address of the embedded relay on this computer, which is
+/// used instead of the one that the group has for it.
+pub(crate) fn address_to_test(
+    engine: &Engine,
+    relay: &GroupRelay,
+    own: Option<&RelayAddress>,
+) -> Option<RelayAddress> {
+    match own.filter(|own| *own.public_key() == relay.key) {
+        Some(own) => Some(own.clone()),
+        None if relay.needs_approval => None,
+        None => engine.dial_address(relay.key),
+    }
+}
+
 impl Groups {
-    /// Lists a group's relays after probing those that aren't connected. `own` is the address of the
-    /// embedded relay on this computer, which is used instead of the one that the group has for it.
+    /// Lists a group's relays after probing those that aren't connected, at their [`address_to_test`].
     pub(crate) async fn probe_relays(
         &self,
         group: &str,
@@ -33,11 +47,8 @@ impl Groups {
         let mut unconnected = engine.relays().relays;
         unconnected.retain(|relay| relay.connection != Connection::Connected);
         let probes = unconnected.iter().map(|relay| {
-            let own = own.clone().filter(|own| *own.public_key() == relay.key);
-            let listed = engine
-                .dial_address(relay.key)
-                .filter(|_| !relay.needs_approval);
-            self.probe(group, relay, own.or(listed))
+            let address = address_to_test(&engine, relay, own.as_ref());
+            self.probe(group, relay, address)
         });
         let answers = join_all(probes).await;
         // A relay that was found elsewhere has another address now.
