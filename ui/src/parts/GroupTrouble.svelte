@@ -47,8 +47,10 @@
 {:else if canPair(group) && (absentRelayOwner(group) !== null || pathBlocked(group) !== null)}
   <div class="caution in-column" role="status" data-testid="relay-advice"><Icon name="relay" /><p>{connectionAction(group)}</p></div>
 {/if}
-{#if canPair(group)}<div class="in-column"><AccessRejected {group} /><StaleRequest {group} offersCode /></div>{/if}
-{#if canPair(group)}<ApprovalOffer {group} />{/if}
+{#if canPair(group)}
+  <div class="in-column"><AccessRejected {group} /><StaleRequest {group} offersCode /></div>
+  <ApprovalOffer {group} />
+{/if}
 {#if group.foundAgain !== null}
   <div class="in-column">
     <Notice text={t("relay-found-again", { host: group.foundAgain })} onclose={() => desk.api.noteFoundAgain(group.id)} testid="found-again" />
