@@ -202,13 +202,16 @@ impl AutoSaver {
         let is_running = !list.running.is_empty();
         let is_unproven = matches!(known, Some(FolderProblem::Unwritable(_))) && is_running;
         let trouble = trouble.or_else(|| known.clone().filter(|_| is_unproven));
-        lock(&self.trouble).clone_from(&trouble);
-        if trouble != known || (trouble.is_some() && list.waiting != before.waiting) {
-            self.scope.context.changed();
-        }
+        let is_news = trouble != known || (trouble.is_some() && list.waiting != before.waiting);
         // Without a daemon, a command reports the waiting files from the stored list.
         let may_lag = !is_first && trouble.is_none() && known.is_none();
-        self.list.advance(list, may_lag).await?;
+        // The list comes first, so that no view shows a problem without the files that it delays.
+        let advanced = self.list.advance(list, may_lag).await;
+        lock(&self.trouble).clone_from(&trouble);
+        if is_news {
+            self.scope.context.changed();
+        }
+        advanced?;
         Ok(trouble.is_some() || is_running)
     }
 
