@@ -1170,7 +1170,7 @@ relay-found-at = Gefunden unter
 relay-found-again = Das Relay war umgezogen und wurde unter { $host } wiedergefunden.
 
 firewall-title = Wenn andere Geräte es nicht erreichen
-firewall-about = Eine Firewall muss die TCP-Ports { $receive } und { $push } aus dem lokalen Netz hereinlassen. Diese Befehle öffnen sie auch für andere Netze:
+firewall-about = Eine Firewall muss die TCP-Ports { $ports } und den UDP-Port { $mdns } aus dem lokalen Netz hereinlassen. Diese Befehle öffnen sie auch für andere Netze:
 firewall-windows-unblock = Windows, falls die Firewall-Abfrage abgelehnt wurde
 firewall-mac = Auf einem Mac erlaube eingehende Verbindungen für Sealpost in den Einstellungen, unter Netzwerk, Firewall. Prüfe auch, ob die Geräte im selben Netz sind, ob kein VPN dazwischen ist und ob das WLAN seine Geräte nicht voneinander trennt (Gastnetze tun das oft).
 test-relay = Testen

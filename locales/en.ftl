@@ -1165,7 +1165,7 @@ relay-found-at = Found at
 relay-found-again = The relay has moved to { $host }. Sealpost has reconnected.
 
 firewall-title = If other devices can’t reach it
-firewall-about = Any firewall must allow TCP ports { $receive } and { $push } from the local network. These commands open them to other networks too:
+firewall-about = Any firewall must allow TCP ports { $ports } and UDP port { $mdns } from the local network. These commands open them to other networks too:
 firewall-windows-unblock = Windows, if its firewall prompt was refused
 firewall-mac = On a Mac, allow incoming connections for Sealpost in the settings, under Network, Firewall. Also check that the devices are on the same network, that no VPN is in between, and that the Wi-Fi doesn’t keep its devices apart (guest networks often do).
 test-relay = Test connection

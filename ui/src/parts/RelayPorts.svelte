@@ -3,6 +3,7 @@
   import type { AppError } from "../bindings/AppError";
   import type { RelayView } from "../bindings/RelayView";
   import { useDesk } from "../desk";
+  import { MDNS_PORT, allowCommands, relayPorts } from "../firewall";
   import { attempt } from "../state.svelte";
   import { t } from "../text";
   import CopyButton from "./CopyButton.svelte";
@@ -21,10 +22,9 @@
   let failure = $state.raw<AppError | null>(null);
   const isPort = (text: string): boolean => /^\d{1,5}$/.test(text) && Number(text) >= 1 && Number(text) <= PORT_MAX;
   const isReady = $derived(isPort(receive) && isPort(push) && receive !== push);
+  const ports = $derived(relayPorts(relay.receivePort, relay.pushPort, desk.view?.phones.port ?? 0));
   const commands = $derived([
-    { system: "Linux (ufw)", text: `sudo ufw allow ${relay.receivePort}/tcp && sudo ufw allow ${relay.pushPort}/tcp` },
-    { system: "Linux (firewalld)", text: `sudo firewall-cmd --permanent --add-port=${relay.receivePort}/tcp --add-port=${relay.pushPort}/tcp && sudo firewall-cmd --reload` },
-    { system: "Windows", text: `netsh advfirewall firewall add rule name=Sealpost dir=in action=allow protocol=TCP localport=${relay.receivePort},${relay.pushPort}` },
+    ...allowCommands(ports),
     // Refusing creates block rules, which override the allow rule.
     { system: t("firewall-windows-unblock"), text: `powershell -Command "Get-NetFirewallApplicationFilter -Program '*sealpost*.exe' | Get-NetFirewallRule | Where-Object Direction -eq Inbound | Where-Object Action -eq Block | Remove-NetFirewallRule"` },
   ]);
@@ -66,7 +66,7 @@
 <details>
   <summary>{t("firewall-title")}</summary>
   <div class="stack">
-    <p class="hint">{t("firewall-about", { receive: `${relay.receivePort}`, push: `${relay.pushPort}` })}</p>
+    <p class="hint">{t("firewall-about", { ports: ports.join(", "), mdns: `${MDNS_PORT}` })}</p>
     {#each commands as { system, text } (system)}
       <div class="command">
         <p class="label">{system}</p>
@@ -92,6 +92,7 @@
   }
 
   code {
+    white-space: pre-line;
     word-break: break-word;
   }
 </style>
