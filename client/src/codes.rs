@@ -391,10 +391,15 @@ impl Codes {
 
 /// Tells the window whenever a hand-over moves.
 async fn follow(codes: Weak<Codes>, mut status: watch::Receiver<Status>) {
+    let mut done_bytes = 0;
     loop {
         let changed = status.changed().await;
         let Some(codes) = codes.upgrade() else { return };
         codes.context.changed();
+        let now_done = (status.borrow().files.as_ref()).map_or(0, |files| files.done_bytes);
+        if now_done > std::mem::replace(&mut done_bytes, now_done) {
+            codes.context.note_progress();
+        }
         let is_over = changed.is_err() || status.borrow_and_update().standing.end().is_some();
         if is_over {
             // What was lost with everything else stays noted.

@@ -5,6 +5,7 @@
 //! - Every operation that opens, closes or replaces the profile, the keys, a group or the relay
 //!   holds [`Context::lifecycle`], so that two such operations never interleave.
 
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, Weak};
 
 use sealpost_engine::keys::KeyStore;
@@ -67,6 +68,8 @@ pub(crate) struct Context {
     access: Mutex<Access>,
     listeners: Mutex<Vec<Weak<dyn Listener>>>,
     changes: watch::Sender<()>,
+    /// How often a file transfer has advanced.
+    progress: AtomicU64,
 }
 
 impl Context {
@@ -78,6 +81,7 @@ impl Context {
             access: Mutex::default(),
             listeners: Mutex::default(),
             changes: watch::Sender::new(()),
+            progress: AtomicU64::new(0),
         })
     }
 
@@ -91,6 +95,15 @@ impl Context {
 
     pub(crate) fn now_ms(&self) -> u64 {
         self.setup.clock.now_ms()
+    }
+
+    /// Records that a file transfer of any kind has advanced.
+    pub(crate) fn note_progress(&self) {
+        self.progress.fetch_add(1, Ordering::Relaxed);
+    }
+
+    pub(crate) fn progress(&self) -> u64 {
+        self.progress.load(Ordering::Relaxed)
     }
 
     pub(crate) fn stage(&self) -> Stage {

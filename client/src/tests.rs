@@ -87,6 +87,8 @@ struct RecordedWindow {
     rows: watch::Sender<Option<MessagesChanged>>,
     tray: Mutex<Option<TrayView>>,
     has_tray: AtomicBool,
+    reopens_on_start: AtomicBool,
+    is_kept_awake: AtomicBool,
     shown: AtomicUsize,
     hidden: AtomicUsize,
     reported_closed: Mutex<Vec<Closing>>,
@@ -135,6 +137,8 @@ impl RecordedWindow {
             rows: watch::Sender::new(None),
             tray: Mutex::new(None),
             has_tray: AtomicBool::new(true),
+            reopens_on_start: AtomicBool::new(false),
+            is_kept_awake: AtomicBool::new(false),
             shown: AtomicUsize::new(0),
             hidden: AtomicUsize::new(0),
             reported_closed: Mutex::default(),
@@ -383,6 +387,14 @@ impl Window for RecordedWindow {
 
     fn has_tray(&self) -> bool {
         self.has_tray.load(Ordering::SeqCst)
+    }
+
+    fn reopens_on_start(&self) -> bool {
+        self.reopens_on_start.load(Ordering::SeqCst)
+    }
+
+    fn keep_awake(&self, is_needed: bool) {
+        self.is_kept_awake.store(is_needed, Ordering::SeqCst);
     }
 
     fn exit(&self) {

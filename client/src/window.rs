@@ -13,6 +13,7 @@ mod commands;
 mod emission;
 mod files;
 mod images;
+mod keep_awake;
 mod links;
 mod notifying;
 mod preferences;
@@ -63,7 +64,7 @@ pub trait Window: Send + Sync + 'static {
     /// Brings the window to the front.
     fn show(&self);
 
-    /// Hides the window; the app goes on in the tray.
+    /// Hides the window; the app keeps running.
     fn hide(&self);
 
     /// Says outside of the window what closing it did. May take a while.
@@ -201,6 +202,15 @@ pub trait Window: Send + Sync + 'static {
     /// Whether a tray shows the app's icon, so that a hidden window can be found again.
     fn has_tray(&self) -> bool;
 
+    /// Whether starting the app again shows a hidden window, so that it needs no tray.
+    fn reopens_on_start(&self) -> bool {
+        false
+    }
+
+    /// Keeps the computer from falling asleep by itself, or allows that again. The screen may
+    /// still lock.
+    fn keep_awake(&self, _is_needed: bool) {}
+
     /// Ends the program. Everything is closed already.
     fn exit(&self);
 }
@@ -217,9 +227,9 @@ pub enum Pick {
 /// What closing the window did.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Closing {
-    /// The app goes on in the tray.
+    /// The app keeps running, in the tray if there is one.
     Hidden,
-    /// The app ended, because nothing shows its icon.
+    /// The app ended, because its window couldn't be found again.
     Ended,
 }
 
@@ -230,7 +240,7 @@ pub enum LoginStart {
     Never,
     /// With its window.
     Shown,
-    /// In the tray.
+    /// Without its window.
     Hidden,
 }
 

@@ -16,7 +16,7 @@ use std::time::Duration;
 
 use sealpost_engine::internal::{ForCaller, SpecialSavesExt as _};
 use sealpost_engine::profile::{Profile, files_path};
-use sealpost_engine::transfer::{Destination, State, Transfers};
+use sealpost_engine::transfer::{Destination, State, Status, Transfers};
 use sealpost_protocol::limit::TRANSFER_BYTES_MAX;
 use tokio::sync::{mpsc, watch};
 use tokio::time::timeout;
@@ -310,6 +310,11 @@ fn while_open(files: &Weak<Files>) -> Option<Arc<Files>> {
         .filter(|files| files.scope.check_open().is_ok())
 }
 
+/// Whether a changed status means that bytes have moved. A small file is done before it has a speed.
+fn has_advanced(status: &Status) -> bool {
+    status.state == State::Done || status.bytes_per_second.is_some_and(|speed| speed > 0)
+}
+
 /// Publishes the status of each transfer that changed, until the group is closed.
 async fn publish_changes(this: Weak<Files>, mut changes: mpsc::UnboundedReceiver<u64>) {
     let (mut positions, mut uploads) = (Vec::new(), BTreeMap::new());
@@ -320,7 +325,9 @@ async fn publish_changes(this: Weak<Files>, mut changes: mpsc::UnboundedReceiver
         let mut changed: BTreeSet<u64> = positions.drain(..).collect();
         // A history transfer has no visible message, so its progress is part of the group's view.
         for history in this.transfers.histories().await.unwrap_or_default() {
-            changed.remove(&history.position);
+            if changed.remove(&history.position) && has_advanced(&history.transfer) {
+                context.note_progress();
+            }
             context.changed();
         }
         for position in changed {
@@ -328,6 +335,9 @@ async fn publish_changes(this: Weak<Files>, mut changes: mpsc::UnboundedReceiver
             let Ok(status) = this.transfers.status(position).await else {
                 continue;
             };
+            if has_advanced(&status) {
+                context.note_progress();
+            }
             // Mere progress changes nothing for automatic saving.
             if !matches!(status.state, State::Downloading | State::Saving) {
                 this.saves_due.send_replace(());

@@ -53,10 +53,15 @@ impl PhoneFiles for ChunkRoutes {
     ) -> BoxFuture<ChunkAnswer> {
         let phones = self.0.upgrade();
         Box::pin(async move {
-            match phones {
-                Some(phones) => phones.answer_chunk_request(mailbox, id, request).await,
-                None => ChunkAnswer::Unavailable,
+            let Some(phones) = phones else {
+                return ChunkAnswer::Unavailable;
+            };
+            let is_chunk = matches!(request, ChunkRequest::Get(_) | ChunkRequest::Put(..));
+            let answer = phones.answer_chunk_request(mailbox, id, request).await;
+            if is_chunk && matches!(answer, ChunkAnswer::Stored(_) | ChunkAnswer::Chunk(_)) {
+                phones.context.note_progress();
             }
+            answer
         })
     }
 }

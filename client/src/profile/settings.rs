@@ -45,10 +45,13 @@ pub(crate) const RELAY_OUTSIDE_ADDRESS: Key<Option<String>> = Key::new("relayOut
 /// The URL of the proxy, with its credentials.
 pub(crate) const PROXY: Key<Option<String>> = Key::new("proxy");
 
-/// Whether the user knows that closing the window only hides it.
+/// Whether the user knows that closing the window leaves the app in the tray.
 pub(crate) const HIDING_REPORTED: Key<bool> = Key::new("hidingTold");
 
-/// Whether the user knows that closing the window ends the app without a tray.
+/// Whether the user knows that the app keeps running without a tray, too.
+pub(crate) const BACKGROUND_REPORTED: Key<bool> = Key::new("backgroundTold");
+
+/// Whether the user knows that closing the window ends the app where nothing could reopen it.
 pub(crate) const ENDING_REPORTED: Key<bool> = Key::new("endingTold");
 
 /// What was being handed over by a code.

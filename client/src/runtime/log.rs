@@ -3,11 +3,13 @@
 //! Only Sealpost's own crates are logged, because they never log identifying data. Other libraries
 //! may include addresses and paths in their messages.
 
-use std::io;
+use std::io::{self, Write};
+use std::sync::Mutex;
 
 use clap::ValueEnum;
 use tracing::Level;
 use tracing_subscriber::EnvFilter;
+use tracing_subscriber::fmt::writer::MakeWriterExt as _;
 
 /// What is written at a level.
 pub fn filter(level: LogLevel) -> EnvFilter {
@@ -16,9 +18,15 @@ pub fn filter(level: LogLevel) -> EnvFilter {
 
 /// Starts writing.
 pub fn start(level: LogLevel) {
+    start_with_copy(level, io::sink());
+}
+
+/// Like [`start`], and also hands each line to `copy`, in one call.
+#[doc(hidden)]
+pub fn start_with_copy(level: LogLevel, copy: impl Write + Send + 'static) {
     let subscriber = tracing_subscriber::fmt()
         .with_env_filter(filter(level))
-        .with_writer(io::stderr)
+        .with_writer(io::stderr.and(Mutex::new(copy)))
         .with_ansi(false)
         .finish();
     // Only a test sets one before; then that one stays.

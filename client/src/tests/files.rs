@@ -8,6 +8,7 @@ mod deletion;
 mod forwarding;
 mod gate;
 mod interruptions;
+mod keep_awake;
 mod keeping;
 mod keeping_once;
 mod opening;

@@ -125,7 +125,7 @@ async fn a_bad_profile_name_and_a_bad_folder_are_told_apart() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn closing_the_window_hides_it_only_where_there_is_a_tray() {
+async fn closing_a_window_that_only_a_tray_can_reopen_quits_without_one() {
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;
     app.controller.handle_window_closed().await;
@@ -142,6 +142,32 @@ async fn closing_the_window_hides_it_only_where_there_is_a_tray() {
     app.window.has_tray.store(false, Ordering::SeqCst);
     app.controller.handle_window_closed().await;
     assert!(told(&app).is_empty(), "that too is said once");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn app_keeps_running_without_a_tray_and_says_so_once() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    app.window.reopens_on_start.store(true, Ordering::SeqCst);
+    let reports = || app.window.reported_closed.lock().unwrap().clone();
+    // Whoever has been told about the tray still needs to learn where the app is without one.
+    app.controller.handle_window_closed().await;
+    app.window.has_tray.store(false, Ordering::SeqCst);
+    app.controller.handle_window_closed().await;
+    app.controller.handle_window_closed().await;
+    assert_eq!(app.window.hidden.load(Ordering::SeqCst), 3);
+    assert_eq!(reports(), [Closing::Hidden; 2]);
+    assert!(!*app.window.exited.borrow());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn app_without_a_profile_and_a_tray_quits_when_closed() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let app = App::fresh(file.path(), "default").await;
+    app.window.reopens_on_start.store(true, Ordering::SeqCst);
+    app.window.has_tray.store(false, Ordering::SeqCst);
+    app.controller.handle_window_closed().await;
+    assert!(*app.window.exited.borrow());
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -9,12 +9,13 @@ use super::session::WindowSession;
 use crate::profile::settings::Preferences;
 use crate::view::AutoLock;
 
-/// Locks the app, ends a mute and frees a hidden page when their time has come, until the app is gone.
+/// Runs the session's checks that depend on the time, once a second, until the app is gone.
 pub(super) async fn run(this: Weak<WindowSession>) {
     while let Some(this) = this.upgrade() {
         this.lock_if_unused().await;
         this.end_mute_if_over();
         this.ask_page_if_due();
+        this.keep_awake_if_needed();
         drop(this);
         sleep(Duration::from_secs(1)).await;
     }

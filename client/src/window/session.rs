@@ -13,6 +13,7 @@ use tokio::time::timeout;
 use super::attachments::{Attachments, PreviewQueue};
 use super::attention::Destinations;
 use super::emission::ChangedRows;
+use super::keep_awake::KeepAwake;
 use super::notifying::Action;
 use super::suspension::Suspension;
 use super::{Closing, TrayStatus, Window};
@@ -21,7 +22,7 @@ use crate::client::Client;
 use crate::context::{Context, Stage};
 use crate::error::Error;
 use crate::notification::Notifications;
-use crate::profile::settings::{ENDING_REPORTED, HIDING_REPORTED};
+use crate::profile::settings::{BACKGROUND_REPORTED, ENDING_REPORTED, HIDING_REPORTED, Key};
 use crate::profile::setup::Setup;
 use crate::rpc::Server;
 use crate::runtime::{blocking, lock};
@@ -88,6 +89,7 @@ pub(super) struct State {
     /// The latest message for the clipboard, so that a slow image doesn't replace a later text.
     pub(super) clipboard_message: Option<MessageId>,
     pub(super) suspension: Suspension,
+    pub(super) keep_awake: KeepAwake,
     /// The backup that was chosen to be restored.
     pub(super) chosen_backup: Option<PathBuf>,
 }
@@ -154,17 +156,24 @@ impl WindowSession {
         self.state().suspension.handle_hidden(is_hidden, now_ms);
     }
 
-    /// Handles that the user closed the window. With a tray it is hidden; without one it could
-    /// never be found again, so the app exits. The first time, a notification says which.
+    /// Handles that the user closed the window. It is hidden if it can be found again, and otherwise
+    /// the app exits. The first time, a notification says which.
     pub async fn handle_window_closed(&self) {
-        if self.ask_for_tray().await {
+        let has_tray = self.ask_for_tray().await;
+        // An app that couldn't open its profile serves nobody, and would stay unnoticed.
+        let may_stay = self.window.reopens_on_start() && self.context.profile().is_some();
+        if has_tray || may_stay {
             self.window.hide();
             self.handle_hidden(true);
-            if self.mark_reported(Closing::Hidden).await {
+            let reported = match has_tray {
+                true => HIDING_REPORTED,
+                false => BACKGROUND_REPORTED,
+            };
+            if self.mark_reported(reported).await {
                 self.report_closing(Closing::Hidden).await;
             }
         } else {
-            let is_first = self.mark_reported(Closing::Ended).await;
+            let is_first = self.mark_reported(ENDING_REPORTED).await;
             // Everything is closed before anything waits for the notification service.
             self.close().await;
             if is_first {
@@ -228,14 +237,10 @@ impl WindowSession {
         lock(&self.state)
     }
 
-    /// Stores that the user is told about `what`, and returns whether this is the first time.
-    async fn mark_reported(&self, what: Closing) -> bool {
+    /// Stores that the user is told something, and returns whether this is the first time.
+    async fn mark_reported(&self, key: Key<bool>) -> bool {
         let Some(profile) = self.context.profile() else {
             return false;
-        };
-        let key = match what {
-            Closing::Hidden => HIDING_REPORTED,
-            Closing::Ended => ENDING_REPORTED,
         };
         let mark = move || key.update(&profile, |known| std::mem::replace(known, true));
         // What can't be stored would be reported for ever.

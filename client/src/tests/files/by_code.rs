@@ -123,6 +123,15 @@ async fn offer_waits_for_acceptance_and_ends_with_the_windows_closed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn running_transfer_keeps_both_computers_awake() {
+    let both = Strangers::new().await;
+    both.start_long_transfer().await;
+    for app in [&both.anna, &both.ben] {
+        until("the hold", || app.is_kept_awake_after(0)).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn received_file_is_marked_and_opens_only_if_it_is_passive() {
     let both = Strangers::new().await;
     let (ben, window) = (&both.ben.controller, &both.ben.window);

@@ -186,6 +186,7 @@ async fn upload_accepts_only_the_next_genuine_chunk_in_a_group_of_one() {
     for _ in 0..2 {
         assert_eq!(phone.put(&upload, 0, first).await, "204 1");
     }
+    assert!(app.is_kept_awake_after(0));
     assert_eq!(phone.put(&upload, 1, second).await, "204 2");
     phone.until_state(FileState::Ready).await;
 
