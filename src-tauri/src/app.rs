@@ -1,6 +1,6 @@
 //! Putting the app together and running it.
 //!
-//! Owns the order at the start: log, renderer, runtime, single instance, window, session.
+//! Owns the order at the start: log, hand-over to a running app, renderer, runtime, window, session.
 //! The window is on the screen before anything is opened, and its thread never waits for a
 //! file, a key or a socket.
 
@@ -17,45 +17,64 @@ use tokio::sync::{mpsc, watch};
 
 use crate::commands;
 use crate::desktop::Desktop;
-use crate::main_window::Appearance;
-use crate::notification::board::Answer;
-use crate::notification::server;
-use crate::options::{IDENTIFIER, Options, PRODUCT_NAME};
-use crate::second_start::{self, Request, Watchdog};
+use crate::log_file::LogFile;
+use crate::notification::board::{Answer, Topic};
+use crate::options::{IDENTIFIER, Options};
+use crate::second_start::{self, HandOver, Request};
 use crate::start_at_login::LoginEntry;
 use crate::tray::TrayChoice;
 use crate::window_frame::FrameFile;
-use crate::{global_shortcut, rendering, screen_lock, tray, web_view};
+use crate::{failure, global_shortcut, rendering, screen_lock, tray, web_view};
 use sealpost_client::log;
-use sealpost_client::notification::words::Words;
-use sealpost_client::texts::{CurrentCatalogue, Language};
 use sealpost_client::view::Place;
 use sealpost_client::window::WindowSession;
 use sealpost_client::{Mode, Setup};
 
-/// Runs the app until it is quit.
-///
-/// # Errors
-///
-/// What keeps the window from being made at all. Everything else has a screen.
-pub fn run(options: Options) -> anyhow::Result<()> {
+/// Runs the app until it is quit. A failure before there is a window is shown in a dialog, and ends
+/// the process; every later one has a screen.
+pub fn run(options: Options) {
     // The app's own relay uses SQLite, too, and may come first.
     sealpost_client::settle_cipher();
-    log::start(options.log_level);
-    raise_file_limit();
-    rendering::prepare();
+    let data_dir = data_dir_of(&options).unwrap_or_else(|error| fail(&error, None));
+    let log_file = LogFile::new(&data_dir);
+    log::start_with_copy(options.log_level, log_file.clone());
+    failure::log_panics();
+    if let Err(error) = run_in(data_dir, options) {
+        fail(&error, Some(&log_file));
+    }
+}
+
+fn data_dir_of(options: &Options) -> anyhow::Result<PathBuf> {
     let data_dir = options
         .data_dir()
         .context("this user has no home folder: use --data-dir")?;
-    let data_dir = std::path::absolute(data_dir).context("the data folder has no name")?;
+    std::path::absolute(data_dir).context("the data folder has no name")
+}
+
+fn fail(error: &anyhow::Error, log_file: Option<&LogFile>) -> ! {
+    failure::report_failed_start(error, log_file.map(LogFile::path).as_deref());
+    exit(1)
+}
+
+fn run_in(data_dir: PathBuf, options: Options) -> anyhow::Result<()> {
+    let instance = instance_id(&data_dir, &options.profile);
+    let hand_over = second_start::hand_over(&instance)?;
+    if hand_over == HandOver::Done {
+        exit(0);
+    }
+    raise_file_limit();
+    rendering::prepare();
+    // Tauri would panic.
+    #[cfg(target_os = "linux")]
+    gtk::init().context("no display could be opened")?;
+    #[cfg(target_os = "macos")]
+    let _activity = crate::keep_awake::prevent_app_nap();
     let runtime = tokio::runtime::Builder::new_multi_thread()
         .enable_all()
         .build()
         .context("no threads could be started")?;
     tauri::async_runtime::set(runtime.handle().clone());
-    let instance = instance_id(&data_dir, &options.profile);
     let (requests, received) = mpsc::channel(second_start::WAITING_MAX);
-    let watchdog = watch_first_start(&instance);
     let mut context = tauri::generate_context!();
     name_instance(context.config_mut(), &instance);
     let app = tauri::Builder::default()
@@ -63,11 +82,16 @@ pub fn run(options: Options) -> anyhow::Result<()> {
         .plugin(tauri_plugin_dialog::init())
         .invoke_handler(commands::handle)
         .setup(move |app| {
-            // Whoever gets here is the first start.
-            if let Some(watchdog) = &watchdog {
-                watchdog.stop();
+            // Whoever gets here is the first start, so there is nothing to quit.
+            if options.quit {
+                exit(0);
             }
-            Ok(set_up(app.handle(), &options, data_dir, received)?)
+            let log_file = LogFile::new(&data_dir);
+            let is_reachable = hand_over != HandOver::Impossible;
+            // Tauri would panic on an error.
+            set_up(app.handle(), &options, data_dir, is_reachable, received)
+                .context("the window could not be made")
+                .or_else(|error| fail(&error, Some(&log_file)))
         })
         .on_window_event(|window, event| handle_window_event(window.app_handle(), event))
         .build(context)
@@ -116,48 +140,22 @@ fn single_instance(
 ) -> tauri::plugin::TauriPlugin<tauri::Wry> {
     tauri_plugin_single_instance::Builder::new()
         .dbus_id(id)
-        .callback(move |_app, arguments, directory| {
-            drop(requests.try_send(Request::of(arguments, Path::new(&directory))))
+        .callback(move |app, arguments, directory| {
+            let token = second_start::activation_token(&arguments);
+            if let (Some(token), Some(desktop)) = (token, app.try_state::<Arc<Desktop>>()) {
+                desktop.window().set_activation_token(token);
+            }
+            drop(requests.try_send(Request::of(arguments, Path::new(&directory))));
         })
         .build()
 }
 
-/// What the plugin appends to the name of the running app.
-const INSTANCE_SUFFIX: &str = ".SingleInstance";
-
-/// Ends this start with a word when another one has the profile and doesn't answer.
-fn watch_first_start(instance: &str) -> Option<Watchdog> {
-    let pid = second_start::process_of(&format!("{instance}{INSTANCE_SUFFIX}"))?;
-    Some(Watchdog::start(second_start::ANSWER_TIMEOUT, move || {
-        report_no_answer(pid);
-        exit(1);
-    }))
-}
-
-#[expect(
-    clippy::print_stderr,
-    reason = "the start ends here, whatever is logged"
-)]
-fn report_no_answer(pid: u32) {
-    eprintln!("{PRODUCT_NAME} is already running, but not answering (process {pid})");
-    let catalogue = CurrentCatalogue::new(Language::of_system());
-    let catalogue = catalogue.get();
-    // Whoever clicked on an icon sees no error output. The service may hang as well.
-    let words = Words {
-        title: catalogue.text("already-running"),
-        body: catalogue.attribute("already-running", "about"),
-    };
-    let said = std::thread::spawn(move || server::show_once(&words));
-    let begun = std::time::Instant::now();
-    while !said.is_finished() && begun.elapsed() < NOTICE_TIMEOUT {
-        std::thread::sleep(Duration::from_millis(20));
-    }
-}
-
+/// `is_reachable` says whether a later start can reach this one.
 fn set_up(
     app: &AppHandle,
     options: &Options,
     data_dir: PathBuf,
+    is_reachable: bool,
     mut requests: mpsc::Receiver<Request>,
 ) -> tauri::Result<()> {
     let handle = tauri::async_runtime::handle();
@@ -168,7 +166,8 @@ fn set_up(
         ..Setup::new(data_dir, options.profile.clone(), Mode::Resident)
     };
     let login_entry = LoginEntry::of_this_run(options);
-    let desktop = Desktop::new(app, Arc::clone(&setup.catalogue), login_entry, frame_file);
+    let catalogue = Arc::clone(&setup.catalogue);
+    let desktop = Desktop::new(app, catalogue, login_entry, frame_file, is_reachable);
     let desktop = Arc::new(desktop);
     let session = WindowSession::new(setup, Arc::<Desktop>::clone(&desktop), NOTICE_TIMEOUT);
     app.manage(Arc::clone(&desktop));
@@ -199,15 +198,11 @@ fn set_up(
     tokio::spawn(ending);
     tokio::spawn(restart_if_blank(session.clone(), Arc::clone(&desktop)));
     tokio::spawn(async move {
-        // Without a tray a hidden window could not be found again.
-        if !session.ask_for_tray().await && hidden {
-            desktop.window().show(Appearance::Minimised);
-            session.handle_hidden(false);
-        }
+        let can_be_found = session.ask_for_tray().await || is_reachable;
         session.start().await;
         started.send_replace(true);
         // Nobody would know that a hidden app waits for them.
-        if hidden && session.needs_attention().await {
+        if hidden && (!can_be_found || session.needs_attention().await) {
             session.show();
         }
     });
@@ -227,6 +222,7 @@ fn answer(session: &Arc<WindowSession>, request: Request, has_started: &watch::R
             });
         }
         Request::Show => session.show(),
+        Request::Quit => choose(session.clone(), TrayChoice::Quit),
         Request::Nothing => {}
     }
 }
@@ -236,19 +232,7 @@ fn connect(session: &Arc<WindowSession>, desktop: &Arc<Desktop>) {
     let chooser = session.clone();
     desktop.add_tray(move |choice| choose(chooser.clone(), choice));
     let (answered, raised) = (session.clone(), Arc::clone(desktop));
-    desktop.add_board(move |answer| match answer {
-        Answer::Chosen(subject, token) => {
-            if let Some(token) = token {
-                raised.window().set_activation_token(token);
-            }
-            answered.answer_notification(subject);
-        }
-        Answer::Action(subject) => {
-            let session = answered.clone();
-            tauri::async_runtime::spawn(async move { session.act_on_notification(subject).await });
-        }
-        Answer::Gone(subject) => answered.forget_notification(&subject),
-    });
+    desktop.add_board(move |answer| handle_answer(&answered, &raised, answer));
     let sender = session.clone();
     global_shortcut::listen(move || {
         let session = sender.clone();
@@ -256,19 +240,36 @@ fn connect(session: &Arc<WindowSession>, desktop: &Arc<Desktop>) {
     });
     let (locked, handle) = (session.clone(), tokio::runtime::Handle::current());
     screen_lock::watch(move || handle.block_on(locked.handle_screen_lock()));
-    let (asking, desktop) = (session.clone(), Arc::clone(desktop));
-    let handle = tokio::runtime::Handle::current();
+    let (asking, handle) = (session.clone(), tokio::runtime::Handle::current());
     // It waits on the bus for as long as the app runs.
     let watch = std::thread::Builder::new().name("tray-host".to_owned());
     let _ = watch.spawn(move || {
         tray::watch_host(|| {
-            let has_tray = handle.block_on(asking.ask_for_tray());
-            if !has_tray && desktop.window().is_hidden() {
-                desktop.window().show(Appearance::Minimised);
-                asking.handle_hidden(false);
-            }
+            handle.block_on(asking.ask_for_tray());
         });
     });
+}
+
+/// Does what the user has asked for with a notification.
+fn handle_answer(session: &Arc<WindowSession>, desktop: &Desktop, answer: Answer) {
+    match answer {
+        Answer::Chosen(topic, token) => {
+            if let Some(token) = token {
+                desktop.window().set_activation_token(token);
+            }
+            match topic {
+                Topic::Subject(subject) => session.answer_notification(subject),
+                Topic::Notice(_) | Topic::Background => session.show(),
+            }
+        }
+        Answer::Action(Topic::Subject(subject)) => {
+            let session = session.clone();
+            tauri::async_runtime::spawn(async move { session.act_on_notification(subject).await });
+        }
+        Answer::Action(Topic::Background) => choose(session.clone(), TrayChoice::Quit),
+        Answer::Gone(Topic::Subject(subject)) => session.forget_notification(&subject),
+        Answer::Action(_) | Answer::Gone(_) => {}
+    }
 }
 
 /// How long the end of the app waits for the notification that says so.
@@ -303,9 +304,9 @@ async fn restart_with_other_renderer(session: &Arc<WindowSession>, is_shown: boo
     session.quit().await;
 }
 
-/// The page can't be shown, however often it is loaded.
+/// The window can't be made, or its page can't be shown however often it is loaded.
 fn give_page_up(session: &Arc<WindowSession>, desktop: &Desktop) {
-    if !rendering::has_fallback() {
+    if !rendering::has_fallback() || desktop.window().window().is_none() {
         return desktop.report_page_lost();
     }
     let (session, is_shown) = (session.clone(), !desktop.window().is_hidden());

@@ -3,6 +3,20 @@
 use std::ffi::OsStr;
 use std::io;
 
+/// Like [`open`]. On Windows it runs on the main thread, because some file types need a thread that
+/// has initialised COM.
+///
+/// # Errors
+///
+/// Those of [`open`].
+pub fn open_for(app: &tauri::AppHandle, target: impl AsRef<OsStr>) -> io::Result<()> {
+    if !cfg!(windows) {
+        return open(target);
+    }
+    let target = target.as_ref().to_owned();
+    crate::main_thread::call(app, || open(target)).ok_or(io::ErrorKind::Interrupted)?
+}
+
 /// Opens an address or an absolute path that was checked, and doesn't wait for the program.
 ///
 /// # Errors

@@ -20,6 +20,14 @@ impl Clipboard {
         access(connection.as_mut()?).ok()
     }
 
+    /// Replaces the contents. `None` if that fails. Blocks.
+    pub fn replace(
+        &self,
+        write: impl FnOnce(arboard::Set<'_>) -> Result<(), arboard::Error>,
+    ) -> Option<()> {
+        self.access(|clipboard| write(begin_write(clipboard)?))
+    }
+
     /// Disconnects, which hands the contents to a clipboard manager if there is one.
     pub fn close(&self) {
         // An access may be waiting for another program, and must not hold up the exit.
@@ -27,4 +35,19 @@ impl Clipboard {
             *connection = None;
         }
     }
+}
+
+/// Empties the clipboard, because `arboard` would add files to the text that is there. What is
+/// written next stays out of Microsoft's clipboard sync; `arboard` ignores that for images.
+#[cfg(windows)]
+fn begin_write(clipboard: &mut arboard::Clipboard) -> Result<arboard::Set<'_>, arboard::Error> {
+    use arboard::SetExtWindows as _;
+
+    clipboard.clear()?;
+    Ok(clipboard.set().exclude_from_cloud())
+}
+
+#[cfg(not(windows))]
+fn begin_write(clipboard: &mut arboard::Clipboard) -> Result<arboard::Set<'_>, arboard::Error> {
+    Ok(clipboard.set())
 }

@@ -12,9 +12,9 @@ use tauri_plugin_dialog::{DialogExt as _, FileDialogBuilder, MessageDialogKind};
 
 use crate::clipboard::Clipboard;
 use crate::event_queue::EventQueue;
-use crate::main_window::{Appearance, MainWindow};
-use crate::notification::board::{Answer, Board};
-use crate::notification::server;
+use crate::keep_awake::KeepAwake;
+use crate::main_window::MainWindow;
+use crate::notification::board::{Answer, Board, Topic};
 use crate::start_at_login::LoginEntry;
 use crate::tray::{self, Tray, TrayChoice};
 use crate::window_frame::FrameFile;
@@ -39,6 +39,9 @@ pub struct Desktop {
     window: Arc<MainWindow>,
     clipboard: Clipboard,
     events: EventQueue,
+    keep_awake: OnceLock<KeepAwake>,
+    /// Whether a later start of the app can reach this one.
+    is_reachable: bool,
 }
 
 impl Desktop {
@@ -48,6 +51,7 @@ impl Desktop {
         catalogue: Arc<CurrentCatalogue>,
         login_entry: Option<LoginEntry>,
         frame_file: FrameFile,
+        is_reachable: bool,
     ) -> Self {
         Self {
             app: app.clone(),
@@ -58,6 +62,8 @@ impl Desktop {
             window: MainWindow::new(app, frame_file),
             clipboard: Clipboard::default(),
             events: EventQueue::default(),
+            keep_awake: OnceLock::new(),
+            is_reachable,
         }
     }
 
@@ -113,8 +119,14 @@ impl Desktop {
         &self,
         write: impl FnOnce(arboard::Set<'_>) -> Result<(), arboard::Error>,
     ) -> Result<(), Error> {
-        let copied = self.clipboard.access(|clipboard| write(clipboard.set()));
+        let copied = self.clipboard.replace(write);
         copied.ok_or_else(|| ErrorCode::ClipboardUnavailable.into())
+    }
+
+    fn show_notification(&self, topic: Topic, words: Words, button: Option<String>) {
+        if let Some(board) = self.board.get() {
+            board.show(topic, words, button);
+        }
     }
 
     fn dialog(&self, proposal: &FileProposal) -> FileDialogBuilder<tauri::Wry> {
@@ -178,7 +190,11 @@ impl Window for Desktop {
     }
 
     fn emit_suspend(&self) {
-        self.emit(SUSPEND_EVENT, &());
+        // On macOS the page stays: wry keeps a destroyed web view until its pending call is
+        // answered, and may crash when another thread then frees it.
+        if !cfg!(target_os = "macos") {
+            self.emit(SUSPEND_EVENT, &());
+        }
     }
 
     fn drop_page(&self) {
@@ -186,7 +202,7 @@ impl Window for Desktop {
     }
 
     fn show(&self) {
-        self.window.show(Appearance::Front);
+        self.window.show();
     }
 
     fn hide(&self) {
@@ -194,36 +210,40 @@ impl Window for Desktop {
     }
 
     fn report_closed(&self, what: Closing) {
-        let key = match what {
-            Closing::Hidden => "tray-hidden",
-            Closing::Ended => "tray-ended",
+        // The app ends only without a profile or a session bus, and then has no way to say so.
+        if what == Closing::Ended {
+            return;
+        }
+        let key = match self.has_tray() {
+            true => "tray-hidden",
+            false => "running-in-background",
         };
         let catalogue = self.catalogue.get();
-        server::show_once(&Words {
+        let words = Words {
             title: catalogue.text(key),
             body: catalogue.attribute(key, "about"),
-        });
+        };
+        self.show_notification(Topic::Background, words, Some(catalogue.text("quit")));
     }
 
     fn notify(&self, subject: &Subject, words: &Words) {
-        if let Some(board) = self.board.get() {
-            board.show(subject.clone(), words.clone(), None);
-        }
+        self.show_notification(Topic::Subject(subject.clone()), words.clone(), None);
     }
 
     fn notify_with_action(&self, subject: &Subject, words: &Words, action: &str) {
-        if let Some(board) = self.board.get() {
-            board.show(subject.clone(), words.clone(), Some(action.to_owned()));
-        }
+        let (topic, button) = (Topic::Subject(subject.clone()), action.to_owned());
+        self.show_notification(topic, words.clone(), Some(button));
     }
 
     fn announce(&self, words: &Words) {
-        server::show_once(words);
+        if let Some(board) = self.board.get() {
+            board.announce(words.clone());
+        }
     }
 
     fn withdraw(&self, subject: &Subject) {
         if let Some(board) = self.board.get() {
-            board.withdraw(subject.clone());
+            board.withdraw(Topic::Subject(subject.clone()));
         }
     }
 
@@ -251,7 +271,7 @@ impl Window for Desktop {
     }
 
     fn open_link(&self, url: &str) -> Result<(), Error> {
-        browser::open(url).map_err(|_| ErrorCode::LinkRefused.into())
+        browser::open_for(&self.app, url).map_err(|_| ErrorCode::LinkRefused.into())
     }
 
     fn choose_new_file(&self, proposal: &FileProposal) -> Option<PathBuf> {
@@ -305,7 +325,7 @@ impl Window for Desktop {
     }
 
     fn open_file(&self, path: &Path) -> Result<(), Error> {
-        browser::open(path).map_err(|_| ErrorCode::FileManagerUnavailable.into())
+        browser::open_for(&self.app, path).map_err(|_| ErrorCode::FileManagerUnavailable.into())
     }
 
     fn copy_text(&self, text: &str) -> Result<(), Error> {
@@ -348,6 +368,15 @@ impl Window for Desktop {
 
     fn has_tray(&self) -> bool {
         self.tray.get().is_some() && tray::host_is_present()
+    }
+
+    fn reopens_on_start(&self) -> bool {
+        self.is_reachable
+    }
+
+    fn keep_awake(&self, is_needed: bool) {
+        let reason = is_needed.then(|| self.catalogue.get().text("keep-awake-reason"));
+        self.keep_awake.get_or_init(KeepAwake::start).set(reason);
     }
 
     fn exit(&self) {

@@ -19,8 +19,7 @@ pub fn show(path: &Path) -> io::Result<()> {
     let url = |path| tauri::Url::from_file_path(path).map_err(|()| io::ErrorKind::InvalidInput);
     let item = url(path)?;
     let select = || {
-        let bus = zbus::blocking::connection::Builder::session()?;
-        bus.method_timeout(ANSWER_TIMEOUT).build()?.call_method(
+        crate::session_bus::connect(ANSWER_TIMEOUT)?.call_method(
             Some(NAME),
             "/org/freedesktop/FileManager1",
             Some(NAME),

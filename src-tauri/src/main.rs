@@ -5,7 +5,7 @@
 
 use sealpost_app::options::Options;
 
-fn main() -> anyhow::Result<()> {
+fn main() {
     let options = Options::read(std::env::args_os()).unwrap_or_else(|error| error.exit());
-    sealpost_app::app::run(options)
+    sealpost_app::app::run(options);
 }

@@ -1,6 +1,6 @@
 //! The app's one window, which exists only while it is wanted.
 //!
-//! A hidden start makes none, and one that stays in the tray is destroyed with its web view. So this
+//! A hidden start makes none, and one that stays closed is destroyed with its web view. So this
 //! remembers what a new window has to be given: its frame, theme and zoom.
 
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
@@ -15,19 +15,10 @@ use tokio::sync::Notify;
 
 use crate::options::PRODUCT_NAME;
 use crate::window_frame::{self, Frame, FrameFile};
-use crate::{web_process, web_view};
+use crate::{failure, web_process, web_view};
 
 /// The label of the only window, which the capabilities name.
 const WINDOW_LABEL: &str = "main";
-
-/// How the window is to appear.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Appearance {
-    /// In front, with the keyboard.
-    Front,
-    /// As an entry of the task bar only.
-    Minimised,
-}
 
 /// The window, or what is needed to make it.
 pub struct MainWindow {
@@ -43,8 +34,8 @@ pub struct MainWindow {
 #[derive(Default)]
 struct State {
     life: Life,
-    /// What was asked for while the window was being made or destroyed.
-    wanted: Option<Appearance>,
+    /// Whether it was asked for while it was being destroyed.
+    is_wanted: bool,
     /// Set until the main thread destroys the window. Showing the window takes it back.
     is_drop_due: bool,
     theme: Theme,
@@ -75,7 +66,8 @@ impl MainWindow {
         })
     }
 
-    /// Sets who is told when loading the page anew doesn't keep its process alive.
+    /// Sets who is told when the window can't be made again, or when loading the page anew doesn't
+    /// keep its process alive.
     pub fn on_page_lost(&self, callback: impl Fn() + Send + Sync + 'static) {
         let _ = self.on_page_lost.set(Arc::new(callback));
     }
@@ -93,18 +85,15 @@ impl MainWindow {
         Ok(())
     }
 
-    /// Shows the window, which is made if there is none.
-    pub fn show(self: &Arc<Self>, appearance: Appearance) {
+    /// Brings the window to the front. It is made if there is none.
+    pub fn show(self: &Arc<Self>) {
         let mut state = self.state();
         state.is_drop_due = false;
         if state.life == Life::Present {
             drop(state);
-            return self.present(appearance);
+            return self.present();
         }
-        state.wanted = state
-            .wanted
-            .filter(|wanted| *wanted == Appearance::Front)
-            .or(Some(appearance));
+        state.is_wanted = state.life == Life::Closing;
         if state.life == Life::Absent {
             state.life = Life::Opening;
             let this = Arc::clone(self);
@@ -145,10 +134,10 @@ impl MainWindow {
             return false;
         }
         state.life = Life::Absent;
-        let wanted = state.wanted.take();
+        let is_wanted = state.is_wanted;
         drop(state);
-        if let Some(appearance) = wanted {
-            self.show(appearance);
+        if is_wanted {
+            self.show();
         }
         true
     }
@@ -158,7 +147,7 @@ impl MainWindow {
         matches!(self.state().life, Life::Opening | Life::Present)
     }
 
-    /// Whether the user can't find the window without a tray.
+    /// Whether the window is absent or hidden. A minimised one is neither.
     pub fn is_hidden(&self) -> bool {
         let window = self.window();
         window.is_none_or(|window| window.is_visible().is_ok_and(|visible| !visible))
@@ -278,24 +267,25 @@ impl MainWindow {
         } else {
             Life::Absent
         };
-        let (wanted, theme, zoom_percent) = (state.wanted.take(), state.theme, state.zoom_percent);
+        let (theme, zoom_percent) = (state.theme, state.zoom_percent);
         drop(state);
-        if built.is_err() {
-            return tracing::warn!("the window could not be made");
+        if let Err(error) = built {
+            let cause = failure::without_text(&error);
+            tracing::error!(cause, "the window could not be made");
+            if let Some(on_page_lost) = self.on_page_lost.get() {
+                on_page_lost();
+            }
+            return;
         }
         self.set_theme(theme);
         if let Some(percent) = zoom_percent {
             self.set_zoom(percent);
         }
-        self.present(wanted.unwrap_or(Appearance::Front));
+        self.present();
     }
 
-    fn present(&self, appearance: Appearance) {
+    fn present(&self) {
         let Some(window) = self.window() else { return };
-        if appearance == Appearance::Minimised {
-            let _ = window.minimize();
-            return self.unhide(&window);
-        }
         let token = self.state().activation_token.take();
         if let Some(token) = token {
             self.hand_over_token(&window, token);
@@ -340,7 +330,7 @@ fn screen_frame(monitor: &tauri::Monitor) -> Frame {
 fn frame_of(window: &WebviewWindow) -> Option<Frame> {
     let scale = window.scale_factor().ok()?;
     let position: LogicalPosition<i32> = window.outer_position().ok()?.to_logical(scale);
-    let size: LogicalSize<u32> = window.inner_size().ok()?.to_logical(scale);
+    let size = size_of(window)?;
     Some(Frame {
         x: position.x,
         y: position.y,
@@ -348,6 +338,24 @@ fn frame_of(window: &WebviewWindow) -> Option<Frame> {
         height: size.height,
         maximised: false,
     })
+}
+
+/// The size that a new window needs to look the same. Where GTK draws the title bar and the shadow
+/// itself, as on Wayland, `inner_size` includes them, although a size that is set doesn't.
+#[cfg(target_os = "linux")]
+fn size_of(window: &WebviewWindow) -> Option<LogicalSize<u32>> {
+    use gtk::prelude::GtkWindowExt as _;
+
+    let measured = window.clone();
+    let measure = move || measured.gtk_window().map(|window| window.size()).ok();
+    let (width, height) = crate::main_thread::call(window.app_handle(), measure)??;
+    Some(LogicalSize::new(width, height).cast())
+}
+
+#[cfg(not(target_os = "linux"))]
+fn size_of(window: &WebviewWindow) -> Option<LogicalSize<u32>> {
+    let scale = window.scale_factor().ok()?;
+    Some(window.inner_size().ok()?.to_logical(scale))
 }
 
 /// The settings of the window that don't depend on the screen.

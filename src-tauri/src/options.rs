@@ -37,7 +37,7 @@ pub struct Options {
     #[arg(long, value_name = "DIR")]
     pub data_dir: Option<PathBuf>,
 
-    /// Starts in the tray, without showing the window
+    /// Starts in the background, without a window
     #[arg(long)]
     pub hidden: bool,
 
@@ -50,11 +50,16 @@ pub struct Options {
     #[arg(long, conflicts_with = "items")]
     pub send_clipboard: bool,
 
+    /// Quits the app if it is running
+    #[arg(long, conflicts_with_all = ["items", "send_clipboard", "hidden"])]
+    pub quit: bool,
+
     /// Files and folders, whose preview opens; or an invitation, which opens the form that joins
     #[arg(value_name = "PATH|INVITATION")]
     pub items: Vec<OsString>,
 
-    /// How much is written to the error output; never anything that identifies somebody
+    /// How much is written to the error output and to app.log in the data folder; never anything
+    /// that identifies somebody
     #[arg(long, value_enum, value_name = "LEVEL", default_value_t = LogLevel::Warn)]
     pub log_level: LogLevel,
 }

@@ -45,17 +45,26 @@ const WITHOUT_CARD: Variables = &[
     (VARIABLE, "1"),
     ("WEBKIT_SKIA_ENABLE_CPU_RENDERING", "1"),
     ("GDK_GL", "disable"),
-    // Unless it is told a device, WebKit loads the driver only to ask it for one.
-    ("WEBKIT_WEB_RENDER_DEVICE_FILE", "/dev/null"),
 ];
+
+/// Unless it is told a device, WebKit loads the driver only to ask it for one. This isn't for
+/// Wayland, where WebKitGTK 2.50 then draws a second web view at the wrong scale.
+#[cfg(target_os = "linux")]
+const WITHOUT_CARD_ON_X11: Variables = &[("WEBKIT_WEB_RENDER_DEVICE_FILE", "/dev/null")];
 
 /// Starts the program anew with the variables that this computer needs, unless it has them.
 #[cfg(target_os = "linux")]
 pub fn prepare() {
     let is_chosen = std::env::var_os(VARIABLE).is_some();
     let renderer = variables_for(Path::new("/"), is_chosen).unwrap_or_default();
+    let is_x11 = std::env::var_os("WAYLAND_DISPLAY").is_none()
+        || std::env::var_os("GDK_BACKEND").is_some_and(|backend| backend == "x11");
+    let device = match renderer == WITHOUT_CARD && is_x11 {
+        true => WITHOUT_CARD_ON_X11,
+        false => &[],
+    };
     restart_with(
-        &[EVERYWHERE, renderer].concat(),
+        &[EVERYWHERE, renderer, device].concat(),
         std::env::args_os().skip(1).collect(),
     );
 }

@@ -1,19 +1,18 @@
-//! What a second start of the same profile means, and what it does when nobody answers.
+//! What a second start of the same profile asks of the running app, and how it gets there.
 //!
-//! Owns the way from the arguments of a second start to the app that runs: they wait in
-//! a channel until there is a session. And owns the end of a second start whose first one hangs:
-//! the call to it has no limit of its own.
+//! Tauri's single-instance plug-in receives the arguments, which then wait in a channel until there
+//! is a session. It also sends them, except on Linux, where its call has no time limit and leaves
+//! out the activation token.
 
 use std::ffi::OsString;
+use std::fmt;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
 
-use crate::options::{Options, is_link};
+use crate::options::{Options, PRODUCT_NAME, is_link};
 
-/// How long the first start may take to answer the second.
-pub const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
+/// Marks an activation token that travels in place of the program's name. The plug-in's call has
+/// no room for one, and no version reads that name, so an older app that still runs understands it.
+const TOKEN_PREFIX: &str = "activation-token=";
 
 /// How many requests wait for the session; further ones are dropped.
 pub const WAITING_MAX: usize = 16;
@@ -29,6 +28,8 @@ pub enum Request {
     Send(Vec<PathBuf>),
     /// To send the clipboard.
     SendClipboard,
+    /// To quit.
+    Quit,
     /// Nothing: it is the login's, which the person didn't ask for.
     Nothing,
 }
@@ -45,6 +46,7 @@ impl Request {
         match Self::of_items(&options.items, directory) {
             Some(request) => request,
             None if options.send_clipboard => Self::SendClipboard,
+            None if options.quit => Self::Quit,
             None if options.hidden => Self::Nothing,
             None => Self::Show,
         }
@@ -65,55 +67,96 @@ impl Request {
     }
 }
 
-/// Ends a start that is not answered in time, unless it turns out to be the first.
-pub struct Watchdog {
-    is_first: Arc<AtomicBool>,
+/// The token among the arguments of a second start, with which the window may take the focus.
+pub fn activation_token(arguments: &[String]) -> Option<String> {
+    Some(arguments.first()?.strip_prefix(TOKEN_PREFIX)?.to_owned())
 }
 
-impl Watchdog {
-    /// Calls back after a time, on a thread of its own, unless it is stopped before.
-    pub fn start(timeout: Duration, on_silence: impl FnOnce() + Send + 'static) -> Self {
-        let is_first = Arc::new(AtomicBool::new(false));
-        let stopped = Arc::clone(&is_first);
-        let thread = std::thread::Builder::new().name("second-start".to_owned());
-        // Without the thread it waits for as long as the first start likes.
-        let _ = thread.spawn(move || {
-            std::thread::sleep(timeout);
-            if !stopped.load(Ordering::SeqCst) {
-                on_silence();
-            }
-        });
-        Self { is_first }
-    }
+/// The outcome of [`hand_over`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum HandOver {
+    /// The running app has this start's arguments.
+    Done,
+    /// This start goes on, and later ones can reach it.
+    Continue,
+    /// This start goes on, but no later one will reach it, because there is no session bus.
+    Impossible,
+}
 
-    /// The app runs: there is nobody to wait for.
-    pub fn stop(&self) {
-        self.is_first.store(true, Ordering::SeqCst);
+/// The running app hangs.
+#[derive(Debug)]
+pub struct NotAnswering {
+    process: u32,
+}
+
+impl fmt::Display for NotAnswering {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let process = self.process;
+        write!(
+            formatter,
+            "{PRODUCT_NAME} is already running, but not answering (process {process})"
+        )
     }
 }
 
-/// The process that has a name on the session bus; nothing when nobody has it. The bus
-/// itself answers, so a process that hangs is found too.
+impl std::error::Error for NotAnswering {}
+
+/// Gives this start's arguments to the app that runs as `instance`, if there is one.
+///
+/// # Errors
+///
+/// That app doesn't answer within ten seconds.
 #[cfg(target_os = "linux")]
-pub fn process_of(name: &str) -> Option<u32> {
-    let bus = zbus::blocking::Connection::session().ok()?;
-    let proxy = zbus::blocking::fdo::DBusProxy::new(&bus).ok()?;
-    proxy
-        .get_connection_unix_process_id(name.try_into().ok()?)
+pub fn hand_over(instance: &str) -> Result<HandOver, NotAnswering> {
+    let Ok(bus) = crate::session_bus::connect(std::time::Duration::from_secs(10)) else {
+        return Ok(HandOver::Impossible);
+    };
+    let token = ["XDG_ACTIVATION_TOKEN", "DESKTOP_STARTUP_ID"]
+        .into_iter()
+        .find_map(|name| std::env::var(name).ok().filter(|token| !token.is_empty()));
+    let first = token.map_or_else(String::new, |token| format!("{TOKEN_PREFIX}{token}"));
+    let rest = std::env::args_os().skip(1);
+    let rest = rest.map(|argument| argument.to_string_lossy().into_owned());
+    let arguments = Vec::from_iter(std::iter::once(first).chain(rest));
+    let directory = std::env::current_dir().unwrap_or_default();
+    let name = format!("{instance}.SingleInstance");
+    let called = bus.call_method(
+        Some(name.as_str()),
+        format!("/{}", name.replace('.', "/")),
+        Some("org.SingleInstance.DBus"),
+        "ExecuteCallback",
+        &(arguments, directory.to_string_lossy()),
+    );
+    if called.is_ok() {
+        return Ok(HandOver::Done);
+    }
+    // The bus itself answers this, so it also finds a process that hangs.
+    let owner = zbus::blocking::fdo::DBusProxy::new(&bus)
         .ok()
+        .and_then(|bus| {
+            bus.get_connection_unix_process_id(name.as_str().try_into().ok()?)
+                .ok()
+        });
+    match (called, owner) {
+        (Err(zbus::Error::InputOutput(_)), Some(process)) => Err(NotAnswering { process }),
+        // An app that has started meanwhile is found by the plug-in.
+        _ => Ok(HandOver::Continue),
+    }
 }
 
-/// Nobody needs to be found: on Windows the call has a limit of its own, and on macOS a link or
-/// a click goes to the app that runs without a second start.
+/// Leaves it to the plug-in. On Windows its call has a time limit and passes on the right to take
+/// the focus. On macOS a link or a click reaches the running app without a second start.
+///
+/// # Errors
+///
+/// None on this system.
 #[cfg(not(target_os = "linux"))]
-pub fn process_of(_name: &str) -> Option<u32> {
-    None
+pub fn hand_over(_instance: &str) -> Result<HandOver, NotAnswering> {
+    Ok(HandOver::Continue)
 }
 
 #[cfg(test)]
 mod tests {
-    use std::sync::mpsc;
-
     use super::*;
 
     fn request(arguments: &[&str]) -> Request {
@@ -126,10 +169,12 @@ mod tests {
         assert_eq!(request(&[]), Request::Show);
         assert_eq!(request(&["--no-such-flag"]), Request::Show);
         assert_eq!(request(&["--hidden"]), Request::Nothing);
+        assert_eq!(request(&["--quit"]), Request::Quit);
         let open = Request::Open("trueseal://x".to_owned());
         assert_eq!(request(&["trueseal://x"]), open);
         assert_eq!(request(&["--hidden", "trueseal://x"]), open);
         assert_eq!(request(&["trueseal://x", "--help"]), open);
+        assert_eq!(request(&["trueseal://x", "--quit"]), open);
     }
 
     #[test]
@@ -149,19 +194,10 @@ mod tests {
     }
 
     #[test]
-    fn a_start_that_is_not_answered_ends_and_the_first_one_stays() {
-        let (said, heard) = mpsc::channel();
-        let dog = Watchdog::start(Duration::ZERO, move || {
-            said.send(()).expect("somebody listens");
-        });
-        heard.recv().expect("it barks");
-        drop(dog);
-        let (said, heard) = mpsc::channel::<()>();
-        let dog = Watchdog::start(Duration::from_millis(100), move || {
-            said.send(()).expect("somebody listens");
-        });
-        dog.stop();
-        // The thread ends, and its end of the channel with it.
-        assert!(heard.recv().is_err(), "it barked at the first start");
+    fn token_in_place_of_the_programs_name_changes_no_request() {
+        let arguments = [format!("{TOKEN_PREFIX}7_TIME9"), "--hidden".to_owned()];
+        assert_eq!(activation_token(&arguments).as_deref(), Some("7_TIME9"));
+        assert_eq!(activation_token(&arguments[1..]), None);
+        assert_eq!(Request::of(arguments, Path::new("/")), Request::Nothing);
     }
 }

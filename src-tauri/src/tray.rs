@@ -331,7 +331,7 @@ mod tests {
         ];
         for language in [Language::English, Language::German] {
             let catalogue = Catalogue::new(language);
-            for key in ["tray-hidden", "tray-ended"] {
+            for key in ["tray-hidden", "running-in-background"] {
                 assert_ne!(catalogue.text(key), key);
                 assert_ne!(catalogue.attribute(key, "about"), key);
             }

@@ -39,6 +39,7 @@ export const shortcuts: readonly Shortcut[] = [
   { key: "+", ctrl: true, everywhere: true, text: "shortcut-zoom-in", run: (desk) => zoom(desk, 1) },
   { key: "-", ctrl: true, everywhere: true, text: "shortcut-zoom-out", run: (desk) => zoom(desk, -1) },
   { key: "0", ctrl: true, everywhere: true, text: "shortcut-zoom-usual", run: (desk) => zoom(desk, 0) },
+  { key: "q", ctrl: true, everywhere: true, text: "shortcut-quit", run: (desk) => desk.quit() },
   { key: "/", ctrl: true, everywhere: true, text: "shortcut-sheet", run: (desk) => (desk.isSheetShown = !desk.isSheetShown) },
 ];
 

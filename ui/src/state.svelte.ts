@@ -218,6 +218,11 @@ export class Desk {
     void this.api.lock().catch((thrown: unknown) => (this.trouble = asAppError(thrown)));
   }
 
+  quit(): void {
+    this.drafts.flush();
+    void this.api.quit().catch((thrown: unknown) => (this.trouble = asAppError(thrown)));
+  }
+
   /** Opens an address of a message outside of this window. */
   openLink(url: string): void {
     void this.api.openLink(url).catch((thrown: unknown) => (this.trouble = asAppError(thrown)));

@@ -10,25 +10,35 @@ use std::sync::mpsc::{self, Receiver, Sender};
 use std::thread;
 
 use super::Subject;
-use super::server::{Choice, End, Handle, Server};
+use super::server::{Choice, Content, End, Handle, Server};
 use super::words::Words;
+
+/// What a notification is about. There is at most one for each topic.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Topic {
+    /// New messages or delivery issues.
+    Subject(Subject),
+    /// Something that happened without the window, identified by its title and body.
+    Notice([String; 2]),
+    /// That the app keeps running without its window.
+    Background,
+}
 
 /// What became of a notification.
 #[derive(Clone, PartialEq, Eq)]
 pub enum Answer {
     /// The person chose it. Some servers add a token that lets the window take the focus.
-    Chosen(Subject, Option<String>),
+    Chosen(Topic, Option<String>),
     /// The person pressed its button.
-    Action(Subject),
+    Action(Topic),
     /// It is gone without that.
-    Gone(Subject),
+    Gone(Topic),
 }
 
 /// What the board is asked to do.
 enum Command {
-    /// With the name of a button, perhaps.
-    Show(Subject, Words, Option<String>),
-    Withdraw(Subject),
+    Show(Topic, Content),
+    Withdraw(Topic),
     /// A notification is not on the screen any more.
     End(End),
 }
@@ -60,48 +70,60 @@ impl Board {
         Self { commands }
     }
 
-    /// Shows a notification, in place of the one about the same subject. `action` names a
-    /// button.
-    pub fn show(&self, subject: Subject, words: Words, action: Option<String>) {
-        let _ = self.commands.send(Command::Show(subject, words, action));
+    /// Shows a notification, in place of the one about the same topic. `button` is a button's label.
+    pub fn show(&self, topic: Topic, words: Words, button: Option<String>) {
+        let content = Content {
+            words,
+            button,
+            is_message: matches!(topic, Topic::Subject(Subject::Group(_))),
+        };
+        let _ = self.commands.send(Command::Show(topic, content));
+    }
+
+    /// Shows a notice. An earlier one with the same words is withdrawn and not replaced, because a
+    /// server may replace a notification without showing it again.
+    pub fn announce(&self, words: Words) {
+        let topic = Topic::Notice([words.title.clone(), words.body.clone()]);
+        self.withdraw(topic.clone());
+        self.show(topic, words, None);
     }
 
     /// Takes a notification away.
-    pub fn withdraw(&self, subject: Subject) {
-        let _ = self.commands.send(Command::Withdraw(subject));
+    pub fn withdraw(&self, topic: Topic) {
+        let _ = self.commands.send(Command::Withdraw(topic));
     }
 }
 
-/// What is on the screen, by subject, with the numbers that the server gave. The end of
+/// What is on the screen, by topic, with the numbers that the server gave. The end of
 /// something that was taken away or replaced meanwhile is the end of nothing.
 struct Shown<T> {
-    by_subject: BTreeMap<Subject, (u32, T)>,
+    by_topic: BTreeMap<Topic, (u32, T)>,
 }
 
 impl<T> Default for Shown<T> {
     fn default() -> Self {
         Self {
-            by_subject: BTreeMap::new(),
+            by_topic: BTreeMap::new(),
         }
     }
 }
 
 impl<T> Shown<T> {
-    fn insert(&mut self, subject: Subject, number: u32, handle: T) {
-        self.by_subject.insert(subject, (number, handle));
+    fn insert(&mut self, topic: Topic, number: u32, handle: T) {
+        self.by_topic.insert(topic, (number, handle));
     }
 
-    fn remove(&mut self, subject: &Subject) -> Option<T> {
-        self.by_subject.remove(subject).map(|(_, handle)| handle)
+    fn remove(&mut self, topic: &Topic) -> Option<T> {
+        self.by_topic.remove(topic).map(|(_, handle)| handle)
     }
 
     /// Handles that a number is gone. What it was about, if it was still there.
-    fn end(&mut self, number: u32) -> Option<Subject> {
-        let mut held = self.by_subject.iter();
-        let (subject, _) = held.find(|(_, (held, _))| *held == number)?;
-        let subject = subject.clone();
-        self.by_subject.remove(&subject);
-        Some(subject)
+    fn end(&mut self, number: u32) -> Option<Topic> {
+        let mut held = self.by_topic.iter();
+        let (topic, _) = held.find(|(_, (held, _))| *held == number)?;
+        let topic = topic.clone();
+        self.by_topic.remove(&topic);
+        Some(topic)
     }
 }
 
@@ -118,20 +140,18 @@ impl Worker {
     fn run(mut self, commands: &Receiver<Command>) {
         while let Ok(command) = commands.recv() {
             match command {
-                Command::Show(subject, words, action) => {
-                    self.show(subject, &words, action.as_deref())
-                }
-                Command::Withdraw(subject) => {
-                    if let Some(handle) = self.shown.remove(&subject) {
+                Command::Show(topic, content) => self.show(topic, &content),
+                Command::Withdraw(topic) => {
+                    if let Some(handle) = self.shown.remove(&topic) {
                         self.server.close(handle);
                     }
                 }
                 Command::End(end) => {
-                    if let Some(subject) = self.shown.end(end.number) {
+                    if let Some(topic) = self.shown.end(end.number) {
                         (self.on_answer)(match end.choice {
-                            Choice::Notification => Answer::Chosen(subject, end.activation_token),
-                            Choice::Button => Answer::Action(subject),
-                            Choice::Nothing => Answer::Gone(subject),
+                            Choice::Notification => Answer::Chosen(topic, end.activation_token),
+                            Choice::Button => Answer::Action(topic),
+                            Choice::Nothing => Answer::Gone(topic),
                         });
                     }
                 }
@@ -139,11 +159,11 @@ impl Worker {
         }
     }
 
-    fn show(&mut self, subject: Subject, words: &Words, action: Option<&str>) {
-        let old = self.shown.remove(&subject);
+    fn show(&mut self, topic: Topic, content: &Content) {
+        let old = self.shown.remove(&topic);
         // Where nothing shows notifications, the badges in the window and the tray remain.
-        if let Some((number, handle)) = self.server.show(words, action, old) {
-            self.shown.insert(subject, number, handle);
+        if let Some((number, handle)) = self.server.show(content, old) {
+            self.shown.insert(topic, number, handle);
         }
     }
 }
@@ -154,7 +174,7 @@ mod tests {
 
     #[test]
     fn only_the_end_of_what_is_still_there_is_told() {
-        let about = Subject::Group("g1".to_owned());
+        let about = Topic::Subject(Subject::Group("g1".to_owned()));
         let mut shown = Shown::default();
         assert!(shown.end(1).is_none(), "nothing is there");
         shown.insert(about.clone(), 1, ());
@@ -163,10 +183,10 @@ mod tests {
         assert_eq!(shown.remove(&about), Some(()));
         assert!(shown.end(1).is_none(), "the app itself closed it");
         shown.insert(about.clone(), 2, ());
-        shown.insert(Subject::Issues, 3, ());
+        shown.insert(Topic::Background, 3, ());
         assert!(shown.end(1).is_none(), "a late end of the one before");
         assert!(shown.end(2) == Some(about), "the newer one stayed");
         assert!(shown.end(2).is_none(), "it ends once");
-        assert!(shown.end(3) == Some(Subject::Issues));
+        assert!(shown.end(3) == Some(Topic::Background));
     }
 }

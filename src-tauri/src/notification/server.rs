@@ -23,14 +23,21 @@ pub(super) use windows_toast::{Handle, Server};
 use std::sync::Arc;
 
 #[cfg(target_os = "linux")]
-pub use freedesktop::show_once;
-#[cfg(target_os = "macos")]
-pub use user_center::show_once;
-#[cfg(windows)]
-pub use windows_toast::show_once;
+pub use freedesktop::show_without_app;
+
+use super::words::Words;
 
 /// The id of a notification's button.
 pub(super) const BUTTON: &str = "button";
+
+/// What a notification shows.
+pub(super) struct Content {
+    pub(super) words: Words,
+    /// The label of its button.
+    pub(super) button: Option<String>,
+    /// Whether it reports new messages, which make a sound.
+    pub(super) is_message: bool,
+}
 
 /// What the person clicked on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

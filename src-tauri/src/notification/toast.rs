@@ -2,20 +2,29 @@
 //!
 //! Owns the XML, as the toast schema has it. Names and texts in it are other people's.
 
-use super::server::BUTTON;
-use super::words::Words;
+use super::server::{BUTTON, Content};
 
-/// A toast that does nothing but tell the app when it, or its button called `action`, is chosen.
-pub(super) fn xml(words: &Words, action: Option<&str>) -> String {
-    let actions = action.map_or_else(String::new, |name| {
-        let name = escaped(name).replace('"', "&quot;");
-        format!("<actions><action content=\"{name}\" arguments=\"{BUTTON}\"/></actions>")
+/// The installer registers this scheme to start the app without any argument, so a web page that
+/// opens it can only show the window.
+const SHOW_LINK: &str = "sealpost-show:";
+
+/// A click on the toast opens [`SHOW_LINK`]. Unlike the app's handler, that also works from the
+/// notification centre and after a restart of the app.
+pub(super) fn xml(content: &Content) -> String {
+    let actions = content.button.as_ref().map_or_else(String::new, |label| {
+        let label = escaped(label).replace('"', "&quot;");
+        format!("<actions><action content=\"{label}\" arguments=\"{BUTTON}\"/></actions>")
     });
+    let audio = match content.is_message {
+        true => "",
+        false => "<audio silent=\"true\"/>",
+    };
     format!(
-        "<toast launch=\"open\"><visual><binding template=\"ToastGeneric\">\
-         <text>{}</text><text>{}</text></binding></visual>{actions}</toast>",
-        escaped(&words.title),
-        escaped(&words.body)
+        "<toast activationType=\"protocol\" launch=\"{SHOW_LINK}\">\
+         <visual><binding template=\"ToastGeneric\">\
+         <text>{}</text><text>{}</text></binding></visual>{audio}{actions}</toast>",
+        escaped(&content.words.title),
+        escaped(&content.words.body)
     )
 }
 
@@ -40,16 +49,22 @@ fn escaped(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::notification::words::Words;
 
     #[test]
     fn whatever_somebody_writes_stays_text() {
-        let words = Words {
-            title: "A & B".to_owned(),
-            body: "</text><image src=\"http://x\"/>\u{0}\u{b}\u{ffff}\nüber".to_owned(),
+        let content = Content {
+            words: Words {
+                title: "A & B".to_owned(),
+                body: "</text><image src=\"http://x\"/>\u{0}\u{b}\u{ffff}\nüber".to_owned(),
+            },
+            button: None,
+            is_message: true,
         };
         assert_eq!(
-            xml(&words, None),
-            "<toast launch=\"open\"><visual><binding template=\"ToastGeneric\">\
+            xml(&content),
+            "<toast activationType=\"protocol\" launch=\"sealpost-show:\">\
+             <visual><binding template=\"ToastGeneric\">\
              <text>A &amp; B</text>\
              <text>&lt;/text&gt;&lt;image src=\"http://x\"/&gt;\nüber</text>\
              </binding></visual></toast>"
@@ -57,13 +72,17 @@ mod tests {
     }
 
     #[test]
-    fn a_button_names_its_action() {
-        let words = Words {
-            title: String::new(),
-            body: String::new(),
+    fn notice_is_silent_and_its_button_names_its_action() {
+        let content = Content {
+            words: Words {
+                title: String::new(),
+                body: String::new(),
+            },
+            button: Some("\"Open".to_owned()),
+            is_message: false,
         };
-        let end =
-            "<actions><action content=\"&quot;Open\" arguments=\"button\"/></actions></toast>";
-        assert!(xml(&words, Some("\"Open")).ends_with(end));
+        let end = "<audio silent=\"true\"/>\
+                   <actions><action content=\"&quot;Open\" arguments=\"button\"/></actions></toast>";
+        assert!(xml(&content).ends_with(end));
     }
 }

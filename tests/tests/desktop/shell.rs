@@ -7,7 +7,9 @@
 
 mod browser;
 mod exit;
+mod failed_start;
 mod frame;
+mod keep_awake;
 mod keychain;
 mod notification;
 mod page;
@@ -26,7 +28,7 @@ use sealpost_tests::fixtures::device_process::Device;
 use sealpost_tests::fixtures::driver::AppWindow;
 use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
 use sealpost_tests::fixtures::relay_session::RelaySession;
-use sealpost_tests::fixtures::session_bus::{NotificationServer, TrayHost};
+use sealpost_tests::fixtures::session_bus::{Notice, NotificationServer, TrayHost};
 use serde_json::{Value, json};
 
 use stage::{HAS_FOCUS, INVITATION_IS, Stage, pair};
@@ -236,16 +238,33 @@ async fn a_hidden_start_stays_hidden_and_an_icon_comes_with_the_tray() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn without_a_tray_a_hidden_start_can_be_found_and_a_link_opens_the_form() {
+async fn without_a_tray_the_app_stays_in_the_background_and_a_link_opens_the_form() {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set(Keychain::Unlocked).unwrap();
-    let mut hidden = stage.start(&["--hidden"]).unwrap();
-    // The window is there for the task bar, minimised.
-    stage.until_property("WM_STATE", "Iconic").unwrap();
-    // The tray starts after the app.
-    let tray = TrayHost::start(&stage.desktop).unwrap();
-    tray.until_icon().unwrap();
-    hidden.terminate(TIMEOUT).unwrap();
+    let notices = NotificationServer::start(&stage.desktop).unwrap();
+    let mut app = stage.start(&[]).unwrap();
+    stage.until_profile().unwrap();
+    stage.until_on_screen(true).unwrap();
+    stage.close_window().unwrap();
+    let is_hint = |notice: &Notice| notice.title == "Sealpost is still running";
+    let hint = notices.until("the hint", is_hint).unwrap();
+    // A tray comes and goes, as at Ubuntu's screen lock.
+    for _ in 0..2 {
+        let tray = TrayHost::start(&stage.desktop).unwrap();
+        tray.until_icon().unwrap();
+        assert!(!stage.is_on_screen().unwrap(), "the window is shown");
+    }
+    stage.start_again(&[]).unwrap();
+    stage.until_on_screen(true).unwrap();
+    // On X11, GTK puts into this property the token that it would hand to a Wayland compositor.
+    let mut second = stage.command(&[]);
+    second.env("XDG_ACTIVATION_TOKEN", "from-a-launcher");
+    assert!(second.status().unwrap().success());
+    stage
+        .until_property("_NET_STARTUP_ID", "from-a-launcher")
+        .unwrap();
+    notices.press(&hint, "Quit").unwrap();
+    assert!(app.wait(TIMEOUT).unwrap().success());
 
     let link = "trueseal://somewhere";
     let window = stage.open(&["--hidden", link]).await.unwrap();
@@ -273,8 +292,9 @@ async fn without_the_library_for_its_icon_the_app_runs_and_can_be_found() {
     let mut command = stage.command(&["--hidden"]);
     command.env("LD_LIBRARY_PATH", libraries.path());
     let mut app = OwnedProcess::start("sealpost-app", &mut command).unwrap();
-    stage.until_property("WM_STATE", "Iconic").unwrap();
+    stage.until_profile().unwrap();
     stage.start_again(&[]).unwrap();
     stage.until_on_screen(true).unwrap();
-    assert!(app.terminate(TIMEOUT).unwrap().success());
+    stage.start_again(&["--quit"]).unwrap();
+    assert!(app.wait(TIMEOUT).unwrap().success());
 }

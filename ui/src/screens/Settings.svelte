@@ -18,7 +18,10 @@
 </script>
 
 <main class="sheet-page stack" aria-labelledby="page-title" data-testid="settings-page">
-  <PageHead title={t("settings-title")} onback={() => desk.back()} />
+  <div class="head">
+    <PageHead title={t("settings-title")} onback={() => desk.back()} />
+    <button type="button" class="button" onclick={() => desk.quit()} data-testid="quit">{t("shortcut-quit")}</button>
+  </div>
   {#if settings !== null}
     <ThisDevice {settings} />
     <Notifications {settings} />
@@ -31,3 +34,13 @@
     <Data {settings} />
   {/if}
 </main>
+
+<style>
+  .head {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    justify-content: space-between;
+    gap: 0.5rem;
+  }
+</style>

@@ -4,8 +4,9 @@
 //! GNOME and dunst report a click only to the connection that showed the notification; other
 //! servers broadcast it. So one connection shows all notifications and subscribes before the first,
 //! and no click is missed. It may also receive the ids of other programs' notifications.
-//! `notify-rust` opens a connection per notification, so it is used only for those that can't be
-//! clicked.
+//!
+//! GNOME also removes an app's notifications as soon as that connection closes. `notify-rust` opens
+//! one per notification, so it is used only by an app that can't start.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -15,7 +16,7 @@ use notify_rust::Notification;
 use zbus::blocking::{Connection, MessageIterator};
 use zbus::zvariant::{DynamicType, Value};
 
-use super::{BUTTON, Choice, End, OnEnd};
+use super::{BUTTON, Choice, Content, End, OnEnd};
 use crate::options::{DESKTOP_ENTRY, ICON_NAME, PRODUCT_NAME};
 use sealpost_client::notification::words::Words;
 
@@ -54,22 +55,21 @@ impl Server {
     /// Shows words, in the place of what was shown before.
     pub(in crate::notification) fn show(
         &mut self,
-        words: &Words,
-        action: Option<&str>,
+        content: &Content,
         old: Option<Handle>,
     ) -> Option<(u32, Handle)> {
-        let (body, open) = (self.body(&words.body), self.open.clone());
-        let hints = HashMap::from([
-            ("desktop-entry", Value::from(DESKTOP_ENTRY)),
-            ("category", Value::from("im.received")),
-        ]);
+        let (body, open) = (self.body(&content.words.body), self.open.clone());
+        let mut hints = HashMap::from([("desktop-entry", Value::from(DESKTOP_ENTRY))]);
+        if content.is_message {
+            hints.insert("category", Value::from("im.received"));
+        }
         let mut actions = vec![DEFAULT_ACTION, &open];
-        actions.extend(action.into_iter().flat_map(|name| [BUTTON, name]));
+        actions.extend(content.button.iter().flat_map(|label| [BUTTON, label]));
         let arguments = (
             PRODUCT_NAME,
             old.unwrap_or(NEW),
             ICON_NAME,
-            &words.title,
+            &content.words.title,
             body,
             actions,
             hints,
@@ -111,11 +111,11 @@ impl Server {
     }
 }
 
-/// Says something that nobody answers.
-pub fn show_once(words: &Words) {
+/// Shows a notification that outlives this process. It doesn't name the app's menu entry, which
+/// would make GNOME remove it.
+pub fn show_without_app(words: &Words) {
     // Where nothing shows notifications, there is no other place to say it.
     let _ = Notification::new()
-        .appname(PRODUCT_NAME)
         .icon(ICON_NAME)
         .summary(&words.title)
         .body(&escaped(&words.body))

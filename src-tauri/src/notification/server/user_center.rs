@@ -9,8 +9,7 @@ use std::thread;
 use mac_usernotifications::{Action, Notification, block_on};
 
 use super::permission::Permission;
-use super::{BUTTON, Choice, End, OnEnd};
-use sealpost_client::notification::words::Words;
+use super::{BUTTON, Choice, Content, End, OnEnd};
 
 /// The button that means the same as a click on the rest of it.
 const OPEN: &str = "open";
@@ -44,8 +43,7 @@ impl Server {
     /// Shows words, in the place of what was shown before.
     pub(in crate::notification) fn show(
         &mut self,
-        words: &Words,
-        action: Option<&str>,
+        content: &Content,
         old: Option<Handle>,
     ) -> Option<(u32, Handle)> {
         if !self.permission.is_granted(may_show) {
@@ -55,11 +53,18 @@ impl Server {
         let number = self.shown;
         let used = old.map(|old| old.identifier).or_else(|| self.unused.pop());
         let identifier = used.unwrap_or_else(|| number.to_string());
-        let button = match action {
-            Some(name) => Action::button(BUTTON, name),
+        let button = match &content.button {
+            Some(name) => Action::button(BUTTON, name.as_str()),
             None => Action::button(OPEN, &self.open),
         };
-        let notification = plain(words).id(&identifier).action(button);
+        let mut notification = Notification::new()
+            .title(&content.words.title)
+            .message(&content.words.body)
+            .id(&identifier)
+            .action(button);
+        if content.is_message {
+            notification = notification.default_sound();
+        }
         let Ok(sent) = block_on(notification.send()) else {
             self.unused.push(identifier);
             return None;
@@ -86,19 +91,6 @@ impl Server {
         block_on(mac_usernotifications::close_delivered(&handle.identifier));
         self.unused.push(handle.identifier);
     }
-}
-
-/// Says something that nobody answers.
-pub fn show_once(words: &Words) {
-    // Where nothing shows notifications, there is no other place to say it.
-    if may_show() {
-        let _ = block_on(mac_usernotifications::send(plain(words)));
-    }
-}
-
-fn plain(words: &Words) -> Notification {
-    let notification = Notification::new();
-    notification.title(&words.title).message(&words.body)
 }
 
 /// Asks the person, the first time; later the system answers for them.

@@ -13,10 +13,9 @@ use windows::UI::Notifications::{
 };
 use windows::core::{HSTRING, IInspectable, Interface as _, Ref};
 
-use super::{BUTTON, Choice, End, OnEnd};
+use super::{BUTTON, Choice, Content, End, OnEnd};
 use crate::notification::toast;
 use crate::options::IDENTIFIER;
-use sealpost_client::notification::words::Words;
 
 /// All toasts of the app; a tag means something in its group only.
 const GROUP: &str = "messages";
@@ -41,14 +40,13 @@ impl Server {
     /// Shows words, in the place of what was shown before.
     pub(in crate::notification) fn show(
         &mut self,
-        words: &Words,
-        action: Option<&str>,
+        content: &Content,
         old: Option<Handle>,
     ) -> Option<(u32, Handle)> {
         self.shown = self.shown.wrapping_add(1);
         let number = self.shown;
         let tag = old.map_or_else(|| HSTRING::from(number.to_string()), |old| old.tag);
-        let shown = self.show_toast(words, action, number, &tag);
+        let shown = self.show_toast(content, number, &tag);
         let toast = shown
             .inspect_err(|error| tracing::debug!(code = error.code().0, "no toast is shown"))
             .ok()?;
@@ -57,12 +55,13 @@ impl Server {
 
     fn show_toast(
         &self,
-        words: &Words,
-        action: Option<&str>,
+        content: &Content,
         number: u32,
         tag: &HSTRING,
     ) -> windows::core::Result<ToastNotification> {
-        let toast = new_toast(words, action)?;
+        let document = XmlDocument::new()?;
+        document.LoadXml(&HSTRING::from(toast::xml(content)))?;
+        let toast = ToastNotification::CreateToastNotification(&document)?;
         toast.SetTag(tag)?;
         toast.SetGroup(&HSTRING::from(GROUP))?;
         let on_end = self.on_end.clone();
@@ -89,7 +88,8 @@ impl Server {
                 Ok(())
             },
         ))?;
-        show(&toast)?;
+        ToastNotificationManager::CreateToastNotifierWithId(&HSTRING::from(IDENTIFIER))?
+            .Show(&toast)?;
         Ok(toast)
     }
 
@@ -102,20 +102,4 @@ impl Server {
             tracing::debug!(code = error.code().0, "a toast stays");
         }
     }
-}
-
-/// Says something that nobody answers.
-pub fn show_once(words: &Words) {
-    // Where nothing shows notifications, there is no other place to say it.
-    let _ = new_toast(words, None).and_then(|toast| show(&toast));
-}
-
-fn new_toast(words: &Words, action: Option<&str>) -> windows::core::Result<ToastNotification> {
-    let document = XmlDocument::new()?;
-    document.LoadXml(&HSTRING::from(toast::xml(words, action)))?;
-    ToastNotification::CreateToastNotification(&document)
-}
-
-fn show(toast: &ToastNotification) -> windows::core::Result<()> {
-    ToastNotificationManager::CreateToastNotifierWithId(&HSTRING::from(IDENTIFIER))?.Show(toast)
 }

@@ -104,6 +104,12 @@ impl Stage {
         Ok(())
     }
 
+    /// Waits until a first start has made its profile. It answers later starts by then.
+    pub(crate) fn until_profile(&self) -> anyhow::Result<()> {
+        let file = self.desktop.folder().join("profiles/default/profile.json");
+        wait_until("the profile", || file.exists().then_some(()))
+    }
+
     /// Whether the screen shows the window.
     pub(crate) fn is_on_screen(&self) -> anyhow::Result<bool> {
         let mut command = Command::new("xwininfo");

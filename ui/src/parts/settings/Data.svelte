@@ -1,9 +1,7 @@
 <!-- Where the data is, a backup of it, and what helps somebody who is asked for help. -->
 <script lang="ts">
-  import type { AppError } from "../../bindings/AppError";
   import type { SettingsView } from "../../bindings/SettingsView";
   import { useDesk } from "../../desk";
-  import { attempt } from "../../state.svelte";
   import { t } from "../../text";
   import BackUp from "../BackUp.svelte";
   import DataDirectory from "../DataDirectory.svelte";
@@ -22,16 +20,10 @@
   const desk = useDesk();
   let asking = $state<"backup" | "restore" | "export" | "bundle" | null>(null);
   let done = $state<string | null>(null);
-  let failure = $state.raw<AppError | null>(null);
 
   function handleRestored(what: string): void {
     asking = null;
     done = what;
-  }
-
-  async function quit(): Promise<void> {
-    desk.drafts.flush();
-    failure = await attempt(() => desk.api.quit());
   }
 </script>
 
@@ -46,13 +38,12 @@
   </div>
   {#if done}<Notice text={done} onclose={() => (done = null)} testid="data-done" />{/if}
 </Section>
-<Section title={t("settings-help")} {failure} testid="settings-help">
+<Section title={t("settings-help")} testid="settings-help">
   <Versions />
   <div class="row">
     <button type="button" class="button" onclick={() => (asking = "bundle")} data-testid="support-bundle">{t("bundle-title")}</button>
     <button type="button" class="button" onclick={() => (desk.isSheetShown = true)} data-testid="shortcuts">{t("shortcuts-title")}</button>
     <button type="button" class="button" onclick={() => desk.go({ at: "about" })} data-testid="about">{t("about-title")}</button>
-    <button type="button" class="button" onclick={quit} data-testid="quit">{t("quit")}</button>
   </div>
 </Section>
 {#if asking === "backup"}
