@@ -31,6 +31,7 @@ pub mod driver;
 pub mod engine_device;
 pub mod file_tree;
 pub mod flood;
+pub mod gnome;
 pub mod home_faults;
 pub mod home_network;
 pub mod home_traffic;

@@ -14,6 +14,7 @@ mod files;
 mod files_from_members;
 mod first_start;
 mod folders;
+mod gnome;
 mod history;
 mod input;
 mod joining;
