@@ -64,9 +64,8 @@ fn run_in(data_dir: PathBuf, options: Options) -> anyhow::Result<()> {
     }
     raise_file_limit();
     rendering::prepare();
-    // Tauri would panic.
     #[cfg(target_os = "linux")]
-    gtk::init().context("no display could be opened")?;
+    start_gtk()?;
     #[cfg(target_os = "macos")]
     let _activity = crate::keep_awake::prevent_app_nap();
     let runtime = tokio::runtime::Builder::new_multi_thread()
@@ -106,6 +105,14 @@ fn run_in(data_dir: PathBuf, options: Options) -> anyhow::Result<()> {
         }
     });
     Ok(())
+}
+
+/// Starts GTK before Tauri does, which would panic without a display.
+#[cfg(target_os = "linux")]
+fn start_gtk() -> anyhow::Result<()> {
+    // This becomes the window's app id, by which KDE finds the menu entry and its icon.
+    gtk::glib::set_prgname(Some(crate::options::DESKTOP_ENTRY));
+    gtk::init().context("no display could be opened")
 }
 
 /// Names the running app for the starts that come after it: one name for each profile, so

@@ -3,6 +3,8 @@
 //! All of its logic is in the client crate. [`commands`] forwards what the window asks for, and
 //! [`desktop`] carries out the client's effects on the real screen.
 
+#[cfg(target_os = "linux")]
+pub mod activation;
 pub mod app;
 pub mod browser;
 pub mod clipboard;

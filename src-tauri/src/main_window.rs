@@ -286,31 +286,23 @@ impl MainWindow {
 
     fn present(&self) {
         let Some(window) = self.window() else { return };
-        let token = self.state().activation_token.take();
-        if let Some(token) = token {
-            self.hand_over_token(&window, token);
-        }
+        #[cfg(target_os = "linux")]
+        self.ask_for_focus(&window);
         self.unhide(&window);
         let _ = window.unminimize();
         let _ = window.set_focus();
         self.shown.notify_one();
     }
 
-    /// GTK uses the token at once, or when a hidden window is next shown.
-    fn hand_over_token(&self, window: &WebviewWindow, token: String) {
-        #[cfg(target_os = "linux")]
-        {
-            use gtk::glib::ObjectExt as _;
-
-            let window = window.clone();
-            let _ = self.app.run_on_main_thread(move || {
-                if let Ok(window) = window.gtk_window() {
-                    window.set_property("startup-id", token);
-                }
-            });
+    #[cfg(target_os = "linux")]
+    fn ask_for_focus(&self, window: &WebviewWindow) {
+        let token = self.state().activation_token.take();
+        if let Some(token) = token {
+            crate::activation::use_token(window, token);
         }
-        #[cfg(not(target_os = "linux"))]
-        drop((window, token));
+        if !self.is_hidden() {
+            crate::activation::remap_unless_focused(window);
+        }
     }
 }
 

@@ -258,10 +258,14 @@ async fn send_with_sealpost_brings_the_preview_in_front_of_files() -> anyhow::Re
     fs::create_dir(laptop.home().join("Tickets"))?;
     write_random(&file, 10_000)?;
     gnome.until_in_front(APP)?;
+    // Only a window that comes back without a token is hidden and shown again.
+    let count_hidings =
+        "window.hidings = 0; document.onvisibilitychange = () => { hidings += document.hidden; }";
+    laptop.window.run(count_hidings, vec![]).await?;
     let select = ["nautilus", "--select", &file.to_string_lossy()];
     let _files = start_program(&laptop.desktop, &select)?;
 
-    for window in ["covered", "closed"] {
+    for (closings, window) in ["covered", "closed"].into_iter().enumerate() {
         send_from_files(&gnome)?;
         laptop.until_attached(1).await?;
         gnome.until_in_front(APP)?;
@@ -273,7 +277,17 @@ async fn send_with_sealpost_brings_the_preview_in_front_of_files() -> anyhow::Re
         );
         gnome.keys(&["Return"])?;
         guest.assert_saves(&file)?;
+        assert_eq!(laptop.eval("hidings").await?, closings);
         gnome.close_window(APP)?;
     }
+
+    // A terminal passes on no token.
+    ensure!(start(&laptop.desktop, &[])?.wait(TIMEOUT)?.success());
+    gnome.until_in_front(APP)?;
+    gnome.keys(&["super+Tab"])?;
+    gnome.until_in_front("Tickets")?;
+    ensure!(start(&laptop.desktop, &[])?.wait(TIMEOUT)?.success());
+    gnome.until_in_front(APP)?;
+    gnome.screenshot("started-from-a-terminal")?;
     laptop.finish().await
 }
