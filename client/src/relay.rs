@@ -150,6 +150,12 @@ impl EmbeddedRelay {
         self.with_running(Arc::clone)
     }
 
+    /// The bytes of files that the relay has received and sent since its start.
+    pub(crate) fn file_bytes_moved(&self) -> u64 {
+        let stats = self.with_running(|relay| relay.file_stats());
+        stats.map_or(0, |stats| stats.received_bytes + stats.sent_bytes)
+    }
+
     /// The running relay's key.
     pub(crate) fn public_key(&self) -> Option<NoisePublic> {
         self.with_running(|relay| relay.public_key())

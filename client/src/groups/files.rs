@@ -3,6 +3,7 @@
 //! Transfers resume and new files are downloaded only while the group is receiving. Otherwise, a
 //! transfer runs only if a command asks for it, so that sending a text never starts a download.
 
+mod peaks;
 mod reading;
 mod sending;
 pub(crate) mod spools;
@@ -16,11 +17,12 @@ use std::time::Duration;
 
 use sealpost_engine::internal::{ForCaller, SpecialSavesExt as _};
 use sealpost_engine::profile::{Profile, files_path};
-use sealpost_engine::transfer::{Destination, State, Status, Transfers};
+use sealpost_engine::transfer::{Destination, State, Transfers};
 use sealpost_protocol::limit::TRANSFER_BYTES_MAX;
 use tokio::sync::{mpsc, watch};
 use tokio::time::timeout;
 
+use self::peaks::Peaks;
 use self::reading::file_positions;
 use self::view::transfer_view;
 use super::Groups;
@@ -310,14 +312,10 @@ fn while_open(files: &Weak<Files>) -> Option<Arc<Files>> {
         .filter(|files| files.scope.check_open().is_ok())
 }
 
-/// Whether a changed status means that bytes have moved. A small file is done before it has a speed.
-fn has_advanced(status: &Status) -> bool {
-    status.state == State::Done || status.bytes_per_second.is_some_and(|speed| speed > 0)
-}
-
 /// Publishes the status of each transfer that changed, until the group is closed.
 async fn publish_changes(this: Weak<Files>, mut changes: mpsc::UnboundedReceiver<u64>) {
     let (mut positions, mut uploads) = (Vec::new(), BTreeMap::new());
+    let mut peaks = Peaks::default();
     while changes.recv_many(&mut positions, CHANGES_PER_ROUND).await > 0
         && let Some(this) = while_open(&this)
     {
@@ -325,7 +323,13 @@ async fn publish_changes(this: Weak<Files>, mut changes: mpsc::UnboundedReceiver
         let mut changed: BTreeSet<u64> = positions.drain(..).collect();
         // A history transfer has no visible message, so its progress is part of the group's view.
         for history in this.transfers.histories().await.unwrap_or_default() {
-            if changed.remove(&history.position) && has_advanced(&history.transfer) {
+            if changed.remove(&history.position)
+                && peaks.advance(
+                    history.position,
+                    history.transfer.state,
+                    history.transfer.done_bytes,
+                )
+            {
                 context.note_progress();
             }
             context.changed();
@@ -335,7 +339,7 @@ async fn publish_changes(this: Weak<Files>, mut changes: mpsc::UnboundedReceiver
             let Ok(status) = this.transfers.status(position).await else {
                 continue;
             };
-            if has_advanced(&status) {
+            if peaks.advance(position, status.state, status.done_bytes) {
                 context.note_progress();
             }
             // Mere progress changes nothing for automatic saving.

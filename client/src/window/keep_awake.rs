@@ -33,9 +33,8 @@ impl KeepAwake {
 
 impl WindowSession {
     pub(crate) fn keep_awake_if_needed(&self) {
-        let files = self.client.relay.running().map(|relay| relay.file_stats());
-        let relayed = files.map_or(0, |files| files.received_bytes + files.sent_bytes);
-        let (progress, now_ms) = (self.context.progress() + relayed, self.context.now_ms());
+        let progress = self.context.progress() + self.client.relay.file_bytes_moved();
+        let now_ms = self.context.now_ms();
         let mut state = self.state();
         if let Some(is_needed) = state.keep_awake.update(progress, now_ms) {
             // Under the lock, so that two changes can't overtake each other.
