@@ -120,7 +120,7 @@ pub struct AppView {
     pub versions: VersionsView,
     /// The language of the interface, as in `locales/`.
     pub language: String,
-    /// Whether closing the window leaves the app running in the tray.
+    /// Whether a tray shows the app's icon.
     pub has_tray: bool,
     /// What the person chose about the app itself.
     pub settings: SettingsView,

@@ -82,6 +82,14 @@ pub trait Window: Send + Sync + 'static {
     /// Shows a notification that leads nowhere. May take a while.
     fn announce(&self, _words: &Words) {}
 
+    /// Like [`Self::announce`]. `unnamed` says the same without naming a group or a member.
+    fn announce_with_names(&self, words: &Words, _unnamed: &Words) {
+        self.announce(words);
+    }
+
+    /// Replaces what [`Self::announce_with_names`] still shows by its unnamed form, for a lock.
+    fn conceal_names(&self) {}
+
     /// Takes the notification about a subject away.
     fn withdraw(&self, subject: &Subject);
 

@@ -59,6 +59,11 @@ fn fail(error: &anyhow::Error, log_file: Option<&LogFile>) -> ! {
 fn run_in(data_dir: PathBuf, options: Options) -> anyhow::Result<()> {
     let instance = instance_id(&data_dir, &options.profile);
     let hand_over = second_start::hand_over(&instance)?;
+    #[cfg(target_os = "linux")]
+    if options.quit {
+        second_start::wait_for_end(&instance)?;
+        exit(0);
+    }
     if hand_over == HandOver::Done {
         exit(0);
     }
@@ -266,7 +271,7 @@ fn handle_answer(session: &Arc<WindowSession>, desktop: &Desktop, answer: Answer
             }
             match topic {
                 Topic::Subject(subject) => session.answer_notification(subject),
-                Topic::Notice(_) | Topic::Background => session.show(),
+                Topic::Notice { .. } | Topic::Background => session.show(),
             }
         }
         Answer::Action(Topic::Subject(subject)) => {
@@ -279,7 +284,7 @@ fn handle_answer(session: &Arc<WindowSession>, desktop: &Desktop, answer: Answer
     }
 }
 
-/// How long the end of the app waits for the notification that says so.
+/// How long the session waits for [`Desktop`] to take note that closing has ended the app.
 const NOTICE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How long an end that can't be put off waits for the stores; Windows gives five seconds.

@@ -3,18 +3,18 @@
 use std::ffi::OsStr;
 use std::io;
 
-/// Like [`open`]. On Windows it runs on the main thread, because some file types need a thread that
-/// has initialised COM.
+/// Like [`open`], for a file. On Windows it runs on the main thread, because the programs for some
+/// file types need a thread that has initialised COM.
 ///
 /// # Errors
 ///
 /// Those of [`open`].
-pub fn open_for(app: &tauri::AppHandle, target: impl AsRef<OsStr>) -> io::Result<()> {
+pub fn open_file(app: &tauri::AppHandle, path: &std::path::Path) -> io::Result<()> {
     if !cfg!(windows) {
-        return open(target);
+        return open(path);
     }
-    let target = target.as_ref().to_owned();
-    crate::main_thread::call(app, || open(target)).ok_or(io::ErrorKind::Interrupted)?
+    let path = path.to_owned();
+    crate::main_thread::call(app, || open(path)).ok_or(io::ErrorKind::Interrupted)?
 }
 
 /// Opens an address or an absolute path that was checked, and doesn't wait for the program.

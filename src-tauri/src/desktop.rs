@@ -129,6 +129,12 @@ impl Desktop {
         }
     }
 
+    fn withdraw_notification(&self, topic: Topic) {
+        if let Some(board) = self.board.get() {
+            board.withdraw(topic);
+        }
+    }
+
     fn dialog(&self, proposal: &FileProposal) -> FileDialogBuilder<tauri::Wry> {
         let dialog = self.file_dialog();
         dialog.add_filter(&proposal.kind, &[proposal.extension])
@@ -202,6 +208,7 @@ impl Window for Desktop {
     }
 
     fn show(&self) {
+        self.withdraw_notification(Topic::Background);
         self.window.show();
     }
 
@@ -210,7 +217,7 @@ impl Window for Desktop {
     }
 
     fn report_closed(&self, what: Closing) {
-        // The app ends only without a profile or a session bus, and then has no way to say so.
+        // This is reported only without a session bus, where there are no notifications.
         if what == Closing::Ended {
             return;
         }
@@ -236,15 +243,23 @@ impl Window for Desktop {
     }
 
     fn announce(&self, words: &Words) {
+        self.announce_with_names(words, words);
+    }
+
+    fn announce_with_names(&self, words: &Words, unnamed: &Words) {
         if let Some(board) = self.board.get() {
-            board.announce(words.clone());
+            board.announce(words, unnamed);
+        }
+    }
+
+    fn conceal_names(&self) {
+        if let Some(board) = self.board.get() {
+            board.conceal_names();
         }
     }
 
     fn withdraw(&self, subject: &Subject) {
-        if let Some(board) = self.board.get() {
-            board.withdraw(Topic::Subject(subject.clone()));
-        }
+        self.withdraw_notification(Topic::Subject(subject.clone()));
     }
 
     fn set_theme(&self, theme: Theme) {
@@ -271,7 +286,7 @@ impl Window for Desktop {
     }
 
     fn open_link(&self, url: &str) -> Result<(), Error> {
-        browser::open_for(&self.app, url).map_err(|_| ErrorCode::LinkRefused.into())
+        browser::open(url).map_err(|_| ErrorCode::LinkRefused.into())
     }
 
     fn choose_new_file(&self, proposal: &FileProposal) -> Option<PathBuf> {
@@ -325,7 +340,7 @@ impl Window for Desktop {
     }
 
     fn open_file(&self, path: &Path) -> Result<(), Error> {
-        browser::open_for(&self.app, path).map_err(|_| ErrorCode::FileManagerUnavailable.into())
+        browser::open_file(&self.app, path).map_err(|_| ErrorCode::FileManagerUnavailable.into())
     }
 
     fn copy_text(&self, text: &str) -> Result<(), Error> {

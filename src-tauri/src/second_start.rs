@@ -14,6 +14,10 @@ use crate::options::{Options, PRODUCT_NAME, is_link};
 /// no room for one, and no version reads that name, so an older app that still runs understands it.
 const TOKEN_PREFIX: &str = "activation-token=";
 
+/// How long the running app may take to answer, and to quit.
+#[cfg(target_os = "linux")]
+const ANSWER_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(10);
+
 /// How many requests wait for the session; further ones are dropped.
 pub const WAITING_MAX: usize = 16;
 
@@ -105,10 +109,10 @@ impl std::error::Error for NotAnswering {}
 ///
 /// # Errors
 ///
-/// That app doesn't answer within ten seconds.
+/// That app doesn't answer in time.
 #[cfg(target_os = "linux")]
 pub fn hand_over(instance: &str) -> Result<HandOver, NotAnswering> {
-    let Ok(bus) = crate::session_bus::connect(std::time::Duration::from_secs(10)) else {
+    let Ok(bus) = crate::session_bus::connect(ANSWER_TIMEOUT) else {
         return Ok(HandOver::Impossible);
     };
     let token = ["XDG_ACTIVATION_TOKEN", "DESKTOP_STARTUP_ID"]
@@ -119,7 +123,7 @@ pub fn hand_over(instance: &str) -> Result<HandOver, NotAnswering> {
     let rest = rest.map(|argument| argument.to_string_lossy().into_owned());
     let arguments = Vec::from_iter(std::iter::once(first).chain(rest));
     let directory = std::env::current_dir().unwrap_or_default();
-    let name = format!("{instance}.SingleInstance");
+    let name = bus_name(instance);
     let called = bus.call_method(
         Some(name.as_str()),
         format!("/{}", name.replace('.', "/")),
@@ -130,18 +134,44 @@ pub fn hand_over(instance: &str) -> Result<HandOver, NotAnswering> {
     if called.is_ok() {
         return Ok(HandOver::Done);
     }
-    // The bus itself answers this, so it also finds a process that hangs.
-    let owner = zbus::blocking::fdo::DBusProxy::new(&bus)
-        .ok()
-        .and_then(|bus| {
-            bus.get_connection_unix_process_id(name.as_str().try_into().ok()?)
-                .ok()
-        });
-    match (called, owner) {
+    match (called, process_of(&bus, instance)) {
         (Err(zbus::Error::InputOutput(_)), Some(process)) => Err(NotAnswering { process }),
         // An app that has started meanwhile is found by the plug-in.
         _ => Ok(HandOver::Continue),
     }
+}
+
+/// Waits until no app runs as `instance`, so that the next start isn't handed to one that is ending.
+///
+/// # Errors
+///
+/// There is no session bus, or the app doesn't end in time.
+#[cfg(target_os = "linux")]
+pub fn wait_for_end(instance: &str) -> anyhow::Result<()> {
+    use anyhow::Context as _;
+
+    let bus = crate::session_bus::connect(ANSWER_TIMEOUT)
+        .context("a running app can't be reached without a session bus")?;
+    let begun = std::time::Instant::now();
+    while let Some(process) = process_of(&bus, instance) {
+        anyhow::ensure!(begun.elapsed() < ANSWER_TIMEOUT, NotAnswering { process });
+        std::thread::sleep(std::time::Duration::from_millis(20));
+    }
+    Ok(())
+}
+
+/// The name under which the plug-in serves `instance`.
+#[cfg(target_os = "linux")]
+fn bus_name(instance: &str) -> String {
+    format!("{instance}.SingleInstance")
+}
+
+/// The process that runs as `instance`. The bus itself answers, so one that hangs is found too.
+#[cfg(target_os = "linux")]
+fn process_of(bus: &zbus::blocking::Connection, instance: &str) -> Option<u32> {
+    let bus = zbus::blocking::fdo::DBusProxy::new(bus).ok()?;
+    let name = bus_name(instance).try_into().ok()?;
+    bus.get_connection_unix_process_id(name).ok()
 }
 
 /// Leaves it to the plug-in. On Windows its call has a time limit and passes on the right to take

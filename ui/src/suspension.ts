@@ -1,4 +1,4 @@
-// What the page hands to the app before its web view is freed in the tray, and takes back afterwards.
+// What the page hands to the app before the web view of its closed window is freed, and takes back afterwards.
 
 import type { AppView, Attachment, GroupView, PageState } from "./bindings";
 import { Outgoing } from "./files/outgoing.svelte";

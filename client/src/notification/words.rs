@@ -15,7 +15,7 @@ use crate::view::NotificationPrivacy;
 const TEXT_CHARACTERS_MAX: usize = 180;
 
 /// The title and the body of a notification.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Words {
     /// The title.
     pub title: String,

@@ -91,16 +91,25 @@ impl WindowSession {
     /// Tells the user of something that happened without the window. Only with `group`, and if the
     /// privacy setting allows it, is the group named.
     pub(super) fn announce(&self, group: Option<&str>, body: String) {
-        let subject = group
-            .filter(|_| self.names_in_notifications())
-            .map(|id| Subject::Group(id.to_owned()));
-        let title = subject.and_then(|subject| name::clean(&self.group_name(&subject)?));
-        let words = Words {
-            title: title.unwrap_or_else(|| PRODUCT_NAME.to_owned()),
-            body,
+        self.announce_either(group, body.clone(), body);
+    }
+
+    fn announce_either(&self, group: Option<&str>, named_body: String, unnamed_body: String) {
+        let unnamed = Words {
+            title: PRODUCT_NAME.to_owned(),
+            body: unnamed_body,
+        };
+        let words = match group.filter(|_| self.names_in_notifications()) {
+            Some(id) => Words {
+                title: (self.group_name(&Subject::Group(id.to_owned())))
+                    .and_then(|name| name::clean(&name))
+                    .unwrap_or_else(|| PRODUCT_NAME.to_owned()),
+                body: named_body,
+            },
+            None => unnamed.clone(),
         };
         let window = Arc::clone(&self.window);
-        tokio::task::spawn_blocking(move || window.announce(&words));
+        tokio::task::spawn_blocking(move || window.announce_with_names(&words, &unnamed));
     }
 
     /// Announces what happened and what to do, in the window's sentences.
@@ -126,15 +135,13 @@ impl WindowSession {
     pub(super) fn announce_copied(&self, group: &str, sender: &str) {
         let (catalogue, mut arguments) = (self.context.catalogue(), FluentArgs::new());
         arguments.set("author", name::clean(sender).unwrap_or_default());
-        let body = match self.names_in_notifications() {
-            true => catalogue.text_with("notification-copied-from", &arguments),
-            false => catalogue.text("notification-copied"),
-        };
-        self.announce(Some(group), body);
+        let named = catalogue.text_with("notification-copied-from", &arguments);
+        self.announce_either(Some(group), named, catalogue.text("notification-copied"));
     }
 
     fn names_in_notifications(&self) -> bool {
-        self.context.preferences().notifications != NotificationPrivacy::Nothing
+        self.context.is_unlocked()
+            && self.context.preferences().notifications != NotificationPrivacy::Nothing
     }
 
     pub(super) fn update_notifications(&self, event: &Event) {
@@ -172,7 +179,10 @@ impl WindowSession {
                 state.notifications.handle_deleted(group);
             }
             // At once, because the process may exit next.
-            Event::Locked => return self.show_notifications(),
+            Event::Locked => {
+                self.window.conceal_names();
+                return self.show_notifications();
+            }
             _ => return,
         }
         self.notifications_due.notify_one();

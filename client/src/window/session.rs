@@ -157,7 +157,7 @@ impl WindowSession {
     }
 
     /// Handles that the user closed the window. It is hidden if it can be found again, and otherwise
-    /// the app exits. The first time, a notification says which.
+    /// the app exits. The window is told which, the first time.
     pub async fn handle_window_closed(&self) {
         let has_tray = self.ask_for_tray().await;
         // An app that couldn't open its profile serves nobody, and would stay unnoticed.

@@ -1,4 +1,4 @@
-//! Frees the web view of a window that stays in the tray.
+//! Frees the web view of a window that stays hidden.
 //!
 //! The web page is first asked for the state that it needs to restore itself later. A page that is
 //! busy doesn't respond, and is asked again later.

@@ -14,12 +14,17 @@ use super::server::{Choice, Content, End, Handle, Server};
 use super::words::Words;
 
 /// What a notification is about. There is at most one for each topic.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Topic {
     /// New messages or delivery issues.
     Subject(Subject),
-    /// Something that happened without the window, identified by its title and body.
-    Notice([String; 2]),
+    /// Something that happened without the window.
+    Notice {
+        /// What is shown.
+        words: Words,
+        /// What replaces that when the app locks.
+        unnamed: Words,
+    },
     /// That the app keeps running without its window.
     Background,
 }
@@ -39,6 +44,7 @@ pub enum Answer {
 enum Command {
     Show(Topic, Content),
     Withdraw(Topic),
+    ConcealNames,
     /// A notification is not on the screen any more.
     End(End),
 }
@@ -82,10 +88,18 @@ impl Board {
 
     /// Shows a notice. An earlier one with the same words is withdrawn and not replaced, because a
     /// server may replace a notification without showing it again.
-    pub fn announce(&self, words: Words) {
-        let topic = Topic::Notice([words.title.clone(), words.body.clone()]);
+    pub fn announce(&self, words: &Words, unnamed: &Words) {
+        let topic = Topic::Notice {
+            words: words.clone(),
+            unnamed: unnamed.clone(),
+        };
         self.withdraw(topic.clone());
-        self.show(topic, words, None);
+        self.show(topic, words.clone(), None);
+    }
+
+    /// Replaces each notice that is still shown by its unnamed form.
+    pub fn conceal_names(&self) {
+        let _ = self.commands.send(Command::ConcealNames);
     }
 
     /// Takes a notification away.
@@ -146,6 +160,7 @@ impl Worker {
                         self.server.close(handle);
                     }
                 }
+                Command::ConcealNames => self.conceal_names(),
                 Command::End(end) => {
                     if let Some(topic) = self.shown.end(end.number) {
                         (self.on_answer)(match end.choice {
@@ -155,6 +170,21 @@ impl Worker {
                         });
                     }
                 }
+            }
+        }
+    }
+
+    fn conceal_names(&mut self) {
+        for topic in Vec::from_iter(self.shown.by_topic.keys().cloned()) {
+            if let Topic::Notice { words, unnamed } = &topic
+                && words != unnamed
+            {
+                let content = Content {
+                    words: unnamed.clone(),
+                    button: None,
+                    is_message: false,
+                };
+                self.show(topic, &content);
             }
         }
     }

@@ -35,7 +35,7 @@ pub(super) struct Content {
     pub(super) words: Words,
     /// The label of its button.
     pub(super) button: Option<String>,
-    /// Whether it reports new messages, which make a sound.
+    /// Whether it reports new messages. Windows and macOS play a sound only for those.
     pub(super) is_message: bool,
 }
 

@@ -6,11 +6,15 @@ use super::server::{BUTTON, Content};
 
 /// The installer registers this scheme to start the app without any argument, so a web page that
 /// opens it can only show the window.
-const SHOW_LINK: &str = "sealpost-show:";
+pub(super) const SHOW_SCHEME: &str = "sealpost-show";
 
-/// A click on the toast opens [`SHOW_LINK`]. Unlike the app's handler, that also works from the
-/// notification centre and after a restart of the app.
-pub(super) fn xml(content: &Content) -> String {
+/// With `opens_link`, a click on the toast opens [`SHOW_SCHEME`]. Unlike the app's handler, that
+/// also works from the notification centre and after a restart of the app.
+pub(super) fn xml(content: &Content, opens_link: bool) -> String {
+    let click = match opens_link {
+        true => format!("activationType=\"protocol\" launch=\"{SHOW_SCHEME}:\""),
+        false => "launch=\"open\"".to_owned(),
+    };
     let actions = content.button.as_ref().map_or_else(String::new, |label| {
         let label = escaped(label).replace('"', "&quot;");
         format!("<actions><action content=\"{label}\" arguments=\"{BUTTON}\"/></actions>")
@@ -20,8 +24,7 @@ pub(super) fn xml(content: &Content) -> String {
         false => "<audio silent=\"true\"/>",
     };
     format!(
-        "<toast activationType=\"protocol\" launch=\"{SHOW_LINK}\">\
-         <visual><binding template=\"ToastGeneric\">\
+        "<toast {click}><visual><binding template=\"ToastGeneric\">\
          <text>{}</text><text>{}</text></binding></visual>{audio}{actions}</toast>",
         escaped(&content.words.title),
         escaped(&content.words.body)
@@ -62,7 +65,7 @@ mod tests {
             is_message: true,
         };
         assert_eq!(
-            xml(&content),
+            xml(&content, true),
             "<toast activationType=\"protocol\" launch=\"sealpost-show:\">\
              <visual><binding template=\"ToastGeneric\">\
              <text>A &amp; B</text>\
@@ -83,6 +86,7 @@ mod tests {
         };
         let end = "<audio silent=\"true\"/>\
                    <actions><action content=\"&quot;Open\" arguments=\"button\"/></actions></toast>";
-        assert!(xml(&content).ends_with(end));
+        let xml = xml(&content, false);
+        assert!(xml.starts_with("<toast launch=\"open\">") && xml.ends_with(end));
     }
 }

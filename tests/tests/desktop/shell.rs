@@ -254,15 +254,6 @@ async fn without_a_tray_the_app_stays_in_the_background_and_a_link_opens_the_for
         tray.until_icon().unwrap();
         assert!(!stage.is_on_screen().unwrap(), "the window is shown");
     }
-    stage.start_again(&[]).unwrap();
-    stage.until_on_screen(true).unwrap();
-    // On X11, GTK puts into this property the token that it would hand to a Wayland compositor.
-    let mut second = stage.command(&[]);
-    second.env("XDG_ACTIVATION_TOKEN", "from-a-launcher");
-    assert!(second.status().unwrap().success());
-    stage
-        .until_property("_NET_STARTUP_ID", "from-a-launcher")
-        .unwrap();
     notices.press(&hint, "Quit").unwrap();
     assert!(app.wait(TIMEOUT).unwrap().success());
 
@@ -273,6 +264,13 @@ async fn without_a_tray_the_app_stays_in_the_background_and_a_link_opens_the_for
         .await
         .unwrap();
     stage.until_on_screen(true).unwrap();
+    // On X11, GTK puts into this property the token that it would hand to a Wayland compositor.
+    let mut second = stage.command(&[]);
+    second.env("XDG_ACTIVATION_TOKEN", "from-a-launcher");
+    assert!(second.status().unwrap().success());
+    stage
+        .until_property("_NET_STARTUP_ID", "from-a-launcher")
+        .unwrap();
     window.close().unwrap();
 }
 
@@ -297,4 +295,7 @@ async fn without_the_library_for_its_icon_the_app_runs_and_can_be_found() {
     stage.until_on_screen(true).unwrap();
     stage.start_again(&["--quit"]).unwrap();
     assert!(app.wait(TIMEOUT).unwrap().success());
+    // Quitting what doesn't run needs no display.
+    let mut quit = stage.command(&["--quit"]);
+    assert!(quit.env_remove("DISPLAY").status().unwrap().success());
 }

@@ -65,7 +65,7 @@ versions: VersionsView,
  */
 language: string, 
 /**
- * Whether closing the window leaves the app running in the tray.
+ * Whether a tray shows the app's icon.
  */
 hasTray: boolean, 
 /**

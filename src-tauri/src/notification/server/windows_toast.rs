@@ -15,7 +15,7 @@ use windows::core::{HSTRING, IInspectable, Interface as _, Ref};
 
 use super::{BUTTON, Choice, Content, End, OnEnd};
 use crate::notification::toast;
-use crate::options::IDENTIFIER;
+use crate::options::{DEFAULT_PROFILE, IDENTIFIER, Options};
 
 /// All toasts of the app; a tag means something in its group only.
 const GROUP: &str = "messages";
@@ -30,11 +30,16 @@ pub(in crate::notification) struct Handle {
 pub(in crate::notification) struct Server {
     on_end: OnEnd,
     shown: u32,
+    opens_link: bool,
 }
 
 impl Server {
     pub(in crate::notification) fn new(on_end: OnEnd, _open: String) -> Self {
-        Self { on_end, shown: 0 }
+        Self {
+            on_end,
+            shown: 0,
+            opens_link: link_reaches_this_app(),
+        }
     }
 
     /// Shows words, in the place of what was shown before.
@@ -60,7 +65,7 @@ impl Server {
         tag: &HSTRING,
     ) -> windows::core::Result<ToastNotification> {
         let document = XmlDocument::new()?;
-        document.LoadXml(&HSTRING::from(toast::xml(content)))?;
+        document.LoadXml(&HSTRING::from(toast::xml(content, self.opens_link)))?;
         let toast = ToastNotification::CreateToastNotification(&document)?;
         toast.SetTag(tag)?;
         toast.SetGroup(&HSTRING::from(GROUP))?;
@@ -102,4 +107,14 @@ impl Server {
             tracing::debug!(code = error.code().0, "a toast stays");
         }
     }
+}
+
+/// The link starts the installed app with its default profile.
+fn link_reaches_this_app() -> bool {
+    let is_default = Options::read(std::env::args_os())
+        .is_ok_and(|options| options.profile == DEFAULT_PROFILE && options.data_dir.is_none());
+    is_default
+        && windows_registry::CLASSES_ROOT
+            .open(toast::SHOW_SCHEME)
+            .is_ok()
 }

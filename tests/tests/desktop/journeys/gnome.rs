@@ -132,6 +132,14 @@ async fn notice_of_a_replaced_clipboard_stays_and_the_first_one_offers_quit() ->
         dismiss_banner(&gnome)?;
     }
 
+    // A lock takes the names out of it.
+    laptop.window.invoke("lock", json!(null)).await?;
+    wait_until("the notice without names", || {
+        let expected = ["Sealpost: A new message is on the clipboard"];
+        (gnome.notifications().ok()? == expected).then_some(())
+    })?;
+    dismiss_banner(&gnome)?;
+
     gnome.close_window(APP)?;
     gnome.point_at(gnome.find_text("Sealpost is still running")?)?;
     gnome.find_text("Quit")?;
