@@ -8,7 +8,7 @@ HISTORIES ?= 4000
 
 # Huge pages for rustc's allocator save it most page faults on Linux. Not for benchmarks,
 # whose peers read the same variable.
-run install check test test-full test-windows compat package: export MALLOC_CONF ?= thp:always,metadata_thp:always
+run install check test test-full test-windows compat package package-windows: export MALLOC_CONF ?= thp:always,metadata_thp:always
 
 # A program of tests/src/bin. Those that start the relay or the client build them first.
 TOOL = cargo run --quiet --features sealpost-tests/tools --bin
@@ -93,13 +93,16 @@ bench-%: setup
 	@scripts/bench $*
 
 ##@ Release
-.PHONY: package package-test keep-data
+.PHONY: package package-test package-windows keep-data
 
 package: ## packages of the app and the relay in target/packages; about half an hour the first time
 	@scripts/package
 
 package-test: ## install the packages on a clean Debian system made for it, use and remove them; needs root
 	@scripts/package-test
+
+package-windows: ## the Windows installer in target/packages, built with MinGW
+	@scripts/package-windows
 
 keep-data: setup ## keep data of this version in tests/kept_data; every later one must open it
 	@$(TOOL) keep-data
@@ -123,4 +126,4 @@ clean: ## remove everything that was built
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^##@ / { print gap substr($$0, 5); gap = "\n" } \
-		/^[a-z-]+:.*## / { printf "  %-16s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+		/^[a-z-]+:.*## / { printf "  %-22s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)

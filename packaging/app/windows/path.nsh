@@ -1,11 +1,11 @@
-; Puts the sealpost command on the user's PATH, and Sealpost into Explorer's "Send to" menu.
+; Puts the sealpost and sealpost-relay commands on the user's PATH.
 
-; Adds (ACTION is "add") or removes ("remove") the command's folder. It is a folder of its own, so
+; Adds (ACTION is "add") or removes ("remove") the commands' folder. It is a folder of its own, so
 ; that uninstall.exe doesn't become a command.
 ;
 ; An NSIS string holds 1,024 characters, and ReadRegStr would lose a longer PATH. So the value stays
 ; in a buffer, as ";PATH;", and keeps its type and its %VARIABLES%. One that can't be read is left alone.
-!macro SealpostEditPath ACTION
+!macro EditPath ACTION
   !define /redef SEALPOST_PATH "p -2147483647, w 'Environment', w 'Path'" ; in HKEY_CURRENT_USER
   System::Store S
   ; Zeroed, with room for the 65,536 bytes that are read and for the new entry.
@@ -56,21 +56,4 @@
   ${EndIf}
   System::Free $0
   System::Store L
-!macroend
-
-!macro NSIS_HOOK_POSTINSTALL
-  !insertmacro SealpostEditPath add
-  ; Explorer appends the selected paths to the shortcut's arguments.
-  ; Like the installer's own shortcuts, it isn't created by an update or with /NS.
-  ${If} $UpdateMode <> 1
-  ${AndIf} $NoShortcutMode <> 1
-    CreateShortcut "$SENDTO\${PRODUCTNAME}.lnk" "$INSTDIR\${MAINBINARYNAME}.exe" "--"
-  ${EndIf}
-!macroend
-
-!macro NSIS_HOOK_POSTUNINSTALL
-  ${If} $UpdateMode <> 1
-    !insertmacro SealpostEditPath remove
-    Delete "$SENDTO\${PRODUCTNAME}.lnk"
-  ${EndIf}
 !macroend
