@@ -8,7 +8,7 @@ HISTORIES ?= 4000
 
 # Huge pages for rustc's allocator save it most page faults on Linux. Not for benchmarks,
 # whose peers read the same variable.
-run install check test test-full test-windows compat package package-windows: export MALLOC_CONF ?= thp:always,metadata_thp:always
+run install check test test-full test-windows compat package package-windows package-arm64: export MALLOC_CONF ?= thp:always,metadata_thp:always
 
 # A program of tests/src/bin. Those that start the relay or the client build them first.
 TOOL = cargo run --quiet --features sealpost-tests/tools --bin
@@ -93,7 +93,7 @@ bench-%: setup
 	@scripts/bench $*
 
 ##@ Release
-.PHONY: package package-test package-windows keep-data
+.PHONY: package package-test package-windows package-arm64 keep-data
 
 package: ## packages of the app and the relay in target/packages; about half an hour the first time
 	@scripts/package
@@ -103,6 +103,9 @@ package-test: ## install the packages on a clean Debian system made for it, use 
 
 package-windows: ## the Windows installer in target/packages, built with MinGW
 	@scripts/package-windows
+
+package-arm64: ## arm64 Debian packages of the command line and the relay in target/packages
+	@scripts/package-arm64
 
 keep-data: setup ## keep data of this version in tests/kept_data; every later one must open it
 	@$(TOOL) keep-data
