@@ -93,7 +93,7 @@ bench-%: setup
 	@scripts/bench $*
 
 ##@ Release
-.PHONY: package package-test package-windows package-arm64 keep-data
+.PHONY: package package-test package-windows package-windows-test package-arm64 package-arm64-test keep-data
 
 package: ## packages of the app and the relay in target/packages; about half an hour the first time
 	@scripts/package
@@ -104,8 +104,14 @@ package-test: ## install the packages on a clean Debian system made for it, use 
 package-windows: ## the Windows installer in target/packages, built with MinGW
 	@scripts/package-windows
 
+package-windows-test: ## run that installer under Wine: install, use, upgrade and remove the programs
+	@scripts/package-windows-test
+
 package-arm64: ## arm64 Debian packages of the command line and the relay in target/packages
 	@scripts/package-arm64
+
+package-arm64-test: ## run the programs of those packages under QEMU, with an x86-64 member
+	@scripts/package-arm64-test
 
 keep-data: setup ## keep data of this version in tests/kept_data; every later one must open it
 	@$(TOOL) keep-data

@@ -7,14 +7,13 @@ wineserver=/usr/lib/wine/wineserver64
 # No offer to download Mono or Gecko, and no menu entries in the user's home folder.
 export WINEDEBUG=-all WINEDLLOVERRIDES='mscoree,mshtml,winemenubuilder.exe=' LC_ALL=C.UTF-8
 # The last two would replace the certificate store of Windows.
-unset DISPLAY WAYLAND_DISPLAY SSL_CERT_FILE SSL_CERT_DIR
+unset WAYLAND_DISPLAY SSL_CERT_FILE SSL_CERT_DIR
 
 # A new prefix for each run, so that no run sees the credentials or files of an earlier one.
 start_wine() {
     WINEPREFIX=$(mktemp -d)
     export WINEPREFIX
-    # `--kill` ends only the processes of this prefix.
-    trap '"$wineserver" --kill; "$wineserver" --wait; rm -rf "$WINEPREFIX"' EXIT
+    trap stop_wine EXIT
     # Debian's first call picks a random folder for the server, and two first calls would disagree.
     "$wineserver" --wait
     # The server spins on a ready socket until its reader has run. As a daemon it would get a
@@ -33,6 +32,13 @@ start_wine() {
 #include <ntsecapi.h>
 __declspec(dllexport) BOOL WINAPI ProcessPrng(PBYTE data, SIZE_T size) { return RtlGenRandom(data, size); }
 C
+}
+
+stop_wine() {
+    # `--kill` ends only the processes of this prefix.
+    "$wineserver" --kill
+    "$wineserver" --wait
+    rm -rf "$WINEPREFIX"
 }
 
 # Replaces this process by a script that has SEALPOST_WINE_ISOLATED set. The Wine server owns every
