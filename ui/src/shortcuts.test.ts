@@ -13,7 +13,7 @@ describe("shortcuts", () => {
 
   it("go by the key's position in a layout without Latin letters", () => {
     const found = (key: string, code: string): string | undefined => findShortcut({ ...plain, key, code, ctrlKey: true }, false)?.text;
-    const russian = { f: "а", i: "ш", j: "о", l: "д", m: "ь", n: "т", o: "щ", p: "з", r: "к", t: "е" };
+    const russian = { f: "а", i: "ш", j: "о", l: "д", m: "ь", n: "т", o: "щ", p: "з", q: "й", r: "к", t: "е" };
     const letters = shortcuts.filter(({ key }) => /^[a-z]$/.test(key));
     expect(letters.map(({ key }) => key).sort()).toEqual(Object.keys(russian));
     for (const [key, letter] of Object.entries(russian)) {
