@@ -236,7 +236,7 @@ jobs:
           if-no-files-found: error
       - name: The installed bundle is signed, and its command runs through a link
         run: |
-          hdiutil attach -nobrowse -mountpoint /Volumes/Sealpost target/packages/*.dmg
+          hdiutil attach -nobrowse -mountpoint /Volumes/Sealpost target/universal-apple-darwin/release/bundle/dmg/*.dmg
           ditto /Volumes/Sealpost/Sealpost.app /Applications/Sealpost.app
           codesign --verify --deep --strict /Applications/Sealpost.app
           [ "$NOTARISES" != true ] || spctl --assess /Applications/Sealpost.app
