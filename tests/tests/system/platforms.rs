@@ -1,10 +1,9 @@
 //! What Windows and macOS need, as far as Linux can check it.
 
 use std::fs;
-use std::path::Path;
 use std::process::{Command, Stdio};
 
-use anyhow::{Context as _, Result};
+use anyhow::Result;
 use sealpost_tests::fixtures::device_process::Device;
 use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
 use sealpost_tests::fixtures::program::workspace_folder;
@@ -55,20 +54,19 @@ fn packages_have_the_command_under_a_name_that_the_app_does_not_take() -> Result
     let workflow = read(".github/workflows/package.yml")?;
     let app: Value = serde_json::from_str(&read("tauri.conf.json")?)?;
     let app_name = app["mainBinaryName"].as_str().unwrap_or("sealpost-app");
-    for (system, files) in [
-        ("windows", "/bundle/resources"),
-        ("macos", "/bundle/macOS/files"),
-    ] {
-        let path = format!("packaging/app/bundle-{system}.json");
-        assert!(workflow.contains(&format!("--config {path}")));
-        let config: Value = serde_json::from_str(&read(&path)?)?;
-        let files = config.pointer(files).and_then(Value::as_object);
-        let (file, _) = files
-            .and_then(|all| all.iter().next())
-            .context("no files")?;
-        let name = Path::new(file).file_stem().context("no name")?;
-        // Both systems ignore case, so an app named `Sealpost` would collide.
-        assert!(name == "sealpost" && !name.eq_ignore_ascii_case(app_name));
+    // Both systems ignore case, so an app named `Sealpost` would collide.
+    assert!(!app_name.eq_ignore_ascii_case("sealpost"));
+
+    let path = "packaging/app/bundle-macos.json";
+    assert!(workflow.contains(&format!("--config {path}")));
+    let config: Value = serde_json::from_str(&read(path)?)?;
+    assert!(config["bundle"]["macOS"]["files"]["MacOS/sealpost"].is_string());
+
+    assert!(workflow.contains("platform: [windows"));
+    assert!(workflow.contains("make package-${{ matrix.platform }}\n"));
+    let installed = read("packaging/app/windows/files.nsh")?;
+    for file in [&format!("{app_name}.exe"), r"bin\sealpost.exe"] {
+        assert!(installed.contains(&format!("File /oname={file}.new")));
     }
     Ok(())
 }
