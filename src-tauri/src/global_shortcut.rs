@@ -4,7 +4,6 @@
 //! the desktop's own settings.
 
 use std::cell::RefCell;
-use std::sync::mpsc;
 
 use global_hotkey::hotkey::HotKey;
 use global_hotkey::{GlobalHotKeyEvent, GlobalHotKeyManager, HotKeyState};
@@ -26,7 +25,7 @@ pub fn listen(on_press: impl Fn() + Send + Sync + 'static) {
     }));
 }
 
-/// Replaces or removes the shortcut. Blocks, and must not be called on the main thread.
+/// Replaces or removes the shortcut. Blocks.
 ///
 /// # Errors
 ///
@@ -41,12 +40,8 @@ pub fn set(app: &AppHandle, shortcut: Option<&str>) -> Result<(), Error> {
     }
     let wanted = shortcut.map(str::parse::<HotKey>).transpose();
     let wanted = wanted.map_err(|_| refused("shortcutTaken"))?;
-    let (answer, answered) = mpsc::channel();
-    let _ = app.run_on_main_thread(move || {
-        let _ = answer.send(replace(wanted).is_ok());
-    });
-    match answered.recv() {
-        Ok(true) => Ok(()),
+    match crate::main_thread::call(app, move || replace(wanted).is_ok()) {
+        Some(true) => Ok(()),
         _ => Err(refused("shortcutTaken")),
     }
 }
