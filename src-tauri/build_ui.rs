@@ -68,7 +68,7 @@ fn npm(arguments: &[&str]) -> anyhow::Result<()> {
     let status = match status {
         Err(error) if error.kind() == ErrorKind::NotFound => bail!(
             "npm was not found. The app's window is built with Node.js: \
-             install version 22.12 or later (or 20.19), then run this again."
+             install version 26 or later, then run this again."
         ),
         status => status.context("cannot start npm")?,
     };

@@ -19,7 +19,7 @@ jobs:
     runs-on: ubuntu-24.04
     # The system that README.md promises, and root of it: tests make networks of their own.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --privileged
     timeout-minutes: 90
     steps:
@@ -28,7 +28,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
       - uses: Swatinem/rust-cache@v2
       # The container's root doesn't own the checkout, and scripts/lint asks git for its files.
@@ -61,9 +61,9 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
-      - run: rustup toolchain install 1.95 --profile minimal --component clippy && rustup default 1.95
+      - run: rustup toolchain install 1.100 --profile minimal --component clippy && rustup default 1.100
       - uses: Swatinem/rust-cache@v2
       - run: npm ci --no-audit --no-fund
       - run: npm run build

@@ -18,7 +18,7 @@ jobs:
     runs-on: ubuntu-24.04
     # The tests make networks of their own, and install the packages on a clean system.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --privileged
     timeout-minutes: 240
     env:
@@ -31,7 +31,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
       - uses: Swatinem/rust-cache@v2
         with:

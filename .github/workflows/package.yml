@@ -16,7 +16,7 @@ jobs:
     # The oldest system that the packages are to run on, and root of it: the package test makes
     # a system of its own.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --privileged
     timeout-minutes: 90
     env:
@@ -28,7 +28,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
       - run: apt-get update && apt-get install -y file xdg-utils
       - run: scripts/package --appimage
@@ -53,7 +53,7 @@ jobs:
         platform: [windows, arm64]
     runs-on: ubuntu-24.04
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --privileged
     timeout-minutes: 120
     steps:
@@ -62,7 +62,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
       - run: make package-${{ matrix.platform }}
       - run: make package-${{ matrix.platform }}-test
@@ -175,9 +175,9 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
-      - run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
+      - run: rustup toolchain install 1.100 --profile minimal && rustup default 1.100
       - run: rustup target add {aarch64,x86_64}-apple-darwin
       - run: npm ci --no-audit --no-fund
       - run: npm run build

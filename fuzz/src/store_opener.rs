@@ -50,8 +50,7 @@ pub(crate) fn run(bytes: &[u8]) {
 /// Each three bytes are a place and what is added to the byte there. Sixteen bits reach the
 /// first pages, which hold the header and the tables.
 fn change(bytes: &mut [u8], changes: &[u8]) {
-    for change in changes.chunks_exact(3) {
-        let [high, low, more] = change else { continue };
+    for [high, low, more] in changes.as_chunks().0 {
         let place = usize::from(u16::from_be_bytes([*high, *low]));
         if let Some(byte) = bytes.get_mut(place) {
             *byte = byte.wrapping_add(*more);

@@ -6,7 +6,7 @@
 //!
 //! A relay stores only their [`TokenHash`]. `docs/wire/extensions.md` has the derivations.
 
-use hmac::{Hmac, Mac as _};
+use hmac::{Hmac, KeyInit as _, Mac as _};
 use sha2::{Digest as _, Sha256};
 use subtle::ConstantTimeEq as _;
 use thiserror::Error;
@@ -200,7 +200,7 @@ pub(crate) fn derive(key: &[u8; KEY_BYTES], input: &[&[u8]]) -> [u8; HASH_BYTES]
     // HMAC pads a short key with zeros; doing that here avoids a constructor that can fail.
     let mut block = zeroize::Zeroizing::new([0; 64]);
     block.iter_mut().zip(key).for_each(|(to, from)| *to = *from);
-    let mut mac = Hmac::<Sha256>::new(block.as_slice().into());
+    let mut mac = Hmac::<Sha256>::new((&*block).into());
     input.iter().for_each(|part| mac.update(part));
     mac.finalize().into_bytes().into()
 }

@@ -12,7 +12,7 @@ mod wire;
 use core::fmt;
 
 use chacha20poly1305::aead::{Aead as _, KeyInit as _, Payload};
-use chacha20poly1305::{ChaCha20Poly1305, Key, Nonce};
+use chacha20poly1305::{ChaCha20Poly1305, Nonce};
 use rand_core::{CryptoRng, RngCore};
 use thiserror::Error;
 use zeroize::Zeroizing;
@@ -312,7 +312,7 @@ fn derive_key(
 
 /// Creates the cipher for one envelope. Its key is used only once, so a zero nonce is safe.
 fn cipher(shared: &[u8; KEY_BYTES], context: &[u8; CONTEXT_BYTES]) -> ChaCha20Poly1305 {
-    ChaCha20Poly1305::new(Key::from_slice(derive_key(shared, context).as_slice()))
+    ChaCha20Poly1305::new((&*derive_key(shared, context)).into())
 }
 
 #[cfg(test)]

@@ -67,7 +67,8 @@ pub fn compare_code(a: &DeviceKeys, b: &DeviceKeys) -> String {
         .chain_update(second.to_bytes())
         .finalize();
     // Five bytes for five digits: so many more bits than digits that no code is likelier.
-    let groups = hash.chunks_exact(5).take(CODE_GROUPS).map(|chunk| {
+    let (chunks, _) = hash.as_chunks::<5>();
+    let groups = chunks.iter().take(CODE_GROUPS).map(|chunk| {
         let number = chunk
             .iter()
             .fold(0_u64, |sum, byte| (sum << 8) | u64::from(*byte));

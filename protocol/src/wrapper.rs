@@ -11,8 +11,8 @@ mod prekey;
 mod status;
 mod suite;
 
+use chacha20poly1305::ChaCha20Poly1305;
 use chacha20poly1305::aead::{Aead as _, KeyInit as _};
-use chacha20poly1305::{ChaCha20Poly1305, Key};
 use prost::{decode_length_delimiter, encode_length_delimiter, length_delimiter_len};
 use rand_core::{CryptoRng, RngCore};
 use thiserror::Error;
@@ -290,7 +290,7 @@ pub enum WrapperError {
 }
 
 fn cipher(key: &ContentKey) -> ChaCha20Poly1305 {
-    ChaCha20Poly1305::new(Key::from_slice(key.as_slice()))
+    ChaCha20Poly1305::new((&**key).into())
 }
 
 fn info(recipient: &NoisePublic, author: &SigningPublic) -> Vec<u8> {

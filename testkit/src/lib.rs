@@ -38,6 +38,9 @@ pub mod template;
 pub mod tier;
 pub mod wait;
 
+// These are dependencies for their features alone; see the manifest.
+use {crypto_secretbox as _, proptest as _};
+
 pub use clock::TestClock;
 pub use log::CapturedLog;
 pub use relay::{TestRelay, TestRelayBuilder, loopback_config};

@@ -12,6 +12,7 @@ const RESERVED_BYTES: usize = 16 + 64;
 const SALT_BYTES: usize = 16;
 const WAL_HEADER_BYTES: usize = 32;
 const FRAME_HEADER_BYTES: usize = 24;
+const FRAME_BYTES: usize = FRAME_HEADER_BYTES + PAGE_BYTES;
 
 /// Whether `needle` is anywhere in the decrypted pages of the database or its WAL.
 ///
@@ -46,17 +47,18 @@ pub fn pages(database: &Path, key: &[u8; 32]) -> Vec<u8> {
     wal.push("-wal");
     let wal = fs::read(wal).unwrap_or_default();
     let frames = wal.get(WAL_HEADER_BYTES..).unwrap_or_default();
-    let frames = frames.chunks_exact(FRAME_HEADER_BYTES + PAGE_BYTES);
-    let logged = frames.map(|frame| {
+    let (frames, _) = frames.as_chunks::<FRAME_BYTES>();
+    let logged = frames.iter().map(|frame| {
         (
             frame[..4] == 1_u32.to_be_bytes(),
             &frame[FRAME_HEADER_BYTES..],
         )
     });
-    let pages = file
-        .chunks_exact(PAGE_BYTES)
+    let (pages, _) = file.as_chunks::<PAGE_BYTES>();
+    let pages = pages
+        .iter()
         .enumerate()
-        .map(|(index, page)| (index == 0, page));
+        .map(|(index, page)| (index == 0, page.as_slice()));
     let plain: Vec<u8> = pages
         .chain(logged)
         .flat_map(|(is_first, page)| decrypt(key, page, is_first))
@@ -78,9 +80,10 @@ pub fn commits(database: &Path) -> usize {
     let wal = fs::read(wal).expect("the database has a WAL");
     let (header, frames) = wal.split_at_checked(WAL_HEADER_BYTES).unwrap_or_default();
     // A current frame repeats the header's salts, and the last of a transaction holds a page count.
-    let is_commit = |frame: &&[u8]| frame[8..16] == header[16..24] && frame[4..8] != [0; 4];
-    let frames = frames.chunks_exact(FRAME_HEADER_BYTES + PAGE_BYTES);
-    frames.filter(is_commit).count()
+    let is_commit =
+        |frame: &&[u8; FRAME_BYTES]| frame[8..16] == header[16..24] && frame[4..8] != [0; 4];
+    let (frames, _) = frames.as_chunks::<FRAME_BYTES>();
+    frames.iter().filter(is_commit).count()
 }
 
 fn decrypt(key: &[u8; 32], page: &[u8], is_first: bool) -> Vec<u8> {

@@ -5,7 +5,7 @@ import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Plugin } from "vite";
-import { KEPT_BYTES_MAX } from "./src/files/limit";
+import { KEPT_BYTES_MAX } from "./src/files/limit.ts";
 import type { Build } from "./src/offline/worker";
 
 const WORKER = "worker.js";

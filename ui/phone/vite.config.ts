@@ -4,8 +4,8 @@
 
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vite";
-import { CIPHER_PREFIX, offlinePage } from "./offline";
-import { phoneTexts, plainText } from "./texts";
+import { CIPHER_PREFIX, offlinePage } from "./offline.ts";
+import { phoneTexts, plainText } from "./texts.ts";
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
@@ -18,7 +18,7 @@ export default defineConfig(({ mode }) => ({
   // The page itself is served without a slash at its end, its files below it.
   experimental: { renderBuiltUrl: (file, { hostType }) => (hostType === "html" ? `p/${file}` : { relative: true }) },
   // The hash keeps a tab of an older version from starting a worker that expects other messages.
-  worker: { format: "es", rollupOptions: { output: { entryFileNames: `${CIPHER_PREFIX}[hash].js` } } },
+  worker: { format: "es", rolldownOptions: { output: { entryFileNames: `${CIPHER_PREFIX}[hash].js` } } },
   build: {
     outDir: mode === "check" ? here("../../target/phone-page") : here("../../relay/page"),
     emptyOutDir: true,
@@ -26,7 +26,7 @@ export default defineConfig(({ mode }) => ({
     // No data: URLs and no inline scripts, so that the strictest policy holds.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
-    rollupOptions: {
+    rolldownOptions: {
       input: { page: here("./index.html"), worker: here("./src/offline/worker.ts") },
       output: { entryFileNames: "[name].js", chunkFileNames: "[name].js", assetFileNames: (asset) => (asset.names.some((name) => name.endsWith(".css")) ? "page.css" : "[name][extname]") },
     },

@@ -104,7 +104,7 @@ pub(super) struct Lan {
 impl Lan {
     /// The first of `addresses` whose interface has a router. Blocks briefly.
     pub(super) fn find(addresses: &[Ipv4Addr]) -> Option<Self> {
-        let interfaces = netdev::get_interfaces();
+        let interfaces: Vec<_> = netdev::interfaces().collect();
         addresses.iter().find_map(|&own| {
             let has_own = |one: &&netdev::Interface| one.ipv4.iter().any(|net| net.addr() == own);
             let gateway = interfaces.iter().find(has_own)?.gateway.as_ref()?;

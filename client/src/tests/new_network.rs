@@ -22,7 +22,7 @@ impl Offline {
         let left = Arc::clone(&empty_readings);
         let read = move || {
             let count_down = |left: usize| left.checked_sub(1);
-            match left.fetch_update(Ordering::SeqCst, Ordering::SeqCst, count_down) {
+            match left.try_update(Ordering::SeqCst, Ordering::SeqCst, count_down) {
                 Ok(_) => Vec::new(),
                 Err(_) => own_addresses(&[ADDRESS.to_owned()]),
             }

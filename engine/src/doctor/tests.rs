@@ -5,7 +5,7 @@ use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_testkit::TestRelay;
 use sealpost_testkit::wait::until;
-use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::io::AsyncReadExt as _;
 use tokio::net::TcpListener;
 
 use super::*;

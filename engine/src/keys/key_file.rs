@@ -17,8 +17,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
+use chacha20poly1305::ChaCha20Poly1305;
 use chacha20poly1305::aead::{Aead, KeyInit, Payload};
-use chacha20poly1305::{ChaCha20Poly1305, Key, Nonce};
 use rand_core::{OsRng, RngCore};
 use zeroize::Zeroizing;
 
@@ -185,7 +185,7 @@ impl ItemFile {
                     msg: body,
                     aad: head.bytes,
                 };
-                let opened = cipher(key).decrypt(Nonce::from_slice(&sealing.nonce), payload);
+                let opened = cipher(key).decrypt(&sealing.nonce.into(), payload);
                 Zeroizing::new(opened.map_err(|_| KeyStoreError::WrongPassphrase)?)
             }
             _ => Zeroizing::new(body.to_vec()),
@@ -233,7 +233,7 @@ impl ItemFile {
                     msg: &body,
                     aad: &bytes,
                 };
-                let sealed = cipher(key).encrypt(Nonce::from_slice(&nonce), payload);
+                let sealed = cipher(key).encrypt(&nonce.into(), payload);
                 bytes.extend_from_slice(&sealed.map_err(|_| KeyStoreError::Failed)?);
             }
         }
@@ -342,7 +342,7 @@ fn derive(
 }
 
 fn cipher(key: &[u8; 32]) -> ChaCha20Poly1305 {
-    ChaCha20Poly1305::new(Key::from_slice(key))
+    ChaCha20Poly1305::new(key.into())
 }
 
 fn encode_items(items: &Items) -> Zeroizing<Vec<u8>> {

@@ -58,7 +58,7 @@ impl Proxy {
             None => format!("http://{}", text.trim()),
         };
         let any = Uri::from_static("https://example.org");
-        let login = Matcher::builder().all(text).build().intercept(&any);
+        let login = Matcher::builder().all(text).build_lossy().intercept(&any);
         let login = login.ok_or(InvalidProxy)?;
         let (protocol, usual_port) = match login.uri().scheme_str() {
             Some("socks5" | "socks5h") => (Protocol::Socks5, 1080),
@@ -128,7 +128,7 @@ impl Rule {
                 proxy,
                 is_from_environment,
             },
-            scope: scope.build(),
+            scope: scope.build_lossy(),
         }
     }
 

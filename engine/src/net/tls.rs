@@ -13,7 +13,7 @@ use tokio_rustls::rustls::client::danger::{
     HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier,
 };
 use tokio_rustls::rustls::client::{WebPkiServerVerifier, verify_server_name};
-use tokio_rustls::rustls::crypto::ring;
+use tokio_rustls::rustls::crypto::aws_lc_rs;
 use tokio_rustls::rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use tokio_rustls::rustls::server::ParsedCertificate;
 use tokio_rustls::rustls::{
@@ -57,7 +57,7 @@ async fn config() -> Result<Arc<ClientConfig>, LinkFailure> {
 fn build_config() -> Result<Arc<ClientConfig>, LinkFailure> {
     // Unreadable entries in the system's store are skipped, and the others are still trusted.
     let verifier = Verifier::new(rustls_native_certs::load_native_certs().certs)?;
-    let config = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
+    let config = ClientConfig::builder_with_provider(Arc::new(aws_lc_rs::default_provider()))
         .with_safe_default_protocol_versions()
         .map_err(|_| LinkFailure::Certificate)?
         .dangerous()
@@ -92,7 +92,7 @@ impl Verifier {
         let mut roots = RootCertStore::empty();
         let (added, _) = roots.add_parsable_certificates(trusted.iter().cloned());
         tracing::debug!(added, "certificates that the system trusts");
-        let provider = Arc::new(ring::default_provider());
+        let provider = Arc::new(aws_lc_rs::default_provider());
         let web_pki = WebPkiServerVerifier::builder_with_provider(roots.into(), provider).build();
         let web_pki = web_pki.map_err(|_| LinkFailure::Certificate)?;
         Ok(Self { web_pki, trusted })

@@ -14,9 +14,9 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-use chacha20poly1305::aead::{Aead as _, AeadCore as _, KeyInit as _};
-use chacha20poly1305::{ChaCha20Poly1305, Key};
-use rand_core::OsRng;
+use chacha20poly1305::ChaCha20Poly1305;
+use chacha20poly1305::aead::{Aead as _, KeyInit as _};
+use rand_core::{OsRng, RngCore as _};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use zeroize::Zeroizing;
@@ -69,7 +69,7 @@ impl NameIndex {
         let key = Zeroizing::new(<[u8; 32]>::from(hash.finalize()));
         let mut index = Self {
             directory: profile.directory().to_owned(),
-            cipher: ChaCha20Poly1305::new(Key::from_slice(&*key)),
+            cipher: ChaCha20Poly1305::new((&*key).into()),
             entries: Entries::new(),
         };
         index.entries = index.read().unwrap_or_default();
@@ -119,10 +119,15 @@ impl NameIndex {
     }
 
     fn write(&self) -> io::Result<()> {
-        let nonce = ChaCha20Poly1305::generate_nonce(&mut OsRng);
+        let mut nonce = [0; NONCE_BYTES];
+        OsRng.fill_bytes(&mut nonce);
         let plain = serde_json::to_vec(&self.entries)?;
-        let sealed = self.cipher.encrypt(&nonce, plain.as_slice());
-        let bytes = [&*nonce, &sealed.map_err(|_| io::ErrorKind::FileTooLarge)?].concat();
+        let sealed = self.cipher.encrypt(&nonce.into(), plain.as_slice());
+        let bytes = [
+            &nonce[..],
+            &sealed.map_err(|_| io::ErrorKind::FileTooLarge)?,
+        ]
+        .concat();
         // Overwrite in place, because ext4 flushes a file that was truncated or renamed over another.
         let mut options = durable_file::private();
         options.write(true).create(true).truncate(false);
@@ -156,5 +161,5 @@ impl Stamp {
 }
 
 fn digest(name: &str) -> String {
-    format!("{:x}", Sha256::digest(name))
+    hex::encode(Sha256::digest(name))
 }

@@ -51,7 +51,7 @@ impl Transfer {
 
     /// Records whether the source or the saved files can be relied on, after reading them.
     pub(super) fn set_files_readable(&self, are_readable: bool) -> Result<(), TransferError> {
-        let failed = Some(self.live().failed_chunk).filter(|_| !are_readable);
+        let failed = (!are_readable).then(|| self.live().failed_chunk);
         self.update(|record| record.plan.unreadable_chunk = failed)
     }
 

@@ -19,8 +19,8 @@ use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
 
 use chacha20poly1305::aead::Aead as _;
-use chacha20poly1305::{AeadCore as _, KeyInit as _, XChaCha20Poly1305};
-use rand_core::OsRng;
+use chacha20poly1305::{KeyInit as _, XChaCha20Poly1305};
+use rand_core::{OsRng, RngCore as _};
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::label::TRANSFER_RECORD;
 use sealpost_protocol::transfer::{ChunkStamp, Layout, TransferAccess};
@@ -285,8 +285,9 @@ impl Storage {
     }
 
     pub(super) fn seal(&self, plain: &[u8]) -> Result<Vec<u8>, TransferError> {
-        let nonce = XChaCha20Poly1305::generate_nonce(&mut OsRng);
-        let sealed = self.cipher.encrypt(&nonce, plain);
+        let mut nonce = [0; NONCE_BYTES];
+        OsRng.fill_bytes(&mut nonce);
+        let sealed = self.cipher.encrypt(&nonce.into(), plain);
         Ok([&nonce[..], &sealed.map_err(|_| Failure::Storage)?].concat())
     }
 

@@ -17,8 +17,8 @@
 
 use core::fmt;
 
+use chacha20poly1305::XChaCha20Poly1305;
 use chacha20poly1305::aead::{Aead as _, KeyInit as _, Payload as Sealed};
-use chacha20poly1305::{XChaCha20Poly1305, XNonce};
 use rand_core::{CryptoRng, RngCore};
 use thiserror::Error;
 use zeroize::Zeroizing;
@@ -148,7 +148,7 @@ fn seal_with(
         aad: &associated_data(keys, direction, &header),
     };
     let ciphertext = cipher(keys, direction)
-        .encrypt(XNonce::from_slice(&nonce), sealed)
+        .encrypt(&nonce.into(), sealed)
         .map_err(|_| SealError::TooLong {
             bytes: payload.len(),
         })?;
@@ -212,7 +212,7 @@ fn open_parts(
         aad: &associated_data(keys, direction, &parts.header),
     };
     let padded = cipher(keys, direction)
-        .decrypt(XNonce::from_slice(&parts.nonce), sealed)
+        .decrypt(&parts.nonce.into(), sealed)
         .map(Zeroizing::new)
         .map_err(|_| OpenError::Forged)?;
     let payload = unpadded(&padded).ok_or(OpenError::Malformed)?.to_vec();

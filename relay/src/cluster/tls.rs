@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use tokio_postgres::config::{SslMode, SslNegotiation};
-use tokio_rustls::rustls::crypto::ring;
+use tokio_rustls::rustls::crypto::aws_lc_rs;
 use tokio_rustls::rustls::pki_types::pem::PemObject as _;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::rustls::sign::{CertifiedKey, SingleCertAndKey};
@@ -85,7 +85,7 @@ fn identity(dsn: &Dsn) -> Result<Option<CertifiedKey>, DatabaseError> {
         let chain = certificates(&path)?;
         let key = read_key(&file(&dsn.tls.key_file, "postgresql.key")?)?;
         let key = PrivateKeyDer::from_pem_slice(&key).ok()?;
-        let key = ring::sign::any_supported_type(&key).ok()?;
+        let key = aws_lc_rs::sign::any_supported_type(&key).ok()?;
         // `CertifiedKey::keys_match` would refuse X.509 version 1.
         let is_pair = key.public_key()? == public_key(chain.first()?).ok()?;
         is_pair.then(|| CertifiedKey::new(chain, key))
@@ -105,7 +105,7 @@ fn client(
     verifier: Verifier,
     versions: &[&'static SupportedProtocolVersion],
 ) -> Result<ClientConfig, Error> {
-    let builder = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()));
+    let builder = ClientConfig::builder_with_provider(Arc::new(aws_lc_rs::default_provider()));
     let builder = builder.with_protocol_versions(versions)?.dangerous();
     let builder = builder.with_custom_certificate_verifier(Arc::new(verifier));
     Ok(builder.with_no_client_auth())

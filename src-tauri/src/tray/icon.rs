@@ -60,7 +60,7 @@ fn draw_mark(pixels: &mut [u8], width: u32, mark: Mark) {
     let fill = if mark == Mark::Issue { ISSUE } else { UNREAD };
     let mut x = 0;
     let mut y = 0;
-    for pixel in pixels.chunks_exact_mut(4) {
+    for pixel in pixels.as_chunks_mut::<4>().0 {
         let (dx, dy) = (f64::from(x) + 0.5 - centre_x, f64::from(y) + 0.5 - centre_y);
         let from_centre = dx.hypot(dy);
         let colour = if mark == Mark::Issue && is_exclamation(dx / radius, dy / radius) {

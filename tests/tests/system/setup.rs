@@ -1,7 +1,5 @@
 //! `scripts/setup` on other systems, whose package managers and toolchains are stand-ins.
 
-#![expect(clippy::unwrap_used, reason = "a test that can't continue has failed")]
-
 use std::fs::{self, Permissions};
 use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::process::Command;
@@ -20,7 +18,7 @@ impl System {
         }
         (system.with("uname", "echo Linux").with("id", "echo 1000"))
             .with("cargo", "echo cargo 1.100.0")
-            .with("node", "echo v24.0.0")
+            .with("node", "echo v26.0.0")
             .with("npm", "")
     }
 
@@ -75,14 +73,14 @@ fn every_row_of_the_package_table_has_all_columns() {
 #[test]
 fn only_toolchains_that_can_build_the_app_are_accepted() {
     let with_node = |version| System::new().with("node", &format!("echo {version}"));
-    for version in ["v20.19.0", "v22.12.0", "v23.0.0"] {
+    for version in ["v26.0.0", "v26.15.1", "v100.0.0"] {
         assert!(with_node(version).run("scripts/setup app").0, "{version}");
     }
-    for version in ["v18.19.1", "v20.18.3", "v21.7.3", "v22.11.0"] {
+    for version in ["v8.17.0", "v22.12.0", "v25.9.0"] {
         with_node(version).assert_stops_with("scripts/setup app", version);
     }
-    let old_rust = System::new().with("cargo", "echo cargo 1.85.0");
-    old_rust.assert_stops_with("scripts/setup app", "Rust 1.85.0 is too old");
+    let old_rust = System::new().with("cargo", "echo cargo 1.99.0");
+    old_rust.assert_stops_with("scripts/setup app", "Rust 1.99.0 is too old");
 }
 
 #[test]

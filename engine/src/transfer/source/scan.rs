@@ -187,7 +187,7 @@ impl Scan {
         let is_hashed = (1..=budget.load(Relaxed)).contains(&size)
             && growth::may_be_log(path, &file, metadata)?
             && budget
-                .fetch_update(Relaxed, Relaxed, |left| left.checked_sub(size))
+                .try_update(Relaxed, Relaxed, |left| left.checked_sub(size))
                 .is_ok();
         is_hashed
             .then(|| growth::hash_blocks(&file, size))

@@ -324,7 +324,7 @@ async fn a_handler_that_fails_gets_the_message_again_and_nothing_overtakes_it() 
     let failures = std::sync::atomic::AtomicU32::new(1);
     let subscription = b.all.on_message(&b.name, move |message| {
         let is_fine = failures
-            .fetch_update(
+            .try_update(
                 std::sync::atomic::Ordering::SeqCst,
                 std::sync::atomic::Ordering::SeqCst,
                 |left| left.checked_sub(1),

@@ -139,7 +139,7 @@ struct LurkingClock {
 impl Clock for LurkingClock {
     fn now_ms(&self) -> u64 {
         let count = |left: u32| left.checked_sub(1);
-        if self.readings_left.fetch_update(SeqCst, SeqCst, count) == Ok(1) {
+        if self.readings_left.try_update(SeqCst, SeqCst, count) == Ok(1) {
             self.clock.advance(YEARS_MS);
         }
         self.clock.now_ms()

@@ -24,7 +24,7 @@ fn sealed_as_is(padded: &[u8]) -> Vec<u8> {
         aad: &associated_data(&keys, Direction::AToB, &header),
     };
     let ciphertext = cipher(&keys, Direction::AToB)
-        .encrypt(XNonce::from_slice(&nonce), sealed)
+        .encrypt(&nonce.into(), sealed)
         .unwrap();
     [header.as_slice(), &nonce, &ciphertext].concat()
 }
@@ -112,11 +112,7 @@ fn a_mailbox_is_bound_even_under_one_key() {
         aad: &aad,
     };
     let cipher = cipher(&keys, Direction::AToB);
-    assert!(
-        cipher
-            .decrypt(XNonce::from_slice(&parts.nonce), sealed)
-            .is_err()
-    );
+    assert!(cipher.decrypt(&parts.nonce.into(), sealed).is_err());
     assert!(aad.ends_with(&bytes[..HEADER_BYTES]));
     assert!(aad.starts_with(b"paired-mailbox/1 envelope\0\xa1\x98\x41"));
 }

@@ -8,7 +8,7 @@ use tokio_rustls::rustls::client::danger::{
     HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier,
 };
 use tokio_rustls::rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
-use tokio_rustls::rustls::crypto::{self, WebPkiSupportedAlgorithms, ring};
+use tokio_rustls::rustls::crypto::{self, WebPkiSupportedAlgorithms, aws_lc_rs};
 use tokio_rustls::rustls::pki_types::{
     CertificateDer, ServerName, SubjectPublicKeyInfoDer, UnixTime,
 };
@@ -39,7 +39,7 @@ impl Verifier {
             public_roots: RootCertStore::empty(),
             own_roots: Vec::new(),
             verification: Verification::Nothing,
-            algorithms: ring::default_provider().signature_verification_algorithms,
+            algorithms: aws_lc_rs::default_provider().signature_verification_algorithms,
         }
     }
 
@@ -89,7 +89,8 @@ impl Verifier {
     ) -> Result<(), Error> {
         // webpki applies an issuer's name constraints to alternative names only.
         let mut issuers = self.own_roots.iter().chain(intermediates).map(parse);
-        let is_unconstrained = |one: TbsCertificate| one.get::<NameConstraints>() == Ok(None);
+        let is_unconstrained =
+            |one: TbsCertificate| one.get_extension::<NameConstraints>() == Ok(None);
         if !self.own_roots.is_empty()
             && parse(certificate).is_some_and(|one| has_only_common_name(&one, name))
             && issuers.all(|issuer| issuer.is_some_and(is_unconstrained))
@@ -159,42 +160,43 @@ pub(super) fn public_key(
     match ParsedCertificate::try_from(certificate) {
         Ok(parsed) => Ok(parsed.subject_public_key_info()),
         Err(error) => parse(certificate)
-            .and_then(|one| one.subject_public_key_info.to_der().ok())
+            .and_then(|one| one.subject_public_key_info().to_der().ok())
             .map(Into::into)
             .ok_or(error),
     }
 }
 
 fn parse(certificate: &CertificateDer<'_>) -> Option<TbsCertificate> {
-    Some(Certificate::from_der(certificate).ok()?.tbs_certificate)
+    let certificate = Certificate::from_der(certificate).ok()?;
+    Some(certificate.tbs_certificate().clone())
 }
 
 fn is_current(certificate: &TbsCertificate, now: UnixTime) -> bool {
-    let dates = certificate.validity;
+    let dates = certificate.validity();
     let [start, end] = [dates.not_before, dates.not_after].map(|one| one.to_unix_duration());
     (start.as_secs()..=end.as_secs()).contains(&now.as_secs())
 }
 
 /// webpki lets every root issue certificates, even one that is marked `CA:FALSE`.
 fn may_issue(root: &CertificateDer<'_>) -> bool {
-    let constraints = parse(root).and_then(|root| root.get::<BasicConstraints>().ok()?);
+    let constraints = parse(root).and_then(|root| root.get_extension::<BasicConstraints>().ok()?);
     constraints.is_none_or(|(_, constraints)| constraints.ca)
 }
 
 fn is_self_signed_server(certificate: &CertificateDer<'_>) -> bool {
     let is_for_servers = |(_, usage): (_, ExtendedKeyUsage)| usage.0.contains(&ID_KP_SERVER_AUTH);
     parse(certificate).is_some_and(|one| {
-        one.issuer == one.subject
+        one.issuer() == one.subject()
             && one
-                .get()
+                .get_extension()
                 .is_ok_and(|usage| usage.is_none_or(is_for_servers))
     })
 }
 
 fn has_only_common_name(certificate: &TbsCertificate, name: &ServerName<'_>) -> bool {
-    let mut attributes = certificate.subject.0.iter().flat_map(|part| part.0.iter());
+    let mut attributes = certificate.subject().iter();
     let common_name = attributes.find(|attribute| attribute.oid == COMMON_NAME);
     let common_name = common_name.map(|attribute| attribute.value.value());
-    certificate.get::<SubjectAltName>() == Ok(None)
+    certificate.get_extension::<SubjectAltName>() == Ok(None)
         && common_name.is_some_and(|found| found.eq_ignore_ascii_case(name.to_str().as_bytes()))
 }

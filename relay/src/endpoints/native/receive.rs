@@ -150,7 +150,7 @@ struct Replies {
 impl Replies {
     /// Queues one reply by incrementing `count`, which saturates, and wakes the writer.
     fn add(&self, count: &AtomicU32) {
-        let _ = count.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |n| n.checked_add(1));
+        let _ = count.try_update(Ordering::Relaxed, Ordering::Relaxed, |n| n.checked_add(1));
         self.notifier.notify_one();
     }
 

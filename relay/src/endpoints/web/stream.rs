@@ -212,6 +212,7 @@ mod tests {
 
     struct Task;
 
+    #[expect(clippy::manual_noop_waker, reason = "a test counts its references")]
     impl Wake for Task {
         fn wake(self: Arc<Self>) {}
     }

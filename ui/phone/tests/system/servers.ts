@@ -32,7 +32,7 @@ export async function startRecorder(target: number | string): Promise<{ port: nu
     for (const socket of [client, upstream]) {
       const stream: Buffer[] = [];
       streams.push(stream);
-      socket.on("data", (bytes) => stream.push(bytes));
+      socket.on("data", (bytes: Buffer) => stream.push(bytes));
     }
     client.on("error", () => upstream.destroy());
     upstream.on("error", () => client.destroy());

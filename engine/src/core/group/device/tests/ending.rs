@@ -68,8 +68,8 @@ fn a_removed_device_is_wiped_and_keeps_its_history() {
         last_status(&mut post, 2),
         Some((Status::NotJoined, Some(StatusReason::Removed)))
     );
-    for index in 0..2 {
-        assert_eq!(post.rigs[index].device.members().len(), 1);
+    for rig in &post.rigs[..2] {
+        assert_eq!(rig.device.members().len(), 1);
     }
 }
 

@@ -691,16 +691,16 @@ fn the_thirty_third_member_is_refused() {
 #[test]
 fn a_third_device_greets_the_members_it_did_not_meet() {
     let mut post = Post::group(3);
-    for index in 0..3 {
-        assert_eq!(post.rigs[index].device.members().len(), 2, "device {index}");
+    for (index, rig) in post.rigs[..3].iter().enumerate() {
+        assert_eq!(rig.device.members().len(), 2, "device {index}");
     }
     let rig = &mut post.rigs[2];
     rig.device
         .handle_send(b"hi".to_vec(), rig.now_ms)
         .expect("a member");
     post.run_until_idle(2);
-    for index in 0..2 {
-        assert_eq!(post.rigs[index].bodies(), vec![b"hi".to_vec()]);
+    for rig in &post.rigs[..2] {
+        assert_eq!(rig.bodies(), vec![b"hi".to_vec()]);
     }
     post.confirm_copies();
     let kinds: Vec<_> = post.rigs[2]

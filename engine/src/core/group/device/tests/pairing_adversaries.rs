@@ -328,8 +328,8 @@ fn joiner_accepts_only_the_admitter_whose_code_it_used_last() {
     assert_eq!(post.rigs[2].device.status(), Status::PendingJoin);
     accept_first(&mut post, 1);
     assert_eq!(post.rigs[2].device.status(), Status::Member);
-    for index in 0..3 {
-        assert_eq!(post.rigs[index].device.members().len(), 2, "device {index}");
+    for (index, rig) in post.rigs[..3].iter().enumerate() {
+        assert_eq!(rig.device.members().len(), 2, "device {index}");
     }
     post.rigs[2].device.handle_confirm_words();
     let rig = &mut post.rigs[2];
@@ -337,8 +337,8 @@ fn joiner_accepts_only_the_admitter_whose_code_it_used_last() {
         .handle_send(b"hi".to_vec(), rig.now_ms)
         .expect("a member");
     post.run_until_idle(2);
-    for index in 0..2 {
-        assert_eq!(post.rigs[index].bodies(), vec![b"hi".to_vec()]);
+    for rig in &post.rigs[..2] {
+        assert_eq!(rig.bodies(), vec![b"hi".to_vec()]);
     }
 }
 
@@ -362,8 +362,8 @@ fn concurrent_admissions_of_one_device_converge() {
         }
     }
     assert_eq!(post.rigs[2].device.status(), Status::Member);
-    for index in 0..3 {
-        assert_eq!(post.rigs[index].device.members().len(), 2, "device {index}");
+    for (index, rig) in post.rigs[..3].iter().enumerate() {
+        assert_eq!(rig.device.members().len(), 2, "device {index}");
     }
     assert!(
         post.rigs

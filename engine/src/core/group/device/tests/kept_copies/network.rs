@@ -155,16 +155,13 @@ impl Network {
     pub(super) fn run_steps(&mut self, index: usize) {
         loop {
             let rig = &mut self.rigs[index];
-            for relay in 0..self.relays.len() {
+            for (relay, state) in self.relays.iter().enumerate() {
                 if rig.device.listens_on(key(relay)) && !rig.device.cx.inbox.is_up(session(relay)) {
                     rig.device
                         .handle_session_started_on(key(relay), session(relay));
                 }
-                let Relay {
-                    behaviour, inboxes, ..
-                } = &self.relays[relay];
-                let is_read = match behaviour {
-                    Behaviour::Works => inboxes[index].is_empty(),
+                let is_read = match state.behaviour {
+                    Behaviour::Works => state.inboxes[index].is_empty(),
                     Behaviour::Silent => false,
                     _ => true,
                 };
