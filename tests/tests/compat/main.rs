@@ -3,8 +3,6 @@
 //! `scripts/compat` builds each release and runs these tests once for it. See
 //! `docs/compatibility.md`.
 
-#![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
-
 mod before_0_3;
 mod forward_secrecy;
 mod interface;

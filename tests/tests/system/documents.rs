@@ -2,8 +2,6 @@
 //!
 //! The relay's own tests compare its configuration keys and metrics with `docs/relay`.
 
-#![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
-
 mod commands;
 mod first_steps;
 mod home_server;

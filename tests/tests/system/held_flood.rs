@@ -1,7 +1,5 @@
 //! A flood of identical newer-version blobs must not lock a connected device's inbox.
 
-#![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
-
 use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::HELD_BLOBS_MAX;

@@ -1,8 +1,6 @@
 //! Real engines on a relay that does what it likes: what it can't do, and that what is left
 //! to it is to delay and to drop.
 
-#![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
-
 use std::sync::Arc;
 
 use sealpost_engine::clock::SteppedClock;

@@ -1,7 +1,5 @@
 //! `make install` and `make uninstall`, with the programs of this build.
 
-#![expect(clippy::unwrap_used, reason = "a test that can't continue has failed")]
-
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};

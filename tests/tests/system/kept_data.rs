@@ -1,7 +1,5 @@
 //! Data of every version that was kept, opened by the programs of today.
 
-#![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
-
 mod since_0_3;
 
 use sealpost_protocol::address::RelayAddress;

@@ -1,12 +1,5 @@
 //! Real programs: who is in a group after changes at the same time, and the end of a group.
 
-#![expect(
-    clippy::unwrap_used,
-    clippy::expect_used,
-    clippy::print_stdout,
-    reason = "a test that can't go on has failed, and says how far it came"
-)]
-
 use std::time::{Duration, Instant};
 
 use sealpost_testkit::wait::TIMEOUT;

@@ -1,7 +1,5 @@
 //! Real engines on a private relay.
 
-#![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
-
 use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::extension::Rejection;
 use sealpost_testkit::devices::until_quiet;

@@ -1,7 +1,5 @@
 //! Lists files for the tests that check the repository itself.
 
-#![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
-
 use std::path::{Path, PathBuf};
 
 /// The files with one of the extensions below `folder`, without hidden files and build output.

@@ -3,8 +3,6 @@
 //! A proxy in front of a real relay refuses every other prefix as TrueSeal's relay does: it reads
 //! five bytes, answers and closes. So there are no extension sessions either.
 
-#![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
-
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};

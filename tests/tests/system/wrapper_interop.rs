@@ -90,7 +90,6 @@ fn python_opens_whole_and_split_wrappers() {
     }
 }
 
-#[expect(clippy::unwrap_used, reason = "a test that can't continue has failed")]
 fn open_in_python(inputs: &Value) -> Vec<u8> {
     let mut file = tempfile::tempfile().unwrap();
     serde_json::to_writer(&file, inputs).unwrap();
