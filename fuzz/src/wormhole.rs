@@ -40,7 +40,8 @@ pub(crate) fn run(bytes: &[u8]) {
 }
 
 fn check(frame: &[u8], sent: &[String]) {
-    let Ok(command) = serde_json::from_slice::<Value>(frame) else {
+    // The relay ignores all white space around a frame, not only JSON's own.
+    let Ok(command) = serde_json::from_str::<Value>(String::from_utf8_lossy(frame).trim()) else {
         // Held letter for letter, but not as a value: refused without an ack.
         assert!(sent.iter().any(|text| text.contains(r#""type":"error""#)));
         return;

@@ -82,7 +82,8 @@ fn read_message(server: &mut MemoryServer<ChaCha20Rng>, message: MailboxMessage)
     frames.extend(seqnum.map(|seqnum| ClientFrame::Acknowledge { side, seqnum }));
     say(server, &frames);
     let _ = (body::is_version(&body), Invite::decode(&body));
-    if let Some(transfer) = Transfer::decode(&body) {
+    // `OfferOfFiles` only classifies a received offer, and is never written.
+    if let Some(transfer) = Transfer::decode(&body).filter(|of| *of != Transfer::OfferOfFiles) {
         let again = Transfer::decode(&transfer.encode());
         assert!(
             again == Some(transfer),
