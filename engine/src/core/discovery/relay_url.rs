@@ -86,13 +86,14 @@ impl RelayUrl {
     }
 
     /// Parses user input: a URL, `host:port`, a bare host or a [`RelayAddress`]. The last two imply
-    /// the default web port.
+    /// the default web port. A final full stop is ignored, because addresses are shown in sentences.
     ///
     /// # Errors
     ///
     /// [`RelayUrlError`] names the part that is wrong.
     pub fn read_typed(text: &str) -> Result<Self, RelayUrlError> {
         let text = text.trim();
+        let text = text.strip_suffix('.').unwrap_or(text);
         if let Ok(relay) = RelayAddress::parse(text) {
             return Self::of_relay(&relay);
         }
@@ -361,6 +362,7 @@ mod tests {
                 (url, spoken)
             );
             assert_eq!(RelayUrl::read_typed(spoken).unwrap(), read, "{typed}");
+            assert_eq!(RelayUrl::read_typed(&format!("{spoken}.")), Ok(read));
         }
         for (typed, error) in [
             ("", RelayUrlError::Host),
