@@ -257,6 +257,11 @@ impl HandOver {
         }
         if let Some(trouble) = status.new_trouble.clone() {
             self.output.warn(&trouble.into(), "plain");
+            if self.role == Role::Inviter && !self.is_code_printed {
+                let web = self.exchange.server().to_spoken();
+                self.output
+                    .note("code-needs-web-port", &json!({ "web": web }));
+            }
         }
         Ok(())
     }

@@ -8,9 +8,9 @@
 
 use std::path::Path;
 
-use serde_json::json;
+use serde_json::{Value, json};
 
-use crate::program::{Ended, Running};
+use crate::program::{self, Ended, Running};
 
 /// A relay with a web door: its address, and where the door is.
 pub(crate) fn relay(folder: &Path) -> (Running, String, String) {
@@ -52,6 +52,21 @@ fn show_code(folder: &Path, options: &[&str]) -> (Running, String, Running) {
 pub(crate) fn code(running: &mut Running) -> String {
     let code = running.wait_for_type("wormhole_code")["code"].clone();
     code.as_str().unwrap().to_owned()
+}
+
+#[test]
+fn pairing_by_code_says_that_it_needs_the_web_port() {
+    let folder = tempfile::tempdir().unwrap();
+    let (_relay, address) = program::relay(folder.path());
+    init(folder.path(), "anna", "Anna");
+    let new = ["group", "new", "Home", "--relay", &address];
+    assert_eq!(Ended::run(folder.path(), "anna", &new).exit, 0);
+    let (stopped, _, url) = relay(&folder.path().join("stopped"));
+    drop(stopped);
+    let pair = ["pair", "--code", "--web", &url, "--good-for", "2"];
+    let ended = Ended::run(folder.path(), "anna", &pair);
+    let is_advice = |note: &Value| note["code"] == "code-needs-web-port";
+    assert!(ended.errors.iter().any(is_advice), "{ended:?}");
 }
 
 #[test]
