@@ -117,24 +117,15 @@ async fn membership_history_stays_readable_after_the_group_ends() {
         lines.collect()
     };
     let notes = a.engine.membership_history(None, 100).await.unwrap();
-    let mut expected = [
+    let expected = [
         (NoteKind::Left, "Phone"),
         (NoteKind::Removed, "Tablet"),
         (NoteKind::Added, "Phone"),
+        (NoteKind::Added, "Tablet"),
+        (NoteKind::Created, "Laptop"),
     ]
-    .map(|(kind, name)| (kind, name.to_owned()))
-    .to_vec();
-    let seen = kinds(&notes);
-    assert_eq!(seen[..3], expected);
-    expected = seen[3..].to_vec();
-    expected.sort();
-    assert_eq!(
-        expected,
-        [
-            (NoteKind::Created, "Laptop".to_owned()),
-            (NoteKind::Added, "Tablet".to_owned())
-        ]
-    );
+    .map(|(kind, name)| (kind, name.to_owned()));
+    assert_eq!(kinds(&notes), expected);
     let older = a
         .engine
         .membership_history(Some(notes[0].position), 2)

@@ -23,15 +23,22 @@ impl Membership {
 
     fn report_added(&mut self, before: &Standing, now_ms: u64) {
         let view = self.standing.view.values();
-        let added: Vec<_> = view
+        let mut added: Vec<_> = view
             .filter(|member| !before.view.contains_key(&member.keys.signing))
-            .map(|member| MembershipEffect::MemberAdded {
-                member: member.clone(),
-                by: self.admitter(&member.keys.signing),
-                seen_ms: now_ms,
-            })
+            .map(|member| (member, self.admitter(&member.keys.signing)))
             .collect();
-        self.effects.extend(added);
+        // Members of unknown origin come first, and the creator before those whom it admitted.
+        added.sort_by_key(|(member, by)| {
+            let by = by.as_ref()?;
+            Some((by.version, by.issuer != member.keys.signing))
+        });
+        for (member, by) in added {
+            self.effects.push(MembershipEffect::MemberAdded {
+                member: member.clone(),
+                by,
+                seen_ms: now_ms,
+            });
+        }
     }
 
     fn report_removed(&mut self, before: &Standing, now_ms: u64) {
