@@ -316,6 +316,10 @@ impl Capabilities {
     /// [`Self::SEVERAL_RELAYS`].
     pub const REPAIR: u64 = 1 << 7;
 
+    /// The member keeps a message that is addressed to some devices from all others. It is
+    /// announced together with [`Self::PREKEYS`], so a program for an earlier mode gets none.
+    pub const ADDRESSING: u64 = 1 << 8;
+
     /// The capabilities of this build.
     pub const HERE: Self = Self {
         features: Self::DELIVERY_TOKENS

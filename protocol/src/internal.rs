@@ -1,6 +1,7 @@
 //! Items that only Sealpost's own crates use. They are outside the promise of compatibility
 //! and can change in any release, but their wire formats can't.
 
+pub mod addressing;
 pub mod code_relay;
 pub mod copy_control;
 pub mod file_attributes;

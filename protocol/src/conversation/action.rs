@@ -7,6 +7,7 @@ use unicode_segmentation::UnicodeSegmentation as _;
 use super::{AppMessageId, MessageRef, WireRef, hidden_body, lifetime};
 use crate::app_message::{AppMessage, AppMessageKind};
 use crate::body::{Body, BodyKind};
+use crate::internal::addressing::Addressing;
 use crate::key::SigningPublic;
 use crate::limit::{BODY_BYTES_MAX, REACTION_BYTES_MAX};
 
@@ -127,6 +128,7 @@ pub fn is_emoji(text: &str) -> bool {
 /// message isn't a text, or if the result would exceed the size limit.
 #[must_use]
 pub fn with_text(body: &[u8], text: &str, version: u64) -> Option<Vec<u8>> {
+    let addressing = Addressing::of_body(body);
     let mut body = Body::decode(body);
     let message = AppMessage {
         id: body.id.filter(|_| matches!(body.kind, BodyKind::Text(_)))?,
@@ -134,7 +136,11 @@ pub fn with_text(body: &[u8], text: &str, version: u64) -> Option<Vec<u8>> {
         via: body.via,
     };
     body.attributes.version = version;
-    Some(body.attributes.add_to(&message.encode())).filter(|edited| edited.len() <= BODY_BYTES_MAX)
+    let mut edited = message.encode();
+    if let Some(addressing) = addressing {
+        edited = addressing.add_to(&edited);
+    }
+    Some(body.attributes.add_to(&edited)).filter(|edited| edited.len() <= BODY_BYTES_MAX)
 }
 
 #[derive(Clone, PartialEq, prost::Message)]

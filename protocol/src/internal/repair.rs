@@ -73,6 +73,9 @@ pub struct Summary {
     /// The digest of the relay and the tokens that the recipient has stated.
     #[prost(fixed64, tag = "8")]
     pub statement: u64,
+    /// The digest of the recipient's device info, which lists its phones.
+    #[prost(fixed64, tag = "9")]
+    pub device_info: u64,
 }
 
 redacted_debug!(Summary);

@@ -5,6 +5,7 @@
 //!
 //! A group is identified by its namespace on the desktop, which other members don't share.
 
+mod addressing;
 mod annotations;
 mod conversation;
 mod files;
@@ -13,6 +14,7 @@ mod whole_text;
 
 use serde::{Deserialize, Serialize};
 
+pub use addressing::{AddressedRequest, Device};
 pub use annotations::{ABILITIES, Annotated, Annotations};
 pub use conversation::{
     Conversation, ConversationAction, ConversationAnswer, ConversationRequest, Details,

@@ -4,6 +4,7 @@
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
+use super::Device;
 use crate::label;
 use crate::link::key::MailboxId;
 
@@ -24,6 +25,9 @@ pub struct Conversation {
     pub outdated: Vec<String>,
     /// The latest changes of the members and the timer, oldest first.
     pub lines: Vec<Line>,
+    /// The devices that the phone can address a message to. An older desktop lists none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub devices: Vec<Device>,
 }
 
 /// A change of the members or the timer.
@@ -70,6 +74,12 @@ pub struct Details {
     /// For an own message that a recipient has confirmed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub receipts: Option<Receipts>,
+    /// The names of its addressees, if it isn't for the whole group.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<Vec<String>>,
+    /// With `to`, the names of the devices that get this phone's reply.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub replies_go_to: Vec<String>,
 }
 
 /// The message that a reply answers.
