@@ -67,6 +67,11 @@ pub(crate) trait Inboxes: Send + Sync {
     /// Whether an inbox has reached its limit.
     async fn is_full(&self, inbox: NoisePublic) -> bool;
 
+    /// Returns what an inbox holds, if the back end has that in memory.
+    fn usage(&self, _inbox: NoisePublic) -> Option<crate::limits::InboxUsage> {
+        None
+    }
+
     /// Opens the inbox of `device`. `notifier` fires whenever the session should read it again.
     fn open(&self, device: NoisePublic, notifier: Arc<Notify>) -> Box<dyn OpenInbox>;
 

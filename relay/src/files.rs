@@ -49,6 +49,11 @@ pub(crate) trait Transfers: Send + Sync {
     /// Records that a recipient no longer needs the transfer. The last release deletes its chunks.
     async fn release(&self, id: TransferId, token: TokenHash) -> Result<(), Rejection>;
 
+    /// Whether a transfer is whole and this recipient hasn't released it, if that is in memory.
+    fn awaits_release(&self, _id: &TransferId, _token: &TokenHash) -> bool {
+        false
+    }
+
     /// Cancels the transfer at its sender's request, which deletes its chunks.
     async fn cancel(&self, id: TransferId) -> Result<(), Rejection>;
 

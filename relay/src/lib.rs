@@ -94,6 +94,8 @@ pub use store::StoreOpenError;
 /// change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::limits::InboxUsage;
     pub use crate::listener::is_free;
     pub use crate::relay::code_announcement::AnnounceCodesExt;
+    pub use crate::relay::holdings::HoldingsExt;
 }

@@ -5,6 +5,7 @@
 //! the remaining sessions and closes the store.
 
 pub(crate) mod code_announcement;
+pub(crate) mod holdings;
 mod startup;
 mod upkeep;
 

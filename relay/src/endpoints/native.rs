@@ -242,6 +242,10 @@ impl NativeEndpoint {
         self.files.config.quota(is_private)
     }
 
+    pub(crate) fn transfers(&self) -> &dyn Transfers {
+        &*self.transfers
+    }
+
     /// Returns the number of open Receive Sessions that have completed their handshake.
     pub(crate) fn receive_sessions(&self) -> u64 {
         self.receive_sessions.total()

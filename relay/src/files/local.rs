@@ -176,6 +176,15 @@ impl Transfers for Arc<LocalTransfers> {
         self.transfer(id).release(token).await
     }
 
+    fn awaits_release(&self, id: &TransferId, token: &TokenHash) -> bool {
+        let ledger = self.ledger();
+        let record = ledger.current(id, self.files.clock.now_ms());
+        record.is_ok_and(|record| {
+            let is_whole = record.is_live() && record.missing_bytes() == 0;
+            is_whole && record.recipients.contains(&(*token, false))
+        })
+    }
+
     async fn cancel(&self, id: TransferId) -> Result<(), Rejection> {
         self.transfer(id).cancel().await
     }

@@ -53,6 +53,10 @@ impl Inboxes for LocalInboxes {
         self.admission.is_inbox_full(inbox)
     }
 
+    fn usage(&self, inbox: NoisePublic) -> Option<crate::limits::InboxUsage> {
+        Some(self.store.usage(inbox))
+    }
+
     fn open(&self, device: NoisePublic, notifier: Arc<Notify>) -> Box<dyn OpenInbox> {
         Box::new(LocalInbox {
             inboxes: self.clone(),
