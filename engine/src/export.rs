@@ -3,13 +3,17 @@
 //! The export reads a copy of the database, in a folder that the caller provides and removes. So a
 //! damaged database is never modified, and the export works even if the profile's disk is full.
 
+pub(crate) mod addressed;
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
 use rand_core::{CryptoRng, OsRng, RngCore};
+use sealpost_protocol::internal::addressing::Addressing;
 
+use self::addressed::AddressedExportExt as _;
 use crate::backup::{BackupError, Place, Progress, Unfinished};
 
 use crate::core::group::history::{Details, PAGE_ROWS_MAX, StoredMessage};
@@ -208,12 +212,18 @@ fn write_group(
             return write_relay_changes(read, to);
         };
         position = last.position;
-        let Ok(mut details) = read.details(page.iter().map(|row| row.position).collect()) else {
+        let positions = Vec::from_iter(page.iter().map(|row| row.position));
+        let (Ok(mut details), Ok(addressed)) = (
+            read.details(positions.clone()),
+            read.participants(positions),
+        ) else {
             return Ok(false);
         };
         for message in &page {
             let details = details.remove(&message.position).unwrap_or_default();
-            writeln!(to, "{}", line(message, &details)).map_err(BackupError::of_writing)?;
+            let addressing = addressed.get(&message.position).map(|of| &of.addressing);
+            let line = line(message, &details, addressing);
+            writeln!(to, "{line}").map_err(BackupError::of_writing)?;
         }
         let rows = page.len() as u64;
         done.messages = done.messages.saturating_add(rows);
@@ -246,16 +256,20 @@ fn relay_line(change: &MemberChange) -> Option<String> {
     Some(format!("{at}  {} {action}\n", change.name.as_str()))
 }
 
-fn line(message: &StoredMessage, details: &Details) -> String {
+fn line(message: &StoredMessage, details: &Details, addressing: Option<&Addressing>) -> String {
     let text = message.content.text().unwrap_or("…");
     let text: Vec<_> = text.lines().collect();
     let at = utc::to_text(message.sent_at_ms);
     let via = message.via.as_ref();
     let via = via.map_or_else(String::new, |phone| format!(" · from {phone}"));
+    let to = addressing.map_or_else(String::new, |addressing| {
+        let names = Vec::from_iter(addressing.to.iter().map(|to| to.name.as_str()));
+        format!(" [to {}]", names.join(", "))
+    });
     let mark = details.passed_on_by.as_ref();
     let mark = mark.map_or_else(String::new, |name| format!(" [passed on by {name}]"));
     format!(
-        "{at}  {}{via}{mark}: {}",
+        "{at}  {}{via}{to}{mark}: {}",
         message.author_name,
         text.join("\n    ")
     )
@@ -286,6 +300,6 @@ mod tests {
             deliveries: Vec::new(),
         };
         let written = "1970-01-01 00:00:00Z  Bob · from Moto: one\n    1970-01-01 00:00:00Z  Anna: two\n    three";
-        assert_eq!(line(&message, &Details::default()), written);
+        assert_eq!(line(&message, &Details::default(), None), written);
     }
 }

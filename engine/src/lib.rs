@@ -87,10 +87,14 @@ pub use self::os::{clock, utc};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::core::discovery::diagnosis::remedy::firewall_remedies;
+    pub use crate::core::group::conversation::addressed::Addressed;
     pub use crate::core::link::phone_feed::states::offer_notification_status;
     pub use crate::core::transfer::drive_folders::MissingDrive;
     pub use crate::core::transfer::duplicates::CopyCursor;
     pub use crate::discovery::locating::LocateExt;
+    pub use crate::export::addressed::AddressedExportExt;
+    pub use crate::group::handle::addressed::AddressedMessages;
+    pub use crate::group::handle::backlog::{BacklogExt, MemberBacklog};
     pub use crate::group::handle::issues::MemberIssuesExt;
     pub use crate::group::handle::roll_call::RollCallExt;
     pub use crate::group::handle::text::WriteBatchExt;
@@ -99,9 +103,11 @@ pub mod internal {
     pub use crate::os::drive::{MountPoint, free_bytes, is_on_same_drive};
     pub use crate::os::drive_call::run as run_on_drive;
     pub use crate::profile::names::NameIndex;
+    pub use crate::transfer::backlog::{FinishedUpload, UploadBacklogExt};
     pub use crate::transfer::caller::{CallerSave, ForCaller, Packed};
     pub use crate::transfer::duplicates::{CopyPass, Duplicate, VerifiedDuplicate};
     pub use crate::transfer::lookup::TransferSearchExt;
+    pub use crate::transfer::sending::{AddressedFilesExt, SealedFiles};
     pub use crate::transfer::special_saves::SpecialSavesExt;
     pub use crate::wormhole::lookup::has_sender;
 }

@@ -9,6 +9,7 @@
 //! job works on a transfer.
 
 mod asking;
+pub(crate) mod backlog;
 pub(crate) mod backup;
 pub mod by_code;
 mod cache;
@@ -43,7 +44,7 @@ mod room;
 mod save_drive;
 mod save_fault;
 mod saving;
-mod sending;
+pub(crate) mod sending;
 mod serving;
 mod slots;
 mod source;

@@ -10,7 +10,7 @@
 use std::io::{Read, Write};
 
 use chacha20poly1305::aead::{Aead, KeyInit, Payload};
-use chacha20poly1305::{ChaCha20Poly1305, Key, Nonce};
+use chacha20poly1305::{ChaCha20Poly1305, Key};
 use rand_core::{CryptoRng, RngCore};
 use zeroize::Zeroizing;
 
@@ -22,7 +22,7 @@ use crate::keys::passphrase::{Cost, NoKey, SALT_BYTES, derive};
 pub(super) const MAGIC: &[u8; 8] = b"SPBACKUP";
 
 /// The format that this version writes.
-pub const FORMAT: u16 = 2;
+pub const FORMAT: u16 = 3;
 
 /// The check detects damage to the head, not tampering.
 const CHECK_LABEL: &[u8] = b"sealpost backup head check v1";
@@ -79,7 +79,7 @@ impl<W: Write> Sealer<W> {
         let mut salt = [0; SALT_BYTES];
         rng.fill_bytes(&mut salt);
         let key = derive(passphrase, cost, &salt).map_err(|_| BackupError::NoMemory)?;
-        let cipher = ChaCha20Poly1305::new(Key::from_slice(key.as_ref()));
+        let cipher = ChaCha20Poly1305::new((&*key).into());
         let mut head = Vec::with_capacity(HEAD_BYTES);
         head.extend_from_slice(MAGIC);
         head.extend_from_slice(&FORMAT.to_be_bytes());
@@ -134,7 +134,7 @@ impl<W: Write> Sealer<W> {
         };
         let sealed = self
             .cipher
-            .encrypt(Nonce::from_slice(&part.nonce()), payload)
+            .encrypt(&part.nonce().into(), payload)
             .map_err(|_| BackupError::Damaged)?;
         self.to
             .write_all(&head)
@@ -181,7 +181,7 @@ impl<R: Read> Opener<R> {
             NoKey::Cost => BackupError::Damaged,
             NoKey::Memory => BackupError::NoMemory,
         })?;
-        let cipher = ChaCha20Poly1305::new(Key::from_slice(key.as_ref()));
+        let cipher = ChaCha20Poly1305::new((&*key).into());
         let (unproven, found) = head
             .split_at_checked(UNPROVEN_BYTES)
             .ok_or(BackupError::Damaged)?;
@@ -190,7 +190,7 @@ impl<R: Read> Opener<R> {
             aad: unproven,
         };
         cipher
-            .decrypt(Nonce::from_slice(&PROOF_NONCE), payload)
+            .decrypt(&PROOF_NONCE.into(), payload)
             .map_err(|_| BackupError::WrongPassphrase)?;
         Ok(Self {
             from,
@@ -253,7 +253,7 @@ impl<R: Read> Opener<R> {
         };
         let text = self
             .cipher
-            .decrypt(Nonce::from_slice(&part.nonce()), payload)
+            .decrypt(&part.nonce().into(), payload)
             .map_err(|_| BackupError::Damaged)?;
         // It is one of this file; only now its number means something.
         if part.number != self.number {
@@ -351,7 +351,7 @@ fn proof(cipher: &ChaCha20Poly1305, unproven: &[u8]) -> Result<Vec<u8>, BackupEr
         aad: unproven,
     };
     cipher
-        .encrypt(Nonce::from_slice(&PROOF_NONCE), payload)
+        .encrypt(&PROOF_NONCE.into(), payload)
         .map_err(|_| BackupError::Damaged)
 }
 

@@ -35,6 +35,8 @@ use crate::core::status::{ConnectFailure, Connection, Status};
 use crate::core::timing;
 use crate::os::clock::Clock;
 
+pub(crate) mod addressed;
+pub(crate) mod backlog;
 mod builder;
 mod catch_up;
 mod conversation;

@@ -12,8 +12,10 @@
 //! - the message history, the delivery issues and the group's name survive a wipe.
 
 mod actions;
+mod addressed;
 mod apply;
 mod audience;
+mod backlog;
 mod backup;
 mod change_limits;
 mod content_keys;

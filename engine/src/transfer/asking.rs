@@ -160,8 +160,11 @@ impl Transfer {
             return Err(Failure::Cancelled.into());
         }
         let (actor, position) = (self.group.engine.actor(), self.position);
-        let read = actor
-            .query(move |store, device| Ok((device.file_peers(), store.sent_requests(position)?)));
+        let addressed = self.addressed.clone();
+        let read = actor.query(move |store, device| {
+            let members = device.file_peers(addressed.as_ref());
+            Ok((members, store.sent_requests(position)?))
+        });
         Ok(read.await?)
     }
 

@@ -19,6 +19,7 @@ use super::records::{Durability, Record};
 use super::storage::{Count, Storage};
 use super::{Group, Status, TransferError, joined, label_of, save_drive};
 use crate::core::error::StorageFault;
+use crate::core::group::conversation::addressed::Addressed;
 use crate::core::transfer::{
     Failure, Holdings, Plan, Search, Speed, Stage, State, UploadState, Wait,
 };
@@ -33,6 +34,9 @@ pub(super) struct Transfer {
     pub(super) author: MemberId,
     /// How other members name the offer; `None` for a history.
     pub(super) message: Option<MessageRef>,
+    /// Set if the offer isn't for the whole group. It is kept here, because a job can outlive its
+    /// message for a moment.
+    pub(super) addressed: Option<Addressed>,
     pub(super) stored_at_ms: u64,
     pub(super) is_history: bool,
     /// For an outgoing history, the store's deletion count when its file was last updated.
@@ -109,6 +113,7 @@ pub(super) struct Stored {
     row: OfferRow,
     /// The offer without its caption and thumbnail.
     offer: FileOffer,
+    addressed: Option<Addressed>,
     sealed_record: Option<Vec<u8>>,
     is_finished: bool,
     /// Whether this device has asked a member for the files.
@@ -124,6 +129,7 @@ impl Stored {
         (offer.caption, offer.thumbnail) = (String::new(), None);
         Ok(Some(Self {
             sealed_record: store.transfer_record(&label_of(&row), RecordKind::State)?,
+            addressed: store.addressed(position)?,
             is_finished: store.is_transfer_finished(position)?,
             is_requested: !store.sent_requests(position)?.is_empty(),
             row,
@@ -204,6 +210,7 @@ impl Transfer {
                 author,
                 id: row.app_id,
             }),
+            addressed: stored.addressed,
             stored_at_ms: row.stored_at_ms,
             is_history: row.is_history,
             erased_deletions: Arc::new(deletions.into()),

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use prost::Message as _;
 use rand_core::{OsRng, RngCore as _};
+use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::BODY_BYTES_MAX;
 use sealpost_protocol::name::DeviceName;
@@ -56,6 +57,8 @@ impl Transfers {
     /// Offers the messages stored since `since_ms` to a device that this one has admitted, and
     /// returns their number. The offer is durable on return, and uploads in the background.
     ///
+    /// Messages that are addressed to some devices are left out.
+    ///
     /// The member accepts one history, and only from its admitter. Release 0.1 ignores it.
     ///
     /// # Errors
@@ -81,7 +84,6 @@ impl Transfers {
                 offer,
                 storage,
                 mut record,
-                ..
             } = blocking(move || owner.prepare(label, items, limits, SendOptions::default()))
                 .await?;
             record.deletions = deletions;
@@ -223,8 +225,10 @@ impl Transfers {
             after = newest.position;
             let mut bytes = Vec::new();
             // Check each timestamp, because imported messages can be out of time order.
-            let is_chosen =
-                |part: &MessagePart| part.app_id.is_some() && part.stored_at_ms >= since_ms;
+            let is_chosen = |part: &MessagePart| {
+                let is_for_group = Addressing::of_body(&part.body).is_none();
+                is_for_group && part.app_id.is_some() && part.stored_at_ms >= since_ms
+            };
             for part in page.into_iter().filter(is_chosen) {
                 passed.add(&part.author, &part.body);
                 bytes.extend(part.for_new_device().encode_length_delimited_to_vec());

@@ -9,6 +9,7 @@ use tokio::time::{sleep, timeout};
 
 use super::handle::Transfer;
 use super::{Group, TransferError};
+use crate::core::group::conversation::addressed::Addressed;
 use crate::core::status::Connection;
 use crate::net::timing::LAST_REQUEST_GRACE;
 
@@ -21,19 +22,21 @@ impl Group {
         member: MemberId,
         notice: FileNotice,
     ) -> Result<(), TransferError> {
-        self.queue_notice(member, notice).await.map(drop)
+        self.queue_notice(member, notice, None).await.map(drop)
     }
 
-    /// Returns whether the notice was queued for anybody, which takes a synced commit.
+    /// Like [`Self::notify`], but only for the participants of an addressed `offer`. Returns whether
+    /// the notice was queued for anybody, which takes a synced commit.
     async fn queue_notice(
         &self,
         member: MemberId,
         notice: FileNotice,
+        offer: Option<Addressed>,
     ) -> Result<bool, TransferError> {
         self.has_sent_notices.store(true, Ordering::Relaxed);
-        let actor = self.engine.actor();
-        let queued =
-            actor.call(move |device, now_ms, _| device.handle_file_notice(member, notice, now_ms));
+        let queued = self.engine.actor().call(move |device, now_ms, _| {
+            device.handle_file_notice(member, notice, offer.as_ref(), now_ms)
+        });
         Ok(queued.await?)
     }
 
@@ -63,7 +66,8 @@ impl Transfer {
             return Ok(false);
         };
         let notice = FileNotice::new(offer, FileNoticeKind::Downloaded);
-        self.group.queue_notice(self.author.clone(), notice).await
+        let author = self.author.clone();
+        self.group.queue_notice(author, notice, None).await
     }
 
     /// Sends `member` a notice about this transfer. A history has no message that one could name.
@@ -72,13 +76,11 @@ impl Transfer {
         member: &MemberId,
         kind: FileNoticeKind,
     ) -> Result<(), TransferError> {
-        match self.message {
-            Some(offer) => {
-                self.group
-                    .notify(member.clone(), FileNotice::new(offer, kind))
-                    .await
-            }
-            None => Ok(()),
-        }
+        let Some(offer) = self.message else {
+            return Ok(());
+        };
+        let (notice, addressed) = (FileNotice::new(offer, kind), self.addressed.clone());
+        let queued = self.group.queue_notice(member.clone(), notice, addressed);
+        queued.await.map(drop)
     }
 }

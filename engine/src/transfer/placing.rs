@@ -23,7 +23,7 @@ pub(super) struct UploadSpec {
     pub(super) sealed_bytes: u64,
     /// The hashes of the release tokens.
     pub(super) recipients: Vec<TokenHash>,
-    /// The one member that the upload is for, or `None` if it is for the group.
+    /// The member whose relay is preferred, or `None` if the upload is for the whole group.
     pub(super) member: Option<SigningPublic>,
 }
 

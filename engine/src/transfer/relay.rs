@@ -10,6 +10,7 @@ use super::handle::Transfer;
 use super::placing::UploadSpec;
 use super::records::Durability;
 use super::{Group, TransferError};
+use crate::core::group::conversation::addressed::Addressed;
 use crate::core::transfer::{Failure, Fault};
 use crate::group::store::transfer_requests::TransferRequest;
 use crate::net::session::extension::ExtensionSession;
@@ -30,7 +31,7 @@ impl Group {
         Ok(proof.map(|proof| (device.public(), proof)))
     }
 
-    async fn device_secret(&self) -> Result<NoiseSecret, TransferError> {
+    pub(super) async fn device_secret(&self) -> Result<NoiseSecret, TransferError> {
         let actor = self.engine.actor();
         Ok(actor
             .query(|_, device| Ok(device.secrets().noise.clone()))
@@ -68,6 +69,8 @@ impl Transfer {
         }
         let (device, access) = (self.group.device_secret().await?, &self.offer.access);
         let (id, mut hashes, mut releases) = (*access.id(), Vec::new(), Vec::new());
+        let is_for_group = !self.is_history && self.addressed.is_none();
+        let member = recipients.first().map(|keys| keys.signing);
         for keys in recipients {
             if let Some(token) = ReleaseToken::for_recipient(&device, &keys.noise, &id) {
                 hashes.push(token.hash());
@@ -81,7 +84,7 @@ impl Transfer {
             secret: self.seed()?.upload_secret(),
             sealed_bytes: access.layout().sealed_bytes(),
             recipients: hashes,
-            member: self.author.signing_key().filter(|_| self.is_history),
+            member: member.filter(|_| !is_for_group),
         })
     }
 
@@ -106,6 +109,10 @@ impl Transfer {
 
     /// Durably queues a request to delete the transfer on the relay.
     pub(super) async fn withdraw(&self) -> Result<(), TransferError> {
+        let is_local = |of: &Addressed| of.addressing.stays_with(&of.author.endpoint.member);
+        if self.addressed.as_ref().is_some_and(is_local) {
+            return Ok(());
+        }
         // A transfer that was restored from a backup has no seed.
         if let Ok(seed) = self.seed() {
             let request = TransferRequest::Delete {

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use rand_core::OsRng;
 use sealpost_protocol::extension::RelayInfo;
+use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::limit::{CAPTION_BYTES_MAX, THUMBNAIL_BYTES_MAX, TRANSFER_LIFE_MS};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
@@ -23,6 +24,7 @@ use crate::core::error::EngineError;
 use crate::core::group::message::AppMessageId;
 use crate::core::status::Status;
 use crate::core::transfer::{Failure, Fault, UploadState};
+use crate::group::handle::addressed::AddressedMessages;
 use crate::group::store::Store;
 use crate::net::timing::probe_timeout;
 use crate::os::mutex::lock;
@@ -62,6 +64,8 @@ pub struct SendOptions {
     pub is_private: bool,
     /// Whether the only item is a spool that holds [`caller::Packed`] files.
     pub(super) is_packed: bool,
+    /// Whether the files are sealed into the profile whatever their size.
+    pub(super) is_copied: bool,
 }
 
 impl SendOptions {
@@ -73,6 +77,7 @@ impl SendOptions {
             skips_unreadable: false,
             is_private: false,
             is_packed: false,
+            is_copied: false,
         }
     }
 
@@ -134,25 +139,7 @@ impl Transfers {
         outgoing: Outgoing,
         options: SendOptions,
     ) -> Result<Sent, TransferError> {
-        let Outgoing {
-            id,
-            items,
-            caption,
-            thumbnail,
-        } = outgoing;
-        self.create(id, None, move |group, label| async move {
-            if caption.len() > CAPTION_BYTES_MAX {
-                return Err(TransferError::CaptionTooLong);
-            }
-            let limits = group.relay_limits().await?;
-            let prepare = move || group.prepare(label, items, limits, options);
-            let mut prepared = blocking(prepare).await?;
-            prepared.offer.caption = caption;
-            prepared.offer.thumbnail =
-                thumbnail.filter(|one| one.jpeg.len() <= THUMBNAIL_BYTES_MAX);
-            Ok(prepared)
-        })
-        .await
+        self.send_to(outgoing, options, Addressing::default()).await
     }
 
     /// Offers files that `phone` has sealed under `seed`; pass their chunks to [`Self::put_chunk`].
@@ -166,32 +153,15 @@ impl Transfers {
         id: AppMessageId,
         phone: &str,
         seed: TransferSeed,
-        mut offer: FileOffer,
+        offer: FileOffer,
     ) -> Result<Sent, TransferError> {
-        let via = DeviceName::of_phone(phone);
-        self.create(id, via, move |group, label| async move {
-            let access = &offer.access;
-            let own = TransferAccess::new(&seed, access.listing_bytes(), access.content_bytes());
-            if own.as_ref() != Some(access) {
-                return Err(Failure::Damaged.into());
-            }
-            if offer.caption.len() > CAPTION_BYTES_MAX {
-                return Err(TransferError::CaptionTooLong);
-            }
-            let expires_at_ms = group.expiry(access, group.relay_limits().await?)?;
-            let storage = Storage::new(&group.folder, label, access);
-            let (room, chunks) = (storage.clone(), access.layout().chunks());
-            blocking(move || room.check_room(chunks)).await?;
-            let mut record = group.record(&seed);
-            (record.plan.is_from_phone, offer.expires_at_ms) = (true, expires_at_ms);
-            Ok(Prepared {
-                offer,
-                storage,
-                record,
-                reply_to: None,
-            })
-        })
-        .await
+        let files = SealedFiles {
+            id,
+            phone: DeviceName::of_phone(phone),
+            seed,
+            offer,
+        };
+        self.relay_to(files, Addressing::default()).await
     }
 
     /// Stores a sealed chunk from the phone, unless `index` is not the next one expected. A chunk
@@ -237,7 +207,11 @@ impl Transfers {
                 Ok::<(), TransferError>(())
             });
             store.await?;
-            if transfer.plan().1.is_kept() {
+            let (plan, held) = transfer.plan();
+            if held.is_kept() {
+                if plan.is_finished(held) {
+                    transfer.start_timer().await;
+                }
                 transfer.report();
             }
         }
@@ -253,11 +227,10 @@ impl Transfers {
     /// it completes even if the caller is cancelled, and a repeated call finds its result.
     async fn create<F: Future<Output = Result<Prepared, TransferError>> + Send>(
         &self,
-        id: AppMessageId,
-        via: Option<DeviceName>,
+        header: Header,
         prepare: impl FnOnce(Arc<Group>, String) -> F + Send + 'static,
     ) -> Result<Sent, TransferError> {
-        let this = self.clone();
+        let (this, id) = (self.clone(), header.id);
         joined(self.group.background.spawn(async move {
             let (group, mut skipped) = (&this.group, 0);
             let _creating = group.creating.lock().await;
@@ -272,7 +245,7 @@ impl Transfers {
                 let created = async {
                     let prepared = prepare(Arc::clone(group), label.clone()).await?;
                     skipped = prepared.offer.attributes.omitted_count.into();
-                    group.commit(id, via, prepared).await
+                    group.commit(header, prepared).await
                 };
                 let created = created.await;
                 let folder = group.folder.clone();
@@ -293,13 +266,134 @@ impl Transfers {
     }
 }
 
+/// Files that a phone has sealed.
+pub struct SealedFiles {
+    /// The id of the message.
+    pub id: AppMessageId,
+    /// The phone's name.
+    pub phone: Option<DeviceName>,
+    /// The seed under which it seals the chunks.
+    pub seed: TransferSeed,
+    /// The offer, without an expiry.
+    pub offer: FileOffer,
+}
+
+redacted_debug!(SealedFiles(..));
+
+/// The methods with which the client sends files to some devices. `to` is as for [`AddressedMessages`].
+pub trait AddressedFilesExt {
+    /// Like [`Transfers::send_with`], for the devices in `to`.
+    fn send_to(
+        &self,
+        outgoing: Outgoing,
+        options: SendOptions,
+        to: Addressing,
+    ) -> impl Future<Output = Result<Sent, TransferError>> + Send;
+
+    /// Like [`Transfers::relay_for_phone`], for the devices in `to`.
+    fn relay_to(
+        &self,
+        files: SealedFiles,
+        to: Addressing,
+    ) -> impl Future<Output = Result<Sent, TransferError>> + Send;
+}
+
+impl AddressedFilesExt for Transfers {
+    async fn send_to(
+        &self,
+        outgoing: Outgoing,
+        options: SendOptions,
+        to: Addressing,
+    ) -> Result<Sent, TransferError> {
+        let header = Header::new(&self.group, outgoing.id, options.reply_to, to).await?;
+        let is_uploaded = header.is_uploaded;
+        // Without an upload, the send would be done while only the user's files hold the contents.
+        let options = SendOptions {
+            is_copied: !is_uploaded,
+            ..options
+        };
+        self.create(header, move |group, label| async move {
+            if outgoing.caption.len() > CAPTION_BYTES_MAX {
+                return Err(TransferError::CaptionTooLong);
+            }
+            let (items, limits) = (outgoing.items, group.limits_if(is_uploaded).await?);
+            let prepare = move || group.prepare(label, items, limits, options);
+            let mut prepared = blocking(prepare).await?;
+            prepared.offer.caption = outgoing.caption;
+            let fits = |thumbnail: &Thumbnail| thumbnail.jpeg.len() <= THUMBNAIL_BYTES_MAX;
+            prepared.offer.thumbnail = outgoing.thumbnail.filter(fits);
+            Ok(prepared)
+        })
+        .await
+    }
+
+    async fn relay_to(&self, files: SealedFiles, to: Addressing) -> Result<Sent, TransferError> {
+        let (seed, mut offer) = (files.seed, files.offer);
+        let mut header = Header::new(&self.group, files.id, None, to).await?;
+        header.via = files.phone;
+        let is_uploaded = header.is_uploaded;
+        self.create(header, move |group, label| async move {
+            let access = &offer.access;
+            let own = TransferAccess::new(&seed, access.listing_bytes(), access.content_bytes());
+            if own.as_ref() != Some(access) {
+                return Err(Failure::Damaged.into());
+            }
+            if offer.caption.len() > CAPTION_BYTES_MAX {
+                return Err(TransferError::CaptionTooLong);
+            }
+            let expires_at_ms = group.expiry(access, group.limits_if(is_uploaded).await?)?;
+            let storage = Storage::new(&group.folder, label, access);
+            let (room, chunks) = (storage.clone(), access.layout().chunks());
+            blocking(move || room.check_room(chunks)).await?;
+            let mut record = group.record(&seed);
+            (record.plan.is_from_phone, offer.expires_at_ms) = (true, expires_at_ms);
+            Ok(Prepared {
+                offer,
+                storage,
+                record,
+            })
+        })
+        .await
+    }
+}
+
+/// What the message of a new transfer says beside its offer.
+struct Header {
+    id: AppMessageId,
+    via: Option<DeviceName>,
+    /// The position of the message that it replies to.
+    reply_to: Option<u64>,
+    addressing: Option<Addressing>,
+    /// False for files between this computer and its own phones, which need no relay.
+    is_uploaded: bool,
+}
+
+impl Header {
+    async fn new(
+        group: &Group,
+        id: AppMessageId,
+        reply_to: Option<u64>,
+        to: Addressing,
+    ) -> Result<Self, EngineError> {
+        let addressing = AddressedMessages(&group.engine)
+            .resolve(reply_to, to)
+            .await?;
+        let me = group.engine.me().keys.signing;
+        Ok(Self {
+            id,
+            via: None,
+            reply_to,
+            is_uploaded: !addressing.as_ref().is_some_and(|of| of.stays_with(&me)),
+            addressing,
+        })
+    }
+}
+
 /// An outgoing transfer whose data is prepared, but whose record and offer aren't stored yet.
 pub(super) struct Prepared {
     pub(super) offer: FileOffer,
     pub(super) storage: Storage,
     pub(super) record: Record,
-    /// The position of the message that the offer replies to.
-    reply_to: Option<u64>,
 }
 
 impl Group {
@@ -323,6 +417,13 @@ impl Group {
             return Ok(None);
         }
         self.ask_relay().await
+    }
+
+    async fn limits_if(&self, is_uploaded: bool) -> Result<Option<RelayInfo>, TransferError> {
+        match is_uploaded {
+            true => self.relay_limits().await,
+            false => Ok(None),
+        }
     }
 
     async fn ask_relay(&self) -> Result<Option<RelayInfo>, TransferError> {
@@ -395,7 +496,7 @@ impl Group {
         // The source of a small transfer isn't read again unless its copy is dropped one day.
         if let Some(encoded) = source.encode() {
             storage.set_source(&encoded)?;
-            record.plan.has_source = access.content_bytes() > SMALL_BYTES_MAX;
+            record.plan.has_source = access.content_bytes() > SMALL_BYTES_MAX && !options.is_copied;
         }
         if !record.plan.has_source
             && let Err(error) = self.copy(&sealing, &storage)
@@ -407,7 +508,6 @@ impl Group {
             offer,
             storage,
             record,
-            reply_to: options.reply_to,
         })
     }
 
@@ -431,23 +531,18 @@ impl Group {
         storage.keep(chunks)
     }
 
-    async fn commit(
-        &self,
-        id: AppMessageId,
-        via: Option<DeviceName>,
-        prepared: Prepared,
-    ) -> Result<(), TransferError> {
-        let Prepared {
-            offer,
-            storage,
-            record,
-            reply_to,
-            ..
-        } = prepared;
+    async fn commit(&self, header: Header, prepared: Prepared) -> Result<(), TransferError> {
+        let (id, storage, mut record) = (header.id, prepared.storage, prepared.record);
+        if !header.is_uploaded {
+            record.plan.upload = UploadState::Done;
+        }
         let written = async {
             self.add_record(&storage, &record).await?;
-            let body = offer.to_body(id, via);
-            match reply_to {
+            let mut body = prepared.offer.to_body(id, header.via);
+            if let Some(addressing) = &header.addressing {
+                body = addressing.add_to(&body);
+            }
+            match header.reply_to {
                 None => Ok(self.engine.write_body_once(id, body).await?),
                 Some(position) => {
                     let written = self.engine.reply_with_body(position, id, body).await?;

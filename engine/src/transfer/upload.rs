@@ -47,7 +47,7 @@ impl Transfer {
         spec: &UploadSpec,
         done_on: NoisePublic,
     ) -> Result<(), Fault> {
-        if self.is_history || self.is_expired() {
+        if self.is_history || self.addressed.is_some() || self.is_expired() {
             return Ok(());
         }
         let Some(open) = self.group.open_for_old_member(spec, done_on).await? else {

@@ -31,7 +31,7 @@ const LISTINGS: [&[&str]; 8] = [
 
 /// The current formats. Before raising one, keep a fixture of the last release that wrote it.
 const VERSIONS: [&str; 4] = [
-    "group 1: version 21",
+    "group 1: version 22",
     "relay store: version 6",
     "links.db: version 4",
     "wormholes.db: version 1",

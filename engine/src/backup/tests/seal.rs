@@ -52,8 +52,9 @@ fn the_bytes_are_those_of_the_description() {
     record::write(&mut sealer, Kind::End(EndPart { groups: 2 })).unwrap();
     let file = sealer.finish().unwrap();
     let hex: String = file.iter().map(|byte| format!("{byte:02x}")).collect();
-    assert_eq!(hex, GOLDEN_FORMAT_2);
-    for file in [file, hex::decode(GOLDEN).unwrap()] {
+    assert_eq!(hex, GOLDEN_FORMAT_3);
+    let earlier = [GOLDEN, GOLDEN_FORMAT_2].map(|file| hex::decode(file).unwrap());
+    for file in earlier.into_iter().chain([file]) {
         let mut opener = Opener::start(&file[..], PASSPHRASE).unwrap();
         let read = record::read(&mut opener).unwrap();
         assert!(read == Kind::End(EndPart { groups: 2 }));
@@ -236,4 +237,18 @@ const GOLDEN_FORMAT_2: &str = concat!(
     "01",
     "00000018",
     "6a026bac8d6063e7552fee4a09c57a2974ab9135efac682c",
+);
+
+/// The same in format 3.
+const GOLDEN_FORMAT_3: &str = concat!(
+    "53504241434b5550",
+    "0003",
+    "000000080000000100000001",
+    "19454a27b752f905909507d6160ddc88",
+    "cf8964490f88b073",
+    "e47795a0c4006b65b9a1731e96e15581",
+    "0000000000000000",
+    "01",
+    "00000018",
+    "6a026bac8d6063e75ef6550ea9b6ee3fe2d5461a43afedfe",
 );

@@ -117,6 +117,11 @@ impl Contact {
         }
     }
 
+    /// When the member was last heard, or up to [`CONTACT_PRECISION_MS`] before that.
+    pub(super) const fn last_heard_ms(&self) -> Option<u64> {
+        self.heard_ms
+    }
+
     /// Since when the member hasn't been heard, if its answer is overdue.
     pub(super) fn unheard_since_ms(&self) -> Option<u64> {
         let wait = self.wait.filter(|wait| wait.is_overdue)?;

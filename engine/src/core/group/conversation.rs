@@ -19,6 +19,7 @@ use super::message::AppMessageId;
 use super::receipts::Peer;
 use crate::core::error::EngineError;
 
+pub(crate) mod addressed;
 pub(crate) mod edit;
 mod options;
 

@@ -41,7 +41,7 @@ use super::pairing::joining::Joining;
 use super::prekeys::Exchanges;
 use super::receipts::Peers;
 use super::relays::{Registrations, Relays};
-use super::repair::Comparisons;
+use super::repair::{Comparisons, DeviceInfos};
 use super::sessions::Sessions;
 use super::sessions::run_marker::OwnRuns;
 use super::step::{Snapshot, Step};
@@ -80,6 +80,7 @@ pub struct Device {
     peers: Peers,
     options: GroupOptions,
     naming: Naming,
+    infos: DeviceInfos,
     comparisons: Comparisons,
     owed_answers: BTreeMap<SigningPublic, Vec<confirming::OwedAnswer>>,
     body_bytes_max: usize,
@@ -206,6 +207,7 @@ impl Device {
             peers: Peers::restore(conversation.peers, conversation.last_counted),
             options: GroupOptions::restore(conversation.options, repair.timer),
             naming: Naming::restore(stored.group_name, stored.gave_name, repair.group_name),
+            infos: DeviceInfos::restore(roster.device_infos),
             comparisons: Comparisons::restore(repair),
             owed_answers: BTreeMap::new(),
             body_bytes_max: limit.min(BODY_BYTES_MAX),

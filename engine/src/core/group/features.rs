@@ -25,7 +25,7 @@ impl Features {
     pub(crate) const WITH_ROSTER: Self = Self(Capabilities::HERE.features);
     pub(crate) const SEVERAL_RELAYS: Self =
         Self(Capabilities::SEVERAL_RELAYS | Capabilities::REPAIR);
-    pub(crate) const PREKEYS: Self = Self(Capabilities::PREKEYS);
+    pub(crate) const PREKEYS: Self = Self(Capabilities::PREKEYS | Capabilities::ADDRESSING);
 
     /// Adds features, unless the shell can't store their state.
     pub(crate) fn enable(&mut self, features: Self) {

@@ -18,6 +18,7 @@
 //!
 //! The sending rules are in `docs/wire/delivery.md` and `docs/wire/several-relays.md`.
 
+pub(crate) mod backlog;
 mod contact;
 pub(super) mod holds;
 mod keeping;

@@ -17,6 +17,7 @@ use sealpost_protocol::limit::RECEIPT_RANGES_MAX;
 use self::member_clock::MemberClock;
 pub(in crate::core) use self::peers::Peers;
 use self::undelivered::Undelivered;
+use crate::core::group::conversation::addressed::may_reach;
 use crate::core::timing::{
     READ_RECEIPT_MESSAGES_MAX, RECEIPT_DELAY_MS, RECEIPT_INTERVAL_MS, RECEIPT_PROBES_MAX,
     RECEIPT_RANGES_REPEATED, RECEIPT_REQUEST_FIRST_MS, RECEIPT_REQUEST_MAX_MS, RESEND_ATTEMPTS_MAX,
@@ -260,6 +261,14 @@ impl Outgoing {
         lost.map(|(counter, _)| *counter).collect()
     }
 
+    /// Handles that the message with this counter isn't for the member. If all before it are
+    /// settled, the member isn't asked for a receipt, and so doesn't learn when it was sent.
+    const fn skip(&mut self, counter: u64) {
+        if self.checked.saturating_add(1) == counter {
+            self.checked = counter;
+        }
+    }
+
     const fn handle_history(&mut self, counter: u64) {
         self.history = counter;
     }
@@ -303,6 +312,9 @@ impl Outgoing {
     /// Returns whether the message with this counter and body may be resent to `member`. For a
     /// text, the store also checks that the member was among its recipients.
     fn is_entitled(&self, member: &SigningPublic, counter: u64, body: &[u8]) -> bool {
+        if !may_reach(body, member) {
+            return false;
+        }
         let body = Body::decode(body);
         match body.kind {
             BodyKind::Action(Action::Delete { .. }) => true,

@@ -1,8 +1,8 @@
 //! The state with which members compare what they must agree on, and repair a difference.
 //!
-//! Each query and answer carries a *summary* of the members, removals, relays, timer and names. A
-//! device that sees a difference requests the signed manifests and records that it lacks, and
-//! repeats what it has said about itself. The rules are in `docs/wire/repair.md`.
+//! Each query and answer carries a *summary* of the members, removals, relays, phones, timer and
+//! names. A device that sees a difference requests the signed manifests and records that it lacks,
+//! and repeats what it has said about itself. The rules are in `docs/wire/repair.md`.
 //!
 //! Invariants:
 //! - Nothing is sent in response to a device that isn't a member.
@@ -15,12 +15,14 @@ use prost::Message as _;
 use sealpost_protocol::internal::signed_record::SignedRecord;
 
 pub(in crate::core) use self::comparisons::Comparisons;
+pub(in crate::core) use self::device_infos::DeviceInfos;
 use self::peer::Peer;
 pub(in crate::core) use self::records::Records;
 pub(in crate::core) use self::setting::{Source, Verdict};
 pub(in crate::core) use self::shared_state::SharedState;
 
 mod comparisons;
+mod device_infos;
 mod peer;
 mod records;
 mod setting;

@@ -121,6 +121,7 @@ impl Rows {
                 marks: BTreeMap::new(),
                 relays: RelayList::NEW,
                 prekeys: BTreeMap::new(),
+                device_infos: BTreeMap::new(),
             },
             member_changes: Vec::new(),
             counted: BTreeMap::new(),

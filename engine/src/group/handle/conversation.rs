@@ -8,10 +8,12 @@ use std::time::Duration;
 
 use sealpost_protocol::app_message::AppMessage;
 use sealpost_protocol::conversation::MessageRef;
+use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::message_id::MessageId;
 use tokio::time::timeout;
 
 use super::Engine;
+use super::addressed::AddressedMessages;
 use crate::actor::subscription::Subscription;
 use crate::core::error::{EngineError, StorageFault};
 use crate::core::group::conversation::{ConversationError, ConversationEvent, Options, Receipts};
@@ -48,7 +50,8 @@ impl Engine {
             .await
     }
 
-    /// Like [`Self::write_once`], but sends `message` as a reply to the message at `position`.
+    /// Like [`Self::write_once`], but sends `message` as a reply to the message at `position`. If
+    /// that was addressed to some devices, the reply goes only to them and to its author.
     ///
     /// # Errors
     ///
@@ -58,8 +61,9 @@ impl Engine {
         position: u64,
         message: AppMessage,
     ) -> Result<MessageId, ConversationError> {
-        let written = self.reply_with_body(position, message.id, message.encode());
-        written.await?.ok_or(ConversationError::MessageUnknown)
+        AddressedMessages(self)
+            .write(message, Some(position), Addressing::default())
+            .await
     }
 
     /// Like [`Self::reply`], for an encoded message with the id `id`. `None` if there is no message
@@ -97,8 +101,8 @@ impl Engine {
         position: u64,
         emoji: Option<String>,
     ) -> Result<(), ConversationError> {
-        self.act_on(position, |device, target, _, now_ms| {
-            device.handle_react(target, emoji, now_ms)
+        self.act_on(position, |device, target, message, now_ms| {
+            device.handle_react_to(target, &message.body, emoji, now_ms)
         })
         .await
     }

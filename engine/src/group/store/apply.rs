@@ -318,6 +318,7 @@ fn store_message(
         return replace_passed_on(transaction, message, &body, applied);
     }
     let position = transaction.last_insert_rowid();
+    super::addressed::note(transaction, number(position)?, &message.body)?;
     let sql = "INSERT OR IGNORE INTO delivery (position, member, name, place, state)
          VALUES (?1, ?2, ?3, ?4, ?5)";
     let waiting = DeliveryState::Waiting.code();
@@ -332,7 +333,7 @@ fn store_message(
     }
     match &message.app_id {
         Some(_) if message.own => {
-            super::unread_from_phone::note(transaction, position, &body)?;
+            super::unread_from_phone::note(transaction, position, message, &body)?;
             receipts::count_message(transaction, &message.body, number(position)?)
         }
         Some(app_id) => actions::apply_early(transaction, &message.author, app_id, applied),
@@ -370,6 +371,7 @@ fn replace_passed_on(
             body.attributes.serial.is_none(),
         ],
     )?;
+    super::addressed::note(transaction, number(position)?, &message.body)?;
     super::offers::note_replaced(transaction, position, &passed_on, body)?;
     applied
         .events

@@ -329,6 +329,7 @@ impl HistoryWriter {
         for (place, delivery) in message.deliveries.iter().enumerate() {
             self.delivery(position, place, delivery)?;
         }
+        super::addressed::note(&self.store.connection, position, &message.body)?;
         passed_on::add_reactions(&self.store.connection, position, message)?;
         for resent in &message.resent {
             let sql = "INSERT OR IGNORE INTO resend (id, position) VALUES (?1, ?2)";

@@ -189,7 +189,8 @@ impl Store {
     }
 
     /// Each author's highest counter among the unread messages up to `position`. Empty unless this
-    /// device sends read receipts.
+    /// device sends read receipts. A receipt covers all earlier counters, so it stops before a
+    /// message that a phone has read past without seeing it.
     pub(crate) fn unread_counters(
         &self,
         position: u64,
@@ -197,6 +198,10 @@ impl Store {
         let sql = "SELECT author, body FROM message, device
                    WHERE receipts = ?1 AND own = 0 AND passed_on_by IS NULL
                        AND position > read_position AND position <= ?2
+                       AND NOT EXISTS (SELECT 1 FROM unread_from_phone AS unseen
+                                           CROSS JOIN message AS earlier USING (position)
+                                       WHERE unseen.position <= message.position
+                                           AND earlier.author = message.author)
                    ORDER BY position DESC LIMIT ?3";
         let limit = integer(READ_RECEIPT_MESSAGES_MAX);
         let mut counters = BTreeMap::new();

@@ -71,6 +71,7 @@ impl Store {
         let (relay, token): (Option<_>, Option<_>) = self.connection.tuple(sql, [])?;
         let sql = "SELECT (SELECT state FROM repair_state)";
         let repair: Option<Vec<u8>> = self.connection.value(sql, [])?;
+        let infos = self.device_infos()?.into_iter();
         Ok(Roster {
             pins: pins
                 .into_iter()
@@ -84,6 +85,7 @@ impl Store {
             relays: self.relay_list()?,
             prekeys: super::prekeys::read(&self.connection)?,
             repair: repair.as_deref().map(RepairState::decode),
+            device_infos: infos.map(|(id, stored)| (id, stored.info)).collect(),
         })
     }
 

@@ -153,6 +153,7 @@ fn copy_readable(
         .connection
         .execute_batch(KEEP_POSITIONS)
         .map_err(fault)?;
+    super::addressed::rebuild(&target.connection)?;
     target
         .connection
         .execute_batch(

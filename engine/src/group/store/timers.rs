@@ -48,7 +48,8 @@ pub(super) fn kept_seconds(message: &NewMessage, body: &Body) -> Option<i64> {
         _ => 0,
     };
     let wait_ms = match message.own {
-        true if message.recipients.is_empty() => 0,
+        // A phone's files arrive after their message, even if they go no further.
+        true if message.recipients.is_empty() && body.via.is_none() => 0,
         true => offered_ms.min(TRANSFER_LIFE_MS_MAX),
         // The sender chooses when its files expire, so a recipient waits at most the default time.
         false => offered_ms.min(TRANSFER_LIFE_MS),

@@ -1,20 +1,28 @@
 //! The table `unread_from_phone`: messages from linked phones that are unread on this device.
+//!
+//! It also holds the messages that a phone has read past without seeing them (`addressed.rs`).
 
 use rusqlite::Connection;
 use sealpost_protocol::body::Body;
+use sealpost_protocol::internal::addressing::{Addressing, Endpoint};
 
 use super::Store;
 use crate::core::error::StorageFault;
 use crate::core::group::history::UnreadFromPhones;
+use crate::core::group::message::NewMessage;
 use crate::db::{Queries as _, integer};
 
-/// Records the own message at `position` as unread, if it was written on a phone.
+/// Records the own message at `position` as unread, if it was written on a phone for the group or
+/// for this computer.
 pub(super) fn note(
     connection: &Connection,
     position: i64,
+    message: &NewMessage,
     body: &Body,
 ) -> Result<(), StorageFault> {
-    if body.via.is_some() {
+    let me = message.author.signing_key().map(Endpoint::computer);
+    let is_for_me = |to: Addressing| me.is_some_and(|me| to.is_for(me));
+    if body.via.is_some() && Addressing::of_body(&message.body).is_none_or(is_for_me) {
         let sql = "INSERT OR IGNORE INTO unread_from_phone (position) VALUES (?1)";
         connection.write(sql, [position])?;
     }

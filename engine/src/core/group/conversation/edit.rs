@@ -5,6 +5,7 @@
 
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::conversation::with_text;
+use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::limit::BODY_BYTES_MAX;
 
 use crate::core::group::message::AppMessageId;
@@ -25,6 +26,8 @@ pub(crate) fn accept_passed_on(bytes: &[u8]) -> Option<(AppMessageId, Vec<u8>)> 
     let body = Body::decode(bytes);
     let stored = match &body.kind {
         kind if !kind.is_shown() || bytes.len() > BODY_BYTES_MAX => return None,
+        // An honest admitter passes on no message that is addressed to some devices.
+        _ if Addressing::of_body(bytes).is_some() => return None,
         _ if body.attributes.version <= PASSED_ON_VERSION => bytes.to_vec(),
         BodyKind::Text(text) => with_text(bytes, text, PASSED_ON_VERSION)?,
         _ => return None,

@@ -9,9 +9,11 @@ use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::conversation::{
     Action, Attributes, MessageRef, ReceiptMessage, is_emoji, with_text,
 };
+use sealpost_protocol::internal::addressing::{Addressee, Addressing, Endpoint};
 use sealpost_protocol::key::{DeviceKeys, SigningPublic};
 use sealpost_protocol::limit::{LIFETIME_S_MAX, LIFETIME_S_MIN};
 use sealpost_protocol::message_id::MessageId;
+use sealpost_protocol::name::DeviceName;
 
 use super::Device;
 use crate::core::error::EngineError;
@@ -22,6 +24,43 @@ use crate::core::group::event::Member;
 use crate::core::group::message::MessageHandle;
 use crate::core::group::outbox::holds::Holds;
 use crate::core::group::step::{Change, Lookup, LookupError, OutboxKind};
+
+/// The members that get an action.
+enum Audience<'a> {
+    Group,
+    Members(&'a BTreeSet<SigningPublic>),
+    /// The participants of an addressed message. The action names them, so that it isn't resent to
+    /// any other member, even after that message is gone.
+    Participants(Addressing),
+}
+
+impl Audience<'_> {
+    /// Returns the participants of the message with this body, if it is addressed.
+    fn of(message: MessageRef, body: &[u8]) -> Option<Self> {
+        let mut addressing = Addressing::of_body(body)?;
+        let author = Addressee {
+            endpoint: Endpoint::computer(message.author),
+            name: DeviceName::derived(&message.author),
+        };
+        addressing.to.insert(0, author);
+        Some(Self::Participants(addressing))
+    }
+
+    fn contains(&self, member: &SigningPublic) -> bool {
+        match self {
+            Self::Group => true,
+            Self::Members(members) => members.contains(member),
+            Self::Participants(addressing) => addressing.reaches(member),
+        }
+    }
+
+    const fn addressing(&self) -> Option<&Addressing> {
+        match self {
+            Self::Participants(addressing) => Some(addressing),
+            Self::Group | Self::Members(_) => None,
+        }
+    }
+}
 
 /// The conversation.
 impl Device {
@@ -46,13 +85,15 @@ impl Device {
         if full.len() > self.body_bytes_max && reply_to.is_none() {
             return self.handle_write(body, now_ms);
         }
-        let serial = counted(&full);
+        let (serial, addressing) = (counted(&full), Addressing::of_body(&body));
         let id = self.handle_write(full, now_ms)?;
-        self.peers.count(serial);
+        self.peers.count_for(serial, addressing.as_ref());
         Ok(id)
     }
 
-    /// Sets this device's reaction to a message, or removes it if `emoji` is `None`.
+    /// Sets this device's reaction to a message, or removes it if `emoji` is `None`. It goes to all
+    /// members. Prefer [`Engine::react`](crate::Engine::react), which keeps a reaction to an
+    /// addressed message among the devices that have it.
     ///
     /// # Errors
     ///
@@ -63,11 +104,23 @@ impl Device {
         emoji: Option<String>,
         now_ms: u64,
     ) -> Result<(), ConversationError> {
+        self.handle_react_to(target, &[], emoji, now_ms)
+    }
+
+    /// Like [`Device::handle_react`], for a message whose stored body is `body`.
+    pub(crate) fn handle_react_to(
+        &mut self,
+        target: MessageRef,
+        body: &[u8],
+        emoji: Option<String>,
+        now_ms: u64,
+    ) -> Result<(), ConversationError> {
         if emoji.as_deref().is_some_and(|emoji| !is_emoji(emoji)) {
             return Err(ConversationError::NotEmoji);
         }
         let action = Action::React { target, emoji };
-        Ok(self.act(&action, Attributes::default(), None, now_ms)?)
+        let audience = Audience::of(target, body).unwrap_or(Audience::Group);
+        Ok(self.act(&action, Attributes::default(), audience, now_ms)?)
     }
 
     /// Replaces the text of a message that this device sent; `body` is its stored body. The edit
@@ -111,12 +164,8 @@ impl Device {
         let id = target.id;
         let mut attributes = Attributes::default();
         attributes.lifetime_s = stored.attributes.lifetime_s;
-        Ok(self.act(
-            &Action::Edit { id, text },
-            attributes,
-            Some(audience),
-            now_ms,
-        )?)
+        let audience = Audience::of(target, body).unwrap_or(Audience::Members(audience));
+        Ok(self.act(&Action::Edit { id, text }, attributes, audience, now_ms)?)
     }
 
     /// Deletes one of this device's messages for everyone, and withdraws its unconfirmed copies.
@@ -132,7 +181,8 @@ impl Device {
     ) -> Result<(), ConversationError> {
         self.check_author(target)?;
         let action = Action::Delete { id: target.id };
-        self.act(&action, Attributes::default(), None, now_ms)?;
+        let audience = Audience::of(target, &message.body).unwrap_or(Audience::Group);
+        self.act(&action, Attributes::default(), audience, now_ms)?;
         let cx = &mut self.cx;
         cx.outbox.withdraw_messages(&message.ids, &mut cx.step);
         Ok(())
@@ -163,7 +213,8 @@ impl Device {
             let version = options.timer_version.saturating_add(1);
             let mut attributes = Attributes::default();
             attributes.version = version;
-            self.act(&Action::SetTimer { lifetime_s }, attributes, None, now_ms)?;
+            let action = Action::SetTimer { lifetime_s };
+            self.act(&action, attributes, Audience::Group, now_ms)?;
             let (me, timer) = (self.me(), (version, lifetime_s));
             self.options.apply_timer(&mut self.cx, &me, timer, now_ms);
         }
@@ -229,14 +280,13 @@ impl Device {
         true
     }
 
-    /// Stores an action, and queues it for `audience` or else all members. If `attributes` has no
-    /// version, the sequence number is used, so that the action supersedes this device's earlier
-    /// ones.
+    /// Stores an action, and queues it for `audience`. If `attributes` has no version, the sequence
+    /// number is used, so that the action supersedes this device's earlier ones.
     fn act(
         &mut self,
         action: &Action,
         mut attributes: Attributes,
-        audience: Option<&BTreeSet<SigningPublic>>,
+        audience: Audience<'_>,
         now_ms: u64,
     ) -> Result<(), EngineError> {
         self.cx.lifecycle.require_member_or_alone()?;
@@ -245,12 +295,15 @@ impl Device {
         if attributes.version == 0 {
             attributes.version = sequence;
         }
-        let body = attributes.add_to(&action.to_body(self.cx.identity.next_body_id(now_ms)?));
+        let mut body = attributes.add_to(&action.to_body(self.cx.identity.next_body_id(now_ms)?));
+        if let Some(addressing) = audience.addressing() {
+            body = addressing.add_to(&body);
+        }
         self.check_size(&body)?;
-        self.peers.count(counted(&body));
+        self.peers.count_for(counted(&body), audience.addressing());
         let (cx, kind) = (&mut self.cx, OutboxKind::Sync { sent_at_ms: now_ms });
         let mut recipients = cx.members.other_keys();
-        recipients.retain(|to| audience.is_none_or(|of| of.contains(&to.signing)));
+        recipients.retain(|to| audience.contains(&to.signing));
         cx.identity.use_sequence(sequence, &mut cx.step);
         cx.queue(sequence, kind, None, body.clone(), &recipients);
         cx.save(Change::ActionStored(Box::new(HiddenMessage {

@@ -115,7 +115,7 @@ impl Device {
         self.options.wipe();
         self.naming.wipe();
         (self.registrations, self.held, self.owed_answers) = Default::default();
-        (self.exchanges, self.peers, self.comparisons) = Default::default();
+        (self.exchanges, self.peers, self.infos, self.comparisons) = Default::default();
         cx.save(Change::GroupWiped);
     }
 

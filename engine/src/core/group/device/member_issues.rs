@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 
 use sealpost_protocol::copy_control::CopyControl;
 use sealpost_protocol::envelope::OpenedEnvelope;
-use sealpost_protocol::key::{DeviceKeys, MemberId, SigningPublic};
+use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic, SigningPublic};
+use sealpost_protocol::message_id::MessageId;
 
 use super::Device;
 use crate::core::group::contact::{Contact, MemberIssue};
+use crate::core::group::outbox::backlog::Backlog;
 use crate::core::group::outbox::holds::Holds;
 use crate::core::group::sessions::catch_up::InboxState;
 use crate::core::group::step::Lookup;
@@ -37,6 +39,20 @@ impl Device {
         self.contacts()
             .filter_map(|(member, contact)| Some((member.member_id(), contact.unheard_since_ms()?)))
             .collect()
+    }
+
+    /// Returns what each other member has yet to get. `position_of` finds a message in the history.
+    pub(crate) fn backlogs(
+        &self,
+        own_relay: Option<NoisePublic>,
+        position_of: impl Fn(&MessageId) -> Option<u64>,
+    ) -> Vec<(MemberId, Backlog)> {
+        let (members, outbox) = (self.cx.members.others(), &self.cx.outbox);
+        let backlogs = members.map(|of| {
+            let backlog = outbox.backlog(&of.keys.noise, own_relay, &position_of);
+            (of.keys.signing.member_id(), backlog)
+        });
+        backlogs.collect()
     }
 
     /// Whether the user wants to know what a device has missed. That ends with its membership, and

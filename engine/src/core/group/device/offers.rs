@@ -10,6 +10,7 @@ use sealpost_protocol::key::{MemberId, SigningPublic};
 
 use super::Device;
 use crate::core::error::EngineError;
+use crate::core::group::conversation::addressed::{Addressed, may_reach};
 use crate::core::group::conversation::{
     HiddenMessage, MissedAction, PassedMessages, Receipts, StoredFileNotice, counted,
 };
@@ -84,6 +85,7 @@ impl Device {
         cx.save(Change::MissedActionQueued(member, counter));
         if cx.is_member()
             && let Some((to, body)) = cx.members.get(&member).zip(missed.body)
+            && may_reach(&body, &member)
             && let Some(sequence) = cx.send(body, &[to.keys], now_ms)
         {
             self.peers.handle_missed(&member, counter, sequence);
@@ -115,10 +117,12 @@ impl Device {
 
 /// Notices about offered files. The store records them, and [`crate::transfer`] acts on them.
 impl Device {
-    /// Returns the other members that may understand file notices. Those that have announced
-    /// nothing come last: they run release 0.1, or have been offline since this device joined.
-    pub(crate) fn file_peers(&self) -> Vec<Member> {
+    /// Returns the other members that may understand file notices, and for an addressed `offer` only
+    /// those that have it. Those that have announced nothing come last: they run release 0.1, or
+    /// have been offline since this device joined.
+    pub(crate) fn file_peers(&self, offer: Option<&Addressed>) -> Vec<Member> {
         let (known, mut peers) = (&self.cx.members, self.members());
+        peers.retain(|peer| offer.is_none_or(|offer| offer.includes(&peer.keys.signing)));
         peers.retain(|peer| {
             let understands = known.has_feature(&peer.keys.signing, Capabilities::FILE_NOTICES);
             self.cx.is_member() && understands != Some(false)
@@ -134,6 +138,7 @@ impl Device {
         &mut self,
         member: MemberId,
         notice: FileNotice,
+        offer: Option<&Addressed>,
         now_ms: u64,
     ) -> Result<bool, EngineError> {
         let is_recipient = |peer: &Member| match notice.kind {
@@ -145,7 +150,7 @@ impl Device {
             FileNoticeKind::Downloaded if self.options().receipts == Receipts::Off => false,
             _ => peer.id == member,
         };
-        let recipients = self.file_peers().into_iter().filter(is_recipient);
+        let recipients = self.file_peers(offer).into_iter().filter(is_recipient);
         let recipients = Vec::from_iter(recipients.map(|peer| peer.keys));
         let body = notice.to_body(self.cx.identity.next_body_id(now_ms)?);
         self.cx.send(body, &recipients, now_ms);

@@ -18,6 +18,7 @@ impl Device {
             relays: &self.relays,
             options: &self.options,
             naming: &self.naming,
+            infos: &self.infos,
         }
     }
 
@@ -128,8 +129,8 @@ impl Device {
         }
     }
 
-    /// Repeats the announcement, the statement and the group name, as far as the member lacks them.
-    /// Returns whether it did.
+    /// Repeats the announcement, the statement, the device info and the group name, as far as the
+    /// member lacks them. Returns whether it did.
     fn repeat_lacking(
         &mut self,
         to: DeviceKeys,
@@ -140,14 +141,17 @@ impl Device {
         let ((announcement, statement), cx) = (self.shared_state().own_digests(), &mut self.cx);
         let lacks_announcement = announcement != theirs.announcement;
         let lacks_statement = statement != theirs.statement;
+        let info = self.infos.digest_of(&cx.own_key());
+        let lacks_info = info != theirs.device_info;
         let lacks_name = ours.members == theirs.members
             && self.naming.compare(cx, &to.signing, theirs.group_name);
         let parts = [
             [announcement, theirs.announcement],
             [statement, theirs.statement],
+            [info, theirs.device_info],
             [ours.group_name.value, theirs.group_name.value],
         ];
-        let difference = (lacks_announcement || lacks_statement || lacks_name)
+        let difference = (lacks_announcement || lacks_statement || lacks_info || lacks_name)
             .then(|| digest(parts.as_flattened().iter().map(|part| part.to_le_bytes())));
         if !self
             .comparisons
@@ -161,6 +165,9 @@ impl Device {
         if lacks_statement {
             let statement = self.relays.own_statement(cx);
             self.relays.queue_statement(cx, statement, &[to], now_ms);
+        }
+        if lacks_info {
+            self.infos.repeat_own(cx, to, now_ms);
         }
         if lacks_name {
             self.naming.send(cx, &[to], now_ms);

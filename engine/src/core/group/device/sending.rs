@@ -4,25 +4,28 @@
 //! The rules are in `docs/wire/delivery.md`.
 
 use sealpost_protocol::body::{Body, BodyKind};
-use sealpost_protocol::control_message::ControlMessage;
+use sealpost_protocol::control_message::{Capabilities, ControlMessage};
+use sealpost_protocol::internal::addressing::{Addressee, Addressing};
 use sealpost_protocol::key::{DeviceKeys, MemberId};
 use sealpost_protocol::message_id::MessageId;
 
 use super::Device;
 use crate::core::error::EngineError;
 use crate::core::group::conversation::Resendable;
-use crate::core::group::event::Event;
+use crate::core::group::event::{Event, Member};
 use crate::core::group::group_name::GroupName;
 use crate::core::group::message::{MessageHandle, NewMessage};
 use crate::core::group::step::{Change, Effect, OutboxKind};
 
 /// Sending.
 impl Device {
-    /// Stores a message in the history and queues a copy for every other member.
+    /// Stores a message in the history and queues a copy for every other member, or only for its
+    /// addressees if it has any.
     ///
     /// # Errors
     ///
     /// `payloadTooLarge`, `notMember`, or `storage` when the sequence numbers are used up.
+    /// `memberNotFound` if an addressee can't get it.
     pub fn handle_send(&mut self, body: Vec<u8>, now_ms: u64) -> Result<MessageId, EngineError> {
         self.check_size(&body)?;
         self.cx.lifecycle.require_member()?;
@@ -54,9 +57,11 @@ impl Device {
     pub fn handle_write(&mut self, body: Vec<u8>, now_ms: u64) -> Result<MessageId, EngineError> {
         self.check_size(&body)?;
         self.cx.lifecycle.require_member_or_alone()?;
+        let decoded = Body::decode(&body);
+        let members = self.recipients_of(&body, &decoded.kind)?;
+        let recipients = Vec::from_iter(members.iter().map(|member| member.keys));
         let sequence = self.cx.take_sequence(now_ms)?;
         let (id, me) = (self.cx.identity.message_id(sequence), self.me());
-        let decoded = Body::decode(&body);
         let row = NewMessage {
             id,
             own: true,
@@ -66,13 +71,36 @@ impl Device {
             body: body.clone(),
             sent_at_ms: now_ms,
             stored_at_ms: now_ms,
-            recipients: self.members(),
+            recipients: members,
         };
         self.store_message(row, &me.keys, &decoded.kind);
         let kind = OutboxKind::Sync { sent_at_ms: now_ms };
-        let recipients = self.cx.members.other_keys();
         self.cx.queue(sequence, kind, None, body, &recipients);
         Ok(id)
+    }
+
+    /// Returns the members that get a new message. It fails unless every addressee is a member that
+    /// has announced the feature, because an older one would pass the message on.
+    fn recipients_of(&self, body: &[u8], kind: &BodyKind) -> Result<Vec<Member>, EngineError> {
+        let (mut members, known) = (self.members(), &self.cx.members);
+        // A program's own bytes may look like that field by chance.
+        let is_app_message = matches!(kind, BodyKind::Text(_) | BodyKind::Files(_));
+        let Some(addressing) = Addressing::of_body(body).filter(|_| is_app_message) else {
+            return Ok(members);
+        };
+        members.retain(|member| {
+            let key = &member.keys.signing;
+            addressing.reaches(key)
+                && known.has_feature(key, Capabilities::ADDRESSING) == Some(true)
+        });
+        let is_reached = |to: &Addressee| {
+            let key = to.endpoint.member;
+            key == self.cx.own_key() || members.iter().any(|member| member.keys.signing == key)
+        };
+        match !addressing.to.is_empty() && addressing.to.iter().all(is_reached) {
+            true => Ok(members),
+            false => Err(EngineError::MemberNotFound),
+        }
     }
 
     /// Resends a message from the history to the recipients for which it failed. The id in its body
@@ -157,8 +185,8 @@ impl Device {
         Ok(())
     }
 
-    /// Adds a visible message to the history, or applies a group name or a claim to a relay.
-    /// Ignores other kinds.
+    /// Adds a visible message to the history, or applies a group name or device info. Ignores other
+    /// kinds.
     pub(super) fn store_message(&mut self, row: NewMessage, author: &DeviceKeys, kind: &BodyKind) {
         let (cx, now_ms) = (&mut self.cx, row.stored_at_ms);
         match kind {
@@ -168,6 +196,7 @@ impl Device {
                 }
             }
             BodyKind::Control(ControlMessage::DeviceInfo(info)) => {
+                self.infos.insert(&author.signing, info.clone());
                 if let Some(relay) = info.hosted_relay {
                     self.relays.receive_claim(cx, author.signing, relay, now_ms);
                 }

@@ -9,8 +9,8 @@ use std::collections::BTreeMap;
 
 use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::control_message::MemberAnnouncement;
-use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
+use sealpost_protocol::control_message::{DeviceInfo, MemberAnnouncement};
+use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic, SigningPublic};
 use sealpost_protocol::manifest::Member;
 use sealpost_protocol::name::DeviceName;
 use sha2::{Digest as _, Sha256};
@@ -46,6 +46,8 @@ pub struct Roster {
     pub prekeys: Prekeys,
     /// The signed records, and the state of the comparison with each member, once there is any.
     pub repair: Option<RepairState>,
+    /// The latest device info of each member, including this device.
+    pub(crate) device_infos: BTreeMap<MemberId, DeviceInfo>,
 }
 
 /// The key and name that this device trusts for a member, even if a later manifest differs.

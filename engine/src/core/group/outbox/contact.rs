@@ -21,6 +21,7 @@ impl Outbox {
     pub(in crate::core) fn note_active(&mut self, member: &NoisePublic, at_ms: u64) {
         if let Some(queue) = self.queues.get_mut(member) {
             queue.contact.note_active(at_ms);
+            queue.active_ms = Some(at_ms);
         }
     }
 

@@ -30,6 +30,8 @@ pub(super) struct Queue {
     pub(super) lanes: BTreeMap<LaneKey, Lane>,
     pub(super) sole: Option<SoleRelay>,
     pub(super) contact: Contact,
+    /// The time of the recipient's latest envelope in this run, more precise than `contact`.
+    pub(super) active_ms: Option<u64>,
     /// The best of the relays on which the recipient was last heard.
     pub(super) heard_on: Option<NoisePublic>,
     /// The relay that gets new copies first, and receipts.
@@ -61,6 +63,7 @@ impl Queue {
             lanes: BTreeMap::from([(None, only)]),
             sole: None,
             contact: Contact::default(),
+            active_ms: None,
             heard_on: None,
             primary: None,
             silence: Timeout::default(),

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use sealpost_protocol::body::Body;
 use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::conversation::{Receipt, ReceiptMessage, ReceiptRequest, Serial, checksum};
+use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::key::{DeviceKeys, SigningPublic};
 
 use super::Peer;
@@ -52,6 +53,18 @@ impl Peers {
     /// Records the counter and checksum of a message that was sent, if it has a serial.
     pub(crate) fn count(&mut self, counted: Option<(u64, u32)>) {
         self.last_counted = counted.unwrap_or(self.last_counted);
+    }
+
+    /// Like [`Self::count`], for a message that may be addressed to some members only.
+    pub(crate) fn count_for(&mut self, counted: Option<(u64, u32)>, to: Option<&Addressing>) {
+        self.count(counted);
+        let Some(((counter, _), to)) = counted.zip(to) else {
+            return;
+        };
+        for (member, peer) in self.peers.iter_mut().filter(|(key, _)| !to.reaches(key)) {
+            peer.outgoing.skip(counter);
+            self.changed.insert(*member);
+        }
     }
 
     /// Records that the last message offered the history to a member, and returns its counter.

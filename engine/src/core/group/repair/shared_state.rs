@@ -7,6 +7,7 @@ use sealpost_protocol::key::SigningPublic;
 use sealpost_protocol::limit::RELAY_STATEMENT_ENTRIES_MAX;
 use sealpost_protocol::relay_statement::RelayStatement;
 
+use super::DeviceInfos;
 use crate::core::group::context::Context;
 use crate::core::group::conversation::{GroupOptions, Receipts};
 use crate::core::group::group_name::Naming;
@@ -22,6 +23,7 @@ pub(in crate::core) struct SharedState<'a> {
     pub(crate) relays: &'a Relays,
     pub(crate) options: &'a GroupOptions,
     pub(crate) naming: &'a Naming,
+    pub(crate) infos: &'a DeviceInfos,
 }
 
 impl SharedState<'_> {
@@ -56,6 +58,7 @@ impl SharedState<'_> {
             group_name: self.naming.describe(),
             announcement: announced.map_or(0, |(_, stated)| announcement_digest(stated)),
             statement: statement_digest(self.relays.list().relay_and_tokens_of(*member)),
+            device_info: self.infos.digest_of(member),
         })
     }
 

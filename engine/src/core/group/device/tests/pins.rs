@@ -84,6 +84,7 @@ fn members_learn_each_others_capabilities_whenever_they_upgrade() {
     post.restart_as_shipped(1);
     let mut shipped = Capabilities::HERE;
     shipped.features |= Capabilities::SEVERAL_RELAYS | Capabilities::PREKEYS | Capabilities::REPAIR;
+    shipped.features |= Capabilities::ADDRESSING;
     for (viewer, member) in [(0, 1), (1, 0)] {
         let expected = [(post.rigs[member].device.me().id, shipped)];
         assert_eq!(post.rigs[viewer].device.capabilities(), expected.into());

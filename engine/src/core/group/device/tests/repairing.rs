@@ -1,6 +1,7 @@
 //! Members that have come to disagree, after a restore or a long absence, agree again.
 
 use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::control_message::{ControlMessage, DeviceInfo};
 use sealpost_protocol::key::NoisePublic;
 
 use self::household::Household;
@@ -80,6 +81,33 @@ fn restored_device_relearns_a_removal_at_its_start_and_the_group_falls_silent() 
         house.pass_days(90);
         assert_eq!(house.pushes, 0);
     }
+}
+
+#[test]
+fn restored_device_relearns_the_others_phones_and_they_forget_its_own() {
+    let mut house = Household::new(2);
+    let backup = house.back_up(BOB);
+    let digests = |house: &Household, viewer: usize| {
+        let infos = &house.rigs[viewer].device.infos;
+        [ALICE, BOB].map(|of| infos.digest_of(&house.rigs[of].device.keys().signing))
+    };
+    let [without_phones, _] = digests(&house, ALICE);
+    for (index, phone) in [(ALICE, "Pixel"), (BOB, "iPhone")] {
+        let info = ControlMessage::DeviceInfo(DeviceInfo::new(None, [phone]));
+        let body = info.encode(&mut house.rigs[index].rng);
+        house.act(index, |device, now| device.handle_send(body, now));
+    }
+    let [pixel, iphone] = digests(&house, ALICE);
+    assert!(pixel != without_phones && iphone != without_phones);
+    house.restore(BOB, backup);
+    house.switch_on(BOB);
+    house.pass_days(1);
+    for viewer in [ALICE, BOB] {
+        assert_eq!(digests(&house, viewer), [pixel, without_phones]);
+    }
+    house.pushes = 0;
+    house.pass_days(90);
+    assert_eq!(house.pushes, 0);
 }
 
 #[test]

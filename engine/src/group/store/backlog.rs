@@ -1,0 +1,82 @@
+//! Reads which of this device's messages, files and removals the members have yet to confirm.
+
+use rusqlite::params;
+use sealpost_protocol::key::MemberId;
+use sealpost_protocol::limit::{RELAY_LIFE_MS_MAX, TRANSFER_LIFE_MS_MAX};
+use sealpost_protocol::manifest::SignedManifest;
+use sealpost_protocol::message_id::MessageId;
+
+use super::Store;
+use super::history::member;
+use crate::core::error::StorageFault;
+use crate::core::group::step::Lookup as _;
+use crate::db::{Queries as _, integer};
+
+/// How many of the newest messages are searched for those of a member that confirms nothing.
+const SEARCHED_MESSAGES_MAX: i64 = 1_000;
+
+impl Store {
+    pub(crate) fn position_of_id(&self, id: &MessageId) -> Result<Option<u64>, StorageFault> {
+        let sql = "SELECT position FROM message WHERE id = ?1";
+        self.connection.optional(sql, [id.as_bytes()])
+    }
+
+    /// The messages whose copies for `member` no relay has taken yet.
+    pub(crate) fn waiting_for(&self, member: &MemberId) -> Result<Vec<u64>, StorageFault> {
+        let sql = "SELECT position FROM delivery INDEXED BY delivery_waiting
+                   WHERE state = 'waiting' AND member = ?1 AND delivered_ms IS NULL";
+        self.connection.column(sql, [member.as_str()])
+    }
+
+    /// The messages from `position` on that are on a relay for `member`, and have no receipt.
+    pub(crate) fn on_relay_from(
+        &self,
+        member: &MemberId,
+        position: u64,
+    ) -> Result<Vec<u64>, StorageFault> {
+        self.on_relay(member, integer(position), 0)
+    }
+
+    /// Like [`Self::on_relay_from`], for the latest messages that a relay took since `since_ms`.
+    pub(crate) fn on_relay_since(
+        &self,
+        member: &MemberId,
+        since_ms: u64,
+    ) -> Result<Vec<u64>, StorageFault> {
+        let sql = "SELECT coalesce(max(position), 0) FROM delivery";
+        let last: i64 = self.connection.value(sql, [])?;
+        let since_ms = since_ms.max(self.time().saturating_sub(RELAY_LIFE_MS_MAX));
+        self.on_relay(member, last - SEARCHED_MESSAGES_MAX, since_ms)
+    }
+
+    fn on_relay(&self, to: &MemberId, from: i64, since_ms: u64) -> Result<Vec<u64>, StorageFault> {
+        let sql = "SELECT position FROM delivery
+                   WHERE position >= ?2 AND member = ?1 AND state = 'onRelay' AND at_ms >= ?3
+                       AND delivered_ms IS NULL
+                   ORDER BY position";
+        let values = params![to.as_str(), from, integer(since_ms)];
+        self.connection.column(sql, values)
+    }
+
+    /// This device's recent offers, once for each recipient that hasn't reported its download.
+    pub(crate) fn undownloaded_offers(&self) -> Result<Vec<(u64, MemberId)>, StorageFault> {
+        let sql = "SELECT position, member FROM delivery WHERE position IN (
+                       SELECT position FROM transfer WHERE stored_at_ms > ?1 OR stored_at_ms IS NULL
+                   ) AND state IN ('waiting', 'onRelay') AND downloaded_ms IS NULL";
+        let since_ms = self.time().saturating_sub(TRANSFER_LIFE_MS_MAX);
+        let read = |(position, id)| Ok((position, member(id)?));
+        self.connection.rows(sql, [integer(since_ms)], read)
+    }
+
+    /// The names of the members that this device has removed, with the manifest that the outbox
+    /// holds as `sequence` or with a later one.
+    pub(crate) fn removals_from(&self, sequence: u64) -> Result<Vec<String>, StorageFault> {
+        let body = self.outbox_body(sequence).ok().flatten();
+        let Some(manifest) = body.and_then(|body| SignedManifest::decode(&body).ok()) else {
+            return Ok(Vec::new());
+        };
+        let sql = "SELECT name FROM membership_note
+                   WHERE NOT is_added AND by_me AND NOT is_me AND version >= ?1 ORDER BY id";
+        self.connection.column(sql, [integer(manifest.version())])
+    }
+}
