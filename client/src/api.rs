@@ -180,6 +180,8 @@ api! {
         set_approval(args: SetApproval) -> () = this.client.groups.set_approval(&args).await;
         /// Tests every relay of a group and asks the members which ones they read. It can take 15 s.
         diagnose_group(args: InGroup) -> GroupDiagnosis = this.client.diagnose_group(&args.group).await;
+        /// Returns [which devices are reachable](../devices.md), and what waits for them.
+        device_states(args: InGroup) -> DeviceStates = this.client.device_states(&args.group).await;
         /// Returns the latest changes to a group's relays, newest first.
         relay_history(args: InGroup) -> Vec<RelayChangeView> = this.client.groups.relay_history(&args.group).await;
         /// Returns whether to suggest `set_stand_in` for an invitation's group, without connecting.
@@ -187,8 +189,16 @@ api! {
         /// Starts the embedded relay, which then serves all groups. With `on` false, it excludes `group` and stops nothing.
         set_stand_in(args: SetStandIn) -> () = this.client.set_stand_in(args).await;
 
-        /// Queues a text, and returns once it is on disk. `replyTo` is a position. Only a call with an `id` is safe to repeat.
-        [wait_for_inbox] send_message(args: SendMessage) -> SentMessage = this.client.groups.get(&args.group)?.conversation.send(args).await;
+        /// Queues a text, and returns once it is on disk. `replyTo` is a position; a reply to an addressed message goes only to its other devices. Only a call with an `id` is safe to repeat.
+        [wait_for_inbox] send_message(args: SendMessage) -> SentMessage = this.client.send_message(args, None).await;
+        /// Does the same as `send_message`, for the devices in `to` only. It fails if one of them can't get the text.
+        [wait_for_inbox] send_message_to(args: SendMessageTo) -> SentMessage = this.client.send_message(args.message, Some(&args.to)).await;
+        /// Lists the computers and phones that a message can be addressed to.
+        addressees(args: InGroup) -> Vec<AddresseeView> = this.client.addressees(&args.group).await;
+        /// Fails as `send_message_to` would for the devices in `to`, without sending anything.
+        [wait_for_inbox] check_addressees(args: DevicesIn) -> () = this.client.address(&args.group, Some(&args.to), None).await.map(drop);
+        /// Describes the messages that aren't for the whole group, among up to 1,000 positions.
+        addressed_messages(args: ReadProvenance) -> Vec<AddressedMessage> = this.client.addressed_messages(&args.group, args.positions).await;
         /// Queues up to 256 texts with one commit, and returns their Message IDs. It stops before a text that is too large, and fails if that is the first.
         [wait_for_inbox] queue_messages(args: QueueMessages) -> Vec<String> = this.client.groups.get(&args.group)?.conversation.queue(args.messages).await;
         /// Returns the latest messages, or those before a position, oldest first.
@@ -199,6 +209,8 @@ api! {
         message_text(args: MessageIn) -> MessageText = this.client.groups.get(&args.group)?.conversation.text(args.position).await;
         /// Counts the copies that wait for the relay, and returns the delivery state of the Message ID in `message`.
         outbox(args: ReadOutbox) -> OutboxView = this.client.groups.get(&args.group)?.conversation.outbox(args).await;
+        /// Returns the recipients that can get the message `id` only while this computer is on.
+        waits_here(args: FindMessage) -> Vec<RecipientView> = this.client.waits_here(args).await;
         /// Deletes a message on this device.
         delete_message(args: MessageIn) -> () = this.client.groups.get(&args.group)?.conversation.delete(args.position).await;
         /// Returns the message whose Message ID or position is `id`.
@@ -233,7 +245,9 @@ api! {
         /// Appends up to 4 MiB to a temporary file that this session can pass to `send_transfer`. Choose 32 hex digits as `spool`.
         spool(args: SpoolPiece) -> () = this.append_to_spool(args).await;
         /// Queues files and folders, and returns before they are uploaded. `replyTo` is a position. `skipUnreadable` leaves out what can't be read or has no Unicode name. Only a call with an `id` is safe to repeat.
-        [wait_for_inbox] send_transfer(args: SendTransfer) -> SentFiles = this.client.groups.get(&args.files.group)?.files.send(args, this.spools.clone()).await;
+        [wait_for_inbox] send_transfer(args: SendTransfer) -> SentFiles = this.client.send_transfer(args, None, this.spools.clone()).await;
+        /// Does the same as `send_transfer`, for the devices in `to` only. It fails if one of them can't get the files.
+        [wait_for_inbox] send_transfer_to(args: SendTransferTo) -> SentFiles = this.client.send_transfer(args.transfer, Some(&args.to), this.spools.clone()).await;
         /// Names what a transfer's sender left out, and what its last save changed.
         file_changes(args: MessageIn) -> FileChanges = Ok(this.client.groups.transfers(&args.group)?.changes(args.position).await?.into());
         /// Returns the latest messages with files, or those before a position, newest first.
@@ -493,6 +507,8 @@ api! {
         start_restore_stream(args: Passphrase) -> () = this.backup_streams.start_restore(&this.client.backups, args).await;
         /// Returns the messages after a position in the group that `open_export` opened.
         read_export(args: ReadExport) -> Vec<MessageView> = this.export_page(args.after).await => json::exported_messages;
+        /// Names the addressees of that group's messages that aren't for everyone, among up to 1,000 positions.
+        export_addressees(args: InExport) -> Vec<ExportedAddressees> = this.opened_export()?.addressees(args.positions).await;
 
         /// Starts pairing a link through the web port at `url`. `links` then returns its code.
         start_link(args: LinkUrl) -> OnLink = this.client.links.start(&args.url).await;

@@ -17,6 +17,7 @@ use sealpost_engine::core::history::PAGE_ROWS_MAX;
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::export::{Export, Scratch, write_text};
 use sealpost_engine::group::Engine;
+use sealpost_engine::internal::{AddressedExportExt as _, AddressedMessages};
 use sealpost_engine::keys::KeyStore;
 use sealpost_engine::profile::Profile;
 use tokio::runtime::Handle;
@@ -30,10 +31,10 @@ use crate::groups::{Groups, count_file_messages};
 use crate::profile::passphrase;
 use crate::profile::settings::{PREFERENCES, stored_groups};
 use crate::runtime::{blocking, lock};
-use crate::view::timeline::{message_view, provenance};
+use crate::view::timeline::{addressee_names, message_view, provenance};
 use crate::view::{
     BackedUp, BackupSummary, DataProgress, DataWork, DataWorkBytes, DataWorkView, ExportView,
-    Exported, MessageView, MissingFiles, Provenance, RestoredBackup,
+    Exported, ExportedAddressees, MessageView, MissingFiles, Provenance, RestoredBackup,
 };
 
 /// How often subscribers see a job's progress.
@@ -68,6 +69,25 @@ impl OpenedExport {
             Self::Copy(copy) => lock(copy).0.details(positions)?,
         };
         Ok(details.into_iter().map(provenance).collect())
+    }
+
+    pub(crate) async fn addressees(
+        &self,
+        mut positions: Vec<u64>,
+    ) -> Result<Vec<ExportedAddressees>, Error> {
+        positions.truncate(PAGE_ROWS_MAX);
+        let found = match self {
+            Self::Live(groups, group) => {
+                let engine = groups.engine(group)?;
+                AddressedMessages(&engine).participants(positions).await?
+            }
+            Self::Copy(copy) => lock(copy).0.participants(positions)?,
+        };
+        let named = found.into_iter().map(|(position, message)| {
+            let to = addressee_names(&message.addressing);
+            ExportedAddressees { position, to }
+        });
+        Ok(named.collect())
     }
 
     pub(crate) async fn messages_after(

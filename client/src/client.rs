@@ -8,7 +8,9 @@
 //!   stops in a [`Stage`] that reports the problem.
 //! - No change is reported before the engine has committed it.
 
+mod addressing;
 mod clipboard_senders;
+mod device_states;
 mod hosting;
 mod joining;
 mod relays;

@@ -386,6 +386,19 @@ pub(crate) fn connection_error(
     }
 }
 
+/// An addressee of a message is no longer in the group.
+pub(crate) fn addressee_gone() -> Error {
+    Error::new(ErrorCode::MemberUnknown).with_reason("toGone")
+}
+
+/// Converts the error of sending. The engine finds no member only if an addressee is gone.
+pub(crate) fn not_sent(error: impl Into<Error>) -> Error {
+    match error.into() {
+        error if error.code == ErrorCode::MemberUnknown => addressee_gone(),
+        error => error,
+    }
+}
+
 /// Returns `invalid-request` with a reason that names the faulty part of the request.
 pub(crate) fn invalid(reason: &str) -> Error {
     Error::new(ErrorCode::InvalidRequest).with_reason(reason)

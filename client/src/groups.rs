@@ -12,6 +12,7 @@ mod conversation;
 mod copies;
 mod deletion;
 mod device_info;
+mod directory;
 mod events;
 pub(crate) mod files;
 mod from_phones;
@@ -24,6 +25,7 @@ mod names;
 mod opening;
 mod pairing;
 mod preferences;
+mod presence;
 mod receiving;
 mod rejoin;
 mod relay_state;
@@ -59,6 +61,7 @@ use self::issues::Issues;
 use self::names::Names;
 use self::pairing::Invitations;
 use self::preferences::GroupPreferences;
+use self::presence::Presence;
 use self::scope::Scope;
 use crate::context::Context;
 use crate::error::{Error, ErrorCode};
@@ -69,9 +72,11 @@ use crate::view::{HistoryTransfer, StatusReason};
 pub(crate) use self::access::Grant;
 pub(crate) use self::conversation::message_at;
 pub(crate) use self::device_info::ListedPhone;
+pub(crate) use self::directory::Directory;
 pub(crate) use self::files::{absolute, count_file_messages, into_folder};
 pub(crate) use self::hosting::OwnRelay;
 pub(crate) use self::pairing::DrawnCode;
+pub(crate) use self::presence::{Holdings, LocalRelay, WaitingHere};
 pub(crate) use self::relay_state::check_relay;
 
 /// The number of leading key bytes in a fingerprint that users compare.
@@ -115,6 +120,7 @@ pub(crate) struct Group {
     pub(crate) invitations: Invitations,
     pub(crate) issues: Issues,
     pub(crate) devices: Devices,
+    pub(crate) presence: Presence,
     pub(crate) preferences: GroupPreferences,
     pub(crate) clipboard: ClipboardSenders,
     state: Mutex<GroupState>,
@@ -131,6 +137,7 @@ impl Group {
             invitations: Invitations::new(Arc::clone(&scope), Arc::clone(&files)),
             issues: Issues::new(Arc::clone(&scope)),
             devices: Devices::new(Arc::clone(&scope)),
+            presence: Presence::new(Arc::clone(&scope), Arc::clone(&files)),
             preferences: GroupPreferences::new(Arc::clone(&scope), profile),
             clipboard: ClipboardSenders::new(Arc::clone(&scope)),
             state: Mutex::new(state),

@@ -11,6 +11,7 @@
 //! - a phone is served only once it has a [name of its own](records);
 //! - the links open and close together with the groups.
 
+mod addressing;
 mod annotations;
 mod conversation;
 mod erasure;
@@ -71,6 +72,8 @@ pub(crate) struct Phones {
 #[derive(Default)]
 struct State {
     links: Option<Links>,
+    /// The task that serves the phones while the links are open.
+    feed: Option<AbortOnDropHandle<()>>,
     /// The way to the relay, while it runs.
     transport: Option<Arc<InProcessTransport>>,
     settings: PhonesSettings,
@@ -144,6 +147,13 @@ fn phones_in(
     })
 }
 
+fn listed_in(group: &str, links: &Links, settings: &PhonesSettings) -> Vec<ListedPhone> {
+    let phones = phones_in(group, links, settings);
+    phones
+        .map(|info| records::listed(settings, &info))
+        .collect()
+}
+
 impl Listener for Phones {
     fn handle(&self, event: &Event) {
         match event {
@@ -213,9 +223,17 @@ impl Phones {
         let Some(links) = &state.links else {
             return state.settings.phones.is_empty().then(Vec::new);
         };
-        let phones = phones_in(group, links, &state.settings);
-        let listed = phones.map(|info| records::listed(&state.settings, &info));
-        Some(listed.collect())
+        Some(listed_in(group, links, &state.settings))
+    }
+
+    /// Like [`Self::listed_in`], but also works for a command, which loads no phones, and for a
+    /// call that comes between the opening of the groups and that of the links.
+    pub(crate) async fn load_listed_in(&self, group: &str) -> Result<Vec<ListedPhone>, Error> {
+        let has_tried = |state: &State| state.links.is_some() || state.failure.is_some();
+        if has_tried(&self.state()) {
+            return Ok(self.listed_in(group).unwrap_or_default());
+        }
+        self.load(group, listed_in).await
     }
 
     /// Renames a phone, or the other device of any link.
@@ -315,7 +333,8 @@ impl Phones {
         let bell = Arc::clone(&self.feed_due);
         let events = links.subscribe();
         tokio::spawn(pairing::follow(self.this.clone(), links.clone(), events));
-        tokio::spawn(feed::run(self.this.clone(), links.clone(), bell));
+        let feed = tokio::spawn(feed::run(self.this.clone(), links.clone(), bell));
+        self.state().feed = Some(AbortOnDropHandle::new(feed));
         Ok(links)
     }
 
@@ -346,6 +365,12 @@ impl Phones {
 
     /// Lets go of the links, which their store then closes.
     pub(crate) async fn detach(&self) {
+        // The feed must have ended before the erasure, or it could queue the messages again.
+        let feed = self.state().feed.take();
+        if let Some(feed) = feed {
+            feed.abort();
+            let _ = feed.await;
+        }
         let links = {
             let mut state = self.state();
             state.pairing = None;

@@ -23,7 +23,10 @@ use sealpost_engine::keys::{KeyItem, KeyItemName, KeyStore, KeyStoreError};
 use sealpost_engine::link::RelayUrl;
 use sealpost_engine::net::authority;
 use sealpost_engine::profile::Profile;
+use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
+use sealpost_protocol::transfer::TransferId;
+use sealpost_relay::internal::{HoldingsExt as _, InboxUsage};
 use sealpost_relay::key_file::{self, KeyFileError};
 use sealpost_relay::store::Capacity;
 use sealpost_relay::{
@@ -35,7 +38,7 @@ pub(crate) use self::busy_ports::IfBusy;
 use self::outside::Mapping;
 use crate::context::{Context, Unlocked};
 use crate::error::{Error, ErrorCode};
-use crate::groups::Groups;
+use crate::groups::{Groups, Holdings};
 use crate::profile::settings::{GROUPS_ON_RELAY_HERE, RELAY, RELAY_OUTSIDE, RelaySettings};
 use crate::runtime::{blocking, lock};
 use crate::view::{RelayState, RelayView};
@@ -345,6 +348,16 @@ impl EmbeddedRelay {
             Some(address) if address.is_loopback() => SocketAddr::new(address, port),
             _ => everywhere(port),
         }
+    }
+}
+
+impl Holdings for EmbeddedRelay {
+    fn inbox_usage(&self, device: NoisePublic) -> Option<InboxUsage> {
+        self.with_running(|relay| relay.inbox_usage(device))?
+    }
+
+    fn awaits_release(&self, id: &TransferId, token: &TokenHash) -> Option<bool> {
+        self.with_running(|relay| relay.awaits_release(id, token))
     }
 }
 

@@ -10,16 +10,19 @@
 //! - No type derives `Debug` if it can hold a name, a text, an address or a link.
 
 mod access;
+mod addressing;
 mod arguments;
 mod backup;
 mod code_files;
 mod codes;
 mod conversation;
+mod device_states;
 mod diagnosis;
 pub(crate) mod event;
 mod file_changes;
 mod files;
 mod history;
+mod index;
 mod links;
 mod messages;
 mod network;
@@ -42,15 +45,18 @@ use crate::error::Error;
 
 pub use crate::error::KeychainTrouble;
 pub use access::*;
+pub use addressing::*;
 pub use arguments::*;
 pub use backup::*;
 pub use code_files::*;
 pub use codes::*;
 pub use conversation::*;
+pub use device_states::*;
 pub use diagnosis::*;
 pub use file_changes::*;
 pub use files::*;
 pub use history::*;
+pub use index::*;
 pub use links::*;
 pub use messages::*;
 pub use network::*;

@@ -21,6 +21,7 @@ mod received;
 mod session;
 mod support;
 mod suspension;
+mod tray_devices;
 pub mod view;
 
 use std::path::{Path, PathBuf};
@@ -60,6 +61,9 @@ pub trait Window: Send + Sync + 'static {
 
     /// Brings the tray's menu up to date.
     fn update_tray(&self, tray: TrayView);
+
+    /// Brings the devices' states in the tray's menu up to date. [`Self::update_tray`] follows.
+    fn set_tray_devices(&self, _devices: TrayDevices) {}
 
     /// Brings the window to the front.
     fn show(&self);
@@ -282,6 +286,32 @@ pub struct TrayView {
     pub muted: bool,
     /// The language of its words.
     pub language: Language,
+}
+
+/// What the tray's menu says about the devices, in the user's language.
+#[derive(Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct TrayDevices {
+    /// What waits on this computer. It replaces [`TrayView::status`], unless a relay has trouble.
+    pub headline: Option<String>,
+    /// The lines below the first, one for each device.
+    pub lines: Vec<String>,
+    /// The devices that the user can send to singly.
+    pub addressees: Vec<TrayAddressee>,
+}
+
+/// A device in the tray's submenus for sending.
+#[derive(Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct TrayAddressee {
+    /// Its group.
+    pub group: String,
+    /// Its id in that group.
+    pub id: String,
+    /// Its name, with those of its computer and its group where they tell devices apart.
+    pub label: String,
+    /// Whether it can't be chosen, because its computer may run an older release.
+    pub is_outdated: bool,
 }
 
 /// The first line of the tray's menu.

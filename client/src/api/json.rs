@@ -27,9 +27,9 @@ use crate::media::passive_file;
 use crate::profile::settings::KEEP_ONCE;
 use crate::view::timeline::Content;
 use crate::view::{
-    AppView, AutoSaveView, ClipboardSender, CodeDetails, DeviceProtection, FileDownload,
-    GroupRelaysView, GroupView, MessagePage, MessageView, Provenance, ReadDownloads,
-    ReadProvenance, SearchHit, SearchPage, StandInOffer,
+    AddressedMessage, AddresseeView, AppView, AutoSaveView, ClipboardSender, CodeDetails,
+    DeviceProtection, DeviceStates, FileDownload, GroupRelaysView, GroupView, MessagePage,
+    MessageView, Provenance, ReadDownloads, ReadProvenance, SearchHit, SearchPage, StandInOffer,
 };
 
 /// Where the added fields of one call are read from.
@@ -100,6 +100,18 @@ pub(crate) struct GroupJson {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[ts(optional)]
     protection: Option<Vec<DeviceProtection>>,
+    /// The computers and phones that a message can be addressed to.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    addressees: Option<Vec<AddresseeView>>,
+    /// The ids of those that the window has chosen. One that isn't among `addressees` has left.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    send_to: Option<Vec<String>>,
+    /// Which devices are reachable, and what waits for them. Only the app and the daemon set it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    device_states: Option<DeviceStates>,
 }
 
 impl GroupJson {
@@ -114,8 +126,13 @@ impl GroupJson {
             .map(|open| open.devices.protection())
             .unwrap_or_default();
         protection.extend(session.client.phones.protection(&group.id));
+        let states = session.client.last_device_states(&group.id);
         let senders = session.client.clipboard_senders(&group);
+        let addressees = session.client.known_addressees(&group.id);
+        let send_to = open.map(|open| open.preferences.send_to());
         Self {
+            addressees: Some(addressees).filter(|all| !all.is_empty()),
+            send_to: send_to.filter(|all| !all.is_empty()),
             unread_from_phones: Some(summary.from_phones.count).filter(|count| *count > 0),
             first_unread_from_phones: summary.from_phones.first,
             auto_save: open.and_then(|open| open.auto_save.view()),
@@ -128,6 +145,7 @@ impl GroupJson {
             relays: session.client.group_relays(&group.id).ok(),
             stand_in_offer: session.client.group_stand_in_offer(&group.id),
             protection: Some(protection).filter(|all| !all.is_empty()),
+            device_states: Some(states).filter(|all| !all.devices.is_empty()),
             group,
         }
     }
@@ -155,6 +173,14 @@ pub(crate) struct MessageJson {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[ts(optional)]
     downloads: Option<Vec<FileDownload>>,
+    /// Set if it isn't for the whole group. For an export, see `export_addressees`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    addressed: Option<AddressedMessage>,
+    /// The ids of the recipients that can get it only while this computer is on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    waits_here_for: Option<Vec<String>>,
 }
 
 /// Some consecutive messages of a group.
@@ -249,12 +275,26 @@ pub(crate) async fn messages(
     let args = ReadProvenance::new(source.group.clone(), quoted.collect());
     let offers = ReadDownloads::new(source.group.clone(), &views);
     let group = source.session.client.groups.get(&source.group)?;
+    let client = &source.session.client;
+    let mut waiting = client.waiting_here(&source.group, &views).await?;
     let mut messages = mark_quotes(views, &group.conversation.provenance(args).await?);
+    let positions = messages.iter().map(|one| one.message.position).collect();
+    let mut addressed = client.addressed_messages(&source.group, positions).await?;
+    for one in &mut messages {
+        let position = one.message.position;
+        one.addressed = addressed
+            .extract_if(.., |of| of.position == position)
+            .next();
+    }
     for download in group.files.downloads(offers).await? {
         let is_its_offer = |one: &&mut MessageJson| one.message.position == download.position;
         if let Some(offer) = messages.iter_mut().find(is_its_offer) {
             offer.downloads.get_or_insert_default().push(download);
         }
+    }
+    for one in &mut messages {
+        let recipients = waiting.remove(&one.message.position);
+        one.waits_here_for = recipients.map(|all| all.into_iter().map(|to| to.member).collect());
     }
     Ok(messages)
 }
@@ -344,6 +384,8 @@ fn mark_quotes(views: Vec<MessageView>, found: &[Provenance]) -> Vec<MessageJson
         is_openable: is_openable(&message).then_some(true),
         continues_album: None,
         downloads: None,
+        addressed: None,
+        waits_here_for: None,
         message,
     });
     marked.collect()

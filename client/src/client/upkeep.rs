@@ -7,7 +7,7 @@ use sealpost_engine::group::Engine;
 use sealpost_protocol::control_message::DeviceInfo;
 use tokio::time::sleep;
 
-use super::Client;
+use super::{Client, device_states};
 
 /// The shortest time between two refreshes.
 const REFRESH_INTERVAL: Duration = Duration::from_millis(50);
@@ -48,6 +48,10 @@ pub(super) fn spawn(client: &Arc<Client>) {
         }
     });
     tokio::spawn(tick(Arc::downgrade(client)));
+    if client.context.is_resident() {
+        let changes = client.context.watch();
+        tokio::spawn(device_states::follow(Arc::downgrade(client), changes));
+    }
     // This has its own task because each attempt waits for a database lock and would delay `tick`.
     let this = Arc::downgrade(client);
     tokio::spawn(async move {

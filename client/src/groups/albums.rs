@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 
 use sealpost_engine::core::history::StoredMessage;
 use sealpost_engine::group::Engine;
+use sealpost_engine::internal::AddressedMessages;
 
 use super::Groups;
 use super::conversation::message_at;
@@ -91,11 +92,15 @@ async fn continuations(engine: &Engine, rows: &[StoredMessage]) -> Result<BTreeS
     let mut photos = engine.file_offers(positions(rows)).await?;
     photos.retain(|_, offer| is_photo_or_video(offer));
     let details = engine.details(photos.keys().copied().collect()).await?;
+    let addressed = AddressedMessages(engine)
+        .participants(positions(rows))
+        .await?;
     let continues = |before: &StoredMessage, row: &StoredMessage| {
         let (earlier, own) = (details.get(&before.position)?, details.get(&row.position)?);
         let is_bare = photos.get(&row.position)?.caption.is_empty() && !own.is_reply;
         let is_alike = (&before.author, &before.via, &earlier.passed_on_by)
             == (&row.author, &row.via, &own.passed_on_by)
+            && addressed.get(&before.position) == addressed.get(&row.position)
             && earlier.expires_at_ms.is_some() == own.expires_at_ms.is_some();
         let gap_ms_max = match row.via {
             Some(_) => PHONE_GAP_MS_MAX,

@@ -23,6 +23,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use sealpost_engine::group::Engine;
+use sealpost_engine::internal::AddressedMessages;
 use sealpost_engine::internal::{MountPoint, SpecialSavesExt as _};
 use sealpost_engine::transfer::{Failure, State, Status, TransferError, Transfers, Wait};
 use tokio::sync::{Notify, watch};
@@ -384,14 +385,19 @@ impl Pass<'_> {
     }
 }
 
-/// Adds new incoming file messages to the list, except disappearing ones and imported history.
+/// Adds new incoming file messages to the list, except disappearing ones, imported history and
+/// those that are addressed to other devices.
 async fn add_arrivals(engine: &Engine, list: &mut AutoSave) -> Result<(), Error> {
     let rows = file_rows_after(engine, list.seen_to).await?;
     list.seen_to = rows.first().map_or(list.seen_to, |row| row.position);
     let incoming = rows.iter().filter(|row| is_from_elsewhere(row));
     let incoming = Vec::from_iter(incoming.map(|row| row.position));
     if !incoming.is_empty() {
+        let for_others = AddressedMessages(engine)
+            .not_for_this_computer(incoming.clone())
+            .await?;
         let mut details = engine.details(incoming).await?;
+        details.retain(|position, _| !for_others.contains(position));
         details.retain(|_, one| one.expires_at_ms.is_none() && one.passed_on_by.is_none());
         list.waiting.extend(details.into_keys());
     }

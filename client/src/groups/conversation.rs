@@ -4,6 +4,7 @@
 
 mod cache;
 mod forwarding;
+mod index;
 mod messages;
 
 use std::sync::{Arc, Mutex};
@@ -17,7 +18,7 @@ use sealpost_engine::transfer::TransferError;
 use sealpost_protocol::message_id::MessageId;
 
 use self::cache::Cache;
-use self::messages::too_large;
+use self::messages::{ATTRIBUTE_BYTES_MAX, too_large};
 use super::files::Files;
 use super::scope::Scope;
 use crate::error::{Error, ErrorCode};
@@ -85,7 +86,7 @@ impl Conversation {
             return Ok(());
         }
         let edited = engine.edit(args.position, args.text).await;
-        edited.map_err(|error| too_large(error, size, engine, true))
+        edited.map_err(|error| too_large(error, size, engine, ATTRIBUTE_BYTES_MAX))
     }
 
     /// Deletes a message and its transfer on this device. Files that the user saved are kept.

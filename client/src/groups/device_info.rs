@@ -9,8 +9,10 @@ use sealpost_engine::core::status::Status;
 use sealpost_engine::group::Engine;
 use sealpost_engine::internal::MemberIssuesExt as _;
 use sealpost_protocol::control_message::{Capabilities, DeviceInfo};
-use sealpost_protocol::key::MemberId;
+use sealpost_protocol::internal::addressing::Endpoint;
+use sealpost_protocol::key::{MemberId, NoisePublic};
 
+use super::Directory;
 use super::relays::listed;
 use super::scope::Scope;
 use crate::runtime::lock;
@@ -74,10 +76,11 @@ impl Devices {
         self.scope.context.changed();
     }
 
-    /// Reloads the members' features, unless all of them are known to support `CONVERSATION`.
+    /// Reloads the members' features, unless all of them are known to support `ADDRESSING`, which
+    /// is the newest that the client asks about.
     pub(crate) async fn read_capabilities(&self) {
         let mut members = self.scope.engine.members().into_iter();
-        if members.all(|one| self.has_announced(&one.id, Capabilities::CONVERSATION)) {
+        if members.all(|one| self.has_announced(&one.id, Capabilities::ADDRESSING)) {
             return;
         }
         let Ok(announced) = self.scope.engine.capabilities().await else {
@@ -130,6 +133,28 @@ impl Devices {
             id: info.phone_ids.get(index).copied(),
         });
         listed.collect()
+    }
+
+    /// Lists this computer with `own_phones`, and then the other members with theirs.
+    pub(crate) fn directory(&self, own_phones: Vec<ListedPhone>) -> Directory {
+        let (engine, mut directory) = (&self.scope.engine, Directory::default());
+        directory.add(&engine.me(), own_phones, false);
+        let mut members = engine.members();
+        members.sort_by_cached_key(|member| member.name.as_str().to_lowercase());
+        for member in members {
+            let is_outdated = !self.has_announced(&member.id, Capabilities::ADDRESSING);
+            directory.add(&member, self.phones_of(member.id.as_str()), is_outdated);
+        }
+        directory
+    }
+
+    pub(crate) fn own_endpoint(&self) -> Endpoint {
+        Endpoint::computer(self.scope.engine.me().keys.signing)
+    }
+
+    /// The relay that a member has reported as running in its app.
+    pub(super) fn relay_of(&self, member: &MemberId) -> Option<NoisePublic> {
+        self.state().infos.get(member)?.hosted_relay
     }
 
     /// The name of the other member whose app runs the group's relay, if one does.

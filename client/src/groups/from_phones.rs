@@ -4,6 +4,7 @@
 use sealpost_engine::core::history::{StoredMessage, UnreadFromPhones};
 use sealpost_engine::core::message::AppMessageId;
 use sealpost_engine::group::Engine;
+use sealpost_engine::internal::AddressedMessages;
 
 use super::Groups;
 use crate::error::Error;
@@ -14,11 +15,17 @@ use crate::view::event::Event;
 const WRITTEN_MAX: usize = 64;
 
 impl Groups {
-    /// Marks messages up to a position as read, except those written on this device's phones.
-    pub(crate) async fn mark_read_on_phone(&self, args: MarkRead) -> Result<(), Error> {
-        let MarkRead { group, position } = args;
+    /// Marks messages up to a position as read, except those written on this device's phones and
+    /// those that the phone with the id `phone` may not see.
+    pub(crate) async fn mark_read_on_phone(&self, phone: u64, args: MarkRead) -> Result<(), Error> {
+        let engine = self.engine(&args.group)?;
+        let marked = AddressedMessages(&engine).mark_read_on_phone(phone, args.position);
+        marked.await?;
+        self.publish_read(args).await
+    }
+
+    async fn publish_read(&self, MarkRead { group, position }: MarkRead) -> Result<(), Error> {
         let open = self.get(&group)?;
-        open.scope.engine.mark_read(position).await?;
         // Listeners of `Event::Read` read the cached unread count. Hold the lock, so that a
         // concurrent reload can't overwrite the count with an older value.
         let _counting = self.counting.lock().await;
@@ -77,6 +84,7 @@ impl Groups {
     pub(crate) async fn mark_read(&self, args: MarkRead) -> Result<(), Error> {
         let engine = self.engine(&args.group)?;
         engine.mark_read_from_phones(args.position).await?;
-        self.mark_read_on_phone(args).await
+        engine.mark_read(args.position).await?;
+        self.publish_read(args).await
     }
 }

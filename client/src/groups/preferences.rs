@@ -14,11 +14,12 @@ use crate::error::Error;
 use crate::profile::settings::{
     AUTO_SAVE, AUTO_SAVE_DECLINED_GROUPS, CLIPBOARD_ASKING_GROUPS, CLIPBOARD_GROUP,
     CLIPBOARD_SENDERS, COPY_PROGRESS, FETCH_ALL_GROUPS, KEEP_LOCATION_GROUPS, MUTED_GROUPS,
-    STAND_IN_GROUPS,
+    SEND_TO, STAND_IN_GROUPS,
 };
+use crate::runtime::blocking;
 use crate::view::{MuteGroup, ReceiptChoice, SetFetchAll};
 
-/// One group's preferences for notifications and photos.
+/// One group's preferences for notifications and sending.
 pub(crate) struct GroupPreferences {
     scope: Arc<Scope>,
     /// Whether notifications are suppressed.
@@ -48,6 +49,21 @@ impl GroupPreferences {
 
     pub(crate) async fn set_keeps_location(&self, on: bool) -> Result<(), Error> {
         self.scope.save_switch(KEEP_LOCATION_GROUPS, on).await?;
+        self.scope.context.changed();
+        Ok(())
+    }
+
+    /// The ids of the devices that the window has chosen; none for the whole group. A device that
+    /// has left stays chosen, so that a draft for it never goes to anybody else.
+    pub(crate) fn send_to(&self) -> Vec<String> {
+        let mut all = self.scope.context.setting(SEND_TO);
+        all.remove(&self.scope.id).unwrap_or_default()
+    }
+
+    pub(crate) async fn set_send_to(&self, to: Vec<String>) -> Result<(), Error> {
+        self.scope.check_open()?;
+        let (profile, group) = (self.scope.context.opened()?.0, self.scope.id.clone());
+        blocking(move || SEND_TO.update(&profile, |all| all.insert(group, to))).await??;
         self.scope.context.changed();
         Ok(())
     }
@@ -109,6 +125,7 @@ pub(super) fn forget(profile: &Profile, group: &str) -> Result<(), ProfileError>
     AUTO_SAVE.update(profile, |all| all.remove(group))?;
     CLIPBOARD_SENDERS.update(profile, |all| all.remove(group))?;
     COPY_PROGRESS.update(profile, |all| all.remove(group))?;
+    SEND_TO.update(profile, |all| all.remove(group))?;
     STAND_IN_GROUPS.update(profile, |all| all.remove(group))?;
     CLIPBOARD_GROUP.update(profile, |chosen| chosen.take_if(|chosen| chosen == group))?;
     Ok(())

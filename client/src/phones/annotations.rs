@@ -5,11 +5,16 @@ use std::collections::BTreeMap;
 
 use sealpost_engine::core::history::{self, StoredMessage};
 use sealpost_engine::core::phone_feed::{self, Current};
+use sealpost_engine::group::Engine;
+use sealpost_engine::internal::AddressedMessages;
 use sealpost_protocol::link::feed::{
-    Annotations, Conversation, Details, Line, Quote as FeedQuote, Reaction, Receipts,
+    Annotations, Conversation, Details, Files, Line, Quote as FeedQuote, Reaction, Receipts,
 };
 
 use super::Phones;
+use super::addressing::{Audiences, Viewer};
+use crate::groups::Directory;
+use crate::view::timeline::addressee_names;
 use crate::view::{
     GroupView, HistoryEntry, HistoryKind, MessageView, Quote, ReactionView, ReadDownloads,
     ReadHistory,
@@ -19,47 +24,103 @@ use crate::view::{
 const EMOJI_MAX: usize = 12;
 const NAMES_OF_AN_EMOJI_MAX: usize = 3;
 const LINES_MAX: usize = 12;
+const ADDRESSEES_MAX: usize = 16;
 
 /// How many messages a check reads at once.
 const CHECK_PAGE: usize = 200;
 
-impl Phones {
-    /// The files and details of `rows`; `None` if they can't be read now.
-    pub(super) async fn annotate(
+/// The files and details of some messages, before they are filtered for a phone.
+pub(super) struct Annotator {
+    engine: Engine,
+    files: Vec<Files>,
+    details: BTreeMap<u64, Details>,
+    /// Of the messages, and of those that they quote.
+    audiences: Audiences,
+}
+
+impl Annotator {
+    /// The files and details of `rows`, which `viewer` must be allowed to see.
+    pub(super) fn annotate<'a>(
         &self,
-        group: &str,
-        rows: &[StoredMessage],
-    ) -> Option<Annotations> {
-        let open = self.groups.get(group).ok()?;
-        let views = open.conversation.views(rows.iter().cloned()).await.ok()?;
-        let quoted = views.iter().filter_map(MessageView::quoted_position);
-        let engine = self.groups.engine(group).ok()?;
-        let quoted = engine.details(quoted.collect()).await.ok()?;
-        let offers = ReadDownloads::new(group.to_owned(), &views);
-        let downloads = open.files.downloads(offers).await.ok()?;
-        let mut annotations = Annotations::default();
-        let positions = rows.iter().map(|row| row.position).collect();
-        annotations.files = self.files_of(group, positions).await?;
-        for (row, view) in rows.iter().zip(views) {
-            let mut details = details(view, &quoted);
-            let mut files = annotations.files.iter();
-            let files = files.find(|files| files.position == row.position);
-            if files.is_some() {
-                let count = downloads
-                    .iter()
-                    .filter(|one| one.position == row.position)
-                    .count();
-                details.receipts = download_receipts(details.receipts, count as u32);
+        viewer: Viewer,
+        rows: impl IntoIterator<Item = &'a StoredMessage>,
+        directory: &Directory,
+    ) -> Annotations {
+        let (mut annotations, writer) = (Annotations::default(), viewer.endpoint(&self.engine));
+        for row in rows {
+            let Some(mut details) = self.details.get(&row.position).cloned() else {
+                continue;
+            };
+            let quoted = details.quote.as_ref().and_then(|quote| quote.position);
+            if quoted.is_some_and(|position| !viewer.sees(&self.audiences, position)) {
+                details.quote = Some(FeedQuote::default());
             }
+            if let Some(Some(message)) = self.audiences.get(&row.position) {
+                details.to = Some(shortened(addressee_names(&message.addressing)));
+                details.replies_go_to = shortened(directory.reply_names(message, writer));
+            }
+            let files = self.files.iter().find(|of| of.position == row.position);
             // An edit may change only the part of a long text that the phone fetches separately.
             let mut whole = phone_feed::message(row);
             whole.text = row.content.text().map(str::to_owned);
             details.tag = phone_feed::tag(&whole, files, &details);
+            annotations.files.extend(files.cloned());
             if details.tag != 0 {
                 annotations.details.push(details);
             }
         }
-        Some(annotations)
+        annotations
+    }
+}
+
+impl Phones {
+    /// The files and details of `rows` as `viewer` sees them; `None` if they can't be read now.
+    pub(super) async fn annotate(
+        &self,
+        group: &str,
+        viewer: Viewer,
+        rows: &[StoredMessage],
+    ) -> Option<Annotations> {
+        let annotator = self.annotator(group, rows.to_vec()).await?;
+        Some(annotator.annotate(viewer, rows, &self.directory(group).ok()?))
+    }
+
+    /// Reads what any phone may be told about `rows`; `None` if that can't be read now.
+    pub(super) async fn annotator(
+        &self,
+        group: &str,
+        rows: Vec<StoredMessage>,
+    ) -> Option<Annotator> {
+        let (open, engine) = (
+            self.groups.get(group).ok()?,
+            self.groups.engine(group).ok()?,
+        );
+        let positions = Vec::from_iter(rows.iter().map(|row| row.position));
+        let views = open.conversation.views(rows).await.ok()?;
+        let quoted = Vec::from_iter(views.iter().filter_map(MessageView::quoted_position));
+        let audiences = AddressedMessages(&engine).audiences([&positions[..], &quoted].concat());
+        let audiences = audiences.await.ok()?;
+        let quoted = engine.details(quoted).await.ok()?;
+        let offers = ReadDownloads::new(group.to_owned(), &views);
+        let downloads = open.files.downloads(offers).await.ok()?;
+        let files = self.files_of(group, positions).await?;
+        let details = views.into_iter().map(|view| {
+            let (position, mut details) = (view.position, details(view, &quoted));
+            if files.iter().any(|of| of.position == position) {
+                let count = downloads
+                    .iter()
+                    .filter(|of| of.position == position)
+                    .count();
+                details.receipts = download_receipts(details.receipts, count as u32);
+            }
+            (position, details)
+        });
+        Some(Annotator {
+            details: details.collect(),
+            engine,
+            files,
+            audiences,
+        })
     }
 
     /// The state of a group as a whole, without a revision; `None` if it can't be read now.
@@ -78,17 +139,18 @@ impl Phones {
         Some(conversation)
     }
 
-    /// Those of the `held` messages that still exist; `None` if they can't be read now.
+    /// Those of the `held` messages that exist for `viewer`; `None` if they can't be read now.
     pub(super) async fn current(
         &self,
         group: &str,
+        viewer: Viewer,
         held: &BTreeMap<u64, u32>,
     ) -> Option<BTreeMap<u64, Current>> {
         let engine = self.groups.engine(group).ok()?;
         let mut current = BTreeMap::new();
         let mut through = u64::MAX;
         while let Some((newest, _)) = held.range(..=through).next_back() {
-            let rows = engine.messages_before(Some(newest + 1), CHECK_PAGE + 1);
+            let rows = viewer.messages_before(&engine, Some(newest + 1), CHECK_PAGE + 1);
             let mut rows = rows.await.ok()?;
             // The extra row is only a predecessor here, and the next page ends with it.
             let extra = (rows.len() > CHECK_PAGE).then(|| rows.remove(0).position);
@@ -99,7 +161,7 @@ impl Phones {
                 current.extend(is_held.then_some((row.position, Current::new(0, previous))));
                 is_held
             });
-            for details in self.annotate(group, &rows).await?.details {
+            for details in self.annotate(group, viewer, &rows).await?.details {
                 current.get_mut(&details.position)?.tag = details.tag;
             }
             let Some(extra) = extra else { break };
@@ -113,6 +175,15 @@ impl Phones {
 pub(super) fn outdated(group: &GroupView) -> Vec<String> {
     let members = group.members.iter().filter(|one| !one.applies_changes);
     members.map(|member| member.name.clone()).collect()
+}
+
+/// Replaces the names that don't fit with an ellipsis.
+fn shortened(mut names: Vec<String>) -> Vec<String> {
+    if names.len() > ADDRESSEES_MAX {
+        names.truncate(ADDRESSEES_MAX - 1);
+        names.push("…".to_owned());
+    }
+    names
 }
 
 /// Without the tag. `originals` has the details of quoted messages, by position.

@@ -5,6 +5,7 @@
 
 use sealpost_engine::core::history::StoredMessage;
 use sealpost_engine::core::phone_feed::{self, Refusal, Standing, Verdict};
+use sealpost_engine::internal::AddressedMessages;
 use sealpost_engine::link::{LinkName, Links};
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::link::feed::{
@@ -15,6 +16,7 @@ use sealpost_protocol::link::payload::PayloadId;
 use sealpost_protocol::name::DeviceName;
 
 use super::Phones;
+use super::addressing::Viewer;
 use super::feed::Asked;
 use crate::error::{Error, ErrorCode};
 use crate::groups::message_at;
@@ -61,6 +63,7 @@ impl Phones {
     pub(super) async fn text_part(
         &self,
         group: &str,
+        viewer: Viewer,
         standing: Standing,
         position: u64,
         offset: u64,
@@ -71,11 +74,16 @@ impl Phones {
             Standing::Closed => return None,
             Standing::NotShared | Standing::Gone => return Some(gone),
         };
+        let visible = viewer.visible_among(&engine, [position]).await.ok()?;
+        if visible.is_empty() {
+            return Some(gone);
+        }
         let row = match message_at(&engine, position).await {
             Ok(row) => row,
             Err(error) => return (error.code == ErrorCode::MessageUnknown).then_some(gone),
         };
-        let annotations = self.annotate(group, std::slice::from_ref(&row)).await?;
+        let rows = std::slice::from_ref(&row);
+        let annotations = self.annotate(group, viewer, rows).await?;
         let tag = annotations.details.first().map_or(0, |details| details.tag);
         Some(TextPart::new(
             group,
@@ -100,7 +108,7 @@ impl Phones {
             return Some(());
         };
         let held = phone_feed::held(held);
-        let stored = self.current(group, &held).await?;
+        let stored = self.current(group, asked.viewer, &held).await?;
         let checked = phone_feed::checked(group, revision, &held, &stored);
         asked.answer(id, checked.encode()).await
     }
@@ -113,15 +121,21 @@ impl Phones {
         action: ConversationAction,
     ) -> Result<(), Error> {
         let (groups, group) = (&self.groups, group.to_owned());
+        if let Some(position) = target(&action) {
+            let engine = groups.engine(&group)?;
+            match (asked.viewer.check(&engine, position).await, &action) {
+                (Ok(()), _) => {}
+                (
+                    hidden,
+                    ConversationAction::Delete { .. }
+                    | ConversationAction::DeleteForEveryone { .. },
+                ) => return unless_gone(hidden),
+                (hidden, _) => return hidden,
+            }
+        }
         match action {
             ConversationAction::Reply { position, text } => {
-                let message = AppMessage {
-                    id: *id.as_bytes(),
-                    kind: AppMessageKind::Text(text),
-                    via: DeviceName::of_phone(&asked.phone.peer_name),
-                };
-                groups.engine(&group)?.reply(position, message).await?;
-                Ok(())
+                self.write(asked, id, &group, text, Some(position)).await
             }
             ConversationAction::React { position, emoji } => {
                 self.react(React {
@@ -156,6 +170,28 @@ impl Phones {
             }
             _ => Ok(()),
         }
+    }
+
+    /// Sends a phone's text, once for each `id`.
+    pub(super) async fn write(
+        &self,
+        asked: &Asked<'_>,
+        id: PayloadId,
+        group: &str,
+        text: String,
+        reply_to: Option<u64>,
+    ) -> Result<(), Error> {
+        let message = AppMessage {
+            id: *id.as_bytes(),
+            kind: AppMessageKind::Text(text),
+            via: DeviceName::of_phone(&asked.phone.peer_name),
+        };
+        let to = self.address(group, asked, reply_to).await?;
+        let engine = self.groups.engine(group)?;
+        AddressedMessages(&engine)
+            .write(message, reply_to, to)
+            .await?;
+        Ok(())
     }
 
     async fn react(&self, args: React) -> Result<(), Error> {
@@ -196,6 +232,18 @@ impl Phones {
     }
 }
 
+/// The position of the message that an action concerns.
+const fn target(action: &ConversationAction) -> Option<u64> {
+    match action {
+        ConversationAction::Reply { position, .. }
+        | ConversationAction::React { position, .. }
+        | ConversationAction::Edit { position, .. }
+        | ConversationAction::Delete { position }
+        | ConversationAction::DeleteForEveryone { position } => Some(*position),
+        _ => None,
+    }
+}
+
 /// Deleting a message that is gone succeeds.
 fn unless_gone(deleted: Result<(), Error>) -> Result<(), Error> {
     match deleted {
@@ -205,7 +253,7 @@ fn unless_gone(deleted: Result<(), Error>) -> Result<(), Error> {
 }
 
 /// The code that the phone is sent for an error; `None` if trying again may help.
-fn refusal(error: &Error) -> Option<&'static str> {
+pub(super) fn refusal(error: &Error) -> Option<&'static str> {
     Some(match error.code {
         ErrorCode::MessageUnknown => "messageGone",
         ErrorCode::MessageNotOwn => "notOwn",
@@ -213,6 +261,13 @@ fn refusal(error: &Error) -> Option<&'static str> {
         ErrorCode::ReactionInvalid => "notEmoji",
         ErrorCode::MessageTooLarge => Refusal::TooLarge.code(),
         ErrorCode::NotMember => Refusal::NotMember.code(),
+        ErrorCode::MemberUnknown => "deviceGone",
+        ErrorCode::InvalidRequest
+            if matches!(&*error.reason, "toAmbiguous" | "toCount" | "toItself") =>
+        {
+            "deviceGone"
+        }
+        ErrorCode::NotAvailable if error.reason == "toOutdated" => "deviceOutdated",
         _ => return None,
     })
 }

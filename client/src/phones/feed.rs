@@ -9,31 +9,34 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use rand_core::{OsRng, RngCore as _};
-use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::history::StoredMessage;
 use sealpost_engine::core::link::RowFailure;
 use sealpost_engine::core::phone_feed::{
-    self, Action, FileAction, HISTORY_MESSAGES_MAX, PhoneFeed, Refusal, Sharing, Standing,
+    self, Action, FileAction, HISTORY_MESSAGES_MAX, PhoneFeed, Sharing, Standing,
     TAIL_MESSAGES_MAX, WaitingRow,
 };
 use sealpost_engine::group::Engine;
-use sealpost_engine::internal::offer_notification_status;
+use sealpost_engine::internal::{AddressedMessages, offer_notification_status};
 use sealpost_engine::link::{
     Arrived, LinkContent, LinkInfo, LinkName, LinkPlace, LinkProgress, LinkState, Links, LinksEvent,
 };
 use sealpost_protocol::link::feed::{
-    ABILITIES, Annotated, Annotations, ConversationRequest, FromDesktop, Group,
+    ABILITIES, AddressedRequest, Annotated, Annotations, ConversationRequest, FromDesktop, Group,
     NotificationRequest, TextRequest, Trouble, tail_key,
 };
 use sealpost_protocol::link::payload::PayloadId;
 use sha2::{Digest as _, Sha256};
 use tokio::sync::Notify;
 
+use super::addressing::{Audiences, Viewer};
 use super::annotations::outdated;
+use super::conversation::refusal;
 use super::erasure::{Vacuum, erase_all, overwrite};
 use super::pairing::is_phone;
 use super::{Phones, Row};
 use crate::context::Stage;
+use crate::error::Error;
+use crate::groups::Directory;
 use crate::profile::settings::{PhoneSettings, stored_groups};
 use crate::runtime::blocking;
 use crate::view::{CohesionView, ConnectionState, GroupStatus, GroupView, MarkRead};
@@ -58,17 +61,26 @@ struct Feeds {
     vacuum: Vacuum,
 }
 
-/// What in a group's view calls for a new tail: its timer, outdated members, the revision of its
-/// member history, and when it was cleared.
-type Summary = (Option<u32>, Vec<String>, u32, u64);
+/// What of a group, beside its messages, calls for a new tail.
+#[derive(PartialEq)]
+struct Summary {
+    timer_seconds: Option<u32>,
+    outdated: Vec<String>,
+    history_revision: u32,
+    cleared_at_ms: u64,
+    directory: Directory,
+}
 
-fn summary(group: &GroupView) -> Summary {
-    (
-        group.timer_seconds,
-        outdated(group),
-        group.history_revision,
-        group.cleared_at_ms,
-    )
+impl Summary {
+    fn new(group: &GroupView, directory: Directory) -> Self {
+        Self {
+            timer_seconds: group.timer_seconds,
+            outdated: outdated(group),
+            history_revision: group.history_revision,
+            cleared_at_ms: group.cleared_at_ms,
+            directory,
+        }
+    }
 }
 
 /// The feed of one phone.
@@ -143,10 +155,11 @@ impl Phones {
         let desktop = self.context.device_name();
         let language = self.context.setup.catalogue.language().tag();
         for phone in &told {
+            let groups = self.groups_for(&phone.name, &view).await;
             let record = self.state().record(&phone.name);
             if let Some(feed) = feeds.phones.get_mut(&phone.name) {
                 let names = (desktop.as_str(), phone.peer_name.as_str());
-                revised.extend(feed.share(&record, &view, names, language));
+                revised.extend(feed.share(&record, groups, names, language));
                 if let Some(state) = self.notifications_state(&phone.name) {
                     offer_notification_status(&mut feed.states, &state);
                 }
@@ -217,31 +230,81 @@ impl Phones {
         }
         for group in view {
             let is_shared = |feed: &Feed| feed.shared.contains(&group.id);
-            let (summary, ids) = (summary(group), changes.remove(&group.id));
+            let directory = self.directory(&group.id).unwrap_or_default();
+            let (summary, ids) = (Summary::new(group, directory), changes.remove(&group.id));
             let is_current = ids.is_none() && feeds.summaries.get(&group.id) == Some(&summary);
             if is_current || !feeds.phones.values().any(is_shared) {
                 continue;
             }
             let ids = ids.unwrap_or_default();
-            let read = async {
-                let engine = self.groups.engine(&group.id).ok()?;
-                let (newest, older) = changed_messages(&engine, &ids).await.ok()?;
-                let rows = [newest.as_slice(), &older].concat();
-                let mut annotations = self.annotate(&group.id, &rows).await?;
-                annotations.conversation = Some(self.conversation(group).await?);
-                Some((newest, older, annotations))
-            };
-            let Some((newest, older, annotations)) = read.await else {
+            let sharing = feeds.phones.iter_mut().filter(|(_, feed)| is_shared(feed));
+            let sharing = Vec::from_iter(sharing.map(|(phone, feed)| (self.viewer(phone), feed)));
+            let offered = self.offer_to(sharing, group, &ids, &summary.directory);
+            if offered.await.is_some() {
+                feeds.summaries.insert(group.id.clone(), summary);
+            } else {
                 // It is read again at the next look, or the phone would lack it until more comes.
                 let changes = &mut self.state().changes;
                 changes.entry(group.id.clone()).or_default().extend(ids);
-                continue;
-            };
-            feeds.summaries.insert(group.id.clone(), summary);
-            for feed in feeds.phones.values_mut() {
-                feed.offer(&group.id, &newest, &older, &annotations);
             }
         }
+    }
+
+    /// Offers each phone what it may see of a group; `None` if that can't be read now.
+    async fn offer_to(
+        &self,
+        phones: Vec<(Viewer, &mut Feed)>,
+        group: &GroupView,
+        changed: &BTreeSet<Row>,
+        directory: &Directory,
+    ) -> Option<()> {
+        let engine = self.groups.engine(&group.id).ok()?;
+        let (changed, audiences) = changed_messages(&engine, changed).await.ok()?;
+        let (mut tails, mut all) = (Vec::new(), BTreeMap::new());
+        for (viewer, feed) in phones {
+            let newest = viewer.messages_before(&engine, None, TAIL_MESSAGES_MAX + 1);
+            let (newest, mut older) = (newest.await.ok()?, changed.clone());
+            older.retain(|row| {
+                viewer.sees(&audiences, row.position) && newest.iter().all(|new| new.id != row.id)
+            });
+            for row in newest.iter().chain(&older) {
+                all.entry(row.position).or_insert_with(|| row.clone());
+            }
+            tails.push((viewer, feed, newest, older));
+        }
+        let rows = all.into_values().collect();
+        let annotator = self.annotator(&group.id, rows).await?;
+        let mut conversation = self.conversation(group).await?;
+        for (viewer, feed, newest, older) in tails {
+            let rows = newest.iter().chain(&older);
+            let mut annotations = annotator.annotate(viewer, rows, directory);
+            conversation.devices = viewer.devices(&engine, directory);
+            annotations.conversation = Some(conversation.clone());
+            feed.offer(&group.id, &newest, &older, &annotations);
+        }
+        Some(())
+    }
+
+    /// The groups that a phone sees. Their counts leave out the messages that it may not see.
+    async fn groups_for(&self, phone: &LinkName, view: &[GroupView]) -> Vec<Group> {
+        let sharing = self.state().sharing(phone);
+        let viewer = self.viewer(phone);
+        let mut groups = Vec::new();
+        for group in view
+            .iter()
+            .filter(|of| is_shown(of) && sharing.shows(&of.id))
+        {
+            let mut listed = group_for_phone(group);
+            if let Ok(engine) = self.groups.engine(&group.id)
+                && let Ok(difference) = AddressedMessages(&engine).unread_difference(viewer.0).await
+                && let Ok(mut last) = viewer.messages_before(&engine, None, 1).await
+            {
+                listed.unread = group.unread.saturating_add_signed(difference);
+                listed.last = last.pop().map(|row| row.position);
+            }
+            groups.push(listed);
+        }
+        groups
     }
 
     /// Reads what waits for a phone, where that has moved.
@@ -301,13 +364,22 @@ impl Phones {
             }
             // What became of a group that isn't known can't be told: it all waits.
             let Some(known) = &known else { return };
-            for message in arrived {
+            for mut message in arrived {
                 position = message.position;
+                let addressed = AddressedRequest::decode(&message.body);
+                let to = addressed
+                    .map(AddressedRequest::into_parts)
+                    .map(|(to, body)| {
+                        message.body = body;
+                        to
+                    });
                 let states = feeds.phones.get(&phone.name).map(|feed| &feed.states);
                 let has_room = states.is_some_and(PhoneFeed::has_room_for_answer);
                 let asked = Asked {
                     links,
                     phone,
+                    viewer: self.viewer(&phone.name),
+                    to: to.as_deref(),
                     known,
                     has_room,
                 };
@@ -347,7 +419,7 @@ impl Phones {
             offset,
         }) = TextRequest::decode(&message.body)
         {
-            let part = self.text_part(&group, standing(&group), position, offset);
+            let part = self.text_part(&group, asked.viewer, standing(&group), position, offset);
             return asked.answer(message.id, part.await?.encode()).await;
         }
         if let Some(request) = ConversationRequest::decode(&message.body) {
@@ -379,26 +451,24 @@ impl Phones {
             Action::Nothing => Some(()),
             Action::Wait => None,
             Action::Refuse(refusal) => asked.refuse(id, refusal.code()).await,
-            Action::Send { group, text } => {
-                let engine = self.groups.engine(&group).ok()?;
-                let phone = &asked.phone.peer_name;
-                match engine.write_phone_text(*id.as_bytes(), phone, text).await {
-                    Ok(_) => Some(()),
-                    Err(error) => asked.refuse(id, Refusal::of(&error)?.code()).await,
-                }
-            }
+            Action::Send { group, text } => match self.write(asked, id, &group, text, None).await {
+                Ok(()) => Some(()),
+                Err(error) => asked.refuse(id, refusal(&error)?).await,
+            },
             Action::Read { group, position } => {
                 // Pages before release 0.3 send no `seen`, but may have an ntfy topic.
                 let phone = &asked.phone.name;
                 self.handle_read_on_phone(phone, &group, position).await;
                 let read = MarkRead { group, position };
-                self.groups.mark_read_on_phone(read).await.ok()
+                let marked = self.groups.mark_read_on_phone(asked.viewer.0, read);
+                marked.await.ok()
             }
             Action::Page { group, before } => {
                 let engine = self.groups.engine(&group).ok()?;
-                let rows = engine.messages_before(Some(before), HISTORY_MESSAGES_MAX + 1);
+                let viewer = asked.viewer;
+                let rows = viewer.messages_before(&engine, Some(before), HISTORY_MESSAGES_MAX + 1);
                 let rows = rows.await.ok()?;
-                let all = self.annotate(&group, &rows).await?;
+                let all = self.annotate(&group, viewer, &rows).await?;
                 let page = phone_feed::annotated_history(&group, &id.to_text(), &rows, &all);
                 asked.answer(id, page.encode()).await
             }
@@ -414,18 +484,20 @@ impl Phones {
     ) -> Option<()> {
         match action {
             FileAction::Offer(seed, offer) => {
-                let message = (asked.phone.peer_name.as_str(), *id.as_bytes());
-                match self.offer_files(group, message, seed, *offer).await? {
+                let offered = self.offer_files(group, asked, *id.as_bytes(), seed, *offer);
+                match offered.await? {
                     Ok(()) => Some(()),
                     Err(code) => asked.refuse(id, code).await,
                 }
             }
             FileAction::RefuseMalformed => asked.refuse(id, "malformed").await,
-            FileAction::Cancel(transfer) => self.cancel_files(group, &transfer).await,
-            FileAction::Thumbnail(position) => match self.thumbnail(group, position).await? {
-                Some(answer) => asked.answer(id, answer.encode()).await,
-                None => Some(()),
-            },
+            FileAction::Cancel(transfer) => self.cancel_files(group, asked.viewer, &transfer).await,
+            FileAction::Thumbnail(position) => {
+                match self.thumbnail(group, asked.viewer, position).await? {
+                    Some(answer) => asked.answer(id, answer.encode()).await,
+                    None => Some(()),
+                }
+            }
             _ => Some(()),
         }
     }
@@ -457,6 +529,9 @@ impl Phones {
 pub(super) struct Asked<'a> {
     pub(super) links: &'a Links,
     pub(super) phone: &'a LinkInfo,
+    pub(super) viewer: Viewer,
+    /// The ids of the devices that it has addressed the request to, if any.
+    pub(super) to: Option<&'a [String]>,
     /// The groups of this profile.
     pub(super) known: &'a BTreeSet<String>,
     /// Whether the phone collects what it is answered.
@@ -498,21 +573,20 @@ fn answer_id(question: PayloadId) -> PayloadId {
     PayloadId::from_bytes(std::array::from_fn(|at| hash[at]))
 }
 
-/// The newest messages of a group, and those of `ids` that are older.
+/// The messages that `ids` name, and who may see them.
 async fn changed_messages(
     engine: &Engine,
     ids: &BTreeSet<Row>,
-) -> Result<(Vec<StoredMessage>, Vec<StoredMessage>), EngineError> {
-    let newest = engine.messages_before(None, TAIL_MESSAGES_MAX + 1).await?;
-    let mut older = Vec::new();
+) -> Result<(Vec<StoredMessage>, Audiences), Error> {
+    let mut rows = Vec::new();
     for id in ids {
-        let found = match *id {
+        rows.extend(match *id {
             Row::Id(id) => engine.message(id).await?,
             Row::Position(at) => engine.messages_before(Some(at + 1), 1).await?.pop(),
-        };
-        older.extend(found.filter(|found| !newest.iter().any(|new| new.id == found.id)));
+        });
     }
-    Ok((newest, older))
+    let positions = rows.iter().map(|row| row.position).collect();
+    Ok((rows, AddressedMessages(engine).audiences(positions).await?))
 }
 
 impl Feed {
@@ -521,13 +595,10 @@ impl Feed {
     fn share(
         &mut self,
         record: &PhoneSettings,
-        view: &[GroupView],
+        shared: Vec<Group>,
         (desktop, phone): (&str, &str),
         language: &str,
     ) -> Vec<String> {
-        let sharing = &record.sharing;
-        let shared = view.iter().filter(|group| is_shown(group));
-        let shared: Vec<&GroupView> = shared.filter(|group| sharing.shows(&group.id)).collect();
         let is_shared = |group: &str| shared.iter().any(|one| one.id == group);
         let gone: Vec<String> = self
             .states
@@ -545,7 +616,7 @@ impl Feed {
             desktop: desktop.to_owned(),
             phone: phone.to_owned(),
             language: language.to_owned(),
-            groups: shared.into_iter().map(group_for_phone).collect(),
+            groups: shared,
         };
         let mut annotations = Annotations::default();
         annotations.abilities = ABILITIES.map(str::to_owned).into();
@@ -651,78 +722,4 @@ fn trouble(group: &GroupView) -> Option<Trouble> {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::super::super::tests::App;
-    use super::*;
-
-    #[test]
-    fn what_expired_is_read_and_offered_again_and_the_rest_is_left() {
-        let groups = || ["a", "b"].map(str::to_owned);
-        let mut feed = Feed {
-            shared: BTreeSet::from(groups()),
-            ..Feed::default()
-        };
-        for group in groups() {
-            feed.offer(&group, &[], &[], &Annotations::default());
-        }
-        let mut handed = Vec::new();
-        let id = PayloadId::from_bytes([1; 16]);
-        while let Some(outgoing) = feed.states.next() {
-            feed.states.handle_handed(&outgoing, id);
-            handed.push(outgoing.key);
-        }
-        assert_eq!(handed, [tail_key("a"), tail_key("b")]);
-        assert_eq!(feed.wanted().count(), 0);
-        feed.handle_expired(id, &tail_key("a"));
-        feed.states.handle_outbox(Vec::new());
-        assert_eq!(feed.wanted().collect::<Vec<_>>(), ["a"]);
-        for group in groups() {
-            feed.offer(&group, &[], &[], &Annotations::default());
-        }
-        let again = feed.states.next().map(|outgoing| outgoing.key);
-        assert_eq!(again, Some(tail_key("a")));
-    }
-
-    #[test]
-    fn revision_changes_only_when_a_tail_replaces_an_unsent_one() {
-        let mut feed = Feed {
-            shared: BTreeSet::from(["a".to_owned()]),
-            ..Feed::default()
-        };
-        let mut annotations = Annotations::default();
-        annotations.conversation = Some(Default::default());
-        let offer = |feed: &mut Feed| {
-            feed.offer("a", &[], &[], &annotations);
-            feed.revisions["a"]
-        };
-        let (first, second) = (offer(&mut feed), offer(&mut feed));
-        assert_ne!(first, second);
-        let outgoing = feed.states.next().unwrap();
-        feed.states
-            .handle_handed(&outgoing, PayloadId::from_bytes([1; 16]));
-        feed.states.handle_outbox(Vec::new());
-        assert_eq!(offer(&mut feed), second);
-    }
-
-    /// Which groups there are is read once for all that has arrived. One that closes meanwhile
-    /// isn't gone, and nothing that was written to it is refused.
-    #[tokio::test(flavor = "multi_thread")]
-    async fn a_group_that_has_just_closed_is_waited_for_and_an_unknown_one_is_gone() {
-        let data = tempfile::tempdir().unwrap();
-        let app = App::fresh(data.path(), "default").await;
-        let group = app.start_group().await;
-        let known = app.controller.client.phones.known_groups().await.unwrap();
-        let sharing = Sharing::new(true, &known, []);
-        let standing = |group: &str| {
-            app.controller
-                .client
-                .phones
-                .standing(&known, &sharing, group)
-        };
-        assert_eq!(standing(&group), Standing::Shared);
-        assert_eq!(standing("000009-nowhere"), Standing::Gone);
-        let put_back = app.controller.client.groups.take_out();
-        assert_eq!(standing(&group), Standing::Closed);
-        put_back();
-    }
-}
+mod tests;

@@ -1,6 +1,7 @@
 //! Files on phones: their details in the feed, and the phones' offers and chunk requests.
 //!
-//! Invariant: a phone reaches a transfer only through a group that it sees at that moment.
+//! Invariant: a phone reaches a transfer only through a group that it sees at that moment, and
+//! only through a message that it may see.
 //!
 //! A request names only a transfer's id, which any member can copy into an offer of its own, in
 //! any group. So every offer with that id is considered.
@@ -10,16 +11,19 @@ use std::sync::Weak;
 
 use sealpost_engine::BoxFuture;
 use sealpost_engine::core::message::AppMessageId;
-use sealpost_engine::core::phone_feed::Refusal;
-use sealpost_engine::internal::TransferSearchExt as _;
+use sealpost_engine::internal::{AddressedFilesExt as _, SealedFiles, TransferSearchExt as _};
 use sealpost_engine::link::LinkState;
 use sealpost_engine::transfer::{Failure, State, Status, TransferError, Transfers, Wait};
 use sealpost_protocol::link::feed::{FileState, Files, ThumbnailAnswer};
 use sealpost_protocol::link::key::MailboxId;
+use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::transfer::{FileOffer, TransferId, TransferSeed};
 use sealpost_relay::{ChunkAnswer, ChunkRequest, PhoneFiles};
 
 use super::Phones;
+use super::addressing::Viewer;
+use super::conversation::refusal;
+use super::feed::Asked;
 use crate::context::Stage;
 use crate::groups::message_at;
 use crate::view::{TransferChanged, TransferState, TransferWait};
@@ -87,14 +91,25 @@ impl Phones {
     pub(super) async fn offer_files(
         &self,
         group: &str,
-        (phone, id): (&str, AppMessageId),
+        asked: &Asked<'_>,
+        id: AppMessageId,
         seed: TransferSeed,
         offer: FileOffer,
     ) -> Option<Result<(), &'static str>> {
         let transfers = self.groups.transfers(group).ok()?;
-        let code = match transfers.relay_for_phone(id, phone, seed, offer).await {
+        let to = match self.address(group, asked, None).await {
+            Ok(to) => to,
+            Err(error) => return refusal(&error).map(Err),
+        };
+        let files = SealedFiles {
+            id,
+            phone: DeviceName::of_phone(&asked.phone.peer_name),
+            seed,
+            offer,
+        };
+        let code = match transfers.relay_to(files, to).await {
             Ok(_) => return Some(Ok(())),
-            Err(TransferError::Engine(error)) => Refusal::of(&error)?.code(),
+            Err(TransferError::Engine(error)) => refusal(&error.into())?,
             Err(TransferError::Failed(Failure::RelayTooOld)) => "relayTooOld",
             Err(TransferError::Failed(Failure::FilesDisabled)) => "filesDisabled",
             Err(TransferError::Failed(Failure::TooLarge)) => "filesTooLarge",
@@ -105,10 +120,16 @@ impl Phones {
     }
 
     /// Cancels a transfer that came from one of this device's phones; `None` if it has to wait.
-    pub(super) async fn cancel_files(&self, group: &str, id: &TransferId) -> Option<()> {
+    pub(super) async fn cancel_files(
+        &self,
+        group: &str,
+        viewer: Viewer,
+        id: &TransferId,
+    ) -> Option<()> {
         let transfers = self.groups.transfers(group).ok()?;
         let engine = self.groups.engine(group).ok()?;
-        for position in self.search(group, id).await? {
+        let offers = self.search(group, id).await?;
+        for position in viewer.visible_among(&engine, offers).await.ok()? {
             let rows = engine.messages_before(Some(position + 1), 1).await.ok()?;
             // While a save waits for the files, cancelling would only end that.
             let cancelling = async {
@@ -128,14 +149,12 @@ impl Phones {
     pub(super) async fn thumbnail(
         &self,
         group: &str,
+        viewer: Viewer,
         position: u64,
     ) -> Option<Option<ThumbnailAnswer>> {
-        // The store can't look for a position that SQLite can't hold.
-        if i64::try_from(position).is_err() {
-            return Some(None);
-        }
         let engine = self.groups.engine(group).ok()?;
-        let offers = engine.file_offers(vec![position]).await.ok()?;
+        let positions = viewer.visible_among(&engine, [position]).await.ok()?;
+        let offers = engine.file_offers(positions).await.ok()?;
         let offer = offers.get(&position);
         Some(offer.and_then(|offer| ThumbnailAnswer::new(group, offer)))
     }
@@ -146,7 +165,7 @@ impl Phones {
         id: TransferId,
         request: ChunkRequest,
     ) -> ChunkAnswer {
-        let Some(groups) = self.transfers_seen_by(&mailbox) else {
+        let Some((viewer, groups)) = self.transfers_seen_by(&mailbox) else {
             return ChunkAnswer::Unavailable;
         };
         let mut offers = Vec::new();
@@ -157,6 +176,9 @@ impl Phones {
                 _ => Some(transfers.positions_of(&id)),
             };
             let (Some(positions), Ok(engine)) = (positions, self.groups.engine(group)) else {
+                return ChunkAnswer::Unavailable;
+            };
+            let Ok(positions) = viewer.visible_among(&engine, positions).await else {
                 return ChunkAnswer::Unavailable;
             };
             for position in positions {
@@ -178,16 +200,19 @@ impl Phones {
         best
     }
 
-    /// The groups of the phone that has `mailbox`; `None` while the profile opens or closes.
-    fn transfers_seen_by(&self, mailbox: &MailboxId) -> Option<Vec<(String, Transfers)>> {
+    /// The phone that has `mailbox`, and its groups; `None` while the profile opens or closes.
+    fn transfers_seen_by(&self, mailbox: &MailboxId) -> Option<(Viewer, Vec<(String, Transfers)>)> {
         let links = self.state().links.clone();
         let links = links.filter(|_| matches!(self.context.stage(), Stage::Open))?;
         let phone = links.of_mailbox(mailbox);
         let phone = phone.filter(|phone| !matches!(phone.state, LinkState::Ended(_)));
-        let sharing = phone.map(|phone| self.state().sharing(&phone.name));
+        let Some(phone) = phone else {
+            return Some(Default::default());
+        };
+        let sharing = self.state().sharing(&phone.name);
         let mut groups = self.groups.all_transfers();
-        groups.retain(|(group, _)| sharing.as_ref().is_some_and(|one| one.shows(group)));
-        Some(groups)
+        groups.retain(|(group, _)| sharing.shows(group));
+        Some((self.viewer(&phone.name), groups))
     }
 
     /// The positions of the offers with `id`, of any age; `None` if the history can't be read now.

@@ -8,7 +8,8 @@
 //! - Only messages that were stored since the profile was opened are notified, so a restart
 //!   repeats nothing.
 //! - Only the window and the phone itself cancel a notification. The group's read position doesn't,
-//!   because scripts and other phones move it too.
+//!   because scripts and other phones move it too. Nor does the window, for a message that is
+//!   addressed to the phone.
 //! - Only the phone's own `seen` or `read` shows that it has looked. Its page sends them only while
 //!   it is visible.
 //! - A notifier stops when its link ends or the profile is locked.
@@ -41,6 +42,8 @@ pub(super) struct Notifiers {
     /// The positions that aren't scheduled yet, by group. The groups open before the links, and
     /// what they fetch in between must not be missed.
     stored: BTreeMap<String, RangeInclusive<u64>>,
+    /// By group, the position up to which the window has shown the messages.
+    read_in_window: BTreeMap<String, u64>,
 }
 
 impl Notifiers {
@@ -54,9 +57,14 @@ impl Notifiers {
 
     pub(super) fn handle_deleted(&mut self, group: &str) {
         self.stored.remove(group);
+        self.read_in_window.remove(group);
         for (notifier, _) in self.running.values() {
             notifier.update_schedules(|schedule| schedule.handle_deleted(group));
         }
+    }
+
+    fn read_in_window(&self, group: &str) -> u64 {
+        self.read_in_window.get(group).copied().unwrap_or(0)
     }
 
     fn get(&self, phone: &LinkName) -> Option<Arc<Notifier>> {
@@ -73,7 +81,9 @@ impl Phones {
             // After a failure, the feed's next pass tries again.
             let _ = self.notifier(links, phone).await;
         }
-        let Notifiers { running, stored } = &mut self.state().notifiers;
+        let Notifiers {
+            running, stored, ..
+        } = &mut self.state().notifiers;
         let count = running.len();
         running.retain(|phone, _| links.info(phone).as_ref().is_some_and(is_linked));
         if running.len() < count {
@@ -95,12 +105,11 @@ impl Phones {
             || self.context.preferences().muted_until_ms > Some(self.context.now_ms())
     }
 
-    /// Cancels every phone's notifications about the messages up to `position`.
+    /// Cancels the notifications about the messages up to `position` that are for the whole group.
     pub(crate) fn handle_read_in_window(&self, group: &str, position: u64) {
-        let state = self.state();
-        for (notifier, _) in state.notifiers.running.values() {
-            notifier.handle_seen(group, position);
-        }
+        let all = &mut self.state().notifiers.read_in_window;
+        let read = all.entry(group.to_owned()).or_default();
+        *read = position.max(*read);
     }
 
     /// Cancels one phone's notifications about the messages up to `position`, and ends its backoff.

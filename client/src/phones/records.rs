@@ -107,11 +107,16 @@ impl Records {
 /// A phone as the members of its groups see it. They get a digest of its id, which is of no use in
 /// commands.
 pub(super) fn listed(settings: &PhonesSettings, phone: &LinkInfo) -> ListedPhone {
-    let digest = Sha256::digest(settings.id_of(phone.name.as_str()));
     ListedPhone {
         name: phone.peer_name.clone(),
-        id: digest.first_chunk().copied().map(u64::from_be_bytes),
+        id: Some(listed_id(settings, &phone.name)),
     }
+}
+
+/// The id under which a phone is [`listed`], and under which messages are addressed to it.
+pub(super) fn listed_id(settings: &PhonesSettings, phone: &LinkName) -> u64 {
+    let digest = Sha256::digest(settings.id_of(phone.as_str()));
+    u64::from_be_bytes(*digest.first_chunk().unwrap_or(&[0; 8]))
 }
 
 /// The links to phones, without the pairings that failed.

@@ -14,8 +14,8 @@ use crate::error::{Error, ErrorCode};
 use crate::groups::DrawnCode;
 use crate::profile::settings::{PHONES, PhonesSettings};
 use crate::view::{
-    DeviceProtection, PhoneDoor, PhonePage, PhoneSettingsView, PhoneState, PhoneTrouble, PhoneView,
-    PhonesView,
+    DeviceProtection, DeviceState, PhoneDoor, PhonePage, PhoneSettingsView, PhoneState,
+    PhoneTrouble, PhoneView, PhonesView, Reach,
 };
 
 impl Phones {
@@ -112,12 +112,32 @@ impl Phones {
         state.links.as_ref().map(of_links).unwrap_or_default()
     }
 
-    /// Like [`Self::protection`], but also works for a command, which loads no phones. It opens the
-    /// links only if a phone sees the group.
+    /// Like [`Self::protection`], but also works for a command, which loads no phones.
     pub(crate) async fn load_protection(
         &self,
         group: &str,
     ) -> Result<Vec<DeviceProtection>, Error> {
+        self.load(group, protection_in).await
+    }
+
+    /// Returns the states of the phones that [`Self::listed_in`] lists, in the same order.
+    pub(crate) fn states(&self, group: &str) -> Vec<DeviceState> {
+        let state = self.state();
+        let of_links = |links| states_in(group, links, &state.settings);
+        state.links.as_ref().map(of_links).unwrap_or_default()
+    }
+
+    /// Like [`Self::states`], but also works for a command.
+    pub(crate) async fn load_states(&self, group: &str) -> Result<Vec<DeviceState>, Error> {
+        self.load(group, states_in).await
+    }
+
+    /// Opens the links for `read`, but only if a phone sees the group.
+    pub(super) async fn load<T>(
+        &self,
+        group: &str,
+        read: fn(&str, &Links, &PhonesSettings) -> Vec<T>,
+    ) -> Result<Vec<T>, Error> {
         let (profile, _) = self.context.opened_data()?;
         let settings = PHONES.get(&profile);
         let is_shared = settings.phones.values().any(|one| one.sharing.shows(group));
@@ -125,7 +145,7 @@ impl Phones {
             return Ok(Vec::new());
         }
         let links = self.store.open().await?;
-        Ok(protection_in(group, &links, &settings))
+        Ok(read(group, &links, &settings))
     }
 
     /// Where phones may find this computer; empty while that isn't known.
@@ -187,6 +207,20 @@ fn protection_in(group: &str, links: &Links, settings: &PhonesSettings) -> Vec<D
     phones_in(group, links, settings)
         .map(|info| DeviceProtection::of_phone(info.peer_name, links.protection(&info.name)))
         .collect()
+}
+
+/// A phone's page runs only while it is open, so nothing is claimed beyond its last contact.
+fn states_in(group: &str, links: &Links, settings: &PhonesSettings) -> Vec<DeviceState> {
+    let states = phones_in(group, links, settings).map(|info| DeviceState {
+        member: None,
+        name: info.peer_name,
+        reach: Reach::Unknown,
+        last_heard_ms: info.last_contact_ms,
+        waiting: info.waiting,
+        waiting_here: 0,
+        unconfirmed_removals: Vec::new(),
+    });
+    states.collect()
 }
 
 fn phone_state(state: &LinkState) -> (PhoneState, Option<u64>) {

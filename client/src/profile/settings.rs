@@ -85,6 +85,12 @@ pub(crate) const MUTED_GROUPS: Key<BTreeSet<String>> = Key::new("mutedGroups");
 /// Groups in which photos are sent with their location.
 pub(crate) const KEEP_LOCATION_GROUPS: Key<BTreeSet<String>> = Key::new("keepLocationGroups");
 
+/// By group, the ids of the devices that the window's next message is addressed to.
+///
+/// The window may append a mark that is no id: `reply:POSITION` while the draft answers an
+/// addressed message, or `undecided` once that reply has ended and the draft has no recipients.
+pub(crate) const SEND_TO: Key<BTreeMap<String, Vec<String>>> = Key::new("sendTo");
+
 /// Groups for which the user has turned automatic saving off, or declined the offer of it.
 pub(crate) const AUTO_SAVE_DECLINED_GROUPS: Key<BTreeSet<String>> = Key::new("autoSaveDeclined");
 
@@ -108,6 +114,10 @@ pub(crate) const CLIPBOARD_ASKING_GROUPS: Key<BTreeSet<String>> = Key::new("clip
 
 /// The group to which the clipboard is sent, if the user chose one.
 pub(crate) const CLIPBOARD_GROUP: Key<Option<String>> = Key::new("clipboardGroup");
+
+/// The ids of the devices to which the clipboard is sent; none for the whole group. They stay when
+/// their group is deleted, so that the clipboard doesn't go to all of another one instead.
+pub(crate) const CLIPBOARD_TO: Key<Vec<String>> = Key::new("clipboardTo");
 
 /// The global shortcut that sends the clipboard.
 pub(crate) const CLIPBOARD_SHORTCUT: Key<Option<String>> = Key::new("clipboardShortcut");

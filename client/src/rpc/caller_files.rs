@@ -22,7 +22,7 @@ use serde::de::DeserializeOwned;
 pub use self::methods::Access;
 use self::methods::{
     DESCRIBE_FILES, INSPECT_PATHS, InspectPaths, PackedThumbnail, READ_SAVES, RECORD_SAVE,
-    RecordSave, SAVE_FILE, SEND_PACKED, SaveWithUmask, SendPacked, Sight,
+    RecordSave, SAVE_FILE, SEND_PACKED, SEND_PACKED_TO, SaveWithUmask, SendPacked, Sight,
 };
 use super::Connection;
 use crate::api::json::{decode, encode};
@@ -143,7 +143,7 @@ impl CallerFiles<'_> {
     }
 
     /// Like [`Connection::send_transfer`], but reads the files in this process. `input` has the
-    /// contents of the one spooled item, if there is any.
+    /// contents of the one spooled item, if there is any. `to` is as for [`Connection::send_transfer_to`].
     ///
     /// # Errors
     ///
@@ -151,6 +151,7 @@ impl CallerFiles<'_> {
     pub async fn send(
         self,
         args: SendTransfer,
+        to: Option<Vec<String>>,
         mut input: Option<Spool>,
         stop: impl Future<Output = ()> + Unpin,
     ) -> Result<Option<SentFiles>, Error> {
@@ -166,6 +167,7 @@ impl CallerFiles<'_> {
         let Some(spool) = self.spool(packed, stop).await? else {
             return Ok(None);
         };
+        let method = to.as_ref().map_or(SEND_PACKED, |_| SEND_PACKED_TO);
         let send = SendPacked {
             group: files.group,
             id: files.id.unwrap_or_else(new_client_id),
@@ -173,8 +175,9 @@ impl CallerFiles<'_> {
             caption: files.caption,
             reply_to: args.reply_to,
             thumbnail,
+            to,
         };
-        self.call(SEND_PACKED, &send).await.map(Some)
+        self.call(method, &send).await.map(Some)
     }
 
     /// Passes the files to a new spool, and returns its id.

@@ -103,7 +103,7 @@ async fn what_is_no_backup_or_can_not_be_written_says_so_and_changes_nothing() {
     let newer = app.controller.restore_backup(words()).await.err().unwrap();
     let both = Error::new(ErrorCode::BackupTooNew)
         .with_number("found", 9)
-        .with_number("known", 2);
+        .with_number("known", 3);
     assert_eq!(newer, both);
     choose("cut", b"SPBACKUP\0\x01");
     app.controller.choose_backup().await.unwrap();

@@ -1,12 +1,15 @@
 //! Files through the API, between two apps on a real relay.
 
+mod addressing;
 mod auto_save;
 mod backups;
 mod by_code;
 mod clipboard;
 mod deletion;
+mod device_states;
 mod forwarding;
 mod gate;
+mod index;
 mod interruptions;
 mod keep_awake;
 mod keeping;

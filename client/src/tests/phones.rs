@@ -1,5 +1,6 @@
 //! Tests with simulated phones, which use a link over the web port as a browser would.
 
+mod addressing;
 mod conversation;
 mod files;
 mod front_end;

@@ -266,3 +266,29 @@ pub struct ReadExport {
     /// The position to start after.
     pub after: u64,
 }
+
+/// The arguments of `export_addressees`.
+#[derive(Clone, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct InExport {
+    /// The positions of the messages.
+    pub positions: Vec<u64>,
+}
+
+impl InExport {
+    /// Names the messages of a page from `read_export`.
+    pub fn new(page: &[super::MessageView]) -> Self {
+        let positions = page.iter().map(|message| message.position).collect();
+        Self { positions }
+    }
+}
+
+/// A message of an export that isn't for the whole group.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ExportedAddressees {
+    /// The message.
+    pub position: u64,
+    /// The names that its addressees had when it was written.
+    pub to: Vec<String>,
+}

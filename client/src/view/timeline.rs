@@ -6,6 +6,7 @@
 use sealpost_engine::core::history::{self, Delivery, Details, Progress, Reaction, StoredMessage};
 use sealpost_engine::core::issue::SendFailure;
 use sealpost_engine::core::message::DeliveryState as EngineState;
+use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit;
 use serde::{Deserialize, Serialize};
@@ -141,6 +142,11 @@ pub(crate) const fn is_from_elsewhere(row: &StoredMessage) -> bool {
 pub(crate) fn sender_name(row: &StoredMessage) -> &str {
     let own_phone = row.via.as_deref().filter(|_| row.own);
     own_phone.unwrap_or(&row.author_name)
+}
+
+pub(crate) fn addressee_names(addressing: &Addressing) -> Vec<String> {
+    let names = addressing.to.iter().map(|to| to.name.as_str().to_owned());
+    names.collect()
 }
 
 pub(crate) fn provenance((position, details): (u64, Details)) -> Provenance {

@@ -17,30 +17,49 @@ const LINK_SCHEME: &str = "trueseal:";
 /// Where the window is asked to go, in order.
 #[derive(Default)]
 pub(crate) struct Destinations {
-    waiting: VecDeque<DestinationView>,
+    /// Each has the id of the device that the user wants to send to, if any.
+    waiting: VecDeque<(DestinationView, Option<String>)>,
     last_id: u32,
 }
 
 impl Destinations {
     fn push(&mut self, place: Place, group: Option<String>, invitation: Option<String>) {
+        self.push_for(None, place, group, invitation);
+    }
+
+    fn push_for(
+        &mut self,
+        addressee: Option<String>,
+        place: Place,
+        group: Option<String>,
+        invitation: Option<String>,
+    ) {
         // Where the window is led for the second time it need not be led twice.
-        let is_known = self.waiting.back().is_some_and(|last| {
+        let is_known = self.waiting.back().is_some_and(|(last, to)| {
             (last.place, &last.group, &last.invitation) == (place, &group, &invitation)
+                && *to == addressee
         });
         if is_known || self.waiting.len() >= DESTINATIONS_MAX {
             return;
         }
         self.last_id = self.last_id.wrapping_add(1);
-        self.waiting.push_back(DestinationView {
+        let destination = DestinationView {
             id: self.last_id,
             place,
             group,
             invitation,
-        });
+        };
+        self.waiting.push_back((destination, addressee));
     }
 
     pub(crate) fn next(&self) -> Option<DestinationView> {
-        self.waiting.front().cloned()
+        self.waiting.front().map(|(next, _)| next.clone())
+    }
+
+    /// The device that the user wants to send to at the destination `id`, if any.
+    pub(super) fn addressee(&self, id: u32) -> Option<String> {
+        let found = self.waiting.iter().find(|(one, _)| one.id == id);
+        found?.1.clone()
     }
 }
 
@@ -76,13 +95,25 @@ impl WindowSession {
 
     /// Handles that the window has gone where it was asked to go.
     pub(super) fn note_arrival(&self, id: u32) {
-        self.state().destinations.waiting.retain(|one| one.id != id);
+        self.state()
+            .destinations
+            .waiting
+            .retain(|(one, _)| one.id != id);
         self.context.changed();
     }
 
     /// Shows the window at a place.
     pub fn lead_to(&self, place: Place, group: Option<String>) {
         self.state().destinations.push(place, group, None);
+        self.context.changed();
+        self.show();
+    }
+
+    /// Shows the window at [`Place::SendClipboard`] or [`Place::SendFile`], for the device with the
+    /// id `addressee` in `group`.
+    pub fn lead_to_addressee(&self, place: Place, group: String, addressee: String) {
+        let (to, group) = (Some(addressee), Some(group));
+        self.state().destinations.push_for(to, place, group, None);
         self.context.changed();
         self.show();
     }

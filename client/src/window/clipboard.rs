@@ -18,7 +18,7 @@ use super::view::{ClipboardSettings, SendAttachments};
 use crate::error::{Error, ErrorCode};
 use crate::media::photo;
 use crate::notification::words::turns_direction;
-use crate::profile::settings::{CLIPBOARD_GROUP, CLIPBOARD_SHORTCUT};
+use crate::profile::settings::{CLIPBOARD_GROUP, CLIPBOARD_SHORTCUT, CLIPBOARD_TO};
 use crate::runtime::blocking;
 use crate::view::timeline::sender_name;
 use crate::view::{ClipboardSender, CopyText, MessageIn, Place, SendMessage};
@@ -45,28 +45,27 @@ impl WindowSession {
             return self.lead_to_sending(Place::SendClipboard).await;
         };
         self.note_use();
-        match self.send_clipboard_to(group).await {
-            Ok(()) => self.announce(
-                Some(group),
-                self.context
-                    .catalogue()
-                    .text("notification-clipboard-queued"),
-            ),
+        let chosen = self.clipboard_settings_now().to;
+        let to = Some(chosen.as_slice()).filter(|to| !to.is_empty());
+        match self.send_clipboard_to(group, to).await {
+            Ok(()) => {
+                let devices = self.client.known_addressees(group).into_iter();
+                let names = devices.filter(|one| chosen.contains(&one.id));
+                self.announce_clipboard_queued(group, &Vec::from_iter(names.map(|one| one.name)));
+            }
             Err(error) => self.announce_error(None, &error),
         }
     }
 
-    async fn send_clipboard_to(&self, group: &str) -> Result<(), Error> {
+    async fn send_clipboard_to(&self, group: &str, to: Option<&[String]>) -> Result<(), Error> {
         let mut attached = self.take_clipboard().await?;
         // An app that was started for this doesn't know of a removal or a timer yet.
         if let Ok(engine) = self.client.groups.engine(group) {
             engine.wait_for_inbox().await;
         }
         if let Some(text) = attached.text {
-            match self
-                .send_message(SendMessage::plain(group, text.clone()))
-                .await
-            {
+            let message = SendMessage::plain(group, text.clone());
+            match self.client.send_message(message, to).await {
                 Err(error) if error.code == ErrorCode::MessageTooLarge => {
                     attached = self.take_text(text).await?
                 }
@@ -84,7 +83,7 @@ impl WindowSession {
                 .get(group)
                 .is_ok_and(|group| group.preferences.keeps_location()),
         };
-        let sent = self.send_held(args, None).await;
+        let sent = self.send_held(args, None, to).await;
         self.state().attachments.remove(&ids);
         sent?.error.map_or(Ok(()), Err)
     }
@@ -93,6 +92,7 @@ impl WindowSession {
         ClipboardSettings {
             group: self.context.setting(CLIPBOARD_GROUP),
             shortcut: self.context.setting(CLIPBOARD_SHORTCUT),
+            to: self.context.setting(CLIPBOARD_TO),
         }
     }
 
@@ -108,7 +108,12 @@ impl WindowSession {
                 window.set_clipboard_shortcut(wanted.shortcut.as_deref())?;
                 CLIPBOARD_SHORTCUT.set(&profile, &wanted.shortcut)?;
             }
-            Ok(CLIPBOARD_GROUP.set(&profile, &wanted.group)?)
+            // Whichever write fails, the clipboard goes to no more devices than one of the choices.
+            if !wanted.to.is_empty() {
+                CLIPBOARD_TO.set(&profile, &wanted.to)?;
+            }
+            CLIPBOARD_GROUP.set(&profile, &wanted.group)?;
+            Ok(CLIPBOARD_TO.set(&profile, &wanted.to)?)
         })
         .await?
     }

@@ -14,7 +14,7 @@ use crate::view::*;
 
 /// The commands that count as using the app, for the automatic lock. What the window
 /// does by itself when a message arrives doesn't count.
-const USES: [&str; 15] = [
+const USES: [&str; 17] = [
     "accept_to_downloads",
     "accept_to_folder",
     "attach_dropped",
@@ -28,7 +28,9 @@ const USES: [&str; 15] = [
     "search",
     "send_attachments",
     "send_attachments_by_code",
+    "send_attachments_to",
     "send_message",
+    "send_message_to",
     "view_image",
 ];
 
@@ -70,6 +72,8 @@ methods! {
         used() -> () = Ok(this.note_use());
         /// Which group's newest messages the window shows, or the delivery issues.
         showing(args: Showing) -> () = Ok(this.note_shown(args));
+        /// The id of the device to send to at a destination, until the window has gone there.
+        destination_addressee(args: Arrived) -> Option<String> = Ok(this.state().destinations.addressee(args.id));
         /// The window has gone to a destination.
         arrived(args: Arrived) -> () = Ok(this.note_arrival(args.id));
         /// Frees the page of a hidden window, and keeps its state for the next one.
@@ -137,9 +141,13 @@ methods! {
         /// Forgets attachments.
         remove_attachments(args: AttachmentIds) -> () = Ok(this.state().attachments.remove(&args.ids));
         /// Sends attachments to a group.
-        send_attachments(args: SendAttachments) -> SentAttachments = this.send_held(args, None).await;
+        send_attachments(args: SendAttachments) -> SentAttachments = this.send_held(args, None, None).await;
         /// Like [`Self::send_attachments`], but answers the message at `replyTo`.
-        reply_with_attachments(args: ReplyWithAttachments) -> SentAttachments = this.send_held(args.attachments, Some(args.reply_to)).await;
+        reply_with_attachments(args: ReplyWithAttachments) -> SentAttachments = this.send_held(args.attachments, Some(args.reply_to), None).await;
+        /// Like [`Self::send_attachments`], for the devices in `to` only.
+        send_attachments_to(args: SendAttachmentsTo) -> SentAttachments = this.send_held(args.attachments, args.reply_to, Some(&args.to)).await;
+        /// Stores the ids of the devices that the composer has chosen, or none for the whole group.
+        set_send_to(args: DevicesIn) -> () = this.client.groups.get(&args.group)?.preferences.set_send_to(args.to).await;
         /// Sets whether the preview proposes to send a group's photos with their location.
         set_keeps_location(args: SetKeepsLocation) -> () = this.client.groups.get(&args.group)?.preferences.set_keeps_location(args.on).await;
         /// Sends messages again, to any group.
@@ -152,6 +160,12 @@ methods! {
         image_positions(args: MessageIn) -> Vec<u64> = this.client.groups.image_positions(&args.group, args.position).await;
         /// The positions of the photos that were sent together with one.
         album_positions(args: MessageIn) -> Vec<u64> = this.client.groups.album(&args.group, args.position).await;
+        /// A page of the index of a group's files.
+        file_index(args: ReadMessages) -> IndexPage = this.client.groups.get(&args.group)?.conversation.file_index(args).await;
+        /// A page of the index of a group's messages that may hold a URL.
+        url_index(args: ReadMessages) -> IndexPage = this.client.groups.get(&args.group)?.conversation.url_index(args).await;
+        /// The messages at some positions, without those that are gone.
+        messages_at(args: MessagesIn) -> Vec<MessageView> = this.client.groups.get(&args.group)?.conversation.at(args.positions).await => crate::api::json::messages;
         /// Saves a message's file, and opens it if it is of a passive type.
         open_file(args: MessageIn) -> OpenedFile = this.open_saved(&args).await;
         /// Starts to save the files of several messages in a folder that the user chooses.

@@ -10,7 +10,7 @@ use std::time::Duration;
 use sealpost_protocol::message_id::MessageId;
 use serde_json::Value;
 use tokio::sync::watch;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 use super::session::WindowSession;
 use super::{TrayStatus, TrayView};
@@ -24,6 +24,9 @@ const PACE: Duration = Duration::from_millis(50);
 /// The same while messages pour in. Each view then replaces every row on the screen, faster than
 /// anybody reads, and the window needs its time for the keys that are pressed.
 const BURST_PACE: Duration = Duration::from_millis(250);
+
+/// The longest time between two views, because the tray says how long ago a device was heard.
+const IDLE_PACE: Duration = Duration::from_secs(60);
 
 /// So many new messages for one view are a burst.
 const BURST_MIN: usize = 8;
@@ -60,7 +63,7 @@ impl ChangedRows {
 /// Sends the window each change, until the app is gone.
 pub(super) async fn run(this: Weak<WindowSession>, mut changes: watch::Receiver<()>) {
     let mut last = None;
-    while changes.changed().await.is_ok() {
+    while !matches!(timeout(IDLE_PACE, changes.changed()).await, Ok(Err(_))) {
         let Some(this) = this.upgrade() else { return };
         let stored = this.emit(&mut last).await;
         drop(this);
@@ -102,7 +105,16 @@ impl WindowSession {
     /// Sends the window and the tray all that changed since the last view, and returns how many
     /// messages were new.
     async fn emit(&self, last: &mut Option<Value>) -> usize {
-        let changed_rows = std::mem::take(&mut self.state().changed_rows);
+        let mut changed_rows = std::mem::take(&mut self.state().changed_rows);
+        for id in self.client.groups.ids() {
+            let group = self.client.groups.get(&id);
+            if let Some(from) = group
+                .ok()
+                .and_then(|group| group.presence.take_stale_from())
+            {
+                changed_rows.entry(id).or_default().add_position(from);
+            }
+        }
         let stored = changed_rows.values().map(|rows| rows.stored).sum();
         for (group, rows) in &changed_rows {
             if let Some(from) = rows.stored_from {
@@ -118,6 +130,7 @@ impl WindowSession {
         tray.unread += unmuted
             .map(|group| self.client.groups.unread_from_phones(&group.id).count)
             .sum::<u64>();
+        self.window.set_tray_devices(self.tray_devices(&view));
         self.window.update_tray(tray);
         self.announce_folder_trouble(&view);
         self.announce_code_outcomes(&view);

@@ -7,6 +7,7 @@ use std::time::Duration;
 use fluent_bundle::FluentArgs;
 use sealpost_engine::core::history::StoredMessage;
 use sealpost_engine::group::Engine;
+use sealpost_engine::internal::AddressedMessages;
 use sealpost_protocol::name;
 use sealpost_protocol::transfer::FileOffer;
 use tokio::sync::Notify;
@@ -139,6 +140,18 @@ impl WindowSession {
         self.announce_either(Some(group), named, catalogue.text("notification-copied"));
     }
 
+    /// Announces that the clipboard is on its way to the devices `names`, or else to the group.
+    pub(super) fn announce_clipboard_queued(&self, group: &str, names: &[String]) {
+        let (catalogue, mut arguments) = (self.context.catalogue(), FluentArgs::new());
+        let unnamed = catalogue.text("notification-clipboard-queued");
+        if names.is_empty() {
+            return self.announce(Some(group), unnamed);
+        }
+        arguments.set("names", names.join(", "));
+        let named = catalogue.text_with("notification-clipboard-queued-for", &arguments);
+        self.announce_either(Some(group), named, unnamed);
+    }
+
     fn names_in_notifications(&self) -> bool {
         self.context.is_unlocked()
             && self.context.preferences().notifications != NotificationPrivacy::Nothing
@@ -216,6 +229,14 @@ impl WindowSession {
         let stored = engine.messages_after(from.saturating_sub(1), NEW_MESSAGES_MAX);
         let stored = stored.await.into_iter().flatten();
         let mut rows: Vec<_> = stored.filter(is_from_elsewhere).collect();
+        let positions = rows.iter().map(|row| row.position).collect();
+        let Ok(for_others) = AddressedMessages(&engine)
+            .not_for_this_computer(positions)
+            .await
+        else {
+            return;
+        };
+        rows.retain(|row| !for_others.contains(&row.position));
         // What lands on the clipboard has a notification of its own.
         if let Some(position) = self.take_for_clipboard(group, &rows).await {
             rows.retain(|row| row.position != position);

@@ -112,6 +112,21 @@ pub struct ReplyWithAttachments {
     pub reply_to: u64,
 }
 
+/// The arguments of `send_attachments_to`.
+#[derive(Clone, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct SendAttachmentsTo {
+    /// What to send.
+    #[serde(flatten)]
+    pub attachments: SendAttachments,
+    /// The position of the message that the first one answers, if any.
+    #[ts(optional)]
+    pub reply_to: Option<u64>,
+    /// The ids of the addressees.
+    pub to: Vec<String>,
+}
+
 /// The arguments of `inline_image`.
 #[derive(Clone, Deserialize, TS)]
 #[non_exhaustive]
@@ -197,6 +212,9 @@ pub struct ClipboardSettings {
     pub group: Option<String>,
     /// The global shortcut, such as `Control+Alt+KeyC`; null for none.
     pub shortcut: Option<String>,
+    /// The ids of the devices in `group` that get it; none for all.
+    #[serde(default)]
+    pub to: Vec<String>,
 }
 
 /// What a page that is freed leaves for the next one.

@@ -6,6 +6,7 @@
 use std::ops::Range;
 
 use sealpost_engine::transfer::{Item, Outgoing, SendOptions, Spool, Transfers};
+use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::transfer::{EntrySet, FileOffer, Listing};
 
 use super::{Conversation, message_at};
@@ -38,13 +39,15 @@ impl Conversation {
             }
         }
         for (position, text) in positions.into_iter().zip(texts) {
+            let everyone = Addressing::default();
             if let Some(offer) = offers.remove(&position) {
                 let mut options = SendOptions::default();
                 options.is_private = offer.attributes.private != EntrySet::default();
                 let outgoing = self.copy_of(transfers, position, offer).await?;
-                to.files.send_outgoing(outgoing, options).await?;
+                to.files.send_outgoing(outgoing, options, everyone).await?;
             } else {
-                to.send(SendMessage::plain(&to.scope.id, text)).await?;
+                to.send(SendMessage::plain(&to.scope.id, text), everyone)
+                    .await?;
             }
         }
         Ok(())

@@ -5,13 +5,14 @@ use sealpost_engine::core::conversation::ConversationError;
 use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::history::StoredMessage;
 use sealpost_engine::group::Engine;
-use sealpost_engine::internal::{MemberIssuesExt as _, WriteBatchExt as _};
+use sealpost_engine::internal::{AddressedMessages, MemberIssuesExt as _, WriteBatchExt as _};
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
 use sealpost_protocol::control_message::Capabilities;
+use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::message_id::MessageId;
 
 use super::Conversation;
-use crate::error::{Error, ErrorCode};
+use crate::error::{Error, ErrorCode, not_sent};
 use crate::groups::files::upload_state;
 use crate::groups::membership::page_rows;
 use crate::groups::relay_state::views_with_rejections;
@@ -25,24 +26,20 @@ use crate::view::{
 const TEXT_OVERHEAD_BYTES: usize = 22;
 
 /// The maximum number of extra bytes in the body of a reply or an edit.
-const ATTRIBUTE_BYTES_MAX: usize = 170;
+pub(super) const ATTRIBUTE_BYTES_MAX: usize = 170;
 
 /// How many texts share one commit at most, so that a call neither blocks the group for long nor
 /// grows the WAL.
 const TEXTS_AT_ONCE_MAX: usize = 256;
 
-/// Adds the size and the limit to the error for a text that is too large.
+/// Adds the size and the limit to the error for a text that is too large. `reserved` is the number
+/// of bytes that its body needs for other fields.
 pub(super) fn too_large(
     error: ConversationError,
     size: usize,
     engine: &Engine,
-    has_attributes: bool,
+    reserved: usize,
 ) -> Error {
-    let reserved = if has_attributes {
-        ATTRIBUTE_BYTES_MAX
-    } else {
-        0
-    };
     match error {
         ConversationError::Engine(EngineError::PayloadTooLarge { .. }) => Error::from(error)
             .with_number("size", size)
@@ -120,18 +117,26 @@ impl Conversation {
         Ok(views)
     }
 
-    /// Queues a text for every other member, or only stores it if nobody has joined the group yet.
-    /// Fails with `message-empty`, `message-too-large`, `not-member` or `storage`.
-    pub(crate) async fn send(&self, args: SendMessage) -> Result<SentMessage, Error> {
+    /// Queues a text for the devices in `to`, or for every other member if it names none. It is only
+    /// stored if nobody has joined the group yet. Fails with `message-empty`, `message-too-large`,
+    /// `member-unknown`, `not-member` or `storage`.
+    pub(crate) async fn send(
+        &self,
+        args: SendMessage,
+        to: Addressing,
+    ) -> Result<SentMessage, Error> {
         let engine = &self.scope.engine;
         let size = args.text.len();
         let message = text_message(args.text, args.id.as_deref())?;
-        let written = match args.reply_to {
-            Some(position) => engine.reply(position, message).await,
-            None => engine.write_once(message).await.map_err(Into::into),
+        let reserved = match (args.reply_to, to.to.is_empty()) {
+            (None, true) => 0,
+            (_, true) => ATTRIBUTE_BYTES_MAX,
+            (_, false) => ATTRIBUTE_BYTES_MAX + to.add_to(&[]).len(),
         };
-        let id =
-            written.map_err(|error| too_large(error, size, engine, args.reply_to.is_some()))?;
+        let written = AddressedMessages(engine)
+            .write(message, args.reply_to, to)
+            .await;
+        let id = written.map_err(|error| not_sent(too_large(error, size, engine, reserved)))?;
         Ok(SentMessage { id: id.to_text() })
     }
 
@@ -145,7 +150,7 @@ impl Conversation {
         let written = engine
             .write_batch(messages.collect::<Result<_, _>>()?)
             .await;
-        let ids = written.map_err(|error| too_large(error.into(), first_size, engine, false))?;
+        let ids = written.map_err(|error| too_large(error.into(), first_size, engine, 0))?;
         Ok(ids.iter().map(MessageId::to_text).collect())
     }
 

@@ -4,13 +4,15 @@
 use std::io;
 use std::path::Path;
 
+use sealpost_engine::internal::AddressedFilesExt as _;
 use sealpost_engine::transfer::{Item, Outgoing, SendOptions, SourceError, Spool};
+use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::transfer::Thumbnail;
 
 use super::spools::Spools;
 use super::{Files, absolute, transfer_view};
-use crate::error::{Error, ErrorCode, invalid, spool_lost};
+use crate::error::{Error, ErrorCode, invalid, not_sent, spool_lost};
 use crate::media::photo::{self, Locations};
 use crate::runtime::blocking;
 use crate::view::{
@@ -21,11 +23,13 @@ use crate::view::{
 const MONTH_MS: u64 = 30 * 24 * 60 * 60 * 1_000;
 
 impl Files {
-    /// Queues files for the other members. `spools` holds the data that the caller has uploaded.
+    /// Queues files for the group, or for the devices in `to` if it names any. `spools` holds the
+    /// data that the caller has uploaded.
     pub(crate) async fn send(
         &self,
         args: SendTransfer,
         spools: Spools,
+        to: Addressing,
     ) -> Result<SentFiles, Error> {
         let options = SendOptions::new(args.reply_to).skipping_unreadable(args.skip_unreadable);
         let args = args.files;
@@ -51,7 +55,7 @@ impl Files {
             caption: args.caption,
             thumbnail,
         };
-        match self.send_outgoing(outgoing, options).await {
+        match self.send_outgoing(outgoing, options, to).await {
             Err(error) if is_spool_lost && error.code == ErrorCode::FileSourceUnusable => {
                 Err(spool_lost())
             }
@@ -64,10 +68,12 @@ impl Files {
         &self,
         outgoing: Outgoing,
         options: SendOptions,
+        to: Addressing,
     ) -> Result<SentFiles, Error> {
         // The group may have been deleted or locked while the sources were read.
         self.scope.check_open()?;
-        let sent = self.transfers.send_with(outgoing, options).await?;
+        let sent = self.transfers.send_to(outgoing, options, to).await;
+        let sent = sent.map_err(not_sent)?;
         Ok(SentFiles {
             id: sent.id.to_text(),
             position: sent.position,

@@ -4,6 +4,7 @@
 use rand_core::OsRng;
 use sealpost_engine::core::history::StoredMessage;
 use sealpost_engine::group::Engine;
+use sealpost_engine::internal::AddressedMessages;
 use sealpost_engine::link::{LinkInfo, Links};
 use sealpost_protocol::link::feed::{PushOutcome, PushSettings, Show};
 use sealpost_protocol::name::DeviceName;
@@ -97,12 +98,21 @@ impl Recipient<'_> {
         }
     }
 
-    /// The newest waiting messages that weren't written on this phone.
+    /// The newest waiting messages that this phone may see, unless it wrote them or the window has
+    /// shown them. One that is addressed to it counts even then.
     async fn waiting(&self, engine: &Engine, due: &Due) -> Option<Vec<StoredMessage>> {
         let limit = due.positions.clone().take(NEW_MESSAGES_MAX).count();
-        let rows = engine.messages_before(Some(due.positions.end() + 1), limit);
+        let viewer = self.phones.viewer(&self.phone.name);
+        let rows = viewer.messages_before(engine, Some(due.positions.end() + 1), limit);
         let mut rows = rows.await.ok()?;
         rows.retain(|row| due.positions.contains(&row.position) && !self.wrote(row));
+        let positions = rows.iter().map(|row| row.position).collect();
+        let addressed = AddressedMessages(engine)
+            .participants(positions)
+            .await
+            .ok()?;
+        let read = self.phones.state().notifiers.read_in_window(&due.group);
+        rows.retain(|row| row.position > read || addressed.contains_key(&row.position));
         Some(rows)
     }
 

@@ -120,7 +120,7 @@ impl Schedule {
         }
     }
 
-    /// Handles that the phone's open page or the window has shown the messages up to `position`.
+    /// Handles that the phone's open page has shown the messages up to `position`.
     pub(super) fn handle_seen(&mut self, group: &str, position: u64) {
         self.group(group).finish(position);
     }

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::methods::{
     DESCRIBE_FILES, INSPECT_PATHS, InspectPaths, PackedThumbnail, READ_SAVES, RECORD_SAVE,
-    RecordSave, SAVE_FILE, SEND_PACKED, SaveWithUmask, SendPacked,
+    RecordSave, SAVE_FILE, SEND_PACKED, SEND_PACKED_TO, SaveWithUmask, SendPacked,
 };
 use crate::api::json::{decode, encode};
 use crate::api::session::Session;
@@ -20,7 +20,8 @@ use crate::view::{MessageIn, SentFiles, read_client_id};
 pub(in crate::rpc) fn serves(method: &str, params: &Value) -> bool {
     match method {
         SAVE_FILE => !params["umask"].is_null(),
-        INSPECT_PATHS | DESCRIBE_FILES | READ_SAVES | RECORD_SAVE | SEND_PACKED => true,
+        INSPECT_PATHS | DESCRIBE_FILES | READ_SAVES | RECORD_SAVE | SEND_PACKED
+        | SEND_PACKED_TO => true,
         _ => false,
     }
 }
@@ -64,7 +65,7 @@ pub(in crate::rpc) async fn serve(
             recorded.await?;
             Ok(Value::Null)
         }
-        SEND_PACKED => encode(send_packed(session, decode(params)?).await?),
+        SEND_PACKED | SEND_PACKED_TO => encode(send_packed(session, decode(params)?).await?),
         _ => Err(invalid("method")),
     }
 }
@@ -72,6 +73,8 @@ pub(in crate::rpc) async fn serve(
 async fn send_packed(session: &Session, args: SendPacked) -> Result<SentFiles, Error> {
     let (groups, spools) = (&session.client.groups, session.spools.clone());
     groups.wait_for_inbox(&args.group).await?;
+    let (client, to) = (&session.client, args.to.as_deref());
+    let to = client.address(&args.group, to, args.reply_to).await?;
     // A repeated call has no spool. The engine then returns the earlier result, if there is one.
     let (name, spool) = (String::new(), args.spool);
     let spool = blocking(move || spools.take(&spool)).await??;
@@ -82,7 +85,7 @@ async fn send_packed(session: &Session, args: SendPacked) -> Result<SentFiles, E
         thumbnail: args.thumbnail.and_then(PackedThumbnail::decode),
     };
     let (group, options) = (groups.get(&args.group)?, Packed::options(args.reply_to));
-    match group.files.send_outgoing(outgoing, options).await {
+    match group.files.send_outgoing(outgoing, options, to).await {
         Err(error) if error.code == ErrorCode::FileSourceUnusable => Err(spool_lost()),
         sent => sent,
     }

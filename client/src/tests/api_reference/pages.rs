@@ -72,6 +72,7 @@ const RELAY_TYPES_PAGE: &str = "relay-types.md";
 /// The files whose types are on [`RELAY_TYPES_PAGE`].
 const RELAY_FILES: &[&str] = &[
     "view/access.rs",
+    "view/device_states.rs",
     "view/diagnosis.rs",
     "view/network.rs",
     "view/reach.rs",

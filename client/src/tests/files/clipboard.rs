@@ -236,7 +236,7 @@ async fn clipboard_goes_to_the_chosen_group_and_never_to_a_guessed_one() {
 async fn shortcut_is_registered_at_each_start_unless_the_system_refused_it() {
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;
-    let chosen = json!({ "group": null, "shortcut": "Control+Alt+KeyC" });
+    let chosen = json!({ "group": null, "shortcut": "Control+Alt+KeyC", "to": [] });
     app.json("set_clipboard_settings", chosen.clone()).await;
     app.window.clipboard_fails.store(true, Ordering::SeqCst);
     let taken = json!({ "shortcut": "Control+KeyC" });

@@ -251,7 +251,9 @@ async fn only_a_small_jpeg_is_shown_as_a_thumbnail() {
             }),
         };
         let group = sender.api().client.groups.get(&sender.group).unwrap();
-        let sent = group.files.send_outgoing(outgoing, SendOptions::default());
+        let sent = group
+            .files
+            .send_outgoing(outgoing, SendOptions::default(), Default::default());
         let sent = sent.await.unwrap();
         let position = scene.recipient.arrival(&sent.id).await;
         let message = scene.recipient.message(position).await;

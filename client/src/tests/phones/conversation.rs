@@ -368,6 +368,27 @@ async fn closed_links_db_has_no_text_that_a_command_could_delete() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn feed_queues_nothing_between_the_last_erasure_and_closing() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let group = app.start_group().await;
+    let page = Page::pair(&app, &group).await;
+    app.send(&group, MARKER).await;
+    page.tail_ending(MARKER).await;
+    let has_marker = app.marker_in_links();
+    let client = &app.controller.client;
+    client.phones.detach().await;
+
+    // A running feed would send the newest messages again, with the new timer.
+    let timer = json!({ "group": group, "seconds": 3_600 });
+    app.controller.call("set_timer", timer).await.unwrap();
+    client.phones.wake_feed();
+    tokio::time::sleep(Duration::from_millis(500)).await;
+    client.links.close().await;
+    assert!(!has_marker());
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn long_text_is_fetched_in_parts_until_it_is_unshared_or_deleted() {
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;

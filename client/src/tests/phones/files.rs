@@ -1,5 +1,6 @@
 //! A phone's files: offers and details over the link, chunks over the phone port.
 
+mod addressing;
 mod incoming;
 
 use base64::Engine as _;

@@ -182,6 +182,29 @@ async fn burst_is_one_notification_that_shows_what_the_phone_chose() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn addressed_message_notifies_only_its_phone_even_if_the_window_shows_it() {
+    let Some(rig) = Subscribed::start().await else {
+        return;
+    };
+    let (app, group) = (&rig.app, &rig.page.group);
+    let _pixel = Page::pair_as(app, group, "Pixel").await;
+    rig.subscribe("show", json!("text")).await;
+    rig.pause().await;
+    app.send_to(group, &["Pixel"], json!({ "text": MARKER }))
+        .await;
+    rig.assert_silent().await;
+
+    rig.pause().await;
+    app.send_to(group, &["Moto"], json!({ "text": "a link" }))
+        .await;
+    let position = rig.send("for all").await;
+    rig.call("mark_read", json!({ "position": position }))
+        .await
+        .unwrap();
+    assert_eq!(rig.notified().await, "Laptop: a link");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn message_that_is_seen_read_muted_or_unshared_while_it_waits_is_silent() {
     let Some(rig) = Subscribed::start().await else {
         return;

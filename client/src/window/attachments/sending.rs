@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use rand_core::{OsRng, RngCore as _};
 use sealpost_engine::transfer::{Item, Outgoing, SendOptions};
+use sealpost_protocol::internal::addressing::Addressing;
 
 use super::{Held, SEARCHED_FOLDER_BYTES_MAX, Source};
 use crate::context::Context;
@@ -18,15 +19,16 @@ type Batch = Vec<(u32, Held)>;
 
 impl WindowSession {
     /// Sends each image as a message of its own, then everything else as one. The first message
-    /// has the caption, and answers the one at `reply_to`.
+    /// has the caption, and answers the one at `reply_to`. All of them go to the same devices.
     ///
     /// # Errors
     ///
-    /// `attachment-unknown`, `message-empty`. The errors of sending are in the answer.
+    /// `attachment-unknown`, `message-empty`, `member-unknown`. The errors of sending are in the answer.
     pub(in crate::window) async fn send_held(
         &self,
         args: SendAttachments,
         reply_to: Option<u64>,
+        to: Option<&[String]>,
     ) -> Result<SentAttachments, Error> {
         // A second click waits here, and then finds its attachments gone.
         let _sending = self.sending.lock().await;
@@ -35,6 +37,8 @@ impl WindowSession {
         if sources.is_empty() {
             return Err(ErrorCode::MessageEmpty.into());
         }
+        // Only the first message is a reply, so the others can't inherit its addressees.
+        let to = self.client.address(&args.group, to, reply_to).await?;
         let mut outcome = SentAttachments::default();
         for batch in blocking(move || batches(sources)).await? {
             let (ids, sources): (Vec<u32>, Vec<Held>) = batch.into_iter().unzip();
@@ -43,7 +47,7 @@ impl WindowSession {
                 false => ("", None),
             };
             outcome.error = self
-                .send_batch(&args, sources, caption, reply_to)
+                .send_batch(&args, sources, caption, reply_to, to.clone())
                 .await
                 .err();
             if outcome.error.is_some() {
@@ -85,6 +89,7 @@ impl WindowSession {
         sources: Vec<Held>,
         caption: &str,
         reply_to: Option<u64>,
+        to: Addressing,
     ) -> Result<(), Error> {
         let (client, keep_location) = (Arc::clone(&self.client), args.keep_location);
         let skips_unreadable = sources.iter().any(|held| held.skips_unreadable);
@@ -111,7 +116,8 @@ impl WindowSession {
             thumbnail,
         };
         let group = self.client.groups.get(&args.group)?;
-        group.files.send_outgoing(outgoing, options).await.map(drop)
+        let sent = group.files.send_outgoing(outgoing, options, to);
+        sent.await.map(drop)
     }
 }
 

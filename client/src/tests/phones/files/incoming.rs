@@ -313,3 +313,23 @@ async fn new_phone_does_not_inherit_the_clipboard_with_the_name_of_a_removed_one
     app.window.until_notified("A message from Moto").await;
     assert_eq!(app.window.take_copies(), []);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn passed_on_photo_is_listed_as_from_its_phone() {
+    let Home { phone, app, data } = Home::new().await;
+    phone.send_whole().await;
+    let pair = Pair::with_history(app, phone.group.clone(), data, HistoryChoice::All).await;
+    let (newcomer, group) = (&pair.phone, &pair.phone_group);
+    let rows = newcomer.until_messages(group, "the history", |rows| rows.len() == 1);
+    let positions = [rows.await[0].position];
+
+    let args = json!({ "group": group, "limit": 9, "positions": positions });
+    let index = newcomer.json("file_index", args.clone()).await;
+    let messages = newcomer.json("messages_at", args).await;
+    for found in [&index["entries"][0], &messages[0]] {
+        assert_eq!(found["via"], "Moto");
+        assert_eq!(found["authorName"], "Laptop");
+        assert_eq!(found["own"], false);
+    }
+    assert_eq!(messages[0]["passedOnBy"], "Laptop");
+}

@@ -1,0 +1,71 @@
+//! Files between a computer and one of its phones.
+
+use std::fs;
+
+use sealpost_testkit::wait::until;
+
+use super::super::conversation::Page;
+use super::*;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn file_for_one_phone_needs_no_relay_and_is_not_served_to_another() {
+    let pair = Pair::new().await;
+    let (app, group) = (&pair.laptop, &pair.laptop_group);
+    let moto = FilePhone::pair(app, group).await;
+    let pixel = Page::pair_as(app, group, "Pixel").await;
+    let path = pair._data.path().join("note.txt");
+    fs::write(&path, "hello").unwrap();
+    for to in ["Pixel", "Moto"] {
+        let args = json!({ "group": group, "to": [to], "items": [{ "path": path }] });
+        app.json("send_transfer_to", args).await;
+    }
+    let tail = pixel.hear("tail", |tail| tail["files"].is_array()).await;
+    let hidden = tail["files"][0]["transfer"].as_str().unwrap();
+    for (method, path) in [("GET", format!("{hidden}/0")), ("POST", hidden.to_owned())] {
+        assert_eq!(moto.ask(method, &path, &[]).await.0, "410");
+    }
+    let own = moto.until_state(FileState::Ready).await.transfer;
+    assert_ne!(own, hidden);
+    assert_eq!(moto.ask("GET", &format!("{own}/0"), &[]).await.0, "200");
+
+    app.send(group, "for all").await;
+    let has_any = |rows: &[MessageView]| !rows.is_empty();
+    let rows = pair.phone.until_messages(&pair.phone_group, "it", has_any);
+    assert_eq!(rows.await[0].content.plain_text(), Some("for all"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn phones_photo_for_another_phone_is_not_saved_on_their_computer() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let group = app.start_group().await;
+    let moto = FilePhone::pair(&app, &group).await;
+    let pixel = Page::pair_as(&app, &group, "Pixel").await;
+    let folder = data.path().join("photos");
+    fs::create_dir(&folder).unwrap();
+    app.json("set_auto_save", json!({ "group": group, "folder": folder }))
+        .await;
+    let listed = app.json("addressees", json!({ "group": group })).await;
+    let mut devices = listed.as_array().unwrap().iter();
+    let id = &devices.find(|one| one["name"] == "Pixel").unwrap()["id"];
+    let private = Upload::named(&group, "private.jpg");
+    let shared = Upload::named(&group, "shared.jpg");
+    let addressed = json!({ "type": "addressed", "to": [id], "request": private.offer });
+    for (upload, request) in [(&private, &addressed), (&shared, &shared.offer)] {
+        moto.say(request).await;
+        moto.hear(|body| {
+            let files = Annotated::decode(body)?.annotations.files.pop()?;
+            (files.transfer == upload.transfer).then_some(())
+        })
+        .await;
+        for (index, chunk) in upload.chunks.iter().enumerate() {
+            moto.put(upload, index, chunk).await;
+        }
+    }
+    let is_ready = |tail: &Value| {
+        tail["files"][0]["transfer"] == private.transfer && tail["files"][0]["state"] == "ready"
+    };
+    pixel.hear("tail", is_ready).await;
+    until("the other photo", || folder.join("shared.jpg").exists()).await;
+    assert!(!folder.join("private.jpg").exists());
+}
