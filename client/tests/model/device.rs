@@ -38,6 +38,10 @@ impl Device {
             clock: Arc::<TestClock>::clone(clock),
             discovery: Discovery::off(),
             announces: false,
+            // Only phones use the embedded relay.
+            relay_host: Some("127.0.0.1".to_owned()),
+            usual_ports: (0, 0),
+            usual_web_port: 0,
             ..Setup::new(folder.path().to_owned(), "device".to_owned(), Mode::Command)
         };
         profile::create::<Error>(&setup, Some(KeyStoreChoice::File), || unreachable!()).unwrap();

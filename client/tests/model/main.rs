@@ -9,10 +9,12 @@
     reason = "a failure shows the steps that led to it"
 )]
 
+mod addressing;
 mod device;
 mod fetching;
 mod keeping_once;
 mod model;
+mod phone;
 mod prekeys;
 mod reading;
 mod relay;
@@ -32,6 +34,11 @@ const STEPS_PER_HISTORY: usize = 80;
 #[tokio::test(flavor = "multi_thread")]
 async fn every_text_reaches_its_audience_and_nobody_else_until_it_is_deleted() {
     run_histories(by_tier(2, 12), run).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn addressed_messages_stay_with_their_devices() {
+    addressing::run_scripted().await;
 }
 
 /// Chance seldom moves a file after its copy was dropped, and then asks for it.

@@ -46,8 +46,18 @@ pub(crate) struct Model {
     messages: Vec<Message>,
 }
 
+/// The devices that a message is addressed to.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Addressees {
+    /// This includes the computers of `phones`.
+    pub(crate) computers: BTreeSet<usize>,
+    pub(crate) phones: BTreeSet<usize>,
+}
+
 struct Message {
     author: usize,
+    /// The phones that may see it, if it isn't for the whole group.
+    phones: Option<BTreeSet<usize>>,
     version: usize,
     lifetime_s: Option<u32>,
     is_deleted: bool,
@@ -79,6 +89,7 @@ impl Model {
     ) -> Marker {
         let mut message = Message {
             author,
+            phones: None,
             version: 0,
             lifetime_s,
             is_deleted: false,
@@ -92,6 +103,30 @@ impl Model {
             message,
             version: 0,
         }
+    }
+
+    /// Limits a new message to its author and `to`.
+    pub(crate) fn address(&mut self, message: usize, to: Addressees) {
+        let message = &mut self.messages[message];
+        let author = message.author;
+        let is_meant = |device: &usize| *device == author || to.computers.contains(device);
+        message.copies.retain(|device, _| is_meant(device));
+        message.phones = Some(to.phones);
+    }
+
+    /// The devices that have a message, unless it is for the whole group.
+    pub(crate) fn participants(&self, message: usize) -> Option<Addressees> {
+        let message = &self.messages[message];
+        Some(Addressees {
+            computers: message.copies.keys().copied().collect(),
+            phones: message.phones.clone()?,
+        })
+    }
+
+    pub(crate) fn may_show_on_phone(&self, marker: Marker, computer: usize, phone: usize) -> bool {
+        let message = &self.messages[marker.message];
+        let is_meant = message.phones.as_ref().is_none_or(|to| to.contains(&phone));
+        is_meant && message.copies.contains_key(&computer)
     }
 
     pub(crate) fn edit(&mut self, message: usize) -> Marker {

@@ -6,18 +6,20 @@ use sealpost_client::Mode;
 use sealpost_client::timeline::Content;
 use sealpost_client::view::{
     AcceptRequest, EditMessage, FileSource, GroupStatus, HistoryChoice, JoinGroup, MemberIn,
-    MessageView, Receive, SendFiles, SendMessage, SetTimer, TransferState,
+    MessageView, React, Receive, SendFiles, SendMessage, SendMessageTo, SendTransfer,
+    SendTransferTo, SetTimer, TransferState,
 };
 use sealpost_testkit::wait::{until_async, until_some};
 
 use crate::device::Device;
 use crate::keeping_once::OrdinaryFile;
-use crate::model::Marker;
+use crate::model::{Addressees, Marker};
 use crate::reading::marker_of;
 use crate::world::World;
 
 const MEMBERS_MIN: usize = 2;
 const MEMBERS_MAX: usize = 4;
+const PHONES_MAX: usize = 3;
 
 /// No multiple of [`SLEEP_MS`] is near a timer, so the real time that passes decides nothing.
 const TIMERS_S: [Option<u32>; 3] = [None, Some(30 * 60), Some(90 * 60)];
@@ -26,8 +28,13 @@ const SLEEP_MS: u64 = 60 * 60 * 1_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Step {
     Text,
+    /// Sends a text to one or two computers or phones.
+    TextToSome,
     Reply,
+    React,
     File,
+    FileToSome,
+    PairPhone,
     Edit,
     DeleteText,
     DeleteFile,
@@ -60,10 +67,14 @@ pub(crate) enum Step {
 }
 
 /// How often each step is chosen while the relay is up, and while it is down.
-const WEIGHTS: [(Step, usize, usize); 24] = [
-    (Step::Text, 10, 6),
-    (Step::Reply, 2, 1),
-    (Step::File, 6, 1),
+const WEIGHTS: [(Step, usize, usize); 28] = [
+    (Step::Text, 8, 5),
+    (Step::TextToSome, 5, 2),
+    (Step::Reply, 4, 1),
+    (Step::React, 2, 1),
+    (Step::File, 5, 1),
+    (Step::FileToSome, 3, 1),
+    (Step::PairPhone, 2, 0),
     (Step::Edit, 5, 4),
     (Step::DeleteText, 2, 2),
     (Step::DeleteFile, 1, 4),
@@ -90,12 +101,13 @@ const WEIGHTS: [(Step, usize, usize); 24] = [
 impl World {
     pub(crate) fn random_step(&mut self) -> Step {
         let (is_up, members) = (self.relay.is_up(), self.model.members.len());
-        let weighted = WEIGHTS.into_iter();
+        let (weighted, phones) = (WEIGHTS.into_iter(), self.phones.len());
         let steps =
             weighted.flat_map(|(step, up, down)| repeat_n(step, if is_up { up } else { down }));
         let possible = steps.filter(|step| match step {
             Step::Admit { .. } | Step::EditBeforeHistory => members < MEMBERS_MAX,
             Step::Remove => members > MEMBERS_MIN,
+            Step::PairPhone => phones < PHONES_MAX,
             _ => true,
         });
         self.pick(possible).unwrap()
@@ -135,6 +147,7 @@ impl World {
             Step::Converge => self.converge().await,
             Step::FetchAgain => self.fetch_again(actor).await,
             Step::DropCopies => self.drop_copies(actor).await,
+            Step::PairPhone => self.pair_phone(actor).await,
             command => {
                 device.start(Mode::Command).await;
                 self.run_command(actor, command).await;
@@ -146,7 +159,12 @@ impl World {
     async fn run_command(&mut self, actor: usize, step: Step) {
         match step {
             Step::Text => self.send_text(actor, None).await,
-            Step::File => self.send_file(actor).await,
+            Step::File => self.send_file(actor, None).await,
+            Step::TextToSome | Step::FileToSome => match self.pick_addressees(actor).await {
+                None => eprintln!("    no device can be addressed yet"),
+                to if step == Step::TextToSome => self.send_text(actor, to).await,
+                to => self.send_file(actor, to).await,
+            },
             Step::AskAgain => drop(self.ask_again(actor).await),
             Step::SaveFile { is_in_trash } => self.save_file(actor, is_in_trash).await,
             Step::MoveFile => self.move_file(actor).await,
@@ -161,7 +179,7 @@ impl World {
 
     /// Online, a message is for the true members under the true timer. Offline, it is for those
     /// that its author knows.
-    async fn new_marker(&mut self, author: usize) -> Marker {
+    async fn new_marker(&mut self, author: usize, to: Option<Addressees>) -> Marker {
         let (mut audience, mut timer_s) = (self.model.members.clone(), self.model.timer_s);
         if !self.relay.is_up() {
             let view = self.devices[author].view().await;
@@ -173,36 +191,72 @@ impl World {
             .model
             .write(author, &audience, timer_s, self.clock.now_ms());
         eprintln!("    {marker} for {audience:?} with the timer {timer_s:?}");
+        if let Some(to) = to {
+            eprintln!("    but only for {to:?}");
+            self.model.address(marker.message, to);
+        }
         marker
     }
 
-    async fn send_text(&mut self, actor: usize, reply_to: Option<u64>) {
-        let (marker, device) = (self.new_marker(actor).await, &self.devices[actor]);
-        let sent = device.api().send_message(SendMessage {
-            group: device.group.clone(),
-            text: marker.to_string(),
-            id: None,
-            reply_to,
-        });
-        sent.await.unwrap();
+    /// `to` has the addressees, and their ids.
+    async fn send_text(&mut self, actor: usize, to: Option<(Addressees, Vec<String>)>) {
+        let (to, ids) = to.unzip();
+        let (marker, device) = (self.new_marker(actor, to).await, &self.devices[actor]);
+        let message = text_message(device, marker, None);
+        let sent = match ids {
+            Some(ids) => {
+                let addressed = SendMessageTo::new(message, ids);
+                device.api().send_message_to(addressed).await
+            }
+            None => device.api().send_message(message).await,
+        };
+        sent.unwrap();
         self.model
             .require_timer(actor, marker.message, self.clock.now_ms());
     }
 
-    async fn send_file(&mut self, actor: usize) {
-        let (marker, device) = (self.new_marker(actor).await, &self.devices[actor]);
+    /// A reply to an addressed message is for the devices that have it, and fails if they are gone.
+    async fn reply(&mut self, actor: usize, original: usize, position: u64) {
+        let participants = self.model.participants(original);
+        let is_gone = |one: &usize| *one == actor || !self.model.members.contains(one);
+        // The actor may not have heard from a newcomer, or of another computer's new phone.
+        let may_fail = participants.as_ref().is_some_and(|of| {
+            of.computers.iter().all(is_gone) || of.computers.len() > 2 || !of.phones.is_empty()
+        });
+        let marker = self.new_marker(actor, participants).await;
+        let device = &self.devices[actor];
+        let message = text_message(device, marker, Some(position));
+        match device.api().send_message(message).await {
+            Ok(_) => (self.model).require_timer(actor, marker.message, self.clock.now_ms()),
+            Err(error) if may_fail && ["toGone", "toOutdated"].contains(&&*error.reason) => {
+                self.model.delete(actor, marker.message);
+            }
+            Err(error) => panic!("the reply failed: {error:?}"),
+        }
+    }
+
+    async fn send_file(&mut self, actor: usize, to: Option<(Addressees, Vec<String>)>) {
+        let (to, ids) = to.unzip();
+        let (marker, device) = (self.new_marker(actor, to).await, &self.devices[actor]);
         let path = device.path(&format!("{marker}.txt"));
         std::fs::write(&path, marker.to_string()).unwrap();
         let source = OrdinaryFile::new(actor, marker, path.clone());
         self.ordinary_files.push(source);
-        let sent = device.api().send_files(SendFiles {
+        let files = SendFiles {
             group: device.group.clone(),
             items: vec![FileSource::Path { path: path.into() }],
             caption: String::new(),
             remove_location: false,
             id: None,
-        });
-        let position = sent.await.unwrap().position;
+        };
+        let sent = match ids {
+            Some(ids) => {
+                let addressed = SendTransferTo::new(SendTransfer::new(files), ids);
+                device.api().send_transfer_to(addressed).await
+            }
+            None => device.api().send_files(files).await,
+        };
+        let position = sent.unwrap().position;
         until_async("the file is uploaded", async || {
             let status = device.api().file_status(device.at(position)).await.unwrap();
             !self.relay.is_up() || status.state == TransferState::Done
@@ -214,7 +268,7 @@ impl World {
     async fn act_on_message(&mut self, actor: usize, step: Step) {
         self.catch_up(actor).await;
         let suits = |message: &MessageView| match step {
-            Step::Reply => true,
+            Step::Reply | Step::React => true,
             Step::DeleteLocally => !message.own,
             Step::DeleteFile => message.own && matches!(message.content, Content::Files(_)),
             _ => message.own && matches!(message.content, Content::Text { .. }),
@@ -228,7 +282,15 @@ impl World {
         let number = marker_of(&target).message;
         eprintln!("    message {number}");
         match step {
-            Step::Reply => self.send_text(actor, Some(position)).await,
+            Step::Reply => self.reply(actor, number, position).await,
+            Step::React => {
+                let reacted = device.api().react(React {
+                    group: device.group.clone(),
+                    position,
+                    emoji: Some("👍".to_owned()),
+                });
+                reacted.await.unwrap();
+            }
             Step::Edit => {
                 let (group, text) = (device.group.clone(), self.model.edit(number).to_string());
                 let edited = device.api().edit_message(EditMessage {
@@ -279,7 +341,7 @@ impl World {
         eprintln!("    device {number}");
         let request = ask_to_join(&self.devices[actor], &mut joiner, number).await;
         let mut passed_on: Vec<_> = self.list(actor).await.iter().map(marker_of).collect();
-        passed_on.retain(|_| has_history);
+        passed_on.retain(|one| has_history && self.model.participants(one.message).is_none());
         let admitter = &self.devices[actor];
         let accepted = admitter.api().accept_request(AcceptRequest {
             group: admitter.group.clone(),
@@ -317,6 +379,15 @@ impl World {
             self.devices[actor].flush().await;
             self.check_sealed();
         }
+    }
+}
+
+fn text_message(device: &Device, marker: Marker, reply_to: Option<u64>) -> SendMessage {
+    SendMessage {
+        group: device.group.clone(),
+        text: marker.to_string(),
+        id: None,
+        reply_to,
     }
 }
 

@@ -7,7 +7,7 @@ use std::time::Instant;
 use rand_chacha::ChaCha8Rng;
 use rand_core::{RngCore as _, SeedableRng as _};
 use sealpost_client::Mode;
-use sealpost_client::view::CreateGroup;
+use sealpost_client::view::{CreateGroup, SetDeviceName};
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::conversation::FileNoticeKind;
 use sealpost_protocol::envelope::{OpenedEnvelope, Received};
@@ -16,15 +16,21 @@ use sealpost_protocol::wrapper::Wrapper;
 use sealpost_testkit::TestClock;
 use sealpost_testkit::wait::{TIMEOUT, until};
 
+use crate::addressing::OlderMember;
 use crate::device::Device;
 use crate::fetching::SeenRequest;
 use crate::keeping_once::OrdinaryFile;
 use crate::model::{Marker, Model};
+use crate::phone::Phone;
 use crate::reading::marker_of;
 use crate::relay::RecordingRelay;
 
 pub(crate) struct World {
     pub(crate) devices: Vec<Device>,
+    pub(crate) phones: Vec<Phone>,
+    pub(crate) older: Option<OlderMember>,
+    /// The name of the device that the next addressed message is for, instead of random ones.
+    pub(crate) next_addressee: Option<String>,
     pub(crate) relay: RecordingRelay,
     pub(crate) clock: Arc<TestClock>,
     pub(crate) model: Model,
@@ -32,6 +38,8 @@ pub(crate) struct World {
     transfers: BTreeMap<usize, TransferId>,
     /// The number of each offer, by the id in its body.
     offers: BTreeMap<[u8; 16], usize>,
+    /// The same for each addressed message.
+    addressed: BTreeMap<[u8; 16], usize>,
     pub(crate) requests: Vec<SeenRequest>,
     pub(crate) ordinary_files: Vec<OrdinaryFile>,
     sealed_markers: usize,
@@ -44,6 +52,9 @@ impl World {
         let clock = TestClock::running();
         let relay = RecordingRelay::start(&clock).await;
         let mut founder = Device::new(&clock).await;
+        let name = "Device 0".to_owned();
+        let named = founder.api().set_device_name(SetDeviceName { name });
+        named.await.unwrap();
         let created = founder.api().create_group(CreateGroup {
             name: "Home".to_owned(),
             address: relay.address(),
@@ -55,11 +66,15 @@ impl World {
         model.members.insert(0);
         Self {
             devices: vec![founder],
+            phones: Vec::new(),
+            older: None,
+            next_addressee: None,
             relay,
             clock,
             model,
             transfers: BTreeMap::new(),
             offers: BTreeMap::new(),
+            addressed: BTreeMap::new(),
             requests: Vec::new(),
             ordinary_files: Vec::new(),
             sealed_markers: 0,
@@ -76,6 +91,10 @@ impl World {
         }
         self.relay.set_up(false).await;
         self.check_sealed();
+        self.check_phones().await;
+        for phone in self.phones {
+            phone.close().await;
+        }
         assert!(self.sealed_markers > 0, "the relay has recorded no text");
     }
 
@@ -105,6 +124,7 @@ impl World {
         }
         self.check_sealed();
         self.check_ordinary_files();
+        self.check_phones().await;
     }
 
     /// Starts the daemons of the members that are off, and returns those members.
@@ -177,6 +197,23 @@ impl World {
         opened.expect("every wrapper is for one of the devices")
     }
 
+    /// Checks that a body for the device `to`, or else for the older member, neither holds nor names
+    /// a message that is addressed to others.
+    fn check_bystander(&self, to: Option<usize>, body: &[u8]) {
+        let is_named = |id: &[u8; 16]| body.windows(id.len()).any(|part| part == id);
+        let named = self.addressed.iter().filter(|(id, _)| is_named(id));
+        let held = Marker::all_in(&String::from_utf8_lossy(body));
+        let held = held.iter().map(|marker| &marker.message);
+        for &message in named.map(|(_, message)| message).chain(held) {
+            if let Some(participants) = self.model.participants(message) {
+                assert!(
+                    to.is_some_and(|to| participants.computers.contains(&to)),
+                    "something about message {message} was sealed for the bystander {to:?}"
+                );
+            }
+        }
+    }
+
     /// Opens every new envelope with its recipient's key.
     pub(crate) fn check_sealed(&mut self) {
         for (_, blob) in self.relay.take_blobs() {
@@ -185,11 +222,17 @@ impl World {
             else {
                 panic!("a client pushed something that is no envelope");
             };
+            let older = self.older.as_ref();
+            if let Some(opened) = older.and_then(|it| envelope.open(&it.secrets.noise).ok()) {
+                self.check_bystander(None, &opened.body);
+                continue;
+            }
             let mut devices = self.devices.iter().enumerate();
             let opened = devices
                 .find_map(|(to, device)| Some((to, envelope.open(&device.secrets().noise).ok()?)));
             let (to, OpenedEnvelope { author, body, .. }) =
                 opened.expect("every envelope is for one of the devices");
+            self.check_bystander(Some(to), &body);
             let decoded = Body::decode(&body);
             if let BodyKind::FileNotice(notice) = &decoded.kind
                 && let FileNoticeKind::Request { secret, .. } = &notice.kind
@@ -215,6 +258,9 @@ impl World {
                 if let Some(offer) = FileOffer::of_body(&body) {
                     self.transfers.insert(marker.message, *offer.access.id());
                     self.offers.insert(decoded.id.unwrap(), marker.message);
+                }
+                if decoded.kind.is_shown() && self.model.participants(marker.message).is_some() {
+                    self.addressed.insert(decoded.id.unwrap(), marker.message);
                 }
                 self.sealed_markers += 1;
             }

@@ -6,6 +6,7 @@ mod computer;
 mod judge;
 mod steps;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -44,6 +45,8 @@ struct Year {
     /// The recipient and tag of each blob that a relay has stored since this was last cleared.
     pushed: Vec<(usize, MessageTag)>,
     last_number: usize,
+    /// The author and the addressee of each addressed text, by its number.
+    addressed: BTreeMap<usize, [usize; 2]>,
     rng: ChaCha8Rng,
 }
 
@@ -67,6 +70,14 @@ pub(crate) async fn run_scripted() {
     for _ in 0..2 {
         year.take_as(0, Step::Admit).await;
     }
+    year.take_as(0, Step::CopyFolders).await;
+    year.write_to(0, 1).await;
+    year.write_to(0, 2).await;
+    year.take_as(0, Step::Text).await;
+    // The restored member has a gap to repair, of which one text was never meant for it.
+    year.take_as(1, Step::RestoreFolder).await;
+    year.take_as(0, Step::Text).await;
+    assert_eq!(year.addressed.len(), 2);
     year.take_as(2, Step::NeverReturn).await;
     year.take_as(0, Step::CopyFolders).await;
     year.take_as(0, Step::Text).await;
@@ -110,6 +121,7 @@ impl Year {
             elapsed_ms: 0,
             pushed: Vec::new(),
             last_number: 0,
+            addressed: BTreeMap::new(),
             rng: ChaCha8Rng::seed_from_u64(seed),
         }
     }

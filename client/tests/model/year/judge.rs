@@ -3,6 +3,7 @@
 //! - They agree on the members and their names, the group's name, the timer and the relays.
 //! - A device that one of them saw go is no member, and nothing but manifests is sealed for it.
 //! - Each text that one still has was shown by the others, or its author shows it as failed.
+//! - No device has shown a text that was addressed to another.
 //! - Once they are idle, they stop pushing for each other.
 
 use std::collections::BTreeMap;
@@ -40,6 +41,19 @@ impl Year {
         self.recover(&members).await;
         self.await_silence(&members).await;
         self.check_sealing(&members);
+        self.check_bystanders();
+    }
+
+    fn check_bystanders(&self) {
+        for (number, computer) in self.computers.iter().enumerate() {
+            for marker in &computer.shown {
+                let participants = self.addressed.get(&marker.message);
+                assert!(
+                    participants.is_none_or(|both| both.contains(&number)),
+                    "device {number} has shown {marker}, which was addressed to another"
+                );
+            }
+        }
     }
 
     async fn recover(&mut self, members: &[usize]) {

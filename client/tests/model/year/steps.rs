@@ -5,7 +5,7 @@ use std::iter::repeat_n;
 use sealpost_client::Error;
 use sealpost_client::view::{
     AcceptRequest, AddRelay, GroupStatus, HistoryChoice, ReceiptChoice, RelayIn, RemoveMember,
-    RenameGroup, SendMessage, SetDeviceName, SetReceipts, SetTimer,
+    RenameGroup, SendMessage, SendMessageTo, SetDeviceName, SetReceipts, SetTimer,
 };
 use sealpost_testkit::wait::until_async;
 
@@ -26,6 +26,7 @@ const CLOCK_ERRORS_DAYS: [i64; 7] = [-365, -70, -40, 10, 40, 70, 365];
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Step {
     Text,
+    TextToOne,
     Admit,
     Remove,
     Leave,
@@ -42,8 +43,9 @@ pub(super) enum Step {
     NeverReturn,
 }
 
-const WEIGHTS: [(Step, usize); 15] = [
-    (Step::Text, 12),
+const WEIGHTS: [(Step, usize); 16] = [
+    (Step::Text, 9),
+    (Step::TextToOne, 4),
     (Step::Admit, 4),
     (Step::Remove, 3),
     (Step::Leave, 1),
@@ -89,6 +91,11 @@ impl Year {
         eprintln!("day {}, device {actor}: {step:?}", self.elapsed_ms / DAY_MS);
         match step {
             Step::Text => self.write(actor).await,
+            Step::TextToOne => {
+                let others = (0..self.computers.len()).filter(|other| *other != actor);
+                let to = self.pick(others).unwrap();
+                self.write_to(actor, to).await;
+            }
             Step::Admit => self.admit(actor).await,
             Step::Remove => {
                 let others = self.those(|one| one.fate != Fate::Dismissed).into_iter();
@@ -168,6 +175,28 @@ impl Year {
             reply_to: None,
         });
         sent.await.unwrap();
+    }
+
+    /// Writes to one device, which is refused if the actor doesn't list that as a current member.
+    pub(super) async fn write_to(&mut self, actor: usize, to: usize) {
+        self.last_number += 1;
+        let (message, version) = (self.last_number, 0);
+        let (marker, device) = (Marker { message, version }, &self.computers[actor].device);
+        eprintln!("    device {actor} writes {marker} to device {to}");
+        let text = SendMessage {
+            group: device.group.clone(),
+            text: marker.to_string(),
+            id: None,
+            reply_to: None,
+        };
+        let args = SendMessageTo::new(text, vec![self.computers[to].device.member_id()]);
+        match device.api().send_message_to(args).await {
+            Ok(_) => drop(self.addressed.insert(message, [actor, to])),
+            Err(error) => assert!(
+                ["toGone", "toOutdated"].contains(&&*error.reason),
+                "{error:?}"
+            ),
+        }
     }
 
     async fn falsify_clock(&mut self, actor: usize) {
