@@ -81,10 +81,21 @@ impl Pair {
 }
 
 #[track_caller]
-fn quit(mut daemon: Running) {
+fn quit(daemon: Running) {
     signal(&daemon.child, "-TERM");
+    assert_exits_cleanly(daemon);
+}
+
+#[track_caller]
+fn assert_exits_cleanly(mut daemon: Running) {
     let status = blocking_until_some("the daemon's exit", || daemon.child.try_wait().unwrap());
     assert!(status.success(), "{status}");
+}
+
+/// Whether the process has ended, even if the kernel still keeps one of its threads.
+fn has_ended(daemon: &Running) -> bool {
+    let status = fs::read_to_string(format!("/proc/{}/status", daemon.child.id())).unwrap();
+    status.contains("State:\tZ")
 }
 
 #[test]
@@ -289,7 +300,12 @@ fn folder_that_hangs_is_reported_and_can_be_turned_off() {
     share.hang();
     pair.send(&pair.file("second", "b"));
     pair.succeed("guest", &["group", "save-to", "--off"]);
-    quit(daemon);
+    signal(&daemon.child, "-TERM");
+    // The share may have stopped in the middle of answering a probe of the folder. The kernel then
+    // withholds the exit status until the answer comes.
+    blocking_until("the daemon's end", || has_ended(&daemon));
+    share.recover();
+    assert_exits_cleanly(daemon);
 }
 
 #[test]
