@@ -347,6 +347,7 @@ pub(crate) struct Members {
 #[derive(Args, Debug)]
 pub(crate) struct Remove {
     /// The member, by its id or its name in `members`.
+    #[arg(allow_hyphen_values = true)]
     pub(crate) member: String,
     /// Keep the servers that the member added to the group's relays.
     #[arg(long)]
@@ -439,7 +440,12 @@ pub(crate) struct Send {
     pub(crate) attachments: Attachments,
     #[command(flatten)]
     pub(crate) group: InGroup,
-    /// Answer this message, named by its Message ID or its position in `messages`.
+    /// Send only to this computer or phone; can be repeated. Name a phone as COMPUTER/PHONE if two
+    /// have the same name. A phone's computer can read what the phone gets.
+    #[arg(long, value_name = "NAME", allow_hyphen_values = true)]
+    pub(crate) to: Vec<String>,
+    /// Answer this message, named by its Message ID or its position in `messages`. If that was
+    /// only for some devices, so is the answer, unless `--to` names others.
     #[arg(long, value_name = "ID")]
     pub(crate) reply: Option<String>,
     /// Wait up to this many seconds (60 when left out) for the relay to have it, and fail if it
@@ -449,6 +455,10 @@ pub(crate) struct Send {
     /// Also wait until each member that sends receipts has confirmed it.
     #[arg(long, requires = "wait")]
     pub(crate) delivered: bool,
+    /// Also wait until it has left this computer, so that every member can get it while this
+    /// computer is off.
+    #[arg(long, requires = "wait")]
+    pub(crate) left: bool,
 }
 
 // Arguments of `tail`.
@@ -685,6 +695,25 @@ mod tests {
         let after = Arguments::try_parse_from(["sealpost", "members", "--json"]).unwrap();
         assert!(before.global.json && after.global.json);
         assert_eq!(before.global.profile, None);
+    }
+
+    #[test]
+    fn a_member_id_can_begin_with_hyphens() {
+        let parse = |words: &[&str]| {
+            let all = ["sealpost"].iter().chain(words);
+            Arguments::try_parse_from(all).unwrap().command
+        };
+        for id in ["-_6TyjcrZofUk27b", "-h6TyjcrZofUk27b", "--6TyjcrZofUk27b"] {
+            let Command::Remove(remove) = parse(&["remove", "--stand-in", id, "--yes"]) else {
+                panic!("{id} changed the command");
+            };
+            assert_eq!(remove.member, id);
+            assert!(remove.stand_in && remove.confirmed.yes);
+            let Command::Send(send) = parse(&["send", "--to", id, "Hello"]) else {
+                panic!("{id} changed the command");
+            };
+            assert_eq!(send.to, [id]);
+        }
     }
 
     #[test]

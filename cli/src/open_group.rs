@@ -6,7 +6,8 @@ use sealpost_client::Error;
 use sealpost_client::event::Event;
 use sealpost_client::rpc::Connection;
 use sealpost_client::view::{
-    self, Freshness, GroupStatus, GroupView, MessageView, OutboxView, StatusReason,
+    self, AddressedMessage, Freshness, GroupStatus, GroupView, MessageView, OutboxView,
+    StatusReason,
 };
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
@@ -99,6 +100,19 @@ impl OpenGroup<'_> {
             _ => {}
         }
         Ok(())
+    }
+
+    /// Describes those of the messages in `page` that aren't for the whole group.
+    pub(crate) async fn addressed(
+        &self,
+        page: &[MessageView],
+    ) -> Result<Vec<AddressedMessage>, Error> {
+        if page.is_empty() {
+            return Ok(Vec::new());
+        }
+        let positions = page.iter().map(|message| message.position).collect();
+        let args = view::ReadProvenance::new(self.id.clone(), positions);
+        or_default_if_unknown(self.api.addressed_messages(args).await)
     }
 
     /// Whether the group's only relay is the one in this computer's app or daemon, and neither runs.

@@ -3,6 +3,7 @@
 //! A report's text for people is `report-<type>` in `locales/cli/en.ftl`, made from the same
 //! fields: its value goes to stdout and its `.status` to stderr.
 
+mod devices;
 mod diagnosis;
 mod files;
 mod group_diagnosis;
@@ -24,6 +25,7 @@ use sealpost_client::view::{
 use serde::Serialize;
 use serde_json::{Value, json};
 
+pub(crate) use self::devices::DeviceReport;
 pub(crate) use self::diagnosis::DiagnosisReport;
 pub(crate) use self::files::{
     TransferReport, awaited_member, progress_text, size_text, wait_cause,
@@ -222,8 +224,15 @@ pub(crate) enum Report {
         on_relay: u32,
         failed: usize,
         of: u32,
+        /// The recipients whose copies are on this computer's own relay only.
+        #[serde(skip_serializing_if = "Vec::is_empty")]
+        waits_here_for: Vec<String>,
     },
     Delivered(ReceiptReport),
+    /// No recipient needs this computer to get the message.
+    MessageLeft {
+        message_id: String,
+    },
     Message(MessageReport),
     MessageEdited(MessageReport),
     MessageReacted(MessageReport),
@@ -587,6 +596,11 @@ pub(crate) struct StatusReport {
     pub(crate) rejection: Option<RelayRejection>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) waiting: Vec<WaitingView>,
+    /// How many messages haven't left this computer. Absent if an older app or daemon runs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) waiting_here: Option<u64>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) devices: Vec<DeviceReport>,
     /// Present if the group has several relays.
     #[serde(flatten)]
     pub(crate) list: Option<RelayList>,
@@ -676,6 +690,7 @@ impl Report {
             }) => list.text_fields(),
             Self::GroupDiagnosis(report) => report.text_fields(),
             Self::Transfer(report) => report.text_fields(),
+            Self::Delivery { waits_here_for, .. } => json!({ "here": names(waits_here_for) }),
             Self::Delivered(report) => json!({ "silent": names(&report.no_receipts) }),
             Self::Edited { kept_by, .. } | Self::Deleted { kept_by, .. } => {
                 json!({ "keepers": names(kept_by) })

@@ -215,12 +215,14 @@ note-code-as-typed = The code is used exactly as it was given. If it fails, the 
 note-code-differs = This looks like the code { $code }. A code allows one attempt.
 note-code-relay = Using the relay { $name }, { $web }.
 note-no-sender = Nobody is waiting at { $relay } with this code's number. Check the number and the relay. Still waiting; Ctrl+C cancels.
+note-code-needs-web-port = A code needs the relay's web port, which doesn't answer at { $web }. Turn that port on, or name another with `--web URL`. The link works without it.
 note-relay-needs-daemon = The group's relay is on this computer, and runs only in the daemon or the app. { -start-daemon }
 note-text-is-path = A file or folder has this name, but only the name is sent. To send its contents, use `--file PATH`.
 note-files-not-included = The contents of files are not included, only their names ({ $count ->
         [one] 1 message
        *[other] { $count } messages
     }). `sealpost save POSITION` saves them.
+note-for-own-phone = The phone gets it from this computer, while the app or `sealpost daemon` runs.
 note-files-skipped = { $count ->
         [one] 1 link or file was
        *[other] { $count } links or files were
@@ -287,6 +289,7 @@ note-relay-not-asked = Only what had arrived before is printed. { $has_cause ->
        *[no] The relay did not answer in time.
     }
 note-protection-unknown = Which devices have forward secrecy can't be shown. { $cause }
+note-devices-unknown = The states of the devices can't be shown. { $cause }
 note-retrying = { $cause } Sealpost will try again.
 note-refused = Stored, but not delivered: { $cause }
 note-waiting = Stored, and still waiting: { $cause }
@@ -324,9 +327,43 @@ report-group-status =
     }{ $holds_texts ->
         [yes] {"\u000A    "}Texts stay here until the words of the join are compared: `sealpost join`.
        *[no] {""}
-    }{ waiting-lines }{ $has_relays ->
+    }{ waiting-lines }{ $has_devices ->
+        [yes] { $devices }{"\u000A    "}{ $waiting_here ->
+            [0] None of your messages waits on this computer.
+            [one] 1 message waits on this computer.
+           *[other] { $waiting_here } messages wait on this computer.
+        }
+       *[no] {""}
+    }{ $has_relays ->
         [yes] {"\u000A    "}{ report-group-relays }
        *[no] {""}
+    }
+report-group-status-devices = {"\u000A    "}{ $has_member ->
+        [yes] { $name }
+       *[no] phone { $name }
+    }: { $reach ->
+        [reachable] reachable now
+        [unreachable] not reachable, { device-heard }
+       *[unknown] { device-heard }
+    }{ $has_member ->
+        [yes] { device-waiting }
+       *[no] {""}
+    }{ $has_unconfirmed_removals ->
+        [yes] { $unconfirmed_removals }
+       *[no] {""}
+    }
+report-group-status-devices-unconfirmed_removals = ; hasn't confirmed the removal of { $name }
+device-heard = { $has_heard_at_ms ->
+        [yes] last heard { $heard_at_ms }
+       *[no] not heard yet
+    }
+device-waiting = { $waiting ->
+        [0] {""}
+        [one] ; 1 message waits for it
+       *[other] ; { $waiting } messages wait for it
+    }{ $waiting_here ->
+        [0] {""}
+       *[other] {" "}({ $waiting_here } on this computer)
     }
 report-group-status-waiting = { waiting-line }
 report-group-status-relays = { report-group-relays-relays }
@@ -468,9 +505,9 @@ report-membership-note = { $seen_at_ms }  { $is_me ->
         [yes] this device
        *[no] { $name }
     } { $what ->
-        [created] made the group
-        [added] was let in{ note-author }
-        [found] was found in the group
+        [created] created the group
+        [added] was added{ note-author }
+        [found] was already a member
         [left] left
         [void] is not in the group after all
        *[removed] was removed{ note-author }
@@ -550,12 +587,20 @@ report-delivery =
     .status = on relay for { $on_relay } of { $of }{ $failed ->
             [0] {""}
            *[other] , failed for { $failed }
+        }{ $has_here ->
+            [yes] ; still on this computer for { $here }
+           *[no] {""}
         }
+report-message-left =
+    .status = It has left this computer.
 report-message = { $position }  { $sent_at_ms }  { $own ->
         [yes] you
        *[no] { $author_name }
     }{ $has_via ->
         [yes] {" "}· from { $via }
+       *[no] {""}
+    }{ $has_to ->
+        [yes] { $to }
        *[no] {""}
     }{ $has_files ->
         [yes] {" "}[files]
@@ -582,6 +627,7 @@ report-message = { $position }  { $sent_at_ms }  { $own ->
         [yes] { $deliveries }
        *[no] {""}
     }
+report-message-to = {" "}[to { $name }]
 report-message-reply_to = reply to { $has_position ->
         [yes] { $position }
        *[no] a message that isn't here
@@ -813,15 +859,15 @@ report-relay-step = { $label }{ $state ->
     }
 relay-step = { $step ->
         [clock] Compare the clock
-        [lookUp] Look its name up
+        [lookUp] Look up its name
         [connect] Connect to its receive port
-        [protocol] See that it is a relay
-        [key] See that it is this one
+        [protocol] Check that it is a relay
+        [key] Check its key
         [pushPort] Connect to its push port
-        [push] Hand a message over
-        [receive] Get it back
-        [own] Reach this device's own inbox
-       *[web] Reach its web port
+        [push] Send a test message
+        [receive] Receive the test message
+        [own] Open this device's inbox
+       *[web] Connect to its web port
     }
 report-diagnosis = { $ok ->
         [yes] { diagnosis-ok }
@@ -1313,12 +1359,27 @@ error-manifest-awaited =
 error-member-unknown = There is no such member.
     .why = Nobody else in the group has this id or name.
     .action = `sealpost members` shows the members. { -unchanged }
+error-addressee-unknown = There is no device called "{ $name }".
+    .why = No other computer or phone in the group has this name.
+    .action = `sealpost members` shows the devices. Nothing was sent.
+error-addressee-ambiguous = Several devices are called "{ $name }".
+    .why = It isn't clear which one is meant.
+    .action = Name a phone as COMPUTER/PHONE, or a computer by its id; `sealpost members` shows both. Nothing was sent.
+error-holder-cannot-address = The running app or daemon can't send to chosen devices.
+    .why = It is of an older version than this command.
+    .action = Restart it. Nothing was sent.
 error-member-ambiguous = It isn't clear which device is meant.
     .why = More than one member has this name.
     .action = Give its id; `sealpost members` shows it. { -unchanged }
 error-nobody-to-compare = There is nobody to compare with.
     .why = No other device is in the group.
     .action = Invite one with `sealpost pair`.
+error-nobody-to-leave-for = The message is stored, but it can't leave this computer.
+    .why = No other device is in the group.
+    .action = Invite one with `sealpost pair`.
+error-phone-confirms-nothing = The message is stored for the phone, but can't be waited for.
+    .why = A phone gets it from this computer while the app or the daemon runs, and sends no receipt.
+    .action = Leave out `--left` and `--delivered`.
 error-not-leaving = This device is not leaving the group.
     .why = `forget` only stops the wait for the relay after leaving.
     .action = Leave first, with `sealpost leave`. { -unchanged }
@@ -1393,6 +1454,9 @@ error-not-confirmed-yet = The message is on the relay, but not everybody has con
            *[no] The receipts couldn't be fetched from the relay.
         }
     .action = Don't send it again: it arrives when they connect. `sealpost tail --json` prints the receipts.
+error-not-left-yet = The message hasn't left this computer yet.
+    .why = It waits here for { $names }. A device that is off collects it later, and a large file has to be saved there.
+    .action = Don't send it again. Keep the app or the daemon running until `sealpost status` shows that nothing waits on this computer.
 error-history-not-sent = The device is in the group, but gets no earlier messages.
     .why = { $has_cause ->
             [yes] { $cause }

@@ -10,6 +10,7 @@ use crate::arguments::InGroup;
 use crate::failure::{Exit, Failure};
 use crate::interrupt::interrupted;
 use crate::invocation::Invocation;
+use crate::open_group::or_default_if_unknown;
 use crate::output::Output;
 use crate::report::Report;
 
@@ -76,6 +77,9 @@ async fn print(
             return Ok(());
         };
         after = last.position;
-        output.print_all(page.into_iter().map(Report::from))?;
+        let addressed = api.export_addressees(view::InExport::new(&page)).await;
+        let addressed = or_default_if_unknown(addressed)?;
+        let reports = page.into_iter().map(Report::from);
+        output.print_all(reports.map(|report| report.with_exported_addressees(&addressed)))?;
     }
 }

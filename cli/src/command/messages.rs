@@ -20,7 +20,10 @@ pub(super) async fn run(cli: &Invocation, args: &Messages) -> Result<(), Failure
             return Ok(());
         };
         after = last.position;
-        cli.output.print_all(page.into_iter().map(Report::from))?;
+        let addressed = group.addressed(&page).await?;
+        let reports = page.into_iter().map(Report::from);
+        let reports = reports.map(|report| report.with_addressees(&addressed));
+        cli.output.print_all(reports)?;
     }
 }
 

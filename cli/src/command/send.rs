@@ -7,7 +7,8 @@ use std::time::Duration;
 
 use sealpost_client::event::Event;
 use sealpost_client::view::{
-    self, DeliveryState, DeliveryView, FailureReason, NewText, Obstacle, OutboxView, RelayRejection,
+    self, DeliveryState, DeliveryView, FailureReason, NewText, Obstacle, OutboxView,
+    RelayRejection, SendMessageTo,
 };
 use sealpost_client::{Error, ErrorArgument};
 use serde_json::Value;
@@ -35,9 +36,14 @@ pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
         Some(id) => Some(group.message(id).await?.position),
         None => None,
     };
-    let (message_id, outbox) = queue(&group, text, reply_to).await.map_err(suggest_file)?;
+    let stored = store(&group, NewText::new(text), reply_to, &send.to).await;
+    let message_id = stored.map_err(|error| suggest_file(not_addressed(error)))?;
+    let outbox = print_queued(&group, [message_id.clone()]).await?;
     if outbox.is_kept {
-        return Ok(());
+        return check_may_stay(send);
+    }
+    if is_for_own_phones(&group, send, &message_id).await? {
+        return note_for_own_phones(send, cli.output);
     }
     if outbox.is_held {
         return note_held(send.wait, cli.output);
@@ -46,10 +52,54 @@ pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
     // Until the first attempt, the outbox shows the error of an earlier one.
     delivery_changed(&group, &mut end).await?;
     wait_for_relay(&group, message_id.clone(), (send.wait, deadline), &mut end).await?;
+    if send.left {
+        wait_until_left(&group, &message_id, deadline, &mut end).await?;
+    }
     match send.delivered {
         true => wait_for_receipts(&group, &message_id, deadline, &mut end).await,
         false => Ok(()),
     }
+}
+
+/// Waits until no recipient needs this computer to get a message, and prints that.
+pub(super) async fn wait_until_left(
+    group: &OpenGroup<'_>,
+    message_id: &str,
+    deadline: Instant,
+    end: &mut (impl Future<Output = ()> + Unpin),
+) -> Result<(), Failure> {
+    loop {
+        let names = waits_here_for(group, message_id).await?;
+        if names.is_empty() {
+            break;
+        }
+        let failure = |exit| Failure::new("not-left-yet", exit).with("names", names.join(", "));
+        if Instant::now() >= deadline {
+            return Err(failure(Exit::TimedOut));
+        }
+        delivery_changed(group, end)
+            .await
+            .map_err(|_| failure(Exit::Interrupted))?;
+    }
+    // Copies also stop waiting when they fail, or when their recipients leave the group.
+    let delivery = group.message(message_id).await?.delivery;
+    let (on_relay, of) = delivery.map_or((0, 0), |all| (all.on_relay, all.total));
+    if of == 0 || on_relay < of {
+        let failure = Failure::new("send-failed", Exit::Relay);
+        return Err(failure.with("failed", of - on_relay).with("of", of));
+    }
+    let message_id = message_id.to_owned();
+    group.output.print(Report::MessageLeft { message_id })
+}
+
+/// Names the recipients that can get a message only while this computer is on.
+async fn waits_here_for(group: &OpenGroup<'_>, message_id: &str) -> Result<Vec<String>, Error> {
+    let args = view::FindMessage {
+        group: group.id.clone(),
+        id: message_id.to_owned(),
+    };
+    let recipients = group.api.waits_here(args).await?;
+    Ok(recipients.into_iter().map(|to| to.name).collect())
 }
 
 /// Waits until each member that sends receipts has confirmed a message, and prints who has.
@@ -90,6 +140,44 @@ pub(super) async fn wait_for_receipts(
     }
 }
 
+/// Fails `--left` for a message in a group without other members, which never leaves.
+pub(super) fn check_may_stay(send: &Send) -> Result<(), Failure> {
+    match send.left {
+        true => Err(Failure::new("nobody-to-leave-for", Exit::Group)),
+        false => Ok(()),
+    }
+}
+
+/// Whether a new message is addressed only to this computer's phones, and so uses no relay.
+pub(super) async fn is_for_own_phones(
+    group: &OpenGroup<'_>,
+    send: &Send,
+    message_id: &String,
+) -> Result<bool, Error> {
+    if send.to.is_empty() && send.reply.is_none() {
+        return Ok(false);
+    }
+    let delivery = group.outbox(Some(message_id)).await?.delivery;
+    Ok(delivery.is_some_and(|delivery| delivery.state == DeliveryState::Kept))
+}
+
+/// A phone sends no receipt, so nothing can be waited for.
+pub(super) fn note_for_own_phones(send: &Send, output: Output) -> Result<(), Failure> {
+    if send.left || send.delivered {
+        return Err(Failure::new("phone-confirms-nothing", Exit::Group));
+    }
+    output.note("for-own-phone", &Value::Null);
+    Ok(())
+}
+
+/// Converts the error of a method for `--to`, which an older app or daemon lacks.
+pub(super) fn not_addressed(error: Error) -> Failure {
+    match error.is_unknown_method() {
+        true => Failure::new("holder-cannot-address", Exit::Profile),
+        false => error.into(),
+    }
+}
+
 /// Makes the advice for a text that is too long name `--file`, which only groups have.
 fn suggest_file(failure: Failure) -> Failure {
     failure.with("takes_files", true)
@@ -127,7 +215,10 @@ pub(super) async fn wait_for_relay(
                 .delivery
                 .as_ref()
                 .map_or((0, 0), |delivery| (delivery.on_relay, delivery.total));
+            // An older app or daemon can't tell, and that is no reason to fail a send.
+            let here = waits_here_for(group, &message_id).await;
             group.output.print(Report::Delivery {
+                waits_here_for: here.unwrap_or_default(),
                 message_id,
                 on_relay,
                 failed,
@@ -215,17 +306,6 @@ async fn held_recipients(group: &OpenGroup<'_>, outbox: &OutboxView) -> Option<F
     (!names.is_empty()).then(|| failure.with("names", names.join(", ")))
 }
 
-/// Stores a text and prints its Message ID.
-async fn queue(
-    group: &OpenGroup<'_>,
-    text: String,
-    reply_to: Option<u64>,
-) -> Result<(String, OutboxView), Failure> {
-    let id = store(group, NewText::new(text), reply_to).await?;
-    let outbox = print_queued(group, [id.clone()]).await?;
-    Ok((id, outbox))
-}
-
 /// Stores texts in as few commits as possible, and prints their Message IDs. One that is too long
 /// is reported and skipped. Returns whether they are held until the words of the join are compared.
 pub(super) async fn queue_all(group: &OpenGroup<'_>, texts: Vec<String>) -> Result<bool, Failure> {
@@ -235,9 +315,9 @@ pub(super) async fn queue_all(group: &OpenGroup<'_>, texts: Vec<String>) -> Resu
         let args = view::QueueMessages::new(group.id.clone(), rest.to_vec());
         let queued = match group.api.queue_messages(args).await {
             // The app or the daemon of release 0.3 may still be running after an upgrade.
-            Err(error) if error.is_unknown_method() => {
-                store(group, first.clone(), None).await.map(|id| vec![id])
-            }
+            Err(error) if error.is_unknown_method() => store(group, first.clone(), None, &[])
+                .await
+                .map(|id| vec![id]),
             answer => answer,
         };
         match skip_too_large(queued.map_err(Failure::from), group.output)? {
@@ -256,6 +336,7 @@ async fn store(
     group: &OpenGroup<'_>,
     text: NewText,
     reply_to: Option<u64>,
+    to: &[String],
 ) -> Result<String, Error> {
     let args = view::SendMessage {
         group: group.id.clone(),
@@ -263,7 +344,13 @@ async fn store(
         id: Some(text.id),
         reply_to,
     };
-    Ok(group.api.send_message(args).await?.id)
+    let sent = if to.is_empty() {
+        group.api.send_message(args).await
+    } else {
+        let args = SendMessageTo::new(args, to.to_vec());
+        group.api.send_message_to(args).await
+    };
+    Ok(sent?.id)
 }
 
 /// Prints the Message IDs of stored messages.

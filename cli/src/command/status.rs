@@ -3,18 +3,20 @@
 use sealpost_client::ErrorCode;
 use sealpost_client::doctor::probe;
 use sealpost_client::read_address;
-use sealpost_client::view::{GroupView, RelayCheck};
+use sealpost_client::view::{DeviceStates, GroupView, RelayCheck};
 
 use super::group_relays::{check_unless_one_server, is_worth_listing, main_relay};
 use crate::arguments::InGroup;
 use crate::failure::Failure;
 use crate::invocation::Invocation;
-use crate::open_group::end_reason;
+use crate::open_group::{OpenGroup, end_reason};
 use crate::report::{Report, StatusReport, script_status};
 
 pub(super) async fn run(cli: &Invocation, args: &InGroup) -> Result<(), Failure> {
     for group in cli.groups(args.group.as_ref()).await? {
-        let list = check_unless_one_server(&group).await?;
+        // Both may wait for a relay that doesn't answer.
+        let (list, states) = tokio::join!(check_unless_one_server(&group), device_states(&group));
+        let list = list?;
         let (address, error) = match &list {
             Some(list) => main_relay(&list.relays).map_or((None, None), |relay| {
                 (relay.address.clone(), relay.error.clone())
@@ -60,8 +62,27 @@ pub(super) async fn run(cli: &Invocation, args: &InGroup) -> Result<(), Failure>
             relay_private: check.is_private,
             rejection: own.map(|obstacle| obstacle.rejection),
             waiting: view.waiting,
+            waiting_here: states.as_ref().map(|states| states.waiting_here),
+            devices: Vec::from_iter(
+                states
+                    .into_iter()
+                    .flat_map(|all| all.devices)
+                    .map(Into::into),
+            ),
             list: list.filter(is_worth_listing).map(Into::into),
         }))?;
     }
     Ok(())
+}
+
+/// Neither an older app or daemon nor a damaged store of phones may hide the rest of the status.
+async fn device_states(group: &OpenGroup<'_>) -> Option<DeviceStates> {
+    match group.api.device_states(group.args()).await {
+        Ok(states) => Some(states),
+        Err(error) if error.is_unknown_method() => None,
+        Err(error) => {
+            group.output.warn(&error.into(), "devices-unknown");
+            None
+        }
+    }
 }

@@ -2,10 +2,12 @@
 
 use sealpost_client::timeline::Content;
 use sealpost_client::view::{
-    DeliveryState, FailureReason, MessageView, Quote, ReactionView, RelayRejection,
+    AddressedMessage, DeliveryState, ExportedAddressees, FailureReason, MessageView, Quote,
+    ReactionView, RelayRejection,
 };
 use serde::Serialize;
 
+use super::Report;
 use super::files::FilesReport;
 
 #[derive(Clone, PartialEq, Serialize)]
@@ -17,6 +19,9 @@ pub(crate) struct MessageReport {
     author_name: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     via: Option<String>,
+    /// Its addressees, if it isn't for the whole group.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    to: Option<Vec<AddresseeReport>>,
     /// Null for a kind of message that this version can't show.
     text: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -35,6 +40,33 @@ pub(crate) struct MessageReport {
     disappears_at_ms: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     passed_on_by: Option<String>,
+}
+
+#[derive(Clone, PartialEq, Serialize)]
+struct AddresseeReport {
+    name: String,
+}
+
+impl Report {
+    /// Adds the addressees to the report of a new message, if that is among `addressed`.
+    pub(crate) fn with_addressees(self, addressed: &[AddressedMessage]) -> Self {
+        self.with_names(addressed.iter().map(|one| (one.position, &one.to)))
+    }
+
+    /// Like [`Self::with_addressees`], for a message of an export.
+    pub(crate) fn with_exported_addressees(self, addressed: &[ExportedAddressees]) -> Self {
+        self.with_names(addressed.iter().map(|one| (one.position, &one.to)))
+    }
+
+    fn with_names<'a>(mut self, mut all: impl Iterator<Item = (u64, &'a Vec<String>)>) -> Self {
+        if let Self::Message(message) = &mut self
+            && let Some((_, names)) = all.find(|(position, _)| *position == message.position)
+        {
+            let names = names.iter().cloned();
+            message.to = Some(names.map(|name| AddresseeReport { name }).collect());
+        }
+        self
+    }
 }
 
 /// The message that another answers. Both fields are null if this device doesn't have it.
@@ -111,6 +143,7 @@ impl From<MessageView> for MessageReport {
             author: message.author_id,
             author_name: message.author_name,
             via: message.via,
+            to: None,
             text: message.content.plain_text().map(str::to_owned),
             files: match &message.content {
                 Content::Files(files) => Some(Box::new(files.as_ref().into())),

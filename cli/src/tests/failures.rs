@@ -26,7 +26,7 @@ fn of(error: impl Into<Error>) -> Failure {
 
 /// The values of every argument that some sentence needs.
 fn with_arguments(failure: Failure) -> Failure {
-    let names = "cause count entry failed found known line listener max maxGib min mode names needed number of path place port position profile progress rejection server system unit variable";
+    let names = "cause count entry failed found known line listener max maxGib min mode name names needed number of path place port position profile progress rejection server system unit variable";
     names
         .split(' ')
         .fold(failure, |failure, name| failure.with(name, 7))

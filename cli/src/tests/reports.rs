@@ -342,7 +342,7 @@ fn a_step_that_ended_is_a_line_and_an_object() {
     };
     assert_eq!(
         text(&report),
-        "Get it back                     failed  12 ms"
+        "Receive the test message        failed  12 ms"
     );
     assert_eq!(
         to_json(&report),
@@ -436,6 +436,8 @@ fn every_status_is_said_in_words_and_keeps_its_code_for_programs() {
             relay_private: false,
             rejection: None,
             waiting: Vec::new(),
+            waiting_here: None,
+            devices: Vec::new(),
             list: None,
         });
         assert!(

@@ -378,3 +378,34 @@ fn members_shows_protection_after_short_commands_alone() {
         assert_eq!(text.matches("encrypted, with forward secrecy").count(), 1);
     }
 }
+
+#[test]
+fn send_to_names_its_device_or_sends_nothing() {
+    let pair = Pair::new();
+    let path = pair.folder.path().join("note.txt");
+    std::fs::write(&path, "hello").unwrap();
+    let file = ["--file", path.to_str().unwrap()];
+    for content in [&["hello"][..], &file] {
+        let unknown = [&["send", "--to", "Ben", "--to", "Carl"], content].concat();
+        pair.fail("host", &unknown, 9, "addressee-unknown");
+        let own = [&["send", "--to", "Anna"], content].concat();
+        pair.fail("host", &own, 3, "addressee-is-this-device");
+        pair.send("host", &[&["--to", "ben"], content].concat());
+    }
+    let said = pair.succeed("guest", &["tail", "--count", "2"]);
+    let messages = Vec::from_iter(said.iter().filter(|one| one["type"] == "message"));
+    assert_eq!(messages.len(), 2);
+    assert!(
+        messages
+            .iter()
+            .all(|one| one["to"] == json!([{ "name": "Ben" }]))
+    );
+
+    let original = messages[0]["message_id"].as_str().unwrap();
+    pair.send("guest", &["thanks", "--reply", original]);
+    for command in ["messages", "export"] {
+        let printed = pair.text("guest", &[command]);
+        assert!(printed.contains("Anna [to Ben]: hello"), "{printed}");
+        assert!(printed.contains("you [to Anna] [reply to"), "{printed}");
+    }
+}

@@ -14,6 +14,7 @@ mod group_names;
 mod half_made;
 mod holder;
 mod join_prompt;
+mod leaving_this_computer;
 mod link;
 mod link_bad_input;
 mod lossy_proxy;

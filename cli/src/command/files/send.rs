@@ -12,7 +12,10 @@ use tokio::time::timeout;
 use super::follow::{Limit, follow};
 use crate::arguments::{Send, is_stream};
 use crate::command::backup::cancelled;
-use crate::command::send::{deadline, note_held, print_queued, wait_for_receipts, wait_for_relay};
+use crate::command::send::{
+    check_may_stay, deadline, is_for_own_phones, not_addressed, note_for_own_phones, note_held,
+    print_queued, wait_for_receipts, wait_for_relay, wait_until_left,
+};
 use crate::failure::{Exit, Failure};
 use crate::input;
 use crate::invocation::Invocation;
@@ -66,9 +69,15 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
     let is_done = |transfer: &TransferView| transfer.state == TransferState::Done;
     follow(&group, sent.position, &mut limit, is_done).await?;
     if outbox.is_kept {
-        return Ok(());
+        return check_may_stay(args);
+    }
+    if is_for_own_phones(&group, args, &sent.id).await? {
+        return note_for_own_phones(args, cli.output);
     }
     wait_for_offer(&group, sent.id.clone(), &mut limit).await?;
+    if let Some(until) = limit.deadline.filter(|_| args.left) {
+        wait_until_left(&group, &sent.id, until, &mut limit.interrupt).await?;
+    }
     match limit.deadline.filter(|_| args.delivered) {
         Some(until) => wait_for_receipts(&group, &sent.id, until, &mut limit.interrupt).await,
         None => Ok(()),
@@ -83,13 +92,19 @@ async fn queue_by_holder(
     spool: &str,
 ) -> Result<(view::SentFiles, Limit), Failure> {
     if args.attachments.inputs() > 0 {
-        group.api.check_files(group.args()).await?;
+        check_early(group, args).await?;
         read_input(async |offset, piece| Ok(group.api.spool_bytes(spool, offset, piece).await?))
             .await?;
     }
     group.prepare_to_write().await?;
     let limit = Limit::new(args.wait);
     let sent = match &args.reply {
+        _ if !args.to.is_empty() => {
+            let transfer = transfer(group, args, files).await?;
+            let addressed = view::SendTransferTo::new(transfer, args.to.clone());
+            let sent = group.api.send_transfer_to(addressed).await;
+            sent.map_err(not_addressed)?
+        }
         _ if args.attachments.skip_unreadable => {
             super::changes::send_readable(group, args, files).await?
         }
@@ -108,7 +123,7 @@ async fn queue_directly(
     args: &Send,
     files: view::SendFiles,
 ) -> Result<(view::SentFiles, Limit), Failure> {
-    group.api.check_files(group.args()).await?;
+    check_early(group, args).await?;
     let mut input = None;
     if args.attachments.inputs() > 0 {
         let no_room = |error| Failure::new("scratch", Exit::Data).with_system(&error);
@@ -116,13 +131,36 @@ async fn queue_directly(
         read_input(async |_, piece| spool.append(piece).map_err(no_room)).await?;
     }
     group.prepare_to_write().await?;
-    let (mut send, mut limit) = (view::SendTransfer::new(files), Limit::new(args.wait));
+    let mut limit = Limit::new(args.wait);
+    let send = transfer(group, args, files).await?;
+    let to = Some(args.to.clone()).filter(|to| !to.is_empty());
+    let sent = CallerFiles(group.api).send(send, to, input, &mut limit.interrupt);
+    Ok((sent.await?.ok_or_else(cancelled)?, limit))
+}
+
+/// Fails before a long input is read if a name in `--to` is wrong, or else if the relay takes no
+/// files. Files for this computer's own phone need no relay, so with `--to` the send checks that.
+async fn check_early(group: &OpenGroup<'_>, args: &Send) -> Result<(), Failure> {
+    if args.to.is_empty() {
+        return Ok(group.api.check_files(group.args()).await?);
+    }
+    let devices = view::DevicesIn::new(group.id.clone(), args.to.clone());
+    let checked = group.api.check_addressees(devices).await;
+    checked.map_err(not_addressed)
+}
+
+/// Adds the command's options to `files`.
+async fn transfer(
+    group: &OpenGroup<'_>,
+    args: &Send,
+    files: view::SendFiles,
+) -> Result<view::SendTransfer, Failure> {
+    let mut send = view::SendTransfer::new(files);
     send.skip_unreadable = args.attachments.skip_unreadable;
     if let Some(id) = &args.reply {
         send.reply_to = Some(group.message(id).await?.position);
     }
-    let sent = CallerFiles(group.api).send(send, input, &mut limit.interrupt);
-    Ok((sent.await?.ok_or_else(cancelled)?, limit))
+    Ok(send)
 }
 
 /// Waits for the message that announces an upload, as for a text.
