@@ -143,18 +143,31 @@ pub fn hand_over(instance: &str) -> Result<HandOver, NotAnswering> {
 
 /// Waits until no app runs as `instance`, so that the next start isn't handed to one that is ending.
 ///
+/// Release 0.3 may still run after an upgrade, and ignores `--quit`. An app that stays therefore
+/// gets `SIGTERM`, on which every release quits in the same way.
+///
 /// # Errors
 ///
 /// There is no session bus, or the app doesn't end in time.
 #[cfg(target_os = "linux")]
 pub fn wait_for_end(instance: &str) -> anyhow::Result<()> {
     use anyhow::Context as _;
+    use rustix::process::{Pid, Signal, kill_process};
+
+    const SIGNAL_DELAY: std::time::Duration = std::time::Duration::from_secs(2);
 
     let bus = crate::session_bus::connect(ANSWER_TIMEOUT)
         .context("a running app can't be reached without a session bus")?;
-    let begun = std::time::Instant::now();
+    let (begun, mut is_signalled) = (std::time::Instant::now(), false);
     while let Some(process) = process_of(&bus, instance) {
         anyhow::ensure!(begun.elapsed() < ANSWER_TIMEOUT, NotAnswering { process });
+        if begun.elapsed() >= SIGNAL_DELAY
+            && !std::mem::replace(&mut is_signalled, true)
+            && let Some(process) = i32::try_from(process).ok().and_then(Pid::from_raw)
+        {
+            // If this fails, the process has ended, or the timeout reports it.
+            let _ = kill_process(process, Signal::TERM);
+        }
         std::thread::sleep(std::time::Duration::from_millis(20));
     }
     Ok(())
