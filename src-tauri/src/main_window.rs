@@ -165,14 +165,15 @@ impl MainWindow {
 
     /// Gives the frame its colours.
     pub fn set_theme(&self, theme: Theme) {
-        self.state().theme = theme;
-        if let Some(window) = self.window() {
-            let _ = window.set_theme(match theme {
-                Theme::System => None,
-                Theme::Light => Some(tauri::Theme::Light),
-                Theme::Dark => Some(tauri::Theme::Dark),
-            });
-        }
+        let previous = std::mem::replace(&mut self.state().theme, theme);
+        let Some(window) = self.window() else { return };
+        let _ = match theme {
+            Theme::Light => window.set_theme(Some(tauri::Theme::Light)),
+            Theme::Dark => window.set_theme(Some(tauri::Theme::Dark)),
+            // A new window follows the system by itself.
+            Theme::System if previous == Theme::System => Ok(()),
+            Theme::System => follow_system_theme(&window),
+        };
     }
 
     /// Draws everything in the window so large.
@@ -304,6 +305,15 @@ impl MainWindow {
             crate::activation::remap_unless_focused(window);
         }
     }
+}
+
+fn follow_system_theme(window: &WebviewWindow) -> tauri::Result<()> {
+    window.set_theme(None)?;
+    // On Linux that makes the window light, although `theme` then returns the desktop's preference.
+    if cfg!(target_os = "linux") {
+        window.set_theme(Some(window.theme()?))?;
+    }
+    Ok(())
 }
 
 fn screen_frame(monitor: &tauri::Monitor) -> Frame {
