@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use gtk::gdk::prelude::DisplayExtManual as _;
-use gtk::glib::{self, ObjectExt as _};
-use gtk::prelude::{GtkWindowExt as _, WidgetExt as _};
+use gtk::glib;
+use gtk::prelude::{GtkWindowExt as _, ObjectExt as _, WidgetExt as _};
 use tauri::WebviewWindow;
 
 /// How long the compositor may take to give the window the focus.
@@ -31,6 +31,32 @@ pub fn remap_unless_focused(window: &WebviewWindow) {
             if let Some(window) = window.upgrade().filter(is_covered) {
                 window.hide();
                 window.show();
+            }
+        });
+    });
+}
+
+/// Gives a visible window the keyboard on Wayland, without moving it. A drop brings no token, but a
+/// compositor focuses a new dialog, and then its parent when the dialog closes.
+pub fn focus_through_dialog(window: &WebviewWindow) {
+    with_gtk(window, |window| {
+        if !window.display().backend().is_wayland() || window.is_active() {
+            return;
+        }
+        let dialog = gtk::Window::builder()
+            .title("")
+            .transient_for(&window)
+            .decorated(false)
+            .default_width(1)
+            .default_height(1)
+            .opacity(0.0)
+            .build();
+        dialog.connect_is_active_notify(gtk::Window::close);
+        dialog.show();
+        let dialog = dialog.downgrade();
+        glib::timeout_add_local_once(FOCUS_TIMEOUT, move || {
+            if let Some(dialog) = dialog.upgrade() {
+                dialog.close();
             }
         });
     });

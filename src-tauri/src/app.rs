@@ -22,7 +22,7 @@ use crate::notification::board::{Answer, Topic};
 use crate::options::{IDENTIFIER, Options};
 use crate::second_start::{self, HandOver, Request};
 use crate::start_at_login::LoginEntry;
-use crate::tray::TrayChoice;
+use crate::tray::{TrayChoice, TrayEvent};
 use crate::window_frame::FrameFile;
 use crate::{failure, global_shortcut, rendering, screen_lock, tray, web_view};
 use sealpost_client::log;
@@ -60,7 +60,7 @@ fn run_in(data_dir: PathBuf, options: Options) -> anyhow::Result<()> {
     let instance = instance_id(&data_dir, &options.profile);
     let hand_over = second_start::hand_over(&instance)?;
     #[cfg(target_os = "linux")]
-    if options.quit {
+    if Request::of_options(&options, Path::new("")) == Request::Quit {
         second_start::wait_for_end(&instance)?;
         exit(0);
     }
@@ -242,7 +242,10 @@ fn answer(session: &Arc<WindowSession>, request: Request, has_started: &watch::R
 /// Leads what the person does outside of the window to the session.
 fn connect(session: &Arc<WindowSession>, desktop: &Arc<Desktop>) {
     let chooser = session.clone();
-    desktop.add_tray(move |choice| choose(chooser.clone(), choice));
+    desktop.add_tray(move |event| match event {
+        TrayEvent::Choice(choice) => choose(chooser.clone(), choice),
+        TrayEvent::SendTo(to) => chooser.lead_to_addressee(to.place, to.group, to.addressee),
+    });
     let (answered, raised) = (session.clone(), Arc::clone(desktop));
     desktop.add_board(move |answer| handle_answer(&answered, &raised, answer));
     let sender = session.clone();
@@ -357,6 +360,9 @@ fn handle_window_event(app: &AppHandle, event: &WindowEvent) {
     ) else {
         return;
     };
+    if let WindowEvent::DragDrop(drag) = event {
+        desktop.follow_drag(drag);
+    }
     match event {
         WindowEvent::CloseRequested { api, .. } => {
             api.prevent_close();

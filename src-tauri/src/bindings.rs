@@ -13,6 +13,8 @@ use sealpost_client::api::METHODS;
 use sealpost_client::view;
 use sealpost_client::window::{self, WINDOW_METHODS};
 
+use crate::drag::DRAG_POSITION_EVENT;
+
 /// The commands that the page may call.
 fn allowed_commands() -> BTreeSet<&'static str> {
     let (_, listed) = include_str!("../permissions/window.toml")
@@ -161,6 +163,7 @@ fn export_file_types(directory: &Path) {
         view::FileChanges,
         view::FileSpace,
         view::FilesView,
+        view::IndexPage,
         view::ReadEntries,
         view::SetAutoFetch,
         view::SetFetchAll,
@@ -184,6 +187,9 @@ fn export_file_types(directory: &Path) {
         window::view::SetClipboardSender,
         window::view::SetKeepsLocation,
         window::view::SendAttachments,
+        window::view::SendAttachmentsTo,
+        view::SendMessageTo,
+        view::DevicesIn,
         window::view::SentAttachments,
     );
 }
@@ -197,12 +203,13 @@ fn export_names(directory: &Path) {
          /**\n * The commands of the app.\n */\n\
          export type CommandName = {};\n\n\
          /**\n * The events of the app.\n */\n\
-         export type EventName = \"{}\" | \"{}\" | \"{}\" | \"{}\" | \"{}\" | \"{}\";\n",
+         export type EventName = \"{}\" | \"{}\" | \"{}\" | \"{}\" | \"{}\" | \"{}\" | \"{}\";\n",
         commands.join(" | "),
         view::VIEW_EVENT,
         view::MESSAGES_EVENT,
         view::RELAY_TEST_EVENT,
         view::FILE_DRAG_EVENT,
+        DRAG_POSITION_EVENT,
         view::TRANSFER_EVENT,
         view::SUSPEND_EVENT,
     );
@@ -299,6 +306,7 @@ fn the_window_calls_every_command_and_no_other() {
     let api = scripts_in(&Path::new(env!("CARGO_MANIFEST_DIR")).join("ui/src"));
     assert_eq!(quoted_after(&api, "call(\""), allowed_commands());
     let events = BTreeSet::from([
+        DRAG_POSITION_EVENT,
         view::FILE_DRAG_EVENT,
         view::MESSAGES_EVENT,
         view::RELAY_TEST_EVENT,
@@ -336,6 +344,7 @@ fn the_window_may_not_name_a_path() {
         "send_files",
         "send_readable_files",
         "send_transfer",
+        "send_transfer_to",
         "set_auto_save",
         "write_backup",
         "write_backup_with_files",

@@ -10,9 +10,11 @@ use tauri::Manager as _;
 use tauri::ipc::{Invoke, InvokeBody};
 
 use crate::desktop::Desktop;
+use crate::web_view;
 
-/// The one command that isn't the client's; see [`crate::event_queue`].
+/// The two commands that aren't the client's; see [`crate::event_queue`] and [`web_view::announce`].
 const NEXT_EVENTS: &str = "next_events";
+const ANNOUNCE: &str = "announce";
 
 /// Runs a command and answers the page.
 pub fn handle(invoke: Invoke) -> bool {
@@ -30,6 +32,12 @@ pub fn handle(invoke: Invoke) -> bool {
     if message.command() == NEXT_EVENTS {
         let (desktop, from) = (Arc::clone(&desktop), payload["args"]["from"].as_u64());
         resolver.respond_async(async move { Ok(desktop.events().next(from).await) });
+        return true;
+    }
+    if message.command() == ANNOUNCE {
+        let text = payload["args"]["text"].as_str().unwrap_or_default();
+        web_view::announce(&webview, text);
+        resolver.resolve(());
         return true;
     }
     let (session, method, args) = (

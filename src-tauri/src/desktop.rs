@@ -11,12 +11,13 @@ use tauri::{AppHandle, Manager as _};
 use tauri_plugin_dialog::{DialogExt as _, FileDialogBuilder, MessageDialogKind};
 
 use crate::clipboard::Clipboard;
+use crate::drag::{self, DRAG_POSITION_EVENT};
 use crate::event_queue::EventQueue;
 use crate::keep_awake::KeepAwake;
 use crate::main_window::MainWindow;
 use crate::notification::board::{Answer, Board, Topic};
 use crate::start_at_login::LoginEntry;
-use crate::tray::{self, Tray, TrayChoice};
+use crate::tray::{self, Tray, TrayEvent};
 use crate::window_frame::FrameFile;
 use crate::{browser, file_manager, global_shortcut};
 use sealpost_client::notification::Subject;
@@ -84,7 +85,7 @@ impl Desktop {
     }
 
     /// Puts the icon into the tray, where there can be one.
-    pub fn add_tray(&self, on_choice: impl Fn(TrayChoice) + Send + Sync + 'static) {
+    pub fn add_tray(&self, on_choice: impl Fn(TrayEvent) + Send + Sync + 'static) {
         if let Some(tray) = Tray::new(&self.app, self.catalogue.get(), on_choice) {
             // It is added once, while the app is set up.
             let _ = self.tray.set(tray);
@@ -106,6 +107,22 @@ impl Desktop {
             .title(catalogue.text("page-lost"))
             .kind(MessageDialogKind::Error)
             .show(|_| {});
+    }
+
+    /// Tells the page where a drag is. A drop also takes the keyboard from the program that the
+    /// files came from, so that Enter sends them.
+    pub fn follow_drag(&self, event: &tauri::DragDropEvent) {
+        let Some(window) = self.window.window() else {
+            return;
+        };
+        if let Some(position) = drag::position(&window, event) {
+            self.emit(DRAG_POSITION_EVENT, &position);
+        }
+        if matches!(event, tauri::DragDropEvent::Drop { .. }) {
+            let _ = window.set_focus();
+            #[cfg(target_os = "linux")]
+            crate::activation::focus_through_dialog(&window);
+        }
     }
 
     /// A new page asks for the whole state, so events are kept only while there is one.
@@ -136,7 +153,7 @@ impl Desktop {
     }
 
     fn dialog(&self, proposal: &FileProposal) -> FileDialogBuilder<tauri::Wry> {
-        let dialog = self.file_dialog();
+        let dialog = self.file_dialog().set_title(&proposal.kind);
         dialog.add_filter(&proposal.kind, &[proposal.extension])
     }
 
@@ -181,6 +198,12 @@ impl Window for Desktop {
 
     fn emit_transfer(&self, change: &TransferChanged) {
         self.emit(TRANSFER_EVENT, change);
+    }
+
+    fn set_tray_devices(&self, devices: sealpost_client::window::TrayDevices) {
+        if let Some(tray) = self.tray.get() {
+            tray.set_devices(devices);
+        }
     }
 
     fn update_tray(&self, view: TrayView) {

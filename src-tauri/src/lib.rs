@@ -10,6 +10,7 @@ pub mod browser;
 pub mod clipboard;
 pub mod commands;
 pub mod desktop;
+pub mod drag;
 pub mod event_queue;
 pub mod failure;
 pub mod file_manager;

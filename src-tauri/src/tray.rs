@@ -1,13 +1,15 @@
 //! The icon in the tray and its menu.
 //!
 //! Owns the menu. Everything in it can be reached in the window too, because many desktops
-//! have no tray. The first line says how things stand and can't be chosen; a click on the
+//! have no tray. The first lines say how things stand and can't be chosen; a click on the
 //! icon does nothing that the menu doesn't, because Linux reports no such click.
 //!
 //! Building the icon needs a system library that may be missing, and the crate below panics
 //! then. That panic ends here, and the app goes on without a tray.
 
+mod device_lines;
 mod icon;
+mod send_to;
 
 use std::panic::{self, AssertUnwindSafe, catch_unwind};
 use std::sync::{Mutex, PoisonError};
@@ -19,11 +21,22 @@ use tauri::{AppHandle, Wry};
 
 use crate::options::PRODUCT_NAME;
 use sealpost_client::texts::Catalogue;
-use sealpost_client::window::{TrayStatus, TrayView};
+use sealpost_client::window::{TrayDevices, TrayStatus, TrayView};
 
+use device_lines::DeviceLines;
 use icon::{IconState, Mark};
+pub use send_to::SendTo;
+use send_to::SendToMenus;
 
 const ICON_ID: &str = "main";
+
+/// What a person chose in the menu or in a submenu.
+pub enum TrayEvent {
+    /// An item that the menu always has.
+    Choice(TrayChoice),
+    /// A device to send to.
+    SendTo(SendTo),
+}
 
 /// What a person chose in the menu.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -87,6 +100,8 @@ pub struct Tray {
     icon: TrayIcon<Wry>,
     shown: Mutex<IconState>,
     status: MenuItem<Wry>,
+    devices: DeviceLines,
+    send_to: SendToMenus,
     show: MenuItem<Wry>,
     send_clipboard: MenuItem<Wry>,
     send_file: MenuItem<Wry>,
@@ -103,7 +118,7 @@ impl Tray {
     pub fn new(
         app: &AppHandle,
         catalogue: &Catalogue,
-        on_choice: impl Fn(TrayChoice) + Send + Sync + 'static,
+        on_choice: impl Fn(TrayEvent) + Send + Sync + 'static,
     ) -> Option<Self> {
         let hook = panic::take_hook();
         // A missing library is no fault of ours that anybody should read a trace of.
@@ -122,7 +137,7 @@ impl Tray {
     fn build(
         app: &AppHandle,
         catalogue: &Catalogue,
-        on_choice: impl Fn(TrayChoice) + Send + Sync + 'static,
+        on_choice: impl Fn(TrayEvent) + Send + Sync + 'static,
     ) -> tauri::Result<Self> {
         let starting = status_text(catalogue, TrayStatus::Starting);
         let status = MenuItem::with_id(app, "status", starting, false, None::<&str>)?;
@@ -156,13 +171,17 @@ impl Tray {
             .show_menu_on_left_click(true)
             .on_menu_event(move |_, event| {
                 if let Some(choice) = TrayChoice::of(&event) {
-                    on_choice(choice);
+                    on_choice(TrayEvent::Choice(choice));
+                } else if let Some(device) = SendTo::of(event.id()) {
+                    on_choice(TrayEvent::SendTo(device));
                 }
             });
         Ok(Self {
             icon: builder.build(app)?,
             shown: Mutex::default(),
             status,
+            send_to: SendToMenus::new(menu.clone()),
+            devices: DeviceLines::new(menu),
             show,
             send_clipboard,
             send_file,
@@ -175,9 +194,16 @@ impl Tray {
         })
     }
 
+    /// Sets what the next [`Self::update`] says about the devices.
+    pub fn set_devices(&self, devices: TrayDevices) {
+        self.devices.set(devices);
+    }
+
     /// Brings the menu up to date. To be called on the main thread.
     pub fn update(&self, view: TrayView, catalogue: &Catalogue) {
-        let status = status_text(catalogue, view.status);
+        let headline = self.devices.show();
+        self.send_to.show(&self.devices.addressees(), catalogue);
+        let status = headline.unwrap_or_else(|| status_text(catalogue, view.status));
         if set_text(&self.status, status.clone()) {
             let _ = self.icon.set_tooltip(Some(status));
         }
@@ -264,7 +290,8 @@ fn plain(text: &str) -> String {
 fn status_text(catalogue: &Catalogue, status: TrayStatus) -> String {
     let mut arguments = FluentArgs::new();
     let key = match status {
-        TrayStatus::Starting | TrayStatus::NeedsAttention => "tray-status-closed",
+        TrayStatus::Starting => "tray-status-closed",
+        TrayStatus::NeedsAttention => "tray-status-attention",
         TrayStatus::NoGroup => "tray-status-no-group",
         TrayStatus::Connected => "tray-status-ready",
         TrayStatus::NotConnected => "tray-status-waiting",
@@ -348,6 +375,9 @@ mod tests {
             }
             for choice in TrayChoice::ALL {
                 assert_ne!(catalogue.text(choice.key()), choice.key());
+            }
+            for (key, _) in send_to::SUBMENUS {
+                assert_ne!(catalogue.text(key), key);
             }
             assert!(issues_text(&catalogue, 7).contains("(7)"));
             for state in states {

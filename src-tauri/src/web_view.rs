@@ -7,7 +7,7 @@ use std::sync::{Mutex, PoisonError};
 /// escapes decoded, which changes a link's meaning.
 static DRAGGED: Mutex<Vec<String>> = Mutex::new(Vec::new());
 
-/// Switches spell checking on for the user's languages, and follows drags.
+/// Sets the minimum size, switches spell checking on for the user's languages, and follows drags.
 #[cfg(target_os = "linux")]
 pub fn set_up(window: &tauri::WebviewWindow) {
     use gtk::prelude::WidgetExt as _;
@@ -15,6 +15,9 @@ pub fn set_up(window: &tauri::WebviewWindow) {
 
     let _ = window.with_webview(|view| {
         let view = view.inner();
+        // On Wayland, the window's own minimum includes its title bar and its shadow.
+        let (width, height) = crate::window_frame::SIZE_MIN;
+        view.set_size_request(width.cast_signed(), height.cast_signed());
         if let Some(context) = view.context() {
             let names = gtk::glib::language_names();
             context.set_spell_checking_languages(&dictionaries(
@@ -34,6 +37,28 @@ pub fn set_up(window: &tauri::WebviewWindow) {
 /// Nothing to do on this system.
 #[cfg(not(target_os = "linux"))]
 pub fn set_up(_: &tauri::WebviewWindow) {}
+
+/// Has the screen reader speak `text`, because WebKitGTK doesn't tell it about live regions.
+#[cfg(target_os = "linux")]
+pub fn announce(webview: &tauri::Webview, text: &str) {
+    use gtk::glib::subclass::SignalId;
+    use gtk::prelude::{ObjectExt as _, WidgetExt as _};
+
+    let text = text.replace('\0', "");
+    let _ = webview.with_webview(move |view| {
+        let Some(accessible) = view.inner().accessible() else {
+            return;
+        };
+        // ATK has this signal since 2.46.
+        if let Some(signal) = SignalId::lookup("announcement", accessible.type_()) {
+            accessible.emit::<()>(signal, &[&text]);
+        }
+    });
+}
+
+/// This system's web view announces live regions by itself.
+#[cfg(not(target_os = "linux"))]
+pub fn announce(_: &tauri::Webview, _: &str) {}
 
 /// The links that were dropped, one on each line, if `paths` doesn't name files.
 pub fn dropped_links(paths: &[PathBuf]) -> Option<String> {
