@@ -346,12 +346,34 @@ connection-unavailable = Keine Verbindung über { $relay }: Das Relay kann gerad
     .action = Wer das Relay betreibt, kann sehen, warum; oft ist es eine volle Platte. Was du schreibst, wartet hier.
 connection-unsupported = Keine Verbindung über { $relay }: Das Relay braucht eine andere Version von Sealpost
     .action = Aktualisiere das ältere von beiden: Sealpost hier oder das Relay.
+devices-reachable = { $count ->
+    [one] { $names } ist erreichbar
+   *[other] { $names } sind erreichbar
+}
+    .many = { $count } Computer sind erreichbar
+devices-unreachable = { $count ->
+    [one] { $names } ist nicht erreichbar
+   *[other] { $names } sind nicht erreichbar
+}
+    .many = { $count } Computer sind nicht erreichbar
+devices-heard = Letzter Kontakt mit { $name } { $ago }
+    .short = letzter Kontakt { $ago }
+devices-waiting-here = { $count ->
+    [0] Keine deiner Nachrichten wartet auf diesem Computer
+    [one] 1 Nachricht wartet auf diesem Computer
+   *[other] { $count } Nachrichten warten auf diesem Computer
+}
+devices-keep-running = { $count ->
+    [one] { $names } bekommt deine wartenden Nachrichten, sobald Sealpost dort und auf diesem Computer gleichzeitig läuft.
+   *[other] { $names } bekommen deine wartenden Nachrichten, sobald Sealpost dort und auf diesem Computer gleichzeitig läuft.
+}
+    .many = { $count } Computer bekommen deine wartenden Nachrichten, sobald Sealpost dort und auf diesem Computer gleichzeitig läuft.
 group-name = Name der Gruppe
 group-name-hint = Alle in der Gruppe sehen ihn, auch jedes Gerät, das später dazukommt.
 group-name-new-hint = Freiwillig, etwa „Familie“.
 group-rename = Gruppe umbenennen
 group-renamed = Die Gruppe heißt jetzt { $group }.
-members-full = Die Gruppe ist voll: Sie fasst höchstens { $max } Geräte. Entferne eines, das nicht mehr benutzt wird.
+members-full = Die Gruppe ist voll: Sie fasst höchstens { $max } Computer. Entferne einen, der nicht mehr benutzt wird.
 clock-ahead = Die Uhr dieses Computers geht um { $span } vor. Stell sie richtig: Mit einer falschen Uhr verfallen Nachrichten zu früh oder werden abgelehnt.
 clock-behind = Die Uhr dieses Computers geht um { $span } nach. Stell sie richtig: Mit einer falschen Uhr verfallen Nachrichten zu früh oder werden abgelehnt.
 ended-about = Hier kann nichts mehr geschrieben werden; die Nachrichten, die dieses Gerät hat, behält es.
@@ -426,7 +448,7 @@ forward-title =
         [one] Diese Nachricht weiterleiten
        *[other] { $count } Nachrichten weiterleiten
     }
-    .about = Die Gruppe bekommt eine Kopie von dir, ohne den Namen des Absenders.
+    .about = Die ganze Gruppe bekommt eine Kopie von dir, ohne den Namen des Absenders.
     .timer = Die Kopie verschwindet nicht mit dem Original. Es gilt die Frist der anderen Gruppe.
 
 ## Replies, reactions, edits and timers
@@ -487,6 +509,28 @@ emoji-objects = Gegenstände
 emoji-symbols = Symbole
 emoji-flags = Flaggen
 
+## Sending to some devices
+
+to-label = An
+to-everyone = Alle
+    .about = Alle Geräte der Gruppe
+to-list = Wer es bekommt
+    .several = Setze Häkchen, um mehrere zu wählen.
+    .include = { $name } einbeziehen
+to-phone = Handy · { $computer } kann mitlesen
+to-outdated = Erst verfügbar, wenn Sealpost auf { $computer } aktualisiert und gestartet wurde
+    .short = Braucht ein Update
+to-gone = Ehemaliges Gerät
+    .about = Ein gewähltes Gerät ist nicht mehr in der Gruppe. Wähle neu.
+to-nobody = Ehemalige Geräte
+to-undecided = Geräte wählen
+    .about = Dieser Entwurf war nur für einige Geräte gedacht. Wähle, wer ihn bekommt.
+to-reply = Eine Antwort geht nur an die Geräte, die die Nachricht haben.
+to-names = An { $names }
+to-here = Diese Nachricht ist nur für diesen Computer oder seine Handys. Kein anderer Computer bekommt sie.
+to-forward = Was du weiterleitest, war nur für einige Geräte. Jetzt bekommt es jedes Gerät der Gruppe.
+to-clipboard = Geräte, die sie bekommen
+
 ## How far an own message has come
 
 delivery-nobody = Hier aufbewahrt
@@ -500,6 +544,9 @@ delivery-sending = Wird übergeben
         [one] eine wird übergeben
        *[other] { $count } werden übergeben
     }
+delivery-only-here = Nur auf diesem Computer
+delivery-here-for = Liegt für { $names } noch auf diesem Computer
+delivery-here-one = Liegt noch auf diesem Computer
 delivery-on-relay = Auf dem Relay für { $count } von { $total }
 delivery-on-relay-one = Auf dem Relay
 delivery-delivered = Zugestellt an { $count } von { $total }
@@ -554,6 +601,7 @@ detail-written = Geschrieben am { $moment }
 detail-passed-on = { $name } hat diese Nachricht weitergegeben, als dieses Gerät dazukam. Für Text und Absender steht nur { $name } ein.
 detail-nobody = Als du das geschrieben hast, war kein anderer Computer in der Gruppe. Wer später dazukommt, bekommt es nur, wenn du frühere Nachrichten weitergibst.
 detail-kept = Geräte holen sie, wenn sie online sind. Das Relay bewahrt sie höchstens bis { $date } auf.
+detail-here = Solange dieser Computer aus ist, kommt sie bei { $names } nicht an.
 detail-no-receipt = Von { $names } wird keine Bestätigung erwartet: Dort sind sie ausgeschaltet, oder die Version von Sealpost ist älter. Die Nachricht kann trotzdem angekommen sein.
 
 ## Sending and receiving files
@@ -566,6 +614,7 @@ notification-files =
     }
 notification-copied = Eine neue Nachricht ist in der Zwischenablage
 notification-copied-from = Eine Nachricht von { $author } ist in der Zwischenablage
+notification-clipboard-queued-for = Die Zwischenablage ist unterwegs zu { $names }
 notification-clipboard-queued = Die Zwischenablage ist unterwegs
 notification-no-group = Es gibt noch keine Gruppe für diese Dateien. Starte eine oder tritt einer bei, und versuche es dann noch einmal.
 notification-new-message = Neue Nachricht
@@ -586,6 +635,7 @@ attach-text = Als Datei senden …
 attach-pasted-text = Den Text als Datei senden …
 attach-drop = Zum Senden hier ablegen
 attach-drop-group = Hier ablegen, um an { $group } zu senden
+attach-drop-device = Auf einem Gerät ablegen, um nur dorthin zu senden
 attach-drop-about = Du siehst zuerst eine Vorschau.
 attach-title = An { $group } senden
 attach-group = An die Gruppe
@@ -637,12 +687,35 @@ files-count = { $count ->
    *[other] { $count } Dateien
 }
 files-more = und { $count } mehr
-files-empty = Noch keine Dateien
-    .about = Hier stehen die Dateien, Fotos und Ordner aus den Nachrichten dieser Gruppe.
+files-kinds = Was aufgelistet wird
+files-photos = Fotos
+    .none = Noch keine Fotos
+    .about = Die Fotos und Videos aus den Nachrichten dieser Gruppe erscheinen hier, nach Monaten geordnet.
+files-files = Dateien
+    .none = Noch keine Dateien
+    .about = Die Dokumente, Ordner und anderen Dateien aus den Nachrichten dieser Gruppe stehen hier.
+files-links = Links
+    .none = Noch keine Links
+    .about = Die Webadressen aus den Nachrichten dieser Gruppe stehen hier.
+files-filter = Filter
+files-filter-name = Name suchen
+files-filter-device = Von welchem Gerät
+    .all = Alle Geräte
+    .computers = Computer
+    .phones = Handys
+files-from-phone = { $phone } über { $computer }
+files-nothing = Nichts gefunden
+    .about = Der Filter sucht in Namen, Beschriftungen und Links, aber nicht in Dateien oder Ordnern.
+    .clear = Filter zurücksetzen
+files-menu = Weitere Aktionen
+files-details = Details
+files-options = Optionen
+    .title = Herunterladen und Speichern
 files-fetch-all = Alles herunterladen
     .about = Dateien dieser Gruppe auf diesem Computer behalten, egal wie groß sie sind.
 files-show-message = In der Unterhaltung zeigen
 files-remove = Kopie entfernen
+    .menu = Kopie entfernen…
 files-remove-title = Diese Kopie entfernen?
 files-remove-does = Sealpost löscht seine Kopie auf diesem Computer. Die Nachricht bleibt.
 spoken-image = Bild { $name }, { $size }.
@@ -752,17 +825,29 @@ member-title = Gerät
 member-since = Hier bekannt seit
 member-added-by = Hinzugefügt von
 member-added-by-unknown = Diesem Gerät nicht bekannt
-member-last = Letzte Nachricht { $when }
+device-reachable = Jetzt erreichbar
+device-unreachable = Nicht erreichbar
+device-unreachable-heard = Nicht erreichbar, letzter Kontakt { $ago }
+device-heard = Letzter Kontakt { $ago }
+device-never-heard = Noch kein Kontakt
+device-waiting = { $count ->
+    [one] 1 Nachricht wartet
+   *[other] { $count } Nachrichten warten
+}
+    .here = { $count ->
+        [one] 1 Nachricht wartet auf diesem Computer
+       *[other] { $count } Nachrichten warten auf diesem Computer
+    }
+    .partly = { $count } Nachrichten warten, { $here } davon auf diesem Computer
+device-removal-unconfirmed = Hat das Entfernen von { $names } noch nicht bestätigt
 member-last-message = Letzte Nachricht
 member-no-message = Noch keine Nachricht
 member-phone = Handy, über { $computer }
 member-phone-manage = Verwalten
-member-no-presence = Sealpost zeigt hier nicht, ob ein Gerät online ist. Mitglieder können es trotzdem erkennen, und wer ein Relay der Gruppe betreibt, sieht es.
+member-presence = Ob ein Computer erreichbar ist, weiß Sealpost nur, wenn das Relay dort oder hier läuft. Sonst zeigt es den letzten Kontakt. Wer ein Relay der Gruppe betreibt, sieht, welche Geräte damit verbunden sind.
 member-remove = Aus der Gruppe entfernen
 member-removed = { $name } wurde entfernt.
 protection-about = Nachrichten sind immer Ende-zu-Ende-verschlüsselt. Mit Zusatzschutz (Forward Secrecy) werden alte Schlüssel gelöscht: Ein später gestohlener Schlüssel öffnet nicht, was jemand unterwegs mitgeschnitten hat. Für die auf einem Gerät gespeicherten Nachrichten gilt das nicht.
-protection-on = Zusatzschutz ist an
-    .why = Das gilt zwischen diesem Computer und dem Gerät. Ganz abgedeckt ist eine Nachricht nur, wenn jedes Gerät, das sie bekommt, den Zusatzschutz hat.
 protection-waiting = Noch kein Zusatzschutz: wartet auf Schlüssel
     .why = { $device ->
         [phone] Er beginnt, wenn du auf dem Handy die aktuelle Sealpost-Seite öffnest. Falls nicht, lade die Seite neu.
@@ -779,11 +864,6 @@ protection-silent = Seit { $date } nichts gehört: kein Zusatzschutz
     .why = Ein einziger Schlüssel auf dem Gerät öffnet alles, was ihm seitdem geschrieben wurde. Öffne dort Sealpost oder entferne das Gerät, wenn es weg ist.
 protection-off = Zusatzschutz ist aus
     .why = Dieser Computer nutzt ihn mit dem Gerät nicht.
-protection-unknown = Zusatzschutz: hier nicht bekannt
-    .why = { $device ->
-        [phone] Das weiß nur der Computer, mit dem das Handy gekoppelt ist.
-       *[computer] Dieser Computer kann es gerade nicht feststellen.
-    }
 pending-title = Die letzte Änderung der Mitglieder wartet noch
 pending-about = Für diese Geräte hat das Relay sie noch nicht angenommen; sie benutzen vielleicht noch die alte Mitgliederliste. Lass Sealpost geöffnet.
 pending-unnamed = Unbekanntes Gerät
@@ -935,6 +1015,9 @@ erase-not-others = Auf anderen Geräten ändert sich nichts.
 
 relay-title = Relay
 relay-of-group = Relay dieser Gruppe
+relay-fold-server = Adresse und Server
+relay-fold-outside = Unterwegs
+relay-fold-details = Ports und Speicher
 relay-path-others = { $count ->
     [0] noch niemand sonst
     [one] ein anderer Computer
@@ -981,6 +1064,7 @@ outside-name = Name oder Adresse von außen
 relay-no-address = Dieser Computer ist gerade in keinem Netz.
 relay-first-expiry = Erste verfällt am
 relay-change = Relay wechseln
+    .why = Braucht nur dieser Computer eine andere Adresse?
 relay-change-do = Dieses Relay benutzen
 relay-changed = Die Gruppe benutzt jetzt ein anderes Relay.
 relay-change-others = Das wechselt das Relay nur auf diesem Gerät; die anderen müssen selbst wechseln. Mit „Server hinzufügen“ zieht die ganze Gruppe auf einmal um.
@@ -1025,6 +1109,7 @@ relays-unannounced = { $count ->
    *[other] { $names } haben keine Version gemeldet und sind vielleicht zu alt für mehrere Relays.
 }
 relays-add = Server hinzufügen
+    .why = Ein Server, der immer läuft, bewahrt die Nachrichten der Gruppe auf, während alle ihre Computer aus sind.
     .about = Die ganze Gruppe bevorzugt dann diesen Server und behält ihre anderen Relays. Wer ihn betreibt, sieht die IP-Adressen der Geräte und wann sie online sind, kann aber keine Nachrichten lesen.
     .confirm = Für alle hinzufügen
     .done = Der Server wurde hinzugefügt.
@@ -1460,7 +1545,7 @@ phone-lost = Das Relay bewahrt für dieses Handy nichts mehr auf. Kopple es neu 
 phone-unpaired-there = Es wurde auf dem Handy getrennt.
 phone-broken = Die Verbindung zu diesem Handy ist beendet, weil etwas nicht zusammenpasste. Kopple es neu.
 phone-address-gone = Gekoppelt wurde es an { $address }, und dort ist dieser Computer nicht mehr. Für den Browser des Handys ist eine andere Adresse eine andere Seite, in der nichts steht: Kopple es neu oder gib diesem Computer seine alte Adresse zurück.
-phone-name-gone = Es wurde mit dem Namen dieses Computers gekoppelt, der gerade nicht angekündigt wird. Schalte beim Relay „Das Relay in diesem Netz ankündigen“ ein.
+phone-name-gone = Es wurde mit dem Namen dieses Computers gekoppelt, der gerade nicht angekündigt wird. Schalte beim Relay unter „{ network-card }“ die Option „Das Relay in diesem Netz ankündigen“ ein.
 phone-server-unreachable = Der Server für dieses Handy ist nicht erreichbar
     .why = Er ist aus, oder dieser Computer ist offline. Nachrichten warten auf beiden Seiten.
     .action = Sealpost versucht es weiter.
@@ -1807,7 +1892,7 @@ travel-wait = Aufbewahrt vom Relay
     .about = Es sieht weder Text noch Namen und wartet auf Geräte, die aus sind.
 travel-open = Geöffnet, wo sie ankommt
     .about = Jedes Gerät der Gruppe holt sie sich selbst.
-about-states = Von einer Nachricht sagt Sealpost nur, was es weiß: wartet, wird übergeben, auf dem Relay, oder gescheitert und warum.
+about-states = Von einer Nachricht sagt Sealpost nur, was es weiß: nur auf diesem Computer, auf dem Relay, zugestellt, oder gescheitert und warum.
 about-licence = Freie Software unter der MIT- oder der Apache-2.0-Lizenz.
 version-app = Sealpost
 version-transport = Transport
@@ -1839,11 +1924,26 @@ tray-hidden = Sealpost läuft im Infobereich weiter
     .about = Nachrichten kommen weiter an. Beenden lässt es sich dort mit „Beenden“.
 tray-status-ready = Verbunden
 tray-status-waiting = Keine Verbindung; Nachrichten warten
-tray-status-closed = Noch nicht geöffnet
+tray-status-closed = Startet …
+tray-status-attention = Öffne Sealpost, um fortzufahren
 tray-status-no-group = Noch keine Gruppe
 tray-status-partly = { $connected } von { $groups } Gruppen verbunden
+tray-minutes-ago = { $count ->
+    [one] vor 1 Minute
+   *[other] vor { $count } Minuten
+}
+tray-hours-ago = { $count ->
+    [one] vor 1 Stunde
+   *[other] vor { $count } Stunden
+}
+tray-days-ago = { $count ->
+    [one] vor 1 Tag
+   *[other] vor { $count } Tagen
+}
 tray-send-clipboard = Zwischenablage senden
 tray-send-file = Datei senden …
+tray-send-clipboard-to = Zwischenablage senden an
+tray-send-file-to = Datei senden an
 
 ## Errors: groups and pairing
 
@@ -2600,6 +2700,24 @@ error-link-refused = Dieser Link wurde nicht geöffnet
 error-member-unknown = Dieses Gerät ist nicht mehr in der Gruppe
     .why = Es hat sie inzwischen verlassen oder wurde entfernt.
     .action = Nichts zu tun.
+error-member-unknown-to-gone = Ein gewähltes Gerät ist nicht mehr in der Gruppe
+    .why = Es hat sie verlassen oder wurde entfernt oder entkoppelt. Niemand hat die Nachricht bekommen.
+    .action = Wähle andere Geräte, und sende sie noch einmal.
+error-member-unknown-to-unknown = Kein Gerät heißt „{ $name }“
+    .why = Kein anderer Computer und kein Handy der Gruppe hat diesen Namen. Niemand hat die Nachricht bekommen.
+    .action = Wähle ein anderes Gerät.
+error-not-available-to-outdated = { $name } kann keine Nachricht empfangen, die nur für einige Geräte ist
+    .why = Dort läuft eine ältere Version von Sealpost, oder das Gerät war seit dem Beitritt oder Update nicht online. Niemand hat die Nachricht bekommen.
+    .action = Aktualisiere und starte Sealpost auf { $name }, oder sende an alle.
+error-invalid-request-to-ambiguous = Mehrere Geräte heißen „{ $name }“
+    .why = Es ist nicht klar, welches du meinst. Niemand hat die Nachricht bekommen.
+    .action = Wähle eines davon, oder benenne eines um.
+error-invalid-request-to-itself = { $name } ist dieser Computer
+    .why = Eine Nachricht kann nur an andere Geräte gehen. Niemand hat sie bekommen.
+    .action = Wähle ein anderes Gerät.
+error-invalid-request-to-count = Wähle 1 bis { $max } Geräte
+    .why = Es wurde kein Gerät gewählt, oder zu viele. Niemand hat die Nachricht bekommen.
+    .action = Ändere die Auswahl, oder sende an alle.
 error-message-unknown = Diese Nachricht ist nicht mehr da
     .why = Sie wurde gelöscht oder ist abgelaufen.
     .action = Nichts zu tun.
@@ -2833,6 +2951,30 @@ page-group-not-connected = { $desktop } erreicht das Relay dieser Gruppe nicht
 page-group-needs-you = Bei { $desktop } wirst du gebraucht
 page-group-ended = In dieser Gruppe kann nichts mehr geschrieben werden
 page-group-gone = Diese Gruppe ist nicht mehr mit diesem Handy geteilt.
+page-to = An { $names }
+    .everyone = An alle
+    .count = An { $count } Geräte
+    .undecided = Geräte wählen
+    .unknown = Nicht an alle
+page-to-sheet = Senden an
+    .everyone = Alle
+    .group = Die ganze Gruppe
+    .readers = Der Computer dieses Handys, { $desktop }, kann alles lesen, was du sendest. Wählst du ein Handy, kann auch dessen Computer mitlesen.
+    .done = Fertig
+page-to-device = Computer
+    .phone = Handy, gekoppelt mit { $computer }
+    .outdated = Nicht verfügbar. Aktualisiere und starte Sealpost auf { $computer }.
+    .gone = Nicht mehr in der Gruppe oder entkoppelt
+page-to-problem = Wähle vor dem Senden, wer das bekommt.
+    .reply = Du kannst nicht antworten, weil die anderen Geräte dieser Nachricht nicht mehr in der Gruppe sind.
+    .gone = { $count ->
+            [one] { $names } ist nicht mehr in der Gruppe oder wurde entkoppelt. Wähle neu, um zu senden.
+           *[other] { $names } sind nicht mehr in der Gruppe oder wurden entkoppelt. Wähle neu, um zu senden.
+        }
+    .outdated = { $count ->
+            [one] { $names } ist erst verfügbar, wenn Sealpost aktualisiert und gestartet wurde. Wähle neu, um zu senden.
+           *[other] { $names } sind erst verfügbar, wenn Sealpost aktualisiert und gestartet wurde. Wähle neu, um zu senden.
+        }
 page-draft-stranded = Dieser Entwurf lässt sich von hier nicht zustellen. Kopiere, was du brauchst:
 page-draft-unstored = Dieser Entwurf lässt sich nicht speichern. Vielleicht ist das Handy voll. Kopiere ihn, bevor du die Seite verlässt.
 page-group-waiting = { $count ->
@@ -2868,15 +3010,19 @@ page-text-stored = Auf dem Relay, wartet auf { $desktop }
 page-text-received = Bei { $desktop } angekommen
 page-text-failed = Nicht zugestellt: { $reason }
 page-text-retry = Noch einmal schreiben
+    .to = Erneut senden an…
 page-refused-not-member = { $desktop } ist nicht mehr in dieser Gruppe
 page-refused-gone = die Gruppe ist beendet
 page-refused-not-shared = die Gruppe ist nicht mit diesem Handy geteilt
+page-refused-device-gone = ein Empfänger ist nicht mehr in der Gruppe oder wurde entkoppelt
+page-refused-device-outdated = auf dem Computer eines Empfängers muss Sealpost aktualisiert und gestartet werden
 page-refused-other = { $desktop } konnte ihn nicht annehmen
 page-older-asked = Ältere Nachrichten werden von { $desktop } geholt…
 page-older-waiting = Ältere Nachrichten liegen bei { $desktop }. Sie kommen mit der nächsten Antwort.
 page-empty = Was du schreibst, geht zu { $desktop } und von dort in die Gruppe.
 page-empty-new = Was du schreibst, bleibt auf { $desktop } und auf diesem Handy. Ein Computer, der später dazukommt, bekommt es nur, wenn du es teilst.
 page-kept = Auf { $desktop } aufbewahrt
+page-kept-for = Liegt auf { $desktop } für { $names } bereit
 page-only = Nur { $desktop } und Handys
 page-computers = { $count } Computer
 page-cut = Das ist nur der Anfang. Der ganze Text liegt bei { $desktop }.

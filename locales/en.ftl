@@ -345,12 +345,34 @@ connection-unavailable = The relay at { $relay } is unavailable. Retrying…
     .action = Its disk may be full: tell the person who runs it. Your messages will go out when it’s back.
 connection-unsupported = The relay at { $relay } needs a different version of Sealpost
     .action = Update whichever is older: this app or the relay.
+devices-reachable = { $count ->
+    [one] { $names } is reachable
+   *[other] { $names } are reachable
+}
+    .many = { $count } computers are reachable
+devices-unreachable = { $count ->
+    [one] { $names } isn’t reachable
+   *[other] { $names } aren’t reachable
+}
+    .many = { $count } computers aren’t reachable
+devices-heard = { $name } was last heard { $ago }
+    .short = last heard { $ago }
+devices-waiting-here = { $count ->
+    [0] None of your messages waits on this computer
+    [one] 1 message waits on this computer
+   *[other] { $count } messages wait on this computer
+}
+devices-keep-running = { $count ->
+    [one] { $names } gets your waiting messages once Sealpost runs there and on this computer at the same time.
+   *[other] { $names } get your waiting messages once Sealpost runs there and on this computer at the same time.
+}
+    .many = { $count } computers get your waiting messages once Sealpost runs there and on this computer at the same time.
 group-name = Group name
 group-name-hint = Everyone in the group will see this name.
 group-name-new-hint = Optional, for example “Family”.
 group-rename = Rename group
 group-renamed = The group is now called { $group }.
-members-full = A group can have up to { $max } devices. Remove one to add another.
+members-full = A group can have up to { $max } computers. Remove one to add another.
 clock-ahead = This computer’s clock is { $span } fast. Correct it, or messages may expire early or be rejected.
 clock-behind = This computer’s clock is { $span } slow. Correct it, or messages may expire early or be rejected.
 ended-about = You can read earlier messages, but not send new ones.
@@ -431,7 +453,7 @@ forward-title =
         [one] Forward this message
        *[other] Forward { $count } messages
     }
-    .about = The group gets a copy from you, without the author’s name.
+    .about = The whole group gets a copy from you, without the author’s name.
     .timer = The copy doesn’t disappear with the original. That group’s own timer applies.
 
 ## Replies, reactions, edits and timers
@@ -492,6 +514,28 @@ emoji-objects = Objects
 emoji-symbols = Symbols
 emoji-flags = Flags
 
+## Sending to some devices
+
+to-label = To
+to-everyone = Everyone
+    .about = All devices in the group
+to-list = Who gets it
+    .several = Tick the boxes to choose several.
+    .include = Include { $name }
+to-phone = Phone · { $computer } can read along
+to-outdated = Unavailable until Sealpost is updated and started on { $computer }
+    .short = Needs an update
+to-gone = Device that has left
+    .about = A device that you chose is no longer in the group. Choose again.
+to-nobody = Devices that have left
+to-undecided = Choose devices
+    .about = This draft was meant for only some devices. Choose who gets it.
+to-reply = A reply goes only to the devices that have the message.
+to-names = To { $names }
+to-here = This message is only for this computer or its phones, so no other computer gets it.
+to-forward = What you forward was only for some devices. Now every device in the group gets it.
+to-clipboard = Devices that get it
+
 ## How far an own message has come
 
 delivery-nobody = Saved here
@@ -499,6 +543,9 @@ delivery-waiting = Waiting
     .count = { $count } waiting
 delivery-sending = Sending
     .count = { $count } sending
+delivery-only-here = Only on this computer
+delivery-here-for = Waits on this computer for { $names }
+delivery-here-one = Waits on this computer
 delivery-on-relay = On relay for { $count } of { $total }
 delivery-on-relay-one = On relay
 delivery-delivered = Delivered to { $count } of { $total }
@@ -550,6 +597,7 @@ detail-written = Written { $moment }
 detail-passed-on = { $name } passed this message on when this device joined. Only { $name } vouches for its text and its author.
 detail-nobody = No other computer was in the group when you wrote this. One that joins later gets it only if you share earlier messages with it.
 detail-kept = Devices download it when they’re online. The relay keeps it until { $date } at the latest.
+detail-here = While this computer is off, { $names } can’t get it.
 detail-no-receipt = No receipt is expected from { $names }: receipts are off there, or it’s an older version of Sealpost. The message may have arrived all the same.
 
 ## Sending and receiving files
@@ -562,6 +610,7 @@ notification-files =
     }
 notification-copied = A new message is on the clipboard
 notification-copied-from = A message from { $author } is on the clipboard
+notification-clipboard-queued-for = The clipboard is on its way to { $names }
 notification-clipboard-queued = The clipboard is on its way
 notification-no-group = There is no group for these files yet. Start or join one, then try again.
 notification-new-message = New message
@@ -582,6 +631,7 @@ attach-text = Send as a file…
 attach-pasted-text = Send the text as a file…
 attach-drop = Drop to send
 attach-drop-group = Drop to send to { $group }
+attach-drop-device = Drop on a device to send only to it
 attach-drop-about = You’ll see a preview first.
 attach-title = Send to { $group }
 attach-group = To the group
@@ -633,12 +683,35 @@ files-count = { $count ->
    *[other] { $count } files
 }
 files-more = and { $count } more
-files-empty = No files yet
-    .about = Files, photos and folders in this group’s messages are listed here.
+files-kinds = What to list
+files-photos = Photos
+    .none = No photos yet
+    .about = The photos and videos in this group’s messages appear here, by month.
+files-files = Files
+    .none = No files yet
+    .about = The documents, folders and other files in this group’s messages are listed here.
+files-links = Links
+    .none = No links yet
+    .about = The web addresses in this group’s messages are listed here.
+files-filter = Filter
+files-filter-name = Find by name
+files-filter-device = From which device
+    .all = All devices
+    .computers = Computers
+    .phones = Phones
+files-from-phone = { $phone } via { $computer }
+files-nothing = Nothing matches
+    .about = The filter looks at names, captions and links, but not inside files or folders.
+    .clear = Clear the filter
+files-menu = More actions
+files-details = Details
+files-options = Options
+    .title = Downloading and saving
 files-fetch-all = Download everything
     .about = Keep this group’s files on this computer, whatever their size.
 files-show-message = Show in the conversation
 files-remove = Remove copy
+    .menu = Remove copy…
 files-remove-title = Remove this copy?
 files-remove-does = Sealpost deletes its copy on this computer. The message stays.
 spoken-image = Image { $name }, { $size }.
@@ -748,17 +821,29 @@ member-title = Device
 member-since = Known here since
 member-added-by = Added by
 member-added-by-unknown = Unknown
-member-last = Last message { $when }
+device-reachable = Reachable now
+device-unreachable = Not reachable
+device-unreachable-heard = Not reachable, last heard { $ago }
+device-heard = Last heard { $ago }
+device-never-heard = Not heard yet
+device-waiting = { $count ->
+    [one] 1 message waits for it
+   *[other] { $count } messages wait for it
+}
+    .here = { $count ->
+        [one] 1 message waits for it on this computer
+       *[other] { $count } messages wait for it on this computer
+    }
+    .partly = { $count } messages wait for it, { $here } of them on this computer
+device-removal-unconfirmed = Hasn’t confirmed the removal of { $names } yet
 member-last-message = Last message
 member-no-message = No messages yet
 member-phone = Phone, through { $computer }
 member-phone-manage = Manage
-member-no-presence = Sealpost doesn’t show here whether a device is online. Members can still tell, and so can anyone who runs one of the group’s relays.
+member-presence = Sealpost can tell that a computer is reachable only if the relay runs there or here. Otherwise it shows when that computer was last heard. Anyone who runs one of the group’s relays can see which devices are connected to it.
 member-remove = Remove from the group
 member-removed = { $name } was removed.
 protection-about = Messages are always end-to-end encrypted. With extra protection (forward secrecy), old keys are erased, so a key that is stolen later can’t open what someone recorded on the way. It doesn’t cover the messages stored on a device.
-protection-on = Extra protection is on
-    .why = This applies between this computer and that device. A message is fully covered only if every device that gets it has extra protection.
 protection-waiting = No extra protection yet: waiting for keys
     .why = { $device ->
         [phone] It starts when you open the current Sealpost page on the phone. If it doesn’t, reload the page.
@@ -775,11 +860,6 @@ protection-silent = Not heard from since { $date }: no extra protection
     .why = One key on that device opens everything written to it since then. Open Sealpost there, or remove the device if it is gone.
 protection-off = Extra protection is off
     .why = This computer doesn’t use it with that device.
-protection-unknown = Extra protection: not known here
-    .why = { $device ->
-        [phone] Only the computer that the phone is paired with can tell.
-       *[computer] This computer can’t tell at the moment.
-    }
 pending-title = The latest change of members is still waiting
 pending-about = The relay hasn’t taken it for these devices yet, so they may still use the old list of members. Keep Sealpost open.
 pending-unnamed = Unknown device
@@ -931,6 +1011,9 @@ erase-not-others = Nothing changes on other devices.
 
 relay-title = Relay
 relay-of-group = This group’s relay
+relay-fold-server = Address and servers
+relay-fold-outside = Away from home
+relay-fold-details = Ports and storage
 relay-path-others = { $count ->
     [0] No others yet
     [one] 1 other computer
@@ -976,6 +1059,7 @@ outside-name = Outside name or address
 relay-no-address = This computer isn’t on a network right now.
 relay-first-expiry = Next expiry
 relay-change = Change the relay
+    .why = Does only this computer need another address?
 relay-change-do = Use this relay
 relay-changed = The group now uses a different relay.
 relay-change-others = This affects only this device, and each of the others has to switch to the same relay by itself. To move the whole group at once, choose “Add a server” instead.
@@ -1020,6 +1104,7 @@ relays-unannounced = { $count ->
    *[other] { $names } haven’t reported their versions, and may be too old to use several relays.
 }
 relays-add = Add a server
+    .why = A server that is always on holds the group’s messages while all its computers are off.
     .about = The whole group will prefer this server, and keep its other relays. Whoever runs it can see the devices’ IP addresses and when they’re online, but can’t read messages.
     .confirm = Add for everyone
     .done = The server was added.
@@ -1455,7 +1540,7 @@ phone-lost = The relay no longer stores anything for this phone. Pair it again, 
 phone-unpaired-there = It was unpaired on the phone.
 phone-broken = This phone was disconnected because its data couldn’t be verified. Pair it again.
 phone-address-gone = It was paired at { $address }, which is no longer this computer’s address. The phone’s browser treats a new address as a new, empty page: pair the phone again, or give this computer its old address back.
-phone-name-gone = It was paired with this computer’s name, which isn’t announced now. Turn on “Announce the relay on this network” in the Relay panel.
+phone-name-gone = It was paired with this computer’s name, which isn’t announced now. Turn on “Announce the relay on this network” under “{ network-card }” in the Relay panel.
 phone-server-unreachable = The server for this phone can’t be reached
     .why = It is off, or this computer is offline. Messages wait on both sides.
     .action = Sealpost keeps trying.
@@ -1799,7 +1884,7 @@ travel-wait = Held by the relay
     .about = The relay sees neither text nor names, and keeps it for devices that are offline.
 travel-open = Decrypted on arrival
     .about = Each device in the group downloads its own copy.
-about-states = A message’s status shows only what Sealpost knows for certain: waiting, sending, on relay, or failed and why.
+about-states = A message’s status shows only what Sealpost knows for certain: only on this computer, on relay, delivered, or failed and why.
 about-licence = Free software, under the MIT or the Apache 2.0 licence.
 version-app = Sealpost
 version-transport = Transport
@@ -1832,10 +1917,25 @@ tray-hidden = Sealpost is still running in the tray
 tray-status-ready = Connected
 tray-status-waiting = No connection
 tray-status-closed = Starting…
+tray-status-attention = Open Sealpost to continue
 tray-status-no-group = No groups yet
 tray-status-partly = { $connected } of { $groups } groups connected
+tray-minutes-ago = { $count ->
+    [one] 1 minute ago
+   *[other] { $count } minutes ago
+}
+tray-hours-ago = { $count ->
+    [one] 1 hour ago
+   *[other] { $count } hours ago
+}
+tray-days-ago = { $count ->
+    [one] 1 day ago
+   *[other] { $count } days ago
+}
 tray-send-clipboard = Send clipboard
 tray-send-file = Send file…
+tray-send-clipboard-to = Send clipboard to
+tray-send-file-to = Send file to
 
 ## Errors: groups and pairing
 
@@ -2592,6 +2692,24 @@ error-link-refused = This link was not opened
 error-member-unknown = That device is no longer in the group
     .why = It has since left or been removed.
     .action = You don’t need to do anything.
+error-member-unknown-to-gone = A device that you chose is no longer in the group
+    .why = It has left, was removed or was unpaired. Nobody got the message.
+    .action = Choose other devices, and send it again.
+error-member-unknown-to-unknown = No device is called “{ $name }”
+    .why = No other computer or phone in the group has this name. Nobody got the message.
+    .action = Choose another device.
+error-not-available-to-outdated = { $name } can’t get a message that is only for some devices
+    .why = It has an older version of Sealpost, or hasn’t been online since it joined or was updated. Nobody got the message.
+    .action = Update and start Sealpost on { $name }, or send to everyone.
+error-invalid-request-to-ambiguous = Several devices are called “{ $name }”
+    .why = It isn’t clear which one you mean. Nobody got the message.
+    .action = Choose one of them, or rename one.
+error-invalid-request-to-itself = { $name } is this computer
+    .why = A message can only be addressed to other devices. Nobody got it.
+    .action = Choose another device.
+error-invalid-request-to-count = Choose from 1 to { $max } devices
+    .why = No device was chosen, or too many. Nobody got the message.
+    .action = Change the choice, or send to everyone.
 error-message-unknown = This message no longer exists
     .why = It was deleted, or it has disappeared.
     .action = You don’t need to do anything.
@@ -2825,6 +2943,30 @@ page-group-not-connected = { $desktop } can’t reach this group’s relay
 page-group-needs-you = Something needs attention on { $desktop }
 page-group-ended = You can no longer write in this group
 page-group-gone = This group isn’t shared with this phone any more.
+page-to = To { $names }
+    .everyone = To everyone
+    .count = To { $count } devices
+    .undecided = Choose devices
+    .unknown = Not to everyone
+page-to-sheet = Send to
+    .everyone = Everyone
+    .group = The whole group
+    .readers = This phone’s computer, { $desktop }, can read everything that you send. If you choose a phone, its computer can read along too.
+    .done = Done
+page-to-device = Computer
+    .phone = Phone, paired with { $computer }
+    .outdated = Unavailable. Update and start Sealpost on { $computer }.
+    .gone = Has left or was unpaired
+page-to-problem = Choose who gets this before you send it.
+    .reply = You can’t reply, because the other devices of this message have left.
+    .gone = { $count ->
+            [one] { $names } has left or was unpaired. Choose again to send.
+           *[other] { $names } have left or were unpaired. Choose again to send.
+        }
+    .outdated = { $count ->
+            [one] { $names } is unavailable until Sealpost is updated and started. Choose again to send.
+           *[other] { $names } are unavailable until Sealpost is updated and started. Choose again to send.
+        }
 page-draft-stranded = This draft can’t be delivered from here. Copy what you need:
 page-draft-unstored = This draft can’t be stored. The phone may be full. Copy it before you leave the page.
 page-group-waiting = { $count ->
@@ -2860,15 +3002,19 @@ page-text-stored = On relay, waiting for { $desktop }
 page-text-received = { $desktop } has it
 page-text-failed = Not delivered: { $reason }
 page-text-retry = Write it again
+    .to = Send again to…
 page-refused-not-member = { $desktop } isn’t in this group any more
 page-refused-gone = the group has ended
 page-refused-not-shared = the group isn’t shared with this phone
+page-refused-device-gone = a device that it was for has left or was unpaired
+page-refused-device-outdated = a chosen device’s computer has to update and start Sealpost
 page-refused-other = { $desktop } couldn’t accept it
 page-older-asked = Fetching older messages from { $desktop }…
 page-older-waiting = Older messages are on { $desktop }. They’ll load when it answers.
 page-empty = What you write goes to { $desktop }, and from there to the group.
 page-empty-new = Your messages are saved on { $desktop } and this phone. A computer that joins later gets them only if you share them.
 page-kept = Saved on { $desktop }
+page-kept-for = { $desktop } has it for { $names }
 page-only = Only { $desktop } and its phones
 page-computers = { $count } computers
 page-cut = This is only the beginning. The full message is on { $desktop }.

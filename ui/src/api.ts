@@ -38,7 +38,19 @@ import type { SetSettings } from "./bindings/SetSettings";
 import type { StartGroup } from "./bindings/StartGroup";
 import type { SupportBundle } from "./bindings/SupportBundle";
 import type { TestRelay } from "./bindings/TestRelay";
-import type { PageState, PhonePage, RelayChoice, RelayCode, RelayTestStarted, RelayTestView, RelayUsers, SetRelayPorts, SetRelayPrivate, StartPhonePairing } from "./bindings";
+import type {
+  PageState,
+  PhonePage,
+  RelayChoice,
+  RelayCode,
+  RelayTestStarted,
+  RelayTestView,
+  RelayUsers,
+  SetRelayPorts,
+  SetRelayPrivate,
+  StartPhonePairing,
+} from "./bindings";
+import type { DragPosition } from "./addressing/drop_targets";
 import { type ReachApi, makeReachApi } from "./reach";
 import { type ClipboardApi, makeClipboardApi } from "./clipboard";
 import { type CodesApi, makeCodesApi } from "./codes_api";
@@ -46,6 +58,7 @@ import { type ConversationApi, makeConversationApi } from "./conversation/api";
 import { makeListen } from "./event_feed";
 import { type FilesApi, makeFilesApi } from "./files/api";
 import { makeRelaysApi, type RelaysApi } from "./relays/api";
+import { watchLiveRegions } from "./live_regions";
 
 /** Carries commands to the app and events back: Tauri, or sample data. */
 export interface Channel {
@@ -64,6 +77,7 @@ export interface Api extends CodesApi {
   onMessages(handler: (change: MessagesChanged) => void): Promise<void>;
   onRelayTest(handler: (test: RelayTestView) => void): Promise<void>;
   onFileDrag(handler: (drag: FileDrag) => void): Promise<void>;
+  onDragPosition(handler: (position: DragPosition) => void): Promise<void>;
   onSuspend(handler: () => void): Promise<void>;
   suspend(state: PageState): Promise<void>;
   resume(): Promise<PageState | null>;
@@ -81,7 +95,9 @@ export interface Api extends CodesApi {
   cancelPairing(group: string): Promise<void>;
   acceptRequest(args: AcceptRequest): Promise<Accepted>;
   dismissRequest(group: string, request: string): Promise<void>;
-  sendMessage(group: string, text: string, replyTo?: number): Promise<SentMessage>;
+  /** `to`: the ids of the addressees. Without any, it goes to everyone, or where `replyTo` went. */
+  sendMessage(group: string, text: string, replyTo?: number, to?: string[]): Promise<SentMessage>;
+  setSendTo(group: string, to: string[]): Promise<void>;
   messages(args: ReadMessages): Promise<MessagePageJson>;
   markRead(group: string, position: number): Promise<void>;
   setRelayRunning(on: boolean): Promise<void>;
@@ -92,6 +108,8 @@ export interface Api extends CodesApi {
   ready(): Promise<void>;
   retireDamagedGroups(): Promise<void>;
   arrived(id: number): Promise<void>;
+  /** The id of the device that the tray has chosen for a destination, if any. */
+  destinationAddressee(id: number): Promise<string | null>;
   showing(group: string | null, issues: boolean): Promise<void>;
   used(): Promise<void>;
   removalPreview(group: string, member: string): Promise<RemovalPreview>;
@@ -183,6 +201,7 @@ export function makeApi(channel: Channel): Api {
     onMessages: (handler) => listen("messages", handler),
     onRelayTest: (handler) => listen("relay-test", handler),
     onFileDrag: (handler) => listen("file-drag", handler),
+    onDragPosition: (handler) => listen("drag-position", handler),
     onSuspend: (handler) => listen("suspend", handler),
     suspend: (state) => call("suspend", state),
     resume: () => call("resume"),
@@ -201,7 +220,11 @@ export function makeApi(channel: Channel): Api {
     ...makeCodesApi(call),
     acceptRequest: (args) => call("accept_request", args),
     dismissRequest: (group, request) => call("dismiss_request", { group, request }),
-    sendMessage: (group, text, replyTo) => call("send_message", { group, text, replyTo }),
+    sendMessage: (group, text, replyTo, to = []) =>
+      to.length === 0
+        ? call("send_message", { group, text, replyTo })
+        : call("send_message_to", { group, text, replyTo, to }),
+    setSendTo: (group, to) => call("set_send_to", { group, to }),
     messages: (args) => call("messages", args),
     markRead: (group, position) => call("mark_read", { group, position }),
     setRelayRunning: (on) => call("set_relay_running", { on }),
@@ -212,6 +235,7 @@ export function makeApi(channel: Channel): Api {
     ready: () => call("ready"),
     retireDamagedGroups: () => call("retire_damaged_groups"),
     arrived: (id) => call("arrived", { id }),
+    destinationAddressee: (id) => call("destination_addressee", { id }),
     showing: (group, issues) => call("showing", { group, issues }),
     used: () => call("used"),
     removalPreview: (group, member) => call("removal_preview", { group, member }),
@@ -296,6 +320,7 @@ export function asAppError(thrown: unknown): AppError {
 /** The channel to the app behind this window. */
 export async function tauriChannel(): Promise<Channel> {
   const { invoke } = await import("@tauri-apps/api/core");
+  if (navigator.userAgent.includes("Linux")) watchLiveRegions((text) => void invoke("announce", { args: { text } }));
   return {
     call: (command, args) => invoke(command, { args }),
     listen: makeListen({

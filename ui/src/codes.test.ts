@@ -1,10 +1,15 @@
 import { describe, expect, it } from "vitest";
 import type { CodeView } from "./bindings/CodeView";
-import { patienceSentence, stepSentence, withWord } from "./codes";
+import { isServedAt, patienceSentence, stepSentence, withWord } from "./codes";
 
 const code: CodeView = { group: "one", gives: true, step: "waiting", code: "7-velvet-cottage-abbey", relay: "192.0.2.7", server: "ws://192.0.2.7:7703/v1", sinceMs: 1000, expiresAtMs: 9000, failure: null };
 
 describe("a code", () => {
+  it("is served only by the relay at its own host", () => {
+    const isServedBy = (host: string): boolean => isServedAt(code, [`trueseal://key@${host}:7700?push=7701`]);
+    expect(["192.0.2.7", "192.0.2.70", "92.0.2.7"].map(isServedBy)).toEqual([true, false, false]);
+  });
+
   it("gets a word that was chosen in the place of the one that was begun", () => {
     expect(withWord("7 vel", 0, "velvet")).toBe("7 velvet ");
     expect(withWord("7-velvet_cot", 1, "cottage")).toBe("7 velvet cottage ");

@@ -4,6 +4,7 @@ import type { AppError } from "./bindings/AppError";
 import type { CodeStep } from "./bindings/CodeStep";
 import type { CodeView } from "./bindings/CodeView";
 import type { LostCode } from "./bindings/LostCode";
+import { hostOf } from "./reach";
 import { t } from "./text";
 
 /** A relay that can be chosen for a code. */
@@ -63,4 +64,9 @@ export function withWord(text: string, place: number, word: string): string {
 /** Whoever stops waiting for a code needs no error about that. */
 export function unlessCancelled(failure: AppError | null): AppError | null {
   return failure?.code === "code-cancelled" ? null : failure;
+}
+
+/** Whether a code is served by the relay with one of these `trueseal://` addresses. */
+export function isServedAt(code: CodeView, addresses: string[]): boolean {
+  return addresses.some((address) => code.server.includes(`//${hostOf(address)}:`));
 }

@@ -32,10 +32,10 @@ describe("the state of an own message", () => {
   beforeEach(() => setLanguage("en"));
 
   it.each<[string, DeliveryView]>([
-    ["Waiting", delivery("waiting", recipients("waiting", "waiting"))],
+    ["Only on this computer", delivery("waiting", recipients("waiting", "waiting"))],
     ["Sending", delivery("sending", recipients("sending", "sending"))],
     ["On relay for 2 of 2", delivery("onRelay", recipients("onRelay", "onRelay"))],
-    ["On relay for 6 of 7 · 1 waiting", delivery("waiting", recipients("waiting", ...Array<"onRelay">(6).fill("onRelay")))],
+    ["Waits on this computer for n0", delivery("waiting", recipients("waiting", ...Array<"onRelay">(6).fill("onRelay")))],
     ["On relay for 1 of 2 · 1 sending", delivery("sending", recipients("sending", "onRelay"))],
     ["Failed: not delivered in time", delivery("failed", recipients("failed", "failed"), "expired")],
     ["On relay for 1 of 2 · 1 failed: too large for the relay", delivery("failed", recipients("failed", "onRelay"), "tooLarge")],
@@ -62,7 +62,7 @@ describe("the state of an own message", () => {
 
   it("never claims more than the relay for a recipient without a receipt", () => {
     expect(recipients("waiting", "sending", "onRelay", "failed").map((one) => plain(recipientSummary(one)))).toEqual([
-      "Waiting",
+      "Waits on this computer",
       "Sending",
       "On relay",
       "Failed: not delivered in time",
@@ -71,8 +71,21 @@ describe("the state of an own message", () => {
 
   it("has German words", () => {
     setLanguage("de-AT");
-    expect(plain(deliverySummary(delivery("waiting", recipients("waiting", "onRelay"))))).toBe("Auf dem Relay für 1 von 2 · eine wartet");
+    expect(plain(deliverySummary(delivery("waiting", recipients("waiting", "onRelay"))))).toBe("Liegt für n0 noch auf diesem Computer");
   });
+});
+
+it("gives no tick to a copy on this computer's own relay, whatever the others have confirmed", () => {
+  setLanguage("en");
+  const shown = (kind: "text" | "files", ...list: RecipientView[]): string[] => {
+    const view = deliveryOf({ kind, delivery: delivery("onRelay", list), waitsHereFor: ["desk"] });
+    return view === null ? [] : [deliveryStage(view), plain(deliverySummary(view))];
+  };
+  const desk = { ...silent, member: "desk", name: "Desk" };
+  expect(shown("text", desk)).toEqual(["waiting", "Only on this computer"]);
+  expect(shown("text", seen, desk)).toEqual(["waiting", "Waits on this computer for Desk"]);
+  expect(shown("text", { ...desk, deliveredAtMs: 1 })).toEqual(["delivered", "Delivered"]);
+  expect(shown("files", { ...desk, deliveredAtMs: 1 })).toEqual(["waiting", "Only on this computer"]);
 });
 
 it("marks files as delivered only for those who have downloaded them", () => {

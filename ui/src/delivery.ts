@@ -6,8 +6,10 @@ import type { DeliveryView } from "./bindings/DeliveryView";
 import type { FailureReason } from "./bindings/FailureReason";
 import type { MessageJson } from "./bindings/MessageJson";
 import type { RecipientView } from "./bindings/RecipientView";
+import { NAMES_MAX } from "./devices";
+import { cleanName } from "./names";
 import { rejectionAction, rejectionText } from "./rejections";
-import { t } from "./text";
+import { formatList, t } from "./text";
 
 export type Stage = DeliveryState | "delivered" | "read";
 
@@ -18,7 +20,7 @@ const stateKeys: Record<Stage, string> = {
   onRelay: "delivery-on-relay-one",
   read: "delivery-read-one",
   sending: "delivery-sending",
-  waiting: "delivery-waiting",
+  waiting: "delivery-here-one",
 };
 
 const reasonKeys: Record<FailureReason, string> = {
@@ -28,9 +30,23 @@ const reasonKeys: Record<FailureReason, string> = {
   upload: "delivery-upload",
 };
 
-/** A message's delivery as the window shows it: files count as delivered once they are downloaded. */
-export function deliveryOf({ kind, delivery, downloads }: Pick<MessageJson, "kind" | "delivery" | "downloads">): DeliveryView | null {
-  if (kind !== "files" || delivery === null) return delivery;
+/** A message's delivery as the window shows it. A copy on this computer's own relay is still waiting. */
+export function deliveryOf(message: Pick<MessageJson, "kind" | "delivery" | "downloads" | "waitsHereFor">): DeliveryView | null {
+  const delivery = message.kind === "files" && message.delivery !== null ? withDownloads(message.delivery, message.downloads) : message.delivery;
+  const isHere = (one: RecipientView): boolean => one.state === "onRelay" && one.deliveredAtMs === null && message.waitsHereFor?.includes(one.member) === true;
+  if (delivery?.recipients.some(isHere) !== true) return delivery;
+  const recipients = delivery.recipients.map((one): RecipientView => (isHere(one) ? { ...one, state: "waiting" } : one));
+  const onRelay = recipients.filter((one) => one.state === "onRelay").length;
+  return { ...delivery, recipients, onRelay, state: delivery.state === "failed" ? "failed" : "waiting" };
+}
+
+/** The recipients that can get a message only while this computer is on. */
+export function waitingHere({ recipients }: DeliveryView): RecipientView[] {
+  return recipients.filter((one) => ["waiting", "sending"].includes(recipientStage(one)));
+}
+
+/** Files count as delivered once they are downloaded. */
+function withDownloads(delivery: DeliveryView, downloads: MessageJson["downloads"]): DeliveryView {
   const recipients = delivery.recipients.map((one) => {
     const deliveredAtMs = downloads?.find(({ member }) => member === one.member)?.atMs ?? null;
     if (deliveredAtMs !== null) return { ...one, deliveredAtMs };
@@ -63,8 +79,11 @@ export function deliverySummary(delivery: DeliveryView, hasFiles = false): strin
   if (state === "failed") return [...done, failureText(delivery.reason, onRelay > 0 ? open : 0)].join(" · ");
   const rejected = delivery.recipients.find((recipient) => recipient.rejection !== null);
   if (rejected !== undefined) return [...done, recipientSummary(rejected)].join(" · ");
+  const names = waitingHere(delivery).map(({ name }) => cleanName(name));
+  if (state === "waiting" && names.length === total) return t("delivery-only-here");
+  if (state === "waiting" && names.length <= NAMES_MAX) return t("delivery-here-for", { names: formatList(names) });
   if (onRelay === 0) return t(stateKeys[state]);
-  return [...done, t(`${stateKeys[state]}.count`, { count: open })].join(" · ");
+  return [...done, t(state === "waiting" ? "delivery-waiting.count" : "delivery-sending.count", { count: open })].join(" · ");
 }
 
 /** The state of one recipient. */

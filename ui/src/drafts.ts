@@ -13,7 +13,7 @@ export class Drafts {
   readonly #api: Api;
   readonly #texts = new SvelteMap<string, string>();
   /** What the app was asked to send and has not answered for, the oldest first. */
-  readonly #leaving = new Map<string, string[]>();
+  readonly #leaving = new SvelteMap<string, string[]>();
   readonly #timers = new Map<string, ReturnType<typeof setTimeout>>();
 
   constructor(api: Api) {
@@ -28,6 +28,11 @@ export class Drafts {
   /** What was typed since the start, by group. */
   entries(): [string, string][] {
     return [...this.#texts];
+  }
+
+  /** Whether a text is being sent, and may come back. */
+  isLeaving(group: string): boolean {
+    return (this.#leaving.get(group)?.length ?? 0) > 0;
   }
 
   keep(group: string, text: string): void {

@@ -1,5 +1,6 @@
 // How a group is called and what is said about its connection, in one sentence each.
 
+import type { ConnectionView } from "./bindings/ConnectionView";
 import type { ConnectReason } from "./bindings/ConnectReason";
 import type { GroupJson } from "./bindings/GroupJson";
 import type { GroupView } from "./bindings/GroupView";
@@ -80,9 +81,21 @@ export function canRejoin(group: GroupView): boolean {
 /** The other member whose app runs the relay, if the relay seems to be off. */
 export function absentRelayOwner(group: GroupView): string | null {
   const { relayOwner, connection } = group;
+  return seemsOff(connection) && relayOwner !== null && dependsOnHome(group) ? cleanName(relayOwner) : null;
+}
+
+/** Whether a group lacks a connection only because the computers that run its relays are off, which is normal. */
+export function areHostsAway(group: GroupJson): boolean {
+  if (group.status !== "member" || group.relayIsHere || group.connection.state === "connected" || pathBlocked(group) !== null) return false;
+  const isAway = (connection: ConnectionView): boolean => connection.state === "connecting" || seemsOff(connection);
+  if (dependsOnHome(group)) return group.relayOwner !== null && isAway(group.connection);
+  const others = listedRelays(group).filter((relay) => isServing(relay) && relay.kind !== "thisComputer");
+  return others.length > 0 && others.every(({ kind, address, connection }) => kind === "member" && (address === null || isAway(connection)));
+}
+
+function seemsOff({ reason }: ConnectionView): boolean {
   // Another key means that another computer has been given its address.
-  const isOff = connection.reason !== null && ["refused", "noAnswer", "lost", "wrongKey"].includes(connection.reason);
-  return isOff && relayOwner !== null && dependsOnHome(group) ? cleanName(relayOwner) : null;
+  return reason !== null && ["refused", "noAnswer", "lost", "wrongKey"].includes(reason);
 }
 
 /** Whether something can be written: also where it is only kept, because nobody else is there yet. */
@@ -156,7 +169,7 @@ export function groupLine(group: GroupView): string {
   if (group.status === "destroying") return t("status-short-destroying");
   if (group.status === "notJoined") return t(endedShortKeys[group.statusReason ?? "joined"]);
   const { state } = group.connection;
-  if (state === "connected") return t("group-devices", { count: deviceCount(group) });
+  if (state === "connected" || areHostsAway(group)) return t("group-devices", { count: deviceCount(group) });
   if (state === "connecting") return t("connection-short-connecting");
   return t(state === "unsupported" ? "connection-short-unsupported" : "connection-short-none");
 }
@@ -164,7 +177,8 @@ export function groupLine(group: GroupView): string {
 /** The newest message, which the list shows in place of {@link groupLine} while all is well. */
 export function lastMessageLine(group: GroupJson): { author: string | null; text: string } | null {
   const { lastMessage } = group;
-  if (lastMessage === null || !canWrite(group) || isJoining(group) || connectionMood(group) !== "good") return null;
+  if (lastMessage === null || !canWrite(group) || isJoining(group)) return null;
+  if (connectionMood(group) !== "good" && !areHostsAway(group)) return null;
   const { author, excerpt } = lastMessage;
   const text = excerpt ?? t("message-unknown");
   // Only the admitter vouches for the author of a passed-on message.

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { GroupJson, ProtectionState } from "./bindings";
-import { memberProtection, phoneProtection, protectionLabel, protectionReason } from "./protection";
+import type { GroupJson } from "./bindings";
+import { memberProtection, phoneProtection, type Protection, protectionLabel, protectionReason } from "./protection";
 import { group, member } from "./samples/view";
 
 const anna = { ...member("anna", "Anna"), phones: ["Pixel"] };
@@ -9,7 +9,7 @@ const home: GroupJson = {
   ...group("home", "Home", [anna]),
   me,
   protection: [
-    { member: "anna", phone: null, state: "protected", sinceMs: null },
+    { member: "anna", phone: null, state: "waiting", sinceMs: null },
     { member: null, phone: "Pixel", state: "protected", sinceMs: null },
     { member: null, phone: "Pixel", state: "tooOld", sinceMs: null },
   ],
@@ -17,23 +17,23 @@ const home: GroupJson = {
 
 describe("protection", () => {
   it("is shown only for other members, while the membership lasts", () => {
-    expect(memberProtection(home, anna)?.state).toBe("protected");
+    expect(memberProtection(home, anna)?.state).toBe("waiting");
     expect(memberProtection(home, me)).toBeNull();
     expect(memberProtection({ ...home, status: "notJoined" }, anna)).toBeNull();
   });
 
   it("tells own phones with the same name apart", () => {
-    expect([0, 1].map((index) => phoneProtection(home, me, index).state)).toEqual(["protected", "tooOld"]);
+    expect([0, 1].map((index) => phoneProtection(home, me, index)?.state)).toEqual([undefined, "tooOld"]);
   });
 
-  it("is unknown for another member's phone, and for a device that isn't listed", () => {
-    expect(phoneProtection(home, anna, 0).state).toBe("unknown");
-    expect(phoneProtection(home, { ...me, phones: ["Moto"] }, 0).state).toBe("unknown");
-    expect(memberProtection(home, member("new", "New"))?.state).toBe("unknown");
+  it("isn't mentioned for another member's phone, and for a device that isn't listed", () => {
+    expect(phoneProtection(home, { ...anna, phones: ["Pixel", "Pixel"] }, 1)).toBeNull();
+    expect(phoneProtection(home, { ...me, phones: ["Pixel", "Moto"] }, 1)).toBeNull();
+    expect(memberProtection(home, member("new", "New"))).toBeNull();
   });
 
   it("has its own label and reason in each state", () => {
-    const states: ProtectionState[] = ["protected", "waiting", "tooOld", "unconfirmed", "off", "unknown"];
+    const states: Protection["state"][] = ["waiting", "tooOld", "unconfirmed", "off", "silent"];
     for (const device of ["computer", "phone"] as const) {
       const all = states.map((state) => ({ state, sinceMs: 0 }));
       const texts = all.flatMap((one) => [protectionLabel(one), protectionReason(one, device)]);

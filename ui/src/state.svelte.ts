@@ -4,6 +4,7 @@
 
 import { tick, untrack } from "svelte";
 import { SvelteMap } from "svelte/reactivity";
+import { Choices } from "./addressing/choices.svelte";
 import { type Api, asAppError } from "./api";
 import type { AppError, AppView, FileDrag, GroupView, MessagesChanged, RelayTestView, StandInOffer } from "./bindings";
 import { Parcel } from "./by_code/parcel.svelte";
@@ -67,6 +68,7 @@ export class Desk {
   readonly search: MessageSearch;
   readonly drafts: Drafts;
   readonly composing: Composing;
+  readonly choices: Choices;
   /** By group: a device that was admitted but gets no earlier messages, and why. */
   readonly refusedHistories = new SvelteMap<string, { name: string; error: AppError }>();
   /** By group that is being joined: the offer to stand in, and the position of its switch. */
@@ -88,7 +90,8 @@ export class Desk {
     this.issues = new Issues(api);
     this.search = new MessageSearch(api);
     this.drafts = new Drafts(api);
-    this.composing = new Composing(api);
+    this.composing = new Composing(api, (group, target) => this.choices.handleTarget(group, target));
+    this.choices = new Choices(this);
     this.parcel = new Parcel(this);
     this.reception = new Reception(api);
     this.ownPhones = new OwnPhones(api);
@@ -105,6 +108,7 @@ export class Desk {
     await this.api.files.onTransfer((change) => this.files.statuses.handleTransfer(change));
     await this.api.onRelayTest((test) => (this.relayTest = test));
     await this.api.onFileDrag((drag) => this.files.handleDrag(drag));
+    await this.api.onDragPosition((position) => this.files.handleDragPosition(position));
     try {
       const [first, left] = await Promise.all([this.api.view(), this.api.resume().catch(() => null)]);
       // What the app has told meanwhile is newer.
@@ -243,6 +247,7 @@ export class Desk {
   handleView(view: AppView): void {
     const before = this.view;
     this.view = view;
+    this.choices.handleView(view);
     this.isLocked = view.screen === "keychain" && view.keychain?.kind === "locked" && (this.isLocked || before?.screen === "ready");
     for (const group of view.groups) {
       const earlier = before?.groups.find(({ id }) => id === group.id);

@@ -39,6 +39,6 @@ describe("the layout", () => {
 
   // WebKit lays a changed container out in two passes, and scrolls back to what the first left.
   it("has no query container in anything that scrolls", () => {
-    expect(files.filter((path) => /container(-type)?:/.test(sources[path] ?? ""))).toEqual(["parts/ConversationHead.svelte"]);
+    expect(files.filter((path) => /container(-type)?:/.test(sources[path] ?? ""))).toEqual(["parts/ConversationHead.svelte", "parts/addressing/DropTargets.svelte"]);
   });
 });

@@ -14,7 +14,7 @@ export interface ReadingPlace {
 
 interface Preview extends Pick<
   Outgoing,
-  "group" | "hasChoice" | "caption" | "keepLocation" | "isCaptionDraft" | "draftAttachment"
+  "group" | "to" | "hasChoice" | "caption" | "keepLocation" | "isCaptionDraft" | "draftAttachment"
 > {
   attachments: Attachment[];
 }
@@ -25,7 +25,7 @@ interface Saved {
   reading: ReadingPlace | null;
   drafts: [string, string][];
   /** By group: what is being answered or edited. The message itself may change or go meanwhile. */
-  targets: { group: string; position: number; edit: string | null }[];
+  targets: { group: string; position: number; edit: string | null; isAddressed: boolean }[];
   preview: Preview | null;
 }
 
@@ -63,6 +63,7 @@ export class Suspension {
 
   /** Lets the app free this page, unless something would be lost. */
   async suspend(): Promise<void> {
+    await this.#desk.choices.saved;
     const { api, drafts, files, composing, parcel, place, panel } = this.#desk;
     const hasQuestion =
       document.querySelector("dialog[open]:not([data-testid=attachments], [data-testid=viewer])") !== null;
@@ -73,7 +74,12 @@ export class Suspension {
       panel,
       reading: this.#readingPlace?.() ?? null,
       drafts: drafts.entries(),
-      targets: composing.entries().map(([group, { message, edit }]) => ({ group, position: message.position, edit })),
+      targets: composing.entries().map(([group, { message, edit }]) => ({
+        group,
+        position: message.position,
+        edit,
+        isAddressed: message.addressed !== undefined,
+      })),
       preview: files.outgoing && previewOf(files.outgoing),
     };
     await api.suspend({ json: JSON.stringify(saved) });
@@ -84,12 +90,15 @@ export class Suspension {
     const desk = this.#desk;
     const groupOf = (id: string | null): GroupView | undefined => view.groups.find((group) => group.id === id);
     const { place, panel, reading, drafts, targets, preview } = JSON.parse(state.json) as Saved;
+    desk.choices.handleView(view);
     for (const [group, text] of drafts) desk.drafts.keep(group, text);
-    for (const { group, position, edit } of targets) {
+    for (const { group, position, edit, isAddressed } of targets) {
       const message = await readMessage(desk.api, group, position);
       if (message !== undefined) desk.composing.set(group, { message, edit });
-      else if (edit !== null)
+      else if (edit !== null) {
         desk.drafts.keep(group, [desk.drafts.text(group, groupOf(group)?.draft ?? ""), edit].join("\n").trim());
+        if (isAddressed) desk.choices.askAgain(group);
+      }
     }
     if (!("group" in place) || groupOf(place.group) !== undefined) desk.go(place);
     desk.panel = panel;
@@ -105,6 +114,7 @@ export class Suspension {
 function previewOf({
   rows,
   group,
+  to,
   hasChoice,
   caption,
   keepLocation,
@@ -112,5 +122,5 @@ function previewOf({
   draftAttachment,
 }: Outgoing): Preview {
   const attachments = rows.map(({ id, name, isFolder }) => ({ id, name, isFolder }));
-  return { attachments, group, hasChoice, caption, keepLocation, isCaptionDraft, draftAttachment };
+  return { attachments, group, to, hasChoice, caption, keepLocation, isCaptionDraft, draftAttachment };
 }

@@ -115,6 +115,10 @@ export function formatDate(ms: number): string {
   return dateFormat({ day: "numeric", month: "long" }).format(inCalendar(ms));
 }
 
+export function formatMonth(ms: number): string {
+  return dateFormat({ month: "long", year: "numeric" }).format(inCalendar(ms));
+}
+
 /** The date with its year, and the time, as short as they can be. */
 export function formatShort(ms: number): string {
   return dateFormat({ dateStyle: "medium", timeStyle: "short" }).format(inCalendar(ms));
@@ -190,6 +194,10 @@ export function formatBytes(bytes: number): string {
 /** A number that tells a calendar day of this computer's time zone from the next. */
 export function startOfDay(ms: number): number {
   return new Date(inCalendar(ms)).setHours(0, 0, 0, 0);
+}
+
+export function startOfMonth(ms: number): number {
+  return new Date(startOfDay(ms)).setDate(1);
 }
 
 function kebab(word: string): string {

@@ -3,7 +3,7 @@
 
 import { describe, expect, it } from "vitest";
 import type { SampleApp } from "../src/samples/channel";
-import { at, play, sample, useWindows } from "./fixture";
+import { at, DEFAULT_SIZE, play, sample, useWindows } from "./fixture";
 import { itFull } from "./tier";
 
 const open = useWindows();
@@ -20,7 +20,9 @@ describe("the relay", () => {
     await page.locator('[data-step="key"][data-state="failed"]').waitFor();
     // The push port is looked at once the key is known.
     await expect.poll(async () => page.locator('[data-state="skipped"]').count()).toBe(5);
-    await page.waitForFunction(() => document.querySelector('[data-testid="spoken"]')?.textContent?.includes("Check key"));
+    await page.waitForFunction(() =>
+      document.querySelector('[data-testid="spoken"]')?.textContent?.includes("Check key"),
+    );
   });
 
   itFull("can be tested where pairing waits for it, and says what mends it", async () => {
@@ -37,9 +39,30 @@ describe("the relay", () => {
     expect(await at(page, "test-command").first().innerText()).toContain("sudo ufw allow 7700,7701/tcp");
   });
 
+  it("says what the header says about the computer that runs the relay", async () => {
+    const page = await open("?scene=owner-absent");
+    await at(page, "show-relay").click();
+    const sentence = await at(page, "relay-state").innerText();
+    expect(sentence).toContain("reachable");
+    expect(await at(page, "connection").innerText()).toContain(sentence);
+    expect(await at(page, "relay-path").getAttribute("data-mood")).toBe("waiting");
+  });
+
+  it("shows what a household needs on one screen, and unfolds what a problem needs", async () => {
+    const page = await open("", DEFAULT_SIZE);
+    await at(page, "show-relay").click();
+    const overflow = await at(page, "relay-panel").evaluate((panel) => panel.scrollHeight - panel.clientHeight);
+    expect(overflow).toBe(0);
+    for (const id of ["test-relay", "relay-switch"]) expect(await at(page, id).isVisible()).toBe(true);
+    for (const id of ["add-server", "change-relay", "edit-ports"]) expect(await at(page, id).isVisible()).toBe(false);
+    await play(page, "change", "devices", { relayHost: "" });
+    await at(page, "change-relay").waitFor();
+  });
+
   it("is changed for a group, with what the others have to do", async () => {
     const page = await open();
     await at(page, "show-relay").click();
+    await at(page, "fold-server").click();
     await at(page, "change-relay").click();
     expect(await at(page, "relay-change-dialog").innerText()).toContain("has to switch to the same relay");
     await at(page, "relay-address").fill("trueseal://x@relay.example.net:7700");
@@ -47,33 +70,39 @@ describe("the relay", () => {
     await page.getByText("relay.example.net").first().waitFor();
   });
 
-  itFull("speaks the verdict on a new address in its dialog, keeps it for no other, and can be tested afterwards", async () => {
-    const page = await open();
-    await at(page, "show-relay").click();
-    await at(page, "test-relay").click();
-    await page.locator('[data-step="web"][data-state="ok"]').waitFor();
-    await at(page, "change-relay").click();
-    const dialog = at(page, "relay-change-dialog");
-    await at(page, "relay-address").fill("trueseal://x@relay.example.net:7700");
-    await sample(page, (app) => (app.failingStep = "key"));
-    await dialog.getByTestId("test-relay").click();
-    await dialog.locator("[aria-live]").getByText("Check key").waitFor({ state: "attached" });
-    await at(page, "relay-address").fill("trueseal://x@other.example.net:7700");
-    await dialog.getByTestId("test-steps").waitFor({ state: "detached" });
-    await at(page, "close-dialog").click();
-    expect(await at(page, "test-relay").isEnabled()).toBe(true);
-  });
+  itFull(
+    "speaks the verdict on a new address in its dialog, keeps it for no other, and can be tested afterwards",
+    async () => {
+      const page = await open();
+      await at(page, "show-relay").click();
+      await at(page, "test-relay").click();
+      await page.locator('[data-step="web"][data-state="ok"]').waitFor();
+      await at(page, "fold-server").click();
+      await at(page, "change-relay").click();
+      const dialog = at(page, "relay-change-dialog");
+      await at(page, "relay-address").fill("trueseal://x@relay.example.net:7700");
+      await sample(page, (app) => (app.failingStep = "key"));
+      await dialog.getByTestId("test-relay").click();
+      await dialog.locator("[aria-live]").getByText("Check key").waitFor({ state: "attached" });
+      await at(page, "relay-address").fill("trueseal://x@other.example.net:7700");
+      await dialog.getByTestId("test-steps").waitFor({ state: "detached" });
+      await at(page, "close-dialog").click();
+      expect(await at(page, "test-relay").isEnabled()).toBe(true);
+    },
+  );
 
   itFull("shows how to remove the block rules of Windows's firewall", async () => {
     const page = await open();
     await at(page, "show-relay").click();
-    await page.locator("summary").click();
+    await at(page, "fold-details").click();
+    await page.locator("details details summary").click();
     await page.getByText("Action -eq Block | Remove-NetFirewallRule").waitFor();
   });
 
   itFull("keeps the ports that it was given, and takes no others than ports", async () => {
     const page = await open();
     await at(page, "show-relay").click();
+    await at(page, "fold-details").click();
     await at(page, "edit-ports").click();
     for (const wrong of ["0", "65536", "7701", "77a"]) {
       await at(page, "port-receive").fill(wrong);
@@ -81,7 +110,7 @@ describe("the relay", () => {
     }
     await at(page, "port-receive").fill("7800");
     await at(page, "save-ports").click();
-    await at(page, "relay-card").getByText("7800", { exact: true }).waitFor();
+    await at(page, "relay-panel").getByText("7800", { exact: true }).waitFor();
   });
 
   itFull("can be tried again in settings and panel when its port is taken", async () => {
@@ -97,7 +126,8 @@ describe("the settings", () => {
   it("count at once: colours, language, notifications", async () => {
     const page = await open();
     await page.keyboard.press("Control+,");
-    const paper = (): Promise<string> => page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor);
+    const paper = (): Promise<string> =>
+      page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor);
     const light = await paper();
     await at(page, "theme").selectOption("dark");
     await page.waitForFunction(() => document.documentElement.dataset["theme"] === "dark");
@@ -157,7 +187,9 @@ describe("the settings", () => {
     await at(page, "settings").click();
     const withSystem = at(page, "auto-lock").locator('option[value="withSystem"]');
     expect(await withSystem.count()).toBe(1);
-    await sample(page, (app) => app.set({ settings: { ...app.view.settings, autoLock: "withSystem", tellsScreenLock: false } }));
+    await sample(page, (app) =>
+      app.set({ settings: { ...app.view.settings, autoLock: "withSystem", tellsScreenLock: false } }),
+    );
     await expect.poll(async () => withSystem.count()).toBe(0);
     expect(await at(page, "auto-lock").inputValue()).toBe("never");
   });
@@ -214,7 +246,10 @@ describe("the keyboard", () => {
     await page.keyboard.press("Control+/");
     expect(await at(page, "shortcut-sheet").locator("kbd").count()).toBeGreaterThan(15);
     // In a dialog these are no shortcuts, and WebView2 would reload or print.
-    const isCancelled = (key: string): boolean => !document.body.dispatchEvent(new KeyboardEvent("keydown", { key, ctrlKey: key !== "F5", bubbles: true, cancelable: true }));
+    const isCancelled = (key: string): boolean =>
+      !document.body.dispatchEvent(
+        new KeyboardEvent("keydown", { key, ctrlKey: key !== "F5", bubbles: true, cancelable: true }),
+      );
     for (const key of ["F5", "r", "p"]) expect(await page.evaluate(isCancelled, key), key).toBe(true);
     await page.keyboard.press("Escape");
     await at(page, "shortcut-sheet").waitFor({ state: "detached" });
@@ -237,12 +272,32 @@ describe("the keyboard", () => {
       const stop = await page.evaluate(() => {
         const element = document.activeElement as HTMLElement;
         const style = getComputedStyle(element);
-        return { id: element.dataset["testid"] ?? element.tagName, isSeen: element === document.body || parseFloat(style.outlineWidth) > 0 };
+        return {
+          id: element.dataset["testid"] ?? element.tagName,
+          isSeen: element === document.body || parseFloat(style.outlineWidth) > 0,
+        };
       });
       expect(stop).toMatchObject({ isSeen: true });
       reached.add(stop.id);
     }
-    for (const id of ["add-group", "search", "issues", "settings", "relay-line", "group", "show-members", "show-relay", "pair-device", "messages", "composer", "close-panel", "rename-group", "show-history", "leave-group", "destroy-group"]) {
+    for (const id of [
+      "add-group",
+      "search",
+      "issues",
+      "settings",
+      "relay-line",
+      "group",
+      "show-members",
+      "show-relay",
+      "pair-device",
+      "messages",
+      "composer",
+      "close-panel",
+      "rename-group",
+      "show-history",
+      "leave-group",
+      "destroy-group",
+    ]) {
       expect([...reached]).toContain(id);
     }
   });
@@ -251,16 +306,32 @@ describe("the keyboard", () => {
 describe("names from others", () => {
   it("turn, hide and stretch nothing around them", async () => {
     const page = await open();
-    const names = ["abc\u202Egpj.exe", "a\u2066b\u200Bc\uFEFFd", `e${"\u0301".repeat(300)}`, "x".repeat(10_000), "tag\u{E0041}\u{E0042}"];
+    const names = [
+      "abc\u202Egpj.exe",
+      "a\u2066b\u200Bc\uFEFFd",
+      `e${"\u0301".repeat(300)}`,
+      "x".repeat(10_000),
+      "tag\u{E0041}\u{E0042}",
+    ];
     await page.evaluate((all) => {
       const { sampleApp } = globalThis as unknown as { sampleApp: SampleApp };
-      const members = all.map((name, index) => ({ ...sampleApp.group("devices").me, id: `h${index}`, name, isMe: false }));
+      const members = all.map((name, index) => ({
+        ...sampleApp.group("devices").me,
+        id: `h${index}`,
+        name,
+        isMe: false,
+      }));
       sampleApp.change("devices", { members });
       sampleApp.receive("devices", "from a hostile name");
     }, names);
     await at(page, "show-members").click();
     await at(page, "member").nth(names.length).waitFor();
-    const rows = await at(page, "member").evaluateAll((all) => all.map((row) => ({ height: row.getBoundingClientRect().height, text: row.querySelector("bdi")?.textContent ?? "" })));
+    const rows = await at(page, "member").evaluateAll((all) =>
+      all.map((row) => ({
+        height: row.getBoundingClientRect().height,
+        text: row.querySelector("bdi")?.textContent ?? "",
+      })),
+    );
     for (const { height, text } of rows) {
       expect(text).not.toMatch(/[\u202a-\u202e\u2066-\u2069\u200b\ufeff]|[\u{E0000}-\u{E007F}]/u);
       expect(height).toBeLessThan(140);

@@ -50,6 +50,7 @@ describe("a panel", () => {
   itFull("takes no relay's address to another group", async () => {
     const page = await open("", { width: 1180 });
     await at(page, "show-relay").click();
+    await at(page, "fold-server").click();
     await at(page, "change-relay").click();
     await at(page, "relay-address").fill("trueseal://x@relay.example.net:7700");
     await lead(page, "group", "family");

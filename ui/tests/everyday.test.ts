@@ -169,14 +169,14 @@ describe("the clipboard's settings", () => {
     // Neither the window's own shortcut nor Escape's way back gets these keys.
     for (const keys of ["Control+f", "Escape", "Enter", "Control+Alt+c"]) await page.keyboard.press(keys);
     await at(page, "clipboard-shortcut").getByText("Ctrl+Alt+C", { exact: true }).waitFor();
-    expect(await stored(page)).toEqual({ group: "family", shortcut: "Control+Alt+KeyC" });
+    expect(await stored(page)).toEqual({ group: "family", shortcut: "Control+Alt+KeyC", to: [] });
     await play(page, "refuse", "set_clipboard_settings", "clipboard-unavailable");
     for (const keys of ["Enter", "Control+Alt+x"]) await page.keyboard.press(keys);
     await at(page, "settings-clipboard").getByTestId("error").waitFor();
     expect(await at(page, "clipboard-shortcut").innerText()).toBe("Ctrl+Alt+C");
     await play(page, "refuse", "set_clipboard_settings", null);
     await at(page, "clipboard-shortcut-remove").click();
-    await expect.poll(() => stored(page)).toEqual({ group: "family", shortcut: null });
+    await expect.poll(() => stored(page)).toEqual({ group: "family", shortcut: null, to: [] });
   });
 
   it("are off for every device, and are turned on and off for one", async () => {

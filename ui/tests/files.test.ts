@@ -150,20 +150,7 @@ describe("an image", () => {
 });
 
 describe("a group's files", () => {
-  it("are listed newest first, follow deletions, and lead to their message", async () => {
-    const page = await open(FILES);
-    await at(page, "show-files").click();
-    const listed = () => at(page, "files-row").getByTestId("file-name").allTextContents();
-    await expect.poll(listed).toHaveLength(5);
-    await sample(page, (app) => app.call("delete_message", { group: "devices", position: 3 }));
-    await expect.poll(listed).toEqual(["Holiday 2026", "IMG_2041.jpg", "Screenshot.png", "Panorama.jpg"]);
-    await at(page, "files-show-message").last().click();
-    await page.locator('[data-position="1"].found').waitFor();
-    await at(page, "fetch-all").click();
-    await page.locator('[data-testid="fetch-all"][aria-checked="true"]').waitFor();
-  });
-
-  itFull("are found by name", async () => {
+  it("are found by name", async () => {
     const page = await open(FILES);
     await search("rental")(page);
     await at(page, "search-hit").click();

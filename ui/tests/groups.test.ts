@@ -289,18 +289,18 @@ describe("the search", () => {
 });
 
 describe("forward secrecy", () => {
-  it("is shown for each other device, explained, and follows a change", async () => {
+  it("is mentioned where it is missing, explained, and follows a change", async () => {
     const page = await open();
     await openGroup(page, "family");
     await at(page, "show-members").click();
     const states = (): Promise<(string | null)[]> => at(page, "protection").evaluateAll((all) => all.map((line) => line.getAttribute("data-state")));
-    await expect.poll(states).toEqual(["protected", "protected", "unknown", "waiting", "unconfirmed", "tooOld"]);
+    await expect.poll(states).toEqual(["waiting", "unconfirmed", "tooOld"]);
     await at(page, "member").last().locator("button").click();
     await at(page, "protection-detail").getByText("older version of Sealpost").waitFor();
     await page.evaluate(() => {
       const { sampleApp } = globalThis as unknown as { sampleApp: SampleApp };
       sampleApp.change("family", { protection: [{ member: "long", phone: null, state: "protected", sinceMs: null }] });
     });
-    await at(page, "protection-detail").getByText("Extra protection is on").waitFor();
+    await at(page, "protection-detail").waitFor({ state: "detached" });
   });
 });

@@ -131,6 +131,7 @@ describe("automatic saving", () => {
     await gone(page, "auto-save-offer");
     expect(await calls(page)).toEqual([["autoSave", { group: "devices", from: 2, keepOnce: true }]]);
     await at(page, "show-files").click();
+    await at(page, "files-options").click();
     expect(await at(page, "auto-save-folder").innerText()).toBe("/home/anna/Pictures");
     await at(page, "auto-save").click();
     await gone(page, "auto-save-folder");

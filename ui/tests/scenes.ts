@@ -2,6 +2,7 @@
 
 import type { Scene } from "./scene";
 import { accessScenes } from "./scenes_access";
+import { addressingScenes } from "./scenes_addressing";
 import { appScenes } from "./scenes_app";
 import { backupScenes } from "./scenes_backup";
 import { codeScenes } from "./scenes_codes";
@@ -12,4 +13,4 @@ import { phoneScenes } from "./scenes_phones";
 import { relayScenes } from "./scenes_relays";
 import { startScenes } from "./scenes_start";
 
-export const allScenes: Record<string, Scene> = { ...startScenes, ...groupScenes, ...conversationScenes, ...fileScenes, ...appScenes, ...accessScenes, ...relayScenes, ...backupScenes, ...phoneScenes, ...codeScenes };
+export const allScenes: Record<string, Scene> = { ...startScenes, ...groupScenes, ...conversationScenes, ...fileScenes, ...addressingScenes, ...appScenes, ...accessScenes, ...relayScenes, ...backupScenes, ...phoneScenes, ...codeScenes };

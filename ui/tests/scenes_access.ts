@@ -10,7 +10,7 @@ export const PRIVATE_RELAY = "trueseal://38ab664bd86f77d7@private.example.org:77
 const see = (testid: string) => (page: Page) => at(page, testid).first().waitFor();
 const fill = (testid: string, text: string) => (page: Page) => at(page, testid).fill(text);
 export const inviteFromOutside = after(
-  press("show-relay"),
+  press("show-relay", "fold-outside"),
   fill("outside-name", "home.example"),
   (page) => page.keyboard.press("Enter"),
   (page) => page.keyboard.press("Control+r"),
@@ -61,7 +61,7 @@ export const accessScenes: Record<string, Scene> = {
   "access-change": {
     address: "",
     go: after(
-      dialog(null, "show-relay", "change-relay"),
+      dialog(null, "show-relay", "fold-server", "change-relay"),
       fill("relay-address", PRIVATE_RELAY),
       press("save-relay"),
       see("access-token"),
@@ -76,7 +76,11 @@ export const accessScenes: Record<string, Scene> = {
   "reach-outside": {
     address: "?scene=reach",
     tall: 1_900,
-    go: after(press("show-relay", "outside-switch"), see("outside-address"), fill("outside-name", "home.example")),
+    go: after(
+      press("show-relay", "fold-outside", "outside-switch"),
+      see("outside-address"),
+      fill("outside-name", "home.example"),
+    ),
   },
   "reach-outside-link": { address: "?scene=reach", isVariant: true, go: inviteFromOutside },
   "reach-carrier-nat-german": {

@@ -3,6 +3,8 @@
 import { at, play } from "./fixture";
 import { addComputer, after, dialog, group, press, search, settings, tested, type Scene } from "./scene";
 
+const unfoldRelay = press("show-relay", "fold-server", "fold-outside", "fold-network", "fold-details");
+
 export const appScenes: Record<string, Scene> = {
   "issues": { address: "", gate: "light", go: after(press("issues"), async (page) => at(page, "issue").first().waitFor()) },
   "issues-all": { address: "", tall: 4_400, isVariant: true, go: after(press("issues"), async (page) => at(page, "issue").first().waitFor()) },
@@ -38,8 +40,8 @@ export const appScenes: Record<string, Scene> = {
   "relay-failed": { address: "?scene=relay-failed", go: press("show-relay") },
   "relay-starting": { address: "?scene=relay-starting", isVariant: true, go: press("show-relay") },
   "relay-without-network": { address: "?scene=no-network", isVariant: true, tall: 1_300, go: press("show-relay") },
-  "relay-all": { address: "", isVariant: true, tall: 1_500, go: press("show-relay") },
-  "relay-all-german": { address: "?lang=de", tall: 1_500, go: press("show-relay") },
+  "relay-all": { address: "", isVariant: true, tall: 2_000, go: unfoldRelay },
+  "relay-all-german": { address: "?lang=de", tall: 2_000, go: unfoldRelay },
   "relay-wrong-key": { address: "?scene=connection:wrongKey", isVariant: true, go: press("show-relay") },
   "relay-none": { address: "?scene=connection:noRelay", isVariant: true, go: press("show-relay") },
   "relay-name-not-found": { address: "?scene=connection:nameNotFound", isVariant: true, go: after(group("many"), press("show-relay")) },
@@ -47,7 +49,7 @@ export const appScenes: Record<string, Scene> = {
   "relay-unavailable": { address: "?scene=connection:unavailable", isVariant: true, go: after(group("many"), press("show-relay")) },
   "relay-lost": { address: "?scene=connection:lost", isVariant: true, go: after(group("many"), press("show-relay")) },
   "relay-unsupported": { address: "?scene=connection:unsupported", isVariant: true, go: after(group("many"), press("show-relay")) },
-  "relay-firewall": { address: "", isVariant: true, tall: 2_200, go: after(press("show-relay"), async (page) => page.locator("summary").click()) },
+  "relay-firewall": { address: "", isVariant: true, tall: 2_200, go: after(press("show-relay", "fold-details"), async (page) => page.locator("details details summary").click()) },
   "relay-not-reached": { address: "", go: after(group("many"), press("show-relay")) },
   "relay-test": { address: "", go: tested(null) },
   "relay-test-failed": { address: "", go: after(group("many"), tested("connect")) },
@@ -56,16 +58,16 @@ export const appScenes: Record<string, Scene> = {
   "relay-test-clock-german": { address: "?lang=de", tall: 1_500, go: after(tested("clock"), press("test-commands")) },
   "pair-without-relay": { address: "?scene=connection:noAnswer", go: after(addComputer, async (page) => at(page, "pair-trouble").waitFor()) },
   "pair-relay-off": { address: "?scene=relay-off", isVariant: true, go: after(addComputer, async (page) => at(page, "start-relay").waitFor()) },
-  "relay-owner-absent": { address: "?scene=owner-absent", go: async (page) => at(page, "relay-advice").waitFor() },
-  "relay-owner-absent-german": { address: "?scene=owner-absent&lang=de", go: async (page) => at(page, "relay-advice").waitFor() },
+  "relay-owner-absent": { address: "?scene=owner-absent", go: async (page) => at(page, "keep-running").waitFor() },
+  "relay-owner-absent-german": { address: "?scene=owner-absent&lang=de", go: async (page) => at(page, "keep-running").waitFor() },
   "relay-owner-absent-test": { address: "?scene=owner-absent", tall: 1_500, go: tested("connect") },
-  "relay-change": { address: "", go: dialog(null, "show-relay", "change-relay") },
-  "relay-change-found": { address: "", go: dialog(null, "show-relay", "change-relay", "relay-elsewhere", "found-relay") },
-  "relay-change-quiet": { address: "?scene=network:quiet", isVariant: true, go: dialog(null, "show-relay", "change-relay", "relay-elsewhere") },
-  "relay-change-blocked": { address: "?scene=network:blocked", isVariant: true, go: dialog(null, "show-relay", "change-relay", "relay-elsewhere") },
+  "relay-change": { address: "", go: dialog(null, "show-relay", "fold-server", "change-relay") },
+  "relay-change-found": { address: "", go: dialog(null, "show-relay", "fold-server", "change-relay", "relay-elsewhere", "found-relay") },
+  "relay-change-quiet": { address: "?scene=network:quiet", isVariant: true, go: dialog(null, "show-relay", "fold-server", "change-relay", "relay-elsewhere") },
+  "relay-change-blocked": { address: "?scene=network:blocked", isVariant: true, go: dialog(null, "show-relay", "fold-server", "change-relay", "relay-elsewhere") },
   "relay-found-again": { address: "?scene=found-again", go: after(group("many"), press("show-relay")) },
-  "relay-share": { address: "", go: after(dialog(null, "show-relay", "share-relay"), async (page) => at(page, "qr-code").locator("svg").waitFor()) },
-  "relay-ports": { address: "", go: press("show-relay", "edit-ports") },
+  "relay-share": { address: "", go: after(dialog(null, "show-relay", "fold-server", "share-relay"), async (page) => at(page, "qr-code").locator("svg").waitFor()) },
+  "relay-ports": { address: "", go: press("show-relay", "fold-details", "edit-ports") },
   "settings": { address: "", go: press("settings") },
   "settings-german": { address: "?lang=de", gate: "light", go: press("settings") },
   "settings-all": { address: "", isVariant: true, tall: 1_900, go: press("settings") },

@@ -17,6 +17,12 @@ export const tray = (place: "sendClipboard" | "sendFile") => (page: Page) =>
     sampleApp.set({ destination: { id: Date.now(), place: wanted, group: "family", invitation: null } });
   }, place);
 
+export const LIBRARY = "?scene=library&size=";
+
+/** Opens the Files panel, and waits until it has read its index. */
+export const openLibrary = after(press("show-files"), (page) => page.locator('[data-complete="true"]').waitFor());
+const listed = (tab: string) => after(openLibrary, press(tab), shown("files-row"));
+
 export const ALBUM = "?scene=album&size=";
 
 /** Chooses an item in the context menu of a photo in an album. */
@@ -74,12 +80,16 @@ export const fileScenes: Record<string, Scene> = {
       await shown("error")(page);
     },
   },
-  "files-panel": { address: FILES, gate: "light", go: after(press("show-files"), shown("files-row")) },
-  "files-panel-german": {
-    address: `${FILES}&lang=de`,
-    go: after(group("states"), press("show-files"), shown("files-row")),
+  "files-panel-photos": { address: `${LIBRARY}200`, gate: "all", go: after(openLibrary, shown("photo-mark")) },
+  "files-panel-files": { address: `${LIBRARY}200`, gate: "light", go: listed("tab-files") },
+  "files-panel-files-german": { address: `${LIBRARY}5000&lang=de`, go: listed("tab-files") },
+  "files-panel-links": { address: `${LIBRARY}200`, go: listed("tab-links") },
+  "files-panel-states-german": { address: `${FILES}&lang=de`, go: after(group("states"), listed("tab-files")) },
+  "files-panel-nothing": {
+    address: `${LIBRARY}200`,
+    go: after(openLibrary, (page) => at(page, "files-name").fill("no such name"), shown("files-nothing")),
   },
-  "files-panel-empty": { address: "", go: after(press("show-files"), shown("files-empty")) },
+  "files-panel-empty": { address: "", go: after(openLibrary, press("tab-photos"), shown("files-empty")) },
   "files-album": { address: `${ALBUM}7`, gate: "all", go: sharp },
   "files-album-right-to-left": { address: `${ALBUM}4&lang=pseudo-rtl`, go: sharp },
   "files-selection": { address: `${ALBUM}7`, gate: "light", go: selecting },
@@ -93,12 +103,15 @@ export const fileScenes: Record<string, Scene> = {
       dialog(null, "file-launch"),
     ),
   },
-  "files-auto-save": { address: `${ALBUM}2`, go: after(savedTo(null), press("show-files"), shown("auto-save-folder")) },
+  "files-auto-save": {
+    address: `${ALBUM}2`,
+    go: after(savedTo(null), press("show-files", "files-options"), shown("auto-save-folder")),
+  },
   "files-auto-save-trouble": { address: `${ALBUM}2`, go: after(savedTo("folderMissing"), shown("auto-save-trouble")) },
   "files-keep-once-offer": { address: `${ALBUM}2`, go: shown("keep-once") },
   "files-keep-once-setup": {
     address: `${ALBUM}2`,
-    go: after(press("auto-save-decline", "show-files", "auto-save"), shown("auto-save-set-up")),
+    go: after(press("auto-save-decline", "show-files", "files-options", "auto-save"), shown("auto-save-set-up")),
   },
   "files-keep-once-question": {
     address: `${ALBUM}2`,

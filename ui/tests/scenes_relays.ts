@@ -8,7 +8,7 @@ import { PRIVATE_RELAY } from "./scenes_access";
 const see = (testid: string) => (page: Page) => at(page, testid).first().waitFor();
 export const join = after(enter(LINK), press("connect"), see("join-stand-in"));
 export const addPrivate = after(
-  press("show-relay", "add-server"),
+  press("show-relay", "fold-server", "add-server"),
   (page) => at(page, "relay-address").fill(PRIVATE_RELAY),
   press("save-server"),
   see("access-token"),

@@ -23,7 +23,8 @@ describe("keeping files only once", () => {
 
   it("can be deselected before the folder is chosen in the panel", async () => {
     const page = await open(`${ALBUM}2`);
-    for (const testid of ["auto-save-decline", "show-files", "auto-save", "keep-once"]) await at(page, testid).click();
+    for (const testid of ["auto-save-decline", "show-files", "files-options", "auto-save", "keep-once"])
+      await at(page, testid).click();
     expect(await sample(page, (app) => app.files.calls)).toEqual([]);
     await at(page, "auto-save-set-up").click();
     await at(page, "auto-save-folder").waitFor();

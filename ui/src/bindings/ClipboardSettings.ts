@@ -11,4 +11,8 @@ group: string | null,
 /**
  * The global shortcut, such as `Control+Alt+KeyC`; null for none.
  */
-shortcut: string | null, };
+shortcut: string | null, 
+/**
+ * The ids of the devices in `group` that get it; none for all.
+ */
+to: Array<string>, };

@@ -4,10 +4,10 @@
 
 import { SvelteMap } from "svelte/reactivity";
 import type { Api } from "../api";
-import type { MessagesChanged, MessageView } from "../bindings";
+import type { MessageJson, MessagesChanged } from "../bindings";
 
 export interface Target {
-  message: MessageView;
+  message: MessageJson;
   /** The new text while the message is edited, kept apart from the draft; null for a reply. */
   edit: string | null;
 }
@@ -15,9 +15,11 @@ export interface Target {
 export class Composing {
   readonly #api: Api;
   readonly #targets = new SvelteMap<string, Target>();
+  readonly #onChange: (group: string, target: Target | null) => void;
 
-  constructor(api: Api) {
+  constructor(api: Api, onChange: (group: string, target: Target | null) => void) {
     this.#api = api;
+    this.#onChange = onChange;
   }
 
   target(group: string): Target | null {
@@ -31,6 +33,7 @@ export class Composing {
   set(group: string, target: Target | null): void {
     if (target === null) this.#targets.delete(group);
     else this.#targets.set(group, target);
+    this.#onChange(group, target);
   }
 
   async handleMessages({ group, from }: MessagesChanged): Promise<void> {

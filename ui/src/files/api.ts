@@ -7,7 +7,9 @@ import type { ChooseAutoSave } from "../bindings/ChooseAutoSave";
 import type { FileChanges } from "../bindings/FileChanges";
 import type { FileSpace } from "../bindings/FileSpace";
 import type { ImageView } from "../bindings/ImageView";
+import type { IndexPage } from "../bindings/IndexPage";
 import type { MessageIn } from "../bindings/MessageIn";
+import type { MessageJson } from "../bindings/MessageJson";
 import type { MessagePageJson } from "../bindings/MessagePageJson";
 import type { CommandName, EventName } from "../bindings/names";
 import type { OpenedFile } from "../bindings/OpenedFile";
@@ -41,8 +43,14 @@ export function makeFilesApi(call: Call, listen: Listen) {
     send: (args: SendAttachments): Promise<SentAttachments> => call("send_attachments", args),
     reply: (args: SendAttachments, replyTo: number): Promise<SentAttachments> =>
       call("reply_with_attachments", { ...args, replyTo }),
+    sendTo: (args: SendAttachments, to: string[], replyTo: number | null): Promise<SentAttachments> =>
+      call("send_attachments_to", { ...args, to, ...(replyTo === null ? {} : { replyTo }) }),
     setKeepsLocation: (group: string, on: boolean): Promise<void> => call("set_keeps_location", { group, on }),
     list: (args: ReadMessages): Promise<MessagePageJson> => call("files", args),
+    fileIndex: (args: ReadMessages): Promise<IndexPage> => call("file_index", args),
+    urlIndex: (args: ReadMessages): Promise<IndexPage> => call("url_index", args),
+    messagesAt: (group: string, positions: number[]): Promise<MessageJson[]> =>
+      call("messages_at", { group, positions }),
     status: (at: MessageIn): Promise<TransferView> => call("file_status", at),
     image: (at: MessageIn): Promise<ImageView> => call("view_image", at),
     inlineImage: (at: MessageIn, side: number): Promise<ImageView> => call("inline_image", { ...at, side }),

@@ -1,6 +1,8 @@
 // The window's state about files: the preview before sending, the image viewer, the open list of a
 // group's files and the statuses of transfers. Decides where a drop or the tray's request goes.
 
+import { type Audience, idsOf, isChoiceOf } from "../addressing/audience";
+import { type DragPosition, dropTargetAt } from "../addressing/drop_targets";
 import { asAppError } from "../api";
 import type { AppError } from "../bindings/AppError";
 import type { Attached } from "../bindings/Attached";
@@ -10,10 +12,11 @@ import type { GroupView } from "../bindings/GroupView";
 import type { MessageView } from "../bindings/MessageView";
 import type { MessagesChanged } from "../bindings/MessagesChanged";
 import { canWrite } from "../groups";
+import type { Kind } from "../library/items";
+import type { Library } from "../library/library";
 import type { Desk } from "../state.svelte";
 import { charactersOver } from "../text_input";
 import type { FilesApi } from "./api";
-import type { FileList } from "./list.svelte";
 import type { FileMessage } from "./offer";
 import { Outgoing } from "./outgoing.svelte";
 import { Saving } from "./saving.svelte";
@@ -25,6 +28,8 @@ import { Viewing } from "./viewing.svelte";
 export interface Target {
   group: string;
   hasChoice: boolean;
+  /** The ids of the addressees, if they aren't the composer's; none for everyone. */
+  to?: string[] | null;
 }
 
 export class Files {
@@ -32,10 +37,14 @@ export class Files {
   viewing = $state.raw<Viewing | null>(null);
   /** Whether files that could be attached are dragged over the window. */
   isDraggedOver = $state(false);
+  /** The addressees of the overlay's target that they are over. */
+  aimedAt = $state.raw<string[] | null>(null);
   /** Counts the previews that were sent, so that the conversation scrolls to its end. */
   sentCount = $state(0);
-  /** The list that the Files panel shows. */
-  list: FileList | null = null;
+  /** What the Files panel shows. */
+  library: Library | null = null;
+  /** The tab that was last chosen there. */
+  listedKind: Kind = "photos";
 
   readonly statuses: Statuses;
   readonly saving: Saving;
@@ -74,7 +83,7 @@ export class Files {
 
   handleMessages(change: MessagesChanged): void {
     void this.statuses.handleMessages(change);
-    if (this.list?.group === change.group) void this.list.handleChanged(change.from);
+    if (this.library?.group === change.group) this.library.refresh(change.from);
     if (this.viewing?.group === change.group) void this.viewing.handleChanged(change.from);
   }
 
@@ -83,32 +92,54 @@ export class Files {
     const desk = this.#desk;
     const { at } = desk.place;
     const isInvitation = (at === "join" || at === "start") && desk.isOpen && this.outgoing === null;
+    const { aimedAt } = this;
+    if (drag !== "entered") this.aimedAt = null;
     desk.fileDrag = isInvitation ? drag : "left";
     this.isDraggedOver = drag === "entered" && !isInvitation && (this.isForCode || this.target !== null);
     if (drag !== "dropped") return;
-    if (!isInvitation) void this.#takeDropped();
+    if (!isInvitation) void this.#takeDropped(aimedAt);
     else if (at === "start") desk.go({ at: "join", group: null, invitation: "" });
   }
 
-  /** A dropped link goes behind what is being written. */
-  async #takeDropped(): Promise<void> {
+  /** The app reports the position of a drop just before the drop. */
+  handleDragPosition(position: DragPosition): void {
+    this.aimedAt = this.isDraggedOver ? dropTargetAt(position) : null;
+  }
+
+  /** What is dropped on other devices than the composer's leaves its draft and its reply alone. */
+  #dropTarget(to: string[] | null): Target | null {
     const { target } = this;
+    if (target === null || to === null || this.outgoing !== null) return target;
+    return !target.hasChoice && isChoiceOf(this.#desk.choices.audience(target.group), to) ? target : { ...target, to };
+  }
+
+  /** A dropped link goes behind what is being written. */
+  async #takeDropped(to: string[] | null): Promise<void> {
+    const target = this.#dropTarget(to);
     if (this.isForCode) return this.#desk.parcel.take(this.#api.attachDropped);
     const link = await this.attach(this.#api.attachDropped, target);
     if (link === null || target === null) return;
     const after = (text: string): string => (text === "" || /\s$/.test(text) ? text + link : `${text} ${link}`);
-    if (this.outgoing !== null || target.hasChoice) return this.setCaption(after(this.#open(target).caption));
+    if (this.outgoing !== null || target.hasChoice || target.to)
+      return this.setCaption(after(this.#open(target).caption));
     this.#desk.drafts.keep(target.group, after(this.#draft(target.group)));
     document.getElementById("composer")?.focus();
   }
 
   /**
    * Opens the preview for the tray, with a choice of group. A copied text becomes its message.
-   * Without a group, it is sent with a code.
+   * Without a group, it is sent with a code. With the id of an `addressee` in the suggested group,
+   * the preview is a new one for that device.
    */
-  async handleTray(source: "sendClipboard" | "sendFile", suggested: string | null): Promise<void> {
+  async handleTray(
+    source: "sendClipboard" | "sendFile",
+    suggested: string | null,
+    addressee: string | null = null,
+  ): Promise<void> {
+    if (addressee !== null) this.close();
     const group = this.groups.find(({ id }) => id === suggested) ?? this.groups[0];
-    const target = group === undefined ? null : { group: group.id, hasChoice: true };
+    const target =
+      group === undefined ? null : { group: group.id, hasChoice: true, to: addressee === null ? null : [addressee] };
     const ask = source === "sendFile" ? this.#api.attachFiles : this.#api.attachClipboard;
     if (target === null && this.#desk.isOpen) {
       this.#desk.go({ at: "byCode" });
@@ -176,11 +207,23 @@ export class Files {
     });
   }
 
-  /** Each group has its own choice about the location of photos. */
+  /** Each group has its own addressees, and its own choice about the location of photos. */
   chooseGroup(outgoing: Outgoing, group: string): void {
     const chosen: GroupJson | null = this.#desk.group(group);
     outgoing.group = group;
     outgoing.keepLocation = chosen?.keepsLocation ?? false;
+    if (outgoing.hasChoice) outgoing.to = this.#desk.choices.to(group);
+  }
+
+  audienceOf({ group, to }: Outgoing): Audience {
+    return to === null ? this.#desk.choices.audience(group) : { kind: "chosen", to };
+  }
+
+  /** A preview that shares the composer's draft shares its choice too, so both stay together. */
+  chooseDevices(outgoing: Outgoing, to: string[]): void {
+    outgoing.failure = null;
+    if (outgoing.to === null) this.#desk.choices.choose(outgoing.group, to);
+    else outgoing.to = to;
   }
 
   setCaption(caption: string): void {
@@ -195,9 +238,11 @@ export class Files {
   async send(): Promise<void> {
     const { outgoing } = this;
     if (outgoing === null || outgoing.isSending) return;
+    const audience = this.audienceOf(outgoing);
+    if (audience.kind === "undecided") return;
     outgoing.isSending = true;
-    if (outgoing.rows.length === 0) await this.#sendText(outgoing);
-    else await this.#sendAttachments(outgoing);
+    if (outgoing.rows.length === 0) await this.#sendText(outgoing, audience);
+    else await this.#sendAttachments(outgoing, audience);
     outgoing.isSending = false;
     const { group, failure, rows } = outgoing;
     if (this.outgoing !== outgoing) {
@@ -211,14 +256,14 @@ export class Files {
     }
   }
 
-  /** Opens the viewer at `message`. */
-  view(group: string, message: FileMessage): void {
-    this.viewing = new Viewing(this.#api, group, message);
+  /** Opens the viewer at `message`. Its arrows go through `among`, or else all images of the group. */
+  view(group: string, message: FileMessage, among?: () => number[]): void {
+    this.viewing = new Viewing(this.#api, group, message, among);
   }
 
   /** The message that a preview answers: the one that its group's composer was answering. */
-  replyOf({ group, hasChoice }: Outgoing): MessageView | null {
-    const target = hasChoice ? null : this.#desk.composing.target(group);
+  replyOf({ group, to }: Outgoing): MessageView | null {
+    const target = to === null ? this.#desk.composing.target(group) : null;
     return target?.edit === null ? target.message : null;
   }
 
@@ -229,32 +274,40 @@ export class Files {
     this.outgoing = null;
     this.viewing = null;
     this.isDraggedOver = false;
+    this.aimedAt = null;
     this.saving.answer?.(false);
     if (outgoing?.isSending === false) outgoing.remove(outgoing.ids);
   }
 
-  async #sendText(outgoing: Outgoing): Promise<void> {
-    outgoing.failure = await this.#desk.api.sendMessage(outgoing.group, outgoing.caption).then(() => null, asAppError);
+  async #sendText(outgoing: Outgoing, audience: Audience): Promise<void> {
+    const { group, caption } = outgoing;
+    const replyTo = this.replyOf(outgoing)?.position;
+    outgoing.failure = await this.#desk.api
+      .sendMessage(group, caption, replyTo, idsOf(audience))
+      .then(() => null, asAppError);
   }
 
-  async #sendAttachments(outgoing: Outgoing): Promise<void> {
+  async #sendAttachments(outgoing: Outgoing, audience: Audience): Promise<void> {
     const { drafts } = this.#desk;
     const { group, isCaptionDraft, draftAttachment } = outgoing;
     const draft = this.#draft(group);
     const [{ composing }, replyTo] = [this.#desk, this.replyOf(outgoing)?.position ?? null];
-    const sent = await outgoing.send(replyTo);
-    if (replyTo !== null && sent.length > 0) composing.set(group, null);
+    const sent = await outgoing.send(replyTo, idsOf(audience));
+    // What is left of a reply to an addressed message has no other way to name its addressees.
+    const hasReplied = audience.kind === "reply" ? outgoing.rows.length === 0 : sent.length > 0;
+    if (replyTo !== null && hasReplied) composing.set(group, null);
     const hasDraftLeft = isCaptionDraft ? sent.length > 0 : sent.some((id) => id === draftAttachment);
     // The preview may have been closed meanwhile, and something else typed.
     if (hasDraftLeft && this.#draft(group) === draft) drafts.keep(group, "");
   }
 
-  #open({ group, hasChoice }: Target): Outgoing {
+  #open({ group, hasChoice, to = null }: Target): Outgoing {
     if (this.outgoing !== null) return this.outgoing;
     const outgoing = new Outgoing(this.#api, group, hasChoice);
     this.chooseGroup(outgoing, group);
-    outgoing.isCaptionDraft = !hasChoice;
-    if (!hasChoice) outgoing.caption = this.#draft(group);
+    if (to !== null) outgoing.to = to;
+    outgoing.isCaptionDraft = outgoing.to === null;
+    if (outgoing.isCaptionDraft) outgoing.caption = this.#draft(group);
     this.viewing = null;
     this.outgoing = outgoing;
     return outgoing;

@@ -6,6 +6,8 @@ import { Attachments } from "./attachments.svelte";
 
 export class Outgoing extends Attachments {
   group = $state("");
+  /** The ids of its own addressees, none for everyone. Null while it shares the composer's. */
+  to = $state.raw<string[] | null>(null);
   caption = $state("");
 
   /** Whether the user chooses the group, because the files didn't come through a conversation. */
@@ -25,13 +27,18 @@ export class Outgoing extends Attachments {
   }
 
   /** Sends the attachments and returns the ids of those that went out. The rest stay, with `failure` set. */
-  async send(replyTo: number | null): Promise<number[]> {
+  async send(replyTo: number | null, to: string[]): Promise<number[]> {
     const { ids } = this;
     if (!(await this.finishMeasuring())) return [];
     const { group, caption, keepLocation } = this;
     const args = { group, ids, caption: caption.trim() === "" ? "" : caption, keepLocation };
     const hasChosen = this.locatedPhotos > 0;
-    const sending = replyTo === null ? this.#api.send(args) : this.#api.reply(args, replyTo);
+    const sending =
+      to.length > 0
+        ? this.#api.sendTo(args, to, replyTo)
+        : replyTo === null
+          ? this.#api.send(args)
+          : this.#api.reply(args, replyTo);
     const { sent, error } = await sending.catch((thrown: unknown) => ({ sent: [], error: asAppError(thrown) }));
     // A choice that can't be stored is only asked for again.
     if (hasChosen && sent.length > 0) await this.#api.setKeepsLocation(group, keepLocation).catch(() => undefined);

@@ -1,4 +1,4 @@
-// The image in the viewer, among all images of its group.
+// The image in the viewer, among all images of its group or those that the Files panel shows.
 
 import type { FilesApi } from "./api";
 import { type FileMessage, isFileMessage } from "./offer";
@@ -9,20 +9,27 @@ export class Viewing {
   /** The position that the arrows have reached, whose message may still be loading. */
   position: number;
   /** The positions of the group's images, oldest first. */
-  positions = $state.raw<number[]>([]);
+  #all = $state.raw<number[]>([]);
 
   readonly group: string;
   readonly #api: FilesApi;
+  readonly #among: (() => number[]) | undefined;
   /** Reads run one at a time, so that each fits onto the positions that it began with. */
   #reading = Promise.resolve();
 
-  constructor(api: FilesApi, group: string, message: FileMessage) {
+  constructor(api: FilesApi, group: string, message: FileMessage, among?: () => number[]) {
+    this.#among = among;
     this.#api = api;
     this.group = group;
     this.message = $state.raw(message);
     this.position = $state(message.position);
-    this.positions = [message.position];
+    this.#all = [message.position];
     void this.handleChanged(0);
+  }
+
+  /** The positions that the arrows go through. */
+  get positions(): number[] {
+    return this.#among?.() ?? this.#all;
   }
 
   /** Whether the image that is shown was deleted. */
@@ -48,9 +55,10 @@ export class Viewing {
 
   /** Takes note that messages at `from` and after it are new, changed or deleted. */
   handleChanged(from: number): Promise<void> {
+    if (this.#among !== undefined) return this.#reading;
     return (this.#reading = this.#reading.then(async () => {
       const fresh = await this.#api.imagesFrom({ group: this.group, position: from }).catch(() => null);
-      if (fresh !== null) this.positions = [...this.positions.filter((position) => position < from), ...fresh];
+      if (fresh !== null) this.#all = [...this.#all.filter((position) => position < from), ...fresh];
     }));
   }
 }

@@ -29,10 +29,10 @@
 
 <DataDialog title={t("backup-title")} kind="backup" working={t("backup-working")} {onclose} testid="backup-dialog">
   {#if outcome !== null && outcome.file !== null}
-    {@const { file, groups, messages, leftOut } = outcome}
-    {@const summary = "missing" in outcome ? outcome : null}
-    {@const fileMessages = summary === null ? outcome.fileMessages : 0}
-    <WrittenFile text={t("backup-done")} {file} {groups} {messages} {fileMessages} {onclose} testid="backup">
+    {const { groups, messages, leftOut } = $derived(outcome)}
+    {const summary = $derived("missing" in outcome ? outcome : null)}
+    {const fileMessages = $derived(summary === null ? outcome.fileMessages : 0)}
+    <WrittenFile text={t("backup-done")} file={outcome.file} {groups} {messages} {fileMessages} {onclose} testid="backup">
       {#if summary !== null}<BackedUpFiles {summary} />{/if}
       {#if leftOut > 0}
         <p class="problem" role="alert" data-testid="backup-left-out">{t("backup-left-out", { count: leftOut })}</p>

@@ -1,9 +1,10 @@
 <!-- Where a message is written. Enter sends, Shift+Enter breaks, and neither does while an
      input method is composing. Nothing is ever cut: what is too long stays, and is offered as a file. -->
 <script lang="ts">
-  import { onMount } from "svelte";
+  import { onMount, untrack } from "svelte";
+  import { type Audience, hasChooser, idsOf, isChoiceOf } from "../addressing/audience";
   import type { AppError } from "../bindings/AppError";
-  import type { GroupView } from "../bindings/GroupView";
+  import type { GroupJson } from "../bindings/GroupJson";
   import { contextMenu } from "../context_menu.svelte";
   import { useDesk } from "../desk";
   import { DRAFT_BYTES_MAX } from "../drafts";
@@ -11,13 +12,14 @@
   import { attempt } from "../state.svelte";
   import { t } from "../text";
   import { charactersOver, incomingText, isSendKey, refuseLongText } from "../text_input";
+  import AddresseeChooser from "./addressing/AddresseeChooser.svelte";
   import ComposerTarget from "./conversation/ComposerTarget.svelte";
   import EmojiButton from "./conversation/EmojiButton.svelte";
   import ErrorText from "./ErrorText.svelte";
   import Icon from "./Icon.svelte";
 
   interface Props {
-    group: GroupView;
+    group: GroupJson;
     onsent: () => void;
     /** Asked to begin editing the newest own text. */
     oneditlast: () => void;
@@ -30,6 +32,10 @@
   const target = $derived(desk.composing.target(group.id));
   const isEditing = $derived(typeof target?.edit === "string");
   const text = $derived(target?.edit ?? desk.drafts.text(group.id, group.draft));
+  const audience: Audience = $derived(isEditing ? { kind: "edit", names: target?.message.addressed?.to ?? null } : desk.choices.audience(group.id));
+  const isChooserShown = $derived(hasChooser(group, audience));
+  const describedBy = $derived([isChooserShown && "composer-to", target !== null && "composer-target"].filter(Boolean).join(" "));
+  let chooser: AddresseeChooser | undefined = $state();
   let field: HTMLTextAreaElement | undefined = $state();
   let failure = $state.raw<AppError | null>(null);
   /** The text of the paste or drop that `failure` refused. */
@@ -52,6 +58,11 @@
   $effect(() => {
     void text;
     fitHeight();
+  });
+
+  $effect(() => {
+    const { id } = group;
+    if (desk.choices.isMarkStale(id)) untrack(() => desk.choices.endDraft(id));
   });
 
   // The width comes from a resize observer, whose element must not change size in the same frame.
@@ -102,6 +113,11 @@
     else desk.drafts.keep(group.id, now);
   }
 
+  function chooseDevices(to: string[]): void {
+    failure = null;
+    desk.choices.choose(group.id, to);
+  }
+
   function cancelTarget(): void {
     failure = null;
     desk.composing.set(group.id, null);
@@ -119,17 +135,21 @@
 
   async function send(): Promise<void> {
     if (!canSend) return;
+    if (audience.kind === "undecided") return chooser?.open();
     // The group may be closed, or another one open, before the app answers.
     const { id } = group;
-    const [sent, about, isEdit] = [text, target, isEditing];
+    const [sent, about, isEdit, to] = [text, target, isEditing, audience];
     field?.focus();
     desk.composing.set(id, null);
     const position = about?.message.position;
     const refused = await attempt(() =>
-      isEdit && position !== undefined ? desk.api.conversation.edit({ group: id, position }, sent) : desk.drafts.send(id, sent, () => desk.api.sendMessage(id, sent, position)),
+      isEdit && position !== undefined ? desk.api.conversation.edit({ group: id, position }, sent) : desk.drafts.send(id, sent, () => desk.api.sendMessage(id, sent, position, idsOf(to))),
     );
     // The next attempt is about the same message, unless that is gone. An edit has no draft to go back to.
     if (refused !== null && (isEdit || refused.code !== "message-unknown") && desk.composing.target(id) === null) desk.composing.set(id, about);
+    // A text that has come back must not go to devices that were chosen for the next one.
+    if (refused !== null && !isEdit && !(to.kind === "chosen" && isChoiceOf(to, desk.choices.to(id))) && desk.choices.audience(id).kind === "chosen") desk.choices.askAgain(id);
+    if (refused === null && to.kind === "reply") desk.choices.endDraft(id);
     if (refused === null) desk.endWelcome(id);
     if (!isOpen) {
       if (refused !== null) desk.trouble = refused;
@@ -146,7 +166,7 @@
     <div><button type="button" class="button small" onclick={attachRefused} data-testid="paste-as-file"><Icon name="attach" size="small" />{t("attach-pasted-text")}</button></div>
   {/if}
   {#if bytes > max * COUNTER_FROM}
-    <p class="counter" class:over={isTooLong} role="status" data-testid="byte-counter">
+    <p class={["counter", { over: isTooLong }]} role="status" data-testid="byte-counter">
       {isTooLong ? t("composer-too-long", { over: charactersOver(text, max) }) : t("composer-left", { left: max - bytes })}
       {#if isDraftTooLong}{t("composer-draft-too-long")}{/if}
     </p>
@@ -155,12 +175,13 @@
     <div><button type="button" class="button small" onclick={attachDraft} data-testid="send-as-file"><Icon name="attach" size="small" />{t("attach-text")}</button></div>
   {/if}
   {#if target !== null}<ComposerTarget {group} {target} oncancel={cancelTarget} />{/if}
+  {#if isChooserShown}<AddresseeChooser bind:this={chooser} id="composer-to" {group} {audience} onchange={chooseDevices} onclose={focus} />{/if}
   <div class="line" bind:clientWidth={width}>
     <button type="button" class="icon-button" aria-label={t("attach")} title={t("attach")} aria-haspopup="menu" onclick={(event) => showAttachMenu(event.currentTarget)}
       data-testid="attach"><Icon name="attach" /></button>
     <textarea class="input" id="composer" rows="1" dir={text === "" ? undefined : "auto"} bind:this={field} bind:value={() => text, handleInput} onkeydown={handleKey}
       onpaste={(event) => { desk.files.handlePaste(event); limitText(event); }} ondrop={limitText} data-max-bytes={DRAFT_BYTES_MAX} aria-label={t("composer-label")}
-      placeholder={t("composer-label")} aria-invalid={isTooLong} aria-describedby={target === null ? undefined : "composer-target"} data-testid="composer"></textarea>
+      placeholder={t("composer-label")} aria-invalid={isTooLong} aria-describedby={describedBy || undefined} data-testid="composer"></textarea>
     <EmojiButton {field} oninput={handleInput} />
     <button type="submit" class="button primary" disabled={!canSend} aria-label={t(isEditing ? "save" : "send")} title={t(isEditing ? "save" : "send")} data-testid="send"><Icon name={isEditing ? "check" : "send"} /></button>
   </div>

@@ -74,7 +74,7 @@
         type="button"
         role="menuitem"
         tabindex="-1"
-        class:dangerous={item.isDangerous}
+        class={{ dangerous: item.isDangerous }}
         onclick={() => {
           choose(item);
         }}

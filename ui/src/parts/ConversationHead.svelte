@@ -1,19 +1,24 @@
-<!-- Above the messages: the group's name, its connection in one sentence, and the panels. -->
+<!-- Above the messages: the group's name, who is reachable and what waits here, and the panels. -->
 <script lang="ts">
-  import type { GroupView } from "../bindings/GroupView";
+  import type { GroupJson } from "../bindings/GroupJson";
+  import { clock } from "../clock.svelte";
   import { useDesk } from "../desk";
-  import { canPair, connectionMood, connectionSentence, deviceCount, groupName, memberCount, MEMBERS_MAX } from "../groups";
+  import { headline, LEAVING_MS } from "../devices";
+  import { canPair, deviceCount, groupName, memberCount, MEMBERS_MAX } from "../groups";
+  import { lasting } from "../lasting.svelte";
   import { t } from "../text";
   import TimerButton from "./conversation/TimerButton.svelte";
   import Icon from "./Icon.svelte";
 
   interface Props {
-    group: GroupView;
+    group: GroupJson;
   }
   const { group }: Props = $props();
 
   const desk = useDesk();
-  const mood = $derived(connectionMood(group));
+  const line = $derived(headline(group, clock.nowMs));
+  const count = $derived(group.deviceStates?.waitingHere ?? 0);
+  const isWaiting = lasting(() => count > 0, () => LEAVING_MS);
 </script>
 
 <header>
@@ -21,7 +26,9 @@
     <button type="button" class="icon-button list" aria-label={t("groups-show")} onclick={() => (desk.isListShown = true)} data-testid="show-groups"><Icon name="back" /></button>
     <div class="words">
       <div class="title"><h1><bdi>{groupName(group)}</bdi></h1><TimerButton {group} /></div>
-      <p class={mood} role="status" data-testid="connection" data-state={group.connection.state}><span class="dot" aria-hidden="true"></span>{connectionSentence(group)}</p>
+      <p class={line.mood} data-testid="connection" data-state={group.connection.state}>
+        <span class="dot" aria-hidden="true"></span><span role="status">{line.sentence}{#if isWaiting.current}{` · ${t("devices-waiting-here", { count })}`}{/if}</span>{#if !isWaiting.current && line.heard !== null}{` · ${line.heard}`}{/if}
+      </p>
     </div>
     <div class="tools">
       <button type="button" class="icon-button" id="open-members" aria-pressed={desk.panel === "members"} aria-label={t("members-title", { count: deviceCount(group) })}

@@ -31,7 +31,7 @@
   }
 </script>
 
-<button type="button" class="button" class:small onclick={copy} data-testid={testid}>
+<button type="button" class={["button", { small }]} onclick={copy} data-testid={testid}>
   <Icon name={copied ? "check" : "copy"} size={small ? "small" : "normal"} />
   {copied ? t("copied") : label}
 </button>

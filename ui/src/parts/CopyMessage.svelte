@@ -23,8 +23,7 @@
 
 <button
   type="button"
-  class="icon-button"
-  class:copied
+  class={["icon-button", { copied }]}
   aria-label={t("message-copy")}
   title={t(copied ? "copied" : "message-copy")}
   onclick={copy}

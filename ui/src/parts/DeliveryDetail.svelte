@@ -1,8 +1,9 @@
 <!-- All about a message: where it is, recipient by recipient, who reacted, and when it goes. -->
 <script lang="ts">
-  import type { MessageView } from "../bindings/MessageView";
+  import { namesText } from "../addressing/audience";
+  import type { MessageJson } from "../bindings/MessageJson";
   import { plainText } from "../content";
-  import { deliveryOf, failureAction, recipientStage, recipientSummary, rejectionActions, stateOrder } from "../delivery";
+  import { deliveryOf, failureAction, recipientStage, recipientSummary, rejectionActions, stateOrder, waitingHere } from "../delivery";
   import { isFileMessage } from "../files/offer";
   import { cleanName } from "../names";
   import { formatDate, formatList, formatMoment, formatShort, t } from "../text";
@@ -13,7 +14,7 @@
 
   interface Props {
     group: string;
-    message: MessageView;
+    message: MessageJson;
     onclose: () => void;
   }
   const { group, message, onclose }: Props = $props();
@@ -24,27 +25,30 @@
     [...(delivery?.recipients ?? [])].sort((one, other) => stateOrder.indexOf(recipientStage(one)) - stateOrder.indexOf(recipientStage(other))),
   );
   const unconfirmed = $derived(recipients.filter((one) => recipientStage(one) === "onRelay"));
+  const here = $derived(delivery === null ? [] : waitingHere(delivery).map(({ name }) => cleanName(name)));
   const silent = $derived(unconfirmed.filter((one) => !one.isAwaited).map(({ name }) => cleanName(name)));
 </script>
 
 <Dialog title={t("detail-title")} {onclose} testid="message-detail">
   <p class="hint">{t("detail-written", { moment: formatMoment(message.sentAtMs) })}</p>
+  {#if message.addressed}<p>{t("to-names", { names: namesText(message.addressed.to) })}</p>{/if}
   {#if message.passedOnBy !== null}<p>{t("detail-passed-on", { name: cleanName(message.passedOnBy) })}</p>{/if}
   {#if message.disappearsAtMs !== null}<p>{t("message-disappears", { moment: formatMoment(message.disappearsAtMs) })}</p>{/if}
   {#if delivery !== null && recipients.length === 0}
-    <p>{t("detail-nobody")}</p>
+    <p>{t(message.addressed ? "to-here" : "detail-nobody")}</p>
   {:else if delivery !== null}
     <ul data-testid="recipients">
       {#each recipients as recipient, index (index)}
-        {@const stage = recipientStage(recipient)}
-        {@const atMs = recipient.readAtMs ?? recipient.deliveredAtMs}
-        <li class={stage} class:rejected={recipient.rejection !== null} data-state={stage}>
+        {const stage = $derived(recipientStage(recipient))}
+        {const atMs = $derived(recipient.readAtMs ?? recipient.deliveredAtMs)}
+        <li class={[stage, { rejected: recipient.rejection !== null }]} data-state={stage}>
           <bdi>{cleanName(recipient.name)}</bdi>
           <span><Icon name={recipient.rejection === null ? stage : "waiting"} size="small" />{recipientSummary(recipient, isFileMessage(message))}{#if atMs !== null}&nbsp;· {formatShort(atMs)}{/if}</span>
         </li>
       {/each}
     </ul>
   {/if}
+  {#if here.length > 0}<p data-testid="waits-here">{t("detail-here", { names: formatList(here) })}</p>{/if}
   {#if delivery?.reason}
     <p class="action">{failureAction(delivery.reason)}</p>
   {/if}

@@ -56,7 +56,7 @@
 <!-- Svelte removes this wrapper, which stays where the dialog was declared. -->
 <div hidden>
   <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_noninteractive_element_interactions -->
-  <dialog bind:this={dialog} class:wide={isWide} class:full={isFull} data-testid={testid} aria-labelledby="{id}-title" onclose={handleClose} onclick={handleClick}>
+  <dialog bind:this={dialog} class={{ wide: isWide, full: isFull }} data-testid={testid} aria-labelledby="{id}-title" onclose={handleClose} onclick={handleClick}>
     <div class="inner">
       <header>
         <h2 id="{id}-title">{title}</h2>

@@ -220,11 +220,11 @@
 
 <svelte:window onkeydown={(event) => isStrayTyping(event) && field?.focus()} />
 
-<form class="stack" class:over={desk.fileDrag === "entered"} onsubmit={(event) => { event.preventDefault(); void connect(); }}>
+<form class={["stack", { over: desk.fileDrag === "entered" }]} onsubmit={(event) => { event.preventDefault(); void connect(); }}>
   {#if asksName}<NameField bind:value={name} bind:field={nameField} label={t("name-label")} hint={t("name-hint")} testid="device-name" />{/if}
   <label class="field">
     <span>{t("enter-label")}</span>
-    <textarea class="input mono" class:code={reading !== null} rows={reading === null ? 2 : 1} bind:value={text} bind:this={field} oninput={handleInput} onkeydown={handleKey} onpaste={handlePaste}
+    <textarea class={["input mono", { code: reading !== null }]} rows={reading === null ? 2 : 1} bind:value={text} bind:this={field} oninput={handleInput} onkeydown={handleKey} onpaste={handlePaste}
       placeholder={t("enter-example")} spellcheck="false" autocapitalize="off" autocomplete="off" readonly={taken !== null} data-testid="invitation-input"></textarea>
   </label>
   {#if reading !== null && taken === null}

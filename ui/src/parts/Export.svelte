@@ -31,8 +31,8 @@
 
 <DataDialog title={t("export-title")} kind="export" working={t("export-working")} {onclose} testid="export-dialog">
   {#if outcome !== null && outcome.file !== null}
-    {@const { file, groups, messages, fileMessages, damaged } = outcome}
-    <WrittenFile text={t("export-done")} {file} {groups} {messages} {fileMessages} {onclose} testid="export">
+    {const { groups, messages, fileMessages, damaged } = $derived(outcome)}
+    <WrittenFile text={t("export-done")} file={outcome.file} {groups} {messages} {fileMessages} {onclose} testid="export">
       {#if damaged > 0}<p class="problem" role="alert" data-testid="export-damaged">{t("export-damaged", { count: damaged })}</p>{/if}
     </WrittenFile>
   {:else}

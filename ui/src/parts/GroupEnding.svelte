@@ -54,9 +54,9 @@
       <button type="button" class="button quiet danger wide" onclick={() => (asking = "destroy")} data-testid="destroy-group"><Icon name="trash" />{t("destroy-group")}</button>
     {/if}
   {:else if group.status === "leaving" || group.status === "destroying"}
-    <button type="button" class="button danger wide" class:quiet={!isFramed} onclick={() => (asking = "forget")} data-testid="forget-group"><Icon name="close" />{t("forget-group")}</button>
+    <button type="button" class={["button danger wide", { quiet: !isFramed }]} onclick={() => (asking = "forget")} data-testid="forget-group"><Icon name="close" />{t("forget-group")}</button>
   {:else if group.status === "notJoined" || group.status === "new"}
-    <button type="button" class="button danger wide" class:quiet={!isFramed} onclick={() => (asking = "erase")} data-testid="erase-group"><Icon name="trash" />{t(group.status === "new" ? "erase-new" : "erase-group")}</button>
+    <button type="button" class={["button danger wide", { quiet: !isFramed }]} onclick={() => (asking = "erase")} data-testid="erase-group"><Icon name="trash" />{t(group.status === "new" ? "erase-new" : "erase-group")}</button>
   {/if}
 </div>
 {#if asking === "leave"}

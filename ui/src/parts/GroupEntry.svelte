@@ -4,7 +4,7 @@
   import { clock } from "../clock.svelte";
   import { contextMenu } from "../context_menu.svelte";
   import { useDesk } from "../desk";
-  import { connectionMood, groupLine, groupName, lastMessageLine, unreadCount } from "../groups";
+  import { areHostsAway, connectionMood, groupLine, groupName, lastMessageLine, unreadCount } from "../groups";
   import { groupMenu } from "../menus";
   import { formatRecent, isoTime, t } from "../text";
   import Avatar from "./Avatar.svelte";
@@ -49,7 +49,7 @@
     </span>
     <span class="line">
       {#if last === null}
-        <span class="sentence {connectionMood(group)}">{groupLine(group)}</span>
+        <span class="sentence {areHostsAway(group) ? 'good' : connectionMood(group)}">{groupLine(group)}</span>
       {:else}
         <span class="preview" data-testid="last-message">
           {#if last.author !== null}<bdi>{last.author}</bdi>:&nbsp;{/if}<bdi>{last.text}</bdi>
@@ -63,7 +63,7 @@
         </span>
       {/if}
       {#if unread > 0}
-        <span class="badge unread" class:quiet={group.muted}>
+        <span class={["badge unread", { quiet: group.muted }]}>
           <span aria-hidden="true">{unread > 999 ? "999+" : unread}</span><span class="visually-hidden">
             {t("unread", { count: unread })}
           </span>

@@ -3,7 +3,9 @@
 <script lang="ts">
   import type { GroupJson } from "../bindings/GroupJson";
   import { useDesk } from "../desk";
-  import { absentRelayOwner, canPair, clockSentence, connectionAction, pathBlocked } from "../groups";
+  import { keepRunningSentence, LEAVING_MS } from "../devices";
+  import { canPair, clockSentence, connectionAction, pathBlocked } from "../groups";
+  import { lasting } from "../lasting.svelte";
   import { cleanName } from "../names";
   import { relayInUse } from "../relays/list";
   import { attempt } from "../state.svelte";
@@ -32,6 +34,8 @@
   const isAdrift = $derived(group.cohesion === "admissionVoid" || group.cohesion === "cutOff");
   const clockOff = $derived(clockSentence(group));
   const isRelayOff = $derived(group.relayIsHere && desk.view?.relay.state === "off" && relayInUse(group) === undefined);
+  const keepRunning = $derived(keepRunningSentence(group));
+  const isWaiting = lasting(() => keepRunning !== null, () => LEAVING_MS);
 
   async function startRelay(): Promise<void> {
     desk.trouble = await attempt(() => desk.api.setRelayRunning(true));
@@ -44,8 +48,10 @@
     <p>{t("relay-off-banner")}</p>
     <button type="button" class="button small" onclick={startRelay} data-testid="start-relay">{t("phones-start-relay")}</button>
   </div>
-{:else if canPair(group) && (absentRelayOwner(group) !== null || pathBlocked(group) !== null)}
+{:else if canPair(group) && pathBlocked(group) !== null}
   <div class="caution in-column" role="status" data-testid="relay-advice"><Icon name="relay" /><p>{connectionAction(group)}</p></div>
+{:else if isWaiting.current}
+  <p class="hint in-column waiting" data-testid="keep-running">{keepRunning}</p>
 {/if}
 {#if canPair(group)}
   <div class="in-column"><AccessRejected {group} /><StaleRequest {group} offersCode /></div>
@@ -89,7 +95,8 @@
 {/if}
 
 <style>
-  .caution {
+  .caution,
+  .waiting {
     margin-top: 0.5rem;
   }
 </style>

@@ -8,11 +8,13 @@
     check: "m4.5 10.5 3.5 3.5 7.5-8",
     clock: "M10 3a7 7 0 1 0 0 14a7 7 0 0 0 0-14Zm0 3.5V10l2.5 1.5",
     close: "m5.5 5.5 9 9m0-9-9 9",
+    computer: "M3 4.5h14v9H3Zm7 9v3m-3 0h6",
     copy: "M7 7V4.5h8.5V13H13M4.5 7H13v8.5H4.5Z",
     delivered: "m1.5 10.5 3.5 3.5 7.5-8M10.2 13.2l.8.8 7.5-8",
     down: "M10 4v12m-5-5 5 5 5-5",
     download: "M10 3.5v9M6 9l4 4 4-4M4.5 16.5h11",
     emoji: "M10 3a7 7 0 1 0 0 14a7 7 0 0 0 0-14ZM7 11.8c1.4 2 4.6 2 6 0M7.6 7.8v.7m4.8-.7v.7",
+    expand: "m6 8.5 4 4 4-4",
     failed: "M10 3a7 7 0 1 0 0 14a7 7 0 0 0 0-14Zm0 3.5v4m0 2.6v.4",
     file: "M5 3h6.5L15 6.5V17H5Zm6 0v4h4",
     flag: "M5 17V3.5m0 .5c3-1.5 5 1.5 8.5 0v7c-3.5 1.5-5.5-1.5-8.5 0",
@@ -22,6 +24,7 @@
     info: "M10 3a7 7 0 1 0 0 14a7 7 0 0 0 0-14Zm0 6v4.5m0-7.4v.4",
     kept: "M4.5 5h11v8h-11ZM2.5 15.5h15",
     leave: "M8 4H4.5v12H8m4-9 3 3-3 3m3-3H8",
+    link: "M8.5 11.5a3 3 0 0 0 4.3 0l2.8-2.8a3 3 0 0 0-4.3-4.3l-.9.9M11.5 8.5a3 3 0 0 0-4.3 0l-2.8 2.8a3 3 0 0 0 4.3 4.3l.9-.9",
     lock: "M5.5 9h9v7h-9Zm2 0V6.5a2.5 2.5 0 0 1 5 0V9M10 12v1.5",
     more: "M4.5 9.4a.6.6 0 1 0 0 1.2a.6.6 0 0 0 0-1.2Zm5.5 0a.6.6 0 1 0 0 1.2a.6.6 0 0 0 0-1.2Zm5.5 0a.6.6 0 1 0 0 1.2a.6.6 0 0 0 0-1.2Z",
     muted: "M6.3 6a4 4 0 0 0-.3 1.5c0 3.5-1.5 4.5-1.5 5.5H13m2.4-.4c-.4-.9-1.4-2-1.4-5.1a4 4 0 0 0-5.7-3.6M8.5 16h3M3.5 3.5l13 13",
@@ -65,7 +68,7 @@
   const { name, size = "normal" }: Props = $props();
 </script>
 
-<svg viewBox="0 0 20 20" class={size} class:directed={directed.includes(name)} aria-hidden="true" focusable="false">
+<svg viewBox="0 0 20 20" class={[size, { directed: directed.includes(name) }]} aria-hidden="true" focusable="false">
   <path d={shapes[name]} />
 </svg>
 

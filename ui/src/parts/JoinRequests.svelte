@@ -61,7 +61,7 @@
 <section class="stack" bind:this={list} aria-label={t("requests-title")}>
   {#if failure}<ErrorText error={failure} />{/if}
   {#each requests as request (request.id)}
-    {@const name = cleanName(request.name)}
+    {const name = $derived(cleanName(request.name))}
     <article class="card stack" aria-label={name} data-testid="join-request">
       <div class="who">
         <Avatar id={request.id} {name} shape="member" />
@@ -72,7 +72,7 @@
         <div class="caution" data-testid="looks-like"><Icon name="failed" /><p>{t("request-looks-like", { member: cleanName(request.looksLike) })}</p></div>
       {/if}
       {#if hasMessages}<HistoryChoice value={histories[request.id] ?? "none"} onchange={(choice) => (histories[request.id] = choice)} />{/if}
-      <MatchButtons disabled={busy !== null} onanswer={(isMatch) => answer(request, isMatch)} testids={["accept", "dismiss"]} />
+      <MatchButtons compared={request.words} disabled={busy !== null} onanswer={(isMatch) => answer(request, isMatch)} testids={["accept", "dismiss"]} />
     </article>
   {/each}
 </section>

@@ -7,12 +7,14 @@
   import type { MemberView } from "../bindings/MemberView";
   import type { RemovalPreview } from "../bindings/RemovalPreview";
   import { useDesk } from "../desk";
+  import { memberState } from "../devices";
   import { cleanName } from "../names";
   import { attempt } from "../state.svelte";
   import { formatAgo, formatMoment, t } from "../text";
   import Avatar from "./Avatar.svelte";
   import CopyButton from "./CopyButton.svelte";
   import DeviceName from "./DeviceName.svelte";
+  import DeviceStateLines from "./DeviceStateLines.svelte";
   import ErrorText from "./ErrorText.svelte";
   import Icon from "./Icon.svelte";
   import ProtectionDetail from "./ProtectionDetail.svelte";
@@ -29,6 +31,7 @@
   const name = $derived(cleanName(member.name));
   const isMe = $derived(member.id === group.me.id);
   const isOpen = $derived(group.status === "member");
+  const device = $derived(memberState(group, member));
   let code = $state<string | null>(null);
   let failure = $state.raw<AppError | null>(null);
   let removal = $state.raw<RemovalPreview | null>(null);
@@ -53,6 +56,7 @@
     {#if isMe}<span class="tag">{t("this-device")}</span>{/if}
   </div>
   {#if isMe}<DeviceName />{/if}
+  {#if device !== null}<DeviceStateLines {device} />{/if}
   <dl class="facts">
     {#if member.addedAtMs !== null}
       <div><dt>{t("member-since")}</dt><dd>{formatMoment(member.addedAtMs)}</dd></div>
@@ -83,7 +87,7 @@
     </div>
   {/if}
   <ProtectionDetail {group} {member} />
-  <p class="hint">{t("member-no-presence")}</p>
+  <p class="hint">{t("member-presence")}</p>
 </div>
 {#if removal !== null}<RemoveMember {group} {member} preview={removal} {onremoved} onclose={() => (removal = null)} />{/if}
 

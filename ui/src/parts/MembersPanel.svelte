@@ -2,16 +2,17 @@
      ways out of it. -->
 <script lang="ts">
   import { tick } from "svelte";
-  import { clock } from "../clock.svelte";
   import type { GroupView } from "../bindings/GroupView";
   import type { MemberView } from "../bindings/MemberView";
   import { useDesk } from "../desk";
+  import { memberState, phoneState } from "../devices";
   import { canPair, deviceCount, memberCount, MEMBERS_MAX } from "../groups";
   import { cleanName } from "../names";
   import { memberProtection, phoneProtection } from "../protection";
-  import { formatAgo, t } from "../text";
+  import { t } from "../text";
   import Avatar from "./Avatar.svelte";
   import GroupOptions from "./conversation/GroupOptions.svelte";
+  import DeviceStateLines from "./DeviceStateLines.svelte";
   import GroupEnding from "./GroupEnding.svelte";
   import GroupName from "./GroupName.svelte";
   import Icon from "./Icon.svelte";
@@ -39,11 +40,6 @@
     shown = null;
     isHistory = false;
   });
-
-  function lineOf(member: MemberView): string {
-    if (member.lastMessageAtMs !== null) return t("member-last", { when: formatAgo(member.lastMessageAtMs, clock.nowMs) });
-    return member.id === group.me.id ? t("this-device") : t("member-no-message");
-  }
 
   async function back(): Promise<void> {
     const from = shown;
@@ -78,14 +74,15 @@
       <PendingChange {group} />
       <ul data-testid="members">
         {#each members as member (member.id)}
-          {@const name = cleanName(member.name)}
-          {@const protection = memberProtection(group, member)}
+          {const name = $derived(cleanName(member.name))}
+          {const protection = $derived(memberProtection(group, member))}
+          {const device = $derived(memberState(group, member))}
           <li data-testid="member" data-member={member.id}>
             <button type="button" class="bare" onclick={() => open(member.id)}>
               <Avatar id={member.id} {name} shape="member" />
               <span class="words">
                 <span class="name"><bdi title={name}>{name}</bdi>{#if member.id === group.me.id}<span class="tag">{t("this-device")}</span>{/if}</span>
-                {#if member.id !== group.me.id}<span class="hint">{lineOf(member)}</span>{/if}
+                {#if device !== null}<DeviceStateLines {device} />{/if}
                 {#if protection !== null}<ProtectionLine {protection} />{/if}
               </span>
               <span class="forward"><Icon name="forward" size="small" /></span>
@@ -93,6 +90,8 @@
             {#if member.phones.length > 0}
               <ul class="phones">
                 {#each member.phones as phone, index (index)}
+                  {const link = $derived(phoneState(group, member, index))}
+                  {const missing = $derived(phoneProtection(group, member, index))}
                   <li data-testid="member-phone">
                     <Icon name="phone" />
                     <span class="words">
@@ -101,7 +100,8 @@
                         {#if member.id === group.me.id}<button type="button" class="link" onclick={() => desk.go({ at: "phones" })}>{t("member-phone-manage")}</button>{/if}
                       </span>
                       <span class="hint">{t("member-phone", { computer: name })}</span>
-                      <ProtectionLine protection={phoneProtection(group, member, index)} />
+                      {#if link !== null}<DeviceStateLines device={link} />{/if}
+                      {#if missing !== null}<ProtectionLine protection={missing} />{/if}
                     </span>
                   </li>
                 {/each}

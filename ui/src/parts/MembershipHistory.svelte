@@ -52,8 +52,8 @@
   {:else}
     <ol>
       {#each entries as entry, index (index)}
-        {@const advice = historyAdvice(entry)}
-        <li class:warning={entry.isWarning} data-kind={entry.kind}>
+        {const advice = $derived(historyAdvice(entry))}
+        <li class={{ warning: entry.isWarning }} data-kind={entry.kind}>
           <p class="what">
             {#if entry.isWarning}<Icon name="failed" size="small" /><span class="visually-hidden">{t("history-warning")}</span>{/if}
             {historySentence(entry)}

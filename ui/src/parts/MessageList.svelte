@@ -240,7 +240,7 @@
     </ol>
   </div>
   {#if !isAtEnd || newer}
-    <button type="button" class="button jump" class:round={unread === 0} onclick={onend} aria-label={unread > 0 ? undefined : t("jump-end")} title={t("jump-end")}
+    <button type="button" class={["button jump", { round: unread === 0 }]} onclick={onend} aria-label={unread > 0 ? undefined : t("jump-end")} title={t("jump-end")}
       data-testid="jump-to-end"><Icon name="down" />{#if unread > 0}{t("jump-new", { count: unread })}{/if}</button>
   {/if}
 </div>

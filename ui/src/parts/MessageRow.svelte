@@ -6,6 +6,7 @@
   import { focusNeighbour } from "../list/focus";
   import type { Row } from "../list/rows";
   import { t } from "../text";
+  import AddressedLabel from "./addressing/AddressedLabel.svelte";
   import DayLine from "./conversation/DayLine.svelte";
   import MessageBar from "./conversation/MessageBar.svelte";
   import MessageFacts from "./conversation/MessageFacts.svelte";
@@ -61,7 +62,7 @@
 
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
 <li data-item={message.id} data-message-id={message.id} data-position={(line?.photos.at(-1) ?? message).position} data-own={isOwn} aria-posinset={place} aria-setsize={count}
-  class:own={isOwn} class:continues class:continued={isContinued} class:first={row.isFirstOfRun} class:found={isFound} tabindex="-1" oncontextmenu={(event) => event.defaultPrevented || actions.openMenu(message, event)} onkeydown={handleKey}
+  class={{ own: isOwn, continues, continued: isContinued, first: row.isFirstOfRun, found: isFound }} tabindex="-1" oncontextmenu={(event) => event.defaultPrevented || actions.openMenu(message, event)} onkeydown={handleKey}
   onpointerenter={() => (isHovered = true)} onpointerleave={() => (isHovered = false)} onfocusin={handleFocus} onfocusout={handleBlur} data-testid="message">
   {#if row.dayMs !== null}<DayLine dayMs={row.dayMs} />{/if}
   {#if row.isFirstNew}
@@ -73,11 +74,12 @@
     {:else if !continues}
       <header class="visually-hidden">{originOf(message)}{#if via}&nbsp;· {via}{/if}</header>
     {/if}
+    {#if message.addressed && !continues}<AddressedLabel names={message.addressed.to} />{/if}
     {#if message.replyTo !== null}<Quote {group} quote={message.replyTo} passedOnBy={message.quotePassedOnBy ?? null} onshow={(position) => actions.showMessage(position)} />{/if}
     {#if line !== null}
       <AlbumPhotos {group} {line} {actions} />
     {:else}
-      <div class="body" class:text={message.kind === "text"}>
+      <div class={["body", { text: message.kind === "text" }]}>
         <div><MessageBody {group} {message} /></div>
         <MessageFacts {message} {actions} />
       </div>

@@ -39,7 +39,7 @@
     aria-describedby={id}
     data-testid={testid}
   />
-  <span class="hint" class:problem={problem !== null} {id} aria-live="polite">{problem ?? hint}</span>
+  <span class={["hint", { problem: problem !== null }]} {id} aria-live="polite">{problem ?? hint}</span>
 </label>
 
 <style>

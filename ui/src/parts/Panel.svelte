@@ -10,9 +10,11 @@
     testid: string;
     /** Leads back within the panel, where there is a way back. */
     onback?: () => void;
+    /** Buttons beside the title. */
+    tools?: Snippet;
     children: Snippet;
   }
-  const { title, testid, onback, children }: Props = $props();
+  const { title, testid, onback, tools, children }: Props = $props();
 
   const desk = useDesk();
   const id = $props.id();  let heading: HTMLElement | undefined = $state();
@@ -34,6 +36,7 @@
       <button type="button" class="icon-button" aria-label={t("back")} onclick={onback} data-testid="panel-back"><Icon name="back" /></button>
     {/if}
     <h2 id="{id}-title" bind:this={heading} tabindex="-1">{title}</h2>
+    {@render tools?.()}
     <button type="button" class="icon-button" aria-label={t("close")} onclick={() => desk.closePanel()} data-testid="close-panel"><Icon name="close" /></button>
   </header>
   {@render children()}

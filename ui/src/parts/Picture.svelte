@@ -2,7 +2,7 @@
      things: devices, letters, the relay as a post box, and the seal. Decoration only; the
      words stand beside them. -->
 <script lang="ts" module>
-  export type PictureName = "ask" | "closed" | "compare" | "give" | "join" | "none" | "open" | "search" | "seal" | "start" | "wait";
+  export type PictureName = "ask" | "closed" | "compare" | "give" | "join" | "joined" | "none" | "open" | "search" | "seal" | "start" | "wait";
 </script>
 
 <script lang="ts">
@@ -16,9 +16,10 @@
   const reach: Record<PictureName, [from: number, width: number]> = {
     ask: [31, 50],
     closed: [32, 48],
-    compare: [3, 101],
+    compare: [3, 120],
     give: [5, 104],
-    join: [7, 100],
+    join: [3, 120],
+    joined: [3, 120],
     none: [13, 86],
     open: [13, 82],
     search: [13, 83],
@@ -71,19 +72,21 @@
   {#if name === "start"}
     {@render laptop(8, 12)}{@render post(70, 6)}<circle class="wax" cx="32" cy="26" r="6" /><path class="way" d="M59 32h8" />
   {:else if name === "join"}
-    {@render phone(8, 10)}{@render code(12, 20)}<path class="way" d="M36 28h13" /><path class="head" d="m47 24 4 4-4 4" />{@render laptop(57, 12)}
+    {@render laptop(4, 12)}{@render code(21, 19)}<path class="way" d="M54 28h13" /><path class="head" d="m66 24 4 4-4 4" />{@render laptop(74, 12)}
   {:else if name === "ask"}
     {@render laptop(32, 11)}{@render code(48, 18)}<path class="line" d="M71 10v8m-4-4h8" />
   {:else if name === "give"}
     {@render phone(6, 10)}{@render code(10, 20)}<path class="way" d="M34 28h4M76 28h4" />{@render letter(41, 18)}{@render phone(86, 10)}
   {:else if name === "compare"}
-    {@render laptop(4, 11)}{@render words(20, 18)}<path class="strong" d="M60 26h9m-9 5h9" />{@render phone(80, 10)}{@render words(86, 18)}
+    {@render laptop(4, 11)}{@render words(23, 18)}<path class="strong" d="M58.5 24h9m-9 5h9" />{@render laptop(74, 11)}{@render words(93, 18)}
   {:else if name === "seal"}
     {@render laptop(6, 12)}{@render letter(15, 15)}<path class="way" d="M61 28h13" /><path class="head" d="m72 24 4 4-4 4" />{@render letter(82, 18)}
   {:else if name === "wait"}
     {@render letter(8, 18)}<path class="way" d="M42 28h5" />{@render post(54, 6)}<path class="way" d="M92 28h5" />
   {:else if name === "open"}
     {@render phone(14, 10)}{@render laptop(46, 12)}<path class="line" d="M20 19h10m-10 5h7m27-3h18m-18 5h12" />
+  {:else if name === "joined"}
+    {@render laptop(4, 12)}<path class="strong" d="m57 26 4.5 4.5 8-9" />{@render laptop(74, 12)}
   {:else if name === "none"}
     {@render post(39, 6)}<path class="line" d="M16 50h22m34 0h24M14 20q5-4 10 0t10 0m44-5q5-4 10 0t10 0" />
   {:else if name === "closed"}

@@ -1,4 +1,4 @@
-<!-- Explains the forward secrecy of a member and of its phones. -->
+<!-- Explains why a member or its phones lack forward secrecy, if they do. -->
 <script lang="ts">
   import type { GroupJson, MemberView } from "../bindings";
   import { cleanName } from "../names";
@@ -12,17 +12,22 @@
   const { group, member }: Props = $props();
 
   const own = $derived(memberProtection(group, member));
+  const phones = $derived(
+    member.phones.flatMap((name, index) => {
+      const protection = phoneProtection(group, member, index);
+      return protection === null ? [] : [{ name, protection }];
+    }),
+  );
 </script>
 
-{#if own !== null || member.phones.length > 0}
+{#if own !== null || phones.length > 0}
   <section class="card small stack" data-testid="protection-detail">
     {#if own !== null}
       <h4>{protectionLabel(own)}</h4>
       <p class="hint">{protectionReason(own, "computer")}</p>
     {/if}
-    {#each member.phones as phone, index (index)}
-      {@const protection = phoneProtection(group, member, index)}
-      <h4><bdi>{cleanName(phone)}</bdi><br />{protectionLabel(protection)}</h4>
+    {#each phones as { name, protection }, index (index)}
+      <h4><bdi>{cleanName(name)}</bdi><br />{protectionLabel(protection)}</h4>
       <p class="hint">{protectionReason(protection, "phone")}</p>
     {/each}
     <p class="hint about">{t("protection-about")}</p>

@@ -1,4 +1,4 @@
-<!-- Whether a device has forward secrecy. No state looks like a warning: messages are encrypted in all of them. -->
+<!-- Why a device lacks forward secrecy. No state looks like a warning: messages are encrypted in all of them. -->
 <script lang="ts">
   import { protectionLabel, type Protection } from "../protection";
 

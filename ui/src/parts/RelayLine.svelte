@@ -17,7 +17,7 @@
 </script>
 
 {#if relay && (relay.state !== "off" || isUsed)}
-  <button type="button" class="bare {relay.state}" class:failed={relay.isFull} onclick={() => desk.showRelay()} data-testid="relay-line">
+  <button type="button" class={["bare", relay.state, { failed: relay.isFull }]} onclick={() => desk.showRelay()} data-testid="relay-line">
     <Icon name={relay.state === "failed" || relay.isFull ? "failed" : "relay"} />
     <span>{relay.isFull ? t("relay-line-full") : t(keys[relay.state])}</span>
   </button>

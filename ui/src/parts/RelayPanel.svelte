@@ -1,8 +1,9 @@
-<!-- The relay of the group, and the relay that this computer can run. -->
+<!-- The relay of the group, and the relay that this computer can run. What a household rarely needs is folded. -->
 <script lang="ts">
   import { tick } from "svelte";
   import type { AppError } from "../bindings/AppError";
   import type { GroupView } from "../bindings/GroupView";
+  import type { RelayView } from "../bindings/RelayView";
   import type { SetSettings } from "../bindings/SetSettings";
   import { useDesk } from "../desk";
   import { hostOf } from "../reach";
@@ -10,6 +11,7 @@
   import { formatBytes, formatDate, t } from "../text";
   import CopyButton from "./CopyButton.svelte";
   import ErrorText from "./ErrorText.svelte";
+  import Fold from "./Fold.svelte";
   import Icon from "./Icon.svelte";
   import Panel from "./Panel.svelte";
   import RelayCode from "./RelayCode.svelte";
@@ -20,6 +22,7 @@
   import RelayUsers from "./access/RelayUsers.svelte";
   import InterfaceChoice from "./reach/InterfaceChoice.svelte";
   import RelayOutside from "./reach/RelayOutside.svelte";
+  import OtherRelays from "./relays/OtherRelays.svelte";
 
   interface Props {
     group: GroupView | null;
@@ -55,6 +58,32 @@
   }
 </script>
 
+{#snippet running(relay: RelayView)}
+  <dl class="facts">
+    <div><dt>{t("relay-waiting")}</dt><dd>{t("relay-waiting-count", { count: relay.waitingBlobs })}</dd></div>
+    {#if relay.waitingInboxes > 0}<div><dt>{t("relay-waiting-for")}</dt><dd>{t("relay-waiting-devices", { count: relay.waitingInboxes })}</dd></div>{/if}
+    <div><dt>{t("relay-bytes")}</dt><dd>{formatBytes(relay.storedBytes)}</dd></div>
+    {#if relay.firstExpiryMs !== null}<div><dt>{t("relay-first-expiry")}</dt><dd>{formatDate(relay.firstExpiryMs)}</dd></div>{/if}
+    <div><dt>{t("relay-devices")}</dt><dd>{relay.devices}</dd></div>
+  </dl>
+  {#if relay.addresses.length > 0}
+    <h3>{t("relay-addresses")}</h3>
+    <ul>
+      {#each relay.addresses as address (address)}
+        <li>
+          <strong>{hostOf(address)}</strong>
+          <CopyButton text={address} label={t("copy")} small />
+        </li>
+      {/each}
+    </ul>
+  {/if}
+  <InterfaceChoice {relay} onchange={chooseInterface} />
+  {#if relay.addresses.length > 0 && !group?.relayIsHere}
+    <button type="button" class="button wide" onclick={() => (isShared = true)} data-testid="share-own-relay"><Icon name="pair" />{t("relay-share")}</button>
+  {/if}
+  <p class="hint">{t("relay-on-about", { receive: `${relay.receivePort}`, push: `${relay.pushPort}` })}</p>
+{/snippet}
+
 {#if showsUsers && relay !== null}
   <Panel bind:this={panel} title={t("access-title")} testid="relay-panel" onback={() => showUsers(false)}>
     <RelayUsers {relay} />
@@ -64,7 +93,7 @@
     <div class="stack">
       {#if group !== null}{#key group.id}<RelayOfGroup {group} />{/key}{/if}
       {#if relay !== null}
-        {@const trouble = failure ?? relay.failure}
+        {const trouble = $derived(failure ?? relay.failure)}
         <section class="card small stack" aria-labelledby="relay-run-title" data-testid="relay-card" data-state={relay.state}>
           <h3 id="relay-run-title" class="visually-hidden">{t("relay-run")}</h3>
           <Switch on={isWanted} label={t("relay-run")} onchange={switchTo} disabled={relay.state === "starting"} testid="relay-switch" />
@@ -74,55 +103,39 @@
             <p class="hint">{t("relay-off-about")}</p>
           {:else if relay.state === "starting"}
             <p class="hint" role="status">{t("relay-line-starting")}</p>
-          {:else if relay.state === "on"}
-            <dl class="facts">
-              <div><dt>{t("relay-waiting")}</dt><dd>{t("relay-waiting-count", { count: relay.waitingBlobs })}</dd></div>
-              {#if relay.waitingInboxes > 0}<div><dt>{t("relay-waiting-for")}</dt><dd>{t("relay-waiting-devices", { count: relay.waitingInboxes })}</dd></div>{/if}
-              <div><dt>{t("relay-bytes")}</dt><dd>{formatBytes(relay.storedBytes)}</dd></div>
-              {#if relay.firstExpiryMs !== null}<div><dt>{t("relay-first-expiry")}</dt><dd>{formatDate(relay.firstExpiryMs)}</dd></div>{/if}
-              <div><dt>{t("relay-devices")}</dt><dd>{relay.devices}</dd></div>
-            </dl>
-            <h4>{t("relay-addresses")}</h4>
-            <ul>
-              {#each relay.addresses as address (address)}
-                <li>
-                  <strong>{hostOf(address)}</strong>
-                  <CopyButton text={address} label={t("copy")} small />
-                </li>
-              {:else}
-                <li class="hint">{t("relay-no-address")}</li>
-              {/each}
-            </ul>
-            <InterfaceChoice {relay} onchange={chooseInterface} />
-            {#if relay.addresses.length > 0 && !group?.relayIsHere}
-              <button type="button" class="button wide" onclick={() => (isShared = true)} data-testid="share-own-relay"><Icon name="pair" />{t("relay-share")}</button>
-            {/if}
-            <p class="hint">{t("relay-on-about", { receive: `${relay.receivePort}`, push: `${relay.pushPort}` })}</p>
+          {:else if relay.state === "on" && relay.addresses.length === 0}
+            <p class="hint">{t("relay-no-address")}</p>
           {/if}
-          {#if relay.receivePort > 0}<RelayPorts {relay} />{/if}
-          {#if settings !== null}
+        </section>
+      {/if}
+      <div>
+        {#if group !== null && group.status !== "notJoined"}<OtherRelays {group} />{/if}
+        {#if relay?.isPrivate && relay.receivePort > 0}
+          <Fold title={t("relay-fold-outside")} testid="fold-outside" isNeeded={relay.outside.failure !== null}><RelayOutside outside={relay.outside} /></Fold>
+        {/if}
+        {#if relay !== null && settings !== null}
+          <Fold title={t("network-card")} testid="fold-network">
+            <Switch on={settings.announceRelay} label={t("network-announce")} onchange={(announceRelay) => set({ announceRelay })} testid="announce-relay" />
+            <p class="hint">{t("network-announce-about")}</p>
+            {#if relay.isAnnounced}<p class="good" role="status" data-testid="is-announced">{t("network-announced")}</p>{/if}
+            <Switch on={settings.findRelays} label={t("network-find")} onchange={(findRelays) => set({ findRelays })} testid="find-relays" />
+            <p class="hint">{t("network-find-about")}</p>
+          </Fold>
+          <!-- A relay that failed may need other ports. -->
+          <Fold title={t("relay-fold-details")} testid="fold-details" isNeeded={relay.state === "failed"}>
             <Switch on={settings.startRelayWithApp} label={t("start-relay")} onchange={(startRelayWithApp) => set({ startRelayWithApp })} testid="relay-with-app" />
-          {/if}
-        </section>
-      {/if}
-      {#if relay?.isPrivate && relay.receivePort > 0}<RelayOutside outside={relay.outside} />{/if}
-      {#if relay !== null && settings !== null}
-        <section class="card small stack" aria-labelledby="relay-network-title" data-testid="network-card">
-          <h3 id="relay-network-title">{t("network-card")}</h3>
-          <Switch on={settings.announceRelay} label={t("network-announce")} onchange={(announceRelay) => set({ announceRelay })} testid="announce-relay" />
-          <p class="hint">{t("network-announce-about")}</p>
-          {#if relay.isAnnounced}<p class="good" role="status" data-testid="is-announced">{t("network-announced")}</p>{/if}
-          <Switch on={settings.findRelays} label={t("network-find")} onchange={(findRelays) => set({ findRelays })} testid="find-relays" />
-          <p class="hint">{t("network-find-about")}</p>
-        </section>
-      {/if}
+            {#if relay.state === "on"}{@render running(relay)}{/if}
+            {#if relay.receivePort > 0}<RelayPorts {relay} />{/if}
+          </Fold>
+        {/if}
+      </div>
     </div>
   </Panel>
 {/if}
 {#if isShared}<RelayCode group={null} onclose={() => (isShared = false)} />{/if}
 
 <style>
-  h4 {
+  h3 {
     margin-top: 0.25rem;
     font-size: 0.9375rem;
   }
@@ -139,10 +152,6 @@
   .good {
     color: var(--good);
     font-weight: 550;
-  }
-
-  li.hint {
-    display: block;
   }
 
   li + li {

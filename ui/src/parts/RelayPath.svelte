@@ -1,8 +1,8 @@
-<!-- The way of the group's messages as a drawing: this computer, the relay, the others. How
-     far it is open stands in words below it; how the others stand, nobody knows. -->
+<!-- The way of the group's messages as a drawing: this computer, the relay, the others. Its
+     state stands in words below it. -->
 <script lang="ts">
   import type { GroupView } from "../bindings/GroupView";
-  import { connectionMood, memberCount } from "../groups";
+  import { areHostsAway, connectionMood, memberCount } from "../groups";
   import { relayInUse } from "../relays/list";
   import { t } from "../text";
 
@@ -11,25 +11,31 @@
   }
   const { group }: Props = $props();
 
-  const mood = $derived(connectionMood(group));
+  const mood = $derived(areHostsAway(group) ? "waiting" : connectionMood(group));
   const relay = $derived(mood === "good" ? relayInUse(group) : undefined);
   const isHere = $derived(relay === undefined ? group.relayIsHere : relay.kind === "thisComputer");
   const others = $derived(memberCount(group) - 1);
 </script>
 
-<div class="path {mood}" class:here={isHere} data-testid="relay-path" data-mood={mood} aria-hidden="true">
+<div class={["path", mood, { here: isHere }]} data-testid="relay-path" data-mood={mood} aria-hidden="true">
   <span class="node">
     <svg viewBox="0 0 48 46"><rect x="6" y="8" width="36" height="25" rx="3" /><path d="M2 37h44l-3.5 4h-37Z" /></svg>
     {t("this-device")}
   </span>
-  <svg class="way first" viewBox="0 0 40 46" preserveAspectRatio="none"><path d={mood === "trouble" ? "M2 24h11m13 0h12" : "M2 24h36"} /></svg>
+  <svg class="way first" viewBox="0 0 40 46" preserveAspectRatio="none">
+    <path d={mood === "trouble" ? "M2 24h11m13 0h12" : "M2 24h36"} />
+  </svg>
   <span class="node box">
-    <svg viewBox="0 0 48 46"><path d="M12 43V14a12 10 0 0 1 24 0v29Z" /><path class="slot" d="M18 19.5h12" /><path d="M9 43h30" /></svg>
+    <svg viewBox="0 0 48 46">
+      <path d="M12 43V14a12 10 0 0 1 24 0v29Z" /><path class="slot" d="M18 19.5h12" /><path d="M9 43h30" />
+    </svg>
     {t("relay-title")}
   </span>
   <svg class="way" viewBox="0 0 40 46" preserveAspectRatio="none"><path d="M2 24h36" /></svg>
   <span class="node">
-    <svg viewBox="0 0 48 46"><rect x="8" y="8" width="17" height="31" rx="3.5" /><rect x="26" y="15" width="14" height="24" rx="3" /></svg>
+    <svg viewBox="0 0 48 46">
+      <rect x="5" y="8" width="38" height="25" rx="3" /><path d="M20 33h8l1 5h4v3H15v-3h4Z" />
+    </svg>
     {t("relay-path-others", { count: others })}
   </span>
 </div>
@@ -38,7 +44,10 @@
   .path {
     position: relative;
     display: grid;
-    grid-template-columns: minmax(4rem, 1fr) minmax(0.75rem, 1fr) minmax(4rem, 1fr) minmax(0.75rem, 1fr) minmax(4rem, 1fr);
+    grid-template-columns: minmax(4rem, 1fr) minmax(0.75rem, 1fr) minmax(4rem, 1fr) minmax(0.75rem, 1fr) minmax(
+        4rem,
+        1fr
+      );
     padding: 0.5rem 0.25rem;
     border-radius: var(--radius-small);
     background: var(--paper);

@@ -60,8 +60,8 @@
   <ol data-testid="test-steps" aria-label={t("test-relay")}>
     {#each test.steps as step (step.name)}
       <!-- An obstacle explains a failed step better than the step's own guess. -->
-      {@const trouble = test.obstacle === null ? stepTrouble(step, owner) : null}
-      {@const commands = test.obstacle === null ? causeCommands(step.cause, owner) : []}
+      {const trouble = $derived(test.obstacle === null ? stepTrouble(step, owner) : null)}
+      {const commands = $derived(test.obstacle === null ? causeCommands(step.cause, owner) : [])}
       <li class={step.state} data-step={step.name} data-state={step.state}>
         <Icon name={signs[step.state]} size="small" />
         <span class="name">{stepName(step)}</span>
@@ -72,8 +72,8 @@
     {/each}
   </ol>
   {#if test.done}
-    {@const advice = testAdvice(test)}
-    <div class="verdict" class:obstructed={test.obstacle !== null || test.outsideFailure !== null || test.fullInboxes > 0} {@attach showOutcome} data-testid="test-verdict">
+    {const advice = $derived(testAdvice(test))}
+    <div class={["verdict", { obstructed: test.obstacle !== null || test.outsideFailure !== null || test.fullInboxes > 0 }]} {@attach showOutcome} data-testid="test-verdict">
       <p class="sum">{testSummary(test)}</p>
       {#if advice !== null}<p class="hint">{advice}</p>{/if}
     </div>

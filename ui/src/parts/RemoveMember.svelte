@@ -63,7 +63,7 @@
   {onclose}
 >
   {#if preview.servers.length > 0}
-    {@const args = { ...namesArgs(preview.servers), name }}
+    {const args = $derived({ ...namesArgs(preview.servers), name })}
     <Switch
       on={keepServers}
       label={t("remove-keep-servers", args)}

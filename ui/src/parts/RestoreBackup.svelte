@@ -53,7 +53,7 @@
     </div>
   {/if}
   <div>
-    <button type="button" class="button" class:primary={chosen === null} onclick={choose} data-testid="choose-backup">
+    <button type="button" class={["button", { primary: chosen === null }]} onclick={choose} data-testid="choose-backup">
       {chosen === null ? t("restore-choose") : t("restore-choose-other")}
     </button>
   </div>

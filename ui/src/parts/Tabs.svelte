@@ -3,13 +3,15 @@
   import type { Snippet } from "svelte";
 
   interface Props {
-    tabs: { id: Id; label: string; testid?: string }[];
+    tabs: { id: Id; label: string; count?: string; testid?: string }[];
     chosen: Id;
     label: string;
     onchoose: (id: Id) => void;
+    /** Small tabs in one row, above contents that fill the rest of a flex column. */
+    isCompact?: boolean;
     children: Snippet;
   }
-  const { tabs, chosen, label, onchoose, children }: Props = $props();
+  const { tabs, chosen, label, onchoose, isCompact = false, children }: Props = $props();
 
   const prefix = $props.id();
   const steps: Record<string, number> = { ArrowLeft: -1, ArrowRight: 1 };
@@ -25,7 +27,7 @@
   }
 </script>
 
-<div class="tabs" role="tablist" aria-label={label}>
+<div class={["tabs", { compact: isCompact }]} role="tablist" aria-label={label}>
   {#each tabs as tab, index (tab.id)}
     <button
       type="button"
@@ -39,6 +41,7 @@
       onkeydown={(event) => handleKey(event, index)}
     >
       {tab.label}
+      {#if tab.count}<span class="count">{tab.count}</span>{/if}
     </button>
   {/each}
 </div>
@@ -77,6 +80,35 @@
 
   [role="tabpanel"] {
     padding-top: 0.5rem;
+  }
+
+  .compact {
+    display: flex;
+    gap: 0.125rem;
+    padding: 0.125rem;
+    border-radius: 0.625rem;
+  }
+
+  .compact button {
+    flex: 1 1 auto;
+    min-height: 2rem;
+    padding: 0.125rem 0.25rem;
+    font-size: 0.875rem;
+  }
+
+  .count {
+    color: var(--ink-soft);
+    font-size: 0.8125rem;
+    font-weight: 400;
+    font-variant-numeric: tabular-nums;
+  }
+
+  .compact + [role="tabpanel"] {
+    display: flex;
+    flex: 1;
+    flex-direction: column;
+    margin-top: -0.375rem;
+    padding: 0;
   }
 
   @media (forced-colors: active) {

@@ -5,7 +5,7 @@ import { withRelayChanges } from "../list/items";
 import { sampleRelay, unreached } from "../samples/relays";
 import { group } from "../samples/view";
 import { invitationRelay, relayActions } from "./list";
-import { relayChangeSentence, relayName } from "./words";
+import { relayChangeSentence, relayName, relayStatus } from "./words";
 
 const founder = sampleRelay("Desktop", "member", { isHome: true, ...unreached });
 const dropped = sampleRelay("Desktop", "member", { isHome: true, state: "dropped" });
@@ -53,6 +53,15 @@ describe("a listed relay", () => {
     expect(relayActions({ ...server, state: "retired" })).toEqual(["prefer"]);
     expect(relayActions({ ...server, needsApproval: true })).toEqual(["approve", "retire"]);
     expect(relayActions({ ...server, needsApproval: true, state: "dropped" })).toEqual([]);
+  });
+
+  it("is reachable or not if it is a computer, and connected or not if it is a server", () => {
+    const words = [attic, server].flatMap((relay) => [relay, { ...relay, ...unreached }].map(relayStatus));
+    expect(words).toEqual(["Reachable now", "Not reachable", "Connected", "No connection"]);
+  });
+
+  it("asks for approval if its computer is on, at another address", () => {
+    expect(relayStatus({ ...attic, ...unreached, suggestsApproval: true })).toBe("Needs your approval");
   });
 
   it("keeps the end of a long name", () => {

@@ -16,6 +16,8 @@ const connectionKeys = {
   disconnected: "connection-short-none",
   unsupported: "connection-short-unsupported",
 } as const;
+/** A member's relay is as reachable as its computer, and is described like one. */
+const memberKeys = { ...connectionKeys, connected: "device-reachable", disconnected: "device-unreachable" } as const;
 const changeKeys: Record<RelayChangeKind, string> = {
   added: "relays-history-added",
   preferred: "relays-history-preferred",
@@ -27,10 +29,12 @@ export function relayName({ kind, name }: GroupRelayView): string {
 }
 
 /** Whether this device uses a relay, or why not. */
-export function relayStatus({ state, needsApproval, rejection, connection }: GroupRelayView): string {
+export function relayStatus(relay: GroupRelayView): string {
+  const { kind, state, needsApproval, suggestsApproval, rejection, connection } = relay;
   if (state !== "preferred" && state !== "active") return t(unusedKeys[state]);
-  if (needsApproval) return t("relays-needs-approval");
-  return rejection === null ? t(connectionKeys[connection.state]) : rejectionText(rejection, null);
+  if (needsApproval || suggestsApproval === true) return t("relays-needs-approval");
+  if (rejection !== null) return rejectionText(rejection, null);
+  return t((kind === "member" ? memberKeys : connectionKeys)[connection.state]);
 }
 
 export function relayChangeSentence({ kind, by, byIsMe, server }: RelayChangeView): string {

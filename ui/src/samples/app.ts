@@ -17,8 +17,10 @@ import type { ViewWithCodeDetails } from "../by_code/status";
 import { plainText } from "../content";
 import type { ViewWithKeepOnce } from "../files/keep_once";
 import type { ViewWithPhoneSettings } from "../phone_settings";
+import { addressedMessages } from "./addressing";
 import { chatMessages, quoteOf } from "./conversation";
 import { albumFromPhone, everydayFiles, filesInEveryState } from "./files";
+import { yearOfFiles } from "./library";
 import { sampleIssues, sampleMemberIssues } from "./lists";
 import { keptMessages, messagesInEveryState, sampleMessages, unchanged } from "./messages";
 import { member, otherWords, sceneView } from "./view";
@@ -67,6 +69,8 @@ export class SampleState {
   readonly #hasFiles: boolean;
   /** Whether a phone has sent an album to the first group. */
   readonly #hasAlbum: boolean;
+  /** Whether the first group has a year of photos, files and links. */
+  readonly #hasYear: boolean;
   readonly #handlers = new Map<string, (payload: unknown) => void>();
 
   /** `size`: how many messages the largest group has. */
@@ -76,6 +80,7 @@ export class SampleState {
     this.#hasKept = scene === "notes";
     this.#hasFiles = scene === "files";
     this.#hasAlbum = scene === "album";
+    this.#hasYear = scene === "library";
     this.#fillMessages();
   }
 
@@ -192,10 +197,12 @@ export class SampleState {
     }
   }
 
-  #sampleRows(one: GroupView, count: number, nowMs: number): MessageView[] {
+  #sampleRows(one: GroupJson, count: number, nowMs: number): MessageView[] {
     const me = { id: "me", name: "Laptop" };
     if (one.id === "chat") return chatMessages(nowMs);
+    if (one.id === "devices" && one.addressees !== undefined) return addressedMessages(one, nowMs);
     if (one.id === "devices" && this.#hasAlbum) return albumFromPhone(one, nowMs, Math.min(this.#size, 1000));
+    if (one.id === "devices" && this.#hasYear) return yearOfFiles(one, nowMs, this.#size);
     if (one.id === "devices" && this.#hasFiles) return everydayFiles(one, nowMs);
     if (one.id === "states" && this.#hasFiles) return filesInEveryState(one, nowMs);
     if (one.id === "states") return messagesInEveryState(me, one.members, nowMs);

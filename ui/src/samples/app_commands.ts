@@ -32,6 +32,7 @@ export function appCommands(app: SampleState) {
   return {
     view: () => app.view,
     ready: () => undefined,
+    destination_addressee: () => null,
     arrived: () => void (app.view.destination = null),
     retire_damaged_groups: () => app.set({ failure: null, screen: app.view.groups.length === 0 ? "firstStart" : "ready" }),
     quit: () => undefined,

@@ -1,7 +1,7 @@
 // A stand-in for the app, for a browser and for tests: it answers every command from
 // sample data and plays the other devices. The scene stands in the page's address:
 // ?scene=first, ?scene=keychain:locked, ?scene=join … and ?lang=de, ?size=50000.
-// ?scene=album&size=30 shows that many photos from a phone.
+// ?scene=album&size=30 shows that many photos from a phone, and ?scene=library a year of that many.
 
 import type { Channel } from "../api";
 import type { CommandName } from "../bindings/names";

@@ -7,7 +7,7 @@ import type { Args, SampleState } from "./app";
 const PAGE_STATE = "sample-page-state";
 
 export function desktopCommands(app: SampleState, attached: Map<number, string>) {
-  let settings: ClipboardSettings = { group: null, shortcut: null };
+  let settings: ClipboardSettings = { group: null, shortcut: null, to: [] };
   return {
     clipboard_settings: () => settings,
     set_clipboard_settings: (args: Args) => void (settings = args as ClipboardSettings),

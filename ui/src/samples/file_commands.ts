@@ -9,8 +9,10 @@ import type { SentAttachments } from "../bindings/SentAttachments";
 import type { StorageView } from "../bindings/StorageView";
 import type { TransferView } from "../bindings/TransferView";
 import { type FileMessage, isFileMessage } from "../files/offer";
+import { addressOf } from "./addressing";
 import { type Args, refusal, type SampleState } from "./app";
 import { drawImage, fileMessage, item, kept } from "./files";
+import { indexCommands } from "./library";
 
 const DOWNLOADS = "/home/anna/Downloads";
 const IMAGE = /\.(jpg|png)$/;
@@ -74,7 +76,9 @@ export class SampleFiles {
       remove_attachments: ({ ids }: Args) => (ids as number[]).forEach((id) => this.attached.delete(id)),
       check_files: () => undefined,
       send_attachments: (args: Args) => this.#send(args),
+      send_attachments_to: (args: Args) => this.#send(args),
       files: (args: Args) => this.#page(args),
+      ...indexCommands(app),
       file_status: (args: Args) => this.#message(args).transfer,
       view_image: (args: Args) => {
         const { width = 1, height = 1 } = this.#message(args).thumbnail ?? {};
@@ -231,6 +235,7 @@ export class SampleFiles {
     const group = this.#app.group(args["group"]);
     const ids = args["ids"] as number[];
     const sent = ids.slice(0, this.sendsMax);
+    const address = addressOf(group, this.#app.rows(group.id), args);
     this.sends.push(args);
     for (const id of sent) {
       const name = this.attached.get(id) ?? "";
@@ -244,7 +249,7 @@ export class SampleFiles {
         ...(IMAGE.test(name) ? { image: IMAGE_SIZE } : {}),
       });
       this.attached.delete(id);
-      this.#app.messages.set(group.id, [...rows, message]);
+      this.#app.messages.set(group.id, [...rows, { ...message, ...address }]);
       this.#app.emit("messages", { group: group.id, from: position });
     }
     return { sent, error: sent.length < ids.length ? refusal("storage", { kind: "full" }) : null };

@@ -158,8 +158,12 @@ function messages(group: GroupView, nowMs: number, offers: SampleOffer[]): FileM
   return offers.map((offer, index) => fileMessage(group, index + 1, nowMs - (offers.length - index) * 60_000, offer));
 }
 
+const thumbnails = new Map<string, string>();
+
 function thumbnailOf(width: number, height: number): ThumbnailView {
-  return { jpegBase64: drawImage(width, height, 320).split(",")[1] ?? "", width, height };
+  const jpegBase64 = thumbnails.get(`${width} ${height}`) ?? drawImage(width, height, 320).split(",")[1] ?? "";
+  thumbnails.set(`${width} ${height}`, jpegBase64);
+  return { jpegBase64, width, height };
 }
 
 function deliveryOf(group: GroupView, { state: transfer }: TransferView, atMs: number): DeliveryView {

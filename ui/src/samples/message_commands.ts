@@ -6,6 +6,7 @@ import type { MessageJson } from "../bindings/MessageJson";
 import type { MessagePage } from "../bindings/MessagePage";
 import type { SearchPage } from "../bindings/SearchPage";
 import { plainText } from "../content";
+import { addressOf } from "./addressing";
 import { type Args, refusal, type SampleState } from "./app";
 import { quoteOf } from "./conversation";
 import { pageOf, sampleSearch } from "./lists";
@@ -15,7 +16,9 @@ const ON_RELAY_AFTER_MS = 400;
 
 export function messageCommands(app: SampleState) {
   return {
-    send_message: ({ group: id, text, replyTo }: Args) => send(app, String(id), String(text), replyTo),
+    send_message: (args: Args) => send(app, args),
+    send_message_to: (args: Args) => send(app, args),
+    set_send_to: ({ group: id, to }: Args) => app.change(String(id), { sendTo: to as string[] }),
     messages: (args: Args) => page(app, args),
     mark_read: ({ group: id, position }: Args) => {
       const { unreadFromPhones = 0 }: GroupJson = app.group(id);
@@ -54,11 +57,12 @@ export function messageCommands(app: SampleState) {
   };
 }
 
-function send(app: SampleState, id: string, text: string, replyTo: unknown): { id: string } {
+function send(app: SampleState, args: Args): { id: string } {
+  const [id, text, replyTo] = [String(args["group"]), String(args["text"]), args["replyTo"]];
   const rows = app.rows(id);
   const position = (rows.at(-1)?.position ?? 0) + 1;
-  const names = app.group(id).members.map(({ name }) => name);
-  const sent: MessageJson = app.newRow(position, "me", app.view.deviceName, text);
+  const sent: MessageJson = { ...app.newRow(position, "me", app.view.deviceName, text), ...addressOf(app.group(id), rows, args) };
+  const names = sent.addressed?.to ?? app.group(id).members.map(({ name }) => name);
   const recipients = names.map((name) => ({ name, state: "waiting" as const, ...pending }));
   sent.delivery = names.length === 0 ? keptHere : { ...onRelay(names, 0), state: "waiting", onRelay: 0, keptUntilMs: null, recipients };
   const quoted = rows.find((row) => row.position === replyTo);

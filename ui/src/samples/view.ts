@@ -12,7 +12,9 @@ import type { KeychainTrouble } from "../bindings/KeychainTrouble";
 import type { MemberView } from "../bindings/MemberView";
 import type { RelayView } from "../bindings/RelayView";
 import type { SettingsView } from "../bindings/SettingsView";
+import { sampleAddressees } from "./addressing";
 import { noCodes, sampleCodes } from "./codes";
+import { sampleDeviceStates } from "./devices";
 import { noPhones, samplePhones } from "./phone_commands";
 import { samplePhoneSettings } from "./phone_settings";
 import { sampleProtection } from "./protection";
@@ -226,6 +228,7 @@ export function sceneView(scene: string, language: string): AppView {
     view.issueCount = 4;
   }
   if (name === "phones") view.phones = samplePhones(detail);
+  if (name === "household") sampleAddressees(view.groups, detail);
   if (name === "reach") sampleReach(view, detail);
   if (name === "relays") view.groups = view.groups.slice(0, 1).map((one) => ({ ...one, ...sampleRelays(detail) }));
   if (name === "codes") sampleCodes(view, detail ?? "");
@@ -250,11 +253,12 @@ export function sceneView(scene: string, language: string): AppView {
   if (name === "connection") view.groups.forEach((one) => Object.assign(one, { connection: connectionOf(detail) }, detail === "noRelay" ? { relayHost: "", relayIsHere: false } : {}));
   if (name === "owner-absent") view.groups.forEach((one) => Object.assign(one, { connection: connectionOf("refused"), relayIsHere: false, relayOwner: "Desktop" }));
   if (name === "owner-absent") view.relay = relayOff;
+  if (name === "away") view.groups.forEach((one) => Object.assign(one, { connection: { state: "connected", reason: null }, issueCount: 0 }));
   if (name === "status") view.groups.forEach((one) => Object.assign(one, detail === "destroying" ? { status: "destroying" } : { status: "notJoined", statusReason: detail }));
   if (name === "dropped") view.groups.forEach((one) => (one.droppedAdmission = { name: "Pixel 9", reason: detail === "removed" ? "removed" : "groupFull" }));
   if (name === "chat") view.groups = [chatGroup(), ...view.groups];
   if (name === "join" || name === "join-wait") view.groups.unshift(joiningGroup(name === "join-wait", detail));
-  view.groups.forEach((one) => Object.assign(one, { protection: sampleProtection(one) }));
+  view.groups.forEach((one) => Object.assign(one, { protection: sampleProtection(one), deviceStates: sampleDeviceStates(one, name) }));
   return view;
 }
 

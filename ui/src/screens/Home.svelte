@@ -13,10 +13,10 @@
   import RetireGroup from "../parts/RetireGroup.svelte";
   import LostCode from "../parts/codes/LostCode.svelte";
   import DropOverlay from "../parts/files/DropOverlay.svelte";
-  import FilesPanel from "../parts/files/FilesPanel.svelte";
   import ImageViewer from "../parts/files/ImageViewer.svelte";
   import KeepCopy from "../parts/files/KeepCopy.svelte";
   import SendPreview from "../parts/files/SendPreview.svelte";
+  import FilesPanel from "../parts/library/FilesPanel.svelte";
   import About from "./About.svelte";
   import AddDevice from "./AddDevice.svelte";
   import ByCode from "./ByCode.svelte";
@@ -62,7 +62,7 @@
   });
 </script>
 
-<div class="home" class:listed={desk.isListShown} class:paneled={isPanelShown}>
+<div class={["home", { listed: desk.isListShown, paneled: isPanelShown, wide: desk.panel === "files" }]}>
   <div class="list" role={isListAlone ? "main" : undefined}>
     {#if isListAlone}<h1 class="visually-hidden">{t("groups-label")}</h1>{/if}
     <GroupList />
@@ -156,7 +156,11 @@
   }
 
   .paneled {
-    grid-template-columns: 17.5rem minmax(0, 1fr) 20rem;
+    grid-template-columns: 17.5rem minmax(0, 1fr) var(--panel, 20rem);
+  }
+
+  .wide {
+    --panel: clamp(20rem, 33vw, 40rem);
   }
 
   @media (max-width: 66rem) {

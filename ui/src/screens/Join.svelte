@@ -71,7 +71,7 @@
     <Words {words} size={isConfirmed ? "small" : "big"} />
   {/if}
   {#if isComparing}
-    <MatchButtons disabled={busy} onanswer={(isMatch) => run(() => (isMatch ? confirm() : desk.api.wordsDifferent(group.id)))} testids={["words-same", "words-different"]} />
+    <MatchButtons compared={words} disabled={busy} onanswer={(isMatch) => run(() => (isMatch ? confirm() : desk.api.wordsDifferent(group.id)))} testids={["words-same", "words-different"]} />
     <p class="hint">{t("words-different-about")}</p>
   {/if}
   {#if isRefused}
@@ -93,9 +93,9 @@
   {#if connectionMood(group) === "trouble"}<RelayTest of={{ kind: "group", group: group.id }} />{/if}
   <div class="end">
     {#if group.status === "pendingJoin"}
-      <button type="button" class="button" class:quiet={!isRefused} class:primary={isRefused} onclick={() => desk.go({ at: "join", group: group.id })} data-testid="enter-new-code">{t("join-new-code")}</button>
+      <button type="button" class={["button", { quiet: !isRefused, primary: isRefused }]} onclick={() => desk.go({ at: "join", group: group.id })} data-testid="enter-new-code">{t("join-new-code")}</button>
     {/if}
-    <button type="button" class="button" class:quiet={!isRefused} disabled={busy} onclick={() => run(() => (progress === "admitted" ? desk.api.wordsDifferent(group.id) : desk.api.cancelJoin(group.id)))} data-testid="cancel-join">
+    <button type="button" class={["button", { quiet: !isRefused }]} disabled={busy} onclick={() => run(() => (progress === "admitted" ? desk.api.wordsDifferent(group.id) : desk.api.cancelJoin(group.id)))} data-testid="cancel-join">
       {t("join-cancel")}
     </button>
   </div>

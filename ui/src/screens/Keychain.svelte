@@ -63,7 +63,7 @@
     {#if failure}<ErrorText error={failure} />
     {:else if triedMs !== null}<p class="hint" role="status">{t("keychain-still", { time: formatTime(triedMs) })}</p>{/if}
     <div class="row">
-      <button type="button" class="button" class:primary={!choosing} disabled={busy} onclick={tryAgain} bind:this={button} data-testid="try-keychain-again">
+      <button type="button" class={["button", { primary: !choosing }]} disabled={busy} onclick={tryAgain} bind:this={button} data-testid="try-keychain-again">
         {busy ? t("keychain-trying") : isLocked ? t("locked-unlock") : t("try-again")}
       </button>
       {#if mayChoose && !choosing}

@@ -47,7 +47,7 @@
       </div>
     {:else}
       <div class="row">
-        <button type="button" class="button" class:primary={!phones.failure} onclick={() => pair()} disabled={phones.door === "relayOff" && !mayHaveServer} data-testid="pair-phone"><Icon name="pair" />{t("phone-pair")}</button>
+        <button type="button" class={["button", { primary: !phones.failure }]} onclick={() => pair()} disabled={phones.door === "relayOff" && !mayHaveServer} data-testid="pair-phone"><Icon name="pair" />{t("phone-pair")}</button>
         {#if phones.phones.length > 0}
           <button type="button" class="button" onclick={() => desk.go({ at: "phones", showsPage: true })} data-testid="open-on-phone">{t("phone-page")}</button>
           {#if desk.place.at === "phones" && desk.place.showsPage}<PhonePages {phones} onclose={() => desk.go({ at: "phones" })} />{/if}

@@ -4,6 +4,7 @@
   import { useDesk } from "../desk";
   import { excerptPieces } from "../excerpt";
   import { thumbnailUrl } from "../files/offer";
+  import { fold } from "../folding";
   import { groupName } from "../groups";
   import { cleanName } from "../names";
   import { formatShort, t } from "../text";
@@ -17,7 +18,6 @@
   const desk = useDesk();
   const { search } = desk;
   let field: HTMLInputElement | undefined = $state();
-  const fold = (text: string): string => text.toLowerCase().normalize("NFKD").replace(/[\u0300-\u036f]/g, "");
   const isEmpty = $derived(search.text.trim() === "");
   const wanted = $derived(fold(search.text.trim()));
   const groups = $derived(isEmpty ? [] : (desk.view?.groups ?? []).filter((group) => fold(groupName(group)).includes(wanted)));

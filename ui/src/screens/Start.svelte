@@ -83,7 +83,7 @@
       <PageHead title={t("start-title")} onback={() => desk.back()} />
     {/if}
 
-    <div class="ways" class:uneven={form.address !== null}>
+    <div class={["ways", { uneven: form.address !== null }]}>
       <section class="card stack" aria-labelledby="way-start">
         <div class="title"><h2 id="way-start">{t("way-start")}</h2><Picture name="start" /></div>
         <p class="hint">{t("way-start-about")}</p>

@@ -105,7 +105,7 @@
       <h3 id="access-others">{t("access-others")}</h3>
       <ul class="allowed">
         {#each users.allowed as allowed (allowed.name)}
-          {@const name = cleanName(allowed.name)}
+          {const name = $derived(cleanName(allowed.name))}
           <li data-testid="allowed-group">
             <div class="row">
               <strong><bdi>{name}</bdi></strong>
@@ -155,7 +155,7 @@
     onclose={closeDialog}
   />
 {:else if revoking !== null}
-  {@const name = revoking}
+  {const name = $derived(revoking)}
   <ConfirmDialog
     title={t("revoke-title", { name: cleanName(name) })}
     does={[t("revoke-does-token"), t("revoke-does-devices")]}

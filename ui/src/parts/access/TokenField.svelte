@@ -29,7 +29,7 @@
     aria-describedby="{id}-hint"
     data-testid="access-token"
   />
-  <span class="hint" class:needed={isNeeded} id="{id}-hint" aria-live="polite" data-testid="access-token-hint">
+  <span class={["hint", { needed: isNeeded }]} id="{id}-hint" aria-live="polite" data-testid="access-token-hint">
     {t(isNeeded ? "token-needed" : "token-hint")}
   </span>
 </div>

@@ -96,7 +96,7 @@
   {:else if wasShown && group.pairingClosed}
     <div class="card" role="status">
       <Empty
-        picture={group.pairingClosed === "accepted" ? "open" : "closed"}
+        picture={group.pairingClosed === "accepted" ? "joined" : "closed"}
         title={t(closedKeys[group.pairingClosed])}
         about={t("code-closed-why")}
       >

@@ -3,21 +3,32 @@
   import { t } from "../../text";
 
   interface Props {
+    /** The words or digits. A screen reader reads them with the button, as it may miss an announcement. */
+    compared: string[];
     disabled: boolean;
     onanswer: (isMatch: boolean) => Promise<void>;
     /** Of the two buttons. */
     testids: [match: string, mismatch: string];
   }
-  const { disabled, onanswer, testids }: Props = $props();
+  const { compared, disabled, onanswer, testids }: Props = $props();
+  const id = $props.id();
 </script>
 
 <div class="row">
-  <button type="button" class="button primary" {disabled} onclick={() => onanswer(true)} data-testid={testids[0]}>
+  <button
+    type="button"
+    class="button primary"
+    {disabled}
+    aria-describedby={id}
+    onclick={() => onanswer(true)}
+    data-testid={testids[0]}
+  >
     {t("match-yes")}
   </button>
   <button type="button" class="button" {disabled} onclick={() => onanswer(false)} data-testid={testids[1]}>
     {t("match-no")}
   </button>
+  <span {id} hidden>{compared.join(", ")}</span>
 </div>
 
 <style>

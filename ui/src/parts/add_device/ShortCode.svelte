@@ -12,7 +12,7 @@
   import type { AppError } from "../../bindings/AppError";
   import type { GroupView } from "../../bindings/GroupView";
   import { clock } from "../../clock.svelte";
-  import { patienceSentence, stepSentence } from "../../codes";
+  import { isServedAt, patienceSentence, stepSentence } from "../../codes";
   import { useDesk } from "../../desk";
   import { cleanName } from "../../names";
   import { invitationRelay } from "../../relays/list";
@@ -48,8 +48,10 @@
       here may not do for whoever is told the code, so it can be changed still. */
   const mayName = $derived(!isHere && (isUnreached || tried !== null || provenBefore.has(place)));
 
+  /** This computer also serves the code for a member's relay that doesn't announce itself. */
+  const isCodeHere = $derived(isHere || (code !== null && isServedAt(code, desk.view?.relay.addresses ?? [])));
   /** What the other computer lists the relay as. */
-  const computer = $derived(cleanName((isHere ? desk.view?.deviceName : owner) ?? ""));
+  const computer = $derived(cleanName((isCodeHere ? desk.view?.deviceName : owner) ?? ""));
 
   if (untrack(() => code === null || code.step === "over")) void start();
 

@@ -52,7 +52,7 @@
   {#if failure}
     <ErrorText error={failure} />
   {:else if step !== "waiting"}
-    <p class="row" class:done={step === "done"} title={transfer.saved[0]} data-testid="file-state">
+    <p class={["row", { done: step === "done" }]} title={transfer.saved[0]} data-testid="file-state">
       {#if step === "done"}<Icon name="check" />{/if}
       <span class="label">{stage}</span>
       {#if route !== null}<span class="hint">{route}</span>{/if}

@@ -18,7 +18,7 @@
 </script>
 
 {#snippet entry(code: CodeView, files: CodeFiles)}
-  {@const { item, transfer } = files}
+  {const { item, transfer } = $derived(files)}
   <button type="button" class="bare" onclick={() => show(code)} data-testid="code-transfer">
     <Icon name={code.step === "over" ? "failed" : code.gives ? "send" : "download"} />
     <span class="words">

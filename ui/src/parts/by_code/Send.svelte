@@ -31,7 +31,7 @@
 
 {#snippet endButton(shown: CodeView)}
   <div>
-    <button type="button" class="button" class:primary={hasEnded(shown)} onclick={end} data-testid="text-end">
+    <button type="button" class={["button", { primary: hasEnded(shown) }]} onclick={end} data-testid="text-end">
       {shown.step === "done" ? t("by-code-send-more") : hasEnded(shown) ? t("try-again") : t("spoken-take-back")}
     </button>
   </div>
@@ -45,7 +45,7 @@
     {#if hasEnded(code)}{@render endButton(code)}{:else}<p class="hint">{t("by-code-keep-open")}</p>{/if}
   </CodeFileCard>
 {:else}
-  {@const waitHint = patienceSentence(code, clock.nowMs)}
+  {const waitHint = $derived(patienceSentence(code, clock.nowMs))}
   <section class="card stack" tabindex="-1" data-testid="text-code" data-step={code.step} {@attach catchFocus}>
     {#if code.failure}<ErrorText error={code.failure} />{/if}
     {#if code.step === "waiting"}<ShareCode {code} />{/if}

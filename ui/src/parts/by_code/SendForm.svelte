@@ -31,7 +31,7 @@
 </script>
 
 <form class="stack" onsubmit={send}>
-  <div class="card small stack" class:empty={rows.length === 0} data-testid="code-drop">
+  <div class={["card small stack", { empty: rows.length === 0 }]} data-testid="code-drop">
     {#if rows.length > 0}
       <ul class="stack">
         {#each rows as row (row.id)}

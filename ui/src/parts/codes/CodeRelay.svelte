@@ -72,7 +72,7 @@
 {/if}
 {#if now === "other"}
   <label class="field">
-    <span class:visually-hidden={hasChoice}>{isForJoining ? t("enter-computer-label") : t("enter-relay-label")}</span>
+    <span class={{ "visually-hidden": hasChoice }}>{isForJoining ? t("enter-computer-label") : t("enter-relay-label")}</span>
     <input class="input mono" bind:value={typed} spellcheck="false" autocomplete="off" autocapitalize="off" data-testid="code-relay" />
     <span class="hint">{isLooking ? t("enter-computer-looking") : addressHint}</span>
   </label>

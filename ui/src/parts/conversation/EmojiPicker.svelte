@@ -108,7 +108,7 @@
   </div>
   <div class="grid" bind:this={grid}>
     {#each shown as one, index (one.emoji)}
-      {@const text = emojiText(one, tone)}
+      {const text = $derived(emojiText(one, tone))}
       <button
         type="button"
         tabindex={index === 0 ? 0 : -1}

@@ -1,18 +1,19 @@
 <!-- Asks to which group messages are forwarded, and goes there. -->
 <script lang="ts">
   import { untrack } from "svelte";
-  import type { AppError, MessageView } from "../../bindings";
+  import type { AppError, MessageJson } from "../../bindings";
   import { useDesk } from "../../desk";
   import { groupName } from "../../groups";
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
   import Dialog from "../Dialog.svelte";
   import ErrorText from "../ErrorText.svelte";
+  import Icon from "../Icon.svelte";
   import Choice from "../settings/Choice.svelte";
 
   interface Props {
     group: string;
-    messages: MessageView[];
+    messages: MessageJson[];
     onclose: (isForwarded: boolean) => void;
   }
   const props: Props = $props();
@@ -47,6 +48,12 @@
   {#if messages.some(({ disappearsAtMs }) => disappearsAtMs !== null)}<p class="hint">
       {t("forward-title.timer")}
     </p>{/if}
+  {#if messages.some(({ addressed }) => addressed !== undefined)}
+    <div class="caution" data-testid="forward-addressed">
+      <Icon name="info" />
+      <p>{t("to-forward")}</p>
+    </div>
+  {/if}
   {#if failure}<ErrorText error={failure} />{/if}
   <div class="actions">
     <button type="button" class="button" onclick={() => onclose(false)}>{t("cancel")}</button>

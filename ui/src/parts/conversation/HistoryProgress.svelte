@@ -28,8 +28,8 @@
   </section>
 {/if}
 {#if group.historyTransfer !== null}
-  {@const { transfer } = group.historyTransfer}
-  {@const text = title(group.historyTransfer)}
+  {const { transfer } = $derived(group.historyTransfer)}
+  {const text = $derived(title(group.historyTransfer))}
   <section class="notice" data-testid="history-transfer">
     <p>
       <span role="status">{text}</span><span class="hint">

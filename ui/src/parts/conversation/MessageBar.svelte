@@ -39,13 +39,7 @@
   }
 </script>
 
-<div
-  class="bar"
-  class:beside={isBeside}
-  class:before={isWrittenHere(message)}
-  {@attach place}
-  data-testid="message-bar"
->
+<div class={["bar", { beside: isBeside, before: isWrittenHere(message) }]} {@attach place} data-testid="message-bar">
   {#if actions.canWrite}
     <button
       type="button"

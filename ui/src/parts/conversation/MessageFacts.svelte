@@ -1,7 +1,7 @@
 <!-- The small print of a message: its time, and the signs for an edit, a timer and its delivery. -->
 <script lang="ts">
   import { isWrittenHere } from "../../authors";
-  import type { MessageView } from "../../bindings";
+  import type { MessageJson } from "../../bindings";
   import { clock } from "../../clock.svelte";
   import type { MessageActions } from "../../conversation/actions.svelte";
   import { deliveryOf } from "../../delivery";
@@ -12,7 +12,7 @@
   import Tip from "./Tip.svelte";
 
   interface Props {
-    message: MessageView;
+    message: MessageJson;
     actions: MessageActions;
   }
   const { message, actions }: Props = $props();
@@ -22,7 +22,10 @@
   const isOwn = $derived(isWrittenHere(message));
   const isLate = $derived(!message.own && Math.abs(message.storedAtMs - message.sentAtMs) > LATE_MS);
   // A phone's message has arrived here. Its way on to other computers matters only if there are any.
-  const delivery = $derived(isOwn || message.delivery?.state !== "kept" ? deliveryOf(message) : null);
+  // The same goes for a message to this computer's phones.
+  const delivery = $derived(
+    (isOwn && !message.addressed) || message.delivery?.state !== "kept" ? deliveryOf(message) : null,
+  );
   // Written anew when the computer comes into another time zone.
   const times = $derived.by(() => {
     void clock.zone;
@@ -34,7 +37,7 @@
   });
 </script>
 
-<footer class:end={isOwn}>
+<footer class={{ end: isOwn }}>
   <time datetime={isoTime(message.storedAtMs)} title={times.full}>{times.stored}</time>
   {#if isLate}<span>{t("message-written", { moment: times.written })}</span>{/if}
   {#if message.edited}<span data-testid="edited">{t("message-edited")}</span>{/if}
@@ -54,6 +57,7 @@
     <DeliveryState
       {delivery}
       hasFiles={message.kind === "files"}
+      storedAtMs={message.storedAtMs}
       onclick={() => (actions.dialog = { kind: "details", id: message.id })}
     />
   {/if}

@@ -14,7 +14,7 @@
   const { message, actions }: Props = $props();
 </script>
 
-<div class="reactions" class:end={isWrittenHere(message)}>
+<div class={["reactions", { end: isWrittenHere(message) }]}>
   {#each message.reactions as { emoji, names, own } (emoji)}
     <button
       type="button"

@@ -37,7 +37,7 @@
   }
 </script>
 
-<div class="album" class:first={isFirst && caption === ""} style:width="{ALBUM_PX}px" data-testid="album">
+<div class={["album", { first: isFirst && caption === "" }]} style:width="{ALBUM_PX}px" data-testid="album">
   {#if caption !== ""}<div class="caption"><MessageText text={caption} /></div>{/if}
   <div class="line" style:grid-template-columns="repeat({columns}, minmax(0, 1fr))">
     {#each photos as photo (photo.id)}<AlbumTile {group} message={photo} side={ALBUM_PX / columns} {actions} />{/each}

@@ -67,7 +67,7 @@
       />{/if}
     <MediaMark {message} />
     {#if sign !== null || emoji !== ""}
-      <span class:failed={hasFailed}>
+      <span class={{ failed: hasFailed }}>
         {#if sign !== null}<Icon name={sign} size="small" />{/if}{emoji}
       </span>
     {/if}

@@ -38,7 +38,7 @@
     <div class="words">
       <span class="label"><FileName {name} {isFolder} /></span>
       {#if failure !== null}
-        {@const { what, why, action, code } = errorText(failure)}
+        {const { what, why, action, code } = $derived(errorText(failure))}
         <span class="hint" role="alert" data-testid="attachment-error" data-code={code}>
           <strong>{what}</strong>
           {#if failure.path && isFolder}<bdi class="mono">{cleanName(failure.path, Infinity)}</bdi>{/if}

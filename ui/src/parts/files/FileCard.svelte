@@ -92,9 +92,11 @@
 
 {#snippet buttons(shown: Action[])}
   {#each shown as action (action)}
-    {@const { label, icon, testid } = controls[action]}
+    {const { label, icon, testid } = $derived(controls[action])}
     <!-- Beside Open and a save, a third label would begin a second line. -->
-    {@const isIcon = icons.includes(action) || (action === "saveAs" && actions[0] === "open" && actions.length > 2)}
+    {const isIcon = $derived(
+      icons.includes(action) || (action === "saveAs" && actions[0] === "open" && actions.length > 2),
+    )}
     <button
       type="button"
       class={isIcon ? "icon-button" : "button small"}

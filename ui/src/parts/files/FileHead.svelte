@@ -40,7 +40,7 @@
   {@render children()}
   {#if isUnfinished(transfer)}
     <progress
-      class:held={!isRunning(transfer)}
+      class={{ held: !isRunning(transfer) }}
       aria-label={name}
       max={Math.max(1, transfer.totalBytes)}
       value={transfer.doneBytes}

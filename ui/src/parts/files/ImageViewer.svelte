@@ -4,10 +4,10 @@
 <script lang="ts">
   import { untrack } from "svelte";
   import { asAppError } from "../../api";
-  import { originOf } from "../../authors";
   import type { AppError } from "../../bindings/AppError";
   import type { ImageView } from "../../bindings/ImageView";
   import { useDesk } from "../../desk";
+  import { creditOf } from "../../files/credit";
   import type { Viewing } from "../../files/viewing.svelte";
   import { isDecodable, isPhotoOrVideo, isVideo, joinFacts, offerTitle, thumbnailUrl } from "../../files/offer";
   import { attempt } from "../../state.svelte";
@@ -129,18 +129,18 @@
 {/snippet}
 
 {#if isPhotoOrVideo(message)}
-  {@const place = t("viewer-place", { place: positions.indexOf(message.position) + 1, count: positions.length })}
+  {const place = $derived(
+    t("viewer-place", { place: positions.indexOf(message.position) + 1, count: positions.length }),
+  )}
   <Dialog
-    title={joinFacts([originOf(message), formatShort(message.storedAtMs), positions.length > 1 ? place : null])}
+    title={joinFacts([...creditOf(message), formatShort(message.storedAtMs), positions.length > 1 ? place : null])}
     onclose={() => (desk.files.viewing = null)}
     testid="viewer"
     isFull
   >
     <!-- svelte-ignore a11y_no_noninteractive_tabindex, a11y_click_events_have_key_events, a11y_no_noninteractive_element_interactions -->
     <div
-      class="stage"
-      class:zoomed={isZoomed}
-      class:fixed={!canDecode}
+      class={["stage", { zoomed: isZoomed, fixed: !canDecode }]}
       bind:this={stage}
       role="group"
       aria-label={t("file-picture")}

@@ -9,7 +9,7 @@
 
 {#if isVideo(message) || message.thumbnail === null}
   <span class="overlay" data-testid={isVideo(message) ? "video-mark" : "photo-mark"}>
-    <span class="sign" class:video={isVideo(message)}><Icon name={isVideo(message) ? "play" : "picture"} /></span>
+    <span class={["sign", { video: isVideo(message) }]}><Icon name={isVideo(message) ? "play" : "picture"} /></span>
     {#if message.thumbnail === null}<span class="name">
         <FileName name={offerTitle(message)} isFolder={false} />
       </span>{/if}

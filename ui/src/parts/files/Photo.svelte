@@ -37,7 +37,7 @@
   src={sharp ?? thumbnailUrl(thumbnail)}
   alt=""
   draggable="false"
-  class:cropped={isCropped}
+  class={{ cropped: isCropped }}
   style:width={isCropped ? "100%" : `${width}px`}
   style:aspect-ratio="{width} / {height}"
   data-testid="thumbnail"

@@ -1,8 +1,10 @@
 <!-- What is about to be sent, and to whom. Nothing leaves before Send, or Enter in the caption. -->
 <script lang="ts">
   import { tick, untrack } from "svelte";
+  import { audienceText, hasChooser, idsOf, isEveryone } from "../../addressing/audience";
   import { isWrittenHere, senderName } from "../../authors";
   import type { AppError } from "../../bindings/AppError";
+  import type { GroupJson } from "../../bindings/GroupJson";
   import { plainText } from "../../content";
   import { useDesk } from "../../desk";
   import { DRAFT_BYTES_MAX } from "../../drafts";
@@ -14,6 +16,7 @@
   import { attempt } from "../../state.svelte";
   import { formatList, t } from "../../text";
   import { isSendKey, refuseLongText } from "../../text_input";
+  import AddresseeChooser from "../addressing/AddresseeChooser.svelte";
   import Dialog from "../Dialog.svelte";
   import ErrorText from "../ErrorText.svelte";
   import Icon from "../Icon.svelte";
@@ -31,14 +34,20 @@
   const { files } = desk;
   const outgoing = untrack(() => props.outgoing);
   let field: HTMLTextAreaElement | undefined = $state();
+  let chooser: AddresseeChooser | undefined = $state();
   /** Why the group's relay takes no files. */
   let refusal = $state.raw<AppError | null>(null);
 
   const { rows, isSending } = $derived(outgoing);
   const reply = $derived(files.replyOf(outgoing));
   const hasRows = $derived(rows.length > 0);
-  const group = $derived(files.groups.find(({ id }) => id === outgoing.group));
-  const outdated = $derived(group?.members.filter((member) => !member.receivesFiles) ?? []);
+  const group: GroupJson | undefined = $derived(files.groups.find(({ id }) => id === outgoing.group));
+  const audience = $derived(files.audienceOf(outgoing));
+  const isChooserShown = $derived(group !== undefined && hasChooser(group, audience));
+  // A device that can be addressed also receives files.
+  const outdated = $derived(
+    isEveryone(audience) ? (group?.members.filter((member) => !member.receivesFiles) ?? []) : [],
+  );
   const total = $derived.by(() => {
     if (rows.length < 2 || rows.some(({ preview }) => preview === null)) return null;
     const sum = (key: "bytes" | "files"): number => rows.reduce((all, { preview }) => all + (preview?.[key] ?? 0), 0);
@@ -48,7 +57,20 @@
     hasRows ? refusal === null && rows.every((row) => row.failure === null) : outgoing.caption.trim() !== "",
   );
   const failure = $derived(refusal ?? outgoing.failure);
-  const canSend = $derived(isComplete && !isSending);
+  const canSend = $derived(isComplete && !isSending && audience.kind !== "undecided");
+
+  /** Whether all addressees are this computer's phones, which get files without the group's relay. */
+  const isLocal = $derived(
+    audience.kind === "chosen" &&
+      audience.to.length > 0 &&
+      audience.to.every((id) => group?.addressees?.some((one) => one.id === id && one.member === group.me.id)),
+  );
+
+  const title = $derived.by(() => {
+    if (group === undefined) return t("send");
+    if (idsOf(audience).length === 1) return t("attach-title", { group: audienceText(group, audience) });
+    return isEveryone(audience) && !outgoing.hasChoice ? t("attach-title", { group: groupName(group) }) : t("send");
+  });
 
   // The group may end while this is open.
   $effect(() => {
@@ -58,9 +80,9 @@
   $effect(() => {
     const asked = outgoing.group;
     refusal = null;
-    if (!hasRows) return;
+    if (!hasRows || isLocal) return;
     void attempt(() => desk.api.files.checkRelay(asked)).then((error) => {
-      if (asked === outgoing.group && error?.code === "file-refused") refusal = error;
+      if (asked === outgoing.group && !isLocal && error?.code === "file-refused") refusal = error;
     });
   });
 
@@ -82,7 +104,8 @@
 
   function send(event: Event): void {
     event.preventDefault();
-    if (canSend) void files.send();
+    if (audience.kind === "undecided") chooser?.open();
+    else if (canSend) void files.send();
   }
 
   function handlePaste(event: ClipboardEvent & { currentTarget: HTMLTextAreaElement }): void {
@@ -91,12 +114,7 @@
   }
 </script>
 
-<Dialog
-  title={outgoing.hasChoice || group === undefined ? t("send") : t("attach-title", { group: groupName(group) })}
-  onclose={() => files.close()}
-  testid="attachments"
-  isKept
->
+<Dialog {title} onclose={() => files.close()} testid="attachments" isKept>
   {#if outgoing.hasChoice}
     <fieldset disabled={isSending}>
       <Choice
@@ -129,7 +147,7 @@
         />
       {/each}
     </ul>
-    <div class="row more" class:over={files.isDraggedOver}>
+    <div class={["row more", { over: files.isDraggedOver }]}>
       <button
         type="button"
         class="button small"
@@ -153,7 +171,7 @@
   {/if}
   <KeepLocation attachments={outgoing} sharedKey="attach-location-shared" />
   {#if hasRows && refusal === null && outdated.length > 0}
-    {@const names = formatList(outdated.map(({ name }) => cleanName(name)))}
+    {const names = $derived(formatList(outdated.map(({ name }) => cleanName(name))))}
     <div class="caution" data-testid="attach-outdated">
       <Icon name="info" />
       <p>{t("attach-outdated", { names, count: outdated.length })}</p>
@@ -161,6 +179,21 @@
   {/if}
   <form class="actions" onsubmit={send}>
     {#if failure !== null}<div class="failure"><ErrorText error={failure} /></div>{/if}
+    <!-- Beside the caption, as in the composer. -->
+    {#if group !== undefined && isChooserShown}
+      <div class="to">
+        <AddresseeChooser
+          bind:this={chooser}
+          id="attach-to"
+          {group}
+          {audience}
+          disabled={isSending}
+          onchange={(to) => files.chooseDevices(outgoing, to)}
+          onclose={() => field?.focus()}
+          testid="attach-to"
+        />
+      </div>
+    {/if}
     <textarea
       class="input"
       rows={hasRows ? 2 : 6}
@@ -170,6 +203,7 @@
       readonly={isSending}
       aria-label={t(hasRows ? "attach-caption" : "composer-label")}
       placeholder={t(hasRows ? "attach-caption" : "composer-label")}
+      aria-describedby={isChooserShown ? "attach-to" : undefined}
       onkeydown={(event) => isSendKey(event) && send(event)}
       onpaste={handlePaste}
       data-max-bytes={DRAFT_BYTES_MAX}
@@ -209,7 +243,8 @@
     outline-offset: 0.25rem;
   }
 
-  .failure {
+  .failure,
+  .to {
     width: 100%;
   }
 

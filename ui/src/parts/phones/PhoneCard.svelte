@@ -115,13 +115,13 @@
       <PhoneSharing title={t("phone-sees-title", { name })} sharing={phone.sharing} onchange={(sharing) => desk.api.setPhoneSharing(phone.id, sharing)} />
     </details>
     <details>
-      <summary class:failing={notifications.trouble !== null} data-testid="phone-notify">{notificationsSummary(notifications)}</summary>
+      <summary class={{ failing: notifications.trouble !== null }} data-testid="phone-notify">{notificationsSummary(notifications)}</summary>
       <PhoneNotifications {notifications} hasHttps={phone.server !== null} />
     </details>
   {/if}
   <div class="row">
     <!-- Always offered, because the computer can't know that a browser has lost its data. -->
-    <button type="button" class="button small" class:primary={wantsPairing(phone, isDoorOpen)} disabled={!isDoorOpen && phone.server === null} onclick={onpair} data-testid="pair-phone-again"><Icon name="pair" />{t("phone-pair-again")}</button>
+    <button type="button" class={["button small", { primary: wantsPairing(phone, isDoorOpen) }]} disabled={!isDoorOpen && phone.server === null} onclick={onpair} data-testid="pair-phone-again"><Icon name="pair" />{t("phone-pair-again")}</button>
     {#if hasEnded}
       <button type="button" class="button small" onclick={dismiss} data-testid="dismiss-phone">{t("phone-dismiss")}</button>
     {:else}

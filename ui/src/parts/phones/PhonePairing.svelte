@@ -61,13 +61,16 @@
   }
 </script>
 
-<section class="stack" class:card={pairing.step === "compare" || pairing.step === "finishing"} aria-labelledby="phone-pairing-title" data-testid="phone-pairing" data-step={pairing.step}>
+<section class={["stack", { card: pairing.step === "compare" || pairing.step === "finishing" }]} aria-labelledby="phone-pairing-title" data-testid="phone-pairing" data-step={pairing.step}>
   {#if pairing.step === "compare"}
     <h2 id="phone-pairing-title" tabindex="-1" bind:this={heading}>{t("phone-compare", { name })}</h2>
-    <p class="digits" data-testid="phone-digits" translate="no" aria-label={(pairing.digits ?? "").split("").join(" ")}>{digits}</p>
+    <p class="digits" translate="no">
+      <span aria-hidden="true" data-testid="phone-digits">{digits}</span>
+      <span class="visually-hidden">{(pairing.digits ?? "").split("").join(" ")}</span>
+    </p>
     <KnownPhones phones={desk.view?.phones.phones ?? []} chosen={pairing.insteadOf} onchoose={(phone) => run(() => desk.api.continuePhone(phone))} />
     {#if failure}<ErrorText error={failure} />{/if}
-    <MatchButtons disabled={busy} onanswer={(isMatch) => run(() => (isMatch ? desk.api.confirmPhone() : desk.api.declinePhone()))} testids={["phone-same", "phone-different"]} />
+    <MatchButtons compared={(pairing.digits ?? "").split("")} disabled={busy} onanswer={(isMatch) => run(() => (isMatch ? desk.api.confirmPhone() : desk.api.declinePhone()))} testids={["phone-same", "phone-different"]} />
     <p class="hint">{t("phone-compare-why")}</p>
     <details>
       <summary data-testid="phone-sees">{t("phone-will-see", { count: pairing.sharing.groups.length })}</summary>

@@ -41,7 +41,7 @@
   <legend>{title}</legend>
   {#if failure}<ErrorText error={failure} />{/if}
   {#each groups as group (group.id)}
-    {@const hint = isBeforePhones(group) ? `${id}-${group.id}` : undefined}
+    {const hint = $derived(isBeforePhones(group) ? `${id}-${group.id}` : undefined)}
     <label class="check">
       <input type="checkbox" checked={shown.groups.includes(group.id)} onchange={(event) => toggle(group.id, event.currentTarget.checked)} aria-describedby={hint} data-testid="phone-group" data-group={group.id} />
       <bdi>{groupName(group)}</bdi>

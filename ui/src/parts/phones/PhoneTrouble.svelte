@@ -15,7 +15,7 @@
 <div class="caution" data-testid="phone-trouble" data-code={words.code}>
   <Icon name="failed" />
   <div class="said">
-    <p class:what={words.why !== null}>{words.what}</p>
+    <p class={{ what: words.why !== null }}>{words.what}</p>
     {#if words.why}<p>{words.why}</p>{/if}
     {#if words.action}<p>{words.action}</p>{/if}
     {#if words.code}<p class="code">{t("error-code", { code: words.code })}</p>{/if}

@@ -29,12 +29,7 @@
   }
 </script>
 
-<section
-  class="card small stack"
-  aria-label={t("outside-switch")}
-  data-testid="outside-card"
-  data-state={outside.state}
->
+<section class="stack" aria-label={t("outside-switch")} data-testid="outside-card" data-state={outside.state}>
   <Switch on={outside.state !== "off"} label={t("outside-switch")} onchange={change} testid="outside-switch" />
   <p class="hint">{t("outside-about")}</p>
   {#if failure}

@@ -68,7 +68,7 @@
       {#if relay.state === "preferred"}<span class="tag">{t("relays-preferred")}</span>{/if}
     </p>
     <p class="hint">
-      <span class:good={isWorking}>{relayStatus(relay)}</span>
+      <span class={{ good: isWorking }}>{relayStatus(relay)}</span>
       {#if relay.addedBy !== null}· {t("relays-added-by", { name: cleanName(relay.addedBy) })}{/if}
     </p>
     {#if cause !== null}<p class="hint">{errorText(cause).what}</p>{/if}
@@ -86,8 +86,8 @@
   {#if asked === "addresses"}
     <ApproveAddresses {group} {relay} onclose={close} />
   {:else if asked !== null}
-    {@const action = asked}
-    {@const key = actionKeys[action]}
+    {const action = $derived(asked)}
+    {const key = $derived(actionKeys[action])}
     <ConfirmDialog
       title={t(`${key}.title`, { name })}
       does={[t(`${key}.does`, { address: hostOf(shownAddress) })]}

@@ -52,9 +52,9 @@
     {/each}
     <ul>
       {#each diagnosis.relays as tested (tested.relay.key)}
-        {@const { relay, cause } = tested}
-        {@const owner = relay.kind === "member" ? relay.name : null}
-        {@const trouble = cause === null ? null : causeTrouble(cause, owner)}
+        {const { relay, cause } = $derived(tested)}
+        {const owner = $derived(relay.kind === "member" ? relay.name : null)}
+        {const trouble = $derived(cause === null ? null : causeTrouble(cause, owner))}
         <li>
           <p><bdi class="label">{relayName(relay)}</bdi></p>
           <p class="hint">{reachSentence(tested)}</p>

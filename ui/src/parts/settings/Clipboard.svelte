@@ -1,6 +1,7 @@
 <!-- Sending the clipboard without the window, and whose messages land on it. -->
 <script lang="ts">
   import { onMount, untrack } from "svelte";
+  import { type Audience, hasChooser } from "../../addressing/audience";
   import type { AppError, ClipboardSender, ClipboardSettings, GroupJson } from "../../bindings";
   import { shortcutLabel, shortcutOf } from "../../clipboard";
   import { useDesk } from "../../desk";
@@ -8,13 +9,14 @@
   import { cleanName } from "../../names";
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
+  import AddresseeChooser from "../addressing/AddresseeChooser.svelte";
   import Switch from "../Switch.svelte";
   import Choice from "./Choice.svelte";
   import Section from "./Section.svelte";
 
   const desk = useDesk();
   const { clipboard } = desk.api;
-  let settings = $state.raw<ClipboardSettings>({ group: null, shortcut: null });
+  let settings = $state.raw<ClipboardSettings>({ group: null, shortcut: null, to: [] });
   let isRecording = $state(false);
   let failure = $state.raw<AppError | null>(null);
 
@@ -23,6 +25,13 @@
     { value: "", label: groups.length === 1 ? t("clipboard-group-only") : t("clipboard-group-ask") },
     ...groups.map((group) => ({ value: group.id, label: groupName(group) })),
   ]);
+
+  /** The group that the shortcut sends to without asking. */
+  const receiving = $derived(
+    groups.find(({ id }) => id === settings.group) ?? (groups.length === 1 ? groups[0] : undefined),
+  );
+  /** The devices of a deleted group stay chosen, and the shortcut fails until they are replaced. */
+  const audience: Audience = $derived({ kind: "chosen", to: settings.to });
 
   /** Fixed at the start, so that turning a group's last device off doesn't fold it away. */
   const unfolded = new Set(
@@ -40,7 +49,14 @@
   async function change(part: Partial<ClipboardSettings>): Promise<void> {
     const wanted = { ...settings, ...part };
     failure = await attempt(() => clipboard.setSettings(wanted));
-    if (failure === null) settings = wanted;
+    if (failure === null) settings = { ...settings, ...part };
+  }
+
+  /** Shows the choice at once, so that the next tick adds to it. */
+  async function chooseDevices(group: string, to: string[]): Promise<void> {
+    settings = { ...settings, group, to };
+    await change({});
+    if (failure !== null) await attempt(async () => (settings = await clipboard.settings()));
   }
 
   function record(event: KeyboardEvent): void {
@@ -80,9 +96,19 @@
     hint={t("clipboard-group.about")}
     value={groups.find(({ id }) => id === settings.group)?.id ?? ""}
     {options}
-    onchange={(group) => change({ group: group || null })}
+    onchange={(group) => change({ group: group || null, to: [] })}
     testid="clipboard-group"
   />
+  {#if receiving !== undefined && hasChooser(receiving, audience)}
+    <AddresseeChooser
+      id="clipboard-to"
+      label={t("to-clipboard")}
+      group={receiving}
+      {audience}
+      onchange={(to) => chooseDevices(receiving.id, to)}
+      testid="clipboard-to"
+    />
+  {/if}
   <div class="row">
     <p>{t("clipboard-shortcut")}</p>
     {#if settings.shortcut !== null}
@@ -117,7 +143,7 @@
     <h3>{t("clipboard-senders")}</h3>
     <p class="hint">{t("clipboard-senders.about")}</p>
     {#each groups as group (group.id)}
-      {@const devices = devicesOf(group)}
+      {const devices = $derived(devicesOf(group))}
       {#if devices.length > 0}
         <details open={unfolded.has(group.id)}>
           <summary><bdi>{groupName(group)}</bdi></summary>

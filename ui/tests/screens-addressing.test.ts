@@ -1,0 +1,4 @@
+import { holdInEveryLook } from "./looks";
+import { addressingScenes } from "./scenes_addressing";
+
+holdInEveryLook(addressingScenes);
