@@ -11,6 +11,7 @@ import "./conversation.css";
 import "./details.css";
 import "./files.css";
 import "./media.css";
+import "./addressing.css";
 
 const root = document.getElementById("app");
 if (root === null) throw new Error("index.html has no #app");

@@ -1,6 +1,7 @@
 // What the page shows: the stored data as it was last read, the link's state, and where the
 // person is. Owns navigation and what is asked of the client; nothing here is durable.
 
+import type { Address, Device } from "./addressing/feed";
 import type { ShownMessage } from "./conversation/pending";
 import { Upkeep } from "./conversation/upkeep";
 import { isIos, isStandalone } from "./device";
@@ -192,14 +193,17 @@ export class Phone {
     await this.#read();
   }
 
-  /** Resolves to whether the text, or the offer of the files, is stored. `rest` is as for `ask`. */
-  write(group: string, what: string | Draft, rest?: TextDraft): Promise<boolean> {
-    return typeof what === "string" ? this.ask({ type: "text", group, text: what }, rest) : this.#stored(this.transfers?.send(group, what, rest));
+  /** Resolves to whether the text, or the offer of the files, is stored. `address` and `rest` are as for `ask`. */
+  write(group: string, what: string | Draft, address: Address | undefined, rest?: TextDraft): Promise<boolean> {
+    return typeof what === "string" ? this.ask({ type: "text", group, text: what }, address, rest) : this.#stored(this.transfers?.send(group, what, address, rest));
   }
 
-  /** Resolves to whether the request is stored. `rest` replaces its draft in the same transaction. */
-  ask(request: FromPhone, rest?: TextDraft): Promise<boolean> {
-    return this.#stored(this.#client?.queue(request, rest));
+  /**
+   * Resolves to whether the request is stored. Without `address`, a new message is for everyone.
+   * `rest` replaces its draft in the same transaction.
+   */
+  ask(body: FromPhone, address?: Address, rest?: TextDraft): Promise<boolean> {
+    return this.#stored(this.#client?.queueAll([{ body, address }], rest));
   }
 
   async #stored(storing: Promise<boolean> | undefined): Promise<boolean> {
@@ -211,8 +215,8 @@ export class Phone {
     }
   }
 
-  async rewrite(text: OwnText): Promise<void> {
-    if (await this.write(text.group, text.text)) await this.drop(text.id);
+  async rewrite(text: OwnText, address: Address | undefined): Promise<void> {
+    if (await this.write(text.group, text.text, address)) await this.drop(text.id);
   }
 
   async drop(id: string): Promise<void> {
@@ -238,6 +242,11 @@ export class Phone {
   /** Whether the computer has listed an ability. */
   can(ability: Ability): boolean {
     return this.groups?.abilities?.includes(ability) === true;
+  }
+
+  /** The devices that this phone can address in a group. */
+  devices(group: string): readonly Device[] {
+    return this.upkeep?.record(group)?.conversation?.devices ?? [];
   }
 
   /** The desktop's name, as it says it itself. */

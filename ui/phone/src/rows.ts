@@ -54,6 +54,11 @@ export function filesOf({ kept, own }: Pick<ConversationRow, "kept" | "own">): F
   return kept?.files ?? own?.files;
 }
 
+/** The names of those that a row's message is for; undefined for everyone. */
+export function addresseesOf({ kept, own }: Pick<ConversationRow, "kept" | "own">): string[] | undefined {
+  return kept?.details?.to ?? own?.address?.names;
+}
+
 /** Puts each line above the first message that is later. Lines before a leading gap wait for their messages. */
 export function withLines(rows: readonly ConversationRow[], lines: readonly MemberLine[]): (ConversationRow | LineRow)[] {
   const first = rows[0];

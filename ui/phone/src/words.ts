@@ -43,6 +43,8 @@ const failureKeys: Record<ToldFailure, string> = {
 };
 
 const reasonKeys: Record<string, string> = {
+  deviceGone: "page-refused-device-gone",
+  deviceOutdated: "page-refused-device-outdated",
   diskFull: "page-refused-disk-full",
   expired: "delivery-expired",
   filesDisabled: "page-refused-files-disabled",

@@ -3,6 +3,7 @@
 
 import { randomBytes } from "node:crypto";
 import { PATIENCE_MS } from "../../tests/browser";
+import type { Addressed } from "../src/addressing/feed";
 import type { Answer, LinkRequest } from "../src/link/answer";
 import type { Ability, FromDesktop, FromPhone, Message } from "../src/feed";
 import { fixedFromBase64url, toBase64url, utf8 } from "../src/link/bytes";
@@ -72,7 +73,7 @@ export class Desktop {
   readonly messages: Message[] = [];
 
   constructor(
-    base: URL,
+    readonly base: URL,
     readonly name = "Study",
   ) {
     this.#transport = new HttpTransport(base);
@@ -169,6 +170,18 @@ export class Desktop {
   async hearBody<Type extends FromPhone["type"]>(type: Type): Promise<Extract<FromPhone, { type: Type }> & { id: string }> {
     const payload = await this.hear(({ body }) => readObject(body)?.["type"] === type);
     return { ...(readObject(payload.body) as Extract<FromPhone, { type: Type }>), id: payload.id };
+  }
+
+  /** The next request for some devices, with the id of its payload. */
+  async hearAddressed(): Promise<Addressed<FromPhone> & { id: string }> {
+    const payload = await this.hear(({ body }) => readObject(body)?.["type"] === "addressed");
+    return { ...(readObject(payload.body) as unknown as Addressed<FromPhone>), id: payload.id };
+  }
+
+  /** The types of the requests that have arrived, and that no test has heard. */
+  async unheard(): Promise<unknown[]> {
+    await this.poll();
+    return this.link.arrived.map(({ body }) => readObject(body)?.["type"]);
   }
 
   poll(): Promise<void> {

@@ -83,6 +83,22 @@ it.each(["was deleted", "expired"])(
   },
 );
 
+it("can't send a restored reply before its message has been read", async () => {
+  const talk = new Talk(await open());
+  await talk.post(message(1, "question"));
+  await talk.act("question", "reply");
+  await type(talk, "half an answer");
+  await talk.page.addInitScript(() => {
+    new MutationObserver(() => {
+      const canSend = document.querySelector("[data-testid=send]:enabled") !== null;
+      const hasTarget = document.querySelector("[data-testid=target]") !== null;
+      if (canSend) document.body.dataset["firstSend"] ??= hasTarget ? "with target" : "without target";
+    }).observe(document, { subtree: true, childList: true, attributes: true });
+  });
+  await talk.page.reload();
+  await expect.poll(() => talk.page.locator("body").getAttribute("data-first-send")).toBe("with target");
+});
+
 it.each([true, false])(
   "has either the messages or the draft if the page ends at a send (committed: %s)",
   async (commits) => {

@@ -9,6 +9,7 @@ import type { FromDesktop, Message } from "../src/feed";
 import type { Files, Offer } from "../src/files/feed";
 import { Computer } from "./computer";
 import { Desktop } from "./desktop";
+import { LAST_RELEASE } from "./last_release";
 import { message } from "./messages";
 import { BROWSER_OPTIONS, type PhoneLook, TestPhone } from "./page";
 import { type Relay, startRelay } from "./relay";
@@ -46,8 +47,8 @@ export class Scene {
     const [desktop, computer] = [new Desktop(relay.base), await Computer.serve(phone.context)];
     const scene = new Scene(phone, await phone.pair(desktop), desktop, computer);
     await scene.share(["home"]);
-    // Older pages don't open an only group by themselves.
-    if (look.release !== undefined) await scene.page.getByTestId("group").tap();
+    // Pages before release 0.3 don't open an only group by themselves.
+    if (look.release !== undefined && look.release !== LAST_RELEASE) await scene.page.getByTestId("group").tap();
     await scene.page.getByTestId("conversation").waitFor();
     return scene;
   }

@@ -4,6 +4,8 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
 import { launch } from "../../tests/browser";
 import { itFull } from "../../tests/tier";
+import type { Device } from "../src/addressing/feed";
+import { choose, DESK, DEVICES, PIXEL, STUDY } from "./addressing_scene";
 import { Computer } from "./computer";
 import { Desktop } from "./desktop";
 import { holds } from "./looks";
@@ -134,6 +136,41 @@ it("a typed caption survives a reload, and a share isn't offered again once its 
   await page.getByTestId("conversation").waitFor();
   expect(await waiting(page)).toBe(0);
   await expect.poll(() => storedDrafts(page)).toEqual([]);
+});
+
+it("a share begins with its group's choice of devices, and changes only its own", async () => {
+  const { page, desktop } = await paired("Home", "Work");
+  await Computer.serve(phone.context);
+  const conversation = { revision: 1, timer: null, outdated: [], lines: [], devices: DEVICES };
+  const list = (devices: Device[]): Promise<void> =>
+    desktop.tell({ type: "tail", group: "Home", from: null, messages: [], conversation: { ...conversation, devices } });
+  await list(DEVICES);
+  await page.getByTestId("group").first().click();
+  await choose(page, "Desk");
+  await page.getByTestId("composer").fill("for the desk");
+  await expect.poll(() => storedDrafts(page)).toMatchObject([{ text: "for the desk" }]);
+
+  await share(page, LINK);
+  await sees(page, "share-group", "Send to Desk\nSend to Work");
+  await choose(page, "Desk", "Pixel");
+  await expect.poll(async () => (await storedDrafts(page)).length).toBe(2);
+  await page.reload();
+  await sees(page, "share-group", "Send to Pixel");
+  await holds(page, "share-to");
+  await list([STUDY, DESK]);
+  await sees(page, "to-problem", "Pixel has left");
+  expect(await page.getByTestId("share-group").first().isDisabled()).toBe(true);
+  await list(DEVICES);
+  await page.getByTestId("share-group").first().click();
+  expect(await desktop.hearAddressed()).toMatchObject({ to: [PIXEL.id], request: { type: "text", text: LINK } });
+  await sees(page, "to", "To Desk");
+  expect(await page.getByTestId("composer").inputValue()).toBe("for the desk");
+
+  await share(page, "", [await page.screenshot({ type: "jpeg" })]);
+  await page.getByTestId("share-group").first().click();
+  await choose(page, "Study");
+  await page.getByTestId("preview-send").click();
+  expect(await desktop.hearAddressed()).toMatchObject({ to: [STUDY.id, DESK.id], request: { type: "offerFiles" } });
 });
 
 it("unpairing erases a waiting share, and the next one is refused", async () => {

@@ -8,7 +8,7 @@ import { isFinal } from "../files/feed";
 import { IMAGE_BYTES_MAX } from "../files/limit";
 import { singleFile } from "../files/words";
 import type { KeptMessage } from "../history";
-import { type ConversationRow, filesOf, type LineRow } from "../rows";
+import { addresseesOf, type ConversationRow, filesOf, type LineRow } from "../rows";
 
 /** The longest time between two photos of an album. */
 export const GAP_MS_MAX = 5_000;
@@ -51,8 +51,9 @@ function continues(before: ConversationRow, row: ConversationRow, isFromHere: Is
   const isAdjacent = dayMs === null && kept?.afterGap !== true;
   const isAlike =
     before.kept === null || (kept === null ? isFromHere(before.kept) : source(before.kept) === source(kept));
+  const isForSame = JSON.stringify(addresseesOf(before)) === JSON.stringify(addresseesOf(row));
   const gapMs = Math.abs(message.storedAtMs - before.message.storedAtMs);
-  return isBare && isAdjacent && isAlike && gapMs <= (kept?.via === null ? GAP_MS_MAX : PHONE_GAP_MS_MAX);
+  return isBare && isAdjacent && isAlike && isForSame && gapMs <= (kept?.via === null ? GAP_MS_MAX : PHONE_GAP_MS_MAX);
 }
 
 /** What all photos of an album have in common. */

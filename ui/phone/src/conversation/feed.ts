@@ -1,6 +1,7 @@
 // The feed's bodies for replies, reactions, edits, deletions and timers. They mirror
 // protocol/src/link/feed/conversation.rs and are described in docs/wire/phone.md. Pure.
 
+import { type Device, readAddressees, readDevices } from "../addressing/feed";
 import { elements, isObject, isText, numberOrNull, textOr } from "../json";
 
 export interface Conversation {
@@ -11,6 +12,8 @@ export interface Conversation {
   /** The members whose version ignores edits, deletions and timers. */
   outdated: string[];
   lines: MemberLine[];
+  /** What this phone can address. Absent if an older computer wrote this, or an older page stored it. */
+  devices?: Device[];
 }
 
 export interface MemberLine {
@@ -32,6 +35,10 @@ export interface Details {
   expiresAt: number | null;
   passedOnBy: string | null;
   receipts: Receipts | null;
+  /** The names of its addressees. Absent if it is for everyone. */
+  to?: string[];
+  /** With `to`, the names of those that get a reply from this phone. */
+  repliesGoTo?: string[];
 }
 
 export interface Quote {
@@ -131,12 +138,13 @@ export function readAnswer({
 
 export function readConversation(value: unknown): Conversation | null {
   if (!isObject(value)) return null;
-  const { revision, timer, outdated, lines } = value;
+  const { revision, timer, outdated, lines, devices } = value;
   return {
     revision: count(revision),
     timer: numberOrNull(timer),
     outdated: elements(outdated).filter(isText),
     lines: elements(lines).filter(isObject).map(readLine),
+    ...(devices !== undefined && { devices: readDevices(devices) }),
   };
 }
 
@@ -155,6 +163,7 @@ export function readDetails(all: unknown, position: number): Details | null {
     expiresAt: moment(expiresAt),
     passedOnBy: textOr(passedOnBy, null),
     receipts: isObject(receipts) ? { delivered: count(receipts["delivered"]), read: count(receipts["read"]) } : null,
+    ...readAddressees(found),
   };
 }
 

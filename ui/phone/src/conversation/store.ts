@@ -28,6 +28,8 @@ export interface GroupRecord {
   /** Nothing expires before this time. */
   expiresAt: number;
   declined: Pick<Declined, "request" | "code"> | null;
+  /** Absent if an older page stored the last tail, and dropped its devices and addressees. */
+  hasAddressing?: true;
 }
 
 export async function readRecord(of: Stores, group: string): Promise<GroupRecord> {

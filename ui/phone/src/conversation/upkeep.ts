@@ -38,13 +38,16 @@ export class Upkeep {
   async run(stored: Iterable<string>): Promise<void> {
     const beganMs = this.#nowMs();
     [this.#records, this.#changes] = await Promise.all([this.store.records(), this.store.changes()]);
-    for (const { group, expiresAt, conversation, checked } of this.#records) {
+    for (const { group, expiresAt, conversation, checked, hasAddressing } of this.#records) {
       // The computer's first answer may have corrected and settled the clock during a wait.
       const nowMs = this.#nowMs();
       if (expiresAt <= nowMs && this.#isClockSettled) {
         await this.store.expire(group, nowMs);
         this.ondue();
       }
+      // A check without a revision brings a new tail.
+      if (conversation?.revision === checked && !hasAddressing && this.#ask(group, null))
+        await this.queue({ type: "check", group, revision: null, held: [] });
       if (conversation === null || conversation.revision === checked || !this.#ask(group, conversation.revision))
         continue;
       const check = await this.store.beginCheck(group);

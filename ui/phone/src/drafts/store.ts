@@ -3,6 +3,7 @@
 // Drafts are in the object store "single", so the database keeps its version, and an older page
 // erases them together with the link.
 
+import type { Choice } from "../addressing/audience";
 import { done, type Stores, type Transact } from "../shell/database";
 
 const PREFIX = "draft:";
@@ -12,11 +13,16 @@ export interface TextDraft {
   key: string;
   /** The new message, reply or caption. An edit leaves it alone. */
   text: string;
-  target: { as: "reply" | "edit"; position: number } | null;
+  /** `to` is set if the message is addressed, and names those that get the reply or edit. */
+  target: { as: "reply" | "edit"; position: number; to?: string[] } | null;
   /** The text of an edit. Null until it differs from the message, so that the draft holds no copy of that. */
   edited: string | null;
   /** Set for a share. Once it is `queued`, its messages are stored and it must not be offered again. */
   share?: "typed" | "queued";
+  /** The group's choice of devices. It stays after sending. */
+  to?: Choice;
+  /** A share's own choices, which must not change the choice under a group's draft. */
+  choices?: { group: string; to: Choice }[];
 }
 
 export function emptyDraft(key: string): TextDraft {
@@ -28,6 +34,11 @@ export function typedText({ text, edited }: TextDraft): string {
   return [text, edited].filter(Boolean).join("\n");
 }
 
+/** The names of those that a draft is for; undefined for everyone. */
+export function draftAddressees({ target, to }: TextDraft): string[] | undefined {
+  return target?.to ?? to?.map(({ name }) => name);
+}
+
 export function readDrafts(of: Stores): Promise<TextDraft[]> {
   return done(of("single").getAll(IDBKeyRange.bound(PREFIX, `${PREFIX}\uffff`)));
 }
@@ -35,7 +46,8 @@ export function readDrafts(of: Stores): Promise<TextDraft[]> {
 /** Deletes a draft that is empty. Stores nothing once the link has ended. */
 export async function putDraft(of: Stores, draft: TextDraft): Promise<void> {
   const [single, key] = [of("single"), PREFIX + draft.key];
-  if (draft.text === "" && draft.target === null && draft.share === undefined) await done(single.delete(key));
+  const isEmpty = draft.text === "" && draft.target === null && draft.share === undefined && draft.to === undefined;
+  if (isEmpty) await done(single.delete(key));
   else if ((await done(single.count("link"))) > 0) await done(single.put(draft, key));
 }
 

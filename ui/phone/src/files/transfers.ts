@@ -1,6 +1,7 @@
 // This tab's uploads and downloads. Starts them, resumes the stored ones, and stops those whose
 // record has gone, as it does when another tab cancels one or the group is no longer shared.
 
+import type { Address } from "../addressing/feed";
 import type { TextDraft } from "../drafts/store";
 import type { Random } from "../link/key";
 import type { Queued } from "../shell/store";
@@ -79,12 +80,12 @@ export class Transfers {
   }
 
   /** Resolves to whether the offers are stored, which they are together with `rest`. */
-  async send(group: string, draft: Draft, rest?: TextDraft): Promise<boolean> {
+  async send(group: string, draft: Draft, address: Address | undefined, rest?: TextDraft): Promise<boolean> {
     const offers = splitDraft(draft).map((part, index) => {
       // Uploads start in the order of their times.
       const { offer, record, content } = outgoing(group, part, this.#context.random, Date.now() + index);
       this.#contents.set(record.files.transfer, content);
-      return { body: offer, upload: record };
+      return { body: offer, upload: record, address };
     });
     if (!(await this.queue(offers, rest))) return false;
     const hasChosen = draft.attachments.some(({ location }) => location === "removed");

@@ -10,11 +10,14 @@ import { safeName } from "../files/name";
 import { type Draft, type DraftProblem, draftProblem } from "../files/outgoing";
 import { thumbnailUrl } from "../files/thumbnails";
 import { toBase64url } from "../link/bytes";
-import { openDialog } from "./dialog";
+import { type Addresser, Chooser } from "./chooser";
+import { followWhileOpen, openDialog } from "./dialog";
 import { type Sign, sign } from "./signs";
 
 /** The group that gets the files. */
 export interface Recipient {
+  /** Which of its devices get them. */
+  addresser: Addresser;
   keepsLocation(): Promise<boolean>;
   /** Called whenever the caption changes, so that it outlasts the preview and the page. */
   type(caption: string): void;
@@ -89,6 +92,7 @@ class Preview {
   readonly #keepLabel = h("label", { class: "check" }, this.#keep, t("page-attach-keep-location"));
   readonly #caption = h("textarea", { class: "input", rows: 2, dir: "auto", test: "caption" });
   readonly #send = button("wide primary", t("send"), "preview-send", () => void this.#submit());
+  readonly #chooser: Chooser;
   readonly #dialog: HTMLDialogElement;
 
   constructor(
@@ -102,8 +106,10 @@ class Preview {
       this.#update();
     };
     this.#caption.setAttribute("aria-label", label);
-    const parts = [this.#list.element, this.#notes.element, this.#keepLabel, this.#caption, this.#send];
-    this.#dialog = openDialog("preview", t("page-attach-title"), parts);
+    this.#chooser = new Chooser(recipient.addresser);
+    const parts = [this.#list.element, this.#notes.element, this.#keepLabel, this.#chooser.element];
+    this.#dialog = openDialog("preview", t("page-attach-title"), parts, this.#caption, this.#send);
+    followWhileOpen(this.#dialog, recipient.addresser.listeners, () => this.#update());
   }
 
   /** Prepares one file after the other, so that one photo at most is in memory. */
@@ -142,7 +148,9 @@ class Preview {
     this.#notes.show(notes, () => notes.map(([tone, text]) => text !== false && h("p", { class: tone }, text)));
     this.#list.show(attachments.length, () => attachments.map((one) => this.#row(one)));
     this.#keepLabel.hidden = !has("removed");
-    this.#send.disabled = this.#isBusy || attachments.length === 0 || problem !== null;
+    this.#chooser.update();
+    const isBlocked = problem !== null || this.recipient.addresser.audience().problem !== null;
+    this.#send.disabled = this.#isBusy || attachments.length === 0 || isBlocked;
   }
 
   #row(attachment: Attachment): HTMLElement {

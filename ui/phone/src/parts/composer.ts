@@ -21,8 +21,8 @@ export interface Writer extends Recipient {
 
 export interface Composer {
   element: HTMLElement;
-  /** Only a new message can have files. */
-  show(text: string, isNew: boolean): void;
+  /** Only a new message can have files. `isBlocked` says that the text can't be sent. */
+  show(text: string, isNew: boolean, isBlocked: boolean): void;
   focus(): void;
 }
 
@@ -30,12 +30,12 @@ export function composer(writer: Writer): Composer {
   const field = h("textarea", { class: "input", rows: 1, dir: "auto", "aria-label": t("composer-label"), placeholder: t("composer-label"), test: "composer" });
   const go = h("button", { type: "submit", class: "button primary round", "aria-label": t("send"), title: t("send"), test: "send" }, sign("send"));
   const counter = new Part(h("p", { class: "counter", role: "status" }));
-  let [isBusy, shown] = [false, ""];
+  let [isBusy, isBlocked, shown] = [false, false, ""];
 
   const update = (): void => {
     const bytes = encoder.encode(field.value).length;
     const over = bytes - TEXT_BYTES_MAX;
-    go.disabled = field.value.trim() === "" || over > 0;
+    go.disabled = field.value.trim() === "" || over > 0 || isBlocked;
     field.setAttribute("aria-invalid", String(over > 0));
     counter.element.classList.toggle("over", over > 0);
     const count = counterText(bytes);
@@ -72,11 +72,12 @@ export function composer(writer: Writer): Composer {
   };
   const form = h("form", { class: "in-column", onsubmit: (event) => { event.preventDefault(); void submit(); } }, counter.element, h("div", { class: "line" }, attach, field, go));
   requestAnimationFrame(update);
-  const show = (text: string, isNew: boolean): void => {
+  const show = (text: string, isNew: boolean, blocked: boolean): void => {
     attach.hidden = !isNew;
+    if (text === shown && blocked === isBlocked) return;
+    isBlocked = blocked;
     // Setting the value would move the caret, and end the composition of a word.
-    if (text === shown) return;
-    field.value = shown = text;
+    if (text !== shown) field.value = shown = text;
     update();
   };
   return { element: form, show, focus: () => field.focus() };

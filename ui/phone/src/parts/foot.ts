@@ -1,14 +1,23 @@
-// The foot of a conversation: the composer, what its text answers or replaces, and a refusal.
+// The foot of a conversation: the composer, who gets its text, what that answers or replaces, and a refusal.
 
 import { keepersText } from "../../../src/conversation/keepers";
 import { t } from "../../../src/text";
+import {
+  type Audience,
+  filesAudience,
+  targetOf,
+  textAudience,
+  withoutTarget,
+  withTarget,
+} from "../addressing/audience";
 import { button, h, iconButton, Part } from "../dom";
-import { emptyDraft, type TextDraft, typedText } from "../drafts/store";
+import type { TextDraft } from "../drafts/store";
 import type { Group } from "../feed";
 import type { Draft } from "../files/outgoing";
 import type { Phone } from "../phone";
 import { authorName } from "../rows";
 import { declinedLine, desktopName } from "../words";
+import { type Addresser, Chooser } from "./chooser";
 import { type Composer, composer } from "./composer";
 import { quoteBlock } from "./details";
 import { sign } from "./signs";
@@ -21,6 +30,8 @@ export class Foot {
   readonly #unstored = new Part(h("div", { class: "in-column", role: "status" }));
   readonly #write = new Part(h("div", {}));
   readonly #composer: Composer;
+  readonly #chooser: Chooser;
+  readonly #listeners = new Set<() => void>();
 
   /** `onsent` is called when a new message is stored. */
   constructor(
@@ -28,7 +39,18 @@ export class Foot {
     private readonly id: string,
     private readonly onsent: () => void,
   ) {
+    const addresser: Addresser = {
+      phone,
+      group: id,
+      listeners: this.#listeners,
+      audience: () => this.#audience("text"),
+      // During an addressed reply, only the preview of files offers a choice.
+      choose: (to) => this.#change({ to, ...(this.#draft.target?.to && { target: null, edited: null }) }),
+    };
+    this.#chooser = new Chooser(addresser);
+    this.#chooser.element.classList.add("in-column");
     this.#composer = composer({
+      addresser: { ...addresser, audience: () => this.#audience("files") },
       type: (text) => this.#type(text),
       send: (what) => this.#send(what),
       keepsLocation: async () => (await phone.transfers?.keepsLocation(id)) ?? false,
@@ -39,19 +61,19 @@ export class Foot {
 
   /** Lets the next text answer or replace the message at `position`. */
   aim(as: "reply" | "edit", position: number): void {
-    this.#change({ target: { as, position }, edited: null });
+    const message = this.phone.messages.find((one) => one.position === position);
+    if (message === undefined) return;
+    this.#change(withTarget(this.#draft, targetOf(as, message)));
     this.#composer.focus();
   }
 
   update(group: Group | null): void {
     const { phone } = this;
     const ended = group === null ? "page-group-gone" : group.trouble === "ended" ? "page-group-ended" : null;
-    const isTargetGone = ended !== null || (phone.messagesOf === this.id && this.#message() === undefined);
-    if (this.#draft.target !== null && isTargetGone)
-      this.#change({ text: typedText(this.#draft), target: null, edited: null });
+    this.#followTarget(ended !== null);
     this.#write.show(ended && [ended, this.#draft], () =>
       ended === null
-        ? this.#composer.element
+        ? [this.#chooser.element, this.#composer.element]
         : h(
             "div",
             { class: "in-column ended" },
@@ -91,6 +113,21 @@ export class Foot {
     return this.phone.messages.find(({ position, pending }) => position === target?.position && pending !== "deletion");
   }
 
+  #followTarget(hasEnded: boolean): void {
+    const [{ target }, message] = [this.#draft, this.#message()];
+    if (target === null) return;
+    if (hasEnded || (this.phone.messagesOf === this.id && message === undefined))
+      return this.#change(withoutTarget(this.#draft));
+    // If an older page stored the message, its addressees arrive only with the next tail.
+    const current = message && targetOf(target.as, message);
+    if (target.to === undefined && current?.to !== undefined) this.#change({ target: current });
+  }
+
+  #audience(of: "text" | "files"): Audience {
+    const devices = this.phone.devices(this.id);
+    return of === "text" ? textAudience(this.#draft, this.#message(), devices) : filesAudience(this.#draft, devices);
+  }
+
   #type(text: string): void {
     if (this.#draft.target?.as !== "edit") this.#change({ text });
     else this.#change({ edited: text === this.#message()?.text ? null : text });
@@ -103,8 +140,13 @@ export class Foot {
 
   #showDraft(): void {
     const { text, target, edited } = this.#draft;
-    this.#composer.show(target?.as === "edit" ? (edited ?? this.#message()?.text ?? "") : text, target === null);
+    const shown = target?.as === "edit" ? (edited ?? this.#message()?.text ?? "") : text;
+    // The message of a restored reply or edit may turn out to be gone.
+    const isTargetUnread = target !== null && this.#message() === undefined;
+    this.#composer.show(shown, target === null, isTargetUnread || this.#audience("text").problem !== null);
     this.#showBanner();
+    this.#chooser.update();
+    this.#listeners.forEach((listener) => listener());
   }
 
   #showBanner(): void {
@@ -118,7 +160,7 @@ export class Foot {
       const author =
         as === "edit" ? t("page-edit.title") : t("composer-reply", { name: authorName(message, this.phone) });
       const cancel = iconButton(sign("close"), t("cancel"), "target-cancel", () =>
-        this.#change({ target: null, edited: null }),
+        this.#change(withTarget(this.#draft, null)),
       );
       return [
         h("div", { class: "target", test: "target" }, sign(as ?? "reply"), quoteBlock({ ...message, author }), cancel),
@@ -130,16 +172,19 @@ export class Foot {
   async #send(what: string | Draft): Promise<boolean> {
     const { phone, id: group } = this;
     const { target, text } = this.#draft;
+    const { address, problem } = this.#audience(typeof what === "string" ? "text" : "files");
+    if (problem !== null) return false;
     // A text or a target that has changed since the tap stays.
     const remainder = (draft: TextDraft): TextDraft => {
       const isSameTarget = draft.target?.as === target?.as && draft.target?.position === target?.position;
       const isTextSent = target?.as !== "edit" && draft.text === text;
-      return { ...(isSameTarget ? emptyDraft(group) : draft), text: isTextSent ? "" : draft.text };
+      const rest = { ...draft, text: isTextSent ? "" : draft.text };
+      return isSameTarget ? withTarget(rest, null) : rest;
     };
     const isStored = await phone.drafts.send(group, remainder, (rest) =>
       target === null || typeof what !== "string"
-        ? phone.write(group, what, rest)
-        : phone.ask({ type: target.as, group, position: target.position, text: what }, rest),
+        ? phone.write(group, what, address, rest)
+        : phone.ask({ type: target.as, group, position: target.position, text: what }, address, rest),
     );
     this.#showDraft();
     if (isStored && target?.as !== "edit") this.onsent();

@@ -10,11 +10,13 @@ import { bdi, button, type Child, h, iconButton } from "../dom";
 import { albumText, singleFile } from "../files/words";
 import type { KeptMessage } from "../history";
 import type { Phone } from "../phone";
-import { authorName, type ConversationRow, filesOf, type LineRow } from "../rows";
+import { addresseesOf, authorName, type ConversationRow, filesOf, type LineRow } from "../rows";
+import type { OwnText } from "../shell/delivered";
 import { desktopName } from "../words";
 import { openActions } from "./actions";
 import { AlbumCard } from "./album";
 import { type FileMessage, isOnComputer, mountCard, wantedOf } from "./card";
+import { addressLabel, openResending } from "./chooser";
 import { copyButton } from "./copy";
 import { footnotes, quoteBlock, reactionList } from "./details";
 import { FilesCard } from "./files";
@@ -61,13 +63,19 @@ export function messageRow(row: ConversationRow, place: number, count: number, c
       "article",
       { class: "slip" },
       isMine ? h("header", { class: "visually-hidden" }, t("page-by-this-phone")) : author(kept, isFirstOfRun, phone),
+      addressLabel(addresseesOf(row)),
       quote(row, phone),
       content(row, context),
       footer(row, context),
-      own?.state === "failed" && h("p", { class: "row" }, own.files === undefined && button("", t("page-text-retry"), "rewrite", () => void phone.rewrite(own)), button("quiet", t("message-delete"), "drop", () => void phone.drop(own.id))),
+      own?.state === "failed" && h("p", { class: "row" }, own.files === undefined && retryButton(own, phone), button("quiet", t("message-delete"), "drop", () => void phone.drop(own.id))),
     ),
     reactionList(kept?.details?.reactions ?? [], context.isOpen ? react : null),
   );
+}
+
+function retryButton(own: OwnText, phone: Phone): HTMLElement {
+  if (own.address !== undefined) return button("", t("page-text-retry.to"), "rewrite", () => openResending(phone, own));
+  return button("", t("page-text-retry"), "rewrite", () => void phone.rewrite(own, undefined));
 }
 
 function gap({ phone, isReached }: RowContext): HTMLElement {

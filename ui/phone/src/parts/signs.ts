@@ -5,6 +5,7 @@ import { avatarLetter, avatarTint } from "../../../src/avatar";
 import { drawing } from "../dom";
 
 const shapes = {
+  addressed: "M10 7a3 3 0 1 0 0 6a3 3 0 0 0 0-6Zm3 0v4a2.2 2.2 0 0 0 4.4 0v-1a7.4 7.4 0 1 0-3 6",
   attach: "M15 6v7a5 5 0 0 1-10 0V5.5a3.25 3.25 0 0 1 6.5 0V13a1.5 1.5 0 0 1-3 0V6",
   back: "M12 4.5 6.5 10l5.5 5.5",
   camera: "M3 6.5h3L7.5 4h5L14 6.5h3V16H3Zm7 2a2.5 2.5 0 1 0 0 5a2.5 2.5 0 0 0 0-5Z",
@@ -15,6 +16,8 @@ const shapes = {
   delivered: "m1.5 10.5 3.5 3.5 7.5-8M10.2 13.2l.8.8 7.5-8",
   down: "M10 4v12m-5-5 5 5 5-5",
   edit: "m4 16 .7-3.5L13.2 4l2.8 2.8-8.5 8.5Z",
+  everyone: "M7.5 4a2.5 2.5 0 1 0 0 5a2.5 2.5 0 0 0 0-5ZM2.5 16c0-6 10-6 10 0M13 4.2a2.5 2.5 0 0 1 0 4.6m1.5 3c1.8.5 3 1.9 3 4.2",
+  expand: "m5.5 8 4.5 4.5L14.5 8",
   failed: "M10 3a7 7 0 1 0 0 14a7 7 0 0 0 0-14Zm0 3.5v4m0 2.6v.4",
   file: "M5 3h6l4 4v10H5Zm6 0v4h4",
   folder: "M3 5h5l1.5 2H17v9H3Z",
@@ -27,6 +30,7 @@ const shapes = {
   next: "m8 4.5 5.5 5.5L8 15.5",
   onRelay: "M4 8.5h12v7H4Zm2-4h8m-8 4v-4m8 4v-4M7 12h2.5m3.5 0h.01",
   pair: "M3.5 3.5h5v5h-5Zm8 0h5v5h-5Zm-8 8h5v5h-5ZM12 14.3h5m-2.5-2.5v5",
+  phone: "M6 2.5h8v15H6Zm3.5 12.5h1",
   play: "M7 4.5v11l9-5.5Z",
   read: "M2 10c2-3.5 4.7-5.2 8-5.2s6 1.7 8 5.2c-2 3.5-4.7 5.2-8 5.2S4 13.5 2 10Zm8-2a2 2 0 1 0 0 4a2 2 0 0 0 0-4Z",
   reply: "M8 5 3.5 9.5 8 14M3.5 9.5H12a4.5 4.5 0 0 1 4.5 4.5v1",

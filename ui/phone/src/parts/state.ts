@@ -1,7 +1,9 @@
 // How far an own message has come: a mark whose words appear on a tap or on focus. They stand
 // beside it only when something is wrong.
 
+import { cleanName } from "../../../src/names";
 import { t } from "../../../src/text";
+import { nameList } from "../addressing/words";
 import { h } from "../dom";
 import type { ConversationRow } from "../rows";
 import { deliveryLine, textLine } from "../words";
@@ -35,6 +37,8 @@ export function stateOf({ kept, own, album }: ConversationRow, desktop: string):
   // Until the files are complete, their own state says more than that of their offer.
   if (delivery === null || (kept?.files !== undefined && kept.files.state !== "ready" && delivery.state !== "failed"))
     return null;
+  const to = kept?.details?.to;
+  if (delivery.state === "kept" && to !== undefined) return kept?.via === null ? null : stateOnComputer(to, desktop);
   const receipts = kept?.details?.receipts ?? null;
   const words = deliveryLine(delivery, desktop, receipts);
   if (delivery.state === "failed") return { sign: "failed", words, tone: "bad" };
@@ -43,6 +47,13 @@ export function stateOf({ kept, own, album }: ConversationRow, desktop: string):
   if (receipts !== null)
     return receipts.read > 0 ? { sign: "read", words, tone: "read" } : { sign: "delivered", words, tone: "" };
   return delivery.onRelay > 0 ? { sign: "onRelay", words, tone: "" } : { sign: "waiting", words, tone: "waiting" };
+}
+
+/** A phone's message for its computer, or for that one's other phones, needs no relay. */
+function stateOnComputer(to: readonly string[], desktop: string): State {
+  const phones = to.filter((name) => cleanName(name) !== desktop);
+  const words = t(phones.length === 0 ? "page-text-received" : "page-kept-for", { desktop, names: nameList(phones) });
+  return { sign: "check", words, tone: "" };
 }
 
 /** `isStuck` says that what waits can't leave at the moment. */

@@ -2,8 +2,9 @@
 
 import { t } from "../../../src/text";
 import { button, type Child, h } from "../dom";
-import { type TextDraft, typedText } from "../drafts/store";
+import { draftAddressees, type TextDraft, typedText } from "../drafts/store";
 import type { Phone } from "../phone";
+import { addressLabel } from "./chooser";
 import { copyButton } from "./copy";
 import { messageText } from "./text";
 
@@ -20,6 +21,7 @@ export function strandedDraft(draft: TextDraft, phone?: Phone): Child {
       "section",
       { class: "card draft", test: "stranded-draft" },
       h("p", { class: "hint" }, t("page-draft-stranded")),
+      addressLabel(draftAddressees(draft)),
       messageText(text, true, () => {}),
       h(
         "p",

@@ -48,7 +48,7 @@ export function deadEnd({ sign: name, title, about, next, reload = false, more =
 /** After the link has ended: who ended it, and what had not left this phone. */
 export function farewell(phone: Phone, by: "here" | "there"): Screen {
   const key = by === "here" ? "page-farewell-here" : "page-farewell-there";
-  const left = phone.texts.filter(({ state }) => state !== "received").map(({ text }) => text);
+  const left = phone.texts.filter(({ state }) => state !== "received");
   const more = [textsToCopy(t("page-farewell-texts"), left), button("wide", t("page-understood"), "understood", () => void phone.dismiss())];
   return deadEnd({ sign: "leave", title: t(key), about: t(`${key}.about`), next: t("page-scan-again"), more });
 }

@@ -1,9 +1,11 @@
-// What another app shared, and the choice of its group. Any site can post a share, so nothing
-// leaves without a tap.
+// What another app shared, and the choice of its group and devices. Any site can post a share, so
+// nothing leaves without a tap.
 
 import { cleanName } from "../../../src/names";
 import { formatBytes, t } from "../../../src/text";
-import { button, fileName, h, iconButton, Part, type Screen } from "../dom";
+import { type Audience, type Choice, chosenAudience } from "../addressing/audience";
+import { nameList } from "../addressing/words";
+import { bdi, button, fileName, h, iconButton, Part, type Screen } from "../dom";
 import { emptyDraft, type TextDraft } from "../drafts/store";
 import type { Group } from "../feed";
 import { FILES_MAX, KEPT_BYTES_MAX } from "../files/limit";
@@ -12,6 +14,7 @@ import type { Draft } from "../files/outgoing";
 import { TEXT_BYTES_MAX } from "../limit";
 import { utf8 } from "../link/bytes";
 import { openPreview } from "../parts/attach";
+import { type Addresser, Chooser } from "../parts/chooser";
 import { closeDialogs } from "../parts/dialog";
 import { bar, LinkLine } from "../parts/line";
 import { sign } from "../parts/signs";
@@ -44,8 +47,11 @@ export class ShareScreen implements Screen {
   readonly #line: LinkLine;
   readonly #text = h("textarea", { class: "input", rows: 4, dir: "auto", test: "share-text" });
   readonly #choices = new Part(h("div", { class: "column" }));
-  /** The group whose preview was opened last. */
-  #previewed: string | null = null;
+  readonly #listeners = new Set<() => void>();
+  /** Each updates the entry of one group. */
+  #entries: (() => void)[] = [];
+  /** The groups that were offered last. */
+  #offered: readonly Group[] = [];
   #isSending = false;
 
   constructor(
@@ -78,35 +84,77 @@ export class ShareScreen implements Screen {
   update(): void {
     this.#line.update();
     const groups = this.phone.groups?.groups.filter(({ trouble }) => trouble !== "ended") ?? [];
-    if (!groups.some(({ id }) => id === this.#previewed)) closeDialogs();
+    if (this.#offered.some(({ id }) => !groups.some((group) => group.id === id))) closeDialogs();
+    this.#offered = groups;
     const over = Math.max(0, utf8(this.#text.value).length - TEXT_BYTES_MAX);
     const isBlocked = over > 0 || (this.share.files.length === 0 && this.#text.value.trim() === "");
-    this.#choices.show([groups.map(({ id, name }) => [id, name]), over, isBlocked], () => [
-      over > 0 && h("p", { class: "trouble", role: "alert" }, t("composer-too-long", { over, max: TEXT_BYTES_MAX })),
-      groups.length === 0 && h("p", {}, t("page-groups-none.about", { desktop: desktopName(this.phone.desktop) })),
-      groups.map((group) => Object.assign(this.#choice(group), { disabled: isBlocked })),
-    ]);
+    this.#choices.show([groups.map(({ id, name }) => [id, name]), over, isBlocked], () => {
+      const entries = groups.map((group) => this.#entry(group, isBlocked));
+      this.#entries = entries.map(({ update }) => update);
+      return [
+        over > 0 && h("p", { class: "trouble", role: "alert" }, t("composer-too-long", { over, max: TEXT_BYTES_MAX })),
+        groups.length === 0 && h("p", {}, t("page-groups-none.about", { desktop: desktopName(this.phone.desktop) })),
+        entries.map(({ element }) => element),
+      ];
+    });
+    for (const update of [...this.#entries, ...this.#listeners]) update();
   }
 
   #type(text: string): void {
     if (this.#text.value !== text) this.#text.value = text;
-    if (!this.#isSending) this.phone.drafts.keep({ ...emptyDraft(this.share.key), text, share: "typed" });
+    this.#keep();
+  }
+
+  /** Stores the text with every group's choice, so that none of those changes under it later. */
+  #keep(changed?: { group: string; to: Choice }): void {
+    const choices = this.#offered.map(({ id }) =>
+      id === changed?.group ? changed : { group: id, to: this.#choice(id) },
+    );
+    const draft: TextDraft = { ...emptyDraft(this.share.key), text: this.#text.value, share: "typed", choices };
+    if (!this.#isSending) this.phone.drafts.keep(draft);
     this.update();
   }
 
-  #choice({ id, name }: Group): HTMLButtonElement {
-    const hasFiles = this.share.files.length > 0;
-    const label = t(hasFiles ? "page-incoming.preview" : "page-incoming.send", {
-      group: cleanName(name) || t("group-unnamed"),
-    });
-    return button("wide primary", label, "share-group", () =>
-      hasFiles ? this.#preview(id) : void this.#send(id, this.#text.value),
-    );
+  /** A share begins with the group's own choice. */
+  #choice(group: string): Choice {
+    const { drafts } = this.phone;
+    return (drafts.get(this.share.key).choices?.find((one) => one.group === group) ?? drafts.get(group)).to;
   }
 
-  #preview(group: string): void {
-    this.#previewed = group;
+  #audience(group: string): Audience {
+    return chosenAudience(this.#choice(group), this.phone.devices(group));
+  }
+
+  #entry({ id, name }: Group, isBlocked: boolean): Screen {
+    const [hasFiles, groupName] = [this.share.files.length > 0, cleanName(name) || t("group-unnamed")];
+    const addresser: Addresser = {
+      phone: this.phone,
+      group: id,
+      listeners: this.#listeners,
+      audience: () => this.#audience(id),
+      choose: (to) => this.#keep({ group: id, to }),
+    };
+    const [heading, chooser] = [h("h2", {}, bdi(groupName)), new Chooser(addresser)];
+    const send = button("wide primary", "", "share-group", () =>
+      hasFiles ? this.#preview(addresser) : void this.#send(id, this.#text.value),
+    );
+    const element = h("div", {}, heading, chooser.element, send);
+    const update = (): void => {
+      chooser.update();
+      heading.hidden = chooser.element.hidden;
+      element.classList.toggle("card", !heading.hidden);
+      const { address, problem } = addresser.audience();
+      const group = address === undefined ? groupName : nameList(address.names);
+      send.textContent = problem ? t("send") : t(hasFiles ? "page-incoming.preview" : "page-incoming.send", { group });
+      send.disabled = isBlocked || problem !== null;
+    };
+    return { element, update };
+  }
+
+  #preview(addresser: Addresser): void {
+    const { group } = addresser;
     openPreview(this.share.files, this.#text.value, {
+      addresser,
       keepsLocation: async () => (await this.phone.transfers?.keepsLocation(group)) ?? false,
       type: (caption) => this.#type(caption),
       send: (draft) => this.#send(group, draft),
@@ -115,11 +163,12 @@ export class ShareScreen implements Screen {
 
   /** The share is removed only once its messages are stored. */
   async #send(group: string, what: string | Draft): Promise<boolean> {
-    if (this.#isSending) return false;
+    const { address, problem } = this.#audience(group);
+    if (this.#isSending || problem !== null) return false;
     this.#isSending = true;
     const { phone, share } = this;
     const queued = (): TextDraft => ({ ...emptyDraft(share.key), share: "queued" });
-    const isStored = await phone.drafts.send(share.key, queued, (rest) => phone.write(group, what, rest));
+    const isStored = await phone.drafts.send(share.key, queued, (rest) => phone.write(group, what, address, rest));
     this.#isSending = false;
     if (!isStored) return false;
     phone.go({ is: "group", group });

@@ -66,8 +66,8 @@ export class PhoneClient {
   }
 
   /** Takes something for the desktop; stored when this returns. */
-  queue(body: FromPhone, rest?: TextDraft): Promise<boolean> {
-    return this.queueAll([{ body }], rest);
+  queue(body: FromPhone): Promise<boolean> {
+    return this.queueAll([{ body }]);
   }
 
   /** Stores all of `requests` or none, as `PhoneStore.queue`. */

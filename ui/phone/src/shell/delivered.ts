@@ -1,5 +1,6 @@
 // What the desktop said becomes what the phone shows, inside a transaction of the store.
 
+import type { Address } from "../addressing/feed";
 import { nextExpiry } from "../conversation/revise";
 import { applyChecked, applyRevised, forgetRecord, readRecord, trim, updateRecord } from "../conversation/store";
 import { isTransient, readBody, type Groups } from "../feed";
@@ -24,6 +25,8 @@ export interface OwnText {
   files?: Files;
   /** The position of the message that it answers. */
   replyTo?: number;
+  /** Absent if it is for everyone. */
+  address?: Address | undefined;
 }
 
 export async function markText(of: Stores, id: string, state: OwnText["state"], reason: string | null): Promise<void> {
@@ -71,7 +74,7 @@ async function deliverBatch(batch: Batch, of: Stores): Promise<void> {
     const covered = await done<KeptMessage[]>(messages.getAll(range(group, from + 1)));
     const gone = covered.filter(({ position }) => !batch.messages.some((one) => one.position === position));
     await applyRevised(of, { gone, stale: [], written: [] });
-    await updateRecord(of, group, { conversation: batch.conversation ?? null, from });
+    await updateRecord(of, group, { conversation: batch.conversation ?? null, from, hasAddressing: true });
   }
   const kept = (position: number): Promise<KeptMessage | undefined> => done(messages.get([group, position]));
   const asked = batch.type === "page" ? await done<{ before: number } | undefined>(of("asked").get(batch.request)) : undefined;

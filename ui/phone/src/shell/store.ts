@@ -2,10 +2,11 @@
 // one transaction: what was delivered, what was accepted and what goes out commit together,
 // and strictly (9.3).
 
+import { type Address, addressed } from "../addressing/feed";
 import { marked } from "../conversation/authorship";
 import { isChange } from "../conversation/feed";
 import { ConversationStore, updateRecord } from "../conversation/store";
-import { DraftStore, putDraft, readDrafts, type TextDraft, typedText } from "../drafts/store";
+import { draftAddressees, DraftStore, putDraft, readDrafts, type TextDraft, typedText } from "../drafts/store";
 import { collapseKey, type FromPhone, type Groups } from "../feed";
 import type { UploadRecord } from "../files/outgoing";
 import { FileStore, thumbnailKey } from "../files/store";
@@ -31,6 +32,8 @@ export type Farewell = "here" | "there";
 export interface Queued {
   body: FromPhone;
   upload?: UploadRecord;
+  /** Whom a text, a reply or an offer is for, if not for everyone. */
+  address?: Address | undefined;
 }
 
 export interface Overview {
@@ -235,22 +238,22 @@ async function readLink(of: Stores): Promise<LinkRow | null> {
   return stored === undefined ? null : currentRow(stored, "offered");
 }
 
-async function enqueue(of: Stores, { body, upload }: Queued, id: string, nowMs: number): Promise<void> {
+async function enqueue(of: Stores, { body, upload, address }: Queued, id: string, nowMs: number): Promise<void> {
   const rows = await done<OutboxRow[]>(of("outbox").getAll());
   if (body.type === "history" && (await isAsked(body, rows, of))) return;
   const collapse = collapseKey(body);
   for (const row of rows) if (collapse !== null && row.collapse === collapse && row.seq === null) await done(of("outbox").delete(row.id));
   const order = Math.max(0, ...rows.map((row) => row.order)) + 1;
-  const row: OutboxRow = { id, order, kind: collapse === null ? "msg" : "state", collapse, body: encodeObject(body), queuedMs: nowMs, seq: null, createdMs: null };
+  const row: OutboxRow = { id, order, kind: collapse === null ? "msg" : "state", collapse, body: encodeObject(addressed(body, address)), queuedMs: nowMs, seq: null, createdMs: null };
   await done(of("outbox").put(row));
   if (body.type === "history") await done(of("asked").put({ id, group: body.group, before: body.before }));
-  if (body.type === "text") await addText(of, { id, group: body.group, text: body.text, atMs: nowMs });
-  if (body.type === "reply") await addText(of, { id, group: body.group, text: body.text, atMs: nowMs, replyTo: body.position });
+  if (body.type === "text") await addText(of, { id, group: body.group, text: body.text, atMs: nowMs, address });
+  if (body.type === "reply") await addText(of, { id, group: body.group, text: body.text, atMs: nowMs, replyTo: body.position, address });
   if (body.type === "cancelFiles") await withdrawOffer(of, body.transfer);
   if (body.type === "offerFiles" && upload !== undefined) {
     const { group, files } = upload;
     const text = [...files.items.map(({ name }) => name), files.caption].join("\n").trim();
-    await addText(of, { id, group, text, atMs: nowMs, files });
+    await addText(of, { id, group, text, atMs: nowMs, files, address });
     await done(of("single").put(upload, ["upload", group, id]));
     if (body.thumbnail !== null) await done(of("single").put(body.thumbnail.jpeg, thumbnailKey(group, files.transfer)));
   }
@@ -259,8 +262,8 @@ async function enqueue(of: Stores, { body, upload }: Queued, id: string, nowMs: 
 /** Lists the drafts among the texts that never arrived, which outlast the link until they were read. */
 async function strandDrafts(of: Stores): Promise<void> {
   for (const draft of await readDrafts(of)) {
-    const [id, text] = [`draft ${draft.key}`, typedText(draft)];
-    if (text.trim() !== "") await addText(of, { id, group: draft.key, text, atMs: 0 });
+    const [id, text, names] = [`draft ${draft.key}`, typedText(draft), draftAddressees(draft)];
+    if (text.trim() !== "") await addText(of, { id, group: draft.key, text, atMs: 0, address: names && { names } });
   }
 }
 
