@@ -168,12 +168,18 @@ impl Computer {
 
     /// The same for an absolute path or a link.
     pub(super) async fn drop_item(&self, item: &OsStr, what: &str) -> anyhow::Result<()> {
+        let source = self.drag_item(item, what).await?;
+        self.release_drag(source)
+    }
+
+    /// Drags an item over an element and holds it there. Returns the program that it comes from.
+    pub(super) async fn drag_item(&self, item: &OsStr, what: &str) -> anyhow::Result<OwnedProcess> {
         let [x, y] = self.centre(what).await?;
         let mut command = Command::new("/usr/bin/python3");
         command
             .args(["-c", include_str!("drag_source.py")])
             .arg(item);
-        let mut source = OwnedProcess::start("the drag source", self.desktop.place(&mut command))?;
+        let source = OwnedProcess::start("the drag source", self.desktop.place(&mut command))?;
         let source_id = self.find_window("^Drag source$")?;
         self.xdotool(&[
             "mousemove",
@@ -190,16 +196,22 @@ impl Computer {
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
         self.settle().await?;
+        Ok(source)
+    }
+
+    /// Drops what is being dragged from `source`.
+    pub(super) fn release_drag(&self, mut source: OwnedProcess) -> anyhow::Result<()> {
         self.xdotool(&["mouseup", LEFT_BUTTON])?;
         source.wait(TIMEOUT).map(drop)
     }
 
-    /// Types a path into the system's file dialog, once that is open.
+    /// Pastes a path into the system's file dialog, once that is open. On a loaded machine, GTK's
+    /// dialog loses letters that are typed while it completes the path.
     pub(super) fn choose_file(&self, path: &Path) -> anyhow::Result<()> {
         let is_dialog_active = || Some(self.xdotool(&["getactivewindow"]).ok()? != self.window_id);
         wait_until("the file dialog", || is_dialog_active()?.then_some(()))?;
-        self.xdotool(&["key", "ctrl+l", "ctrl+a"])?;
-        self.xdotool(&["type", "--delay", "30", &path.to_string_lossy()])?;
+        let _clipboard = self.copy("UTF8_STRING", path.to_string_lossy().as_bytes())?;
+        self.xdotool(&["key", "ctrl+l", "ctrl+a", "ctrl+v"])?;
         // The dialog ignores Enter while it is still completing the path.
         wait_until("the dialog to close", || {
             self.xdotool(&["key", "Return", "sleep", "1"]).ok()?;
