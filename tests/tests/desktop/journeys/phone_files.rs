@@ -33,14 +33,18 @@ pub(super) const HOLD_CHUNKS: &str = r#"
 const FIRST_CHUNK: &str = r#"return Math.min(...performance.getEntriesByType("resource")
     .flatMap(({ name }) => /\/transfers\/.*\/(\d+)$/.exec(name)?.slice(1) ?? []))"#;
 
-/// Waits until the page has stored a copy of `arguments[0]` bytes.
+/// Waits until the page has stored a whole copy of every unfinished upload, and there is one.
 pub(super) const UNTIL_COPIED: &str = r#"
-    const [bytes, done] = arguments;
+    const [done] = arguments;
     indexedDB.open("sealpost-phone").onsuccess = ({ target: { result: database } }) => {
         const look = () => {
-            const pieces = IDBKeyRange.bound(["piece"], ["piece", []]);
-            database.transaction("single").objectStore("single").getAll(pieces).onsuccess = ({ target }) =>
-                new Blob(target.result).size === bytes ? done(true) : setTimeout(look, 100);
+            const store = database.transaction("single").objectStore("single");
+            const all = (kind) => store.getAll(IDBKeyRange.bound([kind], [kind, []]));
+            const [uploads, pieces] = [all("upload"), all("piece")];
+            store.transaction.oncomplete = () => {
+                const bytes = uploads.result.reduce((sum, { files }) => sum + files.contentBytes, 0);
+                bytes > 0 && new Blob(pieces.result).size === bytes ? done(true) : setTimeout(look, 100);
+            };
         };
         look();
     };
@@ -157,9 +161,7 @@ async fn interrupted_100_mb_from_a_phone_reach_a_computer_that_was_off(
     until_held(&phone).await?;
 
     let driver = phone.client();
-    driver
-        .execute_async(UNTIL_COPIED, vec![json!(BYTES)])
-        .await?;
+    driver.execute_async(UNTIL_COPIED, vec![]).await?;
     driver.refresh().await?;
     until_shown(&phone, "[data-state=ready]").await?;
     assert_eq!(phone.run(FIRST_CHUNK, vec![]).await?, 60);

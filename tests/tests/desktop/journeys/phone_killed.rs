@@ -76,11 +76,8 @@ async fn reply_caption_and_upload_survive_a_killed_browser(
     pick_all(&phone, &roll).await?;
     phone.tap("preview-send").await?;
     until_held(&phone).await?;
-    // The photo's copy is deleted once it has arrived, which leaves only the film's.
-    let copied = phone
-        .client()
-        .execute_async(UNTIL_COPIED, vec![json!(FILM_BYTES)]);
-    copied.await?;
+    // The photo has arrived by now, unless it waits behind the film's held chunk.
+    phone.client().execute_async(UNTIL_COPIED, vec![]).await?;
     screenshot(&laptop, &phone, "uploading").await?;
     let phone = kill_and_reopen(phone, browser, &network, &laptop).await?;
     see_draft(&phone, "").await?;
