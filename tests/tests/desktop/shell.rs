@@ -13,9 +13,11 @@ mod keep_awake;
 mod keychain;
 mod notification;
 mod page;
+mod quit;
 mod screen_lock;
 mod scrolling;
 mod stage;
+mod theme;
 mod tour;
 mod waiting;
 
@@ -143,7 +145,8 @@ async fn check_notification(
 }
 
 async fn check_tray_choices(window: &AppWindow, tray: &TrayHost, link: &str) -> anyhow::Result<()> {
-    tray.until_line("Connected", |_| true)?;
+    tray.until_line("None of your messages waits", |_| true)?;
+    tray.until_line("Ben: Not reachable, last heard", |line| !line.enabled)?;
     tray.choose("Add a device")?;
     window.element("qr-code").await?;
 
@@ -180,7 +183,7 @@ async fn check_tray_choices(window: &AppWindow, tray: &TrayHost, link: &str) -> 
     let is_on = |view: &Value| view["relay"]["state"] == "on";
     window.until_view("the relay to start", is_on).await?;
     tray.until_line("Relay", |line| line.checked == Some(true))?;
-    tray.until_line("Connected", |_| true)?;
+    tray.until_line("None of your messages waits", |_| true)?;
     Ok(())
 }
 

@@ -300,6 +300,7 @@ async fn look_in_window(stage: &Stage) -> anyhow::Result<()> {
     };
     wait_until("the app's relay", is_listed(true))?;
     window.click("relay-line").await?;
+    window.click("fold-network").await?;
     window.element("is-announced").await?;
     window.click("announce-relay").await?;
     wait_until("the end of the announcement", is_listed(false))?;

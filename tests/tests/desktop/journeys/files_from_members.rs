@@ -14,7 +14,11 @@ use super::phone_files::{open_phone, pair_phone, pick, screenshot, until_shown};
 const VIDEO_BYTES: u64 = 40 << 20;
 
 /// Admits `guest` with the whole history, and opens the group there.
-async fn admit(host: &mut Computer, guest: &mut Computer, group: &str) -> anyhow::Result<()> {
+pub(super) async fn admit(
+    host: &mut Computer,
+    guest: &mut Computer,
+    group: &str,
+) -> anyhow::Result<()> {
     let link = super::history::invite(host, group).await?;
     guest.ask_to_join(&link).await?;
     host.click("history-all").await?;
@@ -108,7 +112,7 @@ async fn sender_sees_the_download_and_later_that_no_device_has_the_file() -> any
     // The receipt for the text covers the offer too.
     let marks = "shown('delivery-state').map((mark) => mark.dataset.state).join()";
     laptop
-        .until(&format!("{marks} === 'onRelay,delivered'"))
+        .until(&format!("{marks} === 'waiting,delivered'"))
         .await?;
     laptop.check_fit("offered").await?;
 

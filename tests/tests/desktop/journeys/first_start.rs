@@ -46,7 +46,7 @@ async fn phone_then_computer_take_three_clicks_each() -> anyhow::Result<()> {
     );
 
     desktop
-        .see_text("connection", "Connected through Laptop")
+        .see_text("connection", "Laptop is reachable")
         .await?;
     desktop.see_text("relay-line", "Relay is on").await?;
     desktop.type_text("Hello, both\n").await?;

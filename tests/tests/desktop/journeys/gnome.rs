@@ -243,6 +243,22 @@ async fn reopened_window_has_the_same_size_and_zoom() -> anyhow::Result<()> {
     until_unchanged(&gnome, &first, "started-again")
 }
 
+#[tokio::test]
+#[ignore = "slow"]
+async fn title_bar_and_shadow_take_nothing_from_the_smallest_page() -> anyhow::Result<()> {
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
+    if skip_without_gnome() {
+        return Ok(());
+    }
+    let (gnome, laptop) = open(Desktop::start(Keychain::Unlocked)?, LOOPBACK).await?;
+    gnome.until_in_front(APP)?;
+    gnome.place_front_window([100, 100, 200, 200])?;
+    laptop.until("innerWidth <= 360").await?;
+    let size = laptop.eval("[innerWidth, innerHeight]").await?;
+    assert_eq!(size, json!([360, 480]));
+    laptop.finish().await
+}
+
 /// Chooses *Send with Sealpost* for the file that is selected in GNOME Files.
 fn send_from_files(gnome: &Gnome) -> anyhow::Result<()> {
     gnome.until_in_front("Tickets")?;
@@ -297,5 +313,36 @@ async fn send_with_sealpost_brings_the_preview_in_front_of_files() -> anyhow::Re
     ensure!(start(&laptop.desktop, &[])?.wait(TIMEOUT)?.success());
     gnome.until_in_front(APP)?;
     gnome.screenshot("started-from-a-terminal")?;
+    laptop.finish().await
+}
+
+#[tokio::test]
+#[ignore = "slow"]
+async fn enter_sends_a_file_that_was_dropped_from_files() -> anyhow::Result<()> {
+    let _turn = crate::ONE_AT_A_TIME.lock().await;
+    if skip_without_gnome() {
+        return Ok(());
+    }
+    let (gnome, laptop) = open(Desktop::start(Keychain::Unlocked)?, LOOPBACK).await?;
+    let (_, guest) = laptop.host_for_command_line().await?;
+    let file = laptop.home().join("Tickets/ticket.pdf");
+    fs::create_dir(laptop.home().join("Tickets"))?;
+    write_random(&file, 10_000)?;
+    gnome.until_in_front(APP)?;
+    laptop.window.click("group").await?;
+    gnome.place_front_window([420, 60, 850, 700])?;
+    let select = ["nautilus", "--select", &file.to_string_lossy()];
+    let _files = start_program(&laptop.desktop, &select)?;
+    gnome.until_in_front("Tickets")?;
+    std::thread::sleep(WATCH);
+    gnome.place_front_window([0, 40, 400, 500])?;
+    std::thread::sleep(WATCH);
+
+    gnome.drag([107, 165], [900, 400])?;
+    laptop.until_attached(1).await?;
+    assert_eq!(gnome.until_in_front(APP)?.position, [420, 60]);
+    gnome.screenshot("dropped")?;
+    gnome.keys(&["Return"])?;
+    guest.assert_saves(&file)?;
     laptop.finish().await
 }

@@ -65,12 +65,12 @@ async fn advice_names_the_computer_whose_relay_is_off() -> anyhow::Result<()> {
     laptop.host_for(&desktop).await?;
     desktop.click("group").await?;
     desktop
-        .see_text("connection", "Connected through Laptop")
+        .see_text("connection", "Laptop is reachable")
         .await?;
     switch_relay_off(&mut laptop).await?;
     laptop.click("close-panel").await?;
     desktop
-        .see_text("relay-advice", "Open Sealpost on Laptop")
+        .see_text("connection", "Laptop isn’t reachable")
         .await?;
     desktop.check_fit("guest").await?;
     laptop.check_fit("host").await?;
@@ -83,7 +83,9 @@ async fn advice_names_the_computer_whose_relay_is_off() -> anyhow::Result<()> {
     desktop.screenshot("test")?;
     desktop.keys("Escape").await?;
     laptop.click("start-relay").await?;
-    desktop.until_gone("relay-advice").await?;
+    desktop
+        .see_text("connection", "Laptop is reachable")
+        .await?;
     desktop.finish().await?;
     laptop.finish().await
 }
@@ -101,6 +103,8 @@ async fn relay_says_why_it_is_not_reachable_from_outside() -> anyhow::Result<()>
     laptop.host("Laptop").await?;
     laptop.click("group").await?;
     laptop.click("show-relay").await?;
+    laptop.scroll_to("fold-outside", IN_PANEL).await?;
+    laptop.click("fold-outside").await?;
     laptop.scroll_to("outside-switch", IN_PANEL).await?;
     laptop.click("outside-switch").await?;
     laptop.see_text("outside-card", "with a router").await?;

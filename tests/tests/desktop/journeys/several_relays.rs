@@ -48,8 +48,9 @@ async fn group_outlives_its_founder_and_removes_it() -> anyhow::Result<()> {
     time_goal::report("the first text without the founder", took, FAILOVER_GOAL)?;
     desktop.type_text("Still here\n").await?;
     until_text(&mut tail, "Still here")?;
+    // Desktop may find Laptop again at a link-local address, so the header can name both.
     desktop
-        .see_text("connection", "Connected through this computer")
+        .until("/Server (is|are) reachable/.test(textOf(shown('connection')[0]))")
         .await?;
     assert_eq!(desktop.count("relay-advice").await?, 0);
     desktop.click("show-relay").await?;
@@ -128,9 +129,7 @@ async fn join(desktop: &mut Computer, founder: &Device) -> anyhow::Result<()> {
     inviting.wait_for("question")?;
     inviting.type_line("yes")?;
     ensure!(inviting.wait()?.success(), "Desktop was not admitted");
-    desktop
-        .see_text("connection", "Connected through Laptop")
-        .await
+    desktop.see_text("connection", "reachable").await
 }
 
 async fn remove_founder(desktop: &mut Computer) -> anyhow::Result<()> {

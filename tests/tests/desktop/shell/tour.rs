@@ -29,6 +29,7 @@ async fn three_devices_go_the_way_that_the_readme_shows() -> anyhow::Result<()> 
     window.click("pair-device").await?;
     let link = admit(&window, &server).await?;
 
+    let _online = (desktop.start(&["tail"])?, server.start(&["tail"])?);
     talk(&window, &desktop, &server).await?;
     share_photos(&window, &desktop).await?;
     window.click("show-members").await?;
@@ -62,7 +63,6 @@ async fn three_devices_go_the_way_that_the_readme_shows() -> anyhow::Result<()> 
 
 /// Each text is shown before the next is written, and the window's own are delivered.
 async fn talk(window: &AppWindow, desktop: &Device, server: &Device) -> anyhow::Result<()> {
-    let _online = (desktop.start(&["tail"])?, server.start(&["tail"])?);
     let texts = [
         (Some(server), "Backup done: 12,408 files, no errors."),
         (None, "Milk, eggs, and the good bread if they have it."),

@@ -53,13 +53,13 @@ async fn what_waits_for_a_relay_outlives_a_kill_and_goes_once_it_is_on() {
         .unwrap();
 
     switch_relay(&window, true).await.unwrap();
-    window
-        .run_until("the message's way", DELIVERY_IS, vec![json!("onRelay")])
-        .await
-        .unwrap();
     let mut reading = guest.start(&["tail"]).unwrap();
     let message = reading.wait_for("message").unwrap();
     assert_eq!(message["text"], TEXT);
+    window
+        .run_until("the message's way", DELIVERY_IS, vec![json!("delivered")])
+        .await
+        .unwrap();
     drop(reading);
     window.close().unwrap();
 }
