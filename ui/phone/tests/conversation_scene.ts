@@ -88,8 +88,10 @@ export class Talk {
       via: "Pocket",
     });
     await this.post(written);
-    // Only a text that isn't listed yet has a state here.
-    await this.row(text).getByTestId("state").waitFor({ state: "detached" });
+    // The page can send a text before it shows it. Only one that isn't listed yet has a state here.
+    await this.row(text)
+      .filter({ hasNot: this.page.getByTestId("state") })
+      .waitFor();
     return written;
   };
 
