@@ -139,6 +139,38 @@ async fn message_on_the_hosts_relay_leaves_through_a_server_that_is_added() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn retried_message_waits_on_the_host_but_those_collected_since_do_not() {
+    const ABSENCE_MS: u64 = 31 * 24 * 3_600_000;
+    let (host, mut guest, _data) = Device::both(Pair::new().await);
+    guest
+        .json("set_receipts", json!({ "receipts": "off" }))
+        .await;
+    guest.quit().await;
+    host.api().switch_relay().await.unwrap();
+    let expired = host.write_until(DeliveryState::Waiting).await;
+    host.app.clock.advance(ABSENCE_MS);
+    host.write_until(DeliveryState::Waiting).await;
+    let has_failed = async || host.delivery(expired).await.state == DeliveryState::Failed;
+    until_async("the copy's expiry", has_failed).await;
+
+    host.api().switch_relay().await.unwrap();
+    guest.start().await;
+    guest.app.clock.advance(ABSENCE_MS);
+    let collected = host.write_until(DeliveryState::OnRelay).await;
+    host.until_other(Reach::Reachable, 0, 0).await;
+    guest.quit().await;
+    let newer = host.write_until(DeliveryState::OnRelay).await;
+    let id = host.message(expired).await.id;
+    host.json("retry_message", json!({ "id": id })).await;
+    let is_on_relay = async || host.delivery(expired).await.state == DeliveryState::OnRelay;
+    until_async("the new copy", is_on_relay).await;
+    host.until_other(Reach::Unreachable, 2, 2).await;
+    for (position, recipients) in [(expired, 1), (collected, 0), (newer, 1)] {
+        assert_eq!(host.needed_by(position).await, recipients);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn files_stay_on_the_host_until_they_are_downloaded_even_without_receipts() {
     let (host, guest, data) = Device::both(Pair::new().await);
     guest.set_auto_fetch(0).await;

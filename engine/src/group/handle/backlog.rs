@@ -48,8 +48,8 @@ impl BacklogExt for Engine {
         let found = self.actor.query(move |store, device| {
             // A store that can't be read fails the queries that follow too.
             let position_of = |id: &_| store.position_of_id(id).ok().flatten();
-            let mut found = BTreeMap::new();
-            for (member, backlog) in device.backlogs(own_relay, position_of) {
+            let (resent, mut found) = (store.resent_without_receipt()?, BTreeMap::new());
+            for (member, backlog) in device.backlogs(own_relay, position_of, &resent) {
                 found.insert(member.clone(), read(store, &member, &backlog)?);
             }
             Ok(found)
@@ -67,10 +67,10 @@ fn read(store: &Store, to: &MemberId, backlog: &Backlog) -> Result<MemberBacklog
     };
     if backlog.ends_on_own_relay {
         found.on_own_relay = store.on_relay_since(to, backlog.heard_ms.unwrap_or(0))?;
-    } else if let Some(from) = backlog.unconfirmed_from.or(backlog.here_from) {
-        let is_here = |position: &u64| backlog.here_from.is_some_and(|from| *position >= from);
-        let on_relay = store.on_relay_from(to, from)?.into_iter();
-        (found.on_own_relay, found.elsewhere) = on_relay.partition(is_here);
+    } else if let Some(from) = backlog.unconfirmed.first() {
+        (found.on_own_relay, found.elsewhere) = (store.on_relay_from(to, from)?.into_iter())
+            .filter(|position| backlog.unconfirmed.contains(*position))
+            .partition(|position| backlog.here.contains(*position));
     }
     if let Some(sequence) = backlog.manifest {
         found.removals = store.removals_from(sequence)?;

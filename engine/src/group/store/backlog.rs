@@ -1,5 +1,7 @@
 //! Reads which of this device's messages, files and removals the members have yet to confirm.
 
+use std::collections::BTreeMap;
+
 use rusqlite::params;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::{RELAY_LIFE_MS_MAX, TRANSFER_LIFE_MS_MAX};
@@ -19,6 +21,16 @@ impl Store {
     pub(crate) fn position_of_id(&self, id: &MessageId) -> Result<Option<u64>, StorageFault> {
         let sql = "SELECT position FROM message WHERE id = ?1";
         self.connection.optional(sql, [id.as_bytes()])
+    }
+
+    /// The positions of the resent messages that lack a receipt, by the ids of their new copies.
+    pub(crate) fn resent_without_receipt(&self) -> Result<BTreeMap<MessageId, u64>, StorageFault> {
+        let sql = "SELECT id, position FROM resend WHERE EXISTS (
+                       SELECT 1 FROM delivery
+                       WHERE position = resend.position AND delivered_ms IS NULL
+                   )";
+        let read = |(id, position)| Ok((MessageId::from_bytes(id), position));
+        Ok(self.connection.rows(sql, [], read)?.into_iter().collect())
     }
 
     /// The messages whose copies for `member` no relay has taken yet.

@@ -41,15 +41,17 @@ impl Device {
             .collect()
     }
 
-    /// Returns what each other member has yet to get. `position_of` finds a message in the history.
+    /// Returns what each other member has yet to get. `position_of` finds a message in the history,
+    /// and `resent` one that has a copy under another id.
     pub(crate) fn backlogs(
         &self,
         own_relay: Option<NoisePublic>,
         position_of: impl Fn(&MessageId) -> Option<u64>,
+        resent: &BTreeMap<MessageId, u64>,
     ) -> Vec<(MemberId, Backlog)> {
         let (members, outbox) = (self.cx.members.others(), &self.cx.outbox);
         let backlogs = members.map(|of| {
-            let backlog = outbox.backlog(&of.keys.noise, own_relay, &position_of);
+            let backlog = outbox.backlog(&of.keys.noise, own_relay, &position_of, resent);
             (of.keys.signing.member_id(), backlog)
         });
         backlogs.collect()

@@ -1,5 +1,7 @@
 //! Reports what a member has yet to get from this device, and where that is.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::message_id::MessageId;
 
@@ -9,17 +11,38 @@ use super::routing::Support;
 use crate::core::group::relays::relay_list::RelayRole;
 use crate::core::group::step::OutboxKind;
 
-/// One member's unconfirmed copies. Each relay has a prefix of them, so positions describe them.
+/// The messages whose copies are at the end of a member's queue.
+#[derive(Default)]
+pub(crate) struct Suffix {
+    /// The oldest one that is there for the first time. All later messages follow it.
+    from: Option<u64>,
+    /// Those that are there again, and so not in the order of their positions.
+    resent: BTreeSet<u64>,
+}
+
+impl Suffix {
+    /// The lowest position.
+    pub(crate) fn first(&self) -> Option<u64> {
+        let resent = self.resent.first().copied();
+        self.from.into_iter().chain(resent).min()
+    }
+
+    pub(crate) fn contains(&self, position: u64) -> bool {
+        self.from.is_some_and(|from| position >= from) || self.resent.contains(&position)
+    }
+}
+
+/// One member's unconfirmed copies. Each relay has a prefix of them, so it lacks a suffix.
 #[derive(Default)]
 pub(crate) struct Backlog {
     /// When the member was last known to be running.
     pub(crate) heard_ms: Option<u64>,
     /// Whether the member is known to confirm its copies.
     pub(crate) confirms: bool,
-    /// The position of the oldest message with an unconfirmed copy.
-    pub(crate) unconfirmed_from: Option<u64>,
-    /// The same among the copies that no relay on another computer has.
-    pub(crate) here_from: Option<u64>,
+    /// The messages with an unconfirmed copy, or only those in `here` if it confirms nothing.
+    pub(crate) unconfirmed: Suffix,
+    /// The messages with a copy that no relay on another computer has.
+    pub(crate) here: Suffix,
     /// Whether its copies leave the outbox as soon as this device's own relay has them.
     pub(crate) ends_on_own_relay: bool,
     /// The sequence number of the oldest manifest that it isn't known to have.
@@ -27,12 +50,14 @@ pub(crate) struct Backlog {
 }
 
 impl Outbox {
-    /// `position_of` finds a message in the history. Control messages and actions aren't there.
+    /// `position_of` finds a message in the history. Control messages and actions aren't there,
+    /// nor are the ids under which messages were `resent`.
     pub(in crate::core) fn backlog(
         &self,
         member: &NoisePublic,
         own_relay: Option<NoisePublic>,
         position_of: impl Fn(&MessageId) -> Option<u64>,
+        resent: &BTreeMap<MessageId, u64>,
     ) -> Backlog {
         let Some((queue, topology)) = self.queues.get(member).zip(self.topology.as_ref()) else {
             return Backlog::default();
@@ -49,7 +74,12 @@ impl Outbox {
             let copies = queue.copies.between(cursor, Cursor::END);
             copies.filter_map(|sequence| Some((sequence, self.messages.get(&sequence)?)))
         };
-        let first_position = |cursor| behind(cursor).find_map(|(_, of)| position_of(&of.id));
+        let suffix = |cursor| Suffix {
+            from: behind(cursor).find_map(|(_, of)| position_of(&of.id)),
+            resent: behind(cursor)
+                .filter_map(|(_, of)| resent.get(&of.id).copied())
+                .collect(),
+        };
         // A member that confirms nothing has probably collected what a relay has taken for it.
         let mut unconfirmed = behind(match confirms {
             true => Cursor::START,
@@ -60,8 +90,8 @@ impl Outbox {
         Backlog {
             heard_ms: queue.active_ms.or(queue.contact.last_heard_ms()),
             confirms,
-            unconfirmed_from: confirms.then(|| first_position(Cursor::START)).flatten(),
-            here_from: first_position(elsewhere),
+            unconfirmed: suffix(if confirms { Cursor::START } else { elsewhere }),
+            here: suffix(elsewhere),
             ends_on_own_relay: own_lane.is_some_and(|lane| lane.is_final),
             manifest: manifest.map(|(sequence, _)| sequence),
         }
