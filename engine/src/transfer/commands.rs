@@ -228,8 +228,8 @@ impl Transfers {
         self.copies().await.values().sum()
     }
 
-    /// Removes the complete copies that no upload or save needs, and the partial ones that have
-    /// expired. Returns the bytes freed.
+    /// Removes the complete copies that no upload, save or phone needs, and the partial ones that
+    /// have expired. Returns the bytes freed.
     pub async fn free_space(&self) -> u64 {
         let (copies, mut freed) = (self.copies().await, 0);
         for row in self.rows_from(0).await.unwrap_or_default() {
@@ -246,7 +246,7 @@ impl Transfers {
         let transfer = self.load(position).await?;
         let (plan, held) = transfer.plan();
         let is_downloading = plan.wants_save || (plan.wants_copy && is_active(&plan));
-        if held.is_kept() && !plan.needs_copy(held) {
+        if held.is_kept() && !plan.needs_copy(held) && !transfer.is_offered_to_own_phone() {
             self.remove_copy(position).await?;
         } else if !held.is_kept() && !is_downloading && transfer.is_expired() {
             let expire = |plan: &mut Plan, held| {

@@ -250,6 +250,14 @@ impl Transfer {
         self.group.engine.now_ms() >= self.offer.expires_at_ms
     }
 
+    /// Whether this computer's copy stands in for the relay's, because the offer is still open and
+    /// goes only to this computer's phones.
+    pub(super) fn is_offered_to_own_phone(&self) -> bool {
+        let local = self.addressed.iter().filter(|offer| offer.is_local());
+        let mut addressees = local.flat_map(|offer| &offer.addressing.to);
+        addressees.any(|to| to.endpoint.phone.is_some()) && !self.is_expired()
+    }
+
     /// A transfer whose record isn't stored counts as active, so that it is neither unloaded nor
     /// skipped at the next start.
     pub(super) fn stage(&self) -> Stage {

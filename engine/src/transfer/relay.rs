@@ -109,8 +109,7 @@ impl Transfer {
 
     /// Durably queues a request to delete the transfer on the relay.
     pub(super) async fn withdraw(&self) -> Result<(), TransferError> {
-        let is_local = |of: &Addressed| of.addressing.stays_with(&of.author.endpoint.member);
-        if self.addressed.as_ref().is_some_and(is_local) {
+        if self.addressed.as_ref().is_some_and(Addressed::is_local) {
             return Ok(());
         }
         // A transfer that was restored from a backup has no seed.

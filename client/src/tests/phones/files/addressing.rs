@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use sealpost_protocol::limit::TRANSFER_LIFE_MS_MAX;
 use sealpost_testkit::wait::until;
 
 use super::super::conversation::Page;
@@ -32,6 +33,26 @@ async fn file_for_one_phone_needs_no_relay_and_is_not_served_to_another() {
     let has_any = |rows: &[MessageView]| !rows.is_empty();
     let rows = pair.phone.until_messages(&pair.phone_group, "it", has_any);
     assert_eq!(rows.await[0].content.plain_text(), Some("for all"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn freeing_space_keeps_a_file_for_a_phone_until_its_offer_expires() {
+    let data = tempfile::tempdir().unwrap();
+    let app = App::fresh(data.path(), "default").await;
+    let group = app.start_group().await;
+    let moto = FilePhone::pair(&app, &group).await;
+    let path = data.path().join("note.txt");
+    fs::write(&path, "hello").unwrap();
+    let args = json!({ "group": group, "to": ["Moto"], "items": [{ "path": path }] });
+    app.json("send_transfer_to", args).await;
+    let transfer = moto.until_state(FileState::Ready).await.transfer;
+    let freed = async || app.controller.free_file_space().await.unwrap().freed_bytes;
+
+    assert_eq!(freed().await, 0);
+    let (status, _) = moto.ask("GET", &format!("{transfer}/0"), &[]).await;
+    assert_eq!(status, "200");
+    app.clock.advance(TRANSFER_LIFE_MS_MAX);
+    assert!(freed().await > 0);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -22,6 +22,11 @@ impl Addressed {
         self.author.endpoint.member == *member || self.addressing.reaches(member)
     }
 
+    /// Whether no other member gets a copy, so that no relay has the message or its files.
+    pub(crate) fn is_local(&self) -> bool {
+        self.addressing.stays_with(&self.author.endpoint.member)
+    }
+
     /// Returns the addressees of a reply from `writer`: the other participants that are still in the
     /// group. If there are none, the reply can't be sent.
     #[must_use]
