@@ -39,11 +39,8 @@ pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
     let stored = store(&group, NewText::new(text), reply_to, &send.to).await;
     let message_id = stored.map_err(|error| suggest_file(not_addressed(error)))?;
     let outbox = print_queued(&group, [message_id.clone()]).await?;
-    if outbox.is_kept {
-        return check_may_stay(send);
-    }
-    if is_for_own_phones(&group, send, &message_id).await? {
-        return note_for_own_phones(send, cli.output);
+    if stays_here(&group, send, &outbox, &message_id).await? {
+        return Ok(());
     }
     if outbox.is_held {
         return note_held(send.wait, cli.output);
@@ -140,16 +137,31 @@ pub(super) async fn wait_for_receipts(
     }
 }
 
-/// Fails `--left` for a message in a group without other members, which never leaves.
-pub(super) fn check_may_stay(send: &Send) -> Result<(), Failure> {
-    match send.left {
-        true => Err(Failure::new("nobody-to-leave-for", Exit::Group)),
-        false => Ok(()),
+/// Whether a new message uses no relay, because the group has no other member or because it is only
+/// for this computer's phones. Fails if `send` asks to wait for something that then never happens.
+pub(super) async fn stays_here(
+    group: &OpenGroup<'_>,
+    send: &Send,
+    outbox: &OutboxView,
+    message_id: &String,
+) -> Result<bool, Failure> {
+    if outbox.is_kept && send.to.is_empty() {
+        return match send.left {
+            true => Err(Failure::new("nobody-to-leave-for", Exit::Group)),
+            false => Ok(true),
+        };
     }
+    if !is_for_own_phones(group, send, message_id).await? {
+        return Ok(false);
+    }
+    if send.left || send.delivered {
+        return Err(Failure::new("phone-confirms-nothing", Exit::Group));
+    }
+    group.output.note("for-own-phone", &Value::Null);
+    Ok(true)
 }
 
-/// Whether a new message is addressed only to this computer's phones, and so uses no relay.
-pub(super) async fn is_for_own_phones(
+async fn is_for_own_phones(
     group: &OpenGroup<'_>,
     send: &Send,
     message_id: &String,
@@ -159,15 +171,6 @@ pub(super) async fn is_for_own_phones(
     }
     let delivery = group.outbox(Some(message_id)).await?.delivery;
     Ok(delivery.is_some_and(|delivery| delivery.state == DeliveryState::Kept))
-}
-
-/// A phone sends no receipt, so nothing can be waited for.
-pub(super) fn note_for_own_phones(send: &Send, output: Output) -> Result<(), Failure> {
-    if send.left || send.delivered {
-        return Err(Failure::new("phone-confirms-nothing", Exit::Group));
-    }
-    output.note("for-own-phone", &Value::Null);
-    Ok(())
 }
 
 /// Converts the error of a method for `--to`, which an older app or daemon lacks.

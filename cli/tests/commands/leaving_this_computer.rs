@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 
 use crate::program::{Ended, Running, paired, program, succeed};
 
-/// Starts the daemon of the profile `host`, and lets `guest` into a group on its relay.
-fn hosted_group(folder: &Path) -> Running {
+/// Starts the daemon of the profile `host` with a group on its relay, and makes the profile `guest`.
+fn group_of_one(folder: &Path) -> Running {
     for (profile, name) in [("host", "Laptop"), ("guest", "Desk")] {
         succeed(folder, profile, &["init", "--key-store", "file"]);
         succeed(folder, profile, &["rename", name]);
@@ -17,6 +17,12 @@ fn hosted_group(folder: &Path) -> Running {
     let mut daemon = Running::start(folder, "host", &["daemon", "--relay-host", "127.0.0.1"]);
     daemon.wait_for_type("daemon_running");
     succeed(folder, "host", &["group", "new", "Home"]);
+    daemon
+}
+
+/// Like [`group_of_one`], and lets `guest` into the group.
+fn hosted_group(folder: &Path) -> Running {
+    let daemon = group_of_one(folder);
     let alone = Ended::run(folder, "host", &["send", "Alone", "--wait", "--left"]);
     assert_eq!((alone.exit, alone.only_code()), (9, "nobody-to-leave-for"));
     let mut pair = Running::start(folder, "host", &["pair", "--accept", "--history", "none"]);
@@ -81,4 +87,27 @@ fn message_has_left_once_a_server_has_it() {
     assert_eq!(said[2]["type"], "message_left");
     let state = other(folder, "host");
     assert_eq!((&state[0], &state[2]), (&json!("unknown"), &json!(0)));
+}
+
+#[test]
+fn message_for_the_only_computers_phone_cannot_be_waited_for() {
+    let folder = tempfile::tempdir().unwrap();
+    let (folder, _daemon) = (folder.path(), group_of_one(folder.path()));
+    let mut pair = Running::start(folder, "host", &["phone", "pair", "--yes"]);
+    let url = pair.wait_for_type("phone_code")["url"].clone();
+    let join = ["link", "join", "--yes", url.as_str().unwrap()];
+    succeed(folder, "guest", &join);
+    pair.wait_for_type("phone_paired");
+    let file = folder.join("list.txt");
+    std::fs::write(&file, "Eggs").unwrap();
+    for content in [&["Tea"][..], &["--file", file.to_str().unwrap()]] {
+        let send = [&["send", "--to", "Desk"], content].concat();
+        succeed(folder, "host", &send);
+        for flag in ["--left", "--delivered"] {
+            let ended = Ended::run(folder, "host", &[&send[..], &["--wait", flag]].concat());
+            assert_eq!(ended.exit, 9, "{flag}");
+            let error = ended.errors.last().unwrap();
+            assert_eq!(error["code"], "phone-confirms-nothing");
+        }
+    }
 }

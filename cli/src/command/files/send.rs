@@ -13,8 +13,8 @@ use super::follow::{Limit, follow};
 use crate::arguments::{Send, is_stream};
 use crate::command::backup::cancelled;
 use crate::command::send::{
-    check_may_stay, deadline, is_for_own_phones, not_addressed, note_for_own_phones, note_held,
-    print_queued, wait_for_receipts, wait_for_relay, wait_until_left,
+    deadline, not_addressed, note_held, print_queued, stays_here, wait_for_receipts,
+    wait_for_relay, wait_until_left,
 };
 use crate::failure::{Exit, Failure};
 use crate::input;
@@ -68,11 +68,8 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
     }
     let is_done = |transfer: &TransferView| transfer.state == TransferState::Done;
     follow(&group, sent.position, &mut limit, is_done).await?;
-    if outbox.is_kept {
-        return check_may_stay(args);
-    }
-    if is_for_own_phones(&group, args, &sent.id).await? {
-        return note_for_own_phones(args, cli.output);
+    if stays_here(&group, args, &outbox, &sent.id).await? {
+        return Ok(());
     }
     wait_for_offer(&group, sent.id.clone(), &mut limit).await?;
     if let Some(until) = limit.deadline.filter(|_| args.left) {
