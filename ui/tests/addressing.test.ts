@@ -166,6 +166,17 @@ describe("the chooser", () => {
     expect(await written(page)).toEqual(["Desk", "Desk", "Desk", "Desk"]);
   });
 
+  itFull("of a preview is the same after a look at another group", async () => {
+    const page = await open(HOUSEHOLD);
+    await tray("sendFile")(page);
+    await at(page, "attach-group").selectOption("devices");
+    await choose("Desk", "attach-to")(page);
+    await at(page, "attach-group").selectOption("family");
+    await expectChoice(page, "Everyone", "attach-to");
+    await at(page, "attach-group").selectOption("devices");
+    await expectChoice(page, "Desk", "attach-to");
+  });
+
   itFull("of a preview stays with the caption when that goes back to the composer", async () => {
     const page = await open(HOUSEHOLD);
     await attach(page);
@@ -248,6 +259,17 @@ describe("a reply to an addressed message", () => {
     await shown("addressee-list")(page);
     expect(await sample(page, (app) => app.files.sends)).toEqual([]);
   });
+
+  itFull("waits for a choice if the message is deleted while its files are being picked", async () => {
+    const page = await open(HOUSEHOLD);
+    await menu(page, QUESTION, "reply");
+    const release = await hold(page, "attach_files");
+    for (const testid of ["attach", "menu-attach-files"]) await at(page, testid).click();
+    await play(page, "erase", "devices", QUESTION);
+    await at(page, "replying").waitFor({ state: "detached" });
+    await release();
+    await expectChoice(page, "Choose devices", "attach-to");
+  });
 });
 
 describe("a drop on a device", () => {
@@ -283,6 +305,21 @@ describe("a drop on a device", () => {
       app.emit("file-drag", "dropped");
     });
     await expectChoice(page, "Attic", "attach-to");
+  });
+
+  itFull("doesn't join a preview for everyone that has opened while its files were being read", async () => {
+    const page = await open(HOUSEHOLD);
+    const release = await hold(page, "attach_dropped");
+    await dragIn(page);
+    await aim(page, "Desk");
+    await sample(page, (app) => app.emit("file-drag", "dropped"));
+    await tray("sendFile")(page);
+    await expectChoice(page, "Everyone", "attach-to");
+    await release();
+    await expectChoice(page, "Desk", "attach-to");
+    await at(page, "attach-send").click();
+    await closed(page);
+    expect(await written(page)).toEqual(["Desk", "Desk"]);
   });
 
   itFull("keeps its device when the page is freed", async () => {

@@ -92,8 +92,7 @@ export class Choices {
 
   #hasDraft(group: string): boolean {
     const { drafts, files } = this.#desk;
-    const hasPreview = files.outgoing?.group === group && files.outgoing.to === null;
-    return hasPreview || drafts.text(group, this.#desk.group(group)?.draft ?? "") !== "";
+    return files.sharesChoice(group) || drafts.text(group, this.#desk.group(group)?.draft ?? "") !== "";
   }
 
   #of(group: string): Choice {

@@ -1,6 +1,7 @@
 // The window's state about files: the preview before sending, the image viewer, the open list of a
 // group's files and the statuses of transfers. Decides where a drop or the tray's request goes.
 
+import { SvelteSet } from "svelte/reactivity";
 import { type Audience, idsOf, isChoiceOf } from "../addressing/audience";
 import { type DragPosition, dropTargetAt } from "../addressing/drop_targets";
 import { asAppError } from "../api";
@@ -53,6 +54,8 @@ export class Files {
   readonly #api: FilesApi;
   /** Grows with every `close`; attachments that were asked for before one are dropped. */
   #closings = 0;
+  /** The targets of the attachments that have been asked for, for example with a file dialog. */
+  readonly #awaited = new SvelteSet<Target>();
 
   constructor(desk: Desk) {
     this.#desk = desk;
@@ -79,6 +82,11 @@ export class Files {
   /** Whether attachments would go to the page for sending with a code. */
   get isForCode(): boolean {
     return this.#desk.isOpen && this.#desk.place.at === "byCode" && this.outgoing === null;
+  }
+
+  /** Whether a preview, or attachments that may open one, go to the devices of a group's composer. */
+  sharesChoice(group: string): boolean {
+    return [this.outgoing, ...this.#awaited].some((one) => one?.group === group && !one.hasChoice && !one.to);
   }
 
   handleMessages(change: MessagesChanged): void {
@@ -158,6 +166,7 @@ export class Files {
       return null;
     }
     const closings = this.#closings;
+    this.#awaited.add(target);
     try {
       const { attachments, text } = await ask();
       if (closings === this.#closings) {
@@ -167,6 +176,8 @@ export class Files {
       await this.#api.detach(attachments.map(({ id }) => id));
     } catch (thrown) {
       if (closings === this.#closings) this.#report(asAppError(thrown));
+    } finally {
+      this.#awaited.delete(target);
     }
     return null;
   }
@@ -210,9 +221,10 @@ export class Files {
   /** Each group has its own addressees, and its own choice about the location of photos. */
   chooseGroup(outgoing: Outgoing, group: string): void {
     const chosen: GroupJson | null = this.#desk.group(group);
+    if (outgoing.to !== null) outgoing.earlierTo.set(outgoing.group, outgoing.to);
     outgoing.group = group;
     outgoing.keepLocation = chosen?.keepsLocation ?? false;
-    if (outgoing.hasChoice) outgoing.to = this.#desk.choices.to(group);
+    if (outgoing.hasChoice) outgoing.to = outgoing.earlierTo.get(group) ?? this.#desk.choices.to(group);
   }
 
   audienceOf({ group, to }: Outgoing): Audience {
@@ -301,8 +313,13 @@ export class Files {
     if (hasDraftLeft && this.#draft(group) === draft) drafts.keep(group, "");
   }
 
+  /** A target with addressees of its own replaces a preview that is for others. */
   #open({ group, hasChoice, to = null }: Target): Outgoing {
-    if (this.outgoing !== null) return this.outgoing;
+    const open = this.outgoing;
+    if (open !== null) {
+      if (to === null || (open.group === group && isChoiceOf(this.audienceOf(open), to))) return open;
+      this.close();
+    }
     const outgoing = new Outgoing(this.#api, group, hasChoice);
     this.chooseGroup(outgoing, group);
     if (to !== null) outgoing.to = to;

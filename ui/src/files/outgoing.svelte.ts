@@ -1,5 +1,6 @@
 // What the preview holds until it is sent: attachments, a caption and the group that gets them.
 
+import { SvelteMap } from "svelte/reactivity";
 import { asAppError } from "../api";
 import type { FilesApi } from "./api";
 import { Attachments } from "./attachments.svelte";
@@ -12,6 +13,8 @@ export class Outgoing extends Attachments {
 
   /** Whether the user chooses the group, because the files didn't come through a conversation. */
   readonly hasChoice: boolean;
+  /** Its addressees in the groups that it was for before. */
+  readonly earlierTo = new SvelteMap<string, string[]>();
   /** Whether the caption is the group's draft, so that cancelling leaves it in the composer. */
   isCaptionDraft = false;
   /** The attachment that holds the group's draft, which was too long for a message. */
