@@ -157,7 +157,8 @@ async fn retried_message_waits_on_the_host_but_those_collected_since_do_not() {
     guest.start().await;
     guest.app.clock.advance(ABSENCE_MS);
     let collected = host.write_until(DeliveryState::OnRelay).await;
-    host.until_other(Reach::Reachable, 0, 0).await;
+    let has_left = async || host.needed_by(collected).await == 0;
+    until_async("the confirmation", has_left).await;
     guest.quit().await;
     let newer = host.write_until(DeliveryState::OnRelay).await;
     let id = host.message(expired).await.id;
