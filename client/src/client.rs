@@ -14,6 +14,7 @@ mod device_states;
 mod hosting;
 mod joining;
 mod relays;
+mod settling;
 mod standing_in;
 mod unlocking;
 mod upkeep;
@@ -63,6 +64,8 @@ pub(crate) struct Client {
     pub(crate) readers: Mutex<BTreeMap<String, Weak<()>>>,
     /// Serialises calls to [`Self::refresh`] and [`Self::update_hosting`].
     refreshing: tokio::sync::Mutex<()>,
+    /// The number of steps at which [`Self::settle`] last looked.
+    settled_steps: tokio::sync::Mutex<Option<u64>>,
 }
 
 impl Client {
@@ -88,6 +91,7 @@ impl Client {
             ),
             readers: Mutex::default(),
             refreshing: tokio::sync::Mutex::default(),
+            settled_steps: tokio::sync::Mutex::default(),
             context,
             groups,
             relay,

@@ -8,6 +8,7 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, Weak};
 
+use sealpost_engine::internal::tasks::Tasks;
 use sealpost_engine::keys::KeyStore;
 use sealpost_engine::profile::Profile;
 use sealpost_engine::transfer::Spool;
@@ -62,6 +63,8 @@ pub(crate) type Unlocked = (Arc<Profile>, Arc<dyn KeyStore>);
 
 pub(crate) struct Context {
     pub(crate) setup: Setup,
+    /// The background tasks that the client waits for when it settles.
+    pub(crate) tasks: Tasks,
     pub(crate) lifecycle: tokio::sync::Mutex<()>,
     /// For a program that can't read the state meanwhile, because its own call opens the group.
     pub(crate) upgrade_listener: OnceLock<UpgradeListener>,
@@ -75,6 +78,7 @@ pub(crate) struct Context {
 impl Context {
     pub(crate) fn new(setup: Setup) -> Arc<Self> {
         Arc::new(Self {
+            tasks: Tasks::new(Arc::clone(&setup.clock)),
             setup,
             lifecycle: tokio::sync::Mutex::default(),
             upgrade_listener: OnceLock::new(),

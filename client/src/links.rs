@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use sealpost_engine::core::link::pairing::PairingPhase;
+use sealpost_engine::internal::tasks::{Settled, idle};
 use sealpost_engine::link::{
     Arrived, LinkContent, LinkInfo, LinkName, LinkPlace, LinkProgress, LinkState, LinkTrouble,
     Links, LinksError, LinksOptions, PairingOptions, RelayUrl, SentRow,
@@ -51,8 +52,8 @@ impl LinkStore {
         })
         .await?;
         let (mut events, context) = (links.subscribe(), Arc::clone(&self.context));
-        tokio::spawn(async move {
-            while events.next().await.is_some() {
+        self.context.tasks.spawn(async move {
+            while idle(events.next()).await.is_some() {
                 context.changed();
             }
         });
@@ -62,6 +63,15 @@ impl LinkStore {
     pub(crate) async fn close(&self) {
         if let Some(links) = self.links.lock().await.take() {
             links.close().await;
+        }
+    }
+
+    /// See [`Links::finish_work`]. Opens no store.
+    pub(crate) async fn finish_work(&self) -> Settled {
+        let links = self.links.lock().await.clone();
+        match links {
+            Some(links) => links.finish_work().await,
+            None => Settled::default(),
         }
     }
 

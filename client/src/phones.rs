@@ -332,8 +332,9 @@ impl Phones {
         self.update_forwarding(&links);
         let bell = Arc::clone(&self.feed_due);
         let events = links.subscribe();
-        tokio::spawn(pairing::follow(self.this.clone(), links.clone(), events));
-        let feed = tokio::spawn(feed::run(self.this.clone(), links.clone(), bell));
+        let tasks = &self.context.tasks;
+        tasks.spawn(pairing::follow(self.this.clone(), links.clone(), events));
+        let feed = tasks.spawn(feed::run(self.this.clone(), links.clone(), bell));
         self.state().feed = Some(AbortOnDropHandle::new(feed));
         Ok(links)
     }

@@ -27,6 +27,9 @@ const EVENTS_MAX: usize = 1_024;
 /// The last notification of a holder that has answered every request that it ran.
 const CLOSING: &str = "closing";
 
+/// The internal method behind [`Connection::settle`].
+const SETTLE: &str = "settle";
+
 trait Stream: AsyncRead + AsyncWrite + Send + Unpin + 'static {}
 
 impl<T: AsyncRead + AsyncWrite + Send + Unpin + 'static> Stream for T {}

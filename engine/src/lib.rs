@@ -42,7 +42,7 @@
 //! | [`group`], [`link`], [`wormhole`] | conversations, each with a handle, an actor and a store |
 //! | [`profile`] | the directory that holds one user's databases |
 //! | `actor`, `db`, [`net`], [`keys`] | threads, SQLCipher, connections and key stores |
-//! | `os` | the [`clock`], crash-safe files and locks |
+//! | `os` | the [`clock`], tracked tasks, crash-safe files and locks |
 //! | [`core`] | state machines and value types, without I/O |
 //!
 //! All rules of delivery, pairing and membership are in [`core`]. An actor passes each call or
@@ -102,6 +102,7 @@ pub mod internal {
     pub use crate::net::timing::DRIVE_TIMEOUT;
     pub use crate::os::drive::{MountPoint, free_bytes, is_on_same_drive};
     pub use crate::os::drive_call::run as run_on_drive;
+    pub use crate::os::tasks;
     pub use crate::profile::names::NameIndex;
     pub use crate::transfer::backlog::{FinishedUpload, UploadBacklogExt};
     pub use crate::transfer::caller::{CallerSave, ForCaller, Packed};

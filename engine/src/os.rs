@@ -1,4 +1,4 @@
-//! Small wrappers around the operating system's clock, files, drives and locks.
+//! Small wrappers around the operating system's clock, tasks, files, drives and locks.
 
 pub mod clock;
 pub(crate) mod drive;
@@ -7,4 +7,5 @@ pub(crate) mod durable_file;
 pub(crate) mod fsync;
 pub(crate) mod mounts;
 pub(crate) mod mutex;
+pub mod tasks;
 pub mod utc;

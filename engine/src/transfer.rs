@@ -96,6 +96,7 @@ use crate::group::store::Store;
 use crate::group::store::offers::OfferRow;
 use crate::net::timing::{CLEANUP_GRACE, LAST_REQUEST_GRACE};
 use crate::os::mutex::lock;
+use crate::os::tasks::{Tasks, idle};
 
 /// A transfer up to this size is copied into the profile when it is sent, and never queues behind
 /// a larger one.
@@ -324,7 +325,7 @@ impl Transfers {
                 return Ok(status);
             }
             let closing = &self.group.closing;
-            closing.run_until_cancelled(changes.changed()).await;
+            idle(closing.run_until_cancelled(changes.changed())).await;
         }
     }
 
@@ -408,6 +409,10 @@ impl Group {
         let stored = stored.await?.ok_or(TransferError::Unknown)?;
         let group = Arc::clone(self);
         blocking(move || Transfer::load(group, stored)).await
+    }
+
+    fn tasks(&self) -> &Tasks {
+        self.engine.actor().tasks()
     }
 
     /// Finds a current member other than this device.

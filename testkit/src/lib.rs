@@ -5,7 +5,8 @@
 //! | a relay in this process | [`TestRelay`] |
 //! | engines in this process, pairing them, and waiting for a quiet group | [`devices`] |
 //! | a wall clock that the test moves | [`TestClock`] |
-//! | to wait for a condition or a future | [`wait`] |
+//! | to wait until profiles can do nothing more | [`settle`] |
+//! | to wait for anything else | [`wait`] |
 //! | everything that is logged | [`CapturedLog`] |
 //! | what is left in an encrypted database, and its commits | [`sqlcipher`] |
 //! | a disk that fills up, on Linux | `disk` |
@@ -31,6 +32,7 @@ pub mod disk;
 pub mod locks;
 mod log;
 mod relay;
+pub mod settle;
 pub mod skip;
 pub mod sqlcipher;
 pub mod subprocess;

@@ -5,8 +5,9 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use sealpost_engine::core::relay_list::{GroupRelay, RelayKind};
+use sealpost_engine::internal::tasks::{idle, pause};
 use tokio::sync::watch;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, timeout};
 
 use super::Client;
 use crate::error::Error;
@@ -30,18 +31,15 @@ const RECHECK_MAX: Duration = Duration::from_secs(10);
 pub(super) async fn follow(this: Weak<Client>, mut changes: watch::Receiver<()>) {
     let mut recheck = RECHECK_MIN;
     loop {
-        recheck = match timeout(recheck, changes.changed()).await {
+        recheck = match timeout(recheck, idle(changes.changed())).await {
             Ok(_) => RECHECK_MIN,
             Err(_) => RECHECK_MAX.min(recheck * 2),
         };
         let Some(client) = this.upgrade() else { return };
         let start = Instant::now();
-        for group in client.groups.ids() {
-            // After a failure, the last states remain until the next round.
-            let _ = client.refresh_states(&group).await;
-        }
+        client.refresh_all_states().await;
         drop(client);
-        sleep((start.elapsed() * PAUSE_FACTOR).clamp(PAUSE_MIN, PAUSE_MAX)).await;
+        pause((start.elapsed() * PAUSE_FACTOR).clamp(PAUSE_MIN, PAUSE_MAX)).await;
     }
 }
 
@@ -104,6 +102,13 @@ impl Client {
         let message = self.groups.get(&group)?.conversation.find(args).await?;
         let found = self.waiting_here(&group, &[message]).await?;
         Ok(found.into_values().flatten().collect())
+    }
+
+    pub(super) async fn refresh_all_states(&self) {
+        for group in self.groups.ids() {
+            // After a failure, the last states remain until the next round.
+            let _ = self.refresh_states(&group).await;
+        }
     }
 
     async fn refresh_states(&self, group: &str) -> Result<DeviceStates, Error> {

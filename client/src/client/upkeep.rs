@@ -4,6 +4,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use sealpost_engine::group::Engine;
+use sealpost_engine::internal::tasks::{idle, pause};
 use sealpost_protocol::control_message::DeviceInfo;
 use tokio::time::sleep;
 
@@ -14,8 +15,8 @@ const REFRESH_INTERVAL: Duration = Duration::from_millis(50);
 
 const TICK: Duration = Duration::from_secs(1);
 
-/// The number of ticks between checks of this computer's IP addresses.
-const TICKS_PER_ADDRESSES: u32 = 5;
+/// The time between checks of this computer's IP addresses and of the members.
+const CHECK_INTERVAL_MS: u64 = 5_000;
 
 /// The number of ticks between attempts to open a database that another process has locked.
 const TICKS_PER_REOPENING: u32 = 3;
@@ -25,13 +26,14 @@ const SUSPEND_THRESHOLD_MS: u64 = 30_000;
 
 /// Spawns the background tasks, which exit once the client is dropped.
 pub(super) fn spawn(client: &Arc<Client>) {
+    let tasks = &client.context.tasks;
     let (this, mut changes) = (Arc::downgrade(client), client.context.watch());
-    tokio::spawn(async move {
-        while changes.changed().await.is_ok() {
+    tasks.spawn(async move {
+        while idle(changes.changed()).await.is_ok() {
             let Some(client) = this.upgrade() else { return };
             client.refresh().await;
             drop(client);
-            sleep(REFRESH_INTERVAL).await;
+            pause(REFRESH_INTERVAL).await;
         }
     });
     let (this, mut discovery) = (
@@ -47,10 +49,10 @@ pub(super) fn spawn(client: &Arc<Client>) {
             context.changed();
         }
     });
-    tokio::spawn(tick(Arc::downgrade(client)));
+    tasks.spawn(tick(Arc::downgrade(client)));
     if client.context.is_resident() {
         let changes = client.context.watch();
-        tokio::spawn(device_states::follow(Arc::downgrade(client), changes));
+        tasks.spawn(device_states::follow(Arc::downgrade(client), changes));
     }
     // This has its own task because each attempt waits for a database lock and would delay `tick`.
     let this = Arc::downgrade(client);
@@ -64,9 +66,8 @@ pub(super) fn spawn(client: &Arc<Client>) {
 }
 
 async fn tick(this: Weak<Client>) {
-    let mut last_ms = None;
-    for tick in (0..TICKS_PER_ADDRESSES).cycle() {
-        let Some(client) = this.upgrade() else { return };
+    let (mut last_ms, mut checked_ms) = (None, None);
+    while let Some(client) = this.upgrade() {
         let now_ms = client.context.now_ms();
         let slept = last_ms
             .replace(now_ms)
@@ -84,17 +85,15 @@ async fn tick(this: Weak<Client>) {
             group.invitations.close_if_expired().await;
         }
         client.relay.refresh_stats();
-        if slept || tick == 0 {
+        if checked_ms.is_none_or(|at_ms| now_ms.abs_diff(at_ms) >= CHECK_INTERVAL_MS) {
+            checked_ms = Some(now_ms);
             client.retry_relay().await;
             client.refresh_addresses().await;
-            for group in client.groups.all() {
-                group.poll();
-                group.devices.read_protection().await;
-                group.issues.read_members().await;
-            }
+            client.groups.all().iter().for_each(|group| group.poll());
+            client.poll_members().await;
         }
         drop(client);
-        sleep(TICK).await;
+        pause(TICK).await;
     }
 }
 
@@ -129,6 +128,14 @@ impl Client {
                 group.devices.publish(info).await;
             }
             self.phones.wake_feed();
+        }
+    }
+
+    /// Reloads the members' protection and issues, which change without an event.
+    pub(super) async fn poll_members(&self) {
+        for group in self.groups.all() {
+            group.devices.read_protection().await;
+            group.issues.read_members().await;
         }
     }
 

@@ -24,10 +24,10 @@ use std::time::Duration;
 
 use sealpost_engine::group::Engine;
 use sealpost_engine::internal::AddressedMessages;
+use sealpost_engine::internal::tasks::{pause, timeout};
 use sealpost_engine::internal::{MountPoint, SpecialSavesExt as _};
 use sealpost_engine::transfer::{Failure, State, Status, TransferError, Transfers, Wait};
 use tokio::sync::{Notify, watch};
-use tokio::time::{sleep, timeout};
 
 use self::list::List;
 use self::parked::Parked;
@@ -161,21 +161,21 @@ impl AutoSaver {
     /// Spawns the auto-save task, which runs until the group is closed.
     pub(super) fn start(self: &Arc<Self>) {
         let (this, mut requests) = (Arc::downgrade(self), self.due.subscribe());
-        tokio::spawn(async move {
+        self.scope.context.tasks.spawn(async move {
             let (mut retries, mut is_first) = (true, true);
             while let Some(saver) = this.upgrade() {
                 let pass = saver.save_due_files(retries, std::mem::take(&mut is_first));
                 let is_unfinished = pass.await.unwrap_or(true);
                 drop(saver);
-                sleep(PASS_INTERVAL).await;
+                pause(PASS_INTERVAL).await;
                 let wait = if is_unfinished {
                     RETRY_INTERVAL
                 } else {
                     Duration::MAX
                 };
                 match timeout(wait, requests.changed()).await {
-                    Ok(Err(_)) => return,
-                    woken => retries = woken.is_err(),
+                    Some(Err(_)) => return,
+                    woken => retries = woken.is_none(),
                 }
             }
         });

@@ -9,9 +9,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use sealpost_engine::core::namespace::Namespace;
+use sealpost_engine::internal::tasks::sleep;
 use sealpost_engine::internal::{CopyCursor, CopyPass};
 use sealpost_engine::profile::database_path;
-use tokio::time::sleep;
 
 use super::Groups;
 use super::files::Files;
@@ -50,7 +50,7 @@ impl Copies {
     /// Spawns the task that runs the passes, until the group is closed.
     pub(super) fn start(self: &Arc<Self>) {
         let this = Arc::downgrade(self);
-        tokio::spawn(async move {
+        self.scope.context.tasks.spawn(async move {
             sleep(START_DELAY).await;
             while let Some(copies) = this.upgrade() {
                 // After a failure, the next pass starts at the same place.

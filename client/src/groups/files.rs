@@ -15,12 +15,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use sealpost_engine::internal::tasks::{idle, timeout};
 use sealpost_engine::internal::{ForCaller, SpecialSavesExt as _};
 use sealpost_engine::profile::{Profile, files_path};
 use sealpost_engine::transfer::{Destination, State, Transfers};
 use sealpost_protocol::limit::TRANSFER_BYTES_MAX;
 use tokio::sync::{mpsc, watch};
-use tokio::time::timeout;
 
 use self::peaks::Peaks;
 use self::reading::file_positions;
@@ -83,7 +83,8 @@ impl Files {
             transfers,
             scope,
         });
-        tokio::spawn(publish_changes(Arc::downgrade(&files), changes));
+        let tasks = &files.scope.context.tasks;
+        tasks.spawn(publish_changes(Arc::downgrade(&files), changes));
         files
     }
 
@@ -113,10 +114,10 @@ impl Files {
     ) {
         let (this, mut requests) = (Arc::downgrade(self), due.subscribe());
         requests.mark_changed();
-        tokio::spawn(async move {
+        self.scope.context.tasks.spawn(async move {
             while !matches!(
                 timeout(RETRY_INTERVAL, requests.changed()).await,
-                Ok(Err(_))
+                Some(Err(_))
             ) && let Some(this) = while_open(&this)
             {
                 work(this).await;
@@ -316,7 +317,7 @@ fn while_open(files: &Weak<Files>) -> Option<Arc<Files>> {
 async fn publish_changes(this: Weak<Files>, mut changes: mpsc::UnboundedReceiver<u64>) {
     let (mut positions, mut uploads) = (Vec::new(), BTreeMap::new());
     let mut peaks = Peaks::default();
-    while changes.recv_many(&mut positions, CHANGES_PER_ROUND).await > 0
+    while idle(changes.recv_many(&mut positions, CHANGES_PER_ROUND)).await > 0
         && let Some(this) = while_open(&this)
     {
         let (context, group) = (&this.scope.context, &this.scope.id);

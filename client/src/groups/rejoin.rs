@@ -81,7 +81,9 @@ impl Groups {
                 return;
             };
             // A copy that can't be deleted stays in the list, where the user can delete it.
-            tokio::spawn(async move { this.delete_copies_of(&group).await });
+            self.context
+                .tasks
+                .spawn(async move { this.delete_copies_of(&group).await });
         }
     }
 

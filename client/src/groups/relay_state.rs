@@ -6,6 +6,7 @@ use sealpost_engine::core::catch_up::InboxState;
 use sealpost_engine::core::history::StoredMessage;
 use sealpost_engine::core::relay_access::RelayState;
 use sealpost_engine::group::Engine;
+use sealpost_engine::internal::tasks::idle;
 use sealpost_engine::{net, relay_info};
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::extension::Rejection;
@@ -28,9 +29,9 @@ impl Groups {
         let (this, group) = (self.this.clone(), group.to_owned());
         let mut states = engine.watch_relay_state();
         states.mark_changed();
-        tokio::spawn(async move {
+        self.context.tasks.spawn(async move {
             let mut last = (None, Vec::new());
-            while states.changed().await.is_ok() {
+            while idle(states.changed()).await.is_ok() {
                 let Some(this) = this.upgrade() else { return };
                 let state = states.borrow_and_update().clone();
                 this.note_inbox(&group, state.inbox);

@@ -8,6 +8,7 @@ use sealpost_engine::core::relay_list::{
     AddedServers, GroupRelay, ListedState, RelayKind, RelayListError,
 };
 use sealpost_engine::group::Engine;
+use sealpost_engine::internal::tasks::idle;
 use sealpost_engine::probe_relay;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoisePublic;
@@ -33,8 +34,8 @@ impl Groups {
     pub(super) fn follow_relays(&self, engine: &Engine) {
         let this = self.this.clone();
         let mut relays = engine.watch_relays();
-        tokio::spawn(async move {
-            while relays.changed().await.is_ok() {
+        self.context.tasks.spawn(async move {
+            while idle(relays.changed()).await.is_ok() {
                 let Some(this) = this.upgrade() else { return };
                 this.context.changed();
             }

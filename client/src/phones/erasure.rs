@@ -3,31 +3,27 @@
 //! This runs when a message is deleted or edited, and when the feed starts or stops, because a
 //! command may delete messages in between. The phone is then sent the newest messages again.
 
-use std::time::{Duration, Instant};
-
 use sealpost_engine::core::phone_feed::content_group;
 use sealpost_engine::link::{LinkInfo, Links, LinksError};
 use sealpost_protocol::link::feed::ERASED_BODY;
 
 /// The shortest time between two vacuums while the feed runs. Messages can expire every second.
-const VACUUM_INTERVAL: Duration = Duration::from_secs(10);
+const VACUUM_INTERVAL_MS: u64 = 10_000;
 
 /// Whether the file needs a vacuum, which also removes the acknowledged bodies from its WAL.
 #[derive(Default)]
 pub(super) struct Vacuum {
     pub(super) is_owed: bool,
-    last: Option<Instant>,
+    last_ms: Option<u64>,
 }
 
 impl Vacuum {
     /// One that fails is tried again.
-    pub(super) async fn run_if_due(&mut self, links: &Links) {
-        if self.is_owed
-            && self
-                .last
-                .is_none_or(|last| last.elapsed() >= VACUUM_INTERVAL)
-        {
-            self.last = Some(Instant::now());
+    pub(super) async fn run_if_due(&mut self, links: &Links, now_ms: u64) {
+        // A clock that is set back must not postpone an erasure.
+        let is_due = |last_ms| now_ms.abs_diff(last_ms) >= VACUUM_INTERVAL_MS;
+        if self.is_owed && self.last_ms.is_none_or(is_due) {
+            self.last_ms = Some(now_ms);
             self.is_owed = links.vacuum().await.is_err();
         }
     }

@@ -16,6 +16,7 @@ use sealpost_engine::core::phone_feed::{
     TAIL_MESSAGES_MAX, WaitingRow,
 };
 use sealpost_engine::group::Engine;
+use sealpost_engine::internal::tasks::{idle, pause, sleep};
 use sealpost_engine::internal::{AddressedMessages, offer_notification_status};
 use sealpost_engine::link::{
     Arrived, LinkContent, LinkInfo, LinkName, LinkPlace, LinkProgress, LinkState, Links, LinksEvent,
@@ -105,12 +106,12 @@ pub(crate) async fn run(phones: Weak<Phones>, links: Links, due: Arc<Notify>) {
     }
     loop {
         let event = tokio::select! {
-            event = events.next() => match event {
+            event = idle(events.next()) => match event {
                 Some(event) => Some(event),
                 None => return,
             },
-            () = due.notified() => None,
-            () = tokio::time::sleep(PATIENCE) => None,
+            () = idle(due.notified()) => None,
+            () = sleep(PATIENCE) => None,
         };
         let Some(phones) = phones.upgrade() else {
             return;
@@ -120,7 +121,7 @@ pub(crate) async fn run(phones: Weak<Phones>, links: Links, due: Arc<Notify>) {
         }
         phones.serve_phones(&links, &mut feeds).await;
         drop(phones);
-        tokio::time::sleep(PACE).await;
+        pause(PACE).await;
     }
 }
 
@@ -197,7 +198,7 @@ impl Phones {
             self.state().revised.extend(groups.iter().cloned());
         }
         feeds.vacuum.is_owed |= !groups.is_empty() && !phones.is_empty();
-        feeds.vacuum.run_if_due(links).await;
+        feeds.vacuum.run_if_due(links, self.context.now_ms()).await;
     }
 
     pub(super) fn served(&self, links: &Links) -> Vec<LinkInfo> {

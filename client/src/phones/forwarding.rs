@@ -3,8 +3,9 @@
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use sealpost_engine::internal::tasks::{idle, sleep};
 use sealpost_engine::link::{LinkName, LinkPlace, LinkState, Links};
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 use tokio_util::task::AbortOnDropHandle;
 
 use super::Phones;
@@ -28,7 +29,7 @@ impl Phones {
         for phone in phones.into_iter().map(|info| info.name).filter(|_| is_open) {
             let task = running.remove(&phone).unwrap_or_else(|| {
                 let keeping = keep(self.this.clone(), links.clone(), phone.clone());
-                AbortOnDropHandle::new(tokio::spawn(keeping))
+                AbortOnDropHandle::new(self.context.tasks.spawn(keeping))
             });
             state.forwarding.insert(phone, task);
         }
@@ -40,7 +41,7 @@ async fn keep(phones: Weak<Phones>, links: Links, phone: LinkName) {
     loop {
         if let Ok((mailbox, stream)) = links.open_chunk_stream(&phone).await {
             let (files, began) = (Arc::new(ChunkRoutes(phones.clone())), Instant::now());
-            sealpost_relay::answer_forwarded(stream, mailbox, files).await;
+            idle(sealpost_relay::answer_forwarded(stream, mailbox, files)).await;
             if began.elapsed() > delay {
                 delay = RETRY_FIRST;
             }

@@ -231,7 +231,7 @@ impl Phones {
         }
         let entry = state.notifiers.running.entry(phone.name.clone());
         let (notifier, _) = entry.or_insert_with(|| {
-            let task = tokio::spawn(Arc::clone(&loaded).run());
+            let task = self.context.tasks.spawn(Arc::clone(&loaded).run());
             (loaded, AbortOnDropHandle::new(task))
         });
         self.context.changed();

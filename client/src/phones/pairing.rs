@@ -9,6 +9,7 @@ use std::sync::{Arc, Weak};
 
 use sealpost_engine::core::link::pairing::PairingFailure;
 use sealpost_engine::core::phone_feed::Sharing;
+use sealpost_engine::internal::tasks::{idle, pause};
 use sealpost_engine::link::{
     LinkEnd, LinkInfo, LinkName, LinkPlace, LinkState, Links, LinksEvent, LinksEvents,
     PairingOptions, RelayUrl,
@@ -79,7 +80,7 @@ pub(crate) struct SwitchedOn {
 /// Follows the links until they are closed: what the window shows of them and of a pairing doesn't
 /// wait for what phones are told.
 pub(crate) async fn follow(phones: Weak<Phones>, links: Links, mut events: LinksEvents) {
-    while let Some(event) = events.next().await {
+    while let Some(event) = idle(events.next()).await {
         let Some(phones) = phones.upgrade() else {
             return;
         };
@@ -89,7 +90,7 @@ pub(crate) async fn follow(phones: Weak<Phones>, links: Links, mut events: Links
             phones.context.changed();
         }
         drop(phones);
-        tokio::time::sleep(PACE).await;
+        pause(PACE).await;
     }
 }
 

@@ -8,6 +8,7 @@ use std::io;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use sealpost_engine::internal::tasks::Settled;
 use sealpost_engine::profile::{KeyStoreKind, Profile, ProfileError};
 use serde_json::{Value, json};
 use tokio::sync::broadcast;
@@ -17,7 +18,7 @@ use zeroize::Zeroizing;
 use super::channel::{Channel, End};
 use super::payload::WithPayload;
 use super::server::Server;
-use super::{EVENTS_MAX, socket, unavailable};
+use super::{EVENTS_MAX, SETTLE, socket, unavailable};
 use crate::api::json::{decode, encode};
 use crate::client::Client;
 use crate::context::UpgradeListener;
@@ -112,6 +113,17 @@ impl Connection {
             .recv()
             .await
             .map_or(Event::Resync, |event| *event)
+    }
+
+    /// Waits until the profile has settled: its inboxes are read, its events are delivered, and it
+    /// can do nothing more without a peer or the clock moving. For tests; see `docs/testing.md`.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::open`].
+    #[doc(hidden)]
+    pub async fn settle(&self) -> Result<Settled, Error> {
+        decode(self.call(SETTLE, &Value::Null, true).await?)
     }
 
     /// Whether this process holds the profile.

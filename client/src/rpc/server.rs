@@ -28,8 +28,8 @@ use zeroize::Zeroizing;
 use super::connection::{Acquired, acquire};
 use super::payload::{self, READ_BACKUP, READ_BYTES, SPOOL_BYTES, WRITE_RESTORE, WithPayload};
 use super::socket::{self, Socket};
-use super::{CLOSING, EVENTS_MAX, Stream, caller_files, frame, unavailable};
-use crate::api::json::{Source, decode};
+use super::{CLOSING, EVENTS_MAX, SETTLE, Stream, caller_files, frame, unavailable};
+use crate::api::json::{Source, decode, encode};
 use crate::api::session::Session;
 use crate::client::Client;
 use crate::context::Stage;
@@ -317,6 +317,7 @@ impl Peer {
             return Ok(Value::Null.into());
         }
         match method {
+            SETTLE => Ok(encode(self.session.client.settle().await)?.into()),
             SPOOL_BYTES => payload::serve_spool(&self.session, params).await,
             READ_BYTES => payload::serve_read(&self.session, params.json).await,
             READ_BACKUP => payload::serve_backup(&self.session).await,

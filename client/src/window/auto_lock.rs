@@ -3,7 +3,7 @@
 use std::sync::Weak;
 use std::time::Duration;
 
-use tokio::time::sleep;
+use sealpost_engine::internal::tasks::pause;
 
 use super::session::WindowSession;
 use crate::profile::settings::Preferences;
@@ -17,7 +17,7 @@ pub(super) async fn run(this: Weak<WindowSession>) {
         this.ask_page_if_due();
         this.keep_awake_if_needed();
         drop(this);
-        sleep(Duration::from_secs(1)).await;
+        pause(Duration::from_secs(1)).await;
     }
 }
 

@@ -62,7 +62,7 @@ impl WindowSession {
             && !std::mem::replace(&mut self.state().has_cleaned_downloads, true)
         {
             let window = Arc::clone(&self.window);
-            tokio::task::spawn_blocking(move || {
+            self.context.tasks.spawn_blocking(move || {
                 if let Some(folder) = window.downloads_folder() {
                     remove_abandoned_saves(&folder);
                 }

@@ -222,7 +222,7 @@ impl WindowSession {
             return Some(position);
         }
         let (this, group, row) = (self.this.upgrade()?, group.to_owned(), row.clone());
-        tokio::spawn(async move {
+        self.context.tasks.spawn(async move {
             match this.land(&message, text, row.id).await {
                 Some(()) => this.announce_copied(&group, sender_name(&row)),
                 None => this.notify_of(&group, &engine, vec![row]).await,

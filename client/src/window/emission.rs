@@ -7,10 +7,10 @@ use std::collections::BTreeSet;
 use std::sync::Weak;
 use std::time::Duration;
 
+use sealpost_engine::internal::tasks::{pause, timeout};
 use sealpost_protocol::message_id::MessageId;
 use serde_json::Value;
 use tokio::sync::watch;
-use tokio::time::{sleep, timeout};
 
 use super::session::WindowSession;
 use super::{TrayStatus, TrayView};
@@ -63,11 +63,11 @@ impl ChangedRows {
 /// Sends the window each change, until the app is gone.
 pub(super) async fn run(this: Weak<WindowSession>, mut changes: watch::Receiver<()>) {
     let mut last = None;
-    while !matches!(timeout(IDLE_PACE, changes.changed()).await, Ok(Err(_))) {
+    while !matches!(timeout(IDLE_PACE, changes.changed()).await, Some(Err(_))) {
         let Some(this) = this.upgrade() else { return };
         let stored = this.emit(&mut last).await;
         drop(this);
-        sleep(if stored < BURST_MIN { PACE } else { BURST_PACE }).await;
+        pause(if stored < BURST_MIN { PACE } else { BURST_PACE }).await;
     }
 }
 

@@ -8,10 +8,10 @@ use fluent_bundle::FluentArgs;
 use sealpost_engine::core::history::StoredMessage;
 use sealpost_engine::group::Engine;
 use sealpost_engine::internal::AddressedMessages;
+use sealpost_engine::internal::tasks::timeout;
 use sealpost_protocol::name;
 use sealpost_protocol::transfer::FileOffer;
 use tokio::sync::Notify;
-use tokio::time::timeout;
 
 use super::received::single_file;
 use super::session::{State, WindowSession};
@@ -43,7 +43,7 @@ pub(super) async fn run(this: Weak<WindowSession>, due: Arc<Notify>) {
             .saturating_sub(this.context.now_ms())
             .min(SLEEP_MAX_MS);
         drop(this);
-        let _ = timeout(Duration::from_millis(sleep_ms), due.notified()).await;
+        timeout(Duration::from_millis(sleep_ms), due.notified()).await;
     }
 }
 
@@ -110,7 +110,9 @@ impl WindowSession {
             None => unnamed.clone(),
         };
         let window = Arc::clone(&self.window);
-        tokio::task::spawn_blocking(move || window.announce_with_names(&words, &unnamed));
+        self.context
+            .tasks
+            .spawn_blocking(move || window.announce_with_names(&words, &unnamed));
     }
 
     /// Announces what happened and what to do, in the window's sentences.

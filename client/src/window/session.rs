@@ -110,12 +110,13 @@ impl WindowSession {
             previews: PreviewQueue::default(),
             sending: tokio::sync::Mutex::default(),
         });
-        tokio::spawn(super::notifying::run(
+        let tasks = &this.context.tasks;
+        tasks.spawn(super::notifying::run(
             Arc::downgrade(&this),
             Arc::clone(&this.notifications_due),
         ));
-        tokio::spawn(super::auto_lock::run(Arc::downgrade(&this)));
-        tokio::spawn(super::emission::run(
+        tasks.spawn(super::auto_lock::run(Arc::downgrade(&this)));
+        tasks.spawn(super::emission::run(
             Arc::downgrade(&this),
             this.context.watch(),
         ));

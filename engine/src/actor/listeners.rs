@@ -96,6 +96,11 @@ impl<E: Clone + PartialEq> Listeners<E> {
         }
     }
 
+    /// Whether any event waits for [`Self::publish`].
+    pub(crate) fn has_pending(&self) -> bool {
+        !lock(&self.pending).is_empty()
+    }
+
     /// Delivers the queued events.
     pub(crate) fn publish(&self) {
         let pending = std::mem::take(&mut *lock(&self.pending));

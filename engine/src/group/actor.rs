@@ -42,7 +42,7 @@ use tokio::runtime::Handle;
 use tokio::sync::oneshot;
 
 pub(crate) use self::call::{ActorHandle, Routes};
-use self::call::{Answer, Input, Query, Shared, StoredCall};
+use self::call::{Answer, Flushed, Input, Query, Shared, StoredCall};
 use self::group::Group;
 use self::runs::Runs;
 use self::sessions::Sessions;
@@ -180,6 +180,7 @@ impl Actor {
         self.check_clock(Instant::now());
         let begun = Instant::now();
         let mut batch = Batch::default();
+        let mut flushes = Vec::new();
         let mut next = first;
         let mut taken = 0;
         while let Some(input) = next {
@@ -211,6 +212,7 @@ impl Actor {
                     // The caller may have stopped waiting.
                     let _ = answer.send(moved.map(|moved| moved.is_some()));
                 }
+                Input::Flush(reply) => flushes.push(reply),
                 Input::IssueListener => self.report_issues(),
                 Input::Network(notice) => self.handle_notice(notice),
                 input => batch.answers.extend(self.feed(input)),
@@ -236,6 +238,12 @@ impl Actor {
         self.queue_missed_actions();
         self.sessions.probe_silent_relays(Instant::now());
         self.tidy();
+        for reply in flushes {
+            drop(reply.send(Flushed {
+                next_timer_ms: self.next_timer_ms(self.clock.now_ms()),
+                drains: self.sessions.drain_all(),
+            }));
+        }
         None
     }
 
@@ -336,6 +344,7 @@ impl Actor {
                 relay,
                 report,
             } if generation == self.generation => {
+                self.shared.tasks.note_step();
                 self.feed_report(relay, report, now_ms);
             }
             Input::Vetted {
@@ -367,7 +376,7 @@ impl Actor {
         let written = self.group.store.rows_written();
         let fault = query(&self.group.store, &self.group.device);
         if self.group.store.rows_written() != written {
-            self.tidy_at = Instant::now().checked_add(TIDY_AFTER);
+            self.note_rows();
         }
         if let Some(fault) = fault {
             self.handle_query_fault(fault);
@@ -485,8 +494,14 @@ impl Actor {
     fn note_write(&mut self, applied: &Applied) {
         if applied.has_written {
             self.backoff = None;
-            self.tidy_at = Instant::now().checked_add(TIDY_AFTER);
+            self.note_rows();
         }
+    }
+
+    /// Counts a write as a step, and postpones idle maintenance.
+    fn note_rows(&mut self) {
+        self.shared.tasks.note_step();
+        self.tidy_at = Instant::now().checked_add(TIDY_AFTER);
     }
 
     /// Publishes the state machine's current state for the handle's synchronous getters.
@@ -516,6 +531,9 @@ impl Actor {
     fn run_effects(&mut self, step: Step, applied: &Applied) {
         let written: Vec<DeliveryIssue> =
             step.changes.into_iter().filter_map(written_issue).collect();
+        if !step.effects.is_empty() || !step.batches.is_empty() {
+            self.shared.tasks.note_step();
+        }
         let mut has_stored_issue = false;
         for effect in step.effects {
             match effect {
@@ -587,7 +605,7 @@ impl Actor {
         };
         self.is_computing = true;
         let (shared, generation) = (Arc::clone(&self.shared), self.generation);
-        let compute = self.compute;
+        let (compute, busy) = (self.compute, shared.tasks.busy());
         self.runtime.spawn_blocking(move || {
             let words = compute(&request);
             shared.input(Input::Words {
@@ -595,6 +613,8 @@ impl Actor {
                 request,
                 words,
             });
+            shared.tasks.note_step();
+            drop(busy);
         });
     }
 
@@ -690,17 +710,21 @@ impl Actor {
         self.backoff.is_some_and(|backoff| backoff.lasts(now_ms))
     }
 
-    /// The time until the next deadline: the end of a backoff, a timer, an expiry or maintenance.
-    fn input_timeout(&self) -> Duration {
-        let now_ms = self.clock.now_ms();
-        let due = match self.backoff {
+    /// When the backoff ends, or else when the next timer or expiry is due.
+    fn next_timer_ms(&self, now_ms: u64) -> Option<u64> {
+        match self.backoff {
             Some(backoff) if backoff.lasts(now_ms) => Some(backoff.until_ms),
             _ => {
                 let wakeup = self.group.device.next_wakeup();
                 wakeup.into_iter().chain(self.next_expiry_ms()).min()
             }
-        };
-        let wait = timeout_until(due, now_ms, Duration::from_millis(1));
+        }
+    }
+
+    /// The time until the next timer or maintenance.
+    fn input_timeout(&self) -> Duration {
+        let now_ms = self.clock.now_ms();
+        let wait = timeout_until(self.next_timer_ms(now_ms), now_ms, Duration::from_millis(1));
         let upkeep = self
             .tidy_at
             .into_iter()

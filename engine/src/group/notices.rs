@@ -16,6 +16,7 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 
 use sealpost_protocol::message_id::MessageId;
+use tokio::sync::oneshot;
 
 use super::store::Applied;
 use crate::actor::subscription::Subscription;
@@ -56,6 +57,8 @@ enum Notice {
     Event(Event),
     Issue(DeliveryIssue),
     Conversation(ConversationEvent),
+    /// Dropped when its turn has come.
+    Flush(oneshot::Sender<()>),
 }
 
 impl Notices {
@@ -146,6 +149,20 @@ impl Notices {
         })
     }
 
+    /// Waits until the listeners have returned from all that is queued for them.
+    pub(crate) async fn flush(&self) {
+        let (marker, flushed) = oneshot::channel();
+        {
+            let mut state = self.shared.lock();
+            if state.is_closed {
+                return;
+            }
+            state.queue.push_back(Notice::Flush(marker));
+        }
+        self.shared.changed.notify_one();
+        let _ = flushed.await;
+    }
+
     /// Makes the listener thread exit once it has dispatched the queued notices.
     pub(crate) fn close(&self) {
         self.shared.lock().is_closed = true;
@@ -224,7 +241,7 @@ impl State {
             let kind = discriminant(&event);
             self.queue.retain(|waiting| match waiting {
                 Notice::Event(of) => discriminant(of) != kind,
-                Notice::Issue(_) | Notice::Conversation(_) => true,
+                Notice::Issue(_) | Notice::Conversation(_) | Notice::Flush(_) => true,
             });
         }
         self.queue.push_back(Notice::Event(event));
@@ -234,7 +251,7 @@ impl State {
     fn take(&mut self) -> Option<Box<dyn FnOnce()>> {
         let may_emit = |notice: &Notice| match notice {
             Notice::Event(_) => self.had_event_listener,
-            Notice::Issue(_) | Notice::Conversation(_) => true,
+            Notice::Issue(_) | Notice::Conversation(_) | Notice::Flush(_) => true,
         };
         let place = self.queue.iter().position(may_emit)?;
         match self.queue.remove(place)? {
@@ -246,6 +263,7 @@ impl State {
             }
             Notice::Conversation(event) => Some(dispatch(&self.conversation_listeners, event)),
             Notice::Issue(issue) => Some(dispatch(&self.issue_listeners, issue)),
+            Notice::Flush(marker) => Some(Box::new(|| drop(marker))),
         }
     }
 }

@@ -46,6 +46,7 @@ use crate::core::link::{Answer, ClockJump, Link, LinkName, RequestId, WatchClose
 use crate::net::LinkFailure;
 use crate::net::monitor::{ClockJumps, MonitorGuard};
 use crate::os::clock::Clock;
+use crate::os::tasks::Tasks;
 
 /// How many inputs are taken before the timers are looked at.
 const INPUTS_AT_ONCE_MAX: usize = 64;
@@ -63,6 +64,7 @@ pub(super) struct Actor {
     shared: Arc<Shared<Self>>,
     clock: Arc<dyn Clock>,
     store: LinkStore,
+    tasks: Tasks,
     transports: Transports,
     links: BTreeMap<LinkName, Entry>,
     /// Those that are being paired. A link that a pairing made has the same name.
@@ -100,13 +102,40 @@ impl Actor {
 
     /// How long an input may be waited for.
     fn input_timeout(&self) -> Duration {
-        let now_ms = self.clock.now_ms();
+        timeout_until(self.next_timer_ms(), self.clock.now_ms(), TIMER_MIN)
+    }
+
+    fn next_timer_ms(&self) -> Option<u64> {
         let links = self.links.values().filter_map(Entry::next_timer);
         let pairings = self.pairings.values().filter_map(PairingEntry::next_timer);
         let erasing = self.erasing.iter().filter_map(Erasing::next_timer);
         let backoff = self.backoff.map(|backoff| backoff.until_ms);
-        let next = links.chain(pairings).chain(erasing).chain(backoff).min();
-        timeout_until(next, now_ms, TIMER_MIN)
+        links.chain(pairings).chain(erasing).chain(backoff).min()
+    }
+
+    fn publish(&self) {
+        if self.shared.listeners.has_pending() {
+            self.tasks.note_step();
+        }
+        self.shared.listeners.publish();
+    }
+
+    /// Runs the timers that are due, and reads each watched mailbox as if its watch had reported an
+    /// envelope, because such a report may be on its way. Returns the tracker of the requests.
+    fn fetch_watched(&mut self) -> Tasks {
+        self.fire_timers();
+        let stored = WatchEvent::Stored { last: 0 };
+        let watched = self.links.iter().flat_map(|(name, entry)| {
+            let directions = entry.traffic.watched_directions().into_iter();
+            directions.map(|direction| (name.clone(), direction))
+        });
+        for (name, direction) in Vec::from_iter(watched) {
+            self.feed_watch(&name, direction, stored);
+        }
+        for name in self.pairings_where(|entry| !entry.traffic.watched_directions().is_empty()) {
+            self.watch_pairing(&name, stored);
+        }
+        self.tasks.clone()
     }
 
     /// Takes an input and those that wait behind it, and what is due. Returns who closes the
@@ -133,7 +162,7 @@ impl Actor {
                 },
                 Input::Own(input) => self.take(input),
             }
-            self.shared.listeners.publish();
+            self.publish();
             taken += 1;
             let has_room = taken < INPUTS_AT_ONCE_MAX;
             next = has_room.then(|| self.inputs.try_recv().ok()).flatten();
@@ -141,7 +170,7 @@ impl Actor {
         self.read_clock();
         self.revive();
         self.fire_timers();
-        self.shared.listeners.publish();
+        self.publish();
         None
     }
 
@@ -165,7 +194,15 @@ impl Actor {
 
     fn take(&mut self, input: LinkInput) {
         match input {
-            LinkInput::Answered { run, id, outcome } => self.take_answer(run, id, outcome),
+            LinkInput::Answered {
+                run,
+                id,
+                outcome,
+                busy,
+            } => {
+                self.take_answer(run, id, outcome);
+                drop(busy);
+            }
             LinkInput::Watched { watch, event } => self.take_watch(watch, event),
             LinkInput::WatchEnded { watch } => {
                 self.take_watch(watch, WatchEvent::Closed(WatchClose::Other));

@@ -29,6 +29,7 @@ use crate::db;
 use crate::keys::KeyStore;
 use crate::net::{LinkFailure, Stream};
 use crate::os::clock::Clock;
+use crate::os::tasks::Settled;
 
 /// What the links of a profile are opened with.
 pub struct LinksOptions {
@@ -184,6 +185,14 @@ impl Links {
     /// The network has changed, or the person wants it now: what waits is tried at once.
     pub fn hurry(&self) {
         self.actor.hurry();
+    }
+
+    /// Waits for the requests that are under way, and for what is in the watched mailboxes.
+    ///
+    /// That can cause more work. The links have settled once two calls return the same `steps`.
+    #[doc(hidden)]
+    pub async fn finish_work(&self) -> Settled {
+        self.actor.finish_work().await.unwrap_or_default()
     }
 
     /// Whether somebody is looking: a link that isn't looked at needn't be watched. It is at

@@ -8,7 +8,6 @@ use sealpost_protocol::conversation::FileNoticeKind;
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::transfer::{OfferProof, TransferId, UploadSecret};
-use tokio::time::timeout;
 
 use super::handle::Transfer;
 use super::records::Durability;
@@ -19,6 +18,7 @@ use crate::core::timing::MEMBER_WAIT_MS;
 use crate::core::transfer::{Asking, AskingStep, Failure, Fault, RequestState, SentRequest, Task};
 use crate::group::store::Store;
 use crate::os::mutex::lock;
+use crate::os::tasks::timeout;
 
 /// Why the author's own upload can't be used.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -121,8 +121,7 @@ impl Transfer {
                 },
                 AskingStep::AwaitAnswer(member, delay_ms) => {
                     self.wait_for_member(Some(member));
-                    let _ =
-                        timeout(Duration::from_millis(delay_ms), self.answered.notified()).await;
+                    timeout(Duration::from_millis(delay_ms), self.answered.notified()).await;
                 }
                 AskingStep::AwaitMember(member) => {
                     self.wait_for_member(Some(member));

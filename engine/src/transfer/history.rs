@@ -12,7 +12,6 @@ use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::BODY_BYTES_MAX;
 use sealpost_protocol::name::DeviceName;
-use tokio::time::sleep;
 
 use super::sending::{Prepared, SendOptions};
 use super::{Item, Spool, State, Status, TransferError, Transfers, blocking, joined, storage};
@@ -22,6 +21,7 @@ use crate::core::group::conversation::PassedMessages;
 use crate::core::group::members::roster::MemberChangeKind;
 use crate::core::transfer::Failure;
 use crate::group::store::{HistoryOffer, Store};
+use crate::os::tasks::{idle, sleep};
 
 /// The size of each read from the history file, which also limits the size of a record.
 pub(super) const READ_BYTES: u64 = 1 << 20;
@@ -138,7 +138,7 @@ impl Transfers {
         for offer in self.history_offers().await? {
             if crate::os::mutex::lock(&self.group.history_tasks).insert(offer.position) {
                 let (this, closing) = (self.clone(), self.group.closing.clone());
-                tokio::spawn(async move {
+                self.group.tasks().spawn(async move {
                     if let Some(Err(error)) = closing.run_until_cancelled(this.drive(&offer)).await
                     {
                         tracing::debug!(%error, "a history continues after the next start");
@@ -202,7 +202,7 @@ impl Transfers {
                         .map(MemberChangeKind::HistoryReceived);
                 }
                 // `changed` can't fail, because `self.group` owns the channel's sender.
-                _ => drop(changes.changed().await),
+                _ => drop(idle(changes.changed()).await),
             }
         }
     }

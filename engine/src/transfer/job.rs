@@ -7,7 +7,6 @@ use rand_core::{OsRng, RngCore as _};
 use sealpost_protocol::conversation::FileNoticeKind;
 use tokio::sync::MutexGuard;
 use tokio::task::JoinHandle;
-use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 use super::handle::Transfer;
@@ -18,6 +17,7 @@ use crate::core::error::EngineError;
 use crate::core::transfer::{Failure, Fault, Next, Plan, Retries, Task};
 use crate::group::store::Store;
 use crate::os::mutex::lock;
+use crate::os::tasks::timeout;
 
 pub(super) struct Job {
     task: JoinHandle<()>,
@@ -96,7 +96,7 @@ impl Transfer {
         }
         let (transfer, end) = (Arc::clone(self), self.group.closing.child_token());
         let (ended, previous) = (end.clone(), job.take());
-        let task = tokio::spawn(async move {
+        let task = self.group.tasks().spawn(async move {
             if let Some(previous) = previous {
                 joined(previous.task).await;
             }

@@ -25,6 +25,7 @@ use crate::group::store::transfer_requests::TransferRequest;
 use crate::net::session::extension::ExtensionSession;
 use crate::net::timing::{LAST_REQUEST_GRACE, probe_timeout};
 use crate::os::mutex::lock;
+use crate::os::tasks;
 
 /// The state of the tasks that send a group's requests.
 #[derive(Default)]
@@ -83,7 +84,7 @@ impl Group {
                 .swap(true, Ordering::SeqCst)
             {
                 let group = Arc::clone(self);
-                tokio::spawn(async move {
+                self.tasks().spawn(async move {
                     group
                         .closing
                         .run_until_cancelled(group.retry_requests(key))
@@ -120,9 +121,9 @@ impl Group {
     }
 
     async fn retry_requests(self: &Arc<Self>, key: NoisePublic) {
-        let tasks = self.requests.of(key);
-        let _guard = tasks.retrying.lock().await;
-        tasks.is_waiting.store(false, Ordering::SeqCst);
+        let of_relay = self.requests.of(key);
+        let _guard = tasks::idle(of_relay.retrying.lock()).await;
+        of_relay.is_waiting.store(false, Ordering::SeqCst);
         let (mut routes, mut retries) = (self.engine.actor().routes(), Retries::default());
         while let Some(relay) = self.relay(key) {
             let sent = self.send_requests(&relay).await;
@@ -131,7 +132,7 @@ impl Group {
             let Err(Next::Retry(_, delay_ms)) = next else {
                 return;
             };
-            let _ = timeout(Duration::from_millis(delay_ms), routes.changed()).await;
+            tasks::timeout(Duration::from_millis(delay_ms), routes.changed()).await;
         }
         // The group may have another relay in this one's place.
         self.start_requests();

@@ -51,11 +51,11 @@ impl Group {
             return;
         }
         let group = Arc::clone(self);
-        self.background.spawn(async move {
+        self.background.spawn(self.tasks().track(async move {
             if let Some(Err(error)) = group.closing.run_until_cancelled(group.make_room()).await {
                 tracing::debug!(%error, "no room was made on the relay");
             }
-        });
+        }));
     }
 
     /// Releases the oldest uploads, until they add up to the size of those that need room.

@@ -10,7 +10,6 @@ use rand_core::{OsRng, RngCore as _};
 use sealpost_protocol::conversation::{FileAnswer, FileNotice, FileNoticeKind};
 use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::transfer::{Layout, OfferProof};
-use tokio::time::timeout;
 
 use super::handle::Transfer;
 use super::placing::UploadSpec;
@@ -21,6 +20,7 @@ use crate::core::group::sessions::catch_up::InboxState;
 use crate::core::transfer::{Failure, Fault, Next, Retries, Task, UploadState};
 use crate::group::store::Store;
 use crate::group::store::file_requests::ReceivedRequest;
+use crate::os::tasks::timeout;
 
 impl Transfers {
     /// Spawns a task for each new request. The caller holds the lock `refreshing`.
@@ -31,7 +31,7 @@ impl Transfers {
         for request in self.group.store(read).await? {
             last.store(request.id, Ordering::Relaxed);
             let this = self.clone();
-            tokio::spawn(async move {
+            self.group.tasks().spawn(async move {
                 this.group
                     .closing
                     .run_until_cancelled(this.serve(&request))
@@ -61,7 +61,7 @@ impl Transfers {
                 drop(self.group.answer(request, FileAnswer::Unavailable).await);
                 return self.group.start_requests();
             };
-            let _ = timeout(Duration::from_millis(delay_ms), routes.changed()).await;
+            timeout(Duration::from_millis(delay_ms), routes.changed()).await;
         }
     }
 

@@ -5,14 +5,15 @@ use std::ops::RangeInclusive;
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
 
+use futures_util::future::join3;
 use sealpost_engine::internal::post_with_answer;
+use sealpost_engine::internal::tasks::{idle, timeout};
 use sealpost_engine::link::{LinkContent, LinkName, Links, LinksError};
 use sealpost_engine::net::Posted;
 use sealpost_protocol::internal::TokenCache;
 use sealpost_protocol::link::feed::{NotificationAnswer, PushOutcome};
 use sealpost_protocol::web_push::Post;
 use tokio::sync::Notify;
-use tokio::time::timeout;
 
 use super::content::Recipient;
 use super::is_linked;
@@ -80,11 +81,13 @@ impl Notifier {
 
     /// Runs until it is aborted.
     pub(super) async fn run(self: Arc<Self>) {
-        tokio::join!(
-            self.run_channel(Channel::Push),
-            self.run_channel(Channel::Ntfy),
-            self.answer_tests()
-        );
+        let tasks = &self.context.tasks;
+        idle(join3(
+            tasks.track(self.run_channel(Channel::Push)),
+            tasks.track(self.run_channel(Channel::Ntfy)),
+            tasks.track(self.answer_tests()),
+        ))
+        .await;
     }
 
     pub(super) fn targets(&self) -> Option<Targets> {
@@ -194,13 +197,13 @@ impl Notifier {
                 .schedule
                 .timeout_ms(self.context.now_ms());
             let wait = wait_ms.map_or(Duration::MAX, Duration::from_millis);
-            let _ = timeout(wait, self.wakers[channel as usize].notified()).await;
+            timeout(wait, self.wakers[channel as usize].notified()).await;
         }
     }
 
     async fn answer_tests(&self) {
         loop {
-            self.test_requested.notified().await;
+            idle(self.test_requested.notified()).await;
             let channel = self.active_channels().next().unwrap_or(Channel::Push);
             let outcome = self.test(channel).await;
             let body = NotificationAnswer::PushTested { outcome }.encode();

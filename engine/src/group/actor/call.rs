@@ -33,6 +33,7 @@ use crate::net::session::dialect::DialectMemory;
 use crate::net::session::push::PushFailure;
 use crate::net::vetting::VetError;
 use crate::os::mutex::lock;
+use crate::os::tasks::{Settled, Tasks};
 
 pub(crate) type MessageHandler =
     Arc<dyn Fn(Message) -> BoxFuture<Result<(), HandlerError>> + Send + Sync>;
@@ -96,6 +97,8 @@ pub(super) enum Input {
     Register(oneshot::Sender<()>),
     /// Reply with a channel per relay, which answers once that relay has delivered every blob.
     Drain(oneshot::Sender<Vec<oneshot::Receiver<()>>>),
+    /// Run the timers that are due, and reply once all earlier inputs have had their effects.
+    Flush(oneshot::Sender<Flushed>),
     /// Connect to this relay now, skipping the backoff.
     Hurry(NoisePublic),
     /// Connect to all relays now, and retry the queued copies.
@@ -110,6 +113,14 @@ pub(super) enum Input {
     Abandon,
 }
 
+/// The reply to [`Input::Flush`].
+pub(super) struct Flushed {
+    /// When the next timer of the state machine or the store is due.
+    pub(super) next_timer_ms: Option<u64>,
+    /// A channel per relay, which answers or closes once no blob is on its way from there.
+    pub(super) drains: Vec<oneshot::Receiver<()>>,
+}
+
 /// What the actor shares with its handle, its handlers and its sessions.
 pub(crate) struct Shared {
     inputs: Sender<Input>,
@@ -121,6 +132,7 @@ pub(crate) struct Shared {
     handler: Mutex<Option<MessageHandler>>,
     is_closed: AtomicBool,
     pub(super) notices: Notices,
+    pub(super) tasks: Tasks,
     pub(super) push_failure: PushFailure,
     pub(super) dialect: DialectMemory,
     /// Home's count of failed Receive Sessions, kept here so that its backoff survives a rebuild.
@@ -128,7 +140,7 @@ pub(crate) struct Shared {
 }
 
 impl Shared {
-    pub(super) fn new(inputs: Sender<Input>, notices: Notices, view: View) -> Self {
+    pub(super) fn new(inputs: Sender<Input>, notices: Notices, tasks: Tasks, view: View) -> Self {
         Self {
             inputs,
             route: watch::channel(Routes::of(&view)).0,
@@ -138,6 +150,7 @@ impl Shared {
             handler: Mutex::new(None),
             is_closed: AtomicBool::new(false),
             notices,
+            tasks,
             push_failure: PushFailure::default(),
             dialect: DialectMemory::default(),
             receive_failures: Failures::default(),
@@ -416,6 +429,32 @@ impl ActorHandle {
             is_any_drained |= drained.await.is_ok();
         }
         is_any_drained
+    }
+
+    pub(crate) fn tasks(&self) -> &Tasks {
+        &self.shared.tasks
+    }
+
+    /// See [`Engine::finish_work`](crate::Engine::finish_work).
+    pub(crate) async fn finish_work(&self) -> Settled {
+        let tasks = self.tasks();
+        tasks.poke();
+        tasks.until_idle().await;
+        let (reply, flushed) = oneshot::channel();
+        self.shared.input(Input::Flush(reply));
+        let Ok(flushed) = flushed.await else {
+            return Settled::default();
+        };
+        for drained in flushed.drains {
+            let _ = drained.await;
+        }
+        // The reports of those sessions are steps, which must be counted before this returns.
+        let _ = self.query(|_, _| Ok(())).await;
+        self.shared.notices.flush().await;
+        tasks
+            .until_idle()
+            .await
+            .and(tasks.timer_at(flushed.next_timer_ms))
     }
 
     /// Connects to one relay now, skipping its backoff.

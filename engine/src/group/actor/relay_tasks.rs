@@ -8,7 +8,7 @@ use sealpost_protocol::address::RelayAddress;
 use tokio::runtime::Handle;
 use tokio::sync::mpsc::{UnboundedSender, unbounded_channel};
 use tokio::sync::{Notify, oneshot, watch};
-use tokio::task::AbortHandle;
+use tokio::task::{AbortHandle, JoinHandle};
 
 use super::call::{Input, Shared};
 use crate::core::group::device::Device;
@@ -24,6 +24,7 @@ use crate::net::session::receive::{ReceiveCommand, Receiver};
 use crate::net::session::registrar::{Job, Registrar, Waiter};
 use crate::net::session::{QueuePermit, ReceiveGoal, Report, Reporter, Route};
 use crate::net::timing::Timing;
+use crate::os::tasks::Busy;
 
 /// How long a relay may leave pushes unanswered before a liveness probe is due.
 const PROBE_AFTER: Duration = Duration::from_secs(2);
@@ -37,6 +38,11 @@ pub(super) struct Spawner {
 }
 
 impl Spawner {
+    /// Spawns a tracked task.
+    pub(super) fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) -> JoinHandle<()> {
+        self.runtime.spawn(self.shared.tasks.track(task))
+    }
+
     pub(super) fn reporter(&self, relay: RelaySlot) -> Reporter {
         let (shared, generation) = (Arc::clone(&self.shared), self.generation);
         Arc::new(move |mut report| {
@@ -70,6 +76,7 @@ pub(super) struct Target {
 
 /// The handle to one relay's tasks. Dropping it aborts them.
 pub(super) struct RelayTasks {
+    spawner: Spawner,
     goals: watch::Sender<ReceiveGoal>,
     commands: UnboundedSender<ReceiveCommand>,
     addresses: watch::Sender<Option<RelayAddress>>,
@@ -93,6 +100,8 @@ pub(super) struct RelayTasks {
     has_asked_for_batches: bool,
     /// How many pushes have no report yet.
     unanswered: usize,
+    /// Held while there are any.
+    pushing: Option<Busy>,
     probe_at: Option<Instant>,
 }
 
@@ -135,6 +144,7 @@ impl RelayTasks {
             timing: Timing::default(),
         };
         Self {
+            spawner: spawner.clone(),
             goals,
             commands,
             addresses,
@@ -142,10 +152,10 @@ impl RelayTasks {
             jobs,
             hurry,
             report,
-            receiver: Some(runtime.spawn(receiver.run()).abort_handle()),
+            receiver: Some(spawner.spawn(receiver.run()).abort_handle()),
             senders: vec![
                 runtime.spawn(pusher.run()).abort_handle(),
-                runtime.spawn(registrar.run(jobs_rx)).abort_handle(),
+                spawner.spawn(registrar.run(jobs_rx)).abort_handle(),
             ],
             target: None,
             plan: None,
@@ -154,6 +164,7 @@ impl RelayTasks {
             session: None,
             has_asked_for_batches: false,
             unanswered: 0,
+            pushing: None,
             probe_at: None,
         }
     }
@@ -241,10 +252,10 @@ impl RelayTasks {
     }
 
     /// Registers, and has [`Report::Drained`] sent once the relay has delivered the whole inbox.
-    pub(super) fn handle_started(&mut self, runtime: &Handle, session: SessionId) {
+    pub(super) fn handle_started(&mut self, session: SessionId) {
         (self.session, self.has_asked_for_batches) = (Some(session), false);
         let (drained, report) = (self.drain(), Arc::clone(&self.report));
-        runtime.spawn(async move {
+        self.spawner.spawn(async move {
             if drained.await.is_ok() {
                 report(Report::Drained(session));
             }
@@ -255,6 +266,7 @@ impl RelayTasks {
     /// Pushes one recipient's copies in order.
     pub(super) fn push(&mut self, pushes: Vec<Push>) {
         self.unanswered += pushes.len();
+        self.pushing = self.is_pushing().then(|| self.spawner.shared.tasks.busy());
         self.probe_at
             .get_or_insert_with(|| Instant::now() + PROBE_AFTER);
         drop(self.pushes.send(pushes));
@@ -270,6 +282,7 @@ impl RelayTasks {
     /// Counts a push's report. An answer shows that the relay is alive, and postpones the probe.
     pub(super) fn handle_push_report(&mut self, is_answer: bool) {
         self.unanswered = self.unanswered.saturating_sub(1);
+        self.pushing.take_if(|_| self.unanswered == 0);
         if is_answer {
             self.probe_at = self.is_pushing().then(|| Instant::now() + PROBE_AFTER);
         }

@@ -32,7 +32,7 @@ impl Actor {
                 if !device.receives_for_sending() {
                     device.handle_look_for_copy_on(relay);
                 }
-                tasks.handle_started(&self.runtime, session);
+                tasks.handle_started(session);
             }
             Report::Drained(session) => device.handle_inbox_drained(session),
             Report::Ended(session, connection) => device.handle_session_ended(session, connection),
@@ -73,6 +73,7 @@ impl Actor {
 
     /// Records the check of a received address. After a success, the next commit dials it.
     pub(super) fn feed_vetting(&mut self, relay: NoisePublic, outcome: Result<(), VetError>) {
+        self.shared.tasks.note_step();
         let device = &mut self.group.device;
         device.handle_address_refused(relay, matches!(outcome, Err(VetError::NeedsApproval)));
         let connection = match outcome {

@@ -33,7 +33,7 @@ impl Runs {
         };
         let task = runtime.spawn(async move { call(handler, message).await });
         self.running.insert(run, task.abort_handle());
-        let shared = Arc::clone(shared);
+        let (shared, busy) = (Arc::clone(shared), shared.tasks.busy());
         runtime.spawn(async move {
             let outcome = match task.await {
                 Ok(outcome) => outcome,
@@ -45,6 +45,8 @@ impl Runs {
                 run,
                 outcome,
             });
+            shared.tasks.note_step();
+            drop(busy);
         });
         true
     }

@@ -169,7 +169,7 @@ impl Sessions {
     /// several relays, there is none until it is known which of them can be reached.
     pub(super) fn drain(&self, device: &Device) -> Vec<oneshot::Receiver<()>> {
         if !self.has_alternatives() {
-            return self.relays.values().map(RelayTasks::drain).collect();
+            return self.drain_all();
         }
         if matches!(
             device.inbox_state(),
@@ -186,6 +186,11 @@ impl Sessions {
             tasks.drain()
         };
         connected.map(drain).collect()
+    }
+
+    /// Returns a [`RelayTasks::drain`] channel for every relay.
+    pub(super) fn drain_all(&self) -> Vec<oneshot::Receiver<()>> {
+        self.relays.values().map(RelayTasks::drain).collect()
     }
 
     /// Replaces all connections, which may be dead after a system sleep or a network change.

@@ -24,6 +24,7 @@ use crate::group::notices::Notices;
 use crate::group::store::{FLOOR, OnUpgrade};
 use crate::net::monitor::ClockJumps;
 use crate::net::vetting::local_networks;
+use crate::os::tasks::Tasks;
 
 /// How long closing waits for the relays by default. Otherwise a command would exit while its message
 /// is on only one relay, or before it has revoked the tokens of a member that it removed.
@@ -123,7 +124,8 @@ impl Actor {
             });
         }
         let view = View::of(&group.device, relay.clone());
-        let shared = Arc::new(Shared::new(inputs, notices, view));
+        let tasks = Tasks::new(Arc::clone(&clock));
+        let shared = Arc::new(Shared::new(inputs, notices, tasks, view));
         shared.dialect.set(group.store.trueseal_relay()?);
         shared.set_relay_state(&group.device);
         let sessions = Sessions::new(&runtime, &shared, 0);

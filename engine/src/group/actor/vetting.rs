@@ -5,7 +5,6 @@ use std::sync::{Arc, OnceLock};
 use rand_core::OsRng;
 use sealpost_protocol::address::RelayAddress;
 use tokio::sync::Notify;
-use tokio::time::timeout;
 use tokio_util::task::AbortOnDropHandle;
 
 use super::call::Input;
@@ -14,6 +13,7 @@ use crate::core::status::{ConnectFailure, Connection};
 use crate::net::session::backoff::{Backoff, Failures};
 use crate::net::timing::Timing;
 use crate::net::vetting::{VetError, vet};
+use crate::os::tasks::timeout;
 
 /// The check of one address, which is repeated until it succeeds or this handle is dropped. Each
 /// result reaches the actor as [`Input::Vetted`].
@@ -38,7 +38,7 @@ impl Vetting {
             received: received.clone(),
             vetted,
             hurry,
-            _task: AbortOnDropHandle::new(spawner.runtime.spawn(task)),
+            _task: AbortOnDropHandle::new(spawner.spawn(task)),
         }
     }
 
@@ -81,6 +81,6 @@ async fn run(
             // A retry is unlikely to help, so this selects the longest backoff.
             Err(_) => ConnectFailure::SomethingElse,
         };
-        let _ = timeout(backoff.delay(failure.into(), &mut OsRng), hurry.notified()).await;
+        timeout(backoff.delay(failure.into(), &mut OsRng), hurry.notified()).await;
     }
 }

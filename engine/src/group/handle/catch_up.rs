@@ -12,6 +12,7 @@ use crate::core::status::{ConnectFailure, Connection, Status};
 use crate::core::timing::CATCH_UP_MS_MAX;
 use crate::group::store::Store;
 use crate::net::timing::probe_timeout;
+use crate::os::tasks::Settled;
 
 /// Catching up has to poll, because a blob that doesn't become a message emits no event.
 const POLL_INTERVAL: Duration = Duration::from_millis(2);
@@ -88,6 +89,15 @@ impl Engine {
     /// there is no handler, the relay is unreachable, or it takes more than a few seconds.
     pub async fn catch_up(&self) -> bool {
         matches!(timeout(probe_timeout(), self.drain()).await, Ok(Ok(true)))
+    }
+
+    /// Waits for the work that is under way: connection attempts, pushes, transfers, the blobs that
+    /// are on the relays, the timers that are due, and the listeners.
+    ///
+    /// That work can cause more. The group has settled once two calls return the same `steps`.
+    #[doc(hidden)]
+    pub async fn finish_work(&self) -> Settled {
+        self.actor.finish_work().await
     }
 
     async fn drain(&self) -> Result<bool, EngineError> {

@@ -13,6 +13,7 @@ use crate::link::event::LinksEvent;
 use crate::link::info::LinkInfo;
 use crate::link::transport::{LinkAddress, LinkTransport};
 use crate::net::LinkFailure;
+use crate::os::tasks::{Busy, Settled};
 
 /// The inputs that only the link actor accepts.
 pub(in crate::link) enum LinkInput {
@@ -21,6 +22,8 @@ pub(in crate::link) enum LinkInput {
         run: u64,
         id: RequestId,
         outcome: Result<Answer, LinkFailure>,
+        /// Held until the requests that follow from the answer have begun.
+        busy: Busy,
     },
     /// A watch saw something.
     Watched { watch: u64, event: WatchEvent },
@@ -57,6 +60,15 @@ pub(in crate::link) type ActorHandle = ActorRef<Shared<Actor>>;
 impl ActorHandle {
     pub(in crate::link) fn set_here(&self, transport: Option<Arc<dyn LinkTransport>>) {
         self.shared.input(LinkInput::Here(transport));
+    }
+
+    /// See [`Links::finish_work`](crate::link::Links::finish_work).
+    pub(in crate::link) async fn finish_work(&self) -> Result<Settled, LinksError> {
+        let tasks = self.call(|actor| Ok(actor.fetch_watched())).await?;
+        tasks.until_idle().await;
+        // This call runs after the events of the last answer are published.
+        let due_ms = self.call(|actor| Ok(actor.next_timer_ms())).await?;
+        Ok(tasks.until_idle().await.and(tasks.timer_at(due_ms)))
     }
 
     pub(in crate::link) fn set_watching(&self, is_watching: bool) {

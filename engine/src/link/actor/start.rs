@@ -17,6 +17,7 @@ use crate::link::error::LinksOpenError;
 use crate::link::links::LinksOptions;
 use crate::link::store::{self, LinkStore};
 use crate::net::monitor::ClockJumps;
+use crate::os::tasks::Tasks;
 
 /// Opens the links on a thread of their own and returns its handle.
 pub(in crate::link) async fn start(options: LinksOptions) -> Result<ActorHandle, LinksOpenError> {
@@ -44,9 +45,11 @@ impl Actor {
         let (shared, inputs) = Shared::channel();
         let now_ms = options.clock.now_ms();
         let monitor = shared.monitor(&options.clock);
+        let tasks = Tasks::new(Arc::clone(&options.clock));
         let mut actor = Self {
             inputs,
-            transports: Transports::new(runtime, Arc::clone(&shared)),
+            transports: Transports::new(runtime, tasks.clone(), Arc::clone(&shared)),
+            tasks,
             shared,
             clock: options.clock,
             store,

@@ -19,10 +19,12 @@ use crate::core::link::{LinkRequest, RequestId};
 use crate::link::http::HttpTransport;
 use crate::link::transport::{LinkAddress, LinkTransport};
 use crate::net::LinkFailure;
+use crate::os::tasks::Tasks;
 
 /// The transports to the relays.
 pub(super) struct Transports {
     runtime: Handle,
+    tasks: Tasks,
     shared: Arc<Shared<Actor>>,
     here: Option<Arc<dyn LinkTransport>>,
     over_http: BTreeMap<String, Arc<dyn LinkTransport>>,
@@ -61,6 +63,11 @@ impl Traffic {
         watches.find_map(|(direction, (number, _))| (*number == watch).then_some(*direction))
     }
 
+    /// The directions that have an open watch.
+    pub(super) fn watched_directions(&self) -> Vec<Direction> {
+        self.watches.keys().copied().collect()
+    }
+
     /// Ends every watch, and says on which directions there were any.
     pub(super) fn close_watches(&mut self) -> Vec<Direction> {
         std::mem::take(&mut self.watches).into_keys().collect()
@@ -73,9 +80,10 @@ impl Traffic {
 }
 
 impl Transports {
-    pub(super) fn new(runtime: Handle, shared: Arc<Shared<Actor>>) -> Self {
+    pub(super) fn new(runtime: Handle, tasks: Tasks, shared: Arc<Shared<Actor>>) -> Self {
         Self {
             runtime,
+            tasks,
             shared,
             here: None,
             over_http: BTreeMap::new(),
@@ -137,6 +145,11 @@ impl Transports {
         let transport = self.to(relay);
         let shared = Arc::clone(&self.shared);
         let mut given_up = relay.map(|_| self.given_up.subscribe());
+        // A read is a step only if its answer changes something.
+        if !matches!(request, LinkRequest::Head(_) | LinkRequest::Page { .. }) {
+            self.tasks.note_step();
+        }
+        let busy = self.tasks.busy();
         let task = self.runtime.spawn(async move {
             // Only a request over the network is given up.
             let given_up = OptionFuture::from(given_up.as_mut().map(watch::Receiver::changed));
@@ -147,7 +160,12 @@ impl Transports {
                 },
                 Err(failure) => Err(failure),
             };
-            shared.input(LinkInput::Answered { run, id, outcome });
+            shared.input(LinkInput::Answered {
+                run,
+                id,
+                outcome,
+                busy,
+            });
         });
         traffic.requests.retain(|task| !task.is_finished());
         traffic.requests.push(AbortOnDropHandle::new(task));

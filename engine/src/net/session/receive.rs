@@ -11,7 +11,7 @@ use sealpost_protocol::key::NoiseSecret;
 use tokio::io::AsyncWriteExt;
 use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::sync::{Notify, Semaphore, oneshot, watch};
-use tokio::time::{Instant, MissedTickBehavior, interval_at, sleep, timeout};
+use tokio::time::{Instant, MissedTickBehavior, interval_at, timeout};
 
 use super::backoff::{Backoff, Failures};
 use super::dialect::DialectMemory;
@@ -25,6 +25,7 @@ use crate::core::group::step::SessionId;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::net::dial::{Dialler, Reader, Writer, moved};
 use crate::net::timing::{QUEUE_BYTES_MAX, QUEUE_FRAMES_MAX, Timing, liveness_timeout};
+use crate::os::tasks::{idle, sleep};
 
 /// How many acknowledgements are written at once.
 const ACKS_AT_ONCE_MAX: usize = 64;
@@ -74,7 +75,7 @@ impl Receiver {
                         backoff.reset();
                     }
                     last = None;
-                    if self.wait_for_goal().await.is_err() {
+                    if idle(self.wait_for_goal()).await.is_err() {
                         return;
                     }
                     continue;
@@ -130,10 +131,12 @@ impl Receiver {
         tracing::debug!(session = session.0, "receive session up");
         (self.report)(Report::Started(session));
         let mut drain = Drain::default();
+        // A session counts as idle. Only a drain can tell whether a blob is on its way.
+        let frames = self.exchange_frames(open, session, &route.device, &mut drain);
         let ended = tokio::select! {
             // Poll the session first, so that queued acknowledgements are written before it ends.
             biased;
-            fault = self.exchange_frames(open, session, &route.device, &mut drain) => Some(fault),
+            fault = idle(frames) => Some(fault),
             _ = goals.changed() => None,
             () = moved(ip_route) => None,
         };

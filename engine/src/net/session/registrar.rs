@@ -22,6 +22,7 @@ use crate::core::group::step::{Push, PushOutcome};
 use crate::core::status::ConnectFailure;
 use crate::net::dial::Dialler;
 use crate::net::timing::Timing;
+use crate::os::tasks::idle;
 
 /// How often a registration is renewed, so that it doesn't expire under a long Receive Session.
 const RENEWAL_INTERVAL: Duration = Duration::from_hours(24);
@@ -83,7 +84,7 @@ impl Registrar {
             let linger = self.session.as_ref().map(|_| linger);
             let wake_at = linger.into_iter().chain(self.register_at).min();
             tokio::select! {
-                job = jobs.recv() => match job {
+                job = idle(jobs.recv()) => match job {
                     Some(job) => self.accept(job),
                     None => return,
                 },
