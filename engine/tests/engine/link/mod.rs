@@ -12,13 +12,13 @@ use rig::{Pair, info, nothing_left, numbered, received, send, send_all, start_re
 use sealpost_engine::core::link::timing::OUTBOX_ROWS_MAX;
 use sealpost_engine::link::{LinkContent, LinksError};
 use sealpost_protocol::limit::LINK_BODY_BYTES_MAX;
-use sealpost_testkit::TestClock;
+use sealpost_testkit::settle;
 use sealpost_testkit::wait::until;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn messages_go_both_ways_in_order_and_leave_the_outbox_once_confirmed() {
     let relay = start_relay().await;
-    let clock = TestClock::running();
+    let clock = settle::clock();
     let pair = Pair::make_with_clock(&relay, &clock).await;
     send_all(&pair.a, &pair.on_a, "a", 30).await;
     send_all(&pair.b, &pair.on_b, "b", 30).await;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use rand_core::OsRng;
-use sealpost_engine::clock::{Clock, SystemClock};
+use sealpost_engine::clock::Clock;
 use sealpost_engine::core::link::pairing::PairingPhase;
 use sealpost_engine::core::link::timing::ACK_DELAY_MS;
 use sealpost_engine::core::link::{Answer, LinkRequest};
@@ -17,7 +17,7 @@ use sealpost_engine::profile::ProfileId;
 use sealpost_protocol::link::payload::PayloadId;
 use sealpost_relay::{Claims, Rate, WebLimits};
 use sealpost_testkit::wait::{until, until_async};
-use sealpost_testkit::{TestClock, TestRelay};
+use sealpost_testkit::{TestClock, TestRelay, settle};
 
 /// Starts a relay with a web port on which anyone may create mailboxes.
 pub(crate) async fn start_relay() -> TestRelay {
@@ -60,7 +60,7 @@ pub(crate) struct Home {
 
 impl Home {
     pub(crate) fn new() -> Self {
-        Self::with_clock(Arc::new(SystemClock))
+        Self::with_clock(settle::clock())
     }
 
     pub(crate) fn with_clock(clock: Arc<dyn Clock>) -> Self {
@@ -131,6 +131,9 @@ impl Pair {
         b.confirm_digits(&on_b).await.unwrap();
         a.confirm_digits(&on_a).await.unwrap();
         until("A has the link", || state(&a, &on_a) == "active").await;
+        // B hears of A by its acknowledgement. Any request makes the actor read the clock.
+        settle::pass(Duration::from_millis(ACK_DELAY_MS)).await;
+        a.outbox(&on_a).await.unwrap();
         until("B heard of A", || state(&b, &on_b) == "active").await;
         Self {
             homes,
