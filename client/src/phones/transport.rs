@@ -1,8 +1,8 @@
 //! The in-process transport between the links and the relay on this computer.
 //!
 //! Translates requests and responses, so that a link's state machine sees the same as over HTTP. It
-//! also tracks which mailboxes were claimed through it, because the web port must stay closed to
-//! phones until all of them are.
+//! also tracks which mailboxes their links have found claimed, because the web port must stay closed
+//! to phones until all of them are.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -73,9 +73,11 @@ impl LinkTransport for InProcessTransport {
     ) -> BoxFuture<Result<Answer, LinkFailure>> {
         let (mailboxes, claimed) = (self.mailboxes.clone(), self.claimed.clone());
         Box::pin(async move {
-            let is_claim = matches!(request, LinkRequest::Claim);
+            // Any answer shows that the mailbox is there. A link that has outlived a restart of the
+            // relay claims again only if it isn't.
+            let keeps_mailbox = !matches!(request, LinkRequest::Erase);
             let done = ask(&mailboxes, &address, request).await;
-            if is_claim && done.is_ok() {
+            if keeps_mailbox && done.is_ok() {
                 claimed.send_if_modified(|claimed| claimed.insert(address.mailbox));
             }
             Ok(done.map_or_else(|error| Answer::Refused(refused(error)), Answer::Done))
@@ -246,9 +248,30 @@ fn watch_event(frame: WatchFrame) -> WatchEvent {
 mod tests {
     use std::sync::Arc;
 
+    use futures_util::FutureExt as _;
     use sealpost_engine::core::link::timing::WATCH_SILENCE_MS;
+    use sealpost_protocol::link::key::LinkToken;
+    use sealpost_testkit::TestRelay;
 
     use super::*;
+
+    #[tokio::test]
+    async fn port_does_not_wait_for_a_claim_of_a_mailbox_that_its_link_has_found() {
+        let relay = TestRelay::builder().web(|_| ()).start().await;
+        let mailboxes = relay.running().mailboxes();
+        let [kept, vanished] = [1, 2].map(|byte| LinkAddress {
+            mailbox: MailboxId::from_bytes([byte; 16]),
+            token: LinkToken::parse(&"A".repeat(43)).unwrap(),
+        });
+        mailboxes.claim(&kept.mailbox, &kept.token).await.unwrap();
+        let transport = InProcessTransport::new(mailboxes);
+        for (address, is_there) in [(kept, true), (vanished, false)] {
+            let head = LinkRequest::Head(Direction::AToB);
+            transport.perform(address.clone(), head).await.unwrap();
+            let waited = transport.until_claimed(&[address]).now_or_never();
+            assert_eq!(waited.is_some(), is_there);
+        }
+    }
 
     #[tokio::test]
     async fn a_watch_that_has_nothing_to_tell_beats_before_it_is_taken_for_lost() {
