@@ -127,9 +127,26 @@ fn check_response(response: &Response<Bytes>, id: &str) -> Result<(), FrontEndFa
 #[cfg(test)]
 mod tests {
     use serde_json::json;
+    use tokio::io::AsyncReadExt as _;
+    use tokio::net::TcpListener;
 
     use super::FrontEndFault as Fault;
     use super::*;
+
+    #[tokio::test]
+    async fn front_end_that_accepts_but_stays_silent_is_reported_as_slow() {
+        let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = RelayUrl::parse(&format!("https://{}", silent.local_addr().unwrap())).unwrap();
+        let accept = async {
+            let (mut stream, _) = silent.accept().await.unwrap();
+            // Once the handshake has begun, only its timeout is left to wait for.
+            stream.read_u8().await.unwrap();
+            tokio::time::pause();
+            stream
+        };
+        let (checked, _open) = tokio::join!(Box::pin(check_front_end(&url, "ours")), accept);
+        assert_eq!(checked.map_err(Fault::code), Err("httpsSlow"));
+    }
 
     #[test]
     fn each_wrong_response_has_its_own_fault() {
