@@ -39,7 +39,46 @@ fn has_upstream_token(text: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use sealpost_protocol::address::RelayAddress;
+    use sealpost_protocol::key::DeviceSecrets;
+    use sealpost_protocol::token::{PairingSecret, PairingToken};
+
     use super::*;
+
+    #[test]
+    fn each_part_of_a_bad_invitation_has_its_own_word() {
+        let keys = DeviceSecrets::generate(&mut rand_core::OsRng).keys();
+        let invitation = Invitation {
+            relay: Some(RelayAddress::new(keys.noise, "127.0.0.1", 40_000, 40_002).unwrap()),
+            token: PairingToken::new(keys, PairingSecret::from_bytes([7; 32])),
+        };
+        let link = invitation.to_link().unwrap();
+        assert!(parse_invitation(&link).is_ok());
+        let (address, token) = link.split_once('#').unwrap();
+        let changed = if token.ends_with('A') { "B" } else { "A" };
+        for (text, part) in [
+            (String::new(), "empty"),
+            (link.replace("trueseal", "https"), "scheme"),
+            (link.replace("trueseal://", "trueseal://0"), "key"),
+            (link.replace("@127.0.0.1", "@"), "host"),
+            (format!("{address}0000#{token}"), "port"),
+            (link.replace("?push", "?fbid=1&push"), "query"),
+            (address.to_owned(), "token"),
+            (
+                format!("{}{changed}", link.split_at(link.len() - 1).0),
+                "token",
+            ),
+            (format!("{link}?utm_source=x"), "query"),
+        ] {
+            let expected = Error::new(ErrorCode::InvitationInvalid).with_word("part", part);
+            let error = parse_invitation(&text).err().unwrap();
+            assert_eq!(
+                (error.code, error.args),
+                (expected.code, expected.args),
+                "{part}"
+            );
+        }
+    }
 
     #[test]
     fn upstream_token_is_recognised_as_pasted_and_nothing_else_is() {
