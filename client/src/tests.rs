@@ -31,6 +31,7 @@ mod relay;
 mod relays;
 mod rpc;
 mod settings;
+mod settling;
 mod suspension;
 mod trouble;
 mod upgrade;
@@ -41,10 +42,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
-use sealpost_engine::clock::SystemClock;
 use sealpost_engine::keys::{KeyItemName, KeyStore, KeyStoreError, MemoryStore};
 use sealpost_testkit::TestClock;
-use sealpost_testkit::devices::until_quiet;
+use sealpost_testkit::settle::{self, pass, settle};
 use sealpost_testkit::template::{Template, claim_relay_ports};
 use sealpost_testkit::wait::{TIMEOUT, until, within};
 use tokio::sync::watch;
@@ -64,6 +64,12 @@ use crate::view::*;
 use crate::window::{Closing, Window, WindowSession};
 use crate::window::{FileProposal, LoginStart, Pick, TrayView};
 use crate::{Error, ErrorCode, Mode, Setup};
+
+/// The longest backoff before a device reconnects to its relay, with its jitter.
+const RECONNECT_MAX: Duration = Duration::from_secs(36);
+
+/// For this long after a notification, further messages are collected.
+const BURST: Duration = Duration::from_secs(3);
 
 /// What the app has put on the clipboard.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -170,33 +176,39 @@ impl RecordedWindow {
         })
     }
 
-    /// Waits for a view in which something is so.
+    /// The view that the window was sent last.
+    fn view(&self) -> AppView {
+        self.view.borrow().clone().expect("a view was sent")
+    }
+
+    /// A group in [`Self::view`].
+    fn group(&self, group: &str) -> GroupView {
+        find(&self.view(), group).clone()
+    }
+
+    /// The body of the latest notification, unless that was withdrawn.
+    fn notified(&self) -> Option<String> {
+        let notices = self.notices.lock().unwrap();
+        Some(visible(&notices.last()?.1.as_ref()?.body))
+    }
+
+    /// The button of the latest notification.
+    fn button(&self) -> Option<String> {
+        self.button.lock().unwrap().clone()
+    }
+
+    /// The bodies of the notifications that lead nowhere.
+    fn announced(&self) -> Vec<String> {
+        let announced = self.announced.lock().unwrap();
+        announced.iter().map(|words| visible(&words.body)).collect()
+    }
+
+    /// Waits for a view of what [`settle`] doesn't cover, such as a short code.
     async fn until(&self, what: &str, is_so: impl Fn(&AppView) -> bool) -> AppView {
         let mut views = self.view.subscribe();
         let seen = views.wait_for(|view| view.as_ref().is_some_and(&is_so));
         let view = within(what, seen).await.expect("the app runs");
         view.clone().expect("it was looked at")
-    }
-
-    /// Waits until the latest notification says `body`, and returns its button.
-    async fn until_notified(&self, body: &str) -> Option<String> {
-        let is_shown = || {
-            let notices = self.notices.lock().unwrap();
-            let latest = notices.last().and_then(|(_, words)| words.as_ref());
-            latest.is_some_and(|words| visible(&words.body) == body)
-        };
-        until(body, is_shown).await;
-        self.button.lock().unwrap().clone()
-    }
-
-    /// Waits for at least `count` notifications that lead nowhere, and returns the bodies of all.
-    async fn until_announced(&self, count: usize) -> Vec<String> {
-        let announced = || self.announced.lock().unwrap().clone();
-        until("an announcement", || announced().len() >= count).await;
-        announced()
-            .iter()
-            .map(|words| visible(&words.body))
-            .collect()
     }
 
     fn record_notice(&self, subject: &Subject, words: &Words, button: Option<&str>) {
@@ -463,7 +475,7 @@ impl App {
         change: impl FnOnce(&mut Setup),
         notice_timeout: Duration,
     ) -> Self {
-        let (window, clock) = (RecordedWindow::new(), TestClock::running());
+        let (window, clock) = (RecordedWindow::new(), settle::clock());
         let mut setup = Setup {
             data_dir: data_dir.to_owned(),
             profile: profile.to_owned(),
@@ -482,6 +494,7 @@ impl App {
         change(&mut setup);
         let controller =
             WindowSession::new(setup, Arc::<RecordedWindow>::clone(&window), notice_timeout);
+        settle::join(&controller, async |app| app.client.settle().await);
         controller.ask_for_tray().await;
         controller.start().await;
         Self {
@@ -583,26 +596,6 @@ impl App {
             .expect("the messages can be read")
             .messages
     }
-
-    /// Waits until the messages of a group are so.
-    async fn until_messages(
-        &self,
-        group: &str,
-        what: &str,
-        are_so: impl Fn(&[MessageView]) -> bool,
-    ) -> Vec<MessageView> {
-        let mut rows = self.window.rows.subscribe();
-        let seen = within(what, async {
-            loop {
-                let messages = self.messages(group).await;
-                if are_so(&messages) {
-                    return messages;
-                }
-                rows.changed().await.expect("the app runs");
-            }
-        });
-        seen.await
-    }
 }
 
 /// A text without the marks that isolate the direction of a name in it.
@@ -696,33 +689,11 @@ impl Pair {
         history: HistoryChoice,
     ) -> String {
         let phone_group = phone.join(&laptop.link(laptop_group).await).await;
-        let asked = laptop
-            .window
-            .until("a request", |view| {
-                group_is(view, laptop_group, |group| {
-                    let pairing = group.pairing.as_ref();
-                    pairing.is_some_and(|pairing| !pairing.requests.is_empty())
-                })
-            })
-            .await;
-        let shown = phone
-            .window
-            .until("the words", |view| {
-                group_is(view, &phone_group, |group| {
-                    group
-                        .join
-                        .as_ref()
-                        .is_some_and(|join| join.words.len() == 4)
-                })
-            })
-            .await;
-        let request = find(&asked, laptop_group)
-            .pairing
-            .as_ref()
-            .unwrap()
-            .requests[0]
-            .clone();
-        let join = find(&shown, &phone_group).join.clone().unwrap();
+        settle().await;
+        let pairing = laptop.window.group(laptop_group).pairing;
+        let request = pairing.unwrap().requests.remove(0);
+        let join = phone.window.group(&phone_group).join.unwrap();
+        assert_eq!(join.words.len(), 4);
         assert_eq!(
             (request.name.as_str(), &request.words),
             ("Phone", &join.words)
@@ -742,22 +713,16 @@ impl Pair {
             .words_same(in_group(&phone_group))
             .await
             .expect("the words are kept");
-        Self::until_ready([(laptop, laptop_group), (phone, &phone_group)]).await;
+        Self::settle_as_members([(laptop, laptop_group), (phone, &phone_group)]).await;
         phone_group
     }
 
-    /// Waits until each window shows the other member, and the group is quiet.
-    async fn until_ready(members: [(&App, &str); 2]) {
+    /// Settles, after which each window must show the other member.
+    async fn settle_as_members(members: [(&App, &str); 2]) {
+        settle().await;
         for (app, group) in members {
-            app.window
-                .until("the other member", |view| {
-                    group_is(view, group, |group| group.members.len() == 1)
-                })
-                .await;
+            assert_eq!(app.window.group(group).members.len(), 1);
         }
-        let engines =
-            members.map(|(app, group)| app.controller.client.groups.engine(group).unwrap());
-        until_quiet(&engines.each_ref()).await;
     }
 }
 

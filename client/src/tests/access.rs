@@ -2,7 +2,6 @@
 
 use sealpost_protocol::token::{PairingSecret, PairingToken};
 use sealpost_testkit::TestRelay;
-use sealpost_testkit::wait::until_some;
 
 use super::*;
 use crate::profile::settings::RELAY_PRIVATE;
@@ -30,7 +29,7 @@ fn named(name: &str) -> RelayUserName {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn new_relay_is_private_and_serves_own_and_allowed_groups() {
-    let pair = Pair::by_pairing().await;
+    let pair = Pair::new().await;
     let host = &pair.laptop.controller;
     let users = host.relay_users().await.unwrap();
     assert!(users.is_private && users.allowed.is_empty() && users.own.groups.len() == 1);
@@ -60,8 +59,9 @@ async fn new_relay_is_private_and_serves_own_and_allowed_groups() {
     assert!(!shown.contains("spa1_"));
 
     host.revoke_group(named("Guests")).await.unwrap();
-    let obstacle = async || guest.check_relay(in_group(group)).await.unwrap().obstacle;
-    let rejection = until_some("the rejection", obstacle).await.rejection;
+    settle().await;
+    let check = guest.check_relay(in_group(group)).await.unwrap();
+    let rejection = check.obstacle.unwrap().rejection;
     assert_eq!(rejection, RelayRejection::TokenUnknown);
     guests.laptop.send(group, "later").await;
     let access_token = host
@@ -77,10 +77,8 @@ async fn new_relay_is_private_and_serves_own_and_allowed_groups() {
         })
         .await
         .unwrap();
-    guests
-        .phone
-        .until_messages(&guests.phone_group, "the text", |rows| !rows.is_empty())
-        .await;
+    settle().await;
+    assert_eq!(guests.phone.messages(&guests.phone_group).await.len(), 1);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -119,10 +117,7 @@ async fn relay_from_before_stays_open_and_can_keep_its_devices() {
         .unwrap();
     let pair = Pair::of(guest, group, data).await;
     let users = async || host.controller.relay_users().await.unwrap();
-    until_some("both devices", async || {
-        (users().await.unknown_devices == 2).then_some(())
-    })
-    .await;
+    assert_eq!(users().await.unknown_devices, 2);
     let private = SetRelayPrivate {
         is_private: true,
         keep_devices: true,
@@ -131,14 +126,14 @@ async fn relay_from_before_stays_open_and_can_keep_its_devices() {
     let users = users().await;
     assert!(users.is_private && users.unknown_devices == 0 && users.allowed[0].devices == 2);
     pair.laptop.send(&pair.laptop_group, "still here").await;
-    pair.phone
-        .until_messages(&pair.phone_group, "the text", |rows| !rows.is_empty())
-        .await;
+    settle().await;
+    assert_eq!(pair.phone.messages(&pair.phone_group).await.len(), 1);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn sender_sees_whose_inbox_is_full() {
-    let relay = TestRelay::start_with(|config| config.store.inbox_blobs_max = 8).await;
+    const BLOBS_MAX: u64 = 8;
+    let relay = TestRelay::start_with(|config| config.store.inbox_blobs_max = BLOBS_MAX).await;
     let data = tempfile::tempdir().unwrap();
     let laptop = App::fresh(data.path(), "laptop").await;
     let group = start_on(&laptop, &relay.address().to_text(), None)
@@ -151,25 +146,16 @@ async fn sender_sees_whose_inbox_is_full() {
         ..
     } = Pair::of(laptop, group.clone(), data).await;
     drop(phone);
-    let full = Some(RelayRejection::InboxFull);
-    let is_full = |to: &WaitingView| to.name == "Phone" && to.rejection == full;
-    until_some("a full inbox", async || {
+    // The sender has a reserved share, which holds as many blobs again.
+    for _ in 0..=2 * BLOBS_MAX {
         laptop.send(&group, "more").await;
-        laptop
-            .group(&group)
-            .await
-            .waiting
-            .iter()
-            .any(is_full)
-            .then_some(())
-    })
-    .await;
-    let last_is_rejected = |rows: &[MessageView]| {
-        rows.last().unwrap().delivery.as_ref().unwrap().recipients[0].rejection == full
-    };
-    laptop
-        .until_messages(&group, "the reason", last_is_rejected)
-        .await;
+    }
+    settle().await;
+    let full = Some(RelayRejection::InboxFull);
+    let waiting = laptop.window.group(&group).waiting.remove(0);
+    assert_eq!((waiting.name.as_str(), waiting.rejection), ("Phone", full));
+    let last = laptop.messages(&group).await.pop().unwrap();
+    assert_eq!(last.delivery.unwrap().recipients[0].rejection, full);
     let check = laptop
         .controller
         .check_relay(in_group(&group))
@@ -199,15 +185,11 @@ async fn junk_is_one_issue_with_a_count_and_no_notification() {
         };
         app.controller.delivery_issues(args).await.unwrap().issues
     };
-    let all = crate::ErrorArgument::Number(3);
-    let issues = until_some("all junk", async || {
-        Some(list().await).filter(|found| found.iter().any(|one| one.args["count"] == all))
-    })
-    .await;
+    settle().await;
+    let issues = list().await;
     assert!(issues.len() == 1 && issues[0].code == JUNK_CODE);
-    app.window
-        .until("one issue", |view| view.issue_count == 1)
-        .await;
+    assert_eq!(issues[0].args["count"], crate::ErrorArgument::Number(3));
+    assert_eq!(app.window.view().issue_count, 1);
     assert!(app.window.notices.lock().unwrap().is_empty());
     let dismissed = IssueIn {
         group,

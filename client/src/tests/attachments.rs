@@ -22,14 +22,8 @@ impl App {
         self.controller.preview_attachment(args).await
     }
 
-    async fn until_transfer(&self, message: &MessageIn, is_so: impl Fn(&TransferView) -> bool) {
-        let mut changes = self.window.transfer.subscribe();
-        within("the transfer", async {
-            while !is_so(&self.controller.file_status(message.clone()).await.unwrap()) {
-                changes.changed().await.unwrap();
-            }
-        })
-        .await;
+    async fn transfer_of(&self, message: &MessageIn) -> TransferView {
+        self.controller.file_status(message.clone()).await.unwrap()
     }
 
     /// Saves a message where the user chooses `path`.
@@ -37,11 +31,10 @@ impl App {
         *self.window.file.lock().unwrap() = Some(path.to_owned());
         let answer = self.controller.save_as(message.clone()).await.unwrap();
         assert!(answer.saved);
-        self.until_transfer(message, |transfer| {
-            let is_there = |saved: &String| Path::new(saved).starts_with(path);
-            transfer.saving_to.is_none() && transfer.saved.iter().any(is_there)
-        })
-        .await;
+        settle().await;
+        let transfer = self.transfer_of(message).await;
+        let is_there = |saved: &String| Path::new(saved).starts_with(path);
+        assert!(transfer.saving_to.is_none() && transfer.saved.iter().any(is_there));
     }
 }
 
@@ -56,18 +49,20 @@ impl Pair {
         self.laptop.controller.send_attachments(args).await.unwrap()
     }
 
-    /// Waits until the second app has fetched so many file messages.
+    /// Settles, after which the second app must have fetched `count` file messages.
     async fn fetched(&self, count: usize) -> Vec<(MessageIn, Box<FilesView>)> {
         let (app, group) = (&self.phone, &self.phone_group);
-        let rows = app.until_messages(group, "the offers", |rows| rows.len() == count);
+        settle().await;
+        let rows = app.messages(group).await;
+        assert_eq!(rows.len(), count);
         let mut fetched = Vec::new();
-        for row in rows.await {
+        for row in rows {
             let Content::Files(files) = row.content else {
                 panic!("not a file message");
             };
             let (group, position) = (group.clone(), row.position);
             let message = MessageIn { group, position };
-            app.until_transfer(&message, |it| it.is_readable).await;
+            assert!(files.transfer.is_readable);
             fetched.push((message, files));
         }
         fetched
@@ -169,8 +164,9 @@ async fn many_images_form_one_album_in_order_and_keep_their_location_on_request(
         json!({ "group": group, "positions": positions }),
     )
     .await;
+    settle().await;
     for ((message, _), name) in fetched.iter().zip(&names) {
-        app.until_transfer(message, |it| !it.saved.is_empty()).await;
+        assert!(!app.transfer_of(message).await.saved.is_empty());
         assert_eq!(fs::read(saved.path().join(name)).unwrap(), LOCATED_JPEG);
     }
 }
@@ -269,10 +265,9 @@ async fn only_the_first_attachment_answers_a_message() {
     assert_eq!(reply(99).await["error"]["code"], "message-unknown");
     assert_eq!(app.controller.file_space().await.unwrap().used_bytes, 0);
     assert_eq!(reply(1).await["sent"], json!(ids));
-    let rows = pair
-        .phone
-        .until_messages(&pair.phone_group, "the answer", |rows| rows.len() == 3);
-    let rows = rows.await;
+    settle().await;
+    let rows = pair.phone.messages(&pair.phone_group).await;
+    assert_eq!(rows.len(), 3);
     assert!(matches!(
         rows[1].reply_to,
         Some(Quote::Message { position: 1, .. })
@@ -286,17 +281,16 @@ async fn files_from_another_program_reach_the_preview_once_the_app_is_unlocked()
     let app = App::fresh(data.path(), "default").await;
     let paths = ["a.pdf", "b.pdf"].map(|name| file_in(data.path(), name, b"a"));
     app.controller.send_paths(paths.to_vec());
-    assert!(app.window.until_announced(1).await[0].contains("no group"));
+    settle().await;
+    assert!(app.window.announced()[0].contains("no group"));
 
     let group = app.start_group().await;
     let passphrase = app.set_passphrase().await;
     app.controller.lock().await.unwrap();
     app.controller.send_paths(paths.to_vec());
     app.json("unlock", passphrase).await;
-    let view = app
-        .window
-        .until("the preview", |view| view.destination.is_some());
-    let destination = view.await.destination.unwrap();
+    settle().await;
+    let destination = app.window.view().destination.unwrap();
     assert_eq!(
         (destination.place, destination.group),
         (Place::SendFile, Some(group))

@@ -6,13 +6,6 @@ use sealpost_engine::core::issue::DeliveryIssue;
 use serde_json::json;
 
 impl RecordedWindow {
-    /// Waits until something was done about a subject: shown (what it says) or withdrawn.
-    async fn until_notice(&self, what: &str, is_so: impl Fn(&[(Subject, Option<Words>)]) -> bool) {
-        let mut noticed = self.noticed.subscribe();
-        let seen = noticed.wait_for(|_| is_so(&self.notices.lock().unwrap()));
-        within(what, seen).await.expect("the app runs");
-    }
-
     fn notice_count(&self) -> usize {
         self.notices.lock().unwrap().len()
     }
@@ -31,19 +24,12 @@ async fn a_message_calls_unless_the_person_looks_at_it_and_reading_takes_it_away
     let (phone, group) = (&pair.phone, &pair.phone_group);
     let about = Subject::Group(group.clone());
     pair.laptop.send(&pair.laptop_group, "the secret").await;
-    phone
-        .window
-        .until_notice("a notification", |notices| {
-            notices.iter().any(|(subject, words)| {
-                let words = words.as_ref();
-                *subject == about && words.is_some_and(|words| words.body.contains("Laptop"))
-            })
-        })
-        .await;
-    let said = phone.window.notices.lock().unwrap().clone();
-    let all = said.iter().filter_map(|(_, words)| words.as_ref());
-    assert!(all.clone().count() > 0);
-    assert!(!all.clone().any(|words| words.body.contains("secret")));
+    settle().await;
+    let notices = || phone.window.notices.lock().unwrap().clone();
+    let [(subject, Some(words))] = &notices()[..] else {
+        panic!("one notification is shown");
+    };
+    assert!(*subject == about && words.body.contains("Laptop") && !words.body.contains("secret"));
     // The sender is told nothing.
     assert_eq!(pair.laptop.window.notice_count(), 0);
 
@@ -53,12 +39,8 @@ async fn a_message_calls_unless_the_person_looks_at_it_and_reading_takes_it_away
         position,
     };
     phone.controller.mark_read(read).await.unwrap();
-    phone
-        .window
-        .until_notice("its end", |notices| {
-            notices.contains(&(about.clone(), None))
-        })
-        .await;
+    settle().await;
+    assert!(notices().contains(&(about, None)));
     // The window may load a message only after it was read.
     let before = phone.window.notice_count();
     phone.controller.handle_stored(group, position).await;
@@ -73,16 +55,12 @@ async fn a_message_calls_unless_the_person_looks_at_it_and_reading_takes_it_away
     phone.controller.handle_focus(true);
     let before = phone.window.notice_count();
     pair.laptop.send(&pair.laptop_group, "seen at once").await;
-    phone
-        .until_messages(group, "the second message", |rows| rows.len() == 2)
-        .await;
-    // The same window without the keyboard is told; then all that came before was decided.
+    pass(BURST).await;
+    assert_eq!(phone.messages(group).await.len(), 2);
+    assert_eq!(phone.window.notice_count(), before);
     phone.controller.handle_focus(false);
     pair.laptop.send(&pair.laptop_group, "not seen").await;
-    phone
-        .window
-        .until_notice("a notification again", |notices| notices.len() > before)
-        .await;
+    settle().await;
     assert_eq!(phone.window.notice_count(), before + 1);
 }
 
@@ -172,13 +150,8 @@ async fn what_arrives_while_the_app_locks_is_not_shown() {
     };
     phone.controller.set_settings(everything).await.unwrap();
     pair.laptop.send(&pair.laptop_group, "the secret").await;
-    phone
-        .window
-        .until_notice("the text", |notices| {
-            let said = notices.iter().filter_map(|(_, words)| words.as_ref());
-            said.clone().any(|words| words.body.contains("secret"))
-        })
-        .await;
+    settle().await;
+    assert!(phone.window.notified().unwrap().contains("secret"));
     // What is left of a group that is being closed: its rows are read, and then it is locked.
     let position = phone.group(group).await.last_position;
     let put_back = phone.controller.client.groups.take_out();
@@ -206,49 +179,41 @@ async fn issues_that_were_seen_or_dismissed_call_no_more() {
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;
     let group = app.start_group().await;
-    let ends = |notices: &[(Subject, Option<Words>)]| {
+    // Whether each notice about issues has shown something, or else has withdrawn it.
+    let shown = || {
+        let notices = app.window.notices.lock().unwrap();
         let of_issues = notices
             .iter()
             .filter(|(about, _)| *about == Subject::Issues);
-        of_issues
-            .clone()
-            .filter(|(_, words)| words.is_none())
-            .count()
-    };
-    let shown = |notices: &[(Subject, Option<Words>)]| {
-        let last = notices.iter().rfind(|(about, _)| *about == Subject::Issues);
-        last.is_some_and(|(_, words)| words.is_some())
+        Vec::from_iter(of_issues.map(|(_, words)| words.is_some()))
     };
     let issue = DeliveryIssue::DeviceCopied;
     app.controller
         .client
         .groups
         .handle_issue(&group, issue.clone());
-    app.window.until_notice("the issue", shown).await;
+    settle().await;
+    assert_eq!(shown(), [true]);
     app.controller.handle_focus(true);
     let looking = Showing {
         group: None,
         issues: true,
     };
     app.controller.showing(looking).await.unwrap();
-    app.window
-        .until_notice("its end", |all| ends(all) == 1)
-        .await;
+    settle().await;
+    assert_eq!(shown(), [true, false]);
     app.controller.showing(showing(None)).await.unwrap();
-    app.controller
-        .client
-        .groups
-        .handle_issue(&group, issue.clone());
-    app.window.until_notice("the next one", shown).await;
+    app.controller.client.groups.handle_issue(&group, issue);
+    pass(BURST).await;
+    assert_eq!(shown(), [true, false, true]);
     // The list in the store is empty: what the counter says then is none.
     let gone = IssueIn {
         group: group.clone(),
         issue: 1,
     };
     app.controller.dismiss_issue(gone).await.unwrap();
-    app.window
-        .until_notice("its end", |all| ends(all) == 2)
-        .await;
+    settle().await;
+    assert_eq!(shown(), [true, false, true, false]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -263,13 +228,9 @@ async fn a_muted_group_a_reaction_and_an_edit_raise_no_notification() {
     };
     mute(true).await.unwrap();
     pair.laptop.send(&pair.laptop_group, "muted").await;
-    let view = phone
-        .window
-        .until("the count", |view| {
-            group_is(view, group, |group| group.unread == 1)
-        })
-        .await;
-    assert_eq!(view.tray().unread, 0);
+    settle().await;
+    assert_eq!(phone.window.group(group).unread, 1);
+    assert_eq!(phone.window.view().tray().unread, 0);
 
     let (laptop, position) = (&pair.laptop.controller, 1);
     let edit = EditMessage {
@@ -278,9 +239,8 @@ async fn a_muted_group_a_reaction_and_an_edit_raise_no_notification() {
         text: "edited".to_owned(),
     };
     laptop.edit_message(edit).await.unwrap();
-    phone
-        .until_messages(group, "the edit", |rows| rows[0].edited)
-        .await;
+    settle().await;
+    assert!(phone.messages(group).await[0].edited);
     mute(false).await.unwrap();
     let react = React {
         group: pair.laptop_group.clone(),
@@ -288,16 +248,13 @@ async fn a_muted_group_a_reaction_and_an_edit_raise_no_notification() {
         emoji: Some("👍".to_owned()),
     };
     laptop.react(react).await.unwrap();
-    phone
-        .until_messages(group, "the reaction", |rows| !rows[0].reactions.is_empty())
-        .await;
+    settle().await;
+    assert_eq!(phone.messages(group).await[0].reactions.len(), 1);
     assert_eq!(phone.window.notice_count(), 0);
 
     pair.laptop.send(&pair.laptop_group, "loud").await;
-    phone
-        .window
-        .until_notice("a notification", |notices| notices.len() == 1)
-        .await;
+    settle().await;
+    assert_eq!(phone.window.notice_count(), 1);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -318,12 +275,9 @@ async fn a_message_that_arrives_during_a_mute_stays_silent_if_it_is_loaded_after
             }
         };
         mute(true).await;
-        let mut rows = phone.window.rows.subscribe();
         pair.laptop.send(&pair.laptop_group, "muted").await;
-        let has_arrived = |view: &AppView| group_is(view, group, |group| group.unread == unread);
-        phone.window.until("the count", has_arrived).await;
-        // The window hears of the row only after the message's event.
-        within("the row", rows.changed()).await.unwrap();
+        settle().await;
+        assert_eq!(phone.window.group(group).unread, unread);
         mute(false).await;
         phone.controller.handle_stored(group, unread).await;
         phone.controller.show_notifications();

@@ -123,8 +123,8 @@ async fn what_is_no_backup_or_can_not_be_written_says_so_and_changes_nothing() {
 #[tokio::test(flavor = "multi_thread")]
 async fn work_that_is_cancelled_is_shown_until_then_and_leaves_nothing() {
     let data = tempfile::tempdir().unwrap();
-    let pair = with_messages().await;
-    let laptop = &pair.laptop;
+    let laptop = App::fresh(data.path(), "laptop").await;
+    laptop.send(&laptop.start_group().await, "one").await;
     let file = data.path().join("a.sealpost-backup");
     // Deriving the key usually takes longer than showing the backup. If not, it is too late to cancel.
     for _ in 0..5 {
@@ -143,8 +143,7 @@ async fn work_that_is_cancelled_is_shown_until_then_and_leaves_nothing() {
             return;
         }
         std::fs::remove_file(&file).unwrap();
-        let is_idle = |view: &AppView| view.data_work.is_none();
-        laptop.window.until("the backup's end", is_idle).await;
+        settle().await;
     }
     panic!("no backup was shown and cancelled");
 }

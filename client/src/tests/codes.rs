@@ -11,7 +11,7 @@ use crate::view::{
     TakeCode,
 };
 
-/// What both sides show of codes, until it is so.
+/// Waits for a state of the given code, which [`settle`] doesn't cover.
 async fn until_given(app: &App, what: &str, is_so: impl Fn(&CodeView) -> bool) -> CodeView {
     let is_so = |view: &AppView| view.codes.given.as_ref().is_some_and(&is_so);
     let view = app.window.until(what, is_so).await;
@@ -140,10 +140,8 @@ async fn a_code_goes_with_its_window_and_a_typed_one_can_be_given_up() {
     let code = start_code(&laptop, &group).await;
     let closing = laptop.controller.cancel_pairing(in_group(&group)).await;
     closing.expect("the window closes");
-    laptop
-        .window
-        .until("no code", |view| view.codes.given.is_none())
-        .await;
+    settle().await;
+    assert!(laptop.window.view().codes.given.is_none());
     let again = StartCode {
         group: group.clone(),
         relay: None,

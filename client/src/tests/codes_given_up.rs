@@ -143,8 +143,8 @@ async fn an_invitation_that_comes_behind_a_persons_back_leads_nowhere_and_ends_n
             .cancel_pairing(in_group(&group))
             .await
             .unwrap();
-        let is_gone = |view: &AppView| view.codes.given.is_none();
-        laptop.window.until("that the code is gone", is_gone).await;
+        settle().await;
+        assert!(laptop.window.view().codes.given.is_none());
     }
 }
 
@@ -249,9 +249,8 @@ async fn a_code_ends_with_its_window_whatever_closes_it() {
             WindowEnd::ClosedBehindTheScreen => engine.cancel_pairing().await.unwrap(),
             WindowEnd::Replaced => drop(engine.start_pairing().await.unwrap()),
         }
-        let is_gone = |view: &AppView| view.codes.given.is_none();
-        let what = format!("that the code is gone: {end:?}");
-        pair.laptop.window.until(&what, is_gone).await;
+        settle().await;
+        assert!(pair.laptop.window.view().codes.given.is_none(), "{end:?}");
     }
 }
 
@@ -264,13 +263,12 @@ async fn a_code_outlives_a_request_that_came_another_way() {
     let code = start_code(&laptop, &group).await;
     let phone = App::fresh(data.path(), "phone").await;
     phone.join(&laptop.link(&group).await).await;
-    let has_asked = |view: &AppView| {
-        group_is(view, &group, |group| {
-            let pairing = group.pairing.as_ref();
-            pairing.is_some_and(|pairing| !pairing.requests.is_empty())
-        })
-    };
-    let view = laptop.window.until("a request", has_asked).await;
+    settle().await;
+    assert_eq!(
+        laptop.window.group(&group).pairing.unwrap().requests.len(),
+        1
+    );
+    let view = laptop.window.view();
     let given = view.codes.given.expect("the code is still out");
     assert_eq!((given.step, given.code), (CodeStep::Waiting, code.code));
 }

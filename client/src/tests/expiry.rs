@@ -30,9 +30,10 @@ impl App {
         let reply = json!({ "group": group, "text": "stays", "replyTo": 1 });
         self.json("send_message", reply).await;
         self.json("set_timer", timer(Some(LIFETIME_S))).await;
-        for _ in 0..more {
-            self.send(&group, MARKER).await;
-        }
+        let texts = (0..more).map(|_| NewText::new(MARKER.to_owned()));
+        let markers = QueueMessages::new(group.clone(), texts.collect());
+        let queued = self.controller.queue_messages(markers).await;
+        assert_eq!(queued.unwrap().len(), more);
         group
     }
 

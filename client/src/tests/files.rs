@@ -41,8 +41,8 @@ const MIB: usize = 1 << 20;
 /// More than is fetched automatically, and more than is copied into the sender's profile.
 const LARGE: usize = 26 * MIB;
 
-/// Where a gate stops a large transfer.
-const MIDDLE: u64 = 16 << 20;
+/// The size of a download that [`Scene::offer_stalling`] holds up. Two connections can't finish it.
+const STALLING: usize = 6 * MIB;
 
 /// Two apps in a group whose relay they reach through a gate.
 struct Scene {
@@ -115,34 +115,59 @@ impl Scene {
 
     /// Writes a file of random bytes.
     fn file(&self, name: &str, size: usize) -> (PathBuf, Vec<u8>) {
-        let path = self.data.path().join("sources").join(name);
         let mut bytes = vec![0; size];
         OsRng.fill_bytes(&mut bytes);
-        fs::create_dir_all(path.parent().unwrap()).unwrap();
-        fs::write(&path, &bytes).unwrap();
-        (path, bytes)
+        (self.file_with(name, &bytes), bytes)
     }
 
-    /// Sends a path, and returns its message's position at the sender and at the recipient.
+    fn file_with(&self, name: &str, bytes: &[u8]) -> PathBuf {
+        let path = self.data.path().join("sources").join(name);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(&path, bytes).unwrap();
+        path
+    }
+
+    /// Sends a path and settles. Returns its message's position at the sender and at the recipient.
     async fn offer(&self, path: &Path) -> (u64, u64) {
         let sent = self.sender.send(path).await;
-        (sent.position, self.recipient.arrival(&sent.id).await)
+        settle().await;
+        (sent.position, self.recipient.position(&sent.id).await)
     }
 
-    /// Sends a file with these contents, and returns its message's position at the recipient.
+    /// Sends each path in its own message and settles. Returns their positions at the recipient.
+    async fn offer_each<const N: usize>(&self, paths: [PathBuf; N]) -> [u64; N] {
+        let mut ids = Vec::new();
+        for path in &paths {
+            ids.push(self.sender.send(path).await.id);
+        }
+        settle().await;
+        let mut positions = [0; N];
+        for (position, id) in positions.iter_mut().zip(&ids) {
+            *position = self.recipient.position(id).await;
+        }
+        positions
+    }
+
+    /// Sends a file with these contents and settles. Returns its position at the recipient.
     async fn offer_bytes(&self, name: &str, bytes: &[u8]) -> u64 {
-        let path = self.file(name, 0).0;
-        fs::write(&path, bytes).unwrap();
-        self.offer(&path).await.1
+        self.offer(&self.file_with(name, bytes)).await.1
     }
 
-    /// Sends a text, and returns its message's position at the recipient.
+    /// Sends a file whose download will stall at the gate. Returns its position at the recipient,
+    /// and its contents.
+    async fn offer_stalling(&self, name: &str) -> (u64, Vec<u8>) {
+        // Each connection delivers two chunks and half of the third.
+        self.gate.downloads.stop_at(5 << 19);
+        let (path, bytes) = self.file(name, STALLING);
+        let sent = self.sender.send(&path).await;
+        (self.recipient.until_offered(&sent.id).await, bytes)
+    }
+
+    /// Sends a text and settles. Returns its position at the recipient.
     async fn say(&self, text: &str) -> u64 {
-        let sent = self
-            .sender
-            .json("send_message", json!({ "text": text }))
-            .await;
-        self.recipient.arrival(sent["id"].as_str().unwrap()).await
+        let id = self.sender.write(text).await;
+        settle().await;
+        self.recipient.position(&id).await
     }
 
     async fn set_timer(&self, seconds: Option<u64>) {
@@ -157,9 +182,8 @@ impl Scene {
         folder
     }
 
-    async fn until_relay_holds(&self, transfers: u64) {
-        let holds = || self.relay.running().file_stats().transfers == transfers;
-        until("the relay's transfers", holds).await;
+    fn transfers_on_relay(&self) -> u64 {
+        self.relay.running().file_stats().transfers
     }
 }
 
@@ -214,14 +238,30 @@ impl Device {
         self.api().send_files(self.sending(&[path])).await.unwrap()
     }
 
-    /// Waits for a message, and returns its position.
-    async fn arrival(&self, id: &str) -> u64 {
-        let has_it = |rows: &[MessageView]| rows.iter().any(|row| row.id == id);
-        let rows = self
-            .app
-            .until_messages(&self.group, "the offer", has_it)
-            .await;
-        rows.iter().find(|row| row.id == id).unwrap().position
+    /// Sends a text, and returns its id.
+    async fn write(&self, text: &str) -> String {
+        let sent = self.json("send_message", json!({ "text": text })).await;
+        sent["id"].as_str().unwrap().to_owned()
+    }
+
+    async fn find(&self, id: &str) -> Option<u64> {
+        let mut rows = self.app.messages(&self.group).await.into_iter();
+        rows.find(|row| row.id == id).map(|row| row.position)
+    }
+
+    async fn position(&self, id: &str) -> u64 {
+        self.find(id).await.expect("the message has arrived")
+    }
+
+    /// Waits for the offer of a transfer that stalls, which [`settle`] would wait for forever.
+    async fn until_offered(&self, id: &str) -> u64 {
+        until_some("the offer", async || self.find(id).await).await
+    }
+
+    /// Waits until a transfer that stalls has moved `bytes`.
+    async fn until_progress(&self, position: u64, bytes: u64) {
+        let is_there = async || self.status(position).await.done_bytes >= bytes;
+        until_async("the transfer's progress", is_there).await;
     }
 
     async fn message(&self, position: u64) -> MessageView {
@@ -237,24 +277,24 @@ impl Device {
         self.api().file_status(self.at(position)).await.unwrap()
     }
 
-    async fn until(&self, position: u64, is_so: impl Fn(&TransferView) -> bool) -> TransferView {
-        let probe = async || Some(self.status(position).await).filter(&is_so);
-        until_some("the transfer's status", probe).await
+    async fn state(&self, position: u64) -> TransferState {
+        self.status(position).await.state
     }
 
-    async fn until_state(&self, position: u64, state: TransferState) -> TransferView {
-        self.until(position, |status| status.state == state).await
+    async fn is_kept(&self, position: u64) -> bool {
+        self.status(position).await.is_kept
     }
 
-    /// Waits for a transfer to fail, and returns the code and the reason.
+    /// The code and the reason of a transfer that has failed.
     async fn failure(&self, position: u64) -> (ErrorCode, String) {
-        let status = self.until_state(position, TransferState::Failed).await;
+        let status = self.status(position).await;
+        assert_eq!(status.state, TransferState::Failed);
         cause(status.failure.unwrap())
     }
 
-    /// Waits for the copy in the profile, and reads all of it.
+    /// Reads all of the copy in the profile.
     async fn kept_bytes(&self, position: u64) -> Vec<u8> {
-        self.until(position, |status| status.is_kept).await;
+        assert!(self.is_kept(position).await, "there is no copy");
         let mut bytes = Vec::new();
         loop {
             let piece = self
@@ -290,10 +330,24 @@ impl Device {
         self.api().save_file(args).await
     }
 
-    async fn until_saved(&self, position: u64) -> Vec<String> {
-        let is_saved =
-            |status: &TransferView| !status.saved.is_empty() && status.saving_to.is_none();
-        self.until(position, is_saved).await.saved
+    /// The paths of a save that has finished.
+    async fn saved(&self, position: u64) -> Vec<String> {
+        let status = self.status(position).await;
+        assert!(!status.saved.is_empty() && status.saving_to.is_none());
+        status.saved
+    }
+
+    /// Saves a message's files and settles. Returns their paths.
+    async fn save_in(&self, position: u64, folder: &Path) -> Vec<String> {
+        self.save(position, folder).await.unwrap();
+        settle().await;
+        let saved = self.saved(position).await;
+        assert!(saved.iter().all(|path| Path::new(path).starts_with(folder)));
+        saved
+    }
+
+    async fn fetch(&self, position: u64) {
+        self.api().fetch_file(self.at(position)).await.unwrap();
     }
 
     async fn set_auto_fetch(&self, bytes: u64) {
@@ -316,6 +370,14 @@ impl Device {
             ..self.setup().clone()
         };
         Connection::open(setup, Box::new(|| None)).await.unwrap()
+    }
+
+    /// Like [`Self::command`], for one that [`settle`] waits for. Drop it after closing it, or
+    /// settling opens the profile again.
+    async fn settling_command(&self) -> Arc<Connection> {
+        let command = Arc::new(self.command().await);
+        settle::join(&command, async |command| command.settle().await.unwrap());
+        command
     }
 
     async fn quit(&self) {

@@ -36,15 +36,10 @@ async fn one_computer_and_a_phone_write_to_each_other_and_it_is_kept() {
     let app = App::fresh(data.path(), "default").await;
     let group = app.start_group().await;
     let phone = app.pair_phone("Moto").await;
-    phone
-        .until_groups("the group, before anything is in it", |groups| {
-            groups == [group.clone()]
-        })
-        .await;
+    assert_eq!(phone.groups().await, [group.as_str()]);
     app.send(&group, "from the desk").await;
-    let tail = phone
-        .until_tail(&group, "it", |messages| messages.len() == 1)
-        .await;
+    settle().await;
+    let tail = phone.tail(&group).await;
     assert_eq!(told(&tail), [("from the desk", Some(ToldState::Kept))]);
     phone.write(&group, "from the sofa").await;
     let kept = Some(DeliveryState::Kept);
@@ -52,29 +47,21 @@ async fn one_computer_and_a_phone_write_to_each_other_and_it_is_kept() {
         ("from the desk", None, kept),
         ("from the sofa", Some("Moto"), kept),
     ];
-    let rows = app
-        .until_messages(&group, "the phone's", |rows| rows.len() == 2)
-        .await;
-    assert_eq!(shown(&rows), expected);
-    let is_both = |messages: &[Message]| messages.len() == 2;
-    phone.until_tail(&group, "its own back", is_both).await;
+    settle().await;
+    assert_eq!(shown(&app.messages(&group).await), expected);
+    assert_eq!(phone.tail(&group).await.len(), 2);
 
     // The same after a restart: it is still the beginning of a group, and goes on.
     let app = app.restart(data.path(), "default").await;
-    let view = app
-        .window
-        .until("the group", |view| {
-            group_is(view, &group, |one| one.last_position == 2)
-        })
-        .await;
-    let one = find(&view, &group);
+    settle().await;
+    let one = app.window.group(&group);
+    assert_eq!(one.last_position, 2);
     assert_eq!((one.status, one.unread), (GroupStatus::New, 0));
     assert_eq!(one.members.len(), 0);
     assert_eq!(shown(&app.messages(&group).await), expected);
     app.send(&group, "and on").await;
-    phone
-        .until_tail(&group, "what comes after", |messages| messages.len() == 3)
-        .await;
+    pass(RECONNECT_MAX).await;
+    assert_eq!(phone.tail(&group).await.len(), 3);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -85,10 +72,8 @@ async fn who_is_let_in_later_gets_what_is_written_from_then_on() {
     app.send(&group, "before").await;
     let pair = Pair::of(app, group, data).await;
     pair.laptop.send(&pair.laptop_group, "after").await;
-    let rows = pair
-        .phone
-        .until_messages(&pair.phone_group, "it", |rows| !rows.is_empty())
-        .await;
+    settle().await;
+    let rows = pair.phone.messages(&pair.phone_group).await;
     assert_eq!(shown(&rows), [("after", None, None)]);
     let rows = pair.laptop.messages(&pair.laptop_group).await;
     let states: Vec<_> = shown(&rows)
@@ -96,18 +81,14 @@ async fn who_is_let_in_later_gets_what_is_written_from_then_on() {
         .map(|(_, _, state)| state)
         .collect();
     assert_eq!(states[0], Some(DeliveryState::Kept));
-    assert_ne!(states[1], Some(DeliveryState::Kept));
+    assert_eq!(states[1], Some(DeliveryState::OnRelay));
 
     // Whoever was in a group and left it keeps nothing there any more.
     let (phone, its_group) = (&pair.phone, &pair.phone_group);
     let left = phone.controller.leave_group(in_group(its_group)).await;
     left.unwrap();
-    phone
-        .window
-        .until("it has left", |view| {
-            group_is(view, its_group, |one| one.status == GroupStatus::NotJoined)
-        })
-        .await;
+    settle().await;
+    assert_eq!(phone.window.group(its_group).status, GroupStatus::NotJoined);
     let args = SendMessage {
         reply_to: None,
         id: None,
@@ -137,15 +118,10 @@ async fn a_group_that_nobody_else_was_in_can_be_deleted_with_what_was_kept() {
     let group = app.start_group().await;
     app.send(&group, "nothing for long").await;
     let phone = app.pair_phone("Moto").await;
-    let has_it = |messages: &[Message]| messages.len() == 1;
-    phone.until_tail(&group, "it", has_it).await;
+    assert_eq!(phone.tail(&group).await.len(), 1);
     let deleted = app.controller.delete_group_history(in_group(&group)).await;
     deleted.unwrap();
-    app.window
-        .until("nothing is left", |view| view.screen == Screen::FirstStart)
-        .await;
-    phone
-        .until_groups("that it is gone", <[String]>::is_empty)
-        .await;
-    drop(phone);
+    settle().await;
+    assert_eq!(app.window.view().screen, Screen::FirstStart);
+    assert_eq!(phone.groups().await, [""; 0]);
 }

@@ -10,10 +10,9 @@ use crate::window::TrayStatus;
 async fn a_fresh_profile_asks_for_a_name_and_starts_a_group_in_one_step() {
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;
-    let view = app
-        .window
-        .until("the first screen", |view| view.screen == Screen::FirstStart)
-        .await;
+    settle().await;
+    let view = app.window.view();
+    assert_eq!(view.screen, Screen::FirstStart);
     assert_eq!(
         (
             view.device_name.as_str(),
@@ -30,18 +29,13 @@ async fn a_fresh_profile_asks_for_a_name_and_starts_a_group_in_one_step() {
     assert_eq!(refused, Some(ErrorCode::NameEmpty.into()));
 
     let group = app.start_group().await;
-    let view = app
-        .window
-        .until("connected", |view| {
-            view.groups.first().is_some_and(|group| {
-                group.connection.state == ConnectionState::Connected && group.pairing.is_some()
-            })
-        })
-        .await;
+    settle().await;
+    let view = app.window.view();
     assert_eq!(view.screen, Screen::Ready);
     assert_eq!(view.device_name, "Laptop");
     let started = find(&view, &group);
     assert_eq!(started.status, GroupStatus::New);
+    assert_eq!(started.connection.state, ConnectionState::Connected);
     assert_eq!(
         (started.name.as_str(), started.relay_host.as_str()),
         ("My devices", "127.0.0.1")
@@ -64,25 +58,18 @@ async fn everything_is_there_again_after_a_restart() {
         phone_group,
         _data: data,
     } = pair;
-    phone
-        .until_messages(&phone_group, "the message", |messages| messages.len() == 1)
-        .await;
+    settle().await;
+    assert_eq!(phone.messages(&phone_group).await.len(), 1);
     let laptop = laptop.restart(data.path(), "laptop").await;
-    let view = laptop
-        .window
-        .until("the phone is connected to the relay again", |view| {
-            view.relay.devices == 2
-        })
-        .await;
+    pass(RECONNECT_MAX).await;
+    let view = laptop.window.view();
+    assert_eq!(view.relay.devices, 2, "the phone is connected again");
     assert_eq!(view.screen, Screen::Ready);
     assert_eq!(find(&view, &laptop_group).members.len(), 1);
     assert_eq!(laptop.messages(&laptop_group).await.len(), 1);
     laptop.send(&laptop_group, "again").await;
-    phone
-        .until_messages(&phone_group, "the second message", |messages| {
-            messages.len() == 2
-        })
-        .await;
+    settle().await;
+    assert_eq!(phone.messages(&phone_group).await.len(), 2);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -230,10 +217,8 @@ async fn a_removed_device_still_knows_it_after_a_restart() {
     let is_removed = |group: &GroupView| {
         group.status == GroupStatus::NotJoined && group.status_reason == Some(StatusReason::Removed)
     };
-    phone
-        .window
-        .until("removed", |view| group_is(view, &phone_group, is_removed))
-        .await;
+    settle().await;
+    assert!(is_removed(&phone.window.group(&phone_group)));
     let phone = phone.restart(data.path(), "phone").await;
     assert!(is_removed(&phone.group(&phone_group).await));
 }
@@ -242,9 +227,7 @@ async fn a_removed_device_still_knows_it_after_a_restart() {
 async fn many_changes_are_told_a_few_times() {
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;
-    app.window
-        .until("the first screen", |view| view.screen == Screen::FirstStart)
-        .await;
+    settle().await;
     let (before, began) = (app.window.emit_count.load(Ordering::SeqCst), Instant::now());
     for _ in 0..2_000 {
         app.controller.context.changed();
@@ -304,6 +287,7 @@ async fn how_a_group_ended_is_kept_before_it_is_told_and_not_while_the_engine_sa
     let written_at_once = ENDED_GROUPS.get(&profile).remove(&group);
     halt.wait();
     assert_eq!(written_at_once, None);
+    // This looks at each view as it comes, because the order is what is tested.
     app.window
         .until("the end", |view| {
             let is_reported = group_is(view, &group, |group| {

@@ -10,13 +10,12 @@ async fn write_from_phone(pair: &Pair, text: &str) -> (String, String) {
     let (_, secret) = code.split_once("&k=").unwrap();
     let secret = secret.get(..43).unwrap().to_owned();
     app.controller.cancel_phone_pairing().await.unwrap();
-    // Or the phone might scan the code that the window shows no more.
-    app.until_phones("no code", |phones| phones.pairing.is_none())
-        .await;
+    settle().await;
+    assert!(app.phones().await.pairing.is_none());
     let phone = app.pair_phone("canary-moto").await;
     phone.write(group, text).await;
-    app.until_messages(group, "the phone's", |messages| messages.len() == 2)
-        .await;
+    settle().await;
+    assert_eq!(app.messages(group).await.len(), 2);
     (app.phones().await.phones[0].id.clone(), secret)
 }
 
@@ -29,11 +28,8 @@ async fn nothing_that_identifies_anybody_is_logged_at_the_most_verbose_level() {
     let pair = Pair::by_pairing().await;
     let canary = "canary-7c1f";
     pair.laptop.send(&pair.laptop_group, canary).await;
-    pair.phone
-        .until_messages(&pair.phone_group, "the canary", |messages| {
-            messages.len() == 1
-        })
-        .await;
+    settle().await;
+    assert_eq!(pair.phone.messages(&pair.phone_group).await.len(), 1);
     pair.laptop
         .controller
         .start_pairing(in_group(&pair.laptop_group))

@@ -26,16 +26,13 @@ async fn both_devices_compare_the_same_code_and_see_who_let_whom_in() {
     };
     let here = code(&pair.laptop, &pair.laptop_group).await;
     assert_eq!(here, code(&pair.phone, &pair.phone_group).await);
-    let seen = pair
+    let phone = pair
         .laptop
         .window
-        .until("who let the phone in", |view| {
-            group_is(view, &pair.laptop_group, |group| {
-                group.members[0].added_at_ms.is_some()
-            })
-        })
-        .await;
-    let phone = &find(&seen, &pair.laptop_group).members[0];
+        .group(&pair.laptop_group)
+        .members
+        .remove(0);
+    assert!(phone.added_at_ms.is_some());
     assert_eq!(phone.added_by.as_deref(), Some("Laptop"));
     let args = history_of(&pair.laptop_group);
     let page = pair.laptop.controller.membership_history(args).await;
@@ -56,12 +53,11 @@ async fn a_name_travels_and_a_group_that_is_over_can_be_deleted() {
         name: "The kitchen".to_owned(),
     };
     pair.laptop.controller.rename_group(rename).await.unwrap();
-    pair.phone
-        .window
-        .until("the new name", |view| {
-            group_is(view, &pair.phone_group, |group| group.name == "The kitchen")
-        })
-        .await;
+    settle().await;
+    assert_eq!(
+        pair.phone.window.group(&pair.phone_group).name,
+        "The kitchen"
+    );
     let delete = || in_group(&pair.phone_group);
     let refused = pair.phone.controller.delete_group_history(delete()).await;
     assert_eq!(
@@ -69,14 +65,9 @@ async fn a_name_travels_and_a_group_that_is_over_can_be_deleted() {
         Some(ErrorCode::GroupNotOver)
     );
     pair.phone.controller.leave_group(delete()).await.unwrap();
-    pair.phone
-        .window
-        .until("the end", |view| {
-            group_is(view, &pair.phone_group, |group| {
-                group.status == GroupStatus::NotJoined
-            })
-        })
-        .await;
+    settle().await;
+    let left = pair.phone.window.group(&pair.phone_group);
+    assert_eq!(left.status, GroupStatus::NotJoined);
     pair.phone
         .controller
         .delete_group_history(delete())
@@ -98,9 +89,8 @@ async fn a_name_travels_and_a_group_that_is_over_can_be_deleted() {
 async fn the_support_bundle_names_nobody_and_nothing() {
     let pair = Pair::new().await;
     pair.laptop.send(&pair.laptop_group, "canary text").await;
-    pair.phone
-        .until_messages(&pair.phone_group, "the message", |rows| rows.len() == 1)
-        .await;
+    settle().await;
+    assert_eq!(pair.phone.messages(&pair.phone_group).await.len(), 1);
     let rename = RenameGroup {
         group: pair.phone_group.clone(),
         name: "canary group".to_owned(),
@@ -145,10 +135,9 @@ async fn the_support_bundle_names_nobody_and_nothing() {
 async fn a_message_is_found_in_any_group_and_gone_once_deleted() {
     let pair = Pair::new().await;
     pair.laptop.send(&pair.laptop_group, "Grüße aus 東京").await;
-    let rows = pair
-        .phone
-        .until_messages(&pair.phone_group, "the message", |rows| rows.len() == 1)
-        .await;
+    settle().await;
+    let rows = pair.phone.messages(&pair.phone_group).await;
+    assert_eq!(rows.len(), 1);
     let search = |text: &str| Search {
         text: text.to_owned(),
         before: None,

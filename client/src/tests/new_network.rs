@@ -1,6 +1,6 @@
 //! Whatever tells another device where the embedded relay is names a network that is just coming up.
 
-use sealpost_testkit::wait::{until_async, until_some};
+use sealpost_testkit::wait::until_some;
 use serde_json::json;
 
 use super::*;
@@ -75,11 +75,10 @@ async fn invitation_through_a_stand_in_names_the_network() {
     let group = Pair::admit(&founder, &founded, &offline.app, HistoryChoice::None).await;
     drop(founder);
     let client = &offline.app.controller.client;
-    until_async("the invitation names the stand-in", async || {
-        client.groups.start_pairing(&group).await.unwrap();
-        client.groups.invitation_relay(&group) == client.relay.address()
-    })
-    .await;
+    settle().await;
+    client.groups.start_pairing(&group).await.unwrap();
+    settle().await;
+    assert!(client.groups.invitation_relay(&group) == client.relay.address());
 
     offline.connect();
     client.start_pairing(&group).await.unwrap();

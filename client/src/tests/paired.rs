@@ -12,8 +12,9 @@ use super::*;
 pub(super) async fn close(pair: Pair) -> TempDir {
     // The laptop may host the relay, so it quits last.
     for app in [pair.phone, pair.laptop] {
-        let profile = app.controller.context.profile().unwrap();
         app.controller.close().await;
+        let setup = &app.controller.context.setup;
+        let profile = Profile::open(&setup.data_dir, &setup.profile).unwrap();
         let file = KeyFileStore::create(&key_file(&profile)).unwrap();
         copy_keys(&profile, &*app.keychain, &file);
     }
@@ -24,7 +25,7 @@ pub(super) async fn close(pair: Pair) -> TempDir {
 pub(super) async fn open(data: TempDir) -> Pair {
     let (laptop, laptop_group) = start(data.path(), "laptop").await;
     let (phone, phone_group) = start(data.path(), "phone").await;
-    Pair::until_ready([(&laptop, &laptop_group), (&phone, &phone_group)]).await;
+    Pair::settle_as_members([(&laptop, &laptop_group), (&phone, &phone_group)]).await;
     Pair {
         laptop,
         phone,

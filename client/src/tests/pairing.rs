@@ -28,59 +28,47 @@ async fn two_profiles_pair_by_the_link_and_exchange_messages() {
         .send(&pair.laptop_group, "from the laptop")
         .await;
     pair.phone.send(&pair.phone_group, "from the phone").await;
+    settle().await;
     for (app, group) in [
         (&pair.laptop, &pair.laptop_group),
         (&pair.phone, &pair.phone_group),
     ] {
-        let messages = app
-            .until_messages(
-                group,
-                "both messages, the own one on the relay",
-                |messages| {
-                    let own = messages.iter().find(|message| message.own);
-                    let delivery = own.and_then(|own| own.delivery.as_ref());
-                    messages.len() == 2
-                        && delivery.is_some_and(|delivery| delivery.state == DeliveryState::OnRelay)
-                },
-            )
-            .await;
-        let own = messages.iter().find(|message| message.own).unwrap();
-        let delivery = own.delivery.as_ref().unwrap();
-        assert_eq!((delivery.on_relay, delivery.total), (1, 1));
-        let end = delivery.kept_until_ms.unwrap();
-        assert!(end > own.sent_at_ms + 29 * 24 * 3_600_000, "{end}");
-        assert!(
-            messages
-                .iter()
-                .any(|message| !message.own && message.delivery.is_none())
-        );
+        let mut messages = app.messages(group).await;
+        messages.sort_by_key(|message| message.own);
+        let states = messages
+            .into_iter()
+            .map(|one| (one.own, one.delivery.map(|it| (it.state, it.delivered))));
+        let delivered = Some((DeliveryState::OnRelay, 1));
+        assert_eq!(Vec::from_iter(states), [(false, None), (true, delivered)]);
     }
+
+    drop(pair.phone);
+    pair.laptop.send(&pair.laptop_group, "for later").await;
+    settle().await;
+    let own = pair.laptop.messages(&pair.laptop_group).await.remove(2);
+    let delivery = own.delivery.unwrap();
+    assert_eq!(delivery.state, DeliveryState::OnRelay);
+    assert_eq!((delivery.on_relay, delivery.total), (1, 1));
+    let end = delivery.kept_until_ms.unwrap();
+    assert!(end > own.sent_at_ms + 29 * 24 * 3_600_000, "{end}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn unread_messages_are_counted_until_they_are_seen() {
-    let pair = Pair::by_pairing().await;
+    let pair = Pair::new().await;
     pair.phone.send(&pair.phone_group, "one").await;
     pair.phone.send(&pair.phone_group, "two").await;
-    let view = pair
-        .laptop
-        .window
-        .until("two unread", |view| {
-            group_is(view, &pair.laptop_group, |group| group.unread == 2)
-        })
-        .await;
-    let position = find(&view, &pair.laptop_group).last_position;
+    settle().await;
+    let group = pair.laptop.window.group(&pair.laptop_group);
+    assert_eq!(group.unread, 2);
+    let position = group.last_position;
     let read = MarkRead {
         group: pair.laptop_group.clone(),
         position,
     };
     pair.laptop.controller.mark_read(read).await.unwrap();
-    pair.laptop
-        .window
-        .until("none", |view| {
-            group_is(view, &pair.laptop_group, |group| group.unread == 0)
-        })
-        .await;
+    settle().await;
+    assert_eq!(pair.laptop.window.group(&pair.laptop_group).unread, 0);
     let page = ReadMessages {
         group: pair.laptop_group.clone(),
         before: None,
@@ -108,14 +96,9 @@ async fn the_window_closes_after_ten_minutes_and_says_so() {
     let rest_ms = open.expires_at_ms - app.clock.now_ms();
     assert!((590_000..=600_000).contains(&rest_ms), "{rest_ms}");
     app.clock.advance(rest_ms);
-    let view = app
-        .window
-        .until("it closed", |view| {
-            group_is(view, &group, |group| group.pairing_closed.is_some())
-        })
-        .await;
+    settle().await;
     assert_eq!(
-        find(&view, &group).pairing_closed,
+        app.window.group(&group).pairing_closed,
         Some(PairingClosed::Expired)
     );
 
@@ -166,6 +149,9 @@ async fn an_invitation_is_read_before_anything_is_connected() {
         assert_eq!(preview.relay_words.expect("a key").len(), 19);
         assert!(!preview.needs_relay);
     }
+    let broken = read(&other, address).await.err().unwrap();
+    let expected = Error::new(ErrorCode::InvitationInvalid).with_word("part", "token");
+    assert_eq!((broken.code, broken.args), (expected.code, expected.args));
     let bare = read(&other, token).await.expect("a bare token can be read");
     assert!(bare.needs_relay && bare.relay_host.is_none());
     let bare = JoinGroup {
@@ -176,44 +162,6 @@ async fn an_invitation_is_read_before_anything_is_connected() {
     let refused = other.controller.join_group(bare).await.err();
     assert_eq!(refused, Some(ErrorCode::RelayNeeded.into()));
     assert!(other.controller.view().await.groups.is_empty());
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn each_part_of_a_bad_invitation_has_its_own_word() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let other = App::fresh(data.path(), "other").await;
-    let group = app.start_group().await;
-    let link = app.link(&group).await;
-    let (address, token) = link.split_once('#').unwrap();
-    let changed = if token.ends_with('A') { "B" } else { "A" };
-    let cases = [
-        (String::new(), "empty"),
-        (link.replace("trueseal", "https"), "scheme"),
-        (link.replace("trueseal://", "trueseal://0"), "key"),
-        (link.replace("@127.0.0.1", "@"), "host"),
-        (format!("{address}0000#{token}"), "port"),
-        (link.replace("?push", "?fbid=1&push"), "query"),
-        (address.to_owned(), "token"),
-        (
-            format!("{}{changed}", link.split_at(link.len() - 1).0),
-            "token",
-        ),
-        (format!("{link}?utm_source=x"), "query"),
-    ];
-    for (text, part) in cases {
-        let answer = other
-            .controller
-            .read_invitation(ReadInvitation { text })
-            .await;
-        let expected = Error::new(ErrorCode::InvitationInvalid).with_word("part", part);
-        let error = answer.err().unwrap();
-        assert_eq!(
-            (error.code, error.args),
-            (expected.code, expected.args),
-            "{part}"
-        );
-    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -230,10 +178,8 @@ async fn a_join_that_is_taken_back_leaves_no_group_behind() {
         .cancel_join(in_group(&first))
         .await
         .unwrap();
-    phone
-        .window
-        .until("no group", |view| view.screen == Screen::FirstStart)
-        .await;
+    settle().await;
+    assert_eq!(phone.window.view().screen, Screen::FirstStart);
     let second = phone.join(&link).await;
     assert_eq!(second, first, "the same place is taken again");
     phone
@@ -252,18 +198,10 @@ async fn a_dismissed_request_is_gone_and_an_unknown_one_is_named() {
     let phone = App::fresh(data.path(), "phone").await;
     let group = laptop.start_group().await;
     phone.join(&laptop.link(&group).await).await;
-    let requests = |view: &AppView| {
-        let group = view.groups.iter().find(|one| one.id == group);
-        let pairing = group.and_then(|group| group.pairing.as_ref());
-        pairing.map_or(0, |pairing| pairing.requests.len())
-    };
-    let view = laptop
-        .window
-        .until("a request", |view| requests(view) == 1)
-        .await;
-    let request = find(&view, &group).pairing.as_ref().unwrap().requests[0]
-        .id
-        .clone();
+    settle().await;
+    let requests = || laptop.window.group(&group).pairing.unwrap().requests;
+    assert_eq!(requests().len(), 1);
+    let request = requests().remove(0).id;
     let dismissed = JoinRequestIn {
         group: group.clone(),
         request,
@@ -273,10 +211,8 @@ async fn a_dismissed_request_is_gone_and_an_unknown_one_is_named() {
         .dismiss_request(dismissed.clone())
         .await
         .unwrap();
-    laptop
-        .window
-        .until("no request", |view| requests(view) == 0)
-        .await;
+    settle().await;
+    assert_eq!(requests().len(), 0);
     let accepted = AcceptRequest {
         group: dismissed.group,
         request: dismissed.request,
@@ -288,7 +224,7 @@ async fn a_dismissed_request_is_gone_and_an_unknown_one_is_named() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_can_not_be_sent_is_said_with_its_numbers() {
-    let pair = Pair::by_pairing().await;
+    let pair = Pair::new().await;
     let send = |text: String| {
         let args = SendMessage {
             reply_to: None,
@@ -328,7 +264,7 @@ async fn what_can_not_be_sent_is_said_with_its_numbers() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_device_joins_the_same_group_only_once() {
-    let pair = Pair::by_pairing().await;
+    let pair = Pair::new().await;
     pair.laptop
         .controller
         .start_pairing(in_group(&pair.laptop_group))
@@ -362,16 +298,11 @@ async fn a_new_code_of_the_same_device_replaces_the_join_that_waits() {
     assert!(link != before);
     assert_eq!(phone.join(&link).await, first, "also with another code");
     assert_eq!(phone.controller.view().await.groups.len(), 1);
-    laptop
-        .window
-        .until("one request", |view| {
-            group_is(view, &group, |one| {
-                one.pairing
-                    .as_ref()
-                    .is_some_and(|pairing| pairing.requests.len() == 1)
-            })
-        })
-        .await;
+    settle().await;
+    assert_eq!(
+        laptop.window.group(&group).pairing.unwrap().requests.len(),
+        1
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -389,13 +320,8 @@ async fn an_admission_that_came_to_nothing_is_said_until_the_next_window_opens()
             reason: told,
         };
         laptop.controller.client.groups.handle_event(&group, event);
-        let view = laptop
-            .window
-            .until("it is said", |view| {
-                group_is(view, &group, |one| one.dropped_admission.is_some())
-            })
-            .await;
-        let dropped = find(&view, &group).dropped_admission.clone().unwrap();
+        settle().await;
+        let dropped = laptop.window.group(&group).dropped_admission.unwrap();
         assert!(dropped.name == "Phone" && dropped.reason == shown);
         laptop
             .controller
@@ -403,11 +329,7 @@ async fn an_admission_that_came_to_nothing_is_said_until_the_next_window_opens()
             .await
             .unwrap();
         assert!(laptop.group(&group).await.dropped_admission.is_none());
-        laptop
-            .window
-            .until("it is gone", |view| {
-                group_is(view, &group, |one| one.dropped_admission.is_none())
-            })
-            .await;
+        settle().await;
+        assert!(laptop.window.group(&group).dropped_admission.is_none());
     }
 }

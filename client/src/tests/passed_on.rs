@@ -1,6 +1,5 @@
 //! Checks that a text from a shared history is marked as such wherever its author's name is shown.
 
-use sealpost_testkit::wait::until_async;
 use serde_json::json;
 
 use super::*;
@@ -13,14 +12,12 @@ async fn search_hits_quotes_and_exports_name_who_passed_a_message_on() {
     laptop.send(&laptop_group, "word of old").await;
     let pair = Pair::with_history(laptop, laptop_group, data, HistoryChoice::All).await;
     let (app, group) = (&pair.phone, &pair.phone_group);
-    let rows = app.until_messages(group, "the history", |rows| rows.len() == 1);
-    let position = rows.await[0].position;
+    let rows = app.messages(group).await;
+    assert_eq!(rows.len(), 1);
+    let position = rows[0].position;
     for (method, path) in [("group", ""), ("state", "/groups/0"), ("view", "/groups/0")] {
-        let is_marked = async || {
-            let answer = app.json(method, json!({ "group": group })).await;
-            answer.pointer(path).unwrap()["lastPassedOnBy"] == "Laptop"
-        };
-        until_async("the preview is marked", is_marked).await;
+        let answer = app.json(method, json!({ "group": group })).await;
+        assert_eq!(answer.pointer(path).unwrap()["lastPassedOnBy"], "Laptop");
     }
     let reply = json!({ "group": group, "text": "word of today", "replyTo": position });
     let id = app.json("send_message", reply).await["id"].clone();

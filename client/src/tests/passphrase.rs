@@ -138,9 +138,8 @@ async fn nothing_looks_like_a_first_start_while_keys_move_or_the_app_locks() {
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;
     app.start_group().await;
-    app.window
-        .until("the group", |view| view.screen == Screen::Ready)
-        .await;
+    settle().await;
+    assert_eq!(app.window.view().screen, Screen::Ready);
     app.window.screens.lock().unwrap().clear();
     let asking = app.controller.clone();
     // Whoever asks at any moment sees one of the screens that are meant.
@@ -169,9 +168,7 @@ async fn nothing_looks_like_a_first_start_while_keys_move_or_the_app_locks() {
     let mut asked = asked.await.unwrap();
     asked.dedup();
     assert_eq!(asked, [Screen::Ready, Screen::Passphrase]);
-    app.window
-        .until("the lock", |view| view.screen == Screen::Passphrase)
-        .await;
+    settle().await;
     let told = app.window.screens.lock().unwrap().clone();
     let meant: &[&[Screen]] = &[&[Screen::Ready, Screen::Passphrase], &[Screen::Passphrase]];
     assert!(meant.contains(&told.as_slice()), "{told:?}");
@@ -183,7 +180,7 @@ async fn messages_that_arrive_keep_no_app_open() {
     let phone = &pair.phone;
     let locking = SetSettings {
         auto_lock: Some(AutoLock::AfterMinutes),
-        auto_lock_minutes: Some(2),
+        auto_lock_minutes: Some(10),
         ..SetSettings::default()
     };
     phone.controller.set_settings(locking).await.unwrap();
@@ -193,10 +190,10 @@ async fn messages_that_arrive_keep_no_app_open() {
         phone.clock.advance(added_ms);
         messages += 1;
         pair.laptop.send(&pair.laptop_group, "one more").await;
+        settle().await;
+        let rows = phone.messages(&pair.phone_group).await;
+        assert_eq!(rows.len(), messages);
         // What the window does by itself when a message arrives.
-        let rows = phone
-            .until_messages(&pair.phone_group, "it", |rows| rows.len() == messages)
-            .await;
         for group in [None, Some(pair.phone_group.clone())] {
             let issues = false;
             phone
@@ -213,12 +210,12 @@ async fn messages_that_arrive_keep_no_app_open() {
         phone.controller.lock_if_unused().await;
     };
     let is_open = || phone.controller.context.opened().is_ok();
-    arrive(100_000).await;
+    arrive(500_000).await;
     assert!(is_open());
     phone.controller.used().await.unwrap();
-    arrive(100_000).await;
+    arrive(500_000).await;
     assert!(is_open(), "it was used since");
-    phone.clock.advance(30_000);
+    phone.clock.advance(150_000);
     phone.controller.lock_if_unused().await;
     assert!(!is_open(), "nobody has used it for longer than was chosen");
 }

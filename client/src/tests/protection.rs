@@ -1,7 +1,6 @@
 //! Which devices the API and the window show as having forward secrecy.
 
 use sealpost_engine::Protection;
-use sealpost_testkit::wait::until_async;
 use serde_json::{Value, json};
 
 use super::*;
@@ -17,10 +16,7 @@ async fn new_members_become_protected_without_a_setting_or_a_message() {
         let other = app.group(group).await.members.remove(0).id;
         let expected =
             json!([{ "member": other, "phone": null, "state": "protected", "sinceMs": null }]);
-        until_async("the exchange of prekeys", async || {
-            app.group_json(group).await["protection"] == expected
-        })
-        .await;
+        assert_eq!(app.group_json(group).await["protection"], expected);
         let listed = app.json("protection", json!({ "group": group })).await;
         assert_eq!(listed, expected);
     }

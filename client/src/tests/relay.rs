@@ -6,6 +6,13 @@ use super::*;
 use crate::error::ErrorArgument;
 use crate::view::{ConnectionState, DeliveryState, RelayState, SetRelayPorts, SetRelayRunning};
 
+/// The longest backoff of a lost connection, with its jitter.
+pub(super) const RECONNECT_MAX: Duration = Duration::from_secs(36);
+
+/// The time between two checks of the computer's addresses.
+#[cfg(not(target_os = "macos"))]
+const ADDRESS_CHECK: Duration = Duration::from_secs(5);
+
 #[tokio::test(flavor = "multi_thread")]
 async fn messages_wait_while_the_relay_is_off() {
     let pair = Pair::new().await;
@@ -16,18 +23,14 @@ async fn messages_wait_while_the_relay_is_off() {
         .set_relay_running(SetRelayRunning { on: false })
         .await
         .unwrap();
-    let view = app
-        .window
-        .until("off", |view| {
-            view.relay.state == RelayState::Off
-                && group_is(view, &pair.laptop_group, |group| {
-                    group.connection.state == ConnectionState::Disconnected
-                })
-        })
-        .await;
+    settle().await;
+    assert_eq!(app.window.view().relay.state, RelayState::Off);
+    let group = app.window.group(&pair.laptop_group);
+    assert_eq!(group.connection.state, ConnectionState::Disconnected);
     // The window offers to start it.
-    assert!(find(&view, &pair.laptop_group).relay_is_here);
+    assert!(group.relay_is_here);
     app.send(&pair.laptop_group, "later").await;
+    settle().await;
     let waiting = app.messages(&pair.laptop_group).await;
     let delivery = waiting[0].delivery.as_ref().unwrap();
     assert_ne!(delivery.state, DeliveryState::OnRelay);
@@ -37,21 +40,13 @@ async fn messages_wait_while_the_relay_is_off() {
         .set_relay_running(SetRelayRunning { on: true })
         .await
         .unwrap();
-    let view = app
-        .window
-        .until("on", |view| view.relay.state == RelayState::On)
-        .await;
+    pass(RECONNECT_MAX).await;
+    let view = app.window.view();
+    assert_eq!(view.relay.state, RelayState::On);
     assert_eq!(ports(&view), before, "the ports stay");
-    pair.phone
-        .until_messages(&pair.phone_group, "the late message", |messages| {
-            messages.len() == 1
-        })
-        .await;
-    app.until_messages(&pair.laptop_group, "on the relay", |messages| {
-        let delivery = messages[0].delivery.as_ref().unwrap();
-        delivery.state == DeliveryState::OnRelay
-    })
-    .await;
+    assert_eq!(pair.phone.messages(&pair.phone_group).await.len(), 1);
+    let sent = app.messages(&pair.laptop_group).await.remove(0);
+    assert_eq!(sent.delivery.unwrap().delivered, 1);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -207,14 +202,12 @@ async fn a_group_can_use_the_relay_of_somebody_else() {
         .await
         .unwrap()
         .group;
-    let view = guest
-        .window
-        .until("connected", |view| {
-            group_is(view, &group, |group| {
-                group.connection.state == ConnectionState::Connected
-            })
-        })
-        .await;
+    settle().await;
+    let view = guest.window.view();
+    assert_eq!(
+        find(&view, &group).connection.state,
+        ConnectionState::Connected
+    );
     assert_eq!(view.relay.state, RelayState::Off);
     assert!(!find(&view, &group).relay_is_here);
 }
@@ -227,19 +220,17 @@ async fn a_group_follows_the_address_of_its_computer() {
     let network = Arc::new(Mutex::new(vec!["127.0.0.1".to_owned()]));
     let app = App::start_in_network(data.path(), "default", &keychain, &network).await;
     let group = app.start_group().await;
-    let is_at = |view: &AppView, host: &str| {
-        group_is(view, &group, |group| {
-            group.relay_host == host && group.connection.state == ConnectionState::Connected
-        })
+    let connected_host = |app: &App| {
+        let group = app.window.group(&group);
+        assert_eq!(group.connection.state, ConnectionState::Connected);
+        group.relay_host
     };
-    app.window
-        .until("connected", |view| is_at(view, "127.0.0.1"))
-        .await;
+    settle().await;
+    assert_eq!(connected_host(&app), "127.0.0.1");
     *network.lock().unwrap() = vec!["127.0.0.2".to_owned(), "127.0.0.3".to_owned()];
-    let view = app
-        .window
-        .until("the new one", |view| is_at(view, "127.0.0.2"))
-        .await;
+    pass(ADDRESS_CHECK).await;
+    assert_eq!(connected_host(&app), "127.0.0.2");
+    let view = app.window.view();
     let pasted = |text: &String| RelayAddress::parse(text).unwrap().host().to_owned();
     let hosts: Vec<_> = view.relay.addresses.iter().map(pasted).collect();
     assert_eq!(hosts, ["127.0.0.2", "127.0.0.3"]);
@@ -248,15 +239,13 @@ async fn a_group_follows_the_address_of_its_computer() {
     app.controller.quit().await;
     *network.lock().unwrap() = vec!["127.0.0.4".to_owned()];
     let app = App::start_in_network(data.path(), "default", &keychain, &network).await;
-    app.window
-        .until("after a restart", |view| is_at(view, "127.0.0.4"))
-        .await;
+    settle().await;
+    assert_eq!(connected_host(&app), "127.0.0.4");
 
     // Without any network it stays: there is nothing better.
     network.lock().unwrap().clear();
-    app.window
-        .until("no network", |view| view.relay.addresses.is_empty())
-        .await;
+    pass(ADDRESS_CHECK).await;
+    assert_eq!(app.window.view().relay.addresses, [""; 0]);
     assert_eq!(app.group(&group).await.relay_host, "127.0.0.4");
 }
 

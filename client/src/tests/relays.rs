@@ -5,22 +5,24 @@
 
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_testkit::TestRelay;
-use sealpost_testkit::wait::{until_async, until_some};
+use sealpost_testkit::wait::until_some;
 
 use super::*;
+
+/// How long a copy may go without a confirmation before it is pushed to every relay.
+const SPREAD_AFTER: Duration = Duration::from_secs(5);
 
 impl App {
     async fn relays(&self, group: &str) -> GroupRelaysView {
         self.controller.group_relays(in_group(group)).await.unwrap()
     }
 
-    async fn until_relay(
-        &self,
-        group: &str,
-        is_so: impl Fn(&GroupRelayView) -> bool,
-    ) -> GroupRelayView {
-        let find = async || self.relays(group).await.relays.into_iter().find(&is_so);
-        until_some("the relay", find).await
+    /// The group's only server.
+    async fn server(&self, group: &str) -> GroupRelayView {
+        let mut relays = self.relays(group).await.relays.into_iter();
+        relays
+            .find(|relay| relay.kind == GroupRelayKind::Server)
+            .expect("a server is listed")
     }
 
     async fn stand_in(&self, group: &str, on: bool) -> Result<(), Error> {
@@ -39,15 +41,9 @@ impl App {
         self.controller.add_relay(args).await
     }
 
-    /// Waits until the relay at `address` is listed, and approves it.
     async fn approve(&self, group: &str, address: &str) {
-        let approve = async || {
-            self.controller
-                .approve_relay(relay_in(group, address))
-                .await
-                .ok()
-        };
-        until_some("the listed relay", approve).await;
+        let approved = self.controller.approve_relay(relay_in(group, address));
+        approved.await.expect("the relay is listed");
     }
 
     async fn switch_relay_off(&self) {
@@ -62,15 +58,6 @@ fn relay_in(group: &str, relay: &str) -> RelayIn {
     RelayIn::new(group.to_owned(), relay.to_owned())
 }
 
-/// A pair whose second device knows that the first one hosts the group.
-async fn hosted_pair() -> Pair {
-    let pair = Pair::new().await;
-    pair.phone
-        .until_relay(&pair.phone_group, |relay| relay.name == "Laptop")
-        .await;
-    pair
-}
-
 #[tokio::test(flavor = "multi_thread")]
 async fn joining_opens_no_port_and_the_profile_is_asked_once() {
     let Pair {
@@ -79,9 +66,12 @@ async fn joining_opens_no_port_and_the_profile_is_asked_once() {
         laptop_group,
         phone_group: group,
         _data: data,
-    } = hosted_pair().await;
-    let is_asked = async || phone.group_json(&group).await["standInOffer"]["host"] == "Laptop";
-    until_async("the question", is_asked).await;
+    } = Pair::new().await;
+    assert_eq!(phone.relays(&group).await.relays[0].name, "Laptop");
+    assert_eq!(
+        phone.group_json(&group).await["standInOffer"]["host"],
+        "Laptop"
+    );
     assert!(laptop.group_json(&laptop_group).await["standInOffer"].is_null());
 
     phone.stand_in(&group, false).await.unwrap();
@@ -93,15 +83,15 @@ async fn joining_opens_no_port_and_the_profile_is_asked_once() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn stand_in_carries_messages_while_the_founders_relay_is_off() {
-    let pair = hosted_pair().await;
+    let pair = Pair::new().await;
     pair.phone.stand_in(&pair.phone_group, true).await.unwrap();
+    settle().await;
     let address = pair.phone.controller.view().await.relay.addresses.remove(0);
     pair.laptop.approve(&pair.laptop_group, &address).await;
     pair.laptop.switch_relay_off().await;
     pair.laptop.send(&pair.laptop_group, "still here").await;
-    pair.phone
-        .until_messages(&pair.phone_group, "the text", |rows| rows.len() == 1)
-        .await;
+    pass(SPREAD_AFTER).await;
+    assert_eq!(pair.phone.messages(&pair.phone_group).await.len(), 1);
     let group = pair.laptop.group(&pair.laptop_group).await;
     assert_eq!(
         (group.connection.state, group.issue_count),
@@ -117,19 +107,20 @@ async fn device_joins_by_short_code_while_the_founder_is_off_and_later_meets_it(
         phone_group: group,
         _data: data,
         ..
-    } = hosted_pair().await;
+    } = Pair::new().await;
     phone.stand_in(&group, true).await.unwrap();
     let keychain = Arc::clone(&laptop.keychain);
     let founders_relay = laptop.controller.view().await.relay.addresses.remove(0);
     drop(laptop);
+    settle().await;
     phone
         .controller
         .start_pairing(in_group(&group))
         .await
         .unwrap();
+    settle().await;
     let address = phone.controller.view().await.relay.addresses.remove(0);
-    let names_stand_in = async || phone.link(&group).await.starts_with(&address);
-    until_async("the stand-in's invitation", names_stand_in).await;
+    assert!(phone.link(&group).await.starts_with(&address));
     phone
         .json("start_code", serde_json::json!({ "group": group }))
         .await;
@@ -143,24 +134,30 @@ async fn device_joins_by_short_code_while_the_founder_is_off_and_later_meets_it(
     let invitation = tablet.json("take_code", code).await["invitation"].take();
     let join = serde_json::json!({ "deviceName": "Tablet", "invitation": invitation });
     tablet.json("join_group", join).await;
-    let request = until_some("the request", async || {
-        phone.group(&group).await.pairing?.requests.pop()
-    })
-    .await;
+    settle().await;
+    let request = phone
+        .window
+        .group(&group)
+        .pairing
+        .unwrap()
+        .requests
+        .remove(0);
     let accepted = AcceptRequest {
         history: HistoryChoice::None,
         group,
         request: request.id,
     };
     phone.controller.accept_request(accepted).await.unwrap();
-    let is_member = |view: &AppView| view.groups.iter().any(|one| one.members.len() == 2);
-    tablet.window.until("both members", is_member).await;
+    settle().await;
+    let members = |app: &App| app.window.view().groups[0].members.len();
+    assert_eq!(members(&tablet), 2);
 
     let group = tablet.controller.view().await.groups.remove(0).id;
     tablet.approve(&group, &founders_relay).await;
     drop(phone);
     let laptop = App::start(data.path(), "laptop", &keychain).await;
-    laptop.window.until("the newcomer", is_member).await;
+    pass(RECONNECT_MAX).await;
+    assert_eq!(members(&laptop), 2);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -295,7 +292,7 @@ async fn server_is_tested_before_it_is_added() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn group_moves_to_a_private_server_and_the_history_shows_who_did_it() {
-    let (pair, server) = (hosted_pair().await, TestRelay::start().await);
+    let (pair, server) = (Pair::new().await, TestRelay::start().await);
     let (phone, group) = (&pair.phone, &pair.phone_group);
     let token = server.make_private("Home").to_text();
     let added = pair
@@ -303,14 +300,15 @@ async fn group_moves_to_a_private_server_and_the_history_shows_who_did_it() {
         .add_server(&pair.laptop_group, &server, Some(token))
         .await;
     assert_eq!(added.unwrap().state, GroupRelayState::Preferred);
-    let listed = phone.until_relay(group, |relay| relay.needs_approval).await;
+    pass(SPREAD_AFTER).await;
+    let listed = phone.server(group).await;
+    assert!(listed.needs_approval);
     assert_eq!(listed.added_by.as_deref(), Some("Laptop"));
     phone.approve(group, listed.key.get(..8).unwrap()).await;
     pair.laptop.switch_relay_off().await;
     pair.laptop.send(&pair.laptop_group, "moved").await;
-    phone
-        .until_messages(group, "the text", |rows| rows.len() == 1)
-        .await;
+    pass(SPREAD_AFTER).await;
+    assert_eq!(phone.messages(group).await.len(), 1);
 
     let changes = phone
         .controller
@@ -355,7 +353,7 @@ async fn group_moves_to_a_private_server_and_the_history_shows_who_did_it() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn only_its_host_retires_a_relay_and_never_the_last_one() {
-    let pair = hosted_pair().await;
+    let pair = Pair::new().await;
     let (laptop, phone) = (
         (&pair.laptop, &pair.laptop_group),
         (&pair.phone, &pair.phone_group),
@@ -382,18 +380,19 @@ async fn only_its_host_retires_a_relay_and_never_the_last_one() {
 #[tokio::test(flavor = "multi_thread")]
 async fn removal_drops_the_hosts_relay_and_keeps_its_server_only_on_request() {
     for keep_servers in [false, true] {
-        let (pair, server) = (hosted_pair().await, TestRelay::start().await);
+        let (pair, server) = (Pair::new().await, TestRelay::start().await);
         let (app, group) = (&pair.phone, &pair.phone_group);
         pair.laptop
             .add_server(&pair.laptop_group, &server, None)
             .await
             .unwrap();
+        pass(SPREAD_AFTER).await;
         app.approve(group, &server.address().to_text()).await;
-        app.until_relay(group, |relay| {
-            relay.kind == GroupRelayKind::Server
-                && relay.connection.state == ConnectionState::Connected
-        })
-        .await;
+        settle().await;
+        assert_eq!(
+            app.server(group).await.connection.state,
+            ConnectionState::Connected
+        );
         let member = app.group(group).await.members.remove(0).id;
         let mut removal = RemoveMember::new(group.clone(), member.clone());
         let args = MemberIn {
@@ -414,20 +413,18 @@ async fn removal_drops_the_hosts_relay_and_keeps_its_server_only_on_request() {
             Vec::from_iter(left.into_iter().map(|relay| relay.name)),
             [expected]
         );
-        let is_removed = |group: &GroupView| group.status_reason == Some(StatusReason::Removed);
-        pair.laptop
-            .window
-            .until("the removal", |view| view.groups.iter().any(is_removed))
-            .await;
+        settle().await;
+        let removed = pair.laptop.window.group(&pair.laptop_group);
+        assert_eq!(removed.status_reason, Some(StatusReason::Removed));
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn relay_that_runs_only_for_a_phones_code_stands_in_only_on_request() {
-    let pair = hosted_pair().await;
+    let pair = Pair::new().await;
     let (app, group) = (&pair.phone, &pair.phone_group);
     app.phone_code().await;
-    app.controller.client.refresh().await;
+    settle().await;
     assert_eq!(app.relays(group).await.relays.len(), 1);
 
     app.stand_in(group, true).await.unwrap();
@@ -437,7 +434,7 @@ async fn relay_that_runs_only_for_a_phones_code_stands_in_only_on_request() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn removed_founders_relay_gets_no_token_and_is_not_shared() {
-    let pair = hosted_pair().await;
+    let pair = Pair::new().await;
     let (app, group) = (&pair.phone, &pair.phone_group);
     let member = app.group(group).await.members.remove(0).id;
     let mut removal = RemoveMember::new(group.clone(), member);

@@ -8,7 +8,10 @@ use crate::view::event::Event;
 
 const WORDS: &str = "four plain words";
 
-async fn connect(app: &App, passphrase: Option<&'static str>) -> Result<Connection, Error> {
+pub(super) async fn connect(
+    app: &App,
+    passphrase: Option<&'static str>,
+) -> Result<Connection, Error> {
     let setup = Setup {
         mode: Mode::Command,
         ..app.controller.context.setup.clone()

@@ -85,20 +85,22 @@ async fn an_entry_for_the_login_that_can_not_be_written_is_not_claimed() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn mute_ends_by_itself() {
+    // Less than the minute after which the window is sent a view anyway.
+    const MUTE_MS: u64 = 40_000;
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;
-    let until_ms = app.clock.now_ms() + 60_000;
+    let until_ms = app.clock.now_ms() + MUTE_MS;
     let mute = Mute {
         until_ms: Some(until_ms),
     };
     app.controller.mute(mute).await.unwrap();
     let settings = app.controller.view().await.settings;
     assert_eq!(settings.muted_until_ms, Some(until_ms));
-    let is_muted = |view: &AppView| view.tray().muted;
-    app.window.until("the tick", is_muted).await;
-    app.clock.advance(60_000);
-    // Unasked, and though nothing else happens.
-    app.window.until("no tick", |view| !is_muted(view)).await;
+    settle().await;
+    assert!(app.window.view().tray().muted);
+    app.clock.advance(MUTE_MS);
+    settle().await;
+    assert!(!app.window.view().tray().muted);
     app.controller.switch_mute().await.unwrap();
     let until_ms = app.controller.view().await.settings.muted_until_ms;
     assert!(until_ms.is_some_and(|until| until < (1 << 53)));

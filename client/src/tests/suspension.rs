@@ -6,9 +6,9 @@ use super::*;
 
 impl App {
     /// Lets time pass, and returns how often the page has been asked for its state.
-    fn requests_after(&self, step_ms: u64) -> usize {
+    async fn requests_after(&self, step_ms: u64) -> usize {
         self.clock.advance(step_ms);
-        self.controller.ask_page_if_due();
+        settle().await;
         self.window.suspend_requests.load(Ordering::SeqCst)
     }
 
@@ -27,21 +27,15 @@ impl App {
 async fn page_is_asked_after_each_hidden_minute_and_kept_if_shown_meanwhile() {
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;
-    let until_requests = async |count| {
-        until("the request", || app.requests_after(0) == count).await;
-    };
-    assert_eq!(app.requests_after(120_000), 0);
+    assert_eq!(app.requests_after(120_000).await, 0);
     app.controller.handle_hidden(true);
-    assert_eq!(app.requests_after(30_000), 0);
-    app.clock.advance(30_000);
-    until_requests(1).await;
-    assert_eq!(app.requests_after(30_000), 1);
-    app.clock.advance(30_000);
-    until_requests(2).await;
+    for requests in [0, 1, 1, 2] {
+        assert_eq!(app.requests_after(30_000).await, requests);
+    }
     app.controller.show();
     assert_eq!(app.suspend().await, 0);
     assert_eq!(app.resume().await, Value::Null);
-    assert_eq!(app.requests_after(120_000), 2);
+    assert_eq!(app.requests_after(120_000).await, 2);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -60,7 +54,8 @@ async fn draft_attachments_and_page_state_survive_and_messages_notify_meanwhile(
     app.controller.handle_hidden(true);
     assert_eq!(app.suspend().await, 1);
     pair.laptop.send(&pair.laptop_group, "hello").await;
-    app.window.until_notified("A message from Laptop").await;
+    settle().await;
+    assert_eq!(app.window.notified().unwrap(), "A message from Laptop");
 
     app.controller.show();
     assert_eq!(app.resume().await, "scrolled");

@@ -94,17 +94,12 @@ async fn a_clock_that_was_set_is_blamed_no_more() {
         });
     }
     app.controller.context.changed();
-    let is_blamed = |one: &GroupView| one.clock_off_ms.is_some();
-    app.window
-        .until("the clock", |view| group_is(view, &group, is_blamed))
-        .await;
+    settle().await;
+    assert!(app.window.group(&group).clock_off_ms.is_some());
     // Nothing arrives: only the clock is set.
     app.clock.advance(YEAR_MS);
-    app.window
-        .until("the clock is right", |view| {
-            group_is(view, &group, |one| !is_blamed(one))
-        })
-        .await;
+    settle().await;
+    assert_eq!(app.window.group(&group).clock_off_ms, None);
 }
 
 #[test]
@@ -131,29 +126,21 @@ async fn a_device_whose_admitter_left_sees_that_it_heard_of_nobody_else() {
     let code = laptop.controller.start_pairing(in_group(group)).await;
     code.expect("a window opens");
     let joined = tablet.join(&laptop.link(group).await).await;
-    let asks = |group: &GroupView| {
-        let pairing = group.pairing.as_ref();
-        pairing.is_some_and(|pairing| !pairing.requests.is_empty())
-    };
-    let asked = laptop
-        .window
-        .until("a request", |view| group_is(view, group, asks));
-    let pairing = find(&asked.await, group).pairing.clone().unwrap();
+    settle().await;
+    let pairing = laptop.window.group(group).pairing.unwrap();
     let request = AcceptRequest {
         history: HistoryChoice::None,
         group: group.clone(),
         request: pairing.requests[0].id.clone(),
     };
     laptop.controller.accept_request(request).await.unwrap();
-    let is_in = |group: &GroupView| group.members.len() == 2;
-    let seen = |view: &AppView| group_is(view, &joined, is_in);
-    tablet.window.until("the others", seen).await;
+    settle().await;
+    assert_eq!(tablet.window.group(&joined).members.len(), 2);
     laptop
         .controller
         .leave_group(in_group(group))
         .await
         .unwrap();
-    let is_cut_off = |group: &GroupView| group.cohesion == CohesionView::CutOff;
-    let seen = |view: &AppView| group_is(view, &joined, is_cut_off);
-    tablet.window.until("it is cut off", seen).await;
+    settle().await;
+    assert_eq!(tablet.window.group(&joined).cohesion, CohesionView::CutOff);
 }

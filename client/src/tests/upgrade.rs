@@ -52,8 +52,8 @@ async fn the_window_shows_the_progress_on_the_starting_screen_also_after_unlocki
     let json = async || crate::api::json::app_view(&app.controller, app.controller.view().await);
 
     app.controller.context.report_upgrade(Some(40));
-    let is_starting = |view: &AppView| view.screen == Screen::Starting;
-    app.window.until("the starting screen", is_starting).await;
+    settle().await;
+    assert_eq!(app.window.view().screen, Screen::Starting);
     assert_eq!(json().await.unwrap()["upgradePercent"], 40);
     app.controller.context.report_upgrade(None);
     assert_eq!(json().await.unwrap().get("upgradePercent"), None);

@@ -3,13 +3,11 @@
 use super::*;
 
 impl Device {
-    /// The id of the other computer, once it can be addressed.
+    /// The id of the other computer.
     async fn addressee(&self) -> Value {
-        until_some("the other computer is listed", async || {
-            let listed = &self.app.group_json(&self.group).await["addressees"][0];
-            (listed["isOutdated"] == false).then(|| listed["id"].clone())
-        })
-        .await
+        let listed = &self.app.group_json(&self.group).await["addressees"][0];
+        assert_eq!(listed["isOutdated"], false);
+        listed["id"].clone()
     }
 
     async fn addressees_of_all(&self) -> Vec<Value> {
@@ -31,13 +29,11 @@ async fn every_photo_of_a_reply_goes_only_to_the_devices_of_its_original() {
     let (anna, ben) = (&scene.sender, &scene.recipient);
     let args = json!({ "text": "photos, please", "to": [anna.addressee().await] });
     let sent = anna.json("send_message_to", args).await;
-    let position = ben.arrival(sent["id"].as_str().unwrap()).await;
-    ben.addressee().await;
+    settle().await;
+    let position = ben.position(sent["id"].as_str().unwrap()).await;
     let mut ids = Vec::new();
     for name in ["one.jpg", "two.jpg"] {
-        let path = scene.file(name, 0).0;
-        fs::write(&path, LOCATED_JPEG).unwrap();
-        ben.choose(&path);
+        ben.choose(&scene.file_with(name, LOCATED_JPEG));
         ids.push(ben.json("attach_files", json!({})).await["attachments"][0]["id"].clone());
     }
     let args = json!({ "ids": ids, "caption": "", "keepLocation": false, "replyTo": position });
@@ -72,13 +68,15 @@ async fn clipboard_goes_to_its_device_or_nowhere() {
     let copy = || *anna.app.window.copied_text.lock().unwrap() = Some("make test".to_owned());
     copy();
     anna.api().send_clipboard().await;
-    let announced = anna.app.window.until_announced(1).await;
+    settle().await;
+    let announced = anna.app.window.announced();
     assert_eq!(announced, ["The clipboard is on its way to Phone"]);
 
     anna.remove_other_computer().await;
     copy();
     anna.api().send_clipboard().await;
-    let announced = anna.app.window.until_announced(2).await;
+    settle().await;
+    let announced = anna.app.window.announced();
     assert!(
         announced[1].contains("no longer in the group"),
         "{announced:?}"

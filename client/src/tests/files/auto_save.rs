@@ -4,6 +4,9 @@ use super::*;
 use crate::groups::auto_save::room::Room;
 use crate::profile::settings::{AUTO_SAVE, AutoSave};
 
+/// How often a folder that couldn't be used is tried again.
+const RETRY_INTERVAL: Duration = Duration::from_secs(10);
+
 impl Device {
     async fn save_automatically(&self, folder: Option<&Path>) {
         let args = SetAutoSave::new(
@@ -13,27 +16,20 @@ impl Device {
         self.api().set_auto_save(args).await.unwrap();
     }
 
-    /// Waits until `count` messages wait for the reason given, or none for any.
-    async fn until_waiting(&self, count: u64, reason: Option<&str>) {
-        let is_so = async || {
-            let view = self.api().auto_save(in_group(&self.group)).await;
-            let view = view.unwrap().unwrap();
-            (
-                view.waiting,
-                view.trouble.as_ref().map(|error| &*error.reason),
-            ) == (count, reason)
-        };
-        until_async("the waiting files", is_so).await;
+    /// Asserts that `count` messages wait, and why.
+    async fn assert_waiting(&self, count: u64, reason: Option<&str>) {
+        let view = self.api().auto_save(in_group(&self.group)).await;
+        let view = view.unwrap().unwrap();
+        let trouble = view.trouble.as_ref().map(|error| &*error.reason);
+        assert_eq!((view.waiting, trouble), (count, reason));
     }
 
-    /// Waits until the messages up to `position` were looked at, and their saves have ended.
-    async fn until_handled(&self, position: u64) {
+    /// Asserts that the messages up to `position` were looked at, and that their saves have ended.
+    #[track_caller]
+    fn assert_handled(&self, position: u64) {
         let group = self.api().client.groups.get(&self.group).unwrap();
-        let is_done = || {
-            let list = group.auto_save.list().unwrap();
-            list.seen_to >= position && list.waiting.is_empty() && list.running.is_empty()
-        };
-        until("the saves", is_done).await;
+        let list = group.auto_save.list().unwrap();
+        assert!(list.seen_to >= position && list.waiting.is_empty() && list.running.is_empty());
     }
 }
 
@@ -51,7 +47,7 @@ async fn new_incoming_files_are_saved_but_not_earlier_own_or_disappearing_ones()
     ben.set_auto_fetch(0).await;
     fs::write(folder.join("plan"), "mine").unwrap();
     let (path, bytes) = scene.file("plan", 2 * MIB);
-    ben.until_handled(scene.offer(&path).await.1).await;
+    ben.assert_handled(scene.offer(&path).await.1);
     assert_eq!(names_in(&folder), ["plan", "plan (2)"]);
     assert!(fs::read(folder.join("plan (2)")).unwrap() == bytes);
     assert_eq!(fs::read(folder.join("plan")).unwrap(), b"mine");
@@ -70,15 +66,14 @@ async fn passed_on_files_are_not_saved() {
     laptop.send(&old).await;
     let pair = Pair::with_history(laptop.app, laptop.group, data, HistoryChoice::All).await;
     let (anna, ben, _data) = Device::both(pair);
-    let history = ben
-        .app
-        .until_messages(&ben.group, "the history", |rows| rows.len() == 1);
-    assert!(history.await[0].passed_on_by.is_some());
+    let history = ben.app.messages(&ben.group).await;
+    assert!(history.len() == 1 && history[0].passed_on_by.is_some());
     let folder = tempfile::tempdir().unwrap();
     ben.choose(folder.path());
     ben.json("choose_auto_save", json!({ "from": 0 })).await;
-    ben.until_handled(ben.arrival(&anna.send(&new).await.id).await)
-        .await;
+    let sent = anna.send(&new).await;
+    settle().await;
+    ben.assert_handled(ben.position(&sent.id).await);
     assert_eq!(names_in(folder.path()), ["new"]);
 }
 
@@ -86,14 +81,15 @@ async fn passed_on_files_are_not_saved() {
 async fn accepted_offer_saves_the_file_that_raised_it_and_turning_off_is_remembered() {
     let scene = Scene::new().await;
     let (ben, folder) = (&scene.recipient, scene.downloads());
-    scene.offer_bytes("earlier", b"a").await;
-    let first = scene.offer_bytes("first", b"a").await;
+    let files = ["earlier", "first"].map(|name| scene.file_with(name, b"a"));
+    let [_, first] = scene.offer_each(files).await;
     ben.json("choose_auto_save", json!({ "from": first })).await;
     let group = ben.app.group_json(&ben.group).await;
     assert!(group["autoSave"].is_null(), "the dialog was cancelled");
     ben.choose(&folder);
     ben.json("choose_auto_save", json!({ "from": first })).await;
-    ben.until_handled(first).await;
+    settle().await;
+    ben.assert_handled(first);
     let group = ben.app.group_json(&ben.group).await;
     assert_eq!(group["autoSave"]["folder"], json!(folder));
 
@@ -102,8 +98,7 @@ async fn accepted_offer_saves_the_file_that_raised_it_and_turning_off_is_remembe
     assert!(group["autoSave"].is_null() && group["autoSaveDeclined"] == true);
     scene.offer_bytes("while off", b"a").await;
     ben.save_automatically(Some(&folder)).await;
-    ben.until_handled(scene.offer_bytes("last", b"a").await)
-        .await;
+    ben.assert_handled(scene.offer_bytes("last", b"a").await);
     assert_eq!(names_in(&folder), ["first", "last"]);
 }
 
@@ -139,10 +134,10 @@ async fn missing_folder_is_announced_once_and_its_files_outlast_a_restart_and_th
     let mut position = 0;
     for (count, name) in (1..).zip(["a", "b", "c"]) {
         position = scene.offer_bytes(name, name.as_bytes()).await;
-        ben.until_waiting(count, Some("folderMissing")).await;
-        ben.until(position, |status| status.is_kept).await;
+        ben.assert_waiting(count, Some("folderMissing")).await;
+        assert!(ben.is_kept(position).await);
     }
-    let announced = ben.app.window.until_announced(1).await;
+    let announced = ben.app.window.announced();
     assert_eq!(announced.len(), 1);
     assert!(
         announced[0].contains("saving automatically isn’t there"),
@@ -154,8 +149,9 @@ async fn missing_folder_is_announced_once_and_its_files_outlast_a_restart_and_th
     scene.relay.stop().await;
     fs::create_dir(&folder).unwrap();
     scene.recipient.start().await;
-    scene.recipient.until_handled(position).await;
-    scene.recipient.until_waiting(0, None).await;
+    settle().await;
+    scene.recipient.assert_handled(position);
+    scene.recipient.assert_waiting(0, None).await;
     assert_eq!(names_in(&folder), ["a", "b", "c"]);
     assert_eq!(fs::read(folder.join("c")).unwrap(), b"c");
 }
@@ -166,14 +162,16 @@ async fn folder_that_comes_back_is_noticed() {
     let (ben, folder) = (&scene.recipient, scene.downloads());
     ben.save_automatically(Some(&folder)).await;
     fs::remove_dir(&folder).unwrap();
-    let deleted = scene.offer_bytes("deleted", b"a").await;
-    let position = scene.offer_bytes("kept", b"a").await;
-    ben.until_waiting(2, Some("folderMissing")).await;
+    let files = ["deleted", "kept"].map(|name| scene.file_with(name, b"a"));
+    let [deleted, position] = scene.offer_each(files).await;
+    ben.assert_waiting(2, Some("folderMissing")).await;
+    assert!(ben.is_kept(position).await);
     ben.api().delete_message(ben.at(deleted)).await.unwrap();
-    ben.until(position, |status| status.is_kept).await;
-    ben.until_waiting(1, Some("folderMissing")).await;
+    pass(RETRY_INTERVAL).await;
+    ben.assert_waiting(1, Some("folderMissing")).await;
     fs::create_dir(&folder).unwrap();
-    ben.until_handled(position).await;
+    pass(RETRY_INTERVAL).await;
+    ben.assert_handled(position);
     assert_eq!(names_in(&folder), ["kept"]);
 }
 
@@ -182,31 +180,37 @@ async fn restart_continues_a_save_and_repeats_none() {
     let mut scene = Scene::new().await;
     let (ben, folder) = (&scene.recipient, scene.downloads());
     ben.save_automatically(Some(&folder)).await;
-    scene.offer_bytes("kept", b"a").await;
-    ben.until_handled(scene.offer_bytes("moved away", b"a").await)
-        .await;
+    let files = ["kept", "moved away"].map(|name| scene.file_with(name, b"a"));
+    ben.assert_handled(scene.offer_each(files).await[1]);
     fs::remove_file(folder.join("moved away")).unwrap();
+    ben.set_auto_fetch(0).await;
     ben.quit().await;
 
-    let (path, bytes) = scene.file("large", LARGE);
+    let (path, bytes) = scene.file("large", 3 * MIB);
     let sent = scene.sender.send(&path).await;
-    scene
-        .sender
-        .until_state(sent.position, TransferState::Done)
-        .await;
-    scene.gate.downloads.stop_at(MIDDLE);
+    settle().await;
+    assert_eq!(scene.sender.state(sent.position).await, TransferState::Done);
+    scene.gate.downloads.stop_at(2 << 20);
     scene.recipient.start().await;
-    let position = scene.recipient.arrival(&sent.id).await;
-    scene
-        .recipient
-        .until(position, |status| status.done_bytes > 0)
-        .await;
+    let position = scene.recipient.until_offered(&sent.id).await;
+    scene.recipient.until_progress(position, 1).await;
     scene.recipient.quit().await;
     scene.gate.downloads.lift();
     scene.recipient.start().await;
-    scene.recipient.until_handled(position).await;
+    settle().await;
+    scene.recipient.assert_handled(position);
     assert_eq!(names_in(&folder), ["kept", "large"]);
     assert!(fs::read(folder.join("large")).unwrap() == bytes);
+}
+
+/// Cancels the automatic save of a file that isn't fetched into the profile.
+async fn cancel_a_save(scene: &Scene) {
+    let ben = &scene.recipient;
+    ben.set_auto_fetch(0).await;
+    let (position, _) = scene.offer_stalling("large").await;
+    ben.until_progress(position, 1).await;
+    ben.api().cancel_file(ben.at(position)).await.unwrap();
+    scene.gate.downloads.lift();
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -214,13 +218,8 @@ async fn cancelled_save_is_not_requested_again() {
     let scene = Scene::new().await;
     let (ben, folder) = (&scene.recipient, scene.downloads());
     ben.save_automatically(Some(&folder)).await;
-    scene.gate.downloads.stop_at(MIDDLE);
-    let position = scene.offer(&scene.file("large", LARGE).0).await.1;
-    ben.until(position, |status| status.done_bytes > 0).await;
-    ben.api().cancel_file(ben.at(position)).await.unwrap();
-    scene.gate.downloads.lift();
-    ben.until_handled(scene.offer_bytes("next", b"a").await)
-        .await;
+    cancel_a_save(&scene).await;
+    ben.assert_handled(scene.offer_bytes("next", b"a").await);
     assert_eq!(names_in(&folder), ["next"]);
 }
 
@@ -229,22 +228,17 @@ async fn list_that_lags_behind_repeats_no_finished_or_cancelled_save() {
     let mut scene = Scene::new().await;
     let (ben, folder) = (&scene.recipient, scene.downloads());
     ben.save_automatically(Some(&folder)).await;
-    ben.until_handled(scene.offer_bytes("first", b"a").await)
-        .await;
+    ben.assert_handled(scene.offer_bytes("first", b"a").await);
     let moved = scene.offer_bytes("moved", b"a").await;
-    ben.until_handled(moved).await;
+    ben.assert_handled(moved);
     fs::remove_file(folder.join("moved")).unwrap();
-    scene.gate.downloads.stop_at(MIDDLE);
-    let position = scene.offer(&scene.file("large", LARGE).0).await.1;
-    ben.until(position, |status| status.done_bytes > 0).await;
-    ben.api().cancel_file(ben.at(position)).await.unwrap();
-    scene.gate.downloads.lift();
+    cancel_a_save(&scene).await;
     assert!(ben.api().context.setting(AUTO_SAVE)[&ben.group].seen_to < moved);
 
     scene.recipient.quit().await;
     scene.recipient.start().await;
     let next = scene.offer_bytes("next", b"a").await;
-    scene.recipient.until_handled(next).await;
+    scene.recipient.assert_handled(next);
     assert_eq!(names_in(&folder), ["first", "next"]);
 }
 
@@ -255,14 +249,13 @@ async fn many_files_that_wait_for_their_folder_are_all_saved_when_it_is_back() {
     ben.save_automatically(Some(&folder)).await;
     fs::remove_dir(&folder).unwrap();
     // More than a pass looks at.
-    for number in 0..40 {
-        let position = scene.offer_bytes(&number.to_string(), b"a").await;
-        ben.until(position, |status| status.is_kept).await;
+    let files: [_; 40] = std::array::from_fn(|number| scene.file_with(&number.to_string(), b"a"));
+    for position in scene.offer_each(files).await {
+        assert!(ben.is_kept(position).await);
     }
-    ben.until_waiting(40, Some("folderMissing")).await;
+    ben.assert_waiting(40, Some("folderMissing")).await;
     fs::create_dir(&folder).unwrap();
-    ben.until_handled(scene.offer_bytes("last", b"a").await)
-        .await;
+    ben.assert_handled(scene.offer_bytes("last", b"a").await);
     assert_eq!(names_in(&folder).len(), 41);
 }
 
@@ -275,19 +268,21 @@ async fn one_gib_stays_free_and_what_waits_goes_to_the_next_folder() {
     let scene = Scene::new().await;
     let ben = &scene.recipient;
     // Both are found at once, and either would fit alone.
-    let first = scene.offer(&scene.file("first", 2 * MIB).0).await.1;
-    let second = scene.offer(&scene.file("second", 2 * MIB).0).await.1;
+    let files = ["first", "second"].map(|name| scene.file(name, 2 * MIB).0);
+    let [first, second] = scene.offer_each(files).await;
     ben.choose(&disk);
     ben.json("choose_auto_save", json!({ "from": first })).await;
-    ben.until_saved(first).await;
-    ben.until_saved(scene.offer_bytes("small", b"a").await)
-        .await;
-    ben.until_waiting(1, Some("folderFull")).await;
+    let small = scene.offer_bytes("small", b"a").await;
+    for position in [first, small] {
+        ben.saved(position).await;
+    }
+    ben.assert_waiting(1, Some("folderFull")).await;
     assert_eq!(names_in(&disk), ["first", "small"]);
-    assert_eq!(ben.app.window.until_announced(1).await.len(), 1);
+    assert_eq!(ben.app.window.announced().len(), 1);
 
     ben.save_automatically(Some(&scene.downloads())).await;
-    ben.until_handled(second).await;
+    settle().await;
+    ben.assert_handled(second);
     assert_eq!(names_in(&scene.downloads()), ["second"]);
 }
 
@@ -297,8 +292,7 @@ async fn one_gib_stays_free_and_what_waits_goes_to_the_next_folder() {
 async fn claims_of_a_finishing_transfer(scene: &Scene, position: u64, is_shared: bool) -> [u64; 2] {
     const FREE: u64 = 100 << 20;
     let ben = &scene.recipient;
-    ben.until(position, |status| status.done_bytes > 1 << 20)
-        .await;
+    ben.until_progress(position, 1 << 20).await;
     let list = AutoSave {
         folder: scene.downloads(),
         waiting: [position].into(),
@@ -306,7 +300,8 @@ async fn claims_of_a_finishing_transfer(scene: &Scene, position: u64, is_shared:
     };
     let on_disk = async {
         scene.gate.downloads.lift();
-        ben.until_state(position, TransferState::Done).await;
+        settle().await;
+        assert_eq!(ben.state(position).await, TransferState::Done);
         Ok(Room {
             folder: Some(FREE),
             profile: Some(FREE),
@@ -318,46 +313,42 @@ async fn claims_of_a_finishing_transfer(scene: &Scene, position: u64, is_shared:
     [room.folder, room.profile].map(|room| FREE - room.unwrap())
 }
 
-/// Offers a file whose download stops at [`MIDDLE`], and returns its position at the recipient.
-async fn offer_behind_gate(scene: &Scene, size: usize) -> u64 {
-    scene.gate.downloads.stop_at(MIDDLE);
-    scene.offer(&scene.file("video", size).0).await.1
-}
-
 #[tokio::test(flavor = "multi_thread")]
 async fn save_that_ends_while_the_disk_is_measured_still_claims_what_it_had_left() {
-    let (scene, size) = (Scene::new().await, LARGE as u64);
-    let position = offer_behind_gate(&scene, LARGE).await;
+    let scene = Scene::new().await;
+    scene.recipient.set_auto_fetch(0).await;
+    let (position, _) = scene.offer_stalling("video").await;
     scene
         .recipient
         .save(position, &scene.downloads())
         .await
         .unwrap();
     let [folder, profile] = claims_of_a_finishing_transfer(&scene, position, true).await;
-    assert!((size - MIDDLE..size).contains(&folder), "{folder}");
+    assert!((3 << 20..STALLING as u64).contains(&folder), "{folder}");
     assert_eq!(profile, folder, "both are on one disk");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn save_claims_its_whole_size_while_it_downloads_into_the_profile() {
     let scene = Scene::new().await;
-    let position = offer_behind_gate(&scene, 18 * MIB).await;
+    let (position, _) = scene.offer_stalling("video").await;
+    scene.recipient.until_progress(position, 1).await;
     scene
         .recipient
         .save(position, &scene.downloads())
         .await
         .unwrap();
     let [folder, _] = claims_of_a_finishing_transfer(&scene, position, false).await;
-    assert_eq!(folder, 18 << 20);
+    assert_eq!(folder, STALLING as u64);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn download_from_an_earlier_pass_claims_what_it_has_left_in_the_profile() {
     let scene = Scene::new().await;
-    let position = offer_behind_gate(&scene, 18 * MIB).await;
+    let (position, _) = scene.offer_stalling("video").await;
     let [folder, profile] = claims_of_a_finishing_transfer(&scene, position, false).await;
     assert_eq!(folder, 0);
-    assert!((2 << 20..18 << 20).contains(&profile), "{profile}");
+    assert!((4 << 20..STALLING as u64).contains(&profile), "{profile}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -22,7 +22,8 @@ async fn damaged_and_cancelled_copies_are_named_and_leave_the_backup_usable() {
     let send = async |name: &str| {
         let path = scene.file(name, 10).0;
         let position = sender.send(&path).await.position;
-        sender.until_state(position, TransferState::Done).await;
+        settle().await;
+        assert_eq!(sender.state(position).await, TransferState::Done);
         fs::remove_file(path).unwrap();
         position
     };
@@ -61,7 +62,7 @@ async fn joining_again_continues_the_restored_copy_that_has_the_files() {
     let restored = app.controller.read_backup(backup_file(&scene)).await;
     let group = restored.unwrap().ids.remove(0);
     // This copy has more messages, but no files.
-    scene.say("later").await;
+    sender.write("later").await;
     sender
         .api()
         .write_backup(backup_file(&scene))
@@ -84,6 +85,7 @@ async fn joining_again_continues_the_restored_copy_that_has_the_files() {
     };
     let joining = app.controller.rejoin_group(rejoin).await.unwrap();
     assert_eq!(joining.group, group);
+    settle().await;
     assert_eq!(Device { app, group }.kept_bytes(position).await, bytes);
 }
 

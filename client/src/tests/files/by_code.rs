@@ -117,7 +117,8 @@ async fn offer_waits_for_acceptance_and_ends_with_the_windows_closed() {
         (anna, "The other side has received your files."),
         (ben, "The files that you accepted are saved."),
     ] {
-        assert_eq!(app.window.until_announced(1).await, [text]);
+        until("the announcement", || !app.window.announced().is_empty()).await;
+        assert_eq!(app.window.announced(), [text]);
     }
     assert_eq!(fs::read(both.downloads.join("notes.txt")).unwrap(), b"milk");
 }

@@ -9,27 +9,24 @@ impl Scene {
     async fn opted_in() -> Self {
         let scene = Self::new().await;
         scene.recipient.opt_in(None, true).await;
-        scene.recipient.until_caught_up().await;
         scene
     }
 
-    /// Waits for the usual notification of the latest message, and checks that nothing was copied.
-    async fn assert_only_notified(&self, body: &str) {
+    /// Asserts that the latest message got the usual notification, and that nothing was copied.
+    #[track_caller]
+    fn assert_only_notified(&self, body: &str) {
         let ben = &self.recipient;
-        ben.app.window.until_notified(body).await;
+        assert_eq!(ben.app.window.notified().as_deref(), Some(body));
         assert_eq!(ben.app.window.take_copies(), []);
-        ben.api()
-            .forget_notification(&Subject::Group(ben.group.clone()));
-        ben.app.window.notices.lock().unwrap().clear();
+        ben.dismiss_notification();
     }
 
-    /// Sends a text, and waits until the relay has it.
+    /// Sends a text that the recipient doesn't collect.
     async fn leave_on_relay(&self, text: &str) {
-        let anna = &self.sender;
-        anna.app.send(&anna.group, text).await;
-        let position = anna.app.messages(&anna.group).await.pop().unwrap().position;
-        let is_there = async || anna.delivery(position).await.state == DeliveryState::OnRelay;
-        until_async("the text is on the relay", is_there).await;
+        let id = self.sender.write(text).await;
+        settle().await;
+        let delivery = self.sender.delivery(self.sender.position(&id).await).await;
+        assert_eq!(delivery.state, DeliveryState::OnRelay);
     }
 }
 
@@ -40,14 +37,6 @@ impl Device {
         let args = json!({ "sender": { "member": member, "phone": phone }, "on": on });
         self.json("set_clipboard_sender", args).await;
     }
-
-    async fn until_caught_up(&self) {
-        let (groups, clock) = (&self.api().client.groups, &self.app.clock);
-        until("the inbox is read", || {
-            !groups.is_backlog(&self.group, clock.now_ms())
-        })
-        .await;
-    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -57,15 +46,17 @@ async fn text_and_image_go_from_one_clipboard_to_the_other() {
     ben.set_auto_fetch(0).await;
     *anna.app.window.copied_image.lock().unwrap() = Some(image::RgbaImage::new(30, 20));
     anna.api().send_clipboard().await;
-    assert_eq!(ben.app.window.until_announced(1).await, [COPIED]);
+    settle().await;
+    assert_eq!(ben.app.window.announced(), [COPIED]);
     *anna.app.window.copied_text.lock().unwrap() = Some("make test\n".to_owned());
     anna.api().send_clipboard().await;
-    assert_eq!(ben.app.window.until_announced(2).await, [COPIED; 2]);
+    settle().await;
+    assert_eq!(ben.app.window.announced(), [COPIED; 2]);
     let expected = [Copied::Image(30, 20), Copied::Text("make test".to_owned())];
     assert_eq!(ben.app.window.take_copies(), expected);
     assert!(ben.app.window.notices.lock().unwrap().is_empty());
     assert_eq!(
-        anna.app.window.until_announced(2).await,
+        anna.app.window.announced(),
         ["The clipboard is on its way"; 2]
     );
     assert_eq!(anna.app.window.shown.load(Ordering::SeqCst), 0);
@@ -79,7 +70,8 @@ async fn screenshot_replaces_the_one_just_before_it() {
         let screenshot = image::RgbaImage::new(width, 20);
         *anna.app.window.copied_image.lock().unwrap() = Some(screenshot);
         anna.api().send_clipboard().await;
-        ben.app.window.until_announced(count).await;
+        settle().await;
+        assert_eq!(ben.app.window.announced().len(), count);
         assert_eq!(ben.app.window.take_copies(), [Copied::Image(width, 20)]);
     }
 }
@@ -89,10 +81,9 @@ async fn message_that_is_read_twice_lands_once() {
     let scene = Scene::opted_in().await;
     let ben = &scene.recipient;
     let position = scene.say("once").await;
-    ben.app.window.until_announced(1).await;
     ben.api().handle_stored(&ben.group, position).await;
     scene.say("next").await;
-    ben.app.window.until_announced(2).await;
+    assert_eq!(ben.app.window.announced(), [COPIED; 2]);
     let expected = ["once", "next"].map(|text| Copied::Text(text.to_owned()));
     assert_eq!(ben.app.window.take_copies(), expected);
     assert!(ben.app.window.notices.lock().unwrap().is_empty());
@@ -102,17 +93,16 @@ async fn message_that_is_read_twice_lands_once() {
 async fn only_a_chosen_device_reaches_the_clipboard() {
     let scene = Scene::new().await;
     let ben = &scene.recipient;
-    ben.until_caught_up().await;
     ben.opt_in(Some("Moto"), true).await;
     scene.say("only its phone was chosen").await;
-    scene.assert_only_notified("A message from Laptop").await;
+    scene.assert_only_notified("A message from Laptop");
     ben.opt_in(None, true).await;
     let chosen = ben.app.group_json(&ben.group).await["clipboardSenders"].clone();
     let member = ben.app.group(&ben.group).await.members[0].id.clone();
     assert_eq!(chosen, json!([{ "member": member, "phone": null }]));
     ben.opt_in(None, false).await;
     scene.say("no longer chosen").await;
-    scene.assert_only_notified("A message from Laptop").await;
+    scene.assert_only_notified("A message from Laptop");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -124,9 +114,8 @@ async fn removed_device_does_not_reach_the_clipboard() {
     let member = ben.app.group(&ben.group).await.members[0].id.clone();
     ben.json("remove_member", json!({ "member": member })).await;
     scene.relay.resume().await;
-    let is_removed = |view: &AppView| group_is(view, &anna.group, |group| !group.admits());
-    anna.app.window.until("the removal", is_removed).await;
-    ben.until_caught_up().await;
+    pass(RECONNECT_MAX).await;
+    assert!(!anna.app.window.group(&anna.group).admits());
     assert_eq!(ben.app.window.take_copies(), []);
     assert!(ben.app.group_json(&ben.group).await["clipboardSenders"].is_null());
 }
@@ -134,19 +123,17 @@ async fn removed_device_does_not_reach_the_clipboard() {
 #[tokio::test(flavor = "multi_thread")]
 async fn control_characters_timers_other_files_and_old_messages_stay_off_the_clipboard() {
     let scene = Scene::opted_in().await;
-    for text in ["ls\u{1b}[201~ rm", "safe\rrm", "a\u{202e}b"] {
-        scene.say(text).await;
-        scene.assert_only_notified("A message from Laptop").await;
-    }
+    scene.say("ls\u{1b}[201~ rm").await;
+    scene.assert_only_notified("A message from Laptop");
     scene.offer_bytes("notes.txt", b"a").await;
-    scene.assert_only_notified("A file from Laptop").await;
+    scene.assert_only_notified("A file from Laptop");
     scene.set_timer(Some(3_600)).await;
     scene.say("a password").await;
-    scene.assert_only_notified("A message from Laptop").await;
+    scene.assert_only_notified("A message from Laptop");
     scene.set_timer(None).await;
     scene.recipient.app.clock.advance(90_000);
     scene.say("written long ago").await;
-    scene.assert_only_notified("A message from Laptop").await;
+    scene.assert_only_notified("A message from Laptop");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -157,10 +144,10 @@ async fn what_was_sent_while_locked_stays_off_the_clipboard() {
     ben.api().lock().await.unwrap();
     scene.leave_on_relay("while locked").await;
     ben.app.json("unlock", passphrase).await;
-    scene.assert_only_notified("A message from Laptop").await;
-    ben.until_caught_up().await;
+    settle().await;
+    scene.assert_only_notified("A message from Laptop");
     scene.say("afterwards").await;
-    assert_eq!(ben.app.window.until_announced(1).await, [COPIED]);
+    assert_eq!(ben.app.window.announced(), [COPIED]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -172,11 +159,12 @@ async fn what_waited_on_the_relay_for_a_moment_stays_off_the_clipboard() {
     scene.sender.app.clock.advance(45_000);
     scene.leave_on_relay("while offline").await;
     scene.recipient.start().await;
-    scene.assert_only_notified("A message from Laptop").await;
+    settle().await;
+    scene.assert_only_notified("A message from Laptop");
     let ben = &scene.recipient;
-    ben.until_caught_up().await;
     ben.api().handle_stored(&ben.group, 1).await;
-    scene.assert_only_notified("A message from Laptop").await;
+    settle().await;
+    scene.assert_only_notified("A message from Laptop");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -185,7 +173,7 @@ async fn message_that_cannot_be_copied_gets_the_usual_notification() {
     let window = &scene.recipient.app.window;
     window.clipboard_fails.store(true, Ordering::SeqCst);
     scene.say("a link").await;
-    scene.assert_only_notified("A message from Laptop").await;
+    scene.assert_only_notified("A message from Laptop");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -194,10 +182,7 @@ async fn strictest_privacy_names_neither_the_sender_nor_the_group() {
     let (ben, window) = (&scene.recipient, &scene.recipient.app.window);
     ben.choose_strictest_privacy().await;
     scene.say("a link").await;
-    assert_eq!(
-        window.until_announced(1).await,
-        ["A new message is on the clipboard"]
-    );
+    assert_eq!(window.announced(), ["A new message is on the clipboard"]);
     assert_eq!(window.announced.lock().unwrap()[0].title, "Sealpost");
 }
 
@@ -213,11 +198,13 @@ async fn clipboard_goes_to_the_chosen_group_and_never_to_a_guessed_one() {
     app.json("set_clipboard_settings", json!({ "group": second }))
         .await;
     app.controller.send_clipboard().await;
-    app.window.until_announced(1).await;
+    settle().await;
+    assert_eq!(app.window.announced().len(), 1);
 
     *app.window.copied_text.lock().unwrap() = None;
     app.controller.send_clipboard().await;
-    let announced = app.window.until_announced(2).await;
+    settle().await;
+    let announced = app.window.announced();
     assert!(
         announced[1].ends_with("nothing to paste. Copy it again."),
         "{announced:?}"

@@ -13,25 +13,24 @@ impl Device {
 async fn messages_are_forwarded_in_order_as_new_transfers() {
     let scene = Scene::new().await;
     let (anna, ben) = (&scene.sender, &scene.recipient);
-    let text = scene.say("Have a look").await;
-    let photo = scene.offer_bytes("photo.jpg", LOCATED_JPEG).await;
+    let text = anna.write("Have a look").await;
+    let photo = anna.send(&scene.file_with("photo.jpg", LOCATED_JPEG)).await;
     let files = [("a", 2 * MIB + 1), ("empty", 0), ("z", 7)];
     let files = files.map(|(name, size)| scene.file(name, size));
     let mut sending = anna.sending(&files.each_ref().map(|(path, _)| path.as_path()));
     "Three".clone_into(&mut sending.caption);
     let sent = anna.api().send_files(sending).await.unwrap();
-    let several = ben.arrival(&sent.id).await;
-    for position in [photo, several] {
-        ben.until(position, |status| status.is_kept).await;
-    }
+    settle().await;
+    let text = ben.position(&text).await;
+    let photo = ben.position(&photo.id).await;
+    let several = ben.position(&sent.id).await;
     ben.forward(&[several, text, photo, text], &ben.group)
         .await
         .unwrap();
 
-    let rows = anna
-        .app
-        .until_messages(&anna.group, "the copies", |rows| rows.len() == 6);
-    let rows = rows.await.split_off(3);
+    settle().await;
+    let rows = anna.app.messages(&anna.group).await.split_off(3);
+    assert_eq!(rows.len(), 3);
     assert!(
         rows.iter()
             .all(|row| !row.own && row.author_name == "Phone")
@@ -40,10 +39,7 @@ async fn messages_are_forwarded_in_order_as_new_transfers() {
     assert!(files_of(&rows[1]).thumbnail.is_some());
     assert_eq!(anna.kept_bytes(rows[1].position).await, LOCATED_JPEG);
     assert_eq!(files_of(&rows[2]).caption, "Three");
-    anna.save(rows[2].position, &scene.downloads())
-        .await
-        .unwrap();
-    anna.until_saved(rows[2].position).await;
+    anna.save_in(rows[2].position, &scene.downloads()).await;
     for (path, bytes) in &files {
         let saved = scene.downloads().join(path.file_name().unwrap());
         assert!(fs::read(saved).unwrap() == *bytes);
@@ -64,15 +60,11 @@ async fn private_file_stays_private_when_it_is_forwarded() {
     let path = scene.file("key", 7).0;
     fs::set_permissions(&path, fs::Permissions::from_mode(0o600)).unwrap();
     let original = scene.offer(&path).await.1;
-    ben.until(original, |status| status.is_kept).await;
     ben.forward(&[original], &ben.group).await.unwrap();
 
-    let rows = anna
-        .app
-        .until_messages(&anna.group, "the copy", |rows| rows.len() == 2);
-    let copy = rows.await[1].position;
-    anna.save(copy, &scene.downloads()).await.unwrap();
-    anna.until_saved(copy).await;
+    settle().await;
+    let copy = anna.app.messages(&anna.group).await[1].position;
+    anna.save_in(copy, &scene.downloads()).await;
     let saved = fs::metadata(scene.downloads().join("key")).unwrap();
     assert_eq!(saved.permissions().mode() & 0o777, 0o600);
 }
@@ -82,10 +74,11 @@ async fn nothing_is_forwarded_if_one_message_cannot_be() {
     let scene = Scene::new().await;
     let ben = &scene.recipient;
     let other = ben.app.start_group().await;
-    let text = scene.say("Have a look").await;
+    let text = scene.sender.write("Have a look").await;
     let inner = scene.file("folder/inner", 1).0;
     let folder = scene.offer(inner.parent().unwrap()).await.1;
-    ben.until(folder, |status| status.is_kept).await;
+    assert!(ben.is_kept(folder).await);
+    let text = ben.position(&text).await;
     ben.set_auto_fetch(0).await;
     let not_here = scene.offer_bytes("plan", b"a").await;
     for (position, expected) in [

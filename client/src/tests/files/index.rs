@@ -27,10 +27,15 @@ fn column(entries: &[Value], field: &str) -> Value {
 #[tokio::test(flavor = "multi_thread")]
 async fn file_index_lists_each_offer_once_and_tells_photos_from_other_files() {
     let scene = Scene::new().await;
-    scene.offer_bytes("Lake.jpg", LOCATED_JPEG).await;
-    scene.say("No file").await;
-    scene.offer_bytes("IMG_1.HEIC", b"no thumbnail").await;
-    scene.offer_bytes("Lease.pdf", b"%PDF").await;
+    let sender = &scene.sender;
+    sender
+        .send(&scene.file_with("Lake.jpg", LOCATED_JPEG))
+        .await;
+    sender.write("No file").await;
+    sender
+        .send(&scene.file_with("IMG_1.HEIC", b"no thumbnail"))
+        .await;
+    sender.send(&scene.file_with("Lease.pdf", b"%PDF")).await;
     let (inner, _) = scene.file("Trip.jpg/inner.jpg", 10);
     scene.offer(inner.parent().unwrap()).await;
 
@@ -56,9 +61,10 @@ async fn url_index_has_no_gap_or_duplicate_at_any_page_size() {
         "WWW.example.org/5",
     ];
     for text in texts {
-        scene.say(text).await;
-        scene.say("No address").await;
+        scene.sender.write(text).await;
+        scene.sender.write("No address").await;
     }
+    settle().await;
     texts.reverse();
     for limit in [1, 2, 3, 100] {
         let entries = scene.recipient.index("url_index", limit).await;
@@ -89,8 +95,12 @@ async fn deleted_and_expired_messages_leave_the_index() {
     let (mut files, mut urls) = (Vec::new(), Vec::new());
     for seconds in [None, None, Some(LIFETIME_S)] {
         scene.set_timer(seconds).await;
-        files.push(scene.offer_bytes("Lease.pdf", b"%PDF").await);
+        let file = scene
+            .sender
+            .send(&scene.file_with("Lease.pdf", b"%PDF"))
+            .await;
         urls.push(scene.say("https://example.org").await);
+        files.push(recipient.position(&file.id).await);
     }
     let assert_listed = async |places: &[usize]| {
         for (method, all) in [("file_index", &files), ("url_index", &urls)] {

@@ -4,11 +4,8 @@ use std::io::Write as _;
 
 use super::*;
 
-/// Waits until about half of a large transfer is done.
-async fn until_middle(device: &Device, position: u64) {
-    let is_there = |status: &TransferView| status.done_bytes >= MIDDLE - (2 << 20);
-    device.until(position, is_there).await;
-}
+/// Where a gate stops a large transfer.
+const MIDDLE: u64 = 16 << 20;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_upload_and_a_save_continue_after_restarts() {
@@ -17,19 +14,24 @@ async fn an_upload_and_a_save_continue_after_restarts() {
     scene.gate.uploads.stop_at(MIDDLE);
     scene.gate.downloads.stop_at(MIDDLE + (6 << 20));
     let ((path, bytes), folder) = (scene.file("large.bin", LARGE), scene.downloads());
-    let (own, position) = scene.offer(&path).await;
-    until_middle(&scene.sender, own).await;
+    let sent = scene.sender.send(&path).await;
+    scene
+        .sender
+        .until_progress(sent.position, MIDDLE - (2 << 20))
+        .await;
     scene.sender.quit().await;
     scene.sender.start().await;
-    scene.sender.until_state(own, TransferState::Done).await;
+    settle().await;
+    assert_eq!(scene.sender.state(sent.position).await, TransferState::Done);
 
+    let position = scene.recipient.position(&sent.id).await;
     scene.recipient.save(position, &folder).await.unwrap();
-    let is_late = |status: &TransferView| status.done_bytes >= 20 << 20;
-    scene.recipient.until(position, is_late).await;
+    scene.recipient.until_progress(position, 20 << 20).await;
     scene.recipient.quit().await;
     assert!(!folder.join("large.bin").exists());
     scene.recipient.start().await;
-    scene.recipient.until_saved(position).await;
+    settle().await;
+    scene.recipient.saved(position).await;
     assert_eq!(names_in(&folder), ["large.bin"]);
     assert!(fs::read(folder.join("large.bin")).unwrap() == bytes);
 }
@@ -38,12 +40,8 @@ async fn an_upload_and_a_save_continue_after_restarts() {
 async fn locking_stops_a_download_and_unlocking_continues_it() {
     let scene = Scene::new().await;
     let recipient = &scene.recipient;
-    scene.gate.downloads.stop_at(3 << 20);
-    let (path, bytes) = scene.file("a.bin", 4 * MIB);
-    let (_, position) = scene.offer(&path).await;
-    recipient
-        .until(position, |status| status.done_bytes > 0)
-        .await;
+    let (position, bytes) = scene.offer_stalling("a.bin").await;
+    recipient.until_progress(position, 1).await;
     let before = recipient
         .api()
         .client
@@ -59,6 +57,7 @@ async fn locking_stops_a_download_and_unlocking_continues_it() {
 
     scene.gate.downloads.lift();
     recipient.api().try_keychain_again().await.unwrap();
+    settle().await;
     assert!(recipient.kept_bytes(position).await == bytes);
 }
 
@@ -66,25 +65,23 @@ async fn locking_stops_a_download_and_unlocking_continues_it() {
 async fn a_command_resumes_transfers_only_when_it_receives() {
     let scene = Scene::new().await;
     let sender = &scene.sender;
+    // Its download would follow the interrupted upload, and never settle.
+    scene.recipient.quit().await;
     scene.gate.uploads.stop_at(MIB as u64);
-    let (own, _) = scene.offer(&scene.file("first.bin", 3 * MIB).0).await;
+    let first = sender.send(&scene.file("first.bin", 2 * MIB).0).await;
     sender.quit().await;
     scene.gate.uploads.lift();
 
-    // A later and larger upload takes longer than the first one would.
-    let api = sender.command().await;
-    let (second, _) = scene.file("second.bin", 12 * MIB);
-    let sent = api.send_files(sender.sending(&[&second])).await.unwrap();
+    let (api, (path, _)) = (sender.settling_command().await, scene.file("second.bin", 9));
+    let second = api.send_files(sender.sending(&[&path])).await.unwrap();
     let state = async |position| api.file_status(sender.at(position)).await.unwrap().state;
-    let is_done = async |position| state(position).await == TransferState::Done;
-    until_async("the command's own upload", async || {
-        is_done(sent.position).await
-    })
-    .await;
-    assert!(!is_done(own).await);
+    settle().await;
+    assert_eq!(state(second.position).await, TransferState::Done);
+    assert_ne!(state(first.position).await, TransferState::Done);
 
     api.receive(Receive { group: None }).await.unwrap();
-    until_async("the earlier upload", async || is_done(own).await).await;
+    settle().await;
+    assert_eq!(state(first.position).await, TransferState::Done);
     api.close().await;
 }
 
@@ -106,13 +103,10 @@ async fn the_app_takes_over_an_upload_from_a_command() {
     .await;
 
     scene.sender.start().await;
-    until_async("the rest", async || {
-        status().await.state == TransferState::Done
-    })
-    .await;
+    settle().await;
+    assert_eq!(status().await.state, TransferState::Done);
     assert!(!api.is_holder().await);
-    scene.gate.uploads.lift();
-    let position = scene.recipient.arrival(&sent.id).await;
+    let position = scene.recipient.position(&sent.id).await;
     assert!(scene.recipient.kept_bytes(position).await == bytes);
 }
 
@@ -122,12 +116,14 @@ async fn a_source_that_changes_fails_on_both_sides_and_saves_nothing() {
     let (sender, recipient) = (&scene.sender, &scene.recipient);
     scene.gate.uploads.stop_at(3 << 20);
     let ((path, _), folder) = (scene.file("large.bin", LARGE), scene.downloads());
-    let (own, position) = scene.offer(&path).await;
+    let sent = sender.send(&path).await;
+    let (own, position) = (sent.position, recipient.until_offered(&sent.id).await);
     recipient.save(position, &folder).await.unwrap();
-    sender.until(own, |status| status.done_bytes > 0).await;
+    sender.until_progress(own, 1).await;
     let mut source = fs::File::options().append(true).open(&path).unwrap();
     source.write_all(b"more").unwrap();
     scene.gate.uploads.lift();
+    settle().await;
 
     let changed = because(ErrorCode::FileSourceUnusable, "changed");
     assert_eq!(sender.failure(own).await, changed);
@@ -138,10 +134,7 @@ async fn a_source_that_changes_fails_on_both_sides_and_saves_nothing() {
     );
     let cancelled = because(ErrorCode::FileUnavailable, "cancelled");
     assert_eq!(recipient.failure(position).await, cancelled);
-    until("the partial file's removal", || {
-        names_in(&folder).is_empty()
-    })
-    .await;
+    assert!(names_in(&folder).is_empty());
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -155,6 +148,7 @@ async fn retrying_a_message_continues_an_upload_whose_source_is_back() {
     fs::rename(&path, &elsewhere).unwrap();
     scene.gate.uploads.lift();
     scene.sender.start().await;
+    settle().await;
     let sender = &scene.sender;
     let missing = because(ErrorCode::FileSourceUnusable, "missing");
     assert_eq!(sender.failure(sent.position).await, missing);
@@ -166,18 +160,17 @@ async fn retrying_a_message_continues_an_upload_whose_source_is_back() {
         .retry_message(RetryMessage { group, id })
         .await
         .unwrap();
-    sender.until_state(sent.position, TransferState::Done).await;
+    settle().await;
+    assert_eq!(sender.state(sent.position).await, TransferState::Done);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_recipient_cancels_for_itself_and_a_sender_for_all() {
     let scene = Scene::new().await;
     let (sender, recipient) = (&scene.sender, &scene.recipient);
-    scene.gate.downloads.stop_at(2 << 20);
-    let (own, position) = scene.offer(&scene.file("a.bin", 4 * MIB).0).await;
-    recipient
-        .until(position, |status| status.done_bytes > 0)
-        .await;
+    let (position, _) = scene.offer_stalling("a.bin").await;
+    let own = sender.position(&recipient.message(position).await.id).await;
+    recipient.until_progress(position, 1).await;
     recipient
         .api()
         .cancel_file(recipient.at(position))
@@ -188,17 +181,16 @@ async fn a_recipient_cancels_for_itself_and_a_sender_for_all() {
         TransferState::Offered
     );
     assert!(recipient.used_bytes().await < MIB as u64);
-    sender.until_state(own, TransferState::Done).await;
-    scene.until_relay_holds(1).await;
+    settle().await;
+    assert_eq!(sender.state(own).await, TransferState::Done);
+    assert_eq!(scene.transfers_on_relay(), 1);
 
     sender.api().cancel_file(sender.at(own)).await.unwrap();
-    scene.until_relay_holds(0).await;
+    settle().await;
+    assert_eq!(scene.transfers_on_relay(), 0);
     assert_eq!(sender.delivery(own).await.state, DeliveryState::Failed);
-    recipient
-        .api()
-        .fetch_file(recipient.at(position))
-        .await
-        .unwrap();
+    recipient.fetch(position).await;
+    settle().await;
     let cancelled = because(ErrorCode::FileUnavailable, "cancelled");
     assert_eq!(recipient.failure(position).await, cancelled);
 }

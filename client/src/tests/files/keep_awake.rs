@@ -20,7 +20,7 @@ async fn file_keeps_both_computers_awake_for_a_while_and_a_text_does_not() {
     assert!(!apps.iter().any(|app| app.is_kept_awake_after(0)));
     scene.offer_bytes("note", b"a").await;
     for app in apps {
-        until("the hold", || app.is_kept_awake_after(0)).await;
-        until("its end", || !app.is_kept_awake_after(60_000)).await;
+        assert!(app.is_kept_awake_after(0));
+        assert!(!app.is_kept_awake_after(60_000));
     }
 }

@@ -5,14 +5,13 @@ use super::*;
 #[tokio::test(flavor = "multi_thread")]
 async fn freeing_space_removes_copies_and_keeps_messages() {
     let mut scene = Scene::new().await;
-    let mut positions = Vec::new();
-    for name in ["one", "two"] {
-        let (_, position) = scene.offer(&scene.file(name, MIB).0).await;
-        scene.recipient.kept_bytes(position).await;
-        positions.push(position);
-    }
-    scene.until_relay_holds(0).await;
+    let files = ["one", "two"].map(|name| scene.file(name, MIB).0);
+    let positions = scene.offer_each(files).await;
+    assert_eq!(scene.transfers_on_relay(), 0);
     let recipient = &scene.recipient;
+    for position in positions {
+        assert_eq!(recipient.kept_bytes(position).await.len(), MIB);
+    }
     assert_eq!(recipient.used_bytes().await >> 20, 2);
     recipient
         .api()
@@ -28,16 +27,13 @@ async fn freeing_space_removes_copies_and_keeps_messages() {
     let recipient = &scene.recipient;
     let message = recipient.message(positions[1]).await;
     assert!(!files_of(&message).transfer.is_kept);
-    let again = recipient.api().fetch_file(recipient.at(positions[0]));
-    again.await.unwrap();
+    recipient.fetch(positions[0]).await;
+    settle().await;
     assert_eq!(recipient.kept_bytes(positions[0]).await.len(), MIB);
 
     scene.sender.api().free_file_space().await.unwrap();
-    recipient
-        .api()
-        .fetch_file(recipient.at(positions[1]))
-        .await
-        .unwrap();
+    recipient.fetch(positions[1]).await;
+    settle().await;
     let released = because(ErrorCode::FileUnavailable, "released");
     assert_eq!(recipient.failure(positions[1]).await, released);
 }
@@ -47,9 +43,8 @@ async fn deleting_a_message_removes_its_copy_but_not_what_was_saved() {
     let scene = Scene::new().await;
     let (recipient, (path, bytes)) = (&scene.recipient, scene.file("a.bin", MIB));
     let (_, position) = scene.offer(&path).await;
-    recipient.kept_bytes(position).await;
-    recipient.save(position, &scene.downloads()).await.unwrap();
-    let saved = recipient.until_saved(position).await;
+    assert!(recipient.is_kept(position).await);
+    let saved = recipient.save_in(position, &scene.downloads()).await;
     recipient
         .api()
         .delete_message(recipient.at(position))
@@ -66,10 +61,9 @@ async fn deleting_a_history_removes_its_files_and_unfinished_saves() {
     let scene = Scene::new().await;
     let (recipient, downloads) = (&scene.recipient, scene.downloads());
     let (_, kept) = scene.offer(&scene.file("kept.bin", 10).0).await;
-    recipient.kept_bytes(kept).await;
+    assert!(recipient.is_kept(kept).await);
     recipient.set_auto_fetch(0).await;
-    scene.gate.downloads.stop_at(3 << 20);
-    let (_, position) = scene.offer(&scene.file("a.bin", 5 * MIB).0).await;
+    let (position, _) = scene.offer_stalling("a.bin").await;
     recipient.save(position, &downloads).await.unwrap();
     until("the partial file", || !names_in(&downloads).is_empty()).await;
     let folder = recipient.setup().directory().join("files");
@@ -88,8 +82,7 @@ async fn clearing_a_history_removes_a_save_that_was_paused_before_a_restart() {
     let mut scene = Scene::new().await;
     let (recipient, downloads) = (&scene.recipient, scene.downloads());
     recipient.set_auto_fetch(0).await;
-    scene.gate.downloads.stop_at(3 << 20);
-    let (_, position) = scene.offer(&scene.file("a.bin", 5 * MIB).0).await;
+    let (position, _) = scene.offer_stalling("a.bin").await;
     recipient.save(position, &downloads).await.unwrap();
     until("the partial file", || !names_in(&downloads).is_empty()).await;
     let paused = recipient.api().pause_file(recipient.at(position));
@@ -114,7 +107,7 @@ async fn a_restored_offer_is_fetched_once_the_group_is_joined_again() {
     let (recipient, (path, bytes)) = (&scene.recipient, scene.file("a.bin", MIB));
     recipient.set_auto_fetch(0).await;
     let (own, _) = scene.offer(&path).await;
-    scene.sender.until_state(own, TransferState::Done).await;
+    assert_eq!(scene.sender.state(own).await, TransferState::Done);
     recipient.app.send(&recipient.group, "a text").await;
     let backup = || BackupFile {
         path: scene.data.path().join("backup").into(),
@@ -155,6 +148,7 @@ async fn a_restored_offer_is_fetched_once_the_group_is_joined_again() {
         relay_address: None,
     };
     restored.api().rejoin_group(rejoin).await.unwrap();
+    settle().await;
     assert!(restored.kept_bytes(position).await == bytes);
 }
 

@@ -14,13 +14,13 @@ struct Shared {
 }
 
 impl Scene {
-    /// Sends a file, and waits until both profiles have a copy and the relay has none.
+    /// Sends a file, after which both profiles have a copy and the relay has none.
     async fn share(&self, name: &str, size: usize) -> Shared {
         let (source, bytes) = self.file(name, size);
         let (sent, received) = self.offer(&source).await;
-        self.recipient.kept_bytes(received).await;
-        self.sender.until_state(sent, TransferState::Done).await;
-        self.until_relay_holds(0).await;
+        assert!(self.recipient.is_kept(received).await);
+        assert_eq!(self.sender.state(sent).await, TransferState::Done);
+        assert_eq!(self.transfers_on_relay(), 0);
         Shared {
             source,
             bytes,
@@ -45,13 +45,6 @@ impl Scene {
 }
 
 impl Device {
-    async fn save_in(&self, position: u64, folder: &Path) {
-        self.save(position, folder).await.unwrap();
-        let is_there = |path: &String| Path::new(path).starts_with(folder);
-        self.until(position, |status| status.saved.iter().any(is_there))
-            .await;
-    }
-
     async fn keep_once(&self, on: bool) -> u64 {
         let choice = SetKeepOnce::new(on);
         self.api().set_keep_once(choice).await.unwrap();
@@ -70,10 +63,6 @@ impl Device {
 
     async fn contents(&self, position: u64) -> Vec<u8> {
         self.read(position, 0, u64::MAX).await.unwrap()
-    }
-
-    async fn is_kept(&self, position: u64) -> bool {
-        self.status(position).await.is_kept
     }
 
     /// The only file of the group's transfers that has this extension.
@@ -105,8 +94,7 @@ async fn copies_go_only_after_30_days_and_with_consent_and_stay_readable() {
     let mut scene = Scene::new().await;
     let photo = scene.share_and_save("photo", 2 * MIB).await;
     // An offer that is unconfirmed after 30 days is sent again, and keeps its copy meanwhile.
-    let is_delivered = async || scene.sender.delivery(photo.sent).await.delivered == 1;
-    until_async("the receipt", is_delivered).await;
+    assert_eq!(scene.sender.delivery(photo.sent).await.delivered, 1);
     let both = [&scene.sender, &scene.recipient];
     scene.pass_days(29);
     for device in both {
@@ -198,22 +186,22 @@ async fn copy_stays_while_a_member_waits_for_it() {
     scene.pass_days(31);
     let (anna, ben) = (&scene.sender, &scene.recipient);
     ben.api().free_file_space().await.unwrap();
-    ben.api().fetch_file(ben.at(file.received)).await.unwrap();
-    ben.until_state(file.received, TransferState::Waiting).await;
+    ben.fetch(file.received).await;
+    settle().await;
+    assert_eq!(ben.state(file.received).await, TransferState::Waiting);
     let engine = ben.api().client.groups.engine(&ben.group).unwrap();
-    let is_sent = async || engine.outbox_copies().await == Ok(0);
-    until_async("the request is on the relay", is_sent).await;
+    assert_eq!(engine.outbox_copies().await, Ok(0));
 
     // A single command stores the request, but doesn't serve it.
-    let command = anna.command().await;
+    let command = anna.settling_command().await;
     let group = in_group(&anna.group);
     command.prepare_to_write(group).await.unwrap();
     command.set_keep_once(SetKeepOnce::new(true)).await.unwrap();
     assert_eq!(command.drop_due_copies().await.unwrap(), 0);
     command.receive(Receive { group: None }).await.unwrap();
+    settle().await;
     assert_eq!(ben.kept_bytes(file.received).await, file.bytes);
-    let is_dropped = async || command.drop_due_copies().await.unwrap() > 0;
-    until_async("the copy is dropped", is_dropped).await;
+    assert!(command.drop_due_copies().await.unwrap() > 0);
     command.close().await;
 }
 
@@ -241,18 +229,19 @@ async fn later_saves_delay_the_drop_and_never_displace_the_only_copy() {
 #[tokio::test(flavor = "multi_thread")]
 async fn photo_is_served_from_its_original_without_the_location() {
     let scene = Scene::new().await;
-    let (anna, ben, path) = (&scene.sender, &scene.recipient, scene.file("a.jpg", 0).0);
-    fs::write(&path, LOCATED_JPEG).unwrap();
+    let (anna, ben) = (&scene.sender, &scene.recipient);
+    let path = scene.file_with("a.jpg", LOCATED_JPEG);
     let sending = SendFiles {
         remove_location: true,
         ..anna.sending(&[&path])
     };
     let sent = anna.api().send_files(sending).await.unwrap();
-    let position = ben.arrival(&sent.id).await;
+    settle().await;
+    let position = ben.position(&sent.id).await;
     let received = ben.kept_bytes(position).await;
     assert_ne!(received, LOCATED_JPEG);
     ben.save_in(position, &scene.downloads()).await;
-    scene.until_relay_holds(0).await;
+    assert_eq!(scene.transfers_on_relay(), 0);
     scene.pass_days(31);
     assert!(anna.keep_once(true).await > 0 && ben.keep_once(true).await > 0);
     ben.json("view_image", json!({ "position": position }))
@@ -263,7 +252,8 @@ async fn photo_is_served_from_its_original_without_the_location() {
     assert!(ben.read(position, 0, 1).await.is_err());
     let message = ben.message(position).await;
     assert!(files_of(&message).thumbnail.is_some() && !files_of(&message).transfer.is_readable);
-    ben.api().fetch_file(ben.at(position)).await.unwrap();
+    ben.fetch(position).await;
+    settle().await;
     assert_eq!(ben.kept_bytes(position).await, received);
     assert_eq!(fs::read(path).unwrap(), LOCATED_JPEG);
 }
@@ -296,10 +286,10 @@ async fn only_copy_is_forwarded_and_backed_up_and_survives_deletions_and_timers(
     let deletion = anna.api().delete_for_everyone(anna.at(deleted.sent));
     deletion.await.unwrap();
     scene.pass_days(5);
+    settle().await;
     for device in [anna, ben] {
-        let is_left = |rows: &[MessageView]| rows.iter().all(|row| row.id == forwarded.id);
-        let rest = device.app.until_messages(&device.group, "the end", is_left);
-        rest.await;
+        let rows = device.app.messages(&device.group).await;
+        assert!(rows.iter().map(|row| &row.id).eq([&forwarded.id]));
         device
             .api()
             .clear_history(in_group(&device.group))
@@ -394,7 +384,8 @@ async fn file_that_was_saved_only_for_opening_never_replaces_the_copy() {
     let group = ben.api().client.groups.get(&ben.group).unwrap();
     let saving = group.files.save_for_opening(position, scene.downloads());
     saving.await.unwrap();
-    ben.until(position, |status| !status.saved.is_empty()).await;
+    settle().await;
+    ben.saved(position).await;
     scene.pass_days(31);
     assert_eq!(ben.keep_once(true).await, 0);
     ben.save_in(position, &scene.data.path().join("kept")).await;
@@ -410,10 +401,13 @@ async fn window_is_asked_once_a_gibibyte_could_be_freed_until_the_user_chooses()
     scene.share_and_save("first", 9).await;
     scene.pass_days(2);
     scene.share_and_save("second", 9).await;
+    // The hourly pass has begun a sweep, whose end would count anew just as this file becomes due.
+    let profile = ben.api().context.profile().unwrap();
+    COPY_PROGRESS.update(&profile, |all| all.clear()).unwrap();
     scene.pass_days(29);
     ben.run_pass().await;
     // Pretend that the first file is just below the threshold.
-    let counted = COPY_PROGRESS.update(&ben.api().context.profile().unwrap(), |all| {
+    let counted = COPY_PROGRESS.update(&profile, |all| {
         let progress = all.get_mut(&ben.group).unwrap();
         std::mem::replace(&mut progress.freeable_bytes, (1 << 30) - 1)
     });

@@ -31,7 +31,14 @@ impl Device {
         self.api().act_on_notification(subject).await;
     }
 
-    fn dismiss_notification(&self) {
+    /// Asserts the body and the button of the latest notification.
+    #[track_caller]
+    fn assert_notified(&self, body: &str, button: Option<&str>) {
+        assert_eq!(self.app.window.notified().as_deref(), Some(body));
+        assert_eq!(self.app.window.button().as_deref(), button);
+    }
+
+    pub(super) fn dismiss_notification(&self) {
         self.api()
             .forget_notification(&Subject::Group(self.group.clone()));
         self.app.window.notices.lock().unwrap().clear();
@@ -75,7 +82,7 @@ async fn saved_file_that_is_gone_is_saved_again() {
     let (ben, path) = (&scene.recipient, scene.downloads().join("ticket.pdf"));
     ben.choose(&scene.downloads());
     let position = scene.offer_bytes("ticket.pdf", PDF).await;
-    ben.kept_bytes(position).await;
+    assert!(ben.is_kept(position).await);
     ben.open(position).await;
     fs::remove_file(&path).unwrap();
     ben.open(position).await;
@@ -89,11 +96,10 @@ async fn interrupted_opening(interrupt: impl AsyncFnOnce(&Device, u64)) -> Optio
     let ben = &scene.recipient;
     ben.choose(&scene.downloads());
     ben.set_auto_fetch(0).await;
-    scene.gate.downloads.stop_at(MIDDLE);
-    let position = scene.offer(&scene.file("large.pdf", LARGE).0).await.1;
+    let (position, _) = scene.offer_stalling("large.pdf").await;
     let opening = tokio::time::timeout(TIMEOUT, ben.api().open_file(ben.at(position)));
     let (opened, ()) = tokio::join!(opening, async {
-        ben.until(position, |status| status.done_bytes > 0).await;
+        ben.until_progress(position, 1).await;
         interrupt(ben, position).await;
     });
     assert!(ben.opened().is_empty());
@@ -144,14 +150,12 @@ async fn active_files_are_only_shown_in_their_folder() {
         ("page.txt", b"Dear customer, <html></html>"),
         ("drawing.png", b"<svg/>"),
     ];
-    for (name, bytes) in files {
-        assert!(
-            ben.open(scene.offer_bytes(name, bytes).await).await,
-            "{name}"
-        );
+    let inner = scene.file_with("folder.pdf/inner.pdf", PDF);
+    let paths = files.map(|(name, bytes)| scene.file_with(name, bytes));
+    let positions = scene.offer_each(paths).await;
+    for ((name, _), position) in files.iter().zip(positions) {
+        assert!(ben.open(position).await, "{name}");
     }
-    let inner = scene.file("folder.pdf/inner.pdf", 0).0;
-    fs::write(&inner, PDF).unwrap();
     assert!(ben.open(scene.offer(inner.parent().unwrap()).await.1).await);
     assert!(ben.opened().is_empty() && ben.app.window.opened.lock().unwrap().is_empty());
     assert_eq!(
@@ -175,8 +179,9 @@ async fn image_is_copied_as_pixels_and_anything_else_as_a_saved_file() {
     let (ben, folder) = (&scene.recipient, scene.downloads());
     ben.choose(&folder);
     ben.set_auto_fetch(0).await;
-    for (name, bytes) in [("photo.jpg", LOCATED_JPEG), ("ticket.pdf", PDF)] {
-        let position = scene.offer_bytes(name, bytes).await;
+    let files = [("photo.jpg", LOCATED_JPEG), ("ticket.pdf", PDF)];
+    let files = files.map(|(name, bytes)| scene.file_with(name, bytes));
+    for position in scene.offer_each(files).await {
         assert!(ben.api().copy_file(ben.at(position)).await.unwrap());
     }
     let expected = [
@@ -193,33 +198,25 @@ async fn notification_of_one_message_copies_its_text_or_opens_its_file() {
     let (ben, window) = (&scene.recipient, &scene.recipient.app.window);
     ben.choose(&scene.downloads());
     scene.say("https://example.org/").await;
-    assert_eq!(
-        window
-            .until_notified("A message from Laptop")
-            .await
-            .unwrap(),
-        "Copy"
-    );
+    ben.assert_notified("A message from Laptop", Some("Copy"));
     ben.press_button().await;
     assert_eq!(
         window.take_copies(),
         [Copied::Text("https://example.org/".to_owned())]
     );
     scene.offer_bytes("ticket.pdf", PDF).await;
-    assert_eq!(
-        window.until_notified("A file from Laptop").await.unwrap(),
-        "Open"
-    );
+    ben.assert_notified("A file from Laptop", Some("Open"));
     ben.press_button().await;
     assert_eq!(ben.opened(), [scene.downloads().join("ticket.pdf")]);
     assert_eq!(window.shown.load(Ordering::SeqCst), 0);
 
     ben.dismiss_notification();
     scene.offer_bytes("script.pdf", b"#!/bin/sh\n").await;
-    window.until_notified("A file from Laptop").await;
+    ben.assert_notified("A file from Laptop", Some("Open"));
     ben.press_button().await;
     assert_eq!(ben.opened().len(), 1);
-    assert!(window.until_announced(1).await[0].contains("saved, but not opened"));
+    settle().await;
+    assert!(window.announced()[0].contains("saved, but not opened"));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -228,25 +225,23 @@ async fn notification_has_no_button_for_programs_series_timers_or_the_strictest_
     let (ben, window) = (&scene.recipient, &scene.recipient.app.window);
     ben.choose(&scene.downloads());
     scene.offer_bytes("invoice.pdf.exe", PDF).await;
-    assert_eq!(window.until_notified("A file from Laptop").await, None);
+    ben.assert_notified("A file from Laptop", None);
     scene.offer_bytes("ticket.pdf", PDF).await;
-    assert_eq!(window.until_notified("2 files from Laptop").await, None);
+    pass(BURST).await;
+    ben.assert_notified("2 files from Laptop", None);
 
     ben.dismiss_notification();
     scene.set_timer(Some(3_600)).await;
     scene.offer_bytes("ticket.pdf", PDF).await;
-    assert_eq!(window.until_notified("A file from Laptop").await, None);
+    ben.assert_notified("A file from Laptop", None);
     ben.dismiss_notification();
     scene.say("a password").await;
-    assert_eq!(window.until_notified("A message from Laptop").await, None);
+    ben.assert_notified("A message from Laptop", None);
     scene.set_timer(None).await;
 
     ben.choose_strictest_privacy().await;
     scene.say("a link").await;
-    assert_eq!(
-        window.until_notified("New activity in Sealpost").await,
-        None
-    );
+    ben.assert_notified("New activity in Sealpost", None);
     ben.press_button().await;
     assert!(window.take_copies().is_empty() && ben.opened().is_empty());
     assert_eq!(window.shown.load(Ordering::SeqCst), 1);

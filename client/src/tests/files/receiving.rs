@@ -11,7 +11,8 @@ async fn files_and_a_folder_are_listed_read_and_saved() {
     let mut args = sender.sending(&[&report, inner.ancestors().nth(2).unwrap()]);
     args.caption = "For the meeting".to_owned();
     let sent = sender.api().send_files(args).await.unwrap();
-    let position = recipient.arrival(&sent.id).await;
+    settle().await;
+    let position = recipient.position(&sent.id).await;
 
     let message = recipient.message(position).await;
     let files = files_of(&message);
@@ -28,7 +29,7 @@ async fn files_and_a_folder_are_listed_read_and_saved() {
     assert_eq!(files.caption, "For the meeting");
     assert!(files.thumbnail.is_none() && files.expires_at_ms > message.sent_at_ms);
 
-    recipient.until(position, |status| status.is_readable).await;
+    assert!(recipient.status(position).await.is_readable);
     let entries = async |from| {
         let args = ReadEntries {
             group: recipient.group.clone(),
@@ -60,8 +61,7 @@ async fn files_and_a_folder_are_listed_read_and_saved() {
     );
 
     let folder = scene.downloads();
-    recipient.save(position, &folder).await.unwrap();
-    let saved = recipient.until_saved(position).await;
+    let saved = recipient.save_in(position, &folder).await;
     assert!(fs::read(&saved[0]).unwrap() == report_bytes);
     assert_eq!(
         fs::read(folder.join("album/day/one.raw")).unwrap(),
@@ -120,10 +120,10 @@ async fn only_what_the_settings_allow_is_fetched_automatically() {
     assert_eq!(limit(&scene.recipient).await, 25 << 20);
     scene.recipient.set_auto_fetch(1_000).await;
     let (above, bytes) = scene.file("above", 1_001);
-    let (_, offered) = scene.offer(&above).await;
-    let (_, within) = scene.offer(&scene.file("within", 1_000).0).await;
+    let files = [above.clone(), scene.file("within", 1_000).0];
+    let [offered, within] = scene.offer_each(files).await;
     let recipient = &scene.recipient;
-    recipient.kept_bytes(within).await;
+    assert!(recipient.is_kept(within).await);
     assert_eq!(
         recipient.status(offered).await.state,
         TransferState::Offered
@@ -133,11 +133,8 @@ async fn only_what_the_settings_allow_is_fetched_automatically() {
         cause(unread),
         because(ErrorCode::FileUnavailable, "notHere")
     );
-    recipient
-        .api()
-        .fetch_file(recipient.at(offered))
-        .await
-        .unwrap();
+    recipient.fetch(offered).await;
+    settle().await;
     assert_eq!(recipient.kept_bytes(offered).await, bytes);
 
     let group = recipient.group.clone();
@@ -164,18 +161,17 @@ async fn a_recipient_that_was_off_gets_the_file_after_the_sender_has_left() {
     scene.recipient.quit().await;
     let (path, bytes) = scene.file("a.bin", 2 * MIB);
     let sent = scene.sender.send(&path).await;
-    let delivery = async || scene.sender.delivery(sent.position).await.state;
-    until_async("the upload", async || {
-        delivery().await == DeliveryState::OnRelay
-    })
-    .await;
+    settle().await;
+    let delivery = scene.sender.delivery(sent.position).await;
+    assert_eq!(delivery.state, DeliveryState::OnRelay);
     scene.sender.quit().await;
-    scene.until_relay_holds(1).await;
+    assert_eq!(scene.transfers_on_relay(), 1);
 
     scene.recipient.start().await;
-    let position = scene.recipient.arrival(&sent.id).await;
+    settle().await;
+    let position = scene.recipient.position(&sent.id).await;
     assert!(scene.recipient.kept_bytes(position).await == bytes);
-    scene.until_relay_holds(0).await;
+    assert_eq!(scene.transfers_on_relay(), 0);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -213,12 +209,6 @@ async fn a_subscriber_follows_a_download_without_changes_of_messages() {
 async fn a_notification_says_that_a_file_arrived_without_naming_it() {
     let scene = Scene::new().await;
     scene.offer(&scene.file("secret.txt", 5).0).await;
-    let notices = &scene.recipient.app.window.notices;
-    let first = async || notices.lock().unwrap().first()?.1.clone();
-    let body = until_some("a notification", first).await.body;
-    assert!(
-        body.starts_with("A file from") && body.contains("Laptop"),
-        "{body}"
-    );
-    assert!(!body.contains("secret"));
+    let body = scene.recipient.app.window.notified();
+    assert_eq!(body.as_deref(), Some("A file from Laptop"));
 }

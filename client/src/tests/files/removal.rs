@@ -17,13 +17,15 @@ async fn a_command_that_removes_the_only_recipient_deletes_its_files_on_the_rela
     let anna = &scene.sender;
     scene.recipient.quit().await;
     let sent = anna.send(&scene.file("plan", 100).0).await.position;
-    anna.until_state(sent, TransferState::Done).await;
+    settle().await;
+    assert_eq!(anna.state(sent).await, TransferState::Done);
     let ben = anna.other_member().await;
     anna.quit().await;
     let command = anna.command().await;
     command.remove_member(ben).await.unwrap();
     command.close().await;
-    scene.until_relay_holds(0).await;
+    // The command may end before the relay has answered its last request.
+    until("the deletion", || scene.transfers_on_relay() == 0).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -33,16 +35,17 @@ async fn what_a_removed_member_sent_before_it_knew_leaves_no_issue() {
     scene.sender.quit().await;
     let ben = &scene.recipient;
     let sent = ben.send(&scene.file("plan", 100).0).await.position;
-    let is_on_relay = async || ben.delivery(sent).await.state == DeliveryState::OnRelay;
-    until_async("the offer is on the relay", is_on_relay).await;
+    settle().await;
+    assert_eq!(ben.delivery(sent).await.state, DeliveryState::OnRelay);
     ben.quit().await;
     scene.relay.stop().await;
     scene.sender.start().await;
     let anna = &scene.sender;
     anna.api().remove_member(member).await.unwrap();
     scene.relay.resume().await;
+    pass(RECONNECT_MAX).await;
     let engine = anna.api().client.groups.engine(&anna.group).unwrap();
-    until_async("the inbox is read", async || engine.catch_up().await).await;
+    assert!(engine.catch_up().await, "the inbox is read");
     assert!(anna.app.messages(&anna.group).await.is_empty());
     assert!(engine.issue_summary().await.unwrap().junk.is_none());
 }

@@ -37,10 +37,11 @@ async fn the_embedded_relay_carries_files() {
     let (laptop, phone, data) = Device::both(Pair::new().await);
     let path = data.path().join("note.txt");
     fs::write(&path, "through the app's own relay").unwrap();
-    let position = phone.arrival(&laptop.send(&path).await.id).await;
+    let sent = laptop.send(&path).await;
+    settle().await;
+    let position = phone.position(&sent.id).await;
     assert_eq!(phone.kept_bytes(position).await, fs::read(path).unwrap());
-    let knows = |view: &AppView| find(view, &laptop.group).members[0].receives_files;
-    laptop.app.window.until("the announcement", knows).await;
+    assert!(laptop.app.window.group(&laptop.group).members[0].receives_files);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -48,14 +49,13 @@ async fn a_message_is_on_the_relay_only_once_its_upload_is_complete() {
     let scene = Scene::new().await;
     let sender = &scene.sender;
     scene.gate.uploads.stop_at(MIB as u64);
-    let (own, _) = scene.offer(&scene.file("a.bin", 3 * MIB).0).await;
+    let sent = sender.send(&scene.file("a.bin", 3 * MIB).0).await;
+    let own = sent.position;
     // The recipient has the offer, and a later text is on the relay.
-    sender.app.send(&sender.group, "later").await;
-    let is_on_relay =
-        |row: &MessageView| row.delivery.as_ref().unwrap().state == DeliveryState::OnRelay;
-    let app = &sender.app;
-    app.until_messages(&sender.group, "the text", |rows| is_on_relay(&rows[1]))
-        .await;
+    scene.recipient.until_offered(&sent.id).await;
+    let text = sender.position(&sender.write("later").await).await;
+    let is_on_relay = async || sender.delivery(text).await.state == DeliveryState::OnRelay;
+    until_async("the text is on the relay", is_on_relay).await;
     let delivery = sender.delivery(own).await;
     assert_eq!(
         (delivery.state, delivery.on_relay),
@@ -74,9 +74,12 @@ async fn a_message_is_on_the_relay_only_once_its_upload_is_complete() {
 
     scene.gate.uploads.lift();
     sender.api().resume_file(sender.at(own)).await.unwrap();
-    app.until_messages(&sender.group, "the upload", |rows| is_on_relay(&rows[0]))
-        .await;
-    assert_eq!(sender.delivery(own).await.on_relay, 1);
+    settle().await;
+    let delivery = sender.delivery(own).await;
+    assert_eq!(
+        (delivery.state, delivery.on_relay),
+        (DeliveryState::OnRelay, 1)
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -111,7 +114,8 @@ async fn spooled_pieces_arrive_once_although_calls_are_repeated() {
         scene.sender.app.messages(&scene.sender.group).await.len(),
         1
     );
-    let position = scene.recipient.arrival(&sent.id).await;
+    settle().await;
+    let position = scene.recipient.position(&sent.id).await;
     assert_eq!(scene.recipient.kept_bytes(position).await, b"one two");
 }
 
@@ -218,9 +222,7 @@ async fn a_relay_without_file_storage_is_reported_before_anything_is_sent() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_single_image_gets_a_thumbnail() {
     let scene = Scene::new().await;
-    let (path, _) = scene.file("photo.jpg", 0);
-    fs::write(&path, jpeg(1_200, 800)).unwrap();
-    let (_, position) = scene.offer(&path).await;
+    let position = scene.offer_bytes("photo.jpg", &jpeg(1_200, 800)).await;
     let message = scene.recipient.message(position).await;
     let thumbnail = files_of(&message).thumbnail.as_ref().unwrap();
     assert_eq!((thumbnail.width, thumbnail.height), (1_200, 800));
@@ -255,7 +257,8 @@ async fn only_a_small_jpeg_is_shown_as_a_thumbnail() {
             .files
             .send_outgoing(outgoing, SendOptions::default(), Default::default());
         let sent = sent.await.unwrap();
-        let position = scene.recipient.arrival(&sent.id).await;
+        settle().await;
+        let position = scene.recipient.position(&sent.id).await;
         let message = scene.recipient.message(position).await;
         assert_eq!(files_of(&message).thumbnail.is_some(), is_shown, "{number}");
     }
@@ -274,15 +277,15 @@ async fn a_location_is_removed_only_on_request() {
     let mut photo = jpeg(64, 64);
     photo.splice(2..2, [&[0xff, 0xe1], &length[..], &xmp].concat());
     let scene = Scene::new().await;
-    let (path, _) = scene.file("photo.jpg", 0);
-    fs::write(&path, &photo).unwrap();
+    let path = scene.file_with("photo.jpg", &photo);
     for remove_location in [false, true] {
         let args = SendFiles {
             remove_location,
             ..scene.sender.sending(&[&path])
         };
         let sent = scene.sender.api().send_files(args).await.unwrap();
-        let position = scene.recipient.arrival(&sent.id).await;
+        settle().await;
+        let position = scene.recipient.position(&sent.id).await;
         let received = scene.recipient.kept_bytes(position).await;
         let has_location = received
             .windows(LATITUDE.len())

@@ -2,22 +2,16 @@
 
 use sealpost_protocol::internal::addressing::ADDRESSEES_MAX;
 use sealpost_protocol::name::DeviceName;
-use sealpost_testkit::wait::until_async;
 use serde_json::{Value, json};
 
-use super::conversation::{MARKER, Page};
+use super::conversation::{MARKER, Page, texts_in};
 use super::*;
 use crate::view::SendMessage;
 
 impl App {
-    /// Sends a text to the devices with these names, once they are known. Returns its position.
+    /// Sends a text to the devices with these names. Returns its position.
     pub(super) async fn send_to(&self, group: &str, to: &[&str], mut args: Value) -> u64 {
         (args["group"], args["to"]) = (json!(group), json!(to));
-        let are_known = async || {
-            let checked = self.controller.call("check_addressees", args.clone());
-            checked.await.is_ok()
-        };
-        until_async("the addressees are known", are_known).await;
         self.json("send_message_to", args).await;
         self.messages(group).await.pop().unwrap().position
     }
@@ -30,69 +24,61 @@ impl Page {
 
     /// The id under which this phone's tail lists the device with this name.
     pub(super) async fn device(&self, name: &str) -> Value {
-        let find = |tail: &Value| {
-            let mut devices = tail["conversation"]["devices"].as_array()?.iter();
-            let found = devices.find(|one| one["name"] == name && one["isOutdated"] != true);
-            found.map(|one| one["id"].clone())
-        };
-        find(&self.hear("tail", |tail| find(tail).is_some()).await).unwrap()
+        let tail = self.tail().await;
+        let mut devices = tail["conversation"]["devices"].as_array().unwrap().iter();
+        let found = devices.find(|one| one["name"] == name && one["isOutdated"] != true);
+        found.expect("the device is listed")["id"].clone()
     }
 
-    async fn write_to(&self, device: &Value, text: &str) {
+    async fn write_to(&self, device: &Value, text: &str) -> PayloadId {
         let request = json!({ "type": "text", "group": self.group, "text": text });
         self.ask(json!({ "type": "addressed", "to": [device], "request": request }))
-            .await;
+            .await
     }
 
     /// Everything that the computer has of the group for this phone.
     async fn history(&self) -> Value {
-        self.ask(json!({ "type": "history", "before": 1_000 }))
-            .await;
-        self.hear("page", |_| true).await
+        self.answer_to(json!({ "type": "history", "before": 1_000 }), "page")
+            .await
     }
-}
-
-fn texts_in(body: &Value) -> Vec<&str> {
-    let messages = body["messages"].as_array().unwrap().iter();
-    messages.map(|one| one["text"].as_str().unwrap()).collect()
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn other_phone_gets_nothing_of_a_message_whatever_it_asks() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (_data, app, group) = alone().await;
     let moto = Page::pair_as(&app, &group, "Moto").await;
     let pixel = Page::pair_as(&app, &group, "Pixel").await;
     let position = app
         .send_to(&group, &["pixel"], json!({ "text": MARKER }))
         .await;
-    let tail = pixel.tail_ending(MARKER).await;
+    let quoting = json!({ "text": "see above", "replyTo": position });
+    app.send_to(&group, &["Moto"], quoting).await;
+    pass(ACK_DELAY).await;
+    let tail = pixel.tail().await;
+    assert_eq!(texts_in(&tail), [MARKER]);
     assert_eq!(tail["details"][0]["to"], json!(["Pixel"]));
     assert_eq!(tail["details"][0]["repliesGoTo"], json!(["Laptop"]));
 
-    let quoting = json!({ "text": "see above", "replyTo": position });
-    app.send_to(&group, &["Moto"], quoting).await;
-    let tail = moto.tail_ending("see above").await;
+    let tail = moto.tail().await;
     assert_eq!(tail["details"][0]["quote"]["position"], Value::Null);
     for body in [tail, moto.history().await] {
         assert_eq!(texts_in(&body), ["see above"]);
         assert!(!body.to_string().contains(MARKER), "{body}");
     }
-    moto.ask(json!({ "type": "wholeText", "position": position, "offset": 0 }))
-        .await;
-    assert_eq!(moto.hear("textPart", |_| true).await["text"], Value::Null);
-    moto.ask(json!({ "type": "check", "revision": 1, "held": [[position, 0]] }))
-        .await;
-    let checked = moto.hear("checked", |_| true).await;
+    let part = json!({ "type": "wholeText", "position": position, "offset": 0 });
+    assert_eq!(moto.answer_to(part, "textPart").await["text"], Value::Null);
+    let check = json!({ "type": "check", "revision": 1, "held": [[position, 0]] });
+    let checked = moto.answer_to(check, "checked").await;
     assert_eq!(checked["differing"], json!([[position, null]]));
     moto.ask(json!({ "type": "delete", "position": position }))
         .await;
     let reaction = json!({ "type": "react", "position": position, "emoji": "👍" });
-    assert_eq!(moto.declined(reaction).await, "messageGone");
-    moto.ask(json!({ "type": "reply", "position": position, "text": "me too" }))
-        .await;
-    assert_eq!(moto.hear("refused", |_| true).await["code"], "messageGone");
+    assert_eq!(moto.declined(&[reaction]).await, ["messageGone"]);
+    let reply = json!({ "type": "reply", "position": position, "text": "me too" });
+    assert_eq!(
+        moto.answer_to(reply, "refused").await["code"],
+        "messageGone"
+    );
     assert_eq!(texts_in(&pixel.history().await), [MARKER]);
 }
 
@@ -104,8 +90,10 @@ async fn phone_talks_to_another_computer_without_disturbing_its_own() {
     let moto = Page::pair_as(app, group, "Moto").await;
     let pixel = Page::pair_as(app, group, "Pixel").await;
     moto.write_to(&moto.device("Phone").await, MARKER).await;
-    let has_one = |rows: &[MessageView]| rows.len() == 1;
-    let position = desk.until_messages(desk_group, "it", has_one).await[0].position;
+    settle().await;
+    let rows = desk.messages(desk_group).await;
+    assert_eq!(rows.len(), 1);
+    let position = rows[0].position;
     let args = json!({ "group": desk_group, "id": position.to_string() });
     let expected = json!({
         "position": position, "to": ["Phone"], "repliesGoTo": ["Moto"], "isForThisComputer": true,
@@ -114,12 +102,13 @@ async fn phone_talks_to_another_computer_without_disturbing_its_own() {
 
     let reply = json!({ "group": desk_group, "text": "answer", "replyTo": position });
     desk.json("send_message", reply).await;
-    let tail = moto.tail_ending("answer").await;
-    assert_eq!(texts_in(&tail), [MARKER, "answer"]);
+    pass(ACK_DELAY).await;
+    assert_eq!(texts_in(&moto.tail().await), [MARKER, "answer"]);
 
     desk.send(desk_group, "for all").await;
-    assert_eq!(texts_in(&pixel.tail_ending("for all").await), ["for all"]);
-    app.window.until_notified("A message from Phone").await;
+    settle().await;
+    assert_eq!(texts_in(&pixel.tail().await), ["for all"]);
+    assert_eq!(app.window.notified().unwrap(), "A message from Phone");
     assert_eq!(app.group_json(group).await["unreadFromPhones"], Value::Null);
 }
 
@@ -134,25 +123,20 @@ async fn message_for_the_computer_is_neither_counted_nor_read_by_its_phone() {
             .await;
         desk.send(desk_group, text).await;
     }
-    let has_all = |rows: &[MessageView]| rows.len() == 4;
-    let position = app.until_messages(group, "all", has_all).await[3].position;
-    let counts_two =
-        |body: &Value| body["groups"][0]["last"] == position && body["groups"][0]["unread"] == 2;
-    moto.hear("groups", counts_two).await;
+    pass(ACK_DELAY).await;
+    let position = app.messages(group).await[3].position;
+    let listed = &moto.groups().await["groups"][0];
+    assert_eq!([&listed["last"], &listed["unread"]], [position, 2]);
     moto.ask(json!({ "type": "read", "position": position }))
         .await;
-    until_async("only the computer's messages are unread", async || {
-        let json = app.group_json(group).await;
-        json["unread"] == 0 && json["unreadFromPhones"] == 2
-    })
-    .await;
+    settle().await;
+    let json = app.group_json(group).await;
+    assert_eq!([&json["unread"], &json["unreadFromPhones"]], [0, 2]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn phones_text_for_an_unpaired_phone_is_refused() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (_data, app, group) = alone().await;
     let moto = Page::pair_as(&app, &group, "Moto").await;
     let _pixel = Page::pair_as(&app, &group, "Pixel").await;
     let device = moto.device("Pixel").await;
@@ -162,16 +146,15 @@ async fn phones_text_for_an_unpaired_phone_is_refused() {
         .unpair_phone(OfPhone { phone })
         .await
         .unwrap();
-    moto.write_to(&device, MARKER).await;
-    assert_eq!(moto.hear("refused", |_| true).await["code"], "deviceGone");
+    let id = moto.write_to(&device, MARKER).await;
+    settle().await;
+    assert_eq!(moto.phone.take_refusal(id).await, "deviceGone");
     assert!(app.messages(&group).await.is_empty());
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn own_phone_can_be_addressed_before_the_feed_has_the_links() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (_data, app, group) = alone().await;
     let _moto = Page::pair_as(&app, &group, "Moto").await;
     app.send_to(&group, &["Moto"], json!({ "text": "one" }))
         .await;
@@ -183,9 +166,8 @@ async fn own_phone_can_be_addressed_before_the_feed_has_the_links() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn message_with_very_many_addressees_still_fits_a_tail() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let (group, client) = (app.start_group().await, &app.controller.client);
+    let (_data, app, group) = alone().await;
+    let client = &app.controller.client;
     let moto = Page::pair_as(&app, &group, "Moto").await;
     app.send_to(&group, &["Moto"], json!({ "text": "one" }))
         .await;
@@ -201,24 +183,25 @@ async fn message_with_very_many_addressees_still_fits_a_tail() {
     );
     let open = open.unwrap();
     open.conversation.send(message, addressing).await.unwrap();
-    let tail = moto.tail_ending(&text).await;
+    pass(ACK_DELAY).await;
+    let tail = moto.tail().await;
     assert_eq!(texts_in(&tail), ["one", &text]);
     assert_eq!(tail["details"][1]["to"][15], "…");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn phones_that_are_served_together_get_their_own_quotes_and_devices() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (_data, app, group) = alone().await;
     let moto = Page::pair_as(&app, &group, "Moto").await;
     let pixel = Page::pair_as(&app, &group, "Pixel").await;
     let secret = json!({ "text": MARKER });
     let position = app.send_to(&group, &["Pixel"], secret).await;
     let quoting = json!({ "text": "see above", "replyTo": position });
     app.send_to(&group, &["Moto", "Pixel"], quoting).await;
+    pass(ACK_DELAY).await;
     for (page, quote, other) in [(moto, None, "Pixel"), (pixel, Some(MARKER), "Moto")] {
-        let tail = page.tail_ending("see above").await;
+        let tail = page.tail().await;
+        assert_eq!(texts_in(&tail).last(), Some(&"see above"));
         let details = tail["details"].as_array().unwrap().last().unwrap();
         assert_eq!(details["quote"]["text"].as_str(), quote);
         assert_eq!(details["repliesGoTo"], json!(["Laptop", other]));

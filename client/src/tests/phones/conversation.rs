@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use rand_core::{OsRng, RngCore as _};
 use sealpost_engine::keys::KeyStore as _;
 use sealpost_protocol::label;
-use sealpost_testkit::wait::until_some;
+use sealpost_protocol::link::feed::GROUPS_KEY;
 use sealpost_testkit::{TestRelay, sqlcipher};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
@@ -50,48 +50,58 @@ impl Page {
         sent.await.unwrap()
     }
 
-    /// The next body of `kind` for which `is_it` holds.
-    pub(super) async fn hear(&self, kind: &str, is_it: impl Fn(&Value) -> bool) -> Value {
-        let TestPhone { links, link, .. } = &self.phone;
-        let probe = async || {
-            for arrived in links.arrived(link, 0, 100).await.unwrap() {
-                links.handled(link, arrived.id).await.unwrap();
-                let body: Value = serde_json::from_slice(&arrived.body).unwrap();
-                if body["type"] == kind && is_it(&body) {
-                    return Some(body);
-                }
-            }
-            None
-        };
-        until_some(kind, probe).await
+    /// Sends a request and settles. Returns the answer, which must be of `kind`.
+    pub(super) async fn answer_to(&self, request: Value, kind: &str) -> Value {
+        self.ask(request).await;
+        settle().await;
+        self.phone.take_answer(kind).await
     }
 
-    /// The next tail whose newest message has `text`.
-    pub(super) async fn tail_ending(&self, text: &str) -> Value {
-        self.hear("tail", |tail| newest(tail)["text"] == text).await
+    /// The state with the newest messages.
+    pub(super) async fn tail(&self) -> Value {
+        self.phone.latest(&tail_key(&self.group)).await
     }
 
+    /// The state with the list of groups.
+    pub(super) async fn groups(&self) -> Value {
+        self.phone.latest(GROUPS_KEY).await
+    }
+
+    /// Sends a text and settles. Returns its position in the tail.
     pub(super) async fn write(&self, text: &str) -> u64 {
         self.ask(json!({ "type": "text", "text": text })).await;
-        let tail = self.tail_ending(text).await;
+        settle().await;
+        let tail = self.tail().await;
+        assert_eq!(newest(&tail)["text"], text);
         newest(&tail)["position"].as_u64().unwrap()
     }
 
-    pub(super) async fn declined(&self, request: Value) -> Value {
-        self.ask(request.clone()).await;
-        let declined = self.hear("declined", |_| true).await;
-        assert_eq!(declined["request"], request["type"]);
-        declined["code"].clone()
+    /// Sends the requests and settles. Each must be declined, with the code that is returned.
+    pub(super) async fn declined(&self, requests: &[Value]) -> Vec<Value> {
+        for request in requests {
+            self.ask(request.clone()).await;
+        }
+        settle().await;
+        let answers = self.phone.take_answers().await;
+        assert_eq!(answers.len(), requests.len(), "{answers:?}");
+        for (answer, request) in answers.iter().zip(requests) {
+            assert_eq!(answer["type"], "declined");
+            assert_eq!(answer["request"], request["type"]);
+        }
+        answers.iter().map(|one| one["code"].clone()).collect()
     }
 
     async fn check(&self, revision: &Value, held: Value) -> (Value, Value) {
-        self.ask(json!({ "type": "check", "revision": revision, "held": held }))
-            .await;
-        let checked = self
-            .hear("checked", |one| one["revision"] == *revision)
-            .await;
+        let check = json!({ "type": "check", "revision": revision, "held": held });
+        let checked = self.answer_to(check, "checked").await;
+        assert_eq!(checked["revision"], *revision);
         (checked["differing"].clone(), checked["gaps"].clone())
     }
+}
+
+pub(super) fn texts_in(body: &Value) -> Vec<&str> {
+    let messages = body["messages"].as_array().unwrap().iter();
+    messages.map(|one| one["text"].as_str().unwrap()).collect()
 }
 
 fn newest(tail: &Value) -> &Value {
@@ -138,15 +148,12 @@ impl App {
         move || sqlcipher::contains(&path, &key, &text)
     }
 
-    /// Waits until a body in a phone's outbox has the marker, or none has.
-    async fn until_marker_waits(&self, does: bool) {
+    /// Whether a body in the first phone's outbox has the marker.
+    async fn is_marker_queued(&self) -> bool {
         let links = self.controller.client.links.open().await.unwrap();
-        let probe = async || {
-            let rows = links.outbox(&links.list()[0].name).await.unwrap();
-            let mut bodies = rows.iter().map(|row| String::from_utf8_lossy(&row.body));
-            (bodies.any(|body| body.contains(MARKER)) == does).then_some(())
-        };
-        until_some("the outbox", probe).await;
+        let rows = links.outbox(&links.list()[0].name).await.unwrap();
+        let mut bodies = rows.iter().map(|row| String::from_utf8_lossy(&row.body));
+        bodies.any(|body| body.contains(MARKER))
     }
 }
 
@@ -156,14 +163,16 @@ async fn phone_replies_reacts_edits_and_deletes_for_everyone() {
     let page = Page::pair(&pair.laptop, &pair.laptop_group).await;
     let (other, there) = (&pair.phone, &pair.phone_group);
     other.send(there, "question").await;
-    let question = newest(&page.tail_ending("question").await)["position"]
-        .as_u64()
-        .unwrap();
+    pass(ACK_DELAY).await;
+    let tail = page.tail().await;
+    assert_eq!(texts_in(&tail), ["question"]);
+    let question = newest(&tail)["position"].as_u64().unwrap();
 
     page.ask(json!({ "type": "reply", "position": question, "text": "anser" }))
         .await;
-    let is_delivered = |tail: &Value| details(tail, question + 1)["receipts"]["delivered"] == 1;
-    let tail = page.hear("tail", is_delivered).await;
+    settle().await;
+    let tail = page.tail().await;
+    assert_eq!(details(&tail, question + 1)["receipts"]["delivered"], 1);
     assert_eq!(newest(&tail)["via"], "Moto");
     assert_eq!(details(&tail, question + 1)["quote"]["text"], "question");
     assert_eq!(tail["conversation"]["outdated"], json!([]));
@@ -173,27 +182,28 @@ async fn phone_replies_reacts_edits_and_deletes_for_everyone() {
         .await;
     page.ask(json!({ "type": "edit", "position": question + 1, "text": "answer" }))
         .await;
-    let tail = page.tail_ending("answer").await;
+    pass(ACK_DELAY).await;
+    let tail = page.tail().await;
+    assert_eq!(texts_in(&tail), ["question", "answer"]);
     assert_eq!(details(&tail, question + 1)["edited"], true);
     let reaction = json!([{ "emoji": "👍", "count": 1, "names": ["Laptop"], "own": true }]);
     assert_eq!(details(&tail, question)["reactions"], reaction);
-    let rows = other.until_messages(there, "the edit", |rows| rows.iter().any(|row| row.edited));
-    let rows = rows.await;
-    assert!(rows[0].reactions.len() == 1 && rows[1].reply_to.is_some());
+    let rows = other.messages(there).await;
+    assert!(rows[0].reactions.len() == 1 && rows[1].reply_to.is_some() && rows[1].edited);
 
     // The second finds the message gone, as after a crash, and is not declined.
     for _ in 0..2 {
         page.ask(json!({ "type": "deleteForEveryone", "position": question + 1 }))
             .await;
     }
-    other
-        .until_messages(there, "the deletion", |rows| rows.len() == 1)
-        .await;
+    settle().await;
+    assert_eq!(other.messages(there).await.len(), 1);
     let late = json!({ "type": "react", "position": question + 1, "emoji": "👍" });
-    assert_eq!(page.declined(late).await, "messageGone");
+    assert_eq!(page.declined(&[late]).await, ["messageGone"]);
     page.ask(json!({ "type": "delete", "position": question }))
         .await;
-    page.hear("tail", |tail| newest(tail).is_null()).await;
+    settle().await;
+    assert!(texts_in(&page.tail().await).is_empty());
     assert_eq!(other.messages(there).await.len(), 1);
 }
 
@@ -217,49 +227,42 @@ async fn phone_paired_through_a_server_edits_its_own_message() {
     let position = page.write("anser").await;
     page.ask(json!({ "type": "edit", "position": position, "text": "answer" }))
         .await;
-    page.tail_ending("answer").await;
+    settle().await;
+    assert_eq!(texts_in(&page.tail().await), ["answer"]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn phone_changes_only_its_own_messages_in_shared_groups() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (_data, app, group) = alone().await;
     app.send(&group, "from the desk").await;
     let page = Page::pair(&app, &group).await;
     let namesake = Page::pair(&app, &group).await;
     let (theirs, own) = (namesake.write("theirs").await, page.write("own").await);
-    for position in [1, theirs] {
+    let of_others = [1, theirs].map(|position| {
         let edit = json!({ "type": "edit", "position": position, "text": "changed" });
-        assert_eq!(page.declined(edit).await, "notOwn");
-        let delete = json!({ "type": "deleteForEveryone", "position": position });
-        assert_eq!(page.declined(delete).await, "notOwn");
-    }
+        [
+            edit,
+            json!({ "type": "deleteForEveryone", "position": position }),
+        ]
+    });
+    assert_eq!(page.declined(of_others.as_flattened()).await, ["notOwn"; 4]);
     let react = json!({ "type": "react", "position": own, "emoji": "yes" });
-    assert_eq!(page.declined(react).await, "notEmoji");
     let far = json!({ "type": "react", "position": u64::MAX, "emoji": "👍" });
-    assert_eq!(page.declined(far).await, "messageGone");
+    assert_eq!(
+        page.declined(&[react, far]).await,
+        ["notEmoji", "messageGone"]
+    );
     page.ask(json!({ "type": "delete", "position": u64::MAX }))
         .await;
     let id = page
         .ask(json!({ "type": "reply", "position": 99, "text": "to what?" }))
         .await;
-    let refused = page
-        .hear("refused", |one| one["message"] == id.to_text())
-        .await;
-    assert_eq!(refused["code"], "messageGone");
+    settle().await;
+    assert_eq!(page.phone.take_refusal(id).await, "messageGone");
 
-    let sharing = PhoneSharingView {
-        groups: Vec::new(),
-        later: false,
-    };
-    let phone = Some(app.phones().await.phones[0].id.clone());
-    app.controller
-        .set_phone_sharing(SetPhoneSharing { phone, sharing })
-        .await
-        .unwrap();
+    app.share_only(&[]).await;
     let delete = json!({ "type": "delete", "position": own });
-    assert_eq!(page.declined(delete).await, "notShared");
+    assert_eq!(page.declined(&[delete]).await, ["notShared"]);
     let rows = app.messages(&group).await;
     let texts: Vec<_> = rows
         .iter()
@@ -270,14 +273,14 @@ async fn phone_changes_only_its_own_messages_in_shared_groups() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn check_finds_changes_that_the_feed_never_heard_of() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (data, app, group) = alone().await;
     for number in 1..=230 {
         app.send(&group, &number.to_string()).await;
     }
     let page = Page::pair(&app, &group).await;
-    let before = page.tail_ending("230").await["conversation"]["revision"].clone();
+    assert_eq!(newest(&page.tail().await)["text"], "230");
+    let current = async || page.tail().await["conversation"]["revision"].take();
+    let before = current().await;
     let all = json!(vec![[1, 0]; 210]);
     assert_eq!(
         page.check(&before, all.clone()).await,
@@ -295,10 +298,9 @@ async fn check_finds_changes_that_the_feed_never_heard_of() {
     app.controller.edit_message(edit).await.unwrap();
     let _app = app.restart(data.path(), "default").await;
     page.phone.links.hurry();
-    let tail = page
-        .hear("tail", |tail| tail["conversation"]["revision"] != before)
-        .await;
-    let revision = &tail["conversation"]["revision"];
+    settle().await;
+    let revision = &current().await;
+    assert_ne!(*revision, before);
     let (differing, gaps) = page.check(revision, all).await;
     let tag = &differing[1][1];
     assert!(tag.as_u64().is_some_and(|tag| tag > 0));
@@ -314,53 +316,52 @@ async fn check_finds_changes_that_the_feed_never_heard_of() {
 
     page.ask(json!({ "type": "check", "revision": null, "held": [] }))
         .await;
-    page.hear("tail", |tail| tail["conversation"]["revision"] != *revision)
-        .await;
+    settle().await;
+    assert_ne!(current().await, *revision);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn deleted_or_edited_text_is_nowhere_in_links_db() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (_data, app, group) = alone().await;
     let page = Page::pair(&app, &group).await;
     let has_marker = app.marker_in_links();
-    let until_erased = || until_some("the erasure", async || (!has_marker()).then_some(()));
 
     // A text from the phone passes through both directions of the link.
     let position = page.write(MARKER).await;
     page.ask(json!({ "type": "reply", "position": position, "text": "quoting" }))
         .await;
-    page.tail_ending("quoting").await;
+    settle().await;
+    assert_eq!(texts_in(&page.tail().await), [MARKER, "quoting"]);
     assert!(has_marker());
     page.ask(json!({ "type": "edit", "position": position, "text": "harmless" }))
         .await;
-    let tail = page
-        .hear("tail", |tail| tail["messages"][0]["text"] == "harmless")
-        .await;
+    pass(ERASURE_DELAY).await;
+    let tail = page.tail().await;
+    assert_eq!(texts_in(&tail), ["harmless", "quoting"]);
     assert!(!tail.to_string().contains(MARKER));
-    until_erased().await;
+    assert!(!has_marker());
 
     // A phone that is away acknowledges nothing, so the rows stay in the outbox.
     page.phone.links.close().await;
     app.send(&group, &format!("{MARKER} {}", "padding ".repeat(1_000)))
         .await;
-    app.until_marker_waits(true).await;
+    settle().await;
+    assert!(app.is_marker_queued().await);
     assert!(has_marker());
     app.delete_at(&group, position + 2).await;
-    app.until_marker_waits(false).await;
-    until_erased().await;
+    pass(ERASURE_DELAY).await;
+    assert!(!app.is_marker_queued().await);
+    assert!(!has_marker());
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn closed_links_db_has_no_text_that_a_command_could_delete() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (_data, app, group) = alone().await;
     let page = Page::pair(&app, &group).await;
     page.phone.links.close().await;
     app.send(&group, MARKER).await;
-    app.until_marker_waits(true).await;
+    settle().await;
+    assert!(app.is_marker_queued().await);
     let has_marker = app.marker_in_links();
     assert!(has_marker());
     drop(app);
@@ -369,12 +370,11 @@ async fn closed_links_db_has_no_text_that_a_command_could_delete() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn feed_queues_nothing_between_the_last_erasure_and_closing() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (_data, app, group) = alone().await;
     let page = Page::pair(&app, &group).await;
     app.send(&group, MARKER).await;
-    page.tail_ending(MARKER).await;
+    settle().await;
+    assert_eq!(texts_in(&page.tail().await), [MARKER]);
     let has_marker = app.marker_in_links();
     let client = &app.controller.client;
     client.phones.detach().await;
@@ -383,26 +383,23 @@ async fn feed_queues_nothing_between_the_last_erasure_and_closing() {
     let timer = json!({ "group": group, "seconds": 3_600 });
     app.controller.call("set_timer", timer).await.unwrap();
     client.phones.wake_feed();
-    tokio::time::sleep(Duration::from_millis(500)).await;
+    settle().await;
     client.links.close().await;
     assert!(!has_marker());
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn long_text_is_fetched_in_parts_until_it_is_unshared_or_deleted() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (_data, app, group) = alone().await;
     let text = "東\"\"\"".repeat(8_000);
     app.send(&group, &text).await;
     let position = app.messages(&group).await[0].position;
     let page = Page::pair(&app, &group).await;
-    let groups = page.hear("groups", |_| true).await;
+    let groups = page.groups().await;
     assert_eq!(groups["abilities"], json!(["push", "wholeText"]));
     let part = async |offset: u64| {
-        page.ask(json!({ "type": "wholeText", "position": position, "offset": offset }))
-            .await;
-        page.hear("textPart", |_| true).await
+        let request = json!({ "type": "wholeText", "position": position, "offset": offset });
+        page.answer_to(request, "textPart").await
     };
     let (mut whole, mut next) = (String::new(), Some(0));
     while let Some(offset) = next {
@@ -416,14 +413,18 @@ async fn long_text_is_fetched_in_parts_until_it_is_unshared_or_deleted() {
     for end in ["one", "two"] {
         let edit = json!({ "group": group, "position": position, "text": format!("{text}{end}") });
         app.json("edit_message", edit).await;
+        // An answer that is queued while the feed handles a change is erased with the old text.
+        settle().await;
         tags.push(part(0).await["tag"].take());
     }
     assert_ne!(tags[0], tags[1], "the tag covers the end of the text");
 
     app.share_only(&[]).await;
+    settle().await;
     assert!(part(0).await["text"].is_null());
     app.share_only(&[&group]).await;
     assert!(part(0).await["text"].is_string());
     app.delete_at(&group, position).await;
+    settle().await;
     assert!(part(0).await["text"].is_null());
 }

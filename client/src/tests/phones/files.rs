@@ -6,9 +6,10 @@ mod incoming;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
 use rand_core::OsRng;
-use sealpost_protocol::link::feed::{Annotated, FileState, Files, ThumbnailAnswer};
+use sealpost_protocol::limit::CHUNK_STREAM_BYTES;
+use sealpost_protocol::link::feed::{Annotated, FileState, Files};
 use sealpost_protocol::transfer::{ChunkError, ChunkSealer, Entry, Listing, TransferSeed};
-use sealpost_testkit::wait::{until_async, until_some};
+use sealpost_testkit::wait::until_async;
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
@@ -31,30 +32,36 @@ struct FilePhone {
 struct Upload {
     offer: Value,
     transfer: String,
-    chunks: [Vec<u8>; 2],
+    chunks: Vec<Vec<u8>>,
 }
 
 impl Upload {
     fn new(group: &str) -> Self {
-        Self::named(group, "photo.jpg")
+        Self::sealed(group, "photo.jpg", "Look", CONTENT_BYTES)
     }
 
-    fn named(group: &str, name: &str) -> Self {
+    /// One short chunk without a caption, like a photo of an album.
+    fn small(group: &str, name: &str) -> Self {
+        Self::sealed(group, name, "", 100)
+    }
+
+    fn sealed(group: &str, name: &str, caption: &str, bytes: usize) -> Self {
         let entry = Entry {
             parent: None,
             name: name.to_owned(),
-            size: Some(CONTENT_BYTES as u64),
+            size: Some(bytes as u64),
             modified_s: 0,
         };
         let seed = TransferSeed::generate(&mut OsRng);
         let listing = Listing::new(vec![entry]).unwrap().encode();
         let offer = json!({
-            "type": "offerFiles", "group": group, "caption": "Look",
+            "type": "offerFiles", "group": group, "caption": caption,
             "seed": BASE64.encode(seed.as_bytes()), "listing": BASE64.encode(&listing),
             "thumbnail": { "jpeg": "_9j_", "width": 4, "height": 3 },
         });
-        let sealer = ChunkSealer::new(&seed, listing, CONTENT_BYTES as u64).unwrap();
-        let chunks = [0, 1].map(|index| {
+        let count = u32::try_from((listing.len() + bytes).div_ceil(CHUNK_STREAM_BYTES)).unwrap();
+        let sealer = ChunkSealer::new(&seed, listing, bytes as u64).unwrap();
+        let chunks = (0..count).map(|index| {
             let mut chunk = Vec::new();
             let read = |_, content: &mut [u8]| {
                 content.fill(7);
@@ -66,7 +73,7 @@ impl Upload {
         Self {
             offer,
             transfer: BASE64.encode(sealer.access().id().as_bytes()),
-            chunks,
+            chunks: chunks.collect(),
         }
     }
 }
@@ -85,41 +92,33 @@ impl FilePhone {
         }
     }
 
-    async fn say(&self, body: &Value) {
+    async fn say(&self, body: &Value) -> PayloadId {
         let (links, body) = (&self.phone.links, body.to_string().into_bytes());
         let sent = links.send(&self.phone.link, LinkContent::Message, body, None);
-        sent.await.unwrap();
+        sent.await.unwrap()
     }
 
-    /// Waits for the next body that `read` accepts, and drops those before it.
-    async fn hear<T>(&self, read: impl Fn(&[u8]) -> Option<T>) -> T {
-        let (links, link) = (&self.phone.links, &self.phone.link);
-        let probe = async || {
-            let arrived = links.arrived(link, 0, 1).await.unwrap().pop()?;
-            links.handled(link, arrived.id).await.unwrap();
-            read(&arrived.body)
-        };
-        until_some("a body for the phone", probe).await
-    }
-
-    async fn until_state(&self, state: FileState) -> Files {
-        let newest = |body: &[u8]| Annotated::decode(body)?.annotations.files.pop();
-        self.hear(|body| newest(body).filter(|files| files.state == state))
-            .await
+    /// The newest files in the tail, which must be in `state`.
+    async fn files_in(&self, state: FileState) -> Files {
+        let tail = self.phone.latest(&tail_key(&self.group)).await;
+        let mut tail: Annotated = serde_json::from_value(tail).unwrap();
+        let files = tail.annotations.files.pop().expect("the tail has files");
+        assert_eq!(files.state, state);
+        files
     }
 
     async fn offer(&self) -> (Upload, Files) {
         let upload = Upload::new(&self.group);
         self.say(&upload.offer).await;
-        (upload, self.until_state(FileState::WaitingForPhone).await)
+        settle().await;
+        (upload, self.files_in(FileState::WaitingForPhone).await)
     }
 
-    async fn refusal(&self) -> String {
-        self.hear(|body| match FromDesktop::decode(body)? {
-            FromDesktop::Refused { code, .. } => Some(code),
-            _ => None,
-        })
-        .await
+    /// Sends an offer that must be refused, and returns the code.
+    async fn refusal(&self, offer: &Value) -> Value {
+        let id = self.say(offer).await;
+        settle().await;
+        self.phone.take_refusal(id).await
     }
 
     /// Returns the status with the value of the `x-transfer-` header, and the body.
@@ -162,25 +161,29 @@ impl FilePhone {
         self.ask("PUT", &path, chunk).await.0
     }
 
+    async fn upload(&self, upload: &Upload) {
+        for (index, chunk) in upload.chunks.iter().enumerate() {
+            let answer = self.put(upload, index, chunk).await;
+            assert_eq!(answer, format!("204 {}", index + 1));
+        }
+    }
+
     async fn send_whole(&self) -> (Upload, Files) {
         let (upload, _) = self.offer().await;
-        for (index, chunk) in upload.chunks.iter().enumerate() {
-            self.put(&upload, index, chunk).await;
-        }
-        (upload, self.until_state(FileState::Ready).await)
+        self.upload(&upload).await;
+        pass(ACK_DELAY).await;
+        (upload, self.files_in(FileState::Ready).await)
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn upload_accepts_only_the_next_genuine_chunk_in_a_group_of_one() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (_data, app, group) = alone().await;
     let phone = FilePhone::pair(&app, &group).await;
     let (upload, files) = phone.offer().await;
-    let [first, second] = &upload.chunks;
+    let (first, second) = (&upload.chunks[0], &upload.chunks[1]);
     assert_eq!(phone.ask("GET", &upload.transfer, &[]).await.0, "204 0");
-    assert_eq!(phone.put(&upload, 1, second).await, "204 0");
+    assert_eq!(phone.put(&upload, 9, second).await, "204 0");
     let forged = Upload::new(&group);
     assert_eq!(phone.put(&upload, 0, &forged.chunks[0]).await, "422");
     assert_eq!(phone.put(&forged, 0, &forged.chunks[0]).await, "410");
@@ -189,7 +192,8 @@ async fn upload_accepts_only_the_next_genuine_chunk_in_a_group_of_one() {
     }
     assert!(app.is_kept_awake_after(0));
     assert_eq!(phone.put(&upload, 1, second).await, "204 2");
-    phone.until_state(FileState::Ready).await;
+    pass(ACK_DELAY).await;
+    phone.files_in(FileState::Ready).await;
 
     let last = ReadFile {
         group,
@@ -203,12 +207,10 @@ async fn upload_accepts_only_the_next_genuine_chunk_in_a_group_of_one() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn chunk_that_overtakes_the_previous_one_waits_for_it() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (_data, app, group) = alone().await;
     let phone = FilePhone::pair(&app, &group).await;
     let (upload, _) = phone.offer().await;
-    let [first, second] = &upload.chunks;
+    let (first, second) = (&upload.chunks[0], &upload.chunks[1]);
     let overtaken = async {
         // The relay answers a HEAD with 204 only while a PUT is running.
         let probe = async || phone.ask("HEAD", &upload.transfer, &[]).await.0 == "204";
@@ -217,7 +219,18 @@ async fn chunk_that_overtakes_the_previous_one_waits_for_it() {
     };
     let (answer, _) = tokio::join!(phone.put(&upload, 1, second), overtaken);
     assert_eq!(answer, "204 2");
-    phone.until_state(FileState::Ready).await;
+    pass(ACK_DELAY).await;
+    phone.files_in(FileState::Ready).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
+async fn early_chunk_is_dropped_if_the_previous_one_never_comes() {
+    let (_data, app, group) = alone().await;
+    let phone = FilePhone::pair(&app, &group).await;
+    let (upload, _) = phone.offer().await;
+    assert_eq!(phone.put(&upload, 1, &upload.chunks[1]).await, "204 0");
+    phone.upload(&upload).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -228,7 +241,7 @@ async fn another_members_phone_gets_thumbnail_and_chunks_once_its_computer_has_f
     let sender = FilePhone::pair(&pair.laptop, &pair.laptop_group).await;
     let reader = FilePhone::pair(&pair.phone, &pair.phone_group).await;
     let (upload, _) = sender.send_whole().await;
-    let files = reader.until_state(FileState::Offered).await;
+    let files = reader.files_in(FileState::Offered).await;
     assert_eq!(
         (files.caption.as_str(), files.image),
         ("Look", Some((4, 3)))
@@ -238,32 +251,26 @@ async fn another_members_phone_gets_thumbnail_and_chunks_once_its_computer_has_f
         let request = json!({ "type": "thumbnail", "group": group, "position": position });
         reader.say(&request).await;
     }
-    assert_eq!(reader.hear(ThumbnailAnswer::decode).await.jpeg, "_9j_");
+    settle().await;
+    assert_eq!(reader.phone.take_answer("thumbnail").await["jpeg"], "_9j_");
 
     let get = async |index: u32| reader.ask("GET", &format!("{transfer}/{index}"), &[]).await;
     assert_eq!(get(1).await.0, "409 offered");
     assert_eq!(reader.ask("POST", transfer, &[]).await.0, "202");
-    reader.until_state(FileState::Ready).await;
+    pass(ACK_DELAY).await;
+    reader.files_in(FileState::Ready).await;
     assert!(get(1).await.1 == upload.chunks[1]);
     assert_eq!(get(2).await.0, "422");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn phone_loses_a_groups_files_when_it_is_no_longer_shared() {
-    let pair = Pair::new().await;
-    let app = &pair.laptop;
-    let phone = FilePhone::pair(app, &pair.laptop_group).await;
+    let (_data, app, group) = alone().await;
+    let phone = FilePhone::pair(&app, &group).await;
     let (upload, _) = phone.send_whole().await;
     let chunk = format!("{}/0", upload.transfer);
     assert_eq!(phone.ask("GET", &chunk, &[]).await.0, "200");
-    let nothing = SetPhoneSharing {
-        phone: Some(app.phones().await.phones[0].id.clone()),
-        sharing: PhoneSharingView {
-            groups: Vec::new(),
-            later: false,
-        },
-    };
-    app.controller.set_phone_sharing(nothing).await.unwrap();
+    app.share_only(&[]).await;
     let transfer = &upload.transfer;
     for (method, path) in [
         ("GET", &chunk),
@@ -273,15 +280,14 @@ async fn phone_loses_a_groups_files_when_it_is_no_longer_shared() {
     ] {
         assert_eq!(phone.ask(method, path, &[]).await.0, "410");
     }
-    phone.say(&Upload::new(&phone.group).offer).await;
-    assert_eq!(phone.refusal().await, "notShared");
+    let offer = Upload::small(&group, "late.jpg").offer;
+    assert_eq!(phone.refusal(&offer).await, "notShared");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn upload_is_cancelled_from_either_side_and_a_malformed_offer_is_refused() {
-    let pair = Pair::new().await;
-    let (app, group) = (&pair.laptop, &pair.laptop_group);
-    let phone = FilePhone::pair(app, group).await;
+    let (_data, app, group) = alone().await;
+    let phone = FilePhone::pair(&app, &group).await;
     for is_from_phone in [true, false] {
         let (upload, files) = phone.offer().await;
         assert_eq!(phone.put(&upload, 0, &upload.chunks[0]).await, "204 1");
@@ -294,16 +300,16 @@ async fn upload_is_cancelled_from_either_side_and_a_malformed_offer_is_refused()
             let cancelling = app.controller.cancel_file(MessageIn { group, position });
             cancelling.await.unwrap();
         }
-        phone.until_state(FileState::Cancelled).await;
+        pass(ACK_DELAY).await;
+        phone.files_in(FileState::Cancelled).await;
         assert_eq!(
             phone.put(&upload, 1, &upload.chunks[1]).await,
             "409 cancelled"
         );
     }
-    let mut offer = Upload::new(group).offer;
+    let mut offer = Upload::small(&group, "photo.jpg").offer;
     offer["listing"] = json!("");
-    phone.say(&offer).await;
-    assert_eq!(phone.refusal().await, "malformed");
+    assert_eq!(phone.refusal(&offer).await, "malformed");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -319,20 +325,17 @@ async fn an_offer_that_reuses_a_transfer_id_in_another_group_shadows_nothing() {
     let other = &pair.phone.controller.client.groups;
     let other = other.engine(&pair.phone_group).unwrap();
     other.send(copy).await.unwrap();
-    app.until_messages(&pair.laptop_group, "the copy", |rows| rows.len() == 1)
-        .await;
+    settle().await;
+    assert_eq!(app.messages(&pair.laptop_group).await.len(), 1);
 
-    assert_eq!(phone.put(&upload, 0, &upload.chunks[0]).await, "204 1");
-    assert_eq!(phone.put(&upload, 1, &upload.chunks[1]).await, "204 2");
+    phone.upload(&upload).await;
     let chunk = format!("{}/1", upload.transfer);
     assert!(phone.ask("GET", &chunk, &[]).await.1 == upload.chunks[1]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn key_and_seed_of_deleted_files_are_nowhere_in_links_db() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (_data, app, group) = alone().await;
     let phone = FilePhone::pair(&app, &group).await;
     let (upload, files) = phone.offer().await;
     let searches = [upload.offer["seed"].as_str().unwrap(), files.key.as_str()]
@@ -341,7 +344,9 @@ async fn key_and_seed_of_deleted_files_are_nowhere_in_links_db() {
     // A phone that is away acknowledges nothing, so the key stays in the outbox.
     phone.phone.links.close().await;
     app.send(&group, "later").await;
-    until("the key is stored", &searches[1]).await;
+    settle().await;
+    assert!(searches[1](), "the key is stored");
     app.delete_at(&group, files.position).await;
-    until("the erasure", || !searches.iter().any(|finds| finds())).await;
+    pass(ERASURE_DELAY).await;
+    assert!(!searches.iter().any(|finds| finds()));
 }

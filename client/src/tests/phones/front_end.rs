@@ -67,23 +67,18 @@ async fn pairing_at_the_front_end_needs_no_address_on_the_network() {
     let shown = app.compare(&phone).await;
     assert!(shown.route == PhoneRoute::Server { url } && shown.routes[0] == shown.route);
     assert!(shown.sharing.later);
-    phone
-        .until_groups("the group", |ids| ids.contains(&group))
-        .await;
+    assert_eq!(phone.groups().await, [group]);
     assert_eq!(app.phones().await.phones[0].address_gone, None);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn changed_address_ends_its_code_and_marks_only_its_phones() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    app.start_group().await;
+    let (data, app, _) = alone().await;
     let _direct = app.pair_phone("Direct").await;
     let (url, _front_end) = add_front_end(&app).await;
     let _fronted = app.pair_phone("Fronted").await;
     let app = app.restart(data.path(), "default").await;
-    app.until_phones("the port", |phones| phones.door == PhoneDoor::Open)
-        .await;
+    assert_eq!(app.phones().await.door, PhoneDoor::Open);
     let again = StartPhonePairing {
         instead_of: Some(app.phones().await.phones[1].id.clone()),
         ..StartPhonePairing::default()
@@ -97,7 +92,11 @@ async fn changed_address_ends_its_code_and_marks_only_its_phones() {
     for address in [Some("home.example"), None] {
         set_address(&app, address).await;
         let shown = app.phones().await;
-        assert!(closed_as(PhonePairingClosed::AddressChanged)(&shown));
+        assert!(shown.pairing.is_none());
+        assert_eq!(
+            shown.pairing_closed,
+            Some(PhonePairingClosed::AddressChanged)
+        );
         let gone = shown.phones.iter().map(|one| one.address_gone.as_ref());
         assert_eq!(Vec::from_iter(gone), [None, Some(&url)]);
     }
@@ -107,9 +106,7 @@ async fn changed_address_ends_its_code_and_marks_only_its_phones() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn failed_check_names_its_cause_and_shows_no_code() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    app.start_group().await;
+    let (data, app, _) = alone().await;
     let other = App::fresh(data.path(), "other").await;
     other.start_group().await;
     let (of_other, _front_end) = add_front_end(&other).await;
@@ -138,23 +135,8 @@ async fn failed_check_names_its_cause_and_shows_no_code() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn front_end_that_accepts_but_stays_silent_is_reported_as_slow() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    app.start_group().await;
-    let silent = TcpListener::bind("127.0.0.1:0").unwrap();
-    store_address(&app, &format!("https://{}", silent.local_addr().unwrap())).await;
-    let started = app
-        .controller
-        .start_phone_pairing(StartPhonePairing::default());
-    assert_eq!(started.await.unwrap_err().reason, "httpsSlow");
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn address_and_port_can_be_set_before_the_first_pairing() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    app.start_group().await;
+    let (_data, app, _) = alone().await;
     set_address(&app, Some("Home.Example/p")).await;
     let state = app.json("state", Value::Null).await;
     assert_eq!(

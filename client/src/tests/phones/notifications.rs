@@ -3,39 +3,31 @@
 mod backoff;
 mod push_server;
 
+use sealpost_protocol::link::feed::NOTIFICATIONS_KEY;
+use sealpost_testkit::wait::until_async;
 use serde_json::{Value, json};
 
-use self::push_server::PushServer;
-use super::conversation::{MARKER, Page};
+use self::push_server::{PushServer, Request};
+use super::conversation::{MARKER, Page, texts_in};
 use super::*;
 
-/// A computer with two groups, and a phone that has subscribed.
+/// How long a message waits before it is notified.
+const GRACE: Duration = Duration::from_secs(5);
+
+/// A computer with a group, and a phone that has subscribed.
 struct Subscribed {
     app: App,
     page: Page,
     server: PushServer,
     phone: String,
-    other_group: String,
     data: tempfile::TempDir,
-}
-
-impl Page {
-    /// Waits until the feed has handled everything so far.
-    async fn sync(&self) {
-        self.ask(json!({ "type": "wholeText", "position": 0, "offset": 0 }))
-            .await;
-        self.hear("textPart", |_| true).await;
-    }
 }
 
 impl Subscribed {
     /// Returns `None` if the test has passed in a child process.
     async fn start() -> Option<Self> {
         let server = PushServer::start().await?;
-        let data = tempfile::tempdir().unwrap();
-        let app = App::fresh(data.path(), "default").await;
-        let (group, other_group) = (app.start_group().await, app.start_group().await);
-        assert_ne!(group, other_group);
+        let (data, app, group) = alone().await;
         let page = Page::pair(&app, &group).await;
         let phone = app.phones().await.phones.remove(0).id;
         app.json("set_push_hosts", json!({ "hosts": [server.authority()] }))
@@ -45,21 +37,20 @@ impl Subscribed {
             page,
             server,
             phone,
-            other_group,
             data,
         };
         this.subscribe("show", json!("names")).await;
         Some(this)
     }
 
-    /// Repeats the subscription with one field changed.
+    /// Repeats the subscription with one field changed, and settles.
     async fn subscribe(&self, field: &str, value: Value) {
         let mut subscription = self.server.subscription(MARKER);
         subscription[field] = value;
         self.page
             .ask(json!({ "type": "push", "subscription": subscription }))
             .await;
-        self.page.sync().await;
+        settle().await;
     }
 
     /// Calls a method about the phone or its first group.
@@ -84,6 +75,11 @@ impl Subscribed {
         (status["push"] == true, status["trouble"].clone())
     }
 
+    /// What the page was told about its notifications.
+    async fn page_status(&self) -> Value {
+        self.page.phone.latest(NOTIFICATIONS_KEY).await
+    }
+
     async fn failed_test(&self) -> String {
         self.call("test_phone_notification", json!({}))
             .await
@@ -92,8 +88,10 @@ impl Subscribed {
     }
 
     async fn test_answered_with(&self, status: &str) -> String {
-        let answer = async { self.server.next().await.answer(status).await };
-        tokio::join!(self.failed_test(), answer).0
+        self.server.answer_next(status, "");
+        let reason = self.failed_test().await;
+        self.server.take::<1>();
+        reason
     }
 
     /// Holds notifications back for a minute, so that a slow test doesn't race the grace period.
@@ -101,10 +99,11 @@ impl Subscribed {
         assert_eq!(self.test_answered_with("429 Busy").await, "pushRateLimited");
     }
 
+    /// Lets the computer handle everything so far, and then what is due a minute later.
     async fn skip_minute(&self) {
-        self.page.sync().await;
+        settle().await;
         self.app.clock.advance(60_000);
-        self.app.controller.client.phones.wake_feed();
+        settle().await;
     }
 
     /// Opens the page, as far as the computer can tell, without seeing any message.
@@ -112,11 +111,10 @@ impl Subscribed {
         self.page
             .ask(json!({ "type": "seen", "position": 0 }))
             .await;
-        self.page.sync().await;
     }
 
-    /// Accepts the next notification, which must be about `group`, and returns its body. The phone
-    /// then looks, so that the following one isn't held back.
+    /// Returns the body of the next minute's only notification, which must be about `group`. The
+    /// phone then looks, so that the following one isn't held back.
     async fn notified_in(&self, group: &str) -> String {
         let body = self.ignored_in(group).await;
         self.look().await;
@@ -126,8 +124,7 @@ impl Subscribed {
     /// As [`Self::notified_in`], but nobody picks up the phone.
     async fn ignored_in(&self, group: &str) -> String {
         self.skip_minute().await;
-        let mut request = self.server.next().await;
-        request.answer("201 Created").await;
+        let [request] = self.server.take();
         let notification = request.notification();
         assert_eq!(notification["tag"], group, "{notification}");
         visible(notification["body"].as_str().unwrap())
@@ -137,15 +134,15 @@ impl Subscribed {
         self.notified_in(&self.page.group).await
     }
 
-    /// Notifications are posted in order, so one about the first group would come before this one.
     async fn assert_silent(&self) {
-        self.page.sync().await;
-        self.app.send(&self.other_group, "later").await;
-        self.notified_in(&self.other_group).await;
+        self.skip_minute().await;
+        assert!(self.server.is_idle());
     }
 
     async fn restart(mut self) -> Self {
         self.app = self.app.restart(self.data.path(), "default").await;
+        self.page.phone.links.hurry();
+        settle().await;
         self
     }
 }
@@ -189,7 +186,6 @@ async fn addressed_message_notifies_only_its_phone_even_if_the_window_shows_it()
     let (app, group) = (&rig.app, &rig.page.group);
     let _pixel = Page::pair_as(app, group, "Pixel").await;
     rig.subscribe("show", json!("text")).await;
-    rig.pause().await;
     app.send_to(group, &["Pixel"], json!({ "text": MARKER }))
         .await;
     rig.assert_silent().await;
@@ -209,6 +205,7 @@ async fn message_that_is_seen_read_muted_or_unshared_while_it_waits_is_silent() 
     let Some(rig) = Subscribed::start().await else {
         return;
     };
+    let other_group = rig.app.start_group().await;
     rig.subscribe("show", json!("text")).await;
     for case in [
         "seen",
@@ -242,10 +239,12 @@ async fn message_that_is_seen_read_muted_or_unshared_while_it_waits_is_silent() 
             }
             _ => {
                 rig.subscribe("muted", json!([])).await;
-                rig.app.share_only(&[&rig.other_group]).await;
+                rig.app.share_only(&[&other_group]).await;
             }
         }
-        rig.assert_silent().await;
+        // Only the other group raises a notification.
+        rig.app.send(&other_group, "later").await;
+        rig.notified_in(&other_group).await;
     }
     rig.app
         .json(
@@ -253,9 +252,8 @@ async fn message_that_is_seen_read_muted_or_unshared_while_it_waits_is_silent() 
             json!({ "untilMs": rig.app.clock.now_ms() + 3_600_000 }),
         )
         .await;
-    rig.app.send(&rig.other_group, "all muted").await;
-    rig.skip_minute().await;
-    assert!(rig.server.is_idle().await);
+    rig.app.send(&other_group, "all muted").await;
+    rig.assert_silent().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -266,11 +264,12 @@ async fn message_that_arrives_during_a_mute_stays_silent_after_it() {
     rig.pause().await;
     rig.call("mute_group", json!({ "on": true })).await.unwrap();
     rig.send("muted").await;
-    rig.page.sync().await;
+    settle().await;
     rig.call("mute_group", json!({ "on": false }))
         .await
         .unwrap();
-    rig.assert_silent().await;
+    rig.send("unmuted").await;
+    assert_eq!(rig.notified().await, "A message from Laptop");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -289,7 +288,6 @@ async fn message_that_a_script_or_another_phone_has_read_still_notifies() {
             .ask(json!({ "type": kind, "position": position }))
             .await;
     }
-    other.sync().await;
     assert_eq!(rig.notified().await, "A message from Laptop");
 }
 
@@ -303,14 +301,9 @@ async fn another_members_message_notifies_but_passed_on_history_does_not() {
     member.send(&there, "old").await;
     rig.subscribe("show", json!("text")).await;
     let group = Pair::admit(&member, &there, &rig.app, HistoryChoice::All).await;
-    rig.app
-        .until_messages(&group, "the history", |rows| rows.len() == 1)
-        .await;
+    assert_eq!(rig.app.messages(&group).await.len(), 1);
     rig.assert_silent().await;
     member.send(&there, "new").await;
-    rig.app
-        .until_messages(&group, "the message", |rows| rows.len() == 2)
-        .await;
     assert_eq!(rig.notified_in(&group).await, "Laptop: new");
 }
 
@@ -320,10 +313,10 @@ async fn locked_profile_posts_nothing_until_it_is_unlocked() {
         return;
     };
     let passphrase = rig.app.set_passphrase().await;
-    rig.page.sync().await;
+    settle().await;
     rig.pause().await;
     rig.send("waiting").await;
-    rig.page.sync().await;
+    settle().await;
     rig.app.json("lock", json!({})).await;
     rig.app.clock.advance(60_000);
     let test = json!({ "phone": rig.phone });
@@ -332,10 +325,11 @@ async fn locked_profile_posts_nothing_until_it_is_unlocked() {
         .call("test_phone_notification", test)
         .await
         .unwrap_err();
-    assert!(rig.server.is_idle().await);
+    settle().await;
+    assert!(rig.server.is_idle());
 
     rig.app.json("unlock", passphrase).await;
-    rig.page.sync().await;
+    settle().await;
     rig.send("unlocked").await;
     assert_eq!(rig.notified().await, "A message from Laptop");
 }
@@ -355,12 +349,12 @@ async fn push_and_ntfy_use_the_proxy() {
     ] {
         rig.call(method, args).await.unwrap();
     }
-    let accept = async || {
-        let mut request = rig.server.next_as_proxy_for("relay.test:443").await;
-        request.answer("201 Created").await;
-    };
-    let test = rig.call("test_phone_notification", json!({}));
-    tokio::join!(test, accept(), accept()).0.unwrap();
+    rig.call("test_phone_notification", json!({}))
+        .await
+        .unwrap();
+    for Request { tunnel, .. } in rig.server.take::<2>() {
+        assert!(tunnel.starts_with("connect relay.test:443 "), "{tunnel}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -406,12 +400,11 @@ async fn nothing_is_posted_to_an_unlisted_host_over_http_or_after_a_redirect() {
     assert_eq!(rig.status().await, (true, json!("hostNotAllowed")));
     rig.send("hello").await;
     rig.skip_minute().await;
-    rig.page.ask(json!({ "type": "testPush" })).await;
-    assert_eq!(
-        rig.page.hear("pushTested", |_| true).await["outcome"],
-        "hostNotAllowed"
-    );
-    assert!(rig.server.is_idle().await);
+    let tested = rig
+        .page
+        .answer_to(json!({ "type": "testPush" }), "pushTested");
+    assert_eq!(tested.await["outcome"], "hostNotAllowed");
+    assert!(rig.server.is_idle());
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -419,24 +412,30 @@ async fn hanging_service_delays_no_message_and_retry_after_is_obeyed() {
     let Some(rig) = Subscribed::start().await else {
         return;
     };
+    let hanging = rig.server.hold_next();
     rig.send("first").await;
-    rig.skip_minute().await;
-    let mut hanging = rig.server.next().await;
-    rig.page.write("from the phone").await;
-    rig.send("second").await;
-    rig.page.tail_ending("second").await;
-    hanging.answer("429 Busy\r\nRetry-After: 120").await;
-    rig.page
-        .hear("notifications", |state| state["trouble"] == "rateLimited")
-        .await;
+    // Nothing settles while the request hangs.
+    let meanwhile = async {
+        until("the request", || !rig.server.is_idle()).await;
+        rig.page
+            .phone
+            .write(&rig.page.group, "from the phone")
+            .await;
+        rig.send("second").await;
+        let has_all = async || texts_in(&rig.page.tail().await).len() == 3;
+        until_async("both messages reach the phone", has_all).await;
+        let busy = "429 Busy\r\nRetry-After: 120".to_owned();
+        hanging.send((busy, "")).unwrap();
+    };
+    tokio::join!(pass(GRACE), meanwhile);
+    rig.server.take::<1>();
+    assert_eq!(rig.page_status().await["trouble"], "rateLimited");
     rig.skip_minute().await;
     assert_eq!(rig.failed_test().await, "pushRateLimited");
-    assert!(rig.server.is_idle().await);
+    assert!(rig.server.is_idle());
     let body = rig.ignored_in(&rig.page.group).await;
     assert_eq!(body, "2 messages from Laptop");
-    rig.page
-        .hear("notifications", |state| state["trouble"].is_null())
-        .await;
+    assert_eq!(rig.page_status().await["trouble"], Value::Null);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -448,20 +447,15 @@ async fn refusals_reason_reaches_the_settings_and_the_page_but_not_the_error() {
         ("403 No", json!("403 (BadJwtToken)")),
         ("201 Created", Value::Null),
     ] {
-        let answer = async {
-            let mut request = rig.server.next().await;
-            request
-                .answer_with_body(status, r#"{"reason":"BadJwtToken"}"#)
-                .await;
-        };
-        let (result, ()) = tokio::join!(rig.call("test_phone_notification", json!({})), answer);
+        rig.server
+            .answer_next(status, r#"{"reason":"BadJwtToken"}"#);
+        let result = rig.call("test_phone_notification", json!({})).await;
         assert_eq!(result.is_ok(), expected.is_null());
         assert!(!format!("{result:?}").contains("BadJwtToken"));
         let settings = rig.app.json("phone_settings", json!({})).await;
         assert_eq!(settings["notifications"][0]["pushAnswer"], expected);
-        rig.page
-            .hear("notifications", |state| state["pushAnswer"] == expected)
-            .await;
+        settle().await;
+        assert_eq!(rig.page_status().await["pushAnswer"], expected);
     }
 }
 
@@ -472,16 +466,11 @@ async fn pushes_share_a_token_for_some_hours() {
     };
     let token_after = async |hours: u64| {
         rig.app.clock.advance(hours * 3_600_000);
-        let accept = async {
-            let mut request = rig.server.next().await;
-            request.answer("201 Created").await;
-            let mut lines = request.head.lines();
-            lines
-                .find(|line| line.starts_with("authorization: "))
-                .unwrap()
-                .to_owned()
-        };
-        tokio::join!(rig.call("test_phone_notification", json!({})), accept).1
+        rig.call("test_phone_notification", json!({}))
+            .await
+            .unwrap();
+        let [request] = rig.server.take();
+        request.header("authorization").unwrap().to_owned()
     };
     let first = token_after(0).await;
     assert_eq!(token_after(2).await, first);
@@ -512,19 +501,17 @@ async fn subscription_survives_a_restart_and_unpairing_erases_it() {
     rig.pause().await;
     rig.send("before the restart").await;
     let rig = rig.restart().await;
-    rig.page.sync().await;
     rig.send("after the restart").await;
     assert_eq!(rig.notified().await, "A message from Laptop");
 
     let is_stored = rig.app.marker_in_links();
     assert!(is_stored());
     rig.send("waiting").await;
-    rig.page.sync().await;
+    settle().await;
     rig.call("unpair_phone", json!({})).await.unwrap();
-    rig.app.clock.advance(60_000);
-    rig.app.controller.client.phones.wake_feed();
-    until("the endpoint is erased", || !is_stored()).await;
-    assert!(rig.server.is_idle().await);
+    rig.skip_minute().await;
+    assert!(!is_stored());
+    assert!(rig.server.is_idle());
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -535,7 +522,7 @@ async fn ntfy_gets_no_name_or_text_and_keeps_its_topic_after_a_404() {
     rig.page
         .ask(json!({ "type": "push", "subscription": null }))
         .await;
-    rig.page.sync().await;
+    settle().await;
     let no_topic = rig
         .call("set_phone_ntfy", json!({ "url": rig.server.url("") }))
         .await;
@@ -546,7 +533,7 @@ async fn ntfy_gets_no_name_or_text_and_keeps_its_topic_after_a_404() {
     assert_eq!(rig.test_answered_with("404 Not Found").await, "ntfyRefused");
     rig.send("secret").await;
     rig.skip_minute().await;
-    let request = rig.server.next().await;
+    let [request] = rig.server.take();
     assert_eq!(request.body, b"New message");
     assert!(request.head.contains("\r\nclick: http://127.0.0.1:"));
     for personal in ["secret", "laptop", "moto", &rig.page.group] {

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use sealpost_testkit::TestRelay;
-use sealpost_testkit::wait::until_async;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
@@ -37,16 +36,9 @@ impl App {
     async fn pair_again(&self, known: &str) -> TestPhone {
         let id = self.phone_named(known).await.id;
         let phone = TestPhone::scan(&self.phone_code().await, "Android phone").await;
-        phone.digits().await;
+        settle().await;
         self.json("continue_phone", json!({ "phone": id })).await;
-        let is_chosen = |phones: &PhonesView| {
-            let pairing = phones.pairing.as_ref();
-            pairing.is_some_and(|pairing| pairing.instead_of.as_ref() == Some(&id))
-        };
-        self.until_phones("the choice", is_chosen).await;
-        self.compare(&phone).await;
-        self.until_phones("it is paired", closed_as(PhonePairingClosed::Paired))
-            .await;
+        assert_eq!(self.compare(&phone).await.instead_of, Some(id));
         phone
     }
 
@@ -65,11 +57,6 @@ impl App {
         let senders = state["groups"][0]["clipboardSenders"].as_array();
         let senders = senders.into_iter().flatten();
         senders.map(|sender| sender["phone"].clone()).collect()
-    }
-
-    async fn until_other_lists(&self, group: &str, names: &[&str]) {
-        let lists = |view: &AppView| group_is(view, group, |one| one.members[0].phones == names);
-        self.window.until("the other's phones", lists).await;
     }
 
     /// Stores the phones as release 0.3 did, under `names`, with a clipboard permission for each name.
@@ -95,14 +82,13 @@ impl App {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn two_phones_never_share_a_name() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (_data, app, group) = alone().await;
     let _first = app.pair_phone("iPhone").await;
     let second = app.pair_phone("iPhone").await;
     second.write(&group, "at once").await;
-    let rows = app.until_messages(&group, "it", |rows| rows.len() == 1);
-    assert_eq!(rows.await[0].via.as_deref(), Some("iPhone 2"));
+    settle().await;
+    let rows = app.messages(&group).await;
+    assert_eq!(rows[0].via.as_deref(), Some("iPhone 2"));
     for taken in ["iPhone", " IPHONE\u{200b}"] {
         let refused = app.rename("iPhone 2", taken).await.unwrap_err();
         assert_eq!(refused.reason, "phoneNameTaken");
@@ -113,9 +99,7 @@ async fn two_phones_never_share_a_name() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn phone_that_pairs_again_keeps_its_record_and_its_messages() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (data, app, group) = alone().await;
     let old = Page::pair(&app, &group).await;
     let other = Page::pair(&app, &group).await;
     let (own, theirs) = (old.write("anser").await, other.write("theirs").await);
@@ -126,17 +110,16 @@ async fn phone_that_pairs_again_keeps_its_record_and_its_messages() {
     app.json("set_phone_ntfy", topic).await;
 
     let between = app.pair_again("Moto").await;
-    let has_ended = |state: &LinkState| *state == LinkState::Ended(LinkEnd::ByPeer);
-    old.phone.until("that it is revoked", has_ended).await;
+    assert_eq!(old.phone.state(), LinkState::Ended(LinkEnd::ByPeer));
     let app = app.restart(data.path(), "default").await;
     let new = Page::new(app.pair_again("Moto").await, &group);
+    between.links.hurry();
+    settle().await;
     // Only an open watch tells why a mailbox has gone, and the restart has closed this phone's.
-    let is_cut_off = async || {
-        between.links.hurry();
-        let state = between.state().unwrap();
-        has_ended(&state) || state == LinkState::Lost
-    };
-    until_async("the end of its mailbox", is_cut_off).await;
+    assert!(matches!(
+        between.state(),
+        LinkState::Ended(LinkEnd::ByPeer) | LinkState::Lost
+    ));
     assert_eq!(app.phone_names().await, ["Moto 2", "Moto"]);
     let after = app.phone_named("Moto").await;
     assert_eq!((&after.id, after.sharing), (&before.id, before.sharing));
@@ -145,11 +128,11 @@ async fn phone_that_pairs_again_keeps_its_record_and_its_messages() {
     assert_eq!(notified[0]["phone"], before.id);
     assert_eq!(notified[0]["ntfy"], TOPIC);
 
-    let groups = new.hear("groups", |_| true).await;
+    let groups = new.groups().await;
     assert_eq!(groups["earlierMailboxes"][0], old.mailbox.to_hex());
     let edit = |position| json!({ "type": "edit", "position": position, "text": "answer" });
     new.ask(edit(own)).await;
-    assert_eq!(new.declined(edit(theirs)).await, "notOwn");
+    assert_eq!(new.declined(&[edit(theirs)]).await, ["notOwn"]);
     let rows = app.messages(&group).await;
     assert_eq!(rows[0].content.plain_text(), Some("answer"));
     app.json("unpair_phone", json!({ "phone": before.id }))
@@ -159,23 +142,20 @@ async fn phone_that_pairs_again_keeps_its_record_and_its_messages() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn pairing_again_that_fails_leaves_the_record_with_its_link() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (_data, app, group) = alone().await;
     let old = Page::pair(&app, &group).await;
     let id = app.phone_named("Moto").await.id;
     let again = json!({ "insteadOf": id });
     app.json("start_phone_pairing", again).await;
     let new = TestPhone::scan(&app.phone_code().await, "Moto").await;
-    new.digits().await;
-    let compares = |phones: &PhonesView| step(phones) == Some(PhonePairingStep::Compare);
-    app.until_phones("the digits", compares).await;
+    settle().await;
+    assert_eq!(app.phone_pairing().step, PhonePairingStep::Compare);
     app.controller.confirm_phone().await.unwrap();
     let late = app.controller.call("continue_phone", json!({})).await;
     assert_eq!(late.unwrap_err().code, ErrorCode::PhonePairingOver);
     new.links.cancel_pairing(&new.link).await.unwrap();
-    app.until_phones("the end", closed_as(PhonePairingClosed::PhoneGaveUp))
-        .await;
+    settle().await;
+    assert_eq!(app.phone_pairing_end(), PhonePairingClosed::PhoneGaveUp);
     old.write("still here").await;
     assert_eq!(app.phones().await.phones.len(), 1);
     assert_eq!(app.phone_named("Moto").await.id, id);
@@ -183,29 +163,25 @@ async fn pairing_again_that_fails_leaves_the_record_with_its_link() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn unpairing_also_ends_the_link_that_is_about_to_take_over() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    app.start_group().await;
+    let (_data, app, _) = alone().await;
     let _old = app.pair_phone("Moto").await;
     let id = app.phone_named("Moto").await.id;
     let new = TestPhone::scan(&app.phone_code().await, "Moto").await;
-    let compares = |phones: &PhonesView| step(phones) == Some(PhonePairingStep::Compare);
-    app.until_phones("the digits", compares).await;
+    settle().await;
+    assert_eq!(app.phone_pairing().step, PhonePairingStep::Compare);
     app.json("start_phone_pairing", json!({ "insteadOf": id }))
         .await;
     app.controller.confirm_phone().await.unwrap();
     app.json("unpair_phone", json!({ "phone": id })).await;
-    new.until("the end", |state| matches!(state, LinkState::Ended(_)))
-        .await;
-    let is_empty = |phones: &PhonesView| phones.pairing.is_none() && phones.phones.is_empty();
-    app.until_phones("no phone", is_empty).await;
+    settle().await;
+    assert!(matches!(new.state(), LinkState::Ended(_)));
+    let shown = app.window.view().phones;
+    assert!(shown.pairing.is_none() && shown.phones.is_empty());
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn phone_keeps_its_groups_through_the_same_server_but_not_through_another() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (_data, app, group) = alone().await;
     let mut servers = Vec::new();
     for _ in 0..2 {
         servers.push(TestRelay::builder().web(|_| {}).start().await);
@@ -237,7 +213,7 @@ async fn permission_by_name_does_not_pass_to_another_members_new_phone() {
     other.copy_from(group, "iPhone").await;
     let _guest = owner.pair_phone("iPhone").await;
     let asks = async || other.group_json(group).await["clipboardAsksAgain"] == true;
-    until_async("the question", asks).await;
+    assert!(asks().await);
     assert_eq!(other.copied_phones(group).await, [""; 0]);
     other
         .json("dismiss_clipboard_question", json!({ "group": group }))
@@ -250,20 +226,19 @@ async fn clipboard_permission_follows_another_members_phone_and_not_its_name() {
     let pair = Pair::new().await;
     let (owner, other, group) = (&pair.laptop, &pair.phone, &pair.phone_group);
     let _chosen = owner.pair_phone("iPhone").await;
-    other.until_other_lists(group, &["iPhone"]).await;
+    let listed = || other.window.group(group).members.remove(0).phones;
+    assert_eq!(listed(), ["iPhone"]);
     other.copy_from(group, "iPhone").await;
     owner.rename("iPhone", "Anna").await.unwrap();
     let _guest = owner.pair_phone("iPhone").await;
     let _again = owner.pair_again("Anna").await;
-    other.until_other_lists(group, &["iPhone", "Anna"]).await;
+    assert_eq!(listed(), ["iPhone", "Anna"]);
     assert_eq!(other.copied_phones(group).await, ["Anna"]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn released_phones_with_one_name_go_on_and_their_clipboard_is_asked_again() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (data, app, group) = alone().await;
     let mut pages = Vec::new();
     for _ in 0..3 {
         pages.push(Page::pair(&app, &group).await);
@@ -274,16 +249,21 @@ async fn released_phones_with_one_name_go_on_and_their_clipboard_is_asked_again(
     assert_eq!(app.phone_names().await, ["iPhone", "Pixel", "iPhone 2"]);
     assert_eq!(app.copied_phones(&group).await, ["Pixel"]);
     assert_eq!(app.group_json(&group).await["clipboardAsksAgain"], true);
-    for (page, name) in pages.iter().zip(["iPhone", "Pixel", "iPhone 2"]) {
+    let named = pages.iter().zip(["iPhone", "Pixel", "iPhone 2"]);
+    for (page, name) in named.clone() {
         page.phone.links.hurry();
         page.ask(json!({ "type": "text", "text": name })).await;
-        let is_current = |groups: &Value| groups["groups"][0]["last"].is_u64();
-        let groups = page.hear("groups", is_current).await;
+    }
+    pass(ACK_DELAY).await;
+    for (page, name) in named {
+        let groups = page.groups().await;
+        assert_eq!(groups["groups"][0]["last"], 3);
         assert_eq!(groups["phone"], name);
         assert_eq!(groups["namedUntil"].is_u64(), name == "Pixel");
     }
-    let rows = app.until_messages(&group, "all", |rows| rows.len() == 3);
-    for row in rows.await {
+    let rows = app.messages(&group).await;
+    assert_eq!(rows.len(), 3);
+    for row in rows {
         assert_eq!(row.via.as_deref(), row.content.plain_text());
     }
     app.copy_from(&group, "iPhone 2").await;

@@ -1,13 +1,18 @@
 //! The phone's end of a link, played by the engine.
+//!
+//! Nothing here waits for the computer. A phone that only listens gets a few versions of each state,
+//! and the next after it has acknowledged them. So pass [`ACK_DELAY`] after a series of changes.
+
+use sealpost_engine::link::Arrived;
+use sealpost_protocol::link::feed::{ERASED_BODY, GROUPS_KEY};
+use serde_json::Value;
 
 use super::*;
 
 /// A phone that has used a code.
 pub(in crate::tests) struct TestPhone {
-    pub(super) links: Links,
+    pub(super) links: Arc<Links>,
     pub(super) link: LinkName,
-    /// What it was told last under each key, and the answers.
-    pub(super) told: Mutex<BTreeMap<String, FromDesktop>>,
     _home: tempfile::TempDir,
 }
 
@@ -18,49 +23,26 @@ impl TestPhone {
             directory: home.path().to_owned(),
             profile_id: ProfileId::parse(&"1".repeat(32)).unwrap(),
             key_store: Arc::new(MemoryStore::new()),
-            clock: Arc::new(SystemClock),
+            clock: settle::clock(),
         });
-        let links = links.await.expect("the links open");
+        let links = Arc::new(links.await.expect("the links open"));
+        settle::join(&links, async |links| links.finish_work().await);
         let link = links.join(code, name).await.expect("the code is good");
         Self {
             links,
             link,
-            told: Mutex::default(),
             _home: home,
         }
     }
 
-    pub(super) fn state(&self) -> Option<LinkState> {
-        self.links.info(&self.link).map(|info| info.state)
+    pub(super) fn state(&self) -> LinkState {
+        self.links.info(&self.link).expect("it has a link").state
     }
 
-    /// How it stands and what keeps it from working, for a test that fails.
-    pub(super) fn info(&self) -> Option<(LinkState, Option<LinkTrouble>)> {
-        let info = self.links.info(&self.link)?;
-        Some((info.state, info.trouble))
-    }
-
-    /// Waits until the link stands so.
-    pub(super) async fn until(&self, what: &str, is_so: impl Fn(&LinkState) -> bool) -> LinkState {
-        let seen = tokio::time::timeout(TIMEOUT, async {
-            let mut events = self.links.subscribe();
-            loop {
-                if let Some(state) = self.state().filter(&is_so) {
-                    return state;
-                }
-                events.next().await.expect("the links are open");
-            }
-        });
-        seen.await
-            .unwrap_or_else(|_| panic!("the phone never saw: {what}; {:?}", self.info()))
-    }
-
-    pub(super) async fn digits(&self) -> String {
-        let compares =
-            |state: &LinkState| matches!(state, LinkState::Pairing(info) if info.digits.is_some());
-        match self.until("the digits", compares).await {
-            LinkState::Pairing(info) => info.digits.expect("they are there"),
-            _ => unreachable!("it is being paired"),
+    pub(super) fn digits(&self) -> String {
+        match self.state() {
+            LinkState::Pairing(info) => info.digits.expect("it shows digits"),
+            state => panic!("it isn't being paired: {state:?}"),
         }
     }
 
@@ -80,64 +62,61 @@ impl TestPhone {
         self.say(&FromPhone::Text { group, text }).await
     }
 
-    /// Waits until it was told something.
-    pub(super) async fn until_told<T>(
-        &self,
-        what: &str,
-        find: impl Fn(&BTreeMap<String, FromDesktop>) -> Option<T>,
-    ) -> T {
-        let mut events = self.links.subscribe();
-        let seen = within(what, async {
-            loop {
-                self.collect().await;
-                if let Some(found) = find(&self.told.lock().unwrap()) {
-                    return found;
-                }
-                events.next().await.expect("the links are open");
-            }
-        });
-        seen.await
-    }
-
-    pub(super) async fn collect(&self) {
-        for arrived in self.links.arrived(&self.link, 0, 100).await.unwrap() {
-            let body = FromDesktop::decode(&arrived.body).expect("a body that it knows");
-            let key = match &arrived.content {
-                LinkContent::State { key } => key.clone(),
-                LinkContent::Message => "answer".to_owned(),
-            };
-            self.told.lock().unwrap().insert(key, body);
-            self.links.handled(&self.link, arrived.id).await.unwrap();
+    /// The newest messages of a group.
+    pub(in crate::tests) async fn tail(&self, group: &str) -> Vec<Message> {
+        match serde_json::from_value(self.latest(&tail_key(group)).await) {
+            Ok(FromDesktop::Tail { messages, .. }) => messages,
+            _ => panic!("the phone has no tail of {group}"),
         }
     }
 
-    pub(in crate::tests) async fn until_tail(
-        &self,
-        group: &str,
-        what: &str,
-        is_so: impl Fn(&[Message]) -> bool,
-    ) -> Vec<Message> {
-        let key = format!("tail:{group}");
-        self.until_told(what, |told| match told.get(&key) {
-            Some(FromDesktop::Tail { messages, .. }) if is_so(messages) => Some(messages.clone()),
-            _ => None,
-        })
-        .await
+    /// The ids of the groups that it sees.
+    pub(in crate::tests) async fn groups(&self) -> Vec<String> {
+        match serde_json::from_value(self.latest(GROUPS_KEY).await) {
+            Ok(FromDesktop::Groups { groups, .. }) => {
+                groups.into_iter().map(|group| group.id).collect()
+            }
+            _ => panic!("the phone has no list of groups"),
+        }
     }
 
-    pub(in crate::tests) async fn until_groups(
-        &self,
-        what: &str,
-        is_so: impl Fn(&[String]) -> bool,
-    ) {
-        self.until_told(what, |told| match told.get("groups") {
-            Some(FromDesktop::Groups { groups, .. }) => {
-                let ids: Vec<String> = groups.iter().map(|group| group.id.clone()).collect();
-                is_so(&ids).then_some(())
-            }
-            _ => None,
-        })
-        .await;
+    /// The state that arrived last under `key`, or null.
+    pub(super) async fn latest(&self, key: &str) -> Value {
+        let key = key.to_owned();
+        let found = self.arrived(LinkContent::State { key }).await.pop();
+        found.map_or(Value::Null, |(_, body)| body)
+    }
+
+    /// Returns the answers that have arrived since the last call, oldest first.
+    pub(super) async fn take_answers(&self) -> Vec<Value> {
+        let mut answers = Vec::new();
+        for (id, body) in self.arrived(LinkContent::Message).await {
+            self.links.handled(&self.link, id).await.unwrap();
+            answers.push(body);
+        }
+        answers
+    }
+
+    /// Takes the only new answer, which must be of `kind`.
+    pub(super) async fn take_answer(&self, kind: &str) -> Value {
+        let [answer] = self.take_answers().await.try_into().expect("one answer");
+        assert_eq!(answer["type"], kind, "{answer}");
+        answer
+    }
+
+    /// Takes the only new answer, which must be the refusal of `id`, and returns its code.
+    pub(super) async fn take_refusal(&self, id: PayloadId) -> Value {
+        let mut refused = self.take_answer("refused").await;
+        assert_eq!(refused["message"], id.to_text());
+        refused["code"].take()
+    }
+
+    /// States are never marked as handled, so the link keeps the latest of each.
+    async fn arrived(&self, content: LinkContent) -> Vec<(PayloadId, Value)> {
+        let mut all = self.links.arrived(&self.link, 0, 100).await.unwrap();
+        all.retain(|one| one.content == content && one.body != ERASED_BODY);
+        let parse = |one: Arrived| (one.id, serde_json::from_slice(&one.body).unwrap());
+        all.into_iter().map(parse).collect()
     }
 }
 

@@ -3,7 +3,6 @@
 use std::fs;
 
 use sealpost_protocol::limit::TRANSFER_LIFE_MS_MAX;
-use sealpost_testkit::wait::until;
 
 use super::super::conversation::Page;
 use super::*;
@@ -20,32 +19,31 @@ async fn file_for_one_phone_needs_no_relay_and_is_not_served_to_another() {
         let args = json!({ "group": group, "to": [to], "items": [{ "path": path }] });
         app.json("send_transfer_to", args).await;
     }
-    let tail = pixel.hear("tail", |tail| tail["files"].is_array()).await;
+    app.send(group, "for all").await;
+    pass(ACK_DELAY).await;
+    let tail = pixel.tail().await;
     let hidden = tail["files"][0]["transfer"].as_str().unwrap();
     for (method, path) in [("GET", format!("{hidden}/0")), ("POST", hidden.to_owned())] {
         assert_eq!(moto.ask(method, &path, &[]).await.0, "410");
     }
-    let own = moto.until_state(FileState::Ready).await.transfer;
+    let own = moto.files_in(FileState::Ready).await.transfer;
     assert_ne!(own, hidden);
     assert_eq!(moto.ask("GET", &format!("{own}/0"), &[]).await.0, "200");
 
-    app.send(group, "for all").await;
-    let has_any = |rows: &[MessageView]| !rows.is_empty();
-    let rows = pair.phone.until_messages(&pair.phone_group, "it", has_any);
-    assert_eq!(rows.await[0].content.plain_text(), Some("for all"));
+    let rows = pair.phone.messages(&pair.phone_group).await;
+    assert_eq!(rows[0].content.plain_text(), Some("for all"));
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn freeing_space_keeps_a_file_for_a_phone_until_its_offer_expires() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (data, app, group) = alone().await;
     let moto = FilePhone::pair(&app, &group).await;
     let path = data.path().join("note.txt");
     fs::write(&path, "hello").unwrap();
     let args = json!({ "group": group, "to": ["Moto"], "items": [{ "path": path }] });
     app.json("send_transfer_to", args).await;
-    let transfer = moto.until_state(FileState::Ready).await.transfer;
+    pass(ACK_DELAY).await;
+    let transfer = moto.files_in(FileState::Ready).await.transfer;
     let freed = async || app.controller.free_file_space().await.unwrap().freed_bytes;
 
     assert_eq!(freed().await, 0);
@@ -57,9 +55,7 @@ async fn freeing_space_keeps_a_file_for_a_phone_until_its_offer_expires() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn phones_photo_for_another_phone_is_not_saved_on_their_computer() {
-    let data = tempfile::tempdir().unwrap();
-    let app = App::fresh(data.path(), "default").await;
-    let group = app.start_group().await;
+    let (data, app, group) = alone().await;
     let moto = FilePhone::pair(&app, &group).await;
     let pixel = Page::pair_as(&app, &group, "Pixel").await;
     let folder = data.path().join("photos");
@@ -69,24 +65,18 @@ async fn phones_photo_for_another_phone_is_not_saved_on_their_computer() {
     let listed = app.json("addressees", json!({ "group": group })).await;
     let mut devices = listed.as_array().unwrap().iter();
     let id = &devices.find(|one| one["name"] == "Pixel").unwrap()["id"];
-    let private = Upload::named(&group, "private.jpg");
-    let shared = Upload::named(&group, "shared.jpg");
+    let private = Upload::small(&group, "private.jpg");
+    let shared = Upload::small(&group, "shared.jpg");
     let addressed = json!({ "type": "addressed", "to": [id], "request": private.offer });
-    for (upload, request) in [(&private, &addressed), (&shared, &shared.offer)] {
-        moto.say(request).await;
-        moto.hear(|body| {
-            let files = Annotated::decode(body)?.annotations.files.pop()?;
-            (files.transfer == upload.transfer).then_some(())
-        })
-        .await;
-        for (index, chunk) in upload.chunks.iter().enumerate() {
-            moto.put(upload, index, chunk).await;
-        }
-    }
-    let is_ready = |tail: &Value| {
-        tail["files"][0]["transfer"] == private.transfer && tail["files"][0]["state"] == "ready"
-    };
-    pixel.hear("tail", is_ready).await;
-    until("the other photo", || folder.join("shared.jpg").exists()).await;
+    moto.say(&addressed).await;
+    moto.say(&shared.offer).await;
+    settle().await;
+    moto.upload(&private).await;
+    moto.upload(&shared).await;
+    pass(ACK_DELAY).await;
+    let files = &pixel.tail().await["files"][0];
+    assert_eq!(files["transfer"], private.transfer);
+    assert_eq!(files["state"], "ready");
+    assert!(folder.join("shared.jpg").exists());
     assert!(!folder.join("private.jpg").exists());
 }
