@@ -201,3 +201,34 @@ fn cap_at_upload_state(delivery: &mut DeliveryView, upload: DeliveryState) {
     }
     (delivery.on_relay, delivery.kept_until_ms) = (0, None);
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn jpeg(width: u32, height: u32) -> Vec<u8> {
+        let mut file = std::io::Cursor::new(Vec::new());
+        let image = image::GrayImage::new(width, height);
+        image.write_to(&mut file, image::ImageFormat::Jpeg).unwrap();
+        file.into_inner()
+    }
+
+    #[test]
+    fn only_a_small_jpeg_with_dimensions_is_shown_as_a_thumbnail() {
+        let svg = br#"<svg xmlns="http://www.w3.org/2000/svg"/>"#.to_vec();
+        for (case, jpeg, width, height, is_shown) in [
+            ("small", jpeg(16, 16), 16, 16, true),
+            ("no width", jpeg(16, 16), 0, 16, false),
+            ("no height", jpeg(16, 16), 16, 0, false),
+            ("too wide", jpeg(8_000, 8), 16, 16, false),
+            ("SVG", svg, 16, 16, false),
+        ] {
+            let thumbnail = Thumbnail {
+                jpeg,
+                width,
+                height,
+            };
+            assert_eq!(thumbnail_view(&thumbnail).is_some(), is_shown, "{case}");
+        }
+    }
+}

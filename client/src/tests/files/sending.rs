@@ -231,37 +231,28 @@ async fn a_single_image_gets_a_thumbnail() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn only_a_small_jpeg_is_shown_as_a_thumbnail() {
+async fn thumbnail_that_is_no_jpeg_is_not_shown() {
     let scene = Scene::new().await;
-    let (sender, (path, _)) = (&scene.sender, scene.file("a.jpg", 10));
-    let svg = br#"<svg xmlns="http://www.w3.org/2000/svg"/>"#.to_vec();
-    let cases = [
-        (jpeg(16, 16), 16, true),
-        (jpeg(16, 16), 0, false),
-        (jpeg(8_000, 8), 16, false),
-        (svg, 16, false),
-    ];
-    for (number, (jpeg, width, is_shown)) in (0..).zip(cases) {
-        let outgoing = Outgoing {
-            id: [number; 16],
-            items: vec![Item::unpatched(path.clone())],
-            caption: String::new(),
-            thumbnail: Some(Thumbnail {
-                jpeg,
-                width,
-                height: 16,
-            }),
-        };
-        let group = sender.api().client.groups.get(&sender.group).unwrap();
-        let sent = group
-            .files
-            .send_outgoing(outgoing, SendOptions::default(), Default::default());
-        let sent = sent.await.unwrap();
-        settle().await;
-        let position = scene.recipient.position(&sent.id).await;
-        let message = scene.recipient.message(position).await;
-        assert_eq!(files_of(&message).thumbnail.is_some(), is_shown, "{number}");
-    }
+    let sender = &scene.sender;
+    let outgoing = Outgoing {
+        id: [1; 16],
+        items: vec![Item::unpatched(scene.file("a.jpg", 10).0)],
+        caption: String::new(),
+        thumbnail: Some(Thumbnail {
+            jpeg: br#"<svg xmlns="http://www.w3.org/2000/svg"/>"#.to_vec(),
+            width: 16,
+            height: 16,
+        }),
+    };
+    let group = sender.api().client.groups.get(&sender.group).unwrap();
+    let sent = group
+        .files
+        .send_outgoing(outgoing, SendOptions::default(), Default::default());
+    let sent = sent.await.unwrap();
+    settle().await;
+    let position = scene.recipient.position(&sent.id).await;
+    let message = scene.recipient.message(position).await;
+    assert!(files_of(&message).thumbnail.is_none());
 }
 
 #[tokio::test(flavor = "multi_thread")]
