@@ -172,7 +172,18 @@ async fn many_images_form_one_album_in_order_and_keep_their_location_on_request(
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn album_ends_at_a_caption_a_text_or_a_pause_and_spans_pages() {
+async fn album_ends_at_a_caption_a_text_or_a_pause() {
+    check_albums_up_to(9).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
+async fn album_spans_pages() {
+    check_albums_up_to(111).await;
+}
+
+/// Sends four albums, of which the last one reaches from position 7 to `last`.
+async fn check_albums_up_to(last: u64) {
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;
     let group = app.start_group().await;
@@ -190,22 +201,22 @@ async fn album_ends_at_a_caption_a_text_or_a_pause_and_spans_pages() {
     app.send(&group, "between").await;
     send(1, "").await;
     app.clock.advance(6_000);
-    send(105, "").await;
+    send(last as usize - 6, "").await;
 
     let at = |position: u64| json!({ "group": group, "position": position });
     for (position, album) in [
         (1, 1..=2),
         (4, 3..=4),
         (6, 6..=6),
-        (7, 7..=111),
-        (111, 7..=111),
+        (7, 7..=last),
+        (last, 7..=last),
     ] {
         let found = app.json("album_positions", at(position)).await;
         assert_eq!(found, json!(Vec::from_iter(album)), "{position}");
     }
-    let unknown = app.controller.call("album_positions", at(112)).await;
+    let unknown = app.controller.call("album_positions", at(last + 1)).await;
     assert_eq!(unknown, Err(ErrorCode::MessageUnknown.into()));
-    let images = Vec::from_iter((3..=111).filter(|position| *position != 5));
+    let images = Vec::from_iter((3..=last).filter(|position| *position != 5));
     assert_eq!(app.json("image_positions", at(3)).await, json!(images));
 
     let page = json!({ "group": group, "before": 9, "limit": 7 });

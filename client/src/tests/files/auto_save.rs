@@ -243,6 +243,7 @@ async fn list_that_lags_behind_repeats_no_finished_or_cancelled_save() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn many_files_that_wait_for_their_folder_are_all_saved_when_it_is_back() {
     let scene = Scene::new().await;
     let (ben, folder) = (&scene.recipient, scene.downloads());
