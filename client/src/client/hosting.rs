@@ -295,6 +295,10 @@ impl Client {
 
     async fn run_relay_with(&self, unlocked: &Unlocked, if_busy: IfBusy) -> Result<(), Error> {
         if self.relay.start(unlocked, if_busy).await? {
+            // Their backoffs have grown while the relay was off.
+            for (_, engine) in self.groups.engines() {
+                engine.reconnect();
+            }
             self.phones.let_phones_in(&unlocked.0).await;
         }
         Ok(())

@@ -6,9 +6,6 @@ use super::*;
 use crate::error::ErrorArgument;
 use crate::view::{ConnectionState, DeliveryState, RelayState, SetRelayPorts, SetRelayRunning};
 
-/// The longest backoff of a lost connection, with its jitter.
-pub(super) const RECONNECT_MAX: Duration = Duration::from_secs(36);
-
 /// The time between two checks of the computer's addresses.
 #[cfg(not(target_os = "macos"))]
 const ADDRESS_CHECK: Duration = Duration::from_secs(5);
@@ -30,7 +27,7 @@ async fn messages_wait_while_the_relay_is_off() {
     // The window offers to start it.
     assert!(group.relay_is_here);
     app.send(&pair.laptop_group, "later").await;
-    settle().await;
+    pass(RECONNECT_MAX).await;
     let waiting = app.messages(&pair.laptop_group).await;
     let delivery = waiting[0].delivery.as_ref().unwrap();
     assert_ne!(delivery.state, DeliveryState::OnRelay);
@@ -40,6 +37,13 @@ async fn messages_wait_while_the_relay_is_off() {
         .set_relay_running(SetRelayRunning { on: true })
         .await
         .unwrap();
+    settle().await;
+    let sent = app.messages(&pair.laptop_group).await.remove(0);
+    assert_eq!(
+        sent.delivery.unwrap().on_relay,
+        1,
+        "the host has no backoff"
+    );
     pass(RECONNECT_MAX).await;
     let view = app.window.view();
     assert_eq!(view.relay.state, RelayState::On);
