@@ -33,7 +33,7 @@ const STEPS_PER_HISTORY: usize = 80;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_text_reaches_its_audience_and_nobody_else_until_it_is_deleted() {
-    run_histories(by_tier(2, 12), run).await;
+    run_histories(by_tier(1, 12), run).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -1,7 +1,6 @@
 //! A phone, played by the engine's end of a link. Everything that it is sent is checked.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
 
 use sealpost_client::Mode;
 use sealpost_client::view::{PhonePairingStep, StartPhonePairing};
@@ -9,7 +8,7 @@ use sealpost_engine::keys::MemoryStore;
 use sealpost_engine::link::{LinkContent, LinkName, LinkState, Links, LinksOptions};
 use sealpost_engine::profile::ProfileId;
 use sealpost_testkit::TestClock;
-use sealpost_testkit::wait::{TIMEOUT, until, until_async, until_some};
+use sealpost_testkit::wait::{until, until_async, until_some};
 use serde_json::json;
 use tempfile::TempDir;
 
@@ -112,12 +111,11 @@ impl World {
         let phone = &self.phones[number];
         let (group, pages) = (&self.devices[phone.computer].group, phone.pages);
         phone.ask_for_history(group).await;
-        let deadline = Instant::now() + TIMEOUT;
-        while self.phones[number].pages == pages {
-            assert!(Instant::now() < deadline, "no page arrives");
-            tokio::time::sleep(Duration::from_millis(10)).await;
+        until_async("a page arrives", async || {
             self.check_phones().await;
-        }
+            self.phones[number].pages > pages
+        })
+        .await;
     }
 
     pub(crate) async fn check_phones(&mut self) {

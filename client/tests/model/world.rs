@@ -166,6 +166,8 @@ impl World {
     }
 
     /// A command isn't told to fetch, because it has to do that by itself.
+    ///
+    /// This can't ask a member to settle, which would wait for a download whose sender is off.
     async fn exchange(&self, member: usize) {
         let device = &self.devices[member];
         match device.mode() {

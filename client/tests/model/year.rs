@@ -8,7 +8,6 @@ mod steps;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
 
 use rand_chacha::ChaCha8Rng;
 use rand_core::{RngCore as _, SeedableRng as _};
@@ -28,9 +27,6 @@ const PAUSES_MS: [u64; 6] = [0, 0, 2 * HOUR_MS, DAY_MS, 9 * DAY_MS, 33 * DAY_MS]
 
 /// How far the clocks move between two rounds of an exchange, so that queries and receipts are due.
 const ROUND_MS: u64 = 2_500;
-
-/// How long a round waits for the pushes. What comes later is handled by the next exchange.
-const ROUND_PAUSE: Duration = Duration::from_millis(15);
 
 const ROUNDS_MAX: usize = 12;
 
@@ -170,9 +166,10 @@ impl Year {
             let mut is_sending = false;
             for &one in &running {
                 self.computers[one].fetch().await;
-                is_sending |= self.computers[one].device.waiting_copies().await > 0;
+                let device = &self.computers[one].device;
+                device.api().settle().await.unwrap();
+                is_sending |= device.waiting_copies().await > 0;
             }
-            tokio::time::sleep(ROUND_PAUSE).await;
             if !self.record_pushes() && !is_sending {
                 break;
             }
