@@ -247,3 +247,70 @@ async fn read_input(
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use clap::Parser as _;
+
+    use super::*;
+    use crate::arguments::{Arguments, Command};
+
+    /// Returns the number of items and the caption, or `None` for a usage error. A word that starts
+    /// with `./` is a path in a folder that has `a.pdf`, `b.pdf`, `b.txt` and `old/b.pdf`.
+    fn read(line: &str) -> Option<(usize, String)> {
+        let folder = tempfile::tempdir().unwrap();
+        std::fs::create_dir(folder.path().join("old")).unwrap();
+        for name in ["a.pdf", "b.pdf", "b.txt", "old/b.pdf"] {
+            std::fs::write(folder.path().join(name), name).unwrap();
+        }
+        let root = format!("{}/", folder.path().display());
+        let words = ["sealpost", "send"]
+            .into_iter()
+            .chain(line.split_whitespace());
+        let parsed = Arguments::try_parse_from(words.map(|word| word.replace("./", &root)));
+        let Command::Send(args) = parsed.ok()?.command else {
+            panic!("{line} changed the command");
+        };
+        if let Err(failure) = check_usage(&args) {
+            assert!(failure.code == "usage" && failure.exit == Exit::Usage);
+            return None;
+        }
+        let caption = caption_argument(&args).unwrap_or_default();
+        Some((
+            args.attachments.paths().count(),
+            caption.replace(&root, "./"),
+        ))
+    }
+
+    #[test]
+    fn arguments_that_are_missing_or_ambiguous_are_a_usage_error() {
+        for line in [
+            "",
+            "--caption without-files",
+            "--file -",
+            "--file - --name a -",
+            "--files - --name a --caption -",
+            "--file ./a.pdf --name a",
+            "--file ./a.pdf ./b.pdf",
+            "--file ./a.pdf one --caption two",
+        ] {
+            assert_eq!(read(line), None, "{line}");
+        }
+    }
+
+    #[test]
+    fn caption_may_name_any_file_but_a_second_match() {
+        for (line, items) in [
+            ("--file ./a.pdf ./a.pdf", 1),
+            ("--file ./a.pdf ./missing.pdf", 1),
+            ("--file ./a.pdf ./b.txt", 1),
+            ("--file ./a.pdf ./old/b.pdf", 1),
+            ("--file ./a.pdf --caption ./b.pdf", 1),
+            ("--files ./a.pdf ./b.pdf --caption Both", 2),
+            ("--files ./a.pdf ./b.pdf --file ./old All", 3),
+        ] {
+            let caption = line.rsplit(' ').next().unwrap().to_owned();
+            assert_eq!(read(line), Some((items, caption)), "{line}");
+        }
+    }
+}
