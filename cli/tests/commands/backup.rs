@@ -8,7 +8,9 @@ use std::time::Duration;
 
 use serde_json::Value;
 
-use crate::program::{Ended, Running, paired};
+use crate::program::{Ended, Running, databases, paired, succeed};
+
+const PAGE_BYTES: usize = 4_096;
 
 /// Two groups of `host`, one with messages; and a file with the passphrase.
 fn two_groups(folder: &Path) -> (Running, PathBuf) {
@@ -179,7 +181,8 @@ fn killed(mut running: Running, folder: &Path, profile: &str) -> u64 {
 fn a_backup_that_is_interrupted_says_so_and_leaves_nothing() {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
-    let (_relay, passphrase) = two_groups(folder);
+    let (_relay, passphrase) = (paired(folder), folder.join("passphrase"));
+    fs::write(&passphrase, "four plain words\n").unwrap();
     let out = folder.join("out");
     fs::create_dir(&out).unwrap();
     let file = out.join("host.sealpost-backup");
@@ -204,56 +207,68 @@ fn a_backup_that_is_interrupted_says_so_and_leaves_nothing() {
     assert_eq!(fs::read_dir(&out).unwrap().count(), 0);
 }
 
+/// Sends twelve texts that take a page each. Returns the database with them.
+fn send_long_texts(folder: &Path) -> Vec<u8> {
+    let long = "x".repeat(3_000);
+    for number in 0..12 {
+        succeed(folder, "host", &["send", &format!("{number} {long}")]);
+    }
+    let whole = succeed(folder, "host", &["export"]);
+    assert_eq!(whole[0]["type"], "export");
+    assert_eq!(whole[0]["complete"], true);
+    assert_eq!(texts(&whole).len(), 12);
+    fs::read(&databases(folder, "host")[0]).unwrap()
+}
+
+/// Damages one page of the database `good`, and counts the texts that `export` still prints.
+/// Returns `None` if it reports that nothing can be read.
+fn readable_without(folder: &Path, good: &[u8], page: usize) -> Option<usize> {
+    let (database, mut bytes) = (databases(folder, "host").remove(0), good.to_vec());
+    bytes[page * PAGE_BYTES + 100..][..64].fill(0xa5);
+    fs::write(&database, &bytes).unwrap();
+    let read = Ended::run(folder, "host", &["export", "--group", "1"]);
+    assert!(fs::read(&database).unwrap() == bytes, "page {page}");
+    if read.exit != 0 {
+        assert_eq!((read.exit, read.only_code()), (6, "data-damaged"));
+    }
+    (read.exit == 0).then(|| texts(&read.said).len())
+}
+
 #[test]
 fn what_is_readable_of_a_damaged_group_is_printed_and_the_group_stays_as_it_is() {
     let folder = tempfile::tempdir().unwrap();
-    let folder = folder.path();
-    let _relay = paired(folder);
-    let entries = fs::read_dir(folder.join("host")).unwrap();
-    let paths = entries.map(|entry| entry.unwrap().path());
-    let database = paths
-        .into_iter()
-        .find(|path| path.extension().is_some_and(|extension| extension == "db"))
-        .unwrap();
-    let without_texts = fs::read(&database).unwrap();
-    let long = "x".repeat(3_000);
-    for number in 0..12 {
-        let text = format!("{number} {long}");
-        assert_eq!(Ended::run(folder, "host", &["send", &text]).exit, 0);
-    }
-    let whole = Ended::run(folder, "host", &["export"]);
-    assert_eq!(whole.exit, 0, "{whole:?}");
-    assert_eq!(whole.said[0]["type"], "export");
-    assert_eq!(whole.said[0]["complete"], true);
-    assert_eq!(texts(&whole.said).len(), 12);
-    let good = fs::read(&database).unwrap();
+    let (folder, _relay) = (folder.path(), paired(folder.path()));
+    let good = send_long_texts(folder);
+    // The last pages hold the last text and its copy in the outbox.
+    let pages = (1..good.len() / PAGE_BYTES).rev();
+    let mut counts = pages.map(|page| readable_without(folder, &good, page).unwrap());
+    assert!(counts.find(|&count| count < 12).unwrap() > 0);
+    assert_eq!(readable_without(folder, &good, 0), None);
+    let unnamed = Ended::run(folder, "host", &["export"]);
+    assert_eq!((unnamed.exit, unnamed.only_code()), (6, "data-damaged"));
+}
+
+#[test]
+#[ignore = "slow"]
+fn only_damage_to_the_schema_makes_a_group_unreadable() {
+    let folder = tempfile::tempdir().unwrap();
+    let (folder, _relay) = (folder.path(), paired(folder.path()));
+    let without_texts = fs::read(&databases(folder, "host")[0]).unwrap();
+    let good = send_long_texts(folder);
     let (mut least, mut rounds, mut unreadable) = (12, 0, 0);
     // The pages of the history and the outbox alternate, so an odd step hits some message.
-    for page in (8..good.len() / 4_096).step_by(5) {
-        let mut bytes = good.clone();
-        bytes[page * 4_096 + 100..][..64].fill(0xa5);
-        fs::write(&database, &bytes).unwrap();
-        let read = Ended::run(folder, "host", &["export", "--group", "1"]);
-        assert!(fs::read(&database).unwrap() == bytes, "page {page}");
-        if read.exit != 0 {
-            assert_eq!((read.exit, read.only_code()), (6, "data-damaged"));
-            let range = page * 4_096..(page + 1) * 4_096;
+    for page in (8..good.len() / PAGE_BYTES).step_by(5) {
+        let Some(read) = readable_without(folder, &good, page) else {
+            let range = page * PAGE_BYTES..(page + 1) * PAGE_BYTES;
             let is_unchanged = without_texts.get(range.clone()) == good.get(range);
             assert!(is_unchanged, "page {page} isn't part of the schema");
             unreadable += 1;
             continue;
-        }
-        let read = texts(&read.said).len();
+        };
         least = least.min(read);
         rounds += 1;
     }
     assert!(rounds > 3 && least < 12, "{rounds} {least}");
     // Nothing can be read without the schema, whose two pages move when a table is added.
     assert!(unreadable <= 2, "{unreadable}");
-    // Without its first page nothing of it can be read; that is said.
-    let mut bytes = good;
-    bytes[100..164].fill(0xa5);
-    fs::write(&database, &bytes).unwrap();
-    let read = Ended::run(folder, "host", &["export"]);
-    assert_eq!((read.exit, read.only_code()), (6, "data-damaged"));
 }

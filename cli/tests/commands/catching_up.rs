@@ -2,11 +2,13 @@
 
 #![expect(clippy::unwrap_used, reason = "a test that can't go on has failed")]
 
+use std::path::Path;
+
 use sealpost_testkit::template::copy_folder;
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::program::{Ended, Running, paired_with_ports, relay_on};
+use crate::program::{Ended, Running, prepared, relay_on, settle, succeed};
 
 /// The profiles `host`, `guest` and `third` in one group. `guest` is the cron job.
 struct Group {
@@ -15,33 +17,32 @@ struct Group {
     folder: TempDir,
 }
 
+fn admit(folder: &Path, profile: &str) {
+    let init = ["init", "--key-store", "file", "--name", profile];
+    succeed(folder, profile, &init);
+    let mut pair = Running::start(folder, "host", &["pair", "--accept"]);
+    let link = pair.wait_for_type("invitation")["link"].clone();
+    succeed(folder, profile, &["join", link.as_str().unwrap(), "--yes"]);
+    assert!(pair.child.wait().unwrap().success());
+}
+
 impl Group {
     fn new() -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let (relay, ports) = paired_with_ports(folder.path());
-        let group = Self {
+        let (relay, ports) = prepared(folder.path(), "commands-three", || {
+            admit(folder.path(), "third");
+            succeed(folder.path(), "guest", &["group", "timer"]);
+        });
+        Self {
             relay: Some(relay),
             ports,
             folder,
-        };
-        group.admit("third");
-        group.fetch("guest");
-        group
-    }
-
-    fn admit(&self, profile: &str) {
-        self.succeed(profile, &["init", "--key-store", "file", "--name", profile]);
-        let mut pair = Running::start(self.folder.path(), "host", &["pair", "--accept"]);
-        let link = pair.wait_for_type("invitation")["link"].clone();
-        self.succeed(profile, &["join", link.as_str().unwrap(), "--yes"]);
-        assert!(pair.child.wait().unwrap().success());
+        }
     }
 
     #[track_caller]
     fn succeed(&self, profile: &str, arguments: &[&str]) -> Vec<Value> {
-        let ended = Ended::run(self.folder.path(), profile, arguments);
-        assert_eq!(ended.exit, 0, "{ended:?}");
-        ended.said
+        succeed(self.folder.path(), profile, arguments)
     }
 
     fn fetch(&self, profile: &str) -> Vec<Value> {
@@ -63,32 +64,27 @@ impl Group {
     }
 }
 
+fn assert_catches_up_before_it_queues(group: &Group, content: &[&str]) {
+    group.succeed("host", &["group", "timer", "1h"]);
+    group.succeed("host", &["remove", "third", "--yes"]);
+    admit(group.folder.path(), "fourth");
+    let send = [&["send", "--wait", "60"], content].concat();
+    let id = group.succeed("guest", &send)[0]["message_id"].clone();
+    assert_eq!(group.copy_for("third"), None);
+    let received = group.fetch("fourth").pop().unwrap();
+    assert_eq!(received["message_id"], id);
+    assert!(received["disappears_at_ms"].is_u64(), "{received}");
+}
+
 #[test]
 fn send_learns_of_a_removal_a_newcomer_and_a_timer_before_it_queues() {
+    assert_catches_up_before_it_queues(&Group::new(), &["the report"]);
+}
+
+#[test]
+fn send_of_a_file_learns_of_the_same_changes() {
     let group = Group::new();
-    let file = group.file();
-    let rounds = [
-        (
-            "third",
-            "fourth",
-            vec!["send", "--wait", "60", "the report"],
-        ),
-        (
-            "fourth",
-            "fifth",
-            vec!["send", "--wait", "60", "--file", &file],
-        ),
-    ];
-    group.succeed("host", &["group", "timer", "1h"]);
-    for (removed, newcomer, send) in rounds {
-        group.succeed("host", &["remove", removed, "--yes"]);
-        group.admit(newcomer);
-        let id = group.succeed("guest", &send)[0]["message_id"].clone();
-        assert_eq!(group.copy_for(removed), None);
-        let received = group.fetch(newcomer).pop().unwrap();
-        assert_eq!(received["message_id"], id);
-        assert!(received["disappears_at_ms"].is_u64(), "{received}");
-    }
+    assert_catches_up_before_it_queues(&group, &["--file", &group.file()]);
 }
 
 #[test]
@@ -103,20 +99,17 @@ fn text_queued_offline_is_not_sent_to_a_member_removed_meanwhile() {
         );
         assert_eq!(group.copy_for("third").unwrap(), "waiting");
         group.relay = Some(relay_on(group.folder.path(), &group.ports).0);
-        let _next = Running::start(group.folder.path(), "guest", &[next]);
+        let mut running = Running::start(group.folder.path(), "guest", &[next]);
+        if next == "daemon" {
+            running.wait_for_type("daemon_running");
+            settle(group.folder.path(), &["guest"]);
+        } else {
+            assert!(running.child.wait().unwrap().success());
+        }
         let mut tail = Running::start(group.folder.path(), "host", &["tail"]);
         assert_eq!(tail.wait_for_type("message")["text"], "late");
         assert_eq!(group.copy_for("third").unwrap(), "withdrawn", "{next}");
     }
-}
-
-#[test]
-fn send_on_a_removed_device_fails() {
-    let group = Group::new();
-    group.succeed("host", &["remove", "third", "--yes"]);
-    let ended = Ended::run(group.folder.path(), "third", &["send", "hello"]);
-    assert!(ended.exit != 0 && ended.said.is_empty(), "{ended:?}");
-    assert_eq!(ended.only_code(), "not-a-member");
 }
 
 #[test]

@@ -5,7 +5,7 @@
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::program::{Ended, Running, paired, program};
+use crate::program::{Ended, Running, prepared, program, succeed};
 
 /// The profiles `host` and `guest` in one group.
 struct Pair {
@@ -16,15 +16,13 @@ struct Pair {
 impl Pair {
     fn new() -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let pair = Self {
-            _relay: paired(folder.path()),
-            folder,
-        };
-        pair.succeed("host", &["rename", "Anna"]);
-        pair.succeed("guest", &["rename", "Ben"]);
-        // This fetches the new name.
-        pair.succeed("host", &["group", "timer"]);
-        pair
+        let (_relay, _) = prepared(folder.path(), "commands-named", || {
+            succeed(folder.path(), "host", &["rename", "Anna"]);
+            succeed(folder.path(), "guest", &["rename", "Ben"]);
+            // This fetches the new name.
+            succeed(folder.path(), "host", &["group", "timer"]);
+        });
+        Self { _relay, folder }
     }
 
     fn start(&self, profile: &str, arguments: &[&str]) -> Running {

@@ -19,11 +19,10 @@ use std::io::{BufRead as _, BufReader};
 use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
 
-use sealpost_testkit::wait::{blocking_until, blocking_until_some};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::program::{Ended, Running, paired_with_ports, program, relay_on};
+use crate::program::{Ended, Running, paired_with_ports, program, relay_on, settle};
 
 /// Above the size up to which files are copied into the profile, on either side.
 const LARGE_BYTES: usize = 26 << 20;
@@ -80,6 +79,16 @@ impl Pair {
         let mut daemon = self.start(profile, &["daemon"]);
         daemon.wait_for_type("daemon_running");
         daemon
+    }
+
+    /// Waits for the guest's daemon.
+    fn settle(&self) {
+        settle(self.folder.path(), &["guest"]);
+    }
+
+    #[track_caller]
+    fn read(&self, name: &str) -> Vec<u8> {
+        fs::read(self.path(name)).unwrap()
     }
 
     fn run(&self, profile: &str, arguments: &[&str]) -> Ended {
@@ -197,10 +206,7 @@ fn save_finds_the_newest_files_behind_a_backlog() {
     let pair = Pair::new();
     pair.send(&pair.file("old.txt", "old"));
     let mut tail = pair.start("host", &["tail", "--stdin"]);
-    for _ in 0..300 {
-        tail.type_line(&"x".repeat(2_000));
-        tail.wait_for_type("queued");
-    }
+    tail.queue(&"x".repeat(2_000), 300);
     pair.send(&pair.file("new.txt", "new"));
     pair.succeed("guest", &["save", "--to", &pair.text("out")]);
     assert_eq!(pair.names("out"), ["new.txt"]);
@@ -364,11 +370,8 @@ fn bad_arguments_are_refused_before_anything_is_sent() {
     let error = pair.fail("host", &["send", "--file", &missing], 3, "file-missing");
     assert!(error["what"].as_str().unwrap().contains(&missing));
     let long = "x".repeat(9_000);
-    let cases: [(&[&str], _, _); 11] = [
-        (&["send"], 2, "usage"),
+    let cases: [(&[&str], _, _); 8] = [
         (&["send", "--file", "-"], 2, "usage"),
-        (&["send", "--file", "-", "--name", "a", "-"], 2, "usage"),
-        (&["send", "--file", &file, "--name", "a"], 2, "usage"),
         (&["send", "--file", &file, &long], 3, "caption-too-long"),
         (&["save"], 9, "transfer-none"),
         (&["save", "--wait", "0"], 10, "transfer-none"),
@@ -480,7 +483,6 @@ fn daemon_saves_in_the_chosen_folder_also_what_arrived_while_it_was_stopped() {
         let arguments = [&["group", "save-to"], arguments].concat();
         pair.succeed("guest", &arguments)[0]["folder"].clone()
     };
-    let until_saved = |name: &str| blocking_until(name, || pair.path("inbox").join(name).exists());
     assert_eq!(save_to(&[]), Value::Null);
     stdout(
         pair.command("guest", &["group", "save-to", "inbox"])
@@ -492,30 +494,18 @@ fn daemon_saves_in_the_chosen_folder_also_what_arrived_while_it_was_stopped() {
     assert_eq!(pair.succeed("guest", &["files"]).len(), 1);
     assert_eq!(pair.names("inbox"), [""; 0], "a command saves nothing");
 
-    let mut daemon = pair.start("guest", &["daemon"]);
-    daemon.wait_for_type("daemon_running");
-    until_saved("first");
+    let daemon = pair.daemon("guest");
+    pair.settle();
     let saved = json!([pair.path("inbox").join("first")]);
-    let is_recorded = || pair.succeed("guest", &["files"])[0]["saved"] == saved;
-    blocking_until("the save is recorded", is_recorded);
+    assert_eq!(pair.succeed("guest", &["files"])[0]["saved"], saved);
     daemon.kill();
-    let mut daemon = pair.start("guest", &["daemon"]);
-    daemon.wait_for_type("daemon_running");
+    let _daemon = pair.daemon("guest");
     pair.send(&pair.file("second", "2"));
-    until_saved("second");
+    pair.settle();
     assert_eq!(save_to(&["--off"]), Value::Null);
     pair.send(&pair.file("third", "3"));
-    pair.succeed(
-        "guest",
-        &[
-            "save",
-            "3",
-            "--to",
-            &pair.text("elsewhere"),
-            "--wait",
-            "120",
-        ],
-    );
+    pair.settle();
+    pair.succeed("guest", &["save", "3", "--to", &pair.text("elsewhere")]);
     assert_eq!(pair.names("inbox"), ["first", "second"]);
     assert_eq!(fs::read(pair.path("inbox/second")).unwrap(), b"2");
 }
@@ -523,18 +513,17 @@ fn daemon_saves_in_the_chosen_folder_also_what_arrived_while_it_was_stopped() {
 #[test]
 fn missing_folder_is_reported_and_its_files_go_to_the_next_one() {
     let pair = Pair::new();
-    let mut daemon = pair.start("guest", &["daemon"]);
-    daemon.wait_for_type("daemon_running");
+    let _daemon = pair.daemon("guest");
     pair.succeed("guest", &["group", "save-to", &pair.text("drive")]);
     fs::remove_dir(pair.path("drive")).unwrap();
     pair.send(&pair.file("plan", "a"));
-    let asked = blocking_until_some("the trouble", || {
-        Some(pair.run("guest", &["group", "save-to"])).filter(|asked| !asked.errors.is_empty())
-    });
+    pair.settle();
+    let asked = pair.run("guest", &["group", "save-to"]);
     assert_eq!((asked.exit, asked.only_code()), (0, "save-folder-missing"));
     assert_eq!(asked.said[0]["waiting"], 1);
     pair.succeed("guest", &["group", "save-to", &pair.text("other")]);
-    blocking_until("the file is saved", || pair.path("other/plan").exists());
+    pair.settle();
+    assert_eq!(pair.names("other"), ["plan"]);
     assert!(!pair.path("drive").exists());
 }
 

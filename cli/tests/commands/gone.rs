@@ -6,10 +6,9 @@ use std::path::PathBuf;
 use std::process::Output;
 
 use sealpost_testkit::TestRelay;
-use sealpost_testkit::wait::blocking_until;
 use serde_json::Value;
 
-use crate::program::{Running, program};
+use crate::program::{Running, program, settle};
 
 const MIB: usize = 1 << 20;
 
@@ -100,14 +99,10 @@ impl Scene {
     fn fill_inbox(&self) {
         let mut tail = self.start("laptop", &["tail", "--stdin"]);
         // The inbox also has a share that is reserved for each member.
-        for _ in 0..130 {
-            tail.type_line("anybody there?");
-            tail.wait_for_type("queued");
-        }
-        blocking_until("the inbox is full", || {
-            self.text("laptop", &["--json", "status"])
-                .contains("inboxFull")
-        });
+        tail.queue("anybody there?", 130);
+        settle(self.folder.path(), &["laptop"]);
+        let status = self.text("laptop", &["--json", "status"]);
+        assert!(status.contains("inboxFull"), "{status}");
     }
 
     /// A group whose laptop filled the inbox of `desk` 31 days ago.
@@ -137,11 +132,18 @@ impl Scene {
             .success()
     }
 
-    fn until_saved(&self, profile: &str, name: &str) {
+    /// Follows the group until the file `name` has been saved.
+    fn save(&self, profile: &str, name: &str) {
         let folder = self.path(&format!("saved by {profile}"));
-        std::fs::create_dir_all(&folder).unwrap();
-        let _tail = self.start(profile, &["tail", "--save-to", folder.to_str().unwrap()]);
-        blocking_until("the file is saved", || folder.join(name).exists());
+        let mut tail = self.start(profile, &["tail", "--save-to", folder.to_str().unwrap()]);
+        tail.wait_for(|line| line["type"] == "saved" && folder.join(name).exists());
+    }
+
+    /// Starts a `tail`, and returns once it holds the profile.
+    fn follow(&self, profile: &str) -> Running {
+        let mut tail = self.start(profile, &["tail"]);
+        tail.wait_for_type("connection");
+        tail
     }
 }
 
@@ -190,14 +192,13 @@ async fn leave_finishes_despite_a_full_inbox_and_is_passed_on() {
     let scene = Scene::new(&["desk", "tablet"]).await;
     scene.fill_inbox();
     scene.text("tablet", &["send", "I have room again"]);
-    let _tablet = scene.start("tablet", &["tail"]);
+    let _tablet = scene.follow("tablet");
     let text = scene.text("laptop", &["leave", "--yes"]);
     assert!(text.contains("has left") && text.contains("desk may not have been told"));
-    let _desk = scene.start("desk", &["tail"]);
+    let _desk = scene.follow("desk");
     scene.text("desk", &["send", "back"]);
-    blocking_until("desk learns of the leave", || {
-        !scene.text("desk", &["members"]).contains("laptop")
-    });
+    settle(scene.folder.path(), &["desk", "tablet"]);
+    assert!(!scene.text("desk", &["members"]).contains("laptop"));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -219,12 +220,12 @@ async fn members_claims_no_forward_secrecy_for_a_device_that_does_not_answer() {
 async fn file_that_only_a_silent_member_lacks_makes_room_and_is_supplied_later() {
     let mut scene = Scene::new(&["desk", "tablet"]).await;
     assert!(scene.upload("laptop", "first", "30"));
-    scene.until_saved("tablet", "first");
+    scene.save("tablet", "first");
     scene.later = "+2d";
-    let _author = scene.start("laptop", &["tail"]);
-    let _other = scene.start("tablet", &["tail"]);
+    let _author = scene.follow("laptop");
+    let _other = scene.follow("tablet");
     assert!(scene.upload("tablet", "second", "30"));
-    scene.until_saved("desk", "first");
+    scene.save("desk", "first");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -236,7 +237,7 @@ async fn file_stays_on_the_relay_unless_its_author_can_supply_it() {
     scene.text("laptop", &["files", "free"]);
     std::fs::remove_file(scene.path("second")).unwrap();
     assert!(!scene.upload("laptop", "third", "2"));
-    scene.until_saved("desk", "second");
+    scene.save("desk", "second");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -248,5 +249,5 @@ async fn only_as_many_files_leave_the_relay_as_the_new_one_needs() {
     scene.later = "+2d";
     assert!(scene.upload_bytes("laptop", "third", MIB, "30"));
     // The author is off, so only the relay can supply the file.
-    scene.until_saved("desk", "second");
+    scene.save("desk", "second");
 }

@@ -6,6 +6,7 @@ use std::fs;
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::path::{Path, PathBuf};
 
+use sealpost_testkit::wait::blocking_until;
 use serde_json::{Value, json};
 
 use crate::program::{Ended, Running, paired, program, relay};
@@ -394,7 +395,6 @@ fn the_apps_profile_is_used_until_init_makes_one() {
 #[test]
 fn the_documented_bot_answers() {
     use std::process::{Command, Stdio};
-    use std::time::Duration;
 
     let (_, rest) = include_str!("../../../docs/api.md")
         .split_once("```python\n")
@@ -408,18 +408,16 @@ fn the_documented_bot_answers() {
     python.args(["-c", script]).arg(socket).stdin(Stdio::null());
     let mut bot = python.spawn().unwrap();
     // Nothing shows when the bot has subscribed.
-    let is_answered = (0..100).any(|_| {
+    blocking_until("the bot answers", || {
         assert_eq!(
             Ended::run(folder.path(), "guest", &["send", "ping"]).exit,
             0
         );
-        std::thread::sleep(Duration::from_millis(200));
         let messages = Ended::run(folder.path(), "host", &["messages"]).said;
         messages
             .iter()
             .any(|message| message["text"] == "echo: ping")
     });
-    assert!(is_answered);
     let mut tail = Running::start(folder.path(), "guest", &["tail"]);
     tail.wait_for(|object| object["text"] == "echo: ping");
     daemon.kill();
@@ -508,5 +506,5 @@ fn an_inbox_has_one_reader_at_a_time() {
     assert!(!is_refused(&mut first, "one") && !is_refused(&mut first, "one"));
     assert!(is_refused(&mut second, "one") && !is_refused(&mut second, "two"));
     drop(first);
-    while is_refused(&mut second, "one") {}
+    blocking_until("the inbox is free", || !is_refused(&mut second, "one"));
 }

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 
-use crate::program::{Ended, Running, paired, program, succeed};
+use crate::program::{Ended, Running, paired, program, settle, succeed};
 
 /// Starts the daemon of the profile `host` with a group on its relay, and makes the profile `guest`.
 fn group_of_one(folder: &Path) -> Running {
@@ -47,12 +47,17 @@ fn on_the_host_wait_keeps_its_meaning_and_left_waits_for_the_other_computer() {
     assert_eq!(said[1]["waits_here_for"], json!(["Desk"]));
     let file = folder.join("list.txt");
     std::fs::write(&file, "Eggs").unwrap();
-    for content in [&["Tea"][..], &["--file", file.to_str().unwrap()]] {
-        let arguments = [&["send", "--wait", "3", "--left"], content].concat();
-        let ended = Ended::run(folder, "host", &arguments);
-        assert_eq!(ended.exit, 10);
-        assert_eq!(ended.errors.last().unwrap()["code"], "not-left-yet");
-    }
+    std::thread::scope(|scope| {
+        for content in [&["Tea"][..], &["--file", file.to_str().unwrap()]] {
+            let arguments = [&["send", "--wait", "3", "--left"], content].concat();
+            scope.spawn(move || {
+                let ended = Ended::run(folder, "host", &arguments);
+                assert_eq!(ended.exit, 10);
+                assert_eq!(ended.errors.last().unwrap()["code"], "not-left-yet");
+            });
+        }
+    });
+    settle(folder, &["host"]);
     assert_eq!(other(folder, "host"), json!(["unreachable", 3, 3]));
     let status = program(folder)
         .args(["--profile", "host", "status"])

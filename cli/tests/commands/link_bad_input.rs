@@ -13,8 +13,10 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::thread;
 
+use sealpost_testkit::wait::blocking_until;
+
 use crate::link::{answer, init, pair, relay, row};
-use crate::program::{Ended, Running};
+use crate::program::{Ended, Running, settle};
 
 /// Somebody on the way to a relay, who reads which mailbox is asked for and with what token.
 struct Ear {
@@ -179,15 +181,11 @@ fn a_mailbox_of_somebody_else_is_listed_with_what_why_and_what_now() {
     );
 }
 
-/// All that `link messages` prints, until it has printed so many.
-fn messages(folder: &Path, count: usize) -> Vec<String> {
-    let mut all = Vec::new();
-    while all.len() < count {
-        let got = Ended::run(folder, "phone", &["link", "messages"]);
-        assert_eq!((got.exit, got.errors.len()), (0, 0), "{got:?}");
-        all.extend(texts(&got).into_iter().map(str::to_owned));
-    }
-    all
+/// What one run of `link messages` prints.
+fn messages(folder: &Path) -> Vec<String> {
+    let got = Ended::run(folder, "phone", &["link", "messages"]);
+    assert_eq!((got.exit, got.errors.len()), (0, 0), "{got:?}");
+    texts(&got).into_iter().map(str::to_owned).collect()
 }
 
 #[test]
@@ -218,9 +216,14 @@ fn more_than_the_mailbox_holds_waits_with_a_text_and_arrives_in_order() {
         (&"blocked".into(), "link-blocked")
     );
     let mut desk = Running::start(folder, "desk", &["link", "tail", "--stdin"]);
-    assert_eq!(messages(folder, 70), expected);
+    desk.wait_for(|_| true);
+    let first = messages(folder);
+    settle(folder, &["desk"]);
+    assert_eq!([first, messages(folder)].concat(), expected);
     answer(&mut desk, "and on\n");
-    assert_eq!(messages(folder, 1), ["and on"]);
+    desk.wait_for_type("link_queued");
+    settle(folder, &["desk"]);
+    assert_eq!(messages(folder), ["and on"]);
 }
 
 #[test]
@@ -232,11 +235,10 @@ fn a_text_that_goes_with_its_link_is_not_called_received() {
     ear.answers.lock().unwrap().clear();
     let mut sending = Running::start(folder, "desk", &send);
     sending.wait_for_type("link_queued");
-    // Only an open watch hears of an erase. The command's own wait bounds this one.
-    while !String::from_utf8_lossy(&ear.answers.lock().unwrap()).contains(r#""type":"state""#) {
-        assert_eq!(sending.child.try_wait().unwrap(), None);
-        thread::yield_now();
-    }
+    // Only an open watch hears of an erase.
+    blocking_until("the watch is open", || {
+        String::from_utf8_lossy(&ear.answers.lock().unwrap()).contains(r#""type":"state""#)
+    });
     let (mailbox, token) = ear.mailbox();
     ear.ask(&format!("DELETE /v1/mailboxes/{mailbox}"), &token, b"");
     assert_eq!(sending.child.wait().unwrap().code(), Some(9));
@@ -257,13 +259,13 @@ fn a_relay_that_was_put_back_to_yesterday_loses_and_repeats_nothing() {
         assert_eq!(sent.exit, 0, "{sent:?}");
     };
     send("before");
-    assert_eq!(messages(folder, 1), ["before"]);
+    assert_eq!(messages(folder), ["before"]);
     running.kill();
     let (store, copy) = (folder.join("relay/relay"), folder.join("yesterday"));
     copy_files(&store, &copy);
     let (running, _) = relay(folder, &port);
     send("since");
-    assert_eq!(messages(folder, 1), ["since"]);
+    assert_eq!(messages(folder), ["since"]);
     send("on the relay that goes back");
     running.kill();
     std::fs::remove_dir_all(&store).unwrap();
@@ -271,7 +273,7 @@ fn a_relay_that_was_put_back_to_yesterday_loses_and_repeats_nothing() {
     let (_running, again) = relay(folder, &port);
     assert_eq!(again, url);
     send("after");
-    let arrived = messages(folder, 2);
+    let arrived = messages(folder);
     assert_eq!(arrived, ["on the relay that goes back", "after"]);
     assert_eq!(row(folder, "desk")["state"], "active");
 }

@@ -10,7 +10,11 @@ use std::io::{BufRead as _, BufReader, Write as _};
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdout, Command, Stdio};
 
+use sealpost_client::rpc::Connection;
+use sealpost_client::{Mode, Setup};
+use sealpost_testkit::settle::{Settled, settle_programs};
 use sealpost_testkit::template::{Template, claim_relay_ports};
+use sealpost_testkit::wait::within;
 use serde_json::Value;
 
 /// The program on a data directory, outside of any desktop and network.
@@ -114,7 +118,19 @@ impl Running {
     /// Types a line.
     pub(crate) fn type_line(&mut self, line: &str) {
         let input = self.child.stdin.as_mut().expect("the input is a pipe");
-        writeln!(input, "{line}").expect("the command reads");
+        let written = input.write_all(format!("{line}\n").as_bytes());
+        written.expect("the command reads");
+    }
+
+    /// Types texts into `tail --stdin`, and waits until they are queued.
+    pub(crate) fn queue(&mut self, text: &str, count: usize) {
+        // Lines that arrive together share a commit. The output is read before its pipe is full.
+        for batch in vec![text; count].chunks(16) {
+            self.type_line(&batch.join("\n"));
+            for _ in batch {
+                self.wait_for_type("queued");
+            }
+        }
     }
 
     /// The next object of this type.
@@ -129,6 +145,29 @@ impl Drop for Running {
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
+}
+
+/// Waits until the programs that hold `profiles` can do nothing more. Each of them must have printed
+/// a line since it opened its profile.
+pub(crate) fn settle(folder: &Path, profiles: &[&str]) {
+    let connect = async |profile: &str| {
+        let setup = Setup::new(folder.to_owned(), profile.to_owned(), Mode::Command);
+        let api = Connection::open(setup, Box::new(|| None)).await.unwrap();
+        assert!(!api.is_holder().await, "no program holds {profile}");
+        api
+    };
+    let settle = || {
+        let mut builder = tokio::runtime::Builder::new_current_thread();
+        let runtime = builder.enable_all().build().unwrap();
+        let holders = Vec::from_iter(profiles.iter().map(|one| runtime.block_on(connect(one))));
+        let ask = |api: &Connection| runtime.block_on(within("the holder settles", api.settle()));
+        settle_programs(|| {
+            let answers = holders.iter().map(|api| ask(api).unwrap());
+            answers.fold(Settled::default(), Settled::and)
+        });
+    };
+    // The test's own thread may be inside a runtime, where no other can block.
+    std::thread::scope(|scope| scope.spawn(settle).join().unwrap());
 }
 
 /// A relay, and its address.
@@ -155,14 +194,24 @@ pub(crate) fn paired(folder: &Path) -> Running {
 
 /// Like [`paired`], but also returns the relay's ports. `folder` must be empty.
 pub(crate) fn paired_with_ports(folder: &Path) -> (Running, [String; 2]) {
+    prepared(folder, "commands", || {})
+}
+
+/// Like [`paired_with_ports`], after `prepare` has run commands in `folder`. Its result is kept as
+/// the template `name`, so it runs in only one of the tests that use this name.
+pub(crate) fn prepared(folder: &Path, name: &str, prepare: impl Fn()) -> (Running, [String; 2]) {
     assert_eq!(folder.read_dir().unwrap().count(), 0);
     let Some(ports) = claim_relay_ports() else {
-        return pair_on(folder, &["0", "0"]);
+        let paired = pair_on(folder, &["0", "0"]);
+        prepare();
+        return paired;
     };
-    let template = Template::lock("commands");
     let ports = ports.map(|port| port.to_string());
+    let template = Template::lock(name);
     if !template.copy_to(folder) {
-        drop(pair_on(folder, &ports));
+        let relay = pair_on(folder, &ports);
+        prepare();
+        drop(relay);
         template.store(folder);
     }
     drop(template);

@@ -27,26 +27,29 @@ fn remove_guest(folder: &Path) {
 }
 
 #[test]
-fn wormhole_without_a_relay_blames_the_relay_and_not_the_code() {
+fn wormhole_that_times_out_blames_the_code_only_if_its_relay_answers() {
     let folder = tempfile::tempdir().unwrap();
-    let (_, stopped) = link::relay(folder.path(), "0");
+    let (_relay, running) = link::relay(&folder.path().join("running"), "0");
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let silent = format!("http://{}", listener.local_addr().unwrap());
-    for (url, code) in [(&stopped, "relay-refused"), (&silent, "relay-no-answer")] {
-        for [verb, value] in [["send", "hello"], ["receive", "3-civil-venture-define"]] {
-            let arguments = ["wormhole", verb, value, "--relay", url, "--wait", "2"];
-            assert_ends(&Ended::run(folder.path(), "cli", &arguments), 8, code, "");
+    let (_, stopped) = link::relay(folder.path(), "0");
+    let (send, receive) = (["send", "hello"], ["receive", "3-civil-venture-define"]);
+    // Each case waits for seconds, so they run at once.
+    std::thread::scope(|scope| {
+        for ([verb, value], url, seconds, exit, code, why) in [
+            (send, &stopped, "2", 8, "relay-refused", ""),
+            (receive, &stopped, "2", 8, "relay-refused", ""),
+            (send, &silent, "2", 8, "relay-no-answer", ""),
+            (receive, &silent, "2", 8, "relay-no-answer", ""),
+            (send, &running, "5", 10, "code-expired", "Nobody used it"),
+        ] {
+            let arguments = ["wormhole", verb, value, "--relay", url, "--wait", seconds];
+            let folder = folder.path();
+            scope.spawn(move || {
+                assert_ends(&Ended::run(folder, "cli", &arguments), exit, code, why);
+            });
         }
-    }
-}
-
-#[test]
-fn unused_wormhole_code_is_called_unused() {
-    let folder = tempfile::tempdir().unwrap();
-    let (_relay, url) = link::relay(folder.path(), "0");
-    let send = ["wormhole", "send", "hello", "--relay", &url, "--wait", "5"];
-    let ended = Ended::run(folder.path(), "cli", &send);
-    assert_ends(&ended, 10, "code-expired", "Nobody used it");
+    });
 }
 
 #[test]
@@ -126,6 +129,10 @@ fn commands_say_how_the_membership_ended() {
         ] {
             let ended = Ended::run(folder, "guest", arguments);
             assert_ends(&ended, 9, "not-a-member", why);
+            assert!(
+                ended.said.is_empty() && ended.errors.len() == 1,
+                "{ended:?}"
+            );
         }
         for arguments in [&["status"][..], &["group", "list"]] {
             assert_eq!(succeed(folder, "guest", arguments)[0]["reason"], reason);

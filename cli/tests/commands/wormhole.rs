@@ -8,6 +8,7 @@
 
 use std::path::Path;
 
+use sealpost_testkit::wait::blocking_until_some;
 use serde_json::{Value, json};
 
 use crate::program::{self, Ended, Running};
@@ -215,23 +216,16 @@ fn a_killed_side_spends_its_code_and_a_new_one_is_good() {
     let mut killed = Running::start(folder.path(), "any", &send);
     let spent = code(&mut killed);
     drop(killed.kill());
-    // It waits for a side that is gone, and is killed; so are those behind it, until one says
-    // that there were too many.
-    let receive = [
-        "wormhole", "receive", &spent, "--relay", &url, "--wait", "20",
-    ];
-    let mut patience_ms = 200;
-    let said = loop {
-        let mut waiting = Running::start(folder.path(), "other", &receive);
-        std::thread::sleep(std::time::Duration::from_millis(patience_ms));
-        if let Some(status) = waiting.child.try_wait().unwrap() {
-            break (status.code(), waiting.kill());
-        }
-        drop(waiting.kill());
-        patience_ms *= 2;
-        assert!(patience_ms < 20_000, "nobody says that the code is spent");
-    };
-    assert_eq!(said, (Some(4), Vec::new()), "nothing was handed over");
+    // The first to arrive waits for the side that is gone, so the other is one too many.
+    let receive = ["wormhole", "receive", &spent, "--relay", &url];
+    let mut sides = [(); 2].map(|()| Running::start(folder.path(), "other", &receive));
+    let refused = blocking_until_some("a side is refused", || {
+        let mut sides = sides.iter_mut();
+        sides.find_map(|side| side.child.try_wait().unwrap())
+    });
+    assert_eq!(refused.code(), Some(4));
+    let said = sides.map(Running::kill).concat();
+    assert!(said.is_empty(), "nothing was handed over: {said:?}");
     let mut again = Running::start(folder.path(), "any", &send);
     let fresh = code(&mut again);
     let receive = ["wormhole", "receive", &fresh, "--relay", &url];

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
+use sealpost_testkit::wait::blocking_until;
 use serde_json::Value;
 
 use crate::lossy_proxy::LossyProxy;
@@ -209,11 +210,10 @@ fn what_had_come_before_an_end_is_printed_behind_it() {
         assert_eq!(keep("anna", &["send", text]).exit, 0);
     }
     // They come to the other side while it does something else.
-    let has_come = (0..20).any(|_| {
+    blocking_until("the texts have arrived", || {
         keep("bert", &["send", "hello", "--wait", "1"]);
         keep("bert", &["list"]).said[0]["arrived"] == 2
     });
-    assert!(has_come);
     let _anna = Running::start(folder.path(), "anna", &["wormhole", "keep", "tail"]);
     let ended = keep("bert", &["end"]);
     assert_eq!(ended.said[0]["told"], true, "{ended:?}");
@@ -359,17 +359,12 @@ fn texts_that_are_lost_are_said_to_be_whoever_looked_first() {
     let sent = keep("anna", &["send", "three"]);
     assert_eq!(sent.exit, 0, "{sent:?}");
     // It is found out while a command runs that doesn't read.
-    let mut list = keep("bert", &["list"]);
-    for _ in 0..30 {
-        if list.said[0]["missed"] == 2 {
-            break;
-        }
+    blocking_until("the loss is noticed", || {
         let sent = keep("bert", &["send", "back", "--wait", "1"]);
         assert_eq!(sent.only_code(), "wormhole-not-received");
-        list = keep("bert", &["list"]);
-    }
+        keep("bert", &["list"]).said[0]["missed"] == 2
+    });
     // To look at the list takes nothing away.
-    assert_eq!(list.said[0]["missed"], 2, "{list:?}");
     assert_eq!(keep("bert", &["list"]).said[0]["missed"], 2);
     let mut running = Running::start(folder.path(), "bert", &tail);
     assert_eq!(running.wait_for_type("kept_missed")["count"], 2);

@@ -139,9 +139,9 @@ fn work_that_only_the_daemon_can_do_names_the_folder_that_it_does_not_see() {
     stdout(backup.output().unwrap());
     let _daemon = pair.confined_daemon("guest", "022");
     pair.send(&pair.file("note", "hi"));
-    let warning = sealpost_testkit::wait::blocking_until_some("the warning", || {
-        pair.run("guest", &["group", "save-to"]).errors.pop()
-    });
+    pair.settle();
+    let mut asked = pair.run("guest", &["group", "save-to"]);
+    let warning = asked.errors.pop().unwrap();
     assert_eq!(warning["code"], "save-folder-out-of-reach");
     assert!(names(&warning, "tmp/early"), "{warning}");
     for folder in ["tmp", "tmp/late", "home"] {

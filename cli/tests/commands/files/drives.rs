@@ -19,27 +19,25 @@ impl Pair {
         self.succeed("guest", &["group", "save-to", &self.text(folder)]);
     }
 
-    /// Waits for a warning about automatic saving whose text has these words.
-    #[track_caller]
-    fn until_warned(&self, code: &str, words: &str) -> String {
-        blocking_until_some(words, || {
-            let notes = self.run("guest", &["group", "save-to"]).errors;
-            let note = notes.into_iter().find(|note| note["code"] == code)?;
-            Some(note.to_string()).filter(|note| note.contains(words))
-        })
+    /// The warning about automatic saving, if it has this code and these words.
+    fn warning(&self, code: &str, words: &str) -> Option<String> {
+        let notes = self.run("guest", &["group", "save-to"]).errors;
+        let note = notes.into_iter().find(|note| note["code"] == code)?;
+        Some(note.to_string()).filter(|note| note.contains(words))
     }
 
+    /// Checks that the daemon warns of an unmounted drive, and leaves its mount point empty.
     #[track_caller]
-    fn until_file(&self, name: &str) -> Vec<u8> {
-        blocking_until_some(name, || fs::read(self.path(name)).ok())
+    fn assert_waits_for_drive(&self, at: &str) {
+        let warning = self.warning("save-folder-missing", "would be hidden");
+        assert!(warning.unwrap().contains(&self.text(at)));
+        assert!(self.names(at).is_empty());
     }
 
-    /// Waits until the save of the only transfer has ended.
-    #[track_caller]
-    fn until_saved(&self) {
-        blocking_until("the save's end", || {
-            self.succeed("guest", &["files"])[0]["state"] == "done"
-        });
+    /// Sends a file, whose arrival makes the daemon look at its folder without waiting for a retry.
+    fn deliver(&self, name: &str, content: &str) {
+        self.send(&self.file(name, content));
+        self.settle();
     }
 
     /// Checks that saving the newest transfer fails, and how the error names the file and the cause.
@@ -108,8 +106,8 @@ fn drive_without_a_size_holds_a_relay_profiles_and_saved_files() {
     let pair = Pair::in_folder(tempfile::tempdir_in(&folder).unwrap());
     let _daemon = pair.daemon("guest");
     pair.save_automatically("automatic");
-    pair.send(&pair.file("note", "hi"));
-    assert_eq!(pair.until_file("automatic/note"), b"hi");
+    pair.deliver("note", "hi");
+    assert_eq!(pair.read("automatic/note"), b"hi");
     pair.succeed("guest", &["save", "--to", &pair.text("manual")]);
     assert_eq!(pair.names("manual"), ["note"]);
 }
@@ -132,8 +130,9 @@ fn refusal_names_the_file_and_the_cause() {
 
     let _daemon = pair.daemon("guest");
     pair.save_automatically("locked");
-    pair.send(&pair.file("note", "hi"));
-    let warning = pair.until_warned("save-folder-unwritable", "Read-only file system");
+    pair.deliver("note", "hi");
+    let warning = pair.warning("save-folder-unwritable", "Read-only file system");
+    let warning = warning.unwrap();
     assert!(warning.contains(&pair.text("locked/note")), "{warning}");
 }
 
@@ -167,8 +166,8 @@ fn drive_that_has_no_more_than_cp_needs_takes_a_folder_and_replaces_nothing() {
     pair.file("cloud/note", "mine");
     pair.succeed("guest", &["save", "--to", &pair.text("cloud")]);
     assert_eq!(pair.names("cloud"), ["note", "note (2)", "tree"]);
-    assert_eq!(pair.until_file("cloud/note"), b"mine");
-    assert!(pair.until_file("cloud/tree/inner/video") == content);
+    assert_eq!(pair.read("cloud/note"), b"mine");
+    assert!(pair.read("cloud/tree/inner/video") == content);
 }
 
 #[test]
@@ -185,14 +184,13 @@ fn files_wait_for_an_unmounted_drive_that_returns_under_another_number() {
     let _elsewhere = Mount::new(&["--bind", &pair.text(at)], &pair.path("elsewhere"));
     drop(drive);
     let _daemon = pair.daemon("guest");
-    pair.send(&pair.file("photo", "a"));
-    let warning = pair.until_warned("save-folder-missing", "would be hidden");
-    assert!(warning.contains(&pair.text(at)), "{warning}");
-    assert!(pair.names(at).is_empty());
+    pair.deliver("photo", "a");
+    pair.assert_waits_for_drive(at);
 
     let _drive = Mount::tmpfs(ROOMY, &pair.path(at));
     assert_ne!(device(), first_device);
-    assert_eq!(pair.until_file("usb/photo"), b"a");
+    pair.deliver("next", "b");
+    assert_eq!(pair.read("usb/photo"), b"a");
 }
 
 #[test]
@@ -206,15 +204,15 @@ fn interrupted_save_does_not_resume_under_the_empty_mount_point() {
     drop((daemon, drive));
     pair.continue_relay();
     let _daemon = pair.daemon("guest");
-    blocking_until("the save's failure", || {
-        pair.succeed("guest", &["files"])[0]["state"] == "failed"
-    });
-    pair.until_warned("save-folder-missing", "would be hidden");
-    assert!(pair.names("usb").is_empty());
+    pair.settle();
+    assert_eq!(pair.succeed("guest", &["files"])[0]["state"], "failed");
+    pair.assert_waits_for_drive("usb");
 
     let _drive = Mount::tmpfs(ROOMY, &pair.path("usb"));
     fs::create_dir(pair.path("usb/photos")).unwrap();
-    assert!(pair.until_file("usb/photos/large") == content);
+    // A save that failed to write is repeated only by the retry timer.
+    let saved = blocking_until_some("the retry", || fs::read(pair.path("usb/photos/large")).ok());
+    assert!(saved == content);
 }
 
 /// Makes the guest's setting what release 0.3 stored.
@@ -242,26 +240,24 @@ fn folder_of_release_0_3_waits_for_its_drive_whether_or_not_that_is_there_at_the
     let drive = Mount::tmpfs(ROOMY, &pair.path("usb"));
     let daemon = pair.daemon("guest");
     pair.save_automatically("usb");
-    pair.send(&pair.file("first", "a"));
-    pair.until_file("usb/first");
-    pair.until_saved();
+    pair.deliver("first", "a");
+    assert_eq!(pair.names("usb"), ["first"]);
     quit(daemon);
     drop(drive);
 
     forget_mount_point(&pair);
     let _daemon = pair.daemon("guest");
-    pair.send(&pair.file("second", "b"));
-    pair.until_warned("save-folder-missing", "would be hidden");
-    assert!(pair.names("usb").is_empty());
+    pair.deliver("second", "b");
+    pair.assert_waits_for_drive("usb");
     let drive = Mount::tmpfs(ROOMY, &pair.path("usb"));
-    pair.until_file("usb/second");
+    pair.deliver("third", "c");
+    assert_eq!(pair.names("usb"), ["second", "third"]);
 
     // Now that the drive has been seen, the mount point's age no longer matters.
     drop(drive);
     mount_point.set_modified(SystemTime::now()).unwrap();
-    pair.send(&pair.file("third", "c"));
-    pair.until_warned("save-folder-missing", "would be hidden");
-    assert!(pair.names("usb").is_empty());
+    pair.deliver("fourth", "d");
+    pair.assert_waits_for_drive("usb");
 }
 
 #[test]
@@ -270,13 +266,13 @@ fn emptied_folder_of_release_0_3_is_not_taken_for_a_mount_point() {
     pair.save_automatically("inbox");
     pair.send(&pair.file("first", "a"));
     let daemon = pair.daemon("guest");
-    pair.until_file("inbox/first");
+    pair.settle();
     quit(daemon);
     fs::remove_file(pair.path("inbox/first")).unwrap();
     forget_mount_point(&pair);
     let _daemon = pair.daemon("guest");
-    pair.send(&pair.file("second", "b"));
-    pair.until_file("inbox/second");
+    pair.deliver("second", "b");
+    assert_eq!(pair.names("inbox"), ["second"]);
 }
 
 #[test]
@@ -290,12 +286,14 @@ fn folder_that_hangs_is_reported_and_can_be_turned_off() {
     pair.save_automatically("share");
     share.hang();
     pair.send(&pair.file("first", "a"));
-    pair.until_warned("save-folder-unwritable", "hangs");
+    blocking_until_some("the warning", || {
+        pair.warning("save-folder-unwritable", "hangs")
+    });
     share.recover();
-    pair.until_file("share/first");
+    blocking_until("the retry", || pair.path("share/first").exists());
     // The save still has files open when its result appears, and the kernel lets no process end
     // before FUSE has closed its files.
-    pair.until_saved();
+    pair.settle();
 
     share.hang();
     pair.send(&pair.file("second", "b"));
@@ -320,8 +318,11 @@ fn running_and_waiting_saves_leave_a_folder_that_hangs() {
     pair.continue_relay();
     pair.send(&pair.file("small", "a"));
     pair.save_automatically("local");
-    assert_eq!(pair.until_file("local/small"), b"a");
-    assert!(pair.until_file("local/large") == content);
+    blocking_until("the saves", || {
+        pair.path("local/small").exists() && pair.path("local/large").exists()
+    });
+    assert_eq!(pair.read("local/small"), b"a");
+    assert!(pair.read("local/large") == content);
 
     share.recover();
     blocking_until("the partial folder's removal", || {
@@ -339,7 +340,9 @@ fn daemon_quits_while_a_save_hangs_and_continues_it_later() {
     let daemon = pair.daemon_with_stalled_save("share", &content);
     share.hang();
     pair.continue_relay();
-    pair.until_warned("save-folder-unwritable", "hangs");
+    blocking_until_some("the warning", || {
+        pair.warning("save-folder-unwritable", "hangs")
+    });
     signal(&daemon.child, "-TERM");
     // The kernel lets a process end only once FUSE has closed its files, so look at the profile.
     blocking_until("the profile's release", || {
@@ -348,5 +351,6 @@ fn daemon_quits_while_a_save_hangs_and_continues_it_later() {
     share.recover();
     drop(daemon);
     let _daemon = pair.daemon("guest");
-    assert!(pair.until_file("share/large") == content);
+    pair.settle();
+    assert!(pair.read("share/large") == content);
 }

@@ -143,10 +143,9 @@ fn automatic_save_creates_no_links_or_executable_files() {
     pair.file_with_mode("tools/run.sh", 0o700);
     symlink("run.sh", pair.path("tools/run")).unwrap();
     pair.succeed("guest", &["group", "save-to", &pair.text("inbox")]);
-    let mut daemon = pair.start("guest", &["daemon"]);
-    daemon.wait_for_type("daemon_running");
+    let _daemon = pair.daemon("guest");
     pair.send(&pair.text("tools"));
-    blocking_until("the folder is saved", || pair.path("inbox/tools").exists());
+    pair.settle();
     assert_eq!(pair.names("inbox/tools"), ["run.sh"]);
     assert_eq!(pair.mode("inbox/tools/run.sh"), 0o600);
 }

@@ -30,7 +30,8 @@ pub(super) fn may_mount() -> bool {
         let ran = Command::new("unshare")
             .args(["--user", "--map-root-user", "--mount"])
             .arg(std::env::current_exe().unwrap())
-            .args(["--exact", std::thread::current().name().unwrap()])
+            .args(["--include-ignored", "--exact"])
+            .arg(std::thread::current().name().unwrap())
             .env(IS_INSIDE, "1")
             .output();
         sealpost_testkit::subprocess::assert_one_test_passed(&ran.unwrap());

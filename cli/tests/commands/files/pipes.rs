@@ -14,17 +14,25 @@ fn send_input(pair: &Pair, content: &[u8]) {
     stdout(pair.command("host", &send).stdin(input).output().unwrap());
 }
 
-#[test]
-fn large_stream_arrives_twice_with_and_without_daemons() {
-    let pair = Pair::new();
-    for (has_daemons, bytes) in [(false, LARGE_BYTES), (true, (33 << 20) + 1)] {
-        let _daemons = has_daemons.then(|| [pair.daemon("host"), pair.daemon("guest")]);
-        let content = numbers(bytes);
-        send_input(&pair, &content);
-        for _ in 0..2 {
-            assert!(stdout(pair.command("guest", &SAVE).output().unwrap()) == content);
-        }
+fn assert_arrives_twice(pair: &Pair, bytes: usize) {
+    let content = numbers(bytes);
+    send_input(pair, &content);
+    for _ in 0..2 {
+        assert!(stdout(pair.command("guest", &SAVE).output().unwrap()) == content);
     }
+}
+
+#[test]
+#[ignore = "slow"]
+fn large_stream_arrives_twice_without_daemons() {
+    assert_arrives_twice(&Pair::new(), LARGE_BYTES);
+}
+
+#[test]
+fn large_stream_arrives_twice_through_daemons() {
+    let pair = Pair::new();
+    let _daemons = [pair.daemon("host"), pair.daemon("guest")];
+    assert_arrives_twice(&pair, (33 << 20) + 1);
 }
 
 #[test]

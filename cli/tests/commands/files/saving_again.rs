@@ -82,7 +82,8 @@ fn each_folder_and_name_gets_one_copy_also_after_an_automatic_save() {
     let _daemon = pair.daemon("guest");
     pair.succeed("guest", &["group", "save-to", &pair.text("inbox")]);
     pair.send(&pair.file("a", "sent"));
-    blocking_until("the automatic save", || pair.path("inbox/a").exists());
+    pair.settle();
+    assert_eq!(pair.names("inbox"), ["a"]);
     pair.file("two/b", "mine");
     let (one, two) = (pair.text("one"), pair.text("two"));
     let cases: [(&[&str], &str); 3] = [
