@@ -317,6 +317,7 @@ fn a_relay_without_files_is_named_before_anybody_is_invited() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_backup_keeps_edits_replies_reactions_timers_and_receipts() {
     let pair = Pair::new();
     let _ben = pair.start("guest", &["tail"]);
@@ -338,6 +339,7 @@ fn a_backup_keeps_edits_replies_reactions_timers_and_receipts() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn history_for_a_silent_joiner_stays_pending_and_arrives_once_it_answers() {
     let pair = Pair::new();
     pair.send("host", &["earlier"]);

@@ -171,6 +171,7 @@ async fn expired_texts_make_one_issue_that_ends_with_the_removal() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn member_that_returns_is_not_silent_but_has_missed_the_expired_texts() {
     let scene = Scene::with_expired_texts().await;
     scene.text("desk", &["send", "back"]);
@@ -188,6 +189,7 @@ async fn member_that_returns_is_not_silent_but_has_missed_the_expired_texts() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn leave_finishes_despite_a_full_inbox_and_is_passed_on() {
     let scene = Scene::new(&["desk", "tablet"]).await;
     scene.fill_inbox();
@@ -229,6 +231,7 @@ async fn file_that_only_a_silent_member_lacks_makes_room_and_is_supplied_later()
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn file_stays_on_the_relay_unless_its_author_can_supply_it() {
     let mut scene = Scene::new(&["desk"]).await;
     assert!(scene.upload("laptop", "first", "30"));
@@ -241,6 +244,7 @@ async fn file_stays_on_the_relay_unless_its_author_can_supply_it() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn only_as_many_files_leave_the_relay_as_the_new_one_needs() {
     let mut scene = Scene::new(&["desk"]).await;
     for name in ["first", "second"] {

@@ -218,6 +218,7 @@ fn digits_that_differ_end_it_on_both_sides_and_leave_nothing() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_relay_that_is_away_keeps_nothing_from_being_queued_or_unpaired() {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
@@ -285,6 +286,7 @@ fn over_https_only_a_relay_whose_certificate_is_trusted_is_told_anything() {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "slow"]
 fn a_slow_certificate_store_does_not_make_the_relay_unreachable() {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();

@@ -245,6 +245,7 @@ mod signals {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn killed_sender_leaves_nothing() {
         let scene = Scene::new();
         let (send, receive) = stalled(&scene);

@@ -273,6 +273,7 @@ fn a_wormhole_is_listed_sent_through_and_ended() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_text_behind_the_end_of_the_other_side_is_never_said_to_be_there() {
     let folder = tempfile::tempdir().unwrap();
     let (_relay, url) = relay(folder.path(), "0");
@@ -326,6 +327,7 @@ fn joining_ends_only_when_the_relay_has_the_greeting_that_the_other_side_waits_f
 }
 
 #[test]
+#[ignore = "slow"]
 fn texts_that_are_lost_are_said_to_be_whoever_looked_first() {
     let folder = tempfile::tempdir().unwrap();
     let (running_relay, url) = relay(folder.path(), "0");

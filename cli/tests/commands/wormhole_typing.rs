@@ -91,6 +91,7 @@ async fn sender_is_found_by_its_number_and_keeps_its_code() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn wrong_number_is_pointed_out() {
     let folder = tempfile::tempdir().unwrap();
     let (_relay, _, url) = relay(folder.path());

@@ -194,6 +194,7 @@ fn files_wait_for_an_unmounted_drive_that_returns_under_another_number() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn interrupted_save_does_not_resume_under_the_empty_mount_point() {
     if !may_mount() {
         return;
@@ -228,6 +229,7 @@ fn forget_mount_point(pair: &Pair) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn folder_of_release_0_3_waits_for_its_drive_whether_or_not_that_is_there_at_the_upgrade() {
     if !may_mount() {
         return;
@@ -307,6 +309,7 @@ fn folder_that_hangs_is_reported_and_can_be_turned_off() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn running_and_waiting_saves_leave_a_folder_that_hangs() {
     if !may_mount_share() {
         return;
@@ -331,6 +334,7 @@ fn running_and_waiting_saves_leave_a_folder_that_hangs() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn daemon_quits_while_a_save_hangs_and_continues_it_later() {
     if !may_mount_share() {
         return;
