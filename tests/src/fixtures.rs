@@ -8,6 +8,7 @@
 //! |---|---|
 //! | building and running programs | [`program`], [`process`], [`port`], [`stepped_clock`] |
 //! | devices | [`device_process`], [`daemon`], [`engine_device`], [`relay_session`] |
+//! | waiting until programs have settled | [`settle`] |
 //! | relays | [`relay_process`], [`cluster`], [`hostile_relay`] |
 //! | the services around a relay | [`postgres`], [`mock_bucket`], [`reverse_proxy`] |
 //! | a desktop | [`desktop`], [`session_bus`], [`secret_service`] |
@@ -54,6 +55,7 @@ pub mod relay_store;
 pub mod reverse_proxy;
 pub mod secret_service;
 pub mod session_bus;
+pub mod settle;
 pub mod soak;
 pub mod stepped_clock;
 pub mod stolen_profile;

@@ -21,6 +21,7 @@ use sealpost_tests::fixtures::device_process::Device;
 use sealpost_tests::fixtures::driver::AppWindow;
 use sealpost_tests::fixtures::log_canary::LogCanary;
 use sealpost_tests::fixtures::program::{Program, target_folder};
+use sealpost_tests::fixtures::settle::settle;
 use serde_json::{Value, json};
 
 /// Messages that each person writes in each of the three parts.
@@ -87,6 +88,7 @@ async fn two_people_pair_and_write_to_each_other_while_one_is_killed() {
         .await
         .unwrap();
     stage.use_command_line(&mut anna).await.unwrap();
+    settle(&[anna.window().unwrap(), ben.window().unwrap()]).unwrap();
     stage.check_rows(&anna, &ben).await.unwrap();
     stage.check_rows(&ben, &anna).await.unwrap();
     stage.check_logs(&anna, &ben, &link).unwrap();
@@ -240,7 +242,7 @@ impl Stage {
         Ok(())
     }
 
-    /// Waits until `reader` shows all that both wrote, then checks order and number.
+    /// Waits until `reader` has drawn all that both wrote, then checks order and number.
     async fn check_rows(&self, reader: &Person, other: &Person) -> anyhow::Result<()> {
         let total = reader.written.len() + other.written.len();
         let deadline = Instant::now() + TIMEOUT;

@@ -10,6 +10,7 @@ use sealpost_tests::fixtures::device_process::{Device, admit, pair};
 use sealpost_tests::fixtures::file_tree::{digest, write_random};
 use sealpost_tests::fixtures::process::{OwnedProcess, wait_until};
 use sealpost_tests::fixtures::relay_process::{FILES_ON, RelayProcess};
+use sealpost_tests::fixtures::settle::settle;
 use serde_json::{Value, json};
 
 const PASSPHRASE_VARIABLE: &str = "SEALPOST_BACKUP_PASSPHRASE";
@@ -114,9 +115,8 @@ fn restored_group_continues_with_its_files_and_without_deleted_messages() -> any
     join_with_history(&scene.host, &new, &[])?;
     new.run_well(&["send", "--group", "Home", "back again"])?;
     let _daemon = new.start_daemon()?;
-    wait_until("the history", || {
-        has(&new, "after the backup")?.then_some(())
-    })?;
+    settle(&[&new])?;
+    assert_eq!(has(&new, "after the backup"), Some(true));
     assert_eq!(has(&new, "deleted"), Some(false));
     check_file(&new, "1", &scene.photo)
 }

@@ -4,6 +4,7 @@ use std::time::Instant;
 
 use sealpost_tests::fixtures::device_process::{Device, pair};
 use sealpost_tests::fixtures::relay_process::RelayProcess;
+use sealpost_tests::fixtures::settle::settle;
 use sealpost_tests::fixtures::stepped_clock::DAY;
 
 #[test]
@@ -32,5 +33,7 @@ fn sender_that_is_70_days_behind_is_told_and_loses_nothing() -> anyhow::Result<(
 
     ash.step_clock(0)?;
     let _ash_daemon = ash.start_daemon()?;
-    birch.wait_until_listed("from the past")
+    settle(&[&ash, &birch])?;
+    assert!(birch.lists("from the past")?);
+    Ok(())
 }

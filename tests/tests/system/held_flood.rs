@@ -3,7 +3,7 @@
 use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::HELD_BLOBS_MAX;
-use sealpost_testkit::devices::until_quiet;
+use sealpost_testkit::settle::settle;
 use sealpost_testkit::{TestClock, TestRelay, wait};
 use sealpost_tests::fixtures::engine_device::EngineDevice;
 use sealpost_tests::fixtures::relay_session::RelaySession;
@@ -59,23 +59,19 @@ async fn a_removal_reaches_a_device_flooded_with_identical_newer_blobs() {
     let mallory = start("Mallory", &relay).await;
     alice.admit(&bob).await.unwrap();
     alice.admit(&mallory).await.unwrap();
-    until_quiet(&[&alice.engine, &bob.engine, &mallory.engine]).await;
     bob.engine.send_text("before").await.unwrap();
-    mallory.until_received("before").await;
+    settle().await;
 
     flood(&relay, bob.engine.me().keys.noise).await;
-    wait::until("Bob holds no more than the cap", || {
-        relay.stats().blobs <= HELD_BLOBS_MAX as u64 + RUN_MARKERS
-    })
-    .await;
+    settle().await;
+    assert!(relay.stats().blobs <= HELD_BLOBS_MAX as u64 + RUN_MARKERS);
 
     alice.engine.remove(mallory.engine.me().id).await.unwrap();
-    wait::until("the removal reaches Bob", || {
-        bob.engine.members().len() == 1
-    })
-    .await;
+    settle().await;
+    assert_eq!(bob.engine.members().len(), 1);
     let id = bob.engine.send_text("after").await.unwrap();
-    alice.until_received("after").await;
+    settle().await;
+    assert_eq!(alice.received(), ["before", "after"]);
     let sent = bob.engine.message(id).await.unwrap().unwrap();
     let recipients: Vec<_> = sent.deliveries.into_iter().map(|to| to.member).collect();
     assert_eq!(recipients, [alice.engine.me().id]);

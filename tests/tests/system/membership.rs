@@ -2,11 +2,11 @@
 
 use std::time::{Duration, Instant};
 
-use sealpost_testkit::wait::TIMEOUT;
 use sealpost_tests::fixtures::device_process::{Device, RunningCommand, pair};
 use sealpost_tests::fixtures::relay_process::RelayProcess;
+use sealpost_tests::fixtures::settle::{Holder, settle};
 use sealpost_tests::fixtures::stepped_clock::DAY;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 /// The moments of the kills: from a fixed seed, or from `SEALPOST_MEMBERSHIP_SEED`.
 struct Moments(u64);
@@ -73,46 +73,29 @@ fn members(device: &Device) -> (Vec<String>, Value) {
     (names, list)
 }
 
-/// Lets devices run until they all show the same list of `count` members, and returns it.
+/// Lets the devices run until they have settled. All must then have the same list of `count`
+/// members, which `tail` must print too. Returns that list.
 fn agree(devices: &[&Device], count: usize) -> Value {
-    let deadline = Instant::now() + TIMEOUT;
-    let mut running: Vec<_> = devices
-        .iter()
-        .map(|device| (device.start(&["tail", "--members"]).unwrap(), Value::Null))
-        .collect();
-    loop {
-        for (tail, last) in &mut running {
-            while let Some(object) = tail.next_now().unwrap() {
-                if object["type"] == "membership" {
-                    *last = object;
-                }
-            }
-        }
-        let list = |last: &Value| json!([last["version"], last["hash"], last["members"]]);
-        let first = list(&running[0].1);
-        let is_full = first[2]
-            .as_array()
-            .is_some_and(|members| members.len() == count);
-        if is_full && running.iter().all(|(_, last)| list(last) == first) {
-            break;
-        }
-        assert!(
-            Instant::now() < deadline,
-            "the lists stay apart: {:?}",
-            running.iter().map(|(_, last)| last).collect::<Vec<_>>()
-        );
-        std::thread::sleep(Duration::from_millis(10));
+    let start_daemon = |device: &&Device| device.start_daemon().unwrap();
+    let _daemons = Vec::from_iter(devices.iter().map(start_daemon));
+    let start_tail = |device: &&Device| device.start(&["tail", "--members"]).unwrap();
+    let tails = Vec::from_iter(devices.iter().map(start_tail));
+    let holders: Vec<&dyn Holder> = devices.iter().map(|device| *device as _).collect();
+    settle(&holders).unwrap();
+    let (names, list) = members(devices[0]);
+    assert_eq!(names.len(), count, "{names:?}");
+    for device in &devices[1..] {
+        assert_eq!(members(device).1, list);
     }
-    for (tail, _) in &mut running {
-        tail.terminate().unwrap();
+    let is_final = |line: Value| {
+        ["version", "hash", "members"]
+            .iter()
+            .all(|key| line[key] == list[key])
+    };
+    for mut tail in tails {
+        while !is_final(tail.wait_for("membership").unwrap()) {}
     }
-    drop(running);
-    let lists: Vec<_> = devices.iter().map(|device| members(device).1).collect();
-    if lists.iter().all(|list| *list == lists[0]) {
-        return lists[0].clone();
-    }
-    // Another manifest was on its way.
-    agree(devices, count)
+    list
 }
 
 /// Lets a device leave; goes on with it until the others can hear of it.
@@ -208,11 +191,7 @@ fn a_group_is_renamed_left_with_a_question_and_destroyed_with_its_limits_told() 
     assert_eq!(renamed[0]["told"], true);
     let refused = a.run(&["group", "rename", "\u{200b}"]).unwrap();
     assert_eq!(refused.error.unwrap()["code"], "group-name-empty");
-    a.run_well(&["send", "do you see the name?", "--wait", "20"])
-        .unwrap();
-    let mut reading = b.start(&["tail"]).unwrap();
-    reading.wait_for("message").unwrap();
-    reading.terminate().unwrap();
+    agree(&[&a, &b], 2);
     let groups = b.run_well(&["group", "list"]).unwrap();
     assert_eq!(groups[0]["name"], "Forest");
 

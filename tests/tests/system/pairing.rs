@@ -2,8 +2,8 @@
 //! and how it goes on from there.
 
 use sealpost_tests::fixtures::device_process::{Device, RunningCommand, pair};
-use sealpost_tests::fixtures::process::wait_until;
 use sealpost_tests::fixtures::relay_process::RelayProcess;
+use sealpost_tests::fixtures::settle::settle;
 use serde_json::Value;
 
 /// A device with a group of its own on the relay.
@@ -53,9 +53,7 @@ fn groups(device: &Device) -> usize {
 }
 
 fn members(device: &Device) -> usize {
-    let said = device.run_well(&["members"]).expect("a list of members");
-    let is_member = |object: &&Value| object["type"] == "member";
-    said.iter().filter(is_member).count()
+    device.member_count().expect("a list of members")
 }
 
 #[test]
@@ -319,13 +317,9 @@ fn different_words_leave_the_group_that_had_let_this_device_in() {
     assert_eq!(ended(&mut joining), (Some(4), "words-different".into()));
     assert_eq!(groups(&guest), 0, "nothing of it stays");
     assert!(inviting.wait().unwrap().success());
-    wait_until("the other device sees it leave", || {
-        let mut reading = host.start(&["tail"]).expect("it can be started");
-        while reading.wait_for("connection").expect("it connects")["state"] != "connected" {}
-        reading.terminate().expect("it ends");
-        (members(&host) == 1).then_some(())
-    })
-    .unwrap();
+    let _daemon = host.start_daemon().unwrap();
+    settle(&[&host]).unwrap();
+    assert_eq!(members(&host), 1, "the other device sees it leave");
 }
 
 #[test]

@@ -2,8 +2,8 @@
 
 use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::extension::Rejection;
-use sealpost_testkit::devices::until_quiet;
-use sealpost_testkit::{TestRelay, wait};
+use sealpost_testkit::TestRelay;
+use sealpost_testkit::settle::settle;
 use sealpost_tests::fixtures::engine_device::EngineDevice;
 
 const TOKEN_NAME: &str = "Family";
@@ -24,9 +24,12 @@ async fn device(name: &str, relay: &TestRelay) -> EngineDevice {
 }
 
 async fn exchange(first: &EngineDevice, second: &EngineDevice, text: &str) {
-    for (from, to) in [(first, second), (second, first)] {
-        from.engine.send_text(text).await.unwrap();
-        to.until_received(text).await;
+    for device in [first, second] {
+        device.engine.send_text(text).await.unwrap();
+    }
+    settle().await;
+    for device in [first, second] {
+        assert_eq!(device.received().last().unwrap(), text);
     }
 }
 
@@ -34,29 +37,24 @@ async fn exchange(first: &EngineDevice, second: &EngineDevice, text: &str) {
 async fn a_revoked_token_stops_at_once_and_a_new_one_releases_what_waited() {
     let (relay, alice, bob) = private_group().await;
     exchange(&alice, &bob, "before").await;
-    until_quiet(&[&alice.engine, &bob.engine]).await;
 
     relay.operator().revoke(TOKEN_NAME).unwrap();
     for device in [&alice, &bob] {
         device.engine.send_text("after").await.unwrap();
     }
+    settle().await;
     for device in [&alice, &bob] {
-        wait::until("the device knows why its text waits", || {
-            let state = device.engine.relay_state();
-            let is_rejected = state.waiting.iter().any(|to| to.rejection.is_some());
-            is_rejected && state.rejection == Some(Rejection::TokenUnknown)
-        })
-        .await;
-    }
-    for device in [&alice, &bob] {
+        let state = device.engine.relay_state();
+        assert!(state.waiting.iter().any(|to| to.rejection.is_some()));
+        assert_eq!(state.rejection, Some(Rejection::TokenUnknown));
         assert_eq!(device.received(), ["before"]);
         assert_eq!(device.engine.outbox_copies().await.unwrap(), 1);
     }
 
     let (key, token) = (*relay.address().public_key(), relay.make_private("Again"));
     alice.engine.set_access_token(key, token).await.unwrap();
+    settle().await;
     for device in [&alice, &bob] {
-        device.until_received("after").await;
         assert_eq!(device.received(), ["before", "after"]);
     }
 }
@@ -70,7 +68,7 @@ async fn a_member_admits_a_device_while_the_holder_of_the_token_is_away() {
     exchange(&bob, &cleo, "without Alice").await;
 
     alice.reopen().await.unwrap();
-    until_quiet(&[&alice.engine, &bob.engine, &cleo.engine]).await;
+    settle().await;
     exchange(&alice, &cleo, "with Alice").await;
     assert_eq!(relay.operator().tokens().unwrap()[0].keys.len(), 3);
 }
@@ -82,9 +80,8 @@ async fn a_declined_joiner_learns_of_it_and_is_not_registered() {
         let joiner = device("Cleo", &relay).await;
         let request = inviter.invite(&joiner).await.unwrap();
         inviter.engine.dismiss(request).await.unwrap();
-        let refusal =
-            wait::until_some("the refusal arrives", async || joiner.engine.join_refusal());
-        assert_eq!(refusal.await, RefusalReason::Declined);
+        settle().await;
+        assert_eq!(joiner.engine.join_refusal(), Some(RefusalReason::Declined));
     }
     assert_eq!(relay.operator().tokens().unwrap()[0].keys.len(), 2);
 }

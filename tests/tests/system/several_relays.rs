@@ -12,6 +12,7 @@ use sealpost_tests::fixtures::internet::{Internet, SERVER};
 use sealpost_tests::fixtures::local_network::shell;
 use sealpost_tests::fixtures::process::wait_until;
 use sealpost_tests::fixtures::relay_process::{FILES_ON, RelayProcess};
+use sealpost_tests::fixtures::settle::settle;
 use sealpost_tests::fixtures::time_goal;
 use serde_json::Value;
 
@@ -32,7 +33,8 @@ fn group_of_three(network: &Internet, options: &[&str]) -> Result<[Daemon; 3]> {
     let attic = Daemon::start(Device::on_host("attic")?, options)?;
     admit(&laptop.device, &desktop.device)?;
     admit(&laptop.device, &attic.device)?;
-    desktop.device.wait_for_members(3)?;
+    settle(&[&laptop, &desktop, &attic])?;
+    assert_eq!(desktop.device.member_count()?, 3);
     Ok([laptop, desktop, attic])
 }
 
@@ -120,6 +122,7 @@ fn texts_a_file_and_a_removal_arrive_while_the_founder_is_cut_off() -> Result<()
     attic.device.assert_saves(&source)?;
 
     desktop.device.run_well(&["remove", "laptop", "--yes"])?;
+    // Settling would wait for each attempt to reach the laptop's relay to time out.
     attic.device.wait_for_members(2)?;
     assert_eq!(attic.device.run_well(&["status"])?[0]["relay"], "answers");
     assert_eq!(

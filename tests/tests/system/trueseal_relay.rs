@@ -6,10 +6,13 @@
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
 
+use sealpost_engine::core::timing::BACKOFF_MAX_MS;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::extension::Rejection;
-use sealpost_testkit::{TestRelay, wait};
+use sealpost_testkit::TestRelay;
+use sealpost_testkit::settle::{pass, settle};
 use sealpost_tests::fixtures::engine_device::EngineDevice;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
@@ -81,7 +84,8 @@ async fn devices_pair_and_talk_and_remember_the_dialect_across_a_restart() {
     bob.reopen().await.unwrap();
     for (from, to) in [(&alice, &bob), (&bob, &alice)] {
         from.engine.send_text("hello").await.unwrap();
-        to.until_received("hello").await;
+        settle().await;
+        assert_eq!(to.received(), ["hello"]);
         assert_eq!(from.engine.relay_state().rejection, None);
         assert_eq!(from.engine.issue_count().await.unwrap(), 0);
     }
@@ -100,15 +104,13 @@ async fn a_full_inbox_is_named_and_its_texts_are_retried() {
     for text in &texts {
         alice.engine.send_text(text).await.unwrap();
     }
-    wait::until("Alice knows that Bob's inbox is full", || {
-        let mut waiting = alice.engine.relay_state().waiting.into_iter();
-        waiting.any(|to| to.rejection == Some(Rejection::InboxFull))
-    })
-    .await;
+    settle().await;
+    let mut waiting = alice.engine.relay_state().waiting.into_iter();
+    assert!(waiting.any(|to| to.rejection == Some(Rejection::InboxFull)));
     assert!(relay.relay.stats().blobs >= INBOX_BLOBS);
 
     bob.reopen().await.unwrap();
-    bob.until_received(texts.last().unwrap()).await;
+    pass(Duration::from_millis(BACKOFF_MAX_MS)).await;
     assert_eq!(bob.received(), texts);
     assert_eq!(alice.engine.issue_count().await.unwrap(), 0);
 }

@@ -31,12 +31,12 @@ async fn back_up(computer: &mut Computer) -> anyhow::Result<PathBuf> {
     click_in_settings(computer, "backup").await?;
     computer.fill("passphrase", PASSPHRASE).await?;
     computer.fill("passphrase-again", PASSPHRASE).await?;
-    computer.settle().await?;
+    computer.until_drawn().await?;
     computer.screenshot("options")?;
     computer.click("passphrase-submit").await?;
     computer.choose_file(&path)?;
     computer.see("backup-done").await?;
-    computer.settle().await?;
+    computer.until_drawn().await?;
     computer.screenshot("saved")?;
     computer.click("backup-close").await?;
     computer.click("group").await?;
@@ -88,7 +88,7 @@ async fn joining_again_leaves_one_entry_for_a_removed_group_and_its_backup() -> 
     let backup = back_up(&mut desktop).await?;
     laptop.write(&group, "After the backup").await?;
     desktop.see_text("message-text", "After the backup").await?;
-    let member = laptop.until_group(&group, "/members/0/id").await?;
+    let member = laptop.in_group(&group, "/members/0/id").await?;
     laptop
         .window
         .invoke(

@@ -11,6 +11,7 @@ use sealpost_tests::fixtures::device_process::Device;
 use sealpost_tests::fixtures::driver::AppWindow;
 use sealpost_tests::fixtures::program::{Program, target_folder};
 use sealpost_tests::fixtures::session_bus::TrayHost;
+use sealpost_tests::fixtures::settle::{Holder, settle};
 use serde_json::{Value, json};
 
 /// Keeps the relay on the loopback interface.
@@ -50,6 +51,12 @@ pub(super) struct Computer {
     /// The X id of the window.
     pub(super) window_id: String,
     pub(super) clicks: usize,
+}
+
+impl Holder for Computer {
+    fn profile_folder(&self) -> PathBuf {
+        self.window.profile_folder()
+    }
 }
 
 impl Computer {
@@ -182,7 +189,7 @@ impl Computer {
     pub(super) async fn check_fit(&self, name: &str) -> anyhow::Result<()> {
         let overflow = "[...document.querySelectorAll('.place, .alone, main')]\
             .map((part) => part.scrollHeight - part.clientHeight).find((px) => px > 0) ?? 0";
-        self.settle().await?;
+        self.until_drawn().await?;
         let overflow = self.eval(overflow).await?;
         self.screenshot(name)?;
         ensure!(overflow == 0, "{name} overflows by {overflow} px");
@@ -222,13 +229,14 @@ impl Computer {
         self.window
             .invoke("start_pairing", json!({ "group": group }))
             .await?;
-        let link = self.until_group(group, "/pairing/link").await?;
+        let link = self.in_group(group, "/pairing/link").await?;
         Ok(link.as_str().context("no link")?.to_owned())
     }
 
-    /// Sets the scene: accepts the next request to join.
-    pub(super) async fn accept(&self, group: &str) -> anyhow::Result<()> {
-        let request = self.until_group(group, "/pairing/requests/0/id").await?;
+    /// Sets the scene: accepts `joiner`, which has asked to join.
+    pub(super) async fn accept(&self, group: &str, joiner: &dyn Holder) -> anyhow::Result<()> {
+        settle(&[joiner, self])?;
+        let request = self.in_group(group, "/pairing/requests/0/id").await?;
         let args = json!({ "group": group, "request": request });
         self.window.invoke("accept_request", args).await.map(drop)
     }
@@ -247,21 +255,30 @@ impl Computer {
         let (group, link) = self.host("Laptop").await?;
         let joined = guest.ask_to_join(&link).await?;
         let there = joined["group"].as_str().context("no group")?.to_owned();
-        self.accept(&group).await?;
-        guest.until_group(&there, "/join/words/3").await?;
+        self.accept(&group, guest).await?;
+        guest.in_group(&there, "/join/words/3").await?;
         guest.window.invoke("words_same", joined).await?;
-        guest.until_group(&there, "/members/0").await?;
+        settle(&[self, guest])?;
+        guest.in_group(&there, "/members/0").await?;
         Ok((group, there))
     }
 
     /// Sets the scene: starts a group that a command-line device joins.
     pub(super) async fn host_for_command_line(&self) -> anyhow::Result<(String, Device)> {
-        let (group, link) = self.host("Laptop").await?;
+        let (group, _) = self.host("Laptop").await?;
         let guest = Device::new("guest", "Ben")?;
-        let mut joining = guest.start(&["join", &link, "--yes"])?;
-        self.accept(&group).await?;
-        ensure!(joining.wait()?.success(), "the guest did not join");
+        self.admit(&group, &guest).await?;
         Ok((group, guest))
+    }
+
+    /// Sets the scene: lets a command-line device join a group.
+    pub(super) async fn admit(&self, group: &str, guest: &Device) -> anyhow::Result<()> {
+        let link = self.invite(group).await?;
+        let mut joining = guest.start(&["join", &link, "--yes"])?;
+        joining.wait_for("pending")?;
+        self.accept(group, guest).await?;
+        ensure!(joining.wait()?.success(), "the guest did not join");
+        settle(&[self])
     }
 
     /// Sets the scene: opens a conversation with a command-line device and `count` messages.
@@ -281,22 +298,14 @@ impl Computer {
         self.window.invoke("send_message", args).await.map(drop)
     }
 
-    /// Waits for a value, named by a JSON pointer, in the app's view of a group.
-    pub(super) async fn until_group(&self, group: &str, pointer: &str) -> anyhow::Result<Value> {
-        let find = |view: &Value| {
-            let group = view["groups"]
-                .as_array()?
-                .iter()
-                .find(|one| one["id"] == group)?;
-            group
-                .pointer(pointer)
-                .filter(|value| !value.is_null())
-                .cloned()
-        };
-        let view = self
-            .window
-            .until_view(pointer, |view| find(view).is_some())
-            .await?;
-        find(&view).context("it was there")
+    /// Returns the value at a JSON pointer in the app's view of a group. It must be there.
+    pub(super) async fn in_group(&self, group: &str, pointer: &str) -> anyhow::Result<Value> {
+        let view = self.window.view().await?;
+        let mut groups = view["groups"].as_array().into_iter().flatten();
+        let group = groups.find(|one| one["id"] == group).context("no group")?;
+        let value = group.pointer(pointer).filter(|value| !value.is_null());
+        value
+            .cloned()
+            .with_context(|| format!("no {pointer} in {group}"))
     }
 }

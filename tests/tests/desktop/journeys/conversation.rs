@@ -74,7 +74,7 @@ async fn messages_below_the_view_are_counted_after_a_phone_has_read_them() -> an
     laptop.see("jump-to-end").await?;
     ben.run_well(&["send", "Unseen here"])?;
     laptop.see_text("jump-to-end", "new message").await?;
-    let position = laptop.until_group(&group, "/lastPosition").await?;
+    let position = laptop.in_group(&group, "/lastPosition").await?;
     laptop
         .window
         .invoke("mark_read", json!({ "group": group, "position": position }))

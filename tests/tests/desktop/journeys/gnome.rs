@@ -121,7 +121,7 @@ async fn notice_of_a_replaced_clipboard_stays_and_the_first_one_offers_quit() ->
     }
     let (gnome, laptop) = open(Desktop::start(Keychain::Unlocked)?, LOOPBACK).await?;
     let (group, guest) = laptop.host_for_command_line().await?;
-    let member = laptop.until_group(&group, "/members/0/id").await?;
+    let member = laptop.in_group(&group, "/members/0/id").await?;
     let opt_in =
         json!({ "group": group, "sender": { "member": member, "phone": null }, "on": true });
     laptop.window.invoke("set_clipboard_sender", opt_in).await?;

@@ -2,6 +2,7 @@
 
 use sealpost_tests::fixtures::device_process::Device;
 use sealpost_tests::fixtures::relay_process::RelayProcess;
+use serde_json::Value;
 
 use super::computer::Computer;
 
@@ -9,7 +10,10 @@ use super::computer::Computer;
 pub(super) async fn invite(host: &mut Computer, group: &str) -> anyhow::Result<String> {
     host.click("pair-device").await?;
     host.click("tab-computer").await?;
-    let link = host.until_group(group, "/pairing/link").await?;
+    let is_open = |one: &Value| one["id"] == group && one["pairing"]["link"].is_string();
+    let has_link = |view: &Value| view["groups"].as_array().into_iter().flatten().any(is_open);
+    host.window.until_view("an invitation", has_link).await?;
+    let link = host.in_group(group, "/pairing/link").await?;
     Ok(link.as_str().unwrap_or_default().to_owned())
 }
 

@@ -73,26 +73,26 @@ impl Computer {
 
     pub(super) async fn hover(&self, what: &str) -> anyhow::Result<()> {
         self.move_to(self.centre(what).await?)?;
-        self.settle().await
+        self.until_drawn().await
     }
 
     pub(super) async fn press_at(&self, point: Point, button: &str) -> anyhow::Result<()> {
         self.move_to(point)?;
         self.xdotool(&["click", button])?;
-        self.settle().await
+        self.until_drawn().await
     }
 
     /// Presses keys one after the other, such as `ctrl+a Return`.
     pub(super) async fn keys(&self, keys: &str) -> anyhow::Result<()> {
         let arguments: Vec<&str> = std::iter::once("key").chain(keys.split(' ')).collect();
         self.xdotool(&arguments)?;
-        self.settle().await
+        self.until_drawn().await
     }
 
     /// Types a text. A line break is the Enter key.
     pub(super) async fn type_text(&self, text: &str) -> anyhow::Result<()> {
         self.xdotool(&["type", "--", &text.replace('\n', "\r")])?;
-        self.settle().await
+        self.until_drawn().await
     }
 
     /// Replaces the text of a field.
@@ -116,7 +116,7 @@ impl Computer {
         let (width, height) = (width.to_string(), height.to_string());
         self.xdotool(&["windowsize", &self.window_id, &width, &height])?;
         self.xdotool(&["windowmove", &self.window_id, "150", "50"])?;
-        self.settle().await
+        self.until_drawn().await
     }
 
     /// Puts `bytes` on the clipboard as `mime_type`, for as long as the returned process lives.
@@ -195,7 +195,7 @@ impl Computer {
             self.move_to([x - remaining, y])?;
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
-        self.settle().await?;
+        self.until_drawn().await?;
         Ok(source)
     }
 
@@ -244,7 +244,8 @@ impl Computer {
         Ok(id)
     }
 
-    pub(super) async fn settle(&self) -> anyhow::Result<()> {
+    /// Waits until the page has drawn two more frames.
+    pub(super) async fn until_drawn(&self) -> anyhow::Result<()> {
         self.window.run_async(TWO_FRAMES).await.map(drop)
     }
 
@@ -253,7 +254,7 @@ impl Computer {
         let look = format!("({CENTRE})({})", json!(what));
         loop {
             let point = self.until(&look).await?;
-            self.settle().await?;
+            self.until_drawn().await?;
             if self.eval(&look).await? == point {
                 return Ok(serde_json::from_value(point)?);
             }

@@ -322,7 +322,7 @@ async fn computer_that_left_joins_again_from_a_screenshot() -> anyhow::Result<()
         laptop.click(step).await?;
     }
     let link = laptop.see("invitation-link").await?;
-    laptop.settle().await?;
+    laptop.until_drawn().await?;
     let screenshot = std::fs::read(laptop.screenshot("invitation")?)?;
     let _clipboard = desktop.copy("image/png", &screenshot)?;
     desktop.keys("ctrl+v").await?;

@@ -5,6 +5,7 @@ use std::fs;
 use anyhow::ensure;
 use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
 use sealpost_tests::fixtures::device_process::{Device, RunningCommand};
+use sealpost_tests::fixtures::settle::settle;
 use serde_json::{Value, json};
 
 use super::computer::{Computer, LOOPBACK};
@@ -24,16 +25,15 @@ impl Household {
     }
 
     async fn around(mut laptop: Computer) -> anyhow::Result<Self> {
-        let (group, link) = laptop.host("Laptop").await?;
-        let desk = join(&laptop, &group, &link, "Desk").await?;
-        let desk_daemon = desk.start_daemon()?;
-        let link = laptop.invite(&group).await?;
-        let attic = join(&laptop, &group, &link, "Attic").await?;
-        let daemons = [desk_daemon, attic.start_daemon()?];
-        let are_ready = |view: &Value| {
-            (0..2).all(|index| view["groups"][0]["addressees"][index]["isOutdated"] == false)
-        };
-        laptop.window.until_view("addressees", are_ready).await?;
+        let (group, _) = laptop.host("Laptop").await?;
+        let (desk, attic) = (Device::new("desk", "Desk")?, Device::new("attic", "Attic")?);
+        laptop.admit(&group, &desk).await?;
+        laptop.admit(&group, &attic).await?;
+        let daemons = [desk.start_daemon()?, attic.start_daemon()?];
+        settle(&[&laptop, &desk, &attic])?;
+        for pointer in ["/addressees/0/isOutdated", "/addressees/1/isOutdated"] {
+            assert_eq!(laptop.in_group(&group, pointer).await?, false);
+        }
         laptop.click("group").await?;
         laptop.see_text("addressees", "Everyone").await?;
         Ok(Self {
@@ -54,14 +54,6 @@ impl Household {
         ensure!(!messages.contains(text), "Attic has {text}");
         Ok(())
     }
-}
-
-async fn join(host: &Computer, group: &str, link: &str, name: &str) -> anyhow::Result<Device> {
-    let guest = Device::new(&name.to_lowercase(), name)?;
-    let mut joining = guest.start(&["join", link, "--yes"])?;
-    host.accept(group).await?;
-    ensure!(joining.wait()?.success(), "{name} did not join");
-    Ok(guest)
 }
 
 /// Like [`Computer::hover`] on a zoomed page, in a window that is `width` pixels wide. WebKitGTK
@@ -94,11 +86,11 @@ async fn file_to_one_of_three_computers_takes_a_drop_and_enter() -> anyhow::Resu
     let source = laptop.drag_item(file.as_os_str(), "composer").await?;
     aim_at(laptop, "[data-device=Desk]", width).await?;
     laptop.see_text("[data-aimed=true]", "Desk").await?;
-    laptop.settle().await?;
+    laptop.until_drawn().await?;
     laptop.screenshot("dragging")?;
     laptop.release_drag(source)?;
     laptop.until_attached(1).await?;
-    laptop.settle().await?;
+    laptop.until_drawn().await?;
     laptop.screenshot("preview")?;
     laptop.keys("Return").await?;
 
@@ -126,7 +118,7 @@ async fn text_to_one_computer_takes_only_the_keyboard_and_survives_a_restart() -
         .await?;
     laptop.keys("shift+Tab shift+Tab Return").await?;
     laptop.see("addressee-list").await?;
-    laptop.settle().await?;
+    laptop.until_drawn().await?;
     laptop.screenshot("choosing")?;
     // The devices follow Everyone in alphabetical order.
     laptop.keys("Down Down Return").await?;

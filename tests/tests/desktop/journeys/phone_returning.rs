@@ -45,7 +45,7 @@ async fn own_texts(phone: &Phone) -> Result<Value> {
 }
 
 async fn phones(computer: &Computer) -> Result<Value> {
-    let mut view = computer.window.until_view("any", |_| true).await?;
+    let mut view = computer.window.view().await?;
     Ok(view["phones"]["phones"].take())
 }
 
@@ -160,7 +160,7 @@ async fn new_address_takes_one_scan_in_the_window(
     let phone = open_phone(browser, &network, &laptop).await?;
     pair_phone(&laptop, &phone).await?;
     let id = phones(&laptop).await?[0]["id"].take();
-    let view = laptop.window.until_view("any", |_| true).await?;
+    let view = laptop.window.view().await?;
     let sender = json!({ "member": view["groups"][0]["me"]["id"], "phone": "Anna" });
     let sharing = json!({ "groups": [group], "later": false });
     let topic = "http://127.0.0.1:9/topic";
@@ -207,7 +207,7 @@ async fn new_address_takes_one_scan_in_the_window(
     write(&phone, "After").await?;
     laptop.until_copied("After")?;
     assert_eq!(own_texts(&phone).await?, json!(["Before", "After"]));
-    let view = laptop.window.until_view("any", |_| true).await?;
+    let view = laptop.window.view().await?;
     let [record] = view["phones"]["phones"]
         .as_array()
         .context("no list")?

@@ -98,7 +98,7 @@ async fn phone_paired_by_name_goes_on_when_the_address_changes(
     phone.type_into("composer", "Still here").await?;
     phone.tap("send").await?;
     laptop.see_text("message-text", "Still here").await?;
-    let view = laptop.window.until_view("any", |_| true).await?;
+    let view = laptop.window.view().await?;
     assert!(view["phones"]["phones"][0]["addressGone"].is_null());
     laptop.finish().await
 }
@@ -128,7 +128,7 @@ async fn phone_paired_through_a_server_needs_no_route_to_its_computer(
         link.starts_with(&format!("https://{SERVER_NAME}/p#")),
         "{link}"
     );
-    let view = laptop.window.until_view("any", |_| true).await?;
+    let view = laptop.window.view().await?;
     assert_eq!(view["relay"]["state"], "off");
     assert_eq!(view["phones"]["phones"][0]["sharing"]["later"], false);
 

@@ -1,8 +1,7 @@
 //! The owner of an app's relay allows somebody else's group, and revokes it.
 
-use anyhow::{Context as _, ensure};
+use anyhow::Context as _;
 use sealpost_tests::fixtures::device_process::Device;
-use serde_json::json;
 
 use super::computer::Computer;
 use super::input::IN_PANEL;
@@ -23,7 +22,7 @@ async fn allowed_group_uses_a_private_relay_until_it_is_revoked() -> anyhow::Res
     friend
         .see_text("access-token-hint", "This relay is private")
         .await?;
-    friend.settle().await?;
+    friend.until_drawn().await?;
     friend.screenshot("needed")?;
     friend.type_text(&format!("{token}\n")).await?;
     friend.click("group").await?;
@@ -68,7 +67,7 @@ async fn allow(owner: &mut Computer, name: &str) -> anyhow::Result<(String, Stri
     owner.fill("allow-name", &format!("{name}\n")).await?;
     let token = owner.see("new-token").await?;
     let address = owner.see("token-address").await?;
-    owner.settle().await?;
+    owner.until_drawn().await?;
     owner.screenshot("token")?;
     owner.click("copy-token").await?;
     owner.until_copied(&token)?;
@@ -79,12 +78,7 @@ async fn allow(owner: &mut Computer, name: &str) -> anyhow::Result<(String, Stri
 
 /// Sets the scene: a command-line device joins the only group, without a token.
 async fn admit_guest(founder: &Computer) -> anyhow::Result<()> {
-    let view = founder.window.invoke("view", json!({})).await?;
+    let view = founder.window.view().await?;
     let group = view["groups"][0]["id"].as_str().context("no group")?;
-    let link = founder.invite(group).await?;
-    let guest = Device::new("guest", "Ben")?;
-    let mut joining = guest.start(&["join", &link, "--yes"])?;
-    founder.accept(group).await?;
-    ensure!(joining.wait()?.success(), "the guest did not join");
-    Ok(())
+    founder.admit(group, &Device::new("guest", "Ben")?).await
 }

@@ -142,7 +142,7 @@ impl Walk {
                     "A line of a new message.\n".repeat(*pick(&mut self.rng, &[1, 1, 3, 12]));
                 self.steps.push("new message".to_owned());
                 self.computer.write(&self.group, &text).await?;
-                self.computer.settle().await.map(|()| false)
+                self.computer.until_drawn().await.map(|()| false)
             }
         }
     }
@@ -217,7 +217,7 @@ impl Walk {
                 return Ok(());
             }
             before = now;
-            self.computer.settle().await?;
+            self.computer.until_drawn().await?;
         }
     }
 
@@ -229,7 +229,7 @@ impl Walk {
             if fault.is_null() {
                 break;
             }
-            self.computer.settle().await?;
+            self.computer.until_drawn().await?;
         }
         ensure!(fault.is_null(), "{fault}");
         Ok(())

@@ -181,7 +181,7 @@ async fn joining_takes_only_the_keyboard() -> anyhow::Result<()> {
     user.computer.see("invitation-preview").await?;
     user.activate("connect", "Tab").await?;
     user.confirm_words("words-same").await?;
-    laptop.accept(&group).await?;
+    laptop.accept(&group, &user.computer).await?;
     user.write("Hello").await?;
     laptop.write(&group, "Dinner is ready").await?;
     user.orca.until_said(0, "Laptop: Dinner is ready")?;

@@ -83,7 +83,7 @@ async fn clipboard_and_files_travel_on_wayland() -> anyhow::Result<()> {
     let laptop = open_on_wayland(desktop).await?;
     tray.until_icon()?;
     let (group, guest) = laptop.host_for_command_line().await?;
-    let member = laptop.until_group(&group, "/members/0/id").await?;
+    let member = laptop.in_group(&group, "/members/0/id").await?;
     let opt_in =
         json!({ "group": group, "sender": { "member": member, "phone": null }, "on": true });
     laptop.window.invoke("set_clipboard_sender", opt_in).await?;

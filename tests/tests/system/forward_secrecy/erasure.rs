@@ -19,10 +19,10 @@ fn scene_with_deleted_markers() -> Result<Scene> {
     for (author, reader) in [(anna, ben), (ben, anna)] {
         let id = send(author, MARKER)?;
         send(reader, "read")?;
-        reader.wait_until_listed(MARKER)?;
+        ensure!(reader.lists(MARKER)?, "the text hasn't arrived");
         author.run_well(&["delete", &id])?;
         send(reader, "deleted")?;
-        reader.wait_until_gone(MARKER)?;
+        ensure!(!reader.lists(MARKER)?, "the deletion hasn't arrived");
     }
     Ok(scene)
 }

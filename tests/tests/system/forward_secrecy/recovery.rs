@@ -2,6 +2,7 @@
 
 use anyhow::{Result, ensure};
 use sealpost_tests::fixtures::kept_data::{copy, texts};
+use sealpost_tests::fixtures::settle::settle;
 
 use super::{ROTATION_MINUTES, Scene, contains_any, send};
 
@@ -48,8 +49,7 @@ fn assert_recovered(scene: &Scene) -> Result<()> {
 fn restored_profile_recovers_between_daemons() -> Result<()> {
     let scene = scene_with_ben_restored()?;
     let daemons = scene.start_daemons()?;
-    scene.devices[0].wait_until_listed(FOR_ANNA[1])?;
-    scene.devices[1].wait_until_listed(FOR_BEN[2])?;
+    settle(&[&scene.devices[0], &scene.devices[1]])?;
     drop(daemons);
     assert_recovered(&scene)
 }
