@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { onTestFinished, vi } from "vitest";
 import type { AppView, MessagePageJson, OpenedGroup, PhonesView } from "../../src/bindings";
@@ -21,6 +22,16 @@ const CERTIFICATE = realpathSync(new URL("../../../relay/tests/certificate/cert.
 
 /** The dynamic linker replaces `$LIB` by the system's library folder. */
 const LIBFAKETIME = "/usr/$LIB/faketime/libfaketime.so.1";
+
+/** Timers that are due within this time are waited out. It equals `QUIET` in testkit/src/settle.rs. */
+const QUIET_MS = 2500;
+/** Keeps a timer that stays due from stopping the time. */
+const DELAY_MS_MIN = 10;
+
+interface Settled {
+  steps: number;
+  nextTimerMs: number | null;
+}
 
 export class Daemon {
   /** A temporary folder, which also holds the profile. */
@@ -106,6 +117,22 @@ export class Daemon {
     socket.destroy();
     if (error !== undefined) throw new Error(`${method}: ${JSON.stringify(error)}`);
     return result;
+  }
+
+  /**
+   * Waits until the daemon has handled all that has reached it and can do nothing more. What a page has yet to send,
+   * and the grace period before a push, need a wait of their own. Earlier releases can't settle.
+   */
+  async settle(): Promise<void> {
+    let [lastSteps, leftMs] = [-1, QUIET_MS];
+    for (;;) {
+      const { steps, nextTimerMs } = await this.call<Settled>("settle");
+      if (steps !== lastSteps) [lastSteps, leftMs] = [steps, QUIET_MS];
+      const delayMs = Math.max(nextTimerMs ?? Infinity, DELAY_MS_MIN);
+      if (delayMs > leftMs) return;
+      await sleep(delayMs);
+      leftMs -= delayMs;
+    }
   }
 
   /** Pairs a phone and returns its id. `scan` has to open the link and confirm the digits. */

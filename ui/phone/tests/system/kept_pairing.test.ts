@@ -32,6 +32,7 @@ it.each(versions)("the moved keys of %s deliver what was under way, and move aga
   const { a2b, b2a } = (await storedLink(page)).keys.chains;
   expect(Math.min(a2b.epoch, b2a.epoch)).toBeGreaterThan(1);
   expect(JSON.stringify(kept.database)).not.toMatch(new RegExp(`linkKey|${UNREAD_TEXT}`));
+  await daemon.settle();
   expect(await daemon.call("protection", { group: daemon.group })).toMatchObject([{ state: "protected" }]);
   expect((await daemon.messages()).at(-1)).toMatchObject({ text: UNREAD_TEXT });
 
@@ -39,6 +40,7 @@ it.each(versions)("the moved keys of %s deliver what was under way, and move aga
   await expect.poll(async () => (await daemon.messages()).at(-1)).toMatchObject({ text: UNSENT_TEXT });
   const texts = [...kept.texts, UNREAD_TEXT, UNSENT_TEXT, ...(await moveKeys(daemon, page, "after the upgrade"))];
   await expect.poll(() => page.getByTestId("message-text").allInnerTexts()).toEqual(texts);
+  await daemon.settle();
   expect(await daemon.messages()).toMatchObject(texts.map((text) => ({ text })));
   expect((await storedLink(page)).skipped).toBeUndefined();
 });

@@ -54,6 +54,7 @@ it("the phone's store opens no recorded text, and an older copy of it catches up
 
   // With this text the daemon erases the key that the copy writes with.
   await write(daemon, page, "Before the restore");
+  await daemon.settle();
   await page.goto(`${url}/icon.svg`);
   await page.evaluate(() => void indexedDB.deleteDatabase("sealpost-phone"));
   await writeDatabase(page, copy);

@@ -57,6 +57,7 @@ it("Chromium shows the payload that the daemon pushes", async () => {
   await page.waitForSelector(NOTIFICATIONS_ON);
   const blank = await page.context().newPage();
   await page.close();
+  await daemon.settle();
 
   await daemon.send(TEXT);
   await expect.poll(() => push.pushes).toMatchObject([{ status: 201 }]);

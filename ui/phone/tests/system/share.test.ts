@@ -80,10 +80,12 @@ it("three shared photos and a link reach the folder and the chat, and pass the s
   await share(page, target);
   await page.getByTestId("share-group").click();
   await page.getByTestId("preview-send").waitFor();
+  await daemon.settle();
   expect(await daemon.messages()).toEqual([]);
   await page.getByTestId("preview-send").click();
 
   await expect.poll(() => readdirSync(folder).sort()).toEqual(photos.map(({ name }) => name));
+  await daemon.settle();
   for (const { name, buffer } of photos) expect(readFileSync(join(folder, name)).equals(buffer), name).toBe(true);
   const chat = await daemon.run("messages");
   const texts = [LINK_PATH, ...photos.map(({ name }) => name)];
