@@ -139,8 +139,7 @@ async fn dragged_photo_and_pasted_screenshot_reach_a_computer_and_a_phone(
     phone.tap("file-open").await?;
     phone.element("viewer-image").await?;
     phone.tap("viewer-save").await?;
-    let on_phone = phone.downloads().join("Tower #1 ü.jpg");
-    until_saved(&on_phone)?;
+    let on_phone = phone.until_downloaded("Tower #1 ü.jpg")?;
     assert!(fs::read(on_phone)? == saved);
     phone.tap("viewer-close").await?;
 

@@ -76,8 +76,7 @@ async fn saved_video_reaches_a_phone_and_a_newcomer_while_its_author_is_off(
     let phone = open_phone(browser, &network, &laptop).await?;
     pair_phone(&laptop, &phone).await?;
     phone.tap("file-save").await?;
-    let on_phone = phone.downloads().join("Lake.bin");
-    until_saved(&on_phone)?;
+    let on_phone = phone.until_downloaded("Lake.bin")?;
     laptop.click("group").await?;
     laptop.see_text("files", "Saved in").await?;
     screenshot(&laptop, &phone, "on-phone").await?;

@@ -200,8 +200,7 @@ async fn phone_saves_a_file_from_a_folder_that_its_computer_has_yet_to_fetch(
     // Only Chromium warns of a download from a page without HTTPS.
     let has_note = phone.seen().await.contains("choose “Keep”");
     assert_eq!(has_note, browser == Browser::Chromium);
-    let saved = phone.downloads().join("lake.bin");
-    wait_until("the saved file", || saved.exists().then_some(()))?;
+    let saved = phone.until_downloaded("lake.bin")?;
     screenshot(&laptop, &phone, "saved").await?;
     assert_eq!(digest(&saved)?, digest(&folder.join("Films/lake.bin"))?);
     laptop.finish().await

@@ -6,7 +6,6 @@ use sealpost_tests::fixtures::desktop::{Desktop, Keychain};
 use sealpost_tests::fixtures::file_tree::{digest, write_random};
 use sealpost_tests::fixtures::local_network::{COMPUTER, LocalNetwork, replace_file, shell};
 use sealpost_tests::fixtures::phone::{Browser, Phone};
-use sealpost_tests::fixtures::process::wait_until;
 use sealpost_tests::fixtures::reverse_proxy::{HttpsServer, SERVER_NAME, certificate_file};
 use serde_json::json;
 
@@ -146,8 +145,7 @@ async fn phone_paired_through_a_server_needs_no_route_to_its_computer(
     laptop.write(&group, "Back again").await?;
     until_text(&phone, "Back again").await?;
     save_own_file(&phone).await?;
-    let saved = phone.downloads().join("film.bin");
-    wait_until("the saved file", || saved.exists().then_some(()))?;
+    let saved = phone.until_downloaded("film.bin")?;
     assert_eq!(digest(&saved)?, digest(&film)?);
     laptop.finish().await
 }
