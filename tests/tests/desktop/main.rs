@@ -1,9 +1,9 @@
 //! Tests of the real app in a desktop of its own, driven by WebDriver.
 
 /// Makes the tests `NAME::chromium` and `NAME::webkit` of an `async fn NAME(Browser, LocalNetwork)`.
-/// Attributes before the name apply to both tests.
+/// Attributes before the name apply to both tests, and one after `webkit:` to the second.
 macro_rules! in_each_browser {
-    ($(#[$attribute:meta])* $journey:ident) => {
+    ($(#[$attribute:meta])* $journey:ident $(, webkit: #[$in_webkit:meta])?) => {
         mod $journey {
             use sealpost_tests::fixtures::local_network::LocalNetwork;
             use sealpost_tests::fixtures::phone::Browser;
@@ -28,6 +28,7 @@ macro_rules! in_each_browser {
 
             #[tokio::test]
             $(#[$attribute])*
+            $(#[$in_webkit])?
             async fn webkit() -> anyhow::Result<()> {
                 run(Browser::WebKit, "webkit").await
             }

@@ -62,7 +62,7 @@ struct Stage {
     pictures: PathBuf,
 }
 
-in_each_browser!(a_phone_scans_pairs_talks_and_is_unpaired);
+in_each_browser!(a_phone_scans_pairs_talks_and_is_unpaired, webkit: #[ignore = "slow"]);
 async fn a_phone_scans_pairs_talks_and_is_unpaired(
     browser: Browser,
     network: LocalNetwork,

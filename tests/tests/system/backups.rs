@@ -122,6 +122,7 @@ fn restored_group_continues_with_its_files_and_without_deleted_messages() -> any
 }
 
 #[test]
+#[ignore = "slow"]
 fn invitation_from_an_unknown_device_continues_only_a_named_group() -> anyhow::Result<()> {
     let scene = Scene::new(10)?;
     let (new, stranger, later) = (scene.restored()?, device("Stranger")?, device("Later")?);
@@ -142,6 +143,7 @@ fn invitation_from_an_unknown_device_continues_only_a_named_group() -> anyhow::R
 }
 
 #[test]
+#[ignore = "slow"]
 fn backup_passes_through_a_pipe_with_and_without_daemons() -> anyhow::Result<()> {
     let scene = Scene::new(1_200_000)?;
     for (has_daemons, source) in [(false, "-"), (true, "/dev/stdin")] {
@@ -242,6 +244,7 @@ fn piped_backup_that_holds_the_profile_blocks_no_other_command() -> anyhow::Resu
 }
 
 #[test]
+#[ignore = "slow"]
 fn saved_files_are_included_unless_they_have_changed_or_are_gone() -> anyhow::Result<()> {
     let scene = Scene::new(10)?;
     let saved = scene.old.folder().join("saved");

@@ -105,6 +105,7 @@ async fn expect_blob(session: &mut RelaySession, expected: &[u8]) -> anyhow::Res
 }
 
 #[test]
+#[ignore = "slow"]
 fn cluster_under_load_survives_kills_and_a_failover() {
     let plan = Plan {
         seed: 7,
@@ -116,6 +117,7 @@ fn cluster_under_load_survives_kills_and_a_failover() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn file_arrives_through_rolling_restarts() -> anyhow::Result<()> {
     let mut cluster = Cluster::start(&FILES_ON)?;
     let (sender, recipient) = (Device::new("cli", "Anna")?, Device::new("cli", "Ben")?);

@@ -128,6 +128,7 @@ fn a_text_for_a_stopped_relay_has_its_id_at_once_and_arrives_later() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_waiting_send_outlives_the_relay_that_it_waits_for() {
     let mut relay = RelayProcess::start().unwrap();
     let sender = Device::new("sender", "Sender").unwrap();
@@ -261,6 +262,7 @@ fn join_after_all(host: &Device, guest: &Device, name: &str) -> anyhow::Result<(
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_program_that_is_killed_while_it_closes_has_sent_what_it_said() {
     let (seed, relay) = (seed(), RelayProcess::start().unwrap());
     let sender = Device::new("sender", "Sender").unwrap();

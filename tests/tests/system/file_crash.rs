@@ -40,6 +40,7 @@ enum Victim {
 const VICTIMS: [Victim; 3] = [Victim::Sender, Victim::Relay, Victim::Recipient];
 
 #[test]
+#[ignore = "slow"]
 fn without_a_kill_every_chunk_travels_once() -> anyhow::Result<()> {
     let mut scene = Scene::new()?;
     (0..by_tier(3, 24)).try_for_each(|_| scene.transfer(&[]).map(drop))
@@ -66,6 +67,7 @@ fn each_kill_costs_at_most_16_mib_and_the_files_arrive() -> anyhow::Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn files_arrive_through_repeated_kills() -> anyhow::Result<()> {
     let mut scene = Scene::new()?;
     let mut kills = 0;

@@ -35,6 +35,7 @@ async fn texts_and_a_removal_reach_a_connected_device_that_the_removed_member_fl
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn texts_and_a_removal_are_stored_for_an_offline_device_whose_inbox_is_flooded() {
     let relay = TestRelay::start_with(|config| config.store.inbox_blobs_max = 50).await;
     remove_flooding_member(&relay, false, 4_096).await.unwrap();

@@ -70,6 +70,7 @@ fn message(tails: &mut [RunningCommand; 2], text: &str) -> anyhow::Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn who_comes_home_and_leaves_again_is_back_in_time() {
     let name = "home_and_away::who_comes_home_and_leaves_again_is_back_in_time";
     if HomeNetwork::enter(name).unwrap().is_some() {

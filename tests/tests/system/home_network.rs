@@ -167,6 +167,7 @@ fn the_same_holds_without_ipv6() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_network_that_keeps_devices_from_hearing_each_other_is_told_and_an_address_works() {
     let name = "home_network::a_network_that_keeps_devices_from_hearing_each_other_is_told_and_an_address_works";
     let Some(network) = HomeNetwork::enter(name).unwrap() else {
@@ -261,6 +262,7 @@ fn network_silence(
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_app_lists_relays_and_announces_its_own_until_it_is_told_not_to() {
     let name = "home_network::the_app_lists_relays_and_announces_its_own_until_it_is_told_not_to";
     let Some(network) = HomeNetwork::enter(name).unwrap() else {

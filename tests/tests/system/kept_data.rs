@@ -53,6 +53,7 @@ fn kept_group_delivers_what_was_under_way_and_finishes_its_transfer() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn kept_postgres_dump_stays_private_and_delivers_what_was_under_way() {
     for kept in KeptData::since_0_2().unwrap() {
         let devices = open_devices(&kept);

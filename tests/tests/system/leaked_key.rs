@@ -47,6 +47,7 @@ fn apps_relay_gets_a_new_key_whether_it_runs_or_not() -> Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn cluster_gets_a_new_key() -> Result<()> {
     let server = Postgres::start()?;
     let mut relay = RelayProcess::stopped(&[

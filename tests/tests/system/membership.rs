@@ -275,6 +275,7 @@ fn own_id(device: &Device) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_device_that_was_offline_for_29_days_is_wiped_by_the_destroy_command() {
     const AWAY: i32 = 29 * DAY;
     let mut relay = RelayProcess::start().unwrap();

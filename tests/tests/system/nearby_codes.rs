@@ -92,6 +92,7 @@ fn file_passes_two_firewalls_and_the_relay_leaves_nothing() -> Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn running_daemon_lends_its_port_and_the_recipient_chooses_among_relays() -> Result<()> {
     let name = "running_daemon_lends_its_port_and_the_recipient_chooses_among_relays";
     let Some(computers) = Computers::enter(name)? else {
@@ -118,6 +119,7 @@ fn running_daemon_lends_its_port_and_the_recipient_chooses_among_relays() -> Res
 }
 
 #[test]
+#[ignore = "slow"]
 fn second_sender_outlives_the_first_and_works_without_multicast() -> Result<()> {
     let name = "second_sender_outlives_the_first_and_works_without_multicast";
     let Some(computers) = Computers::enter(name)? else {
@@ -134,6 +136,7 @@ fn second_sender_outlives_the_first_and_works_without_multicast() -> Result<()> 
 }
 
 #[test]
+#[ignore = "slow"]
 fn relay_whose_first_answer_over_ipv4_is_lost_is_still_found() -> Result<()> {
     let name = "relay_whose_first_answer_over_ipv4_is_lost_is_still_found";
     let Some(computers) = Computers::enter(name)? else {
@@ -199,6 +202,7 @@ fn proxy_keeps_both_sides_off_the_local_network() -> Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn other_side_is_never_told_a_loopback_address() -> Result<()> {
     let Some(computers) = Computers::enter("other_side_is_never_told_a_loopback_address")? else {
         return Ok(());

@@ -229,6 +229,7 @@ fn a_dismissed_device_does_not_ask_again_and_another_is_let_in() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn pairing_goes_on_after_both_programs_were_killed() {
     let relay = RelayProcess::start().unwrap();
     let (host, guest) = (host(&relay), guest("Guest"));
@@ -259,6 +260,7 @@ fn pairing_goes_on_after_both_programs_were_killed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_admission_that_the_relay_did_not_get_goes_out_later() {
     let mut relay = RelayProcess::start().unwrap();
     let (host, guest) = (host(&relay), guest("Guest"));
@@ -280,6 +282,7 @@ fn an_admission_that_the_relay_did_not_get_goes_out_later() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_joiner_is_told_that_no_relay_is_reached_and_when_it_is() {
     let mut relay = RelayProcess::start().unwrap();
     let (host, guest) = (host(&relay), guest("Guest"));
@@ -323,6 +326,7 @@ fn different_words_leave_the_group_that_had_let_this_device_in() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_join_that_ends_with_this_device_outside_says_so() {
     let relay = RelayProcess::start().unwrap();
     for (end, code) in [

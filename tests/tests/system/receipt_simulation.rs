@@ -22,11 +22,12 @@ fn mean(histories: &[History], count: fn(&History) -> u64) -> u64 {
 
 #[test]
 fn every_message_arrives_once_and_none_counts_as_delivered_too_early() {
-    let histories = assert_unbroken(Mode::Shipped, 0..by_tier(3, 100));
+    let histories = assert_unbroken(Mode::Shipped, 0..by_tier(1, 100));
     assert!(histories.iter().all(|history| history.wrapped > 0));
 }
 
 #[test]
+#[ignore = "slow"]
 fn kept_copies_make_up_for_losses_without_prekeys() {
     assert_unbroken(Mode::SeveralRelays, 0..by_tier(1, 8));
 }

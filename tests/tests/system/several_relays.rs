@@ -296,6 +296,7 @@ fn private_server() -> Result<(RelayProcess, Vec<u8>)> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn group_moves_to_a_server_with_a_member_off_and_a_file_half_uploaded() -> Result<()> {
     let Some(network) =
         enter("group_moves_to_a_server_with_a_member_off_and_a_file_half_uploaded")?

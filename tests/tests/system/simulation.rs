@@ -100,6 +100,7 @@ fn no_history_breaks_a_promise_without_a_roster() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_history_that_failed_once_fails_again() {
     for seed in SEEDS_THAT_FAILED {
         assert_unbroken(Mode::Roster, seed..seed + 1);

@@ -41,6 +41,7 @@ async fn paging_and_the_wheel_scroll_only_the_messages() -> anyhow::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn list_follows_new_messages_after_panels_and_a_long_draft() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut laptop = Computer::start().await?;

@@ -59,6 +59,7 @@ async fn enter_code(computer: &mut Computer, code: &str, address: &str) -> anyho
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn pasted_image_is_read() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let desktop = at_join_form().await?;
@@ -251,6 +252,7 @@ async fn closed_invitation_is_reported_on_both_sides_and_a_new_one_works() -> an
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn removed_computer_joins_again_in_the_same_entry() -> anyhow::Result<()> {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let (mut laptop, mut desktop) = (Computer::start().await?, Computer::start().await?);

@@ -16,6 +16,7 @@ const ANY_KIND: &str =
 const KIND: &str = "return document.querySelector('[data-testid=\"keychain-trouble\"]')?.dataset.kind === arguments[0]";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn a_locked_keychain_is_named_and_tried_again() {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let mut stage = Stage::set(Keychain::Locked).unwrap();

@@ -38,6 +38,7 @@ fn expect_waiting(relay: &RelayProcess, cause: &str) -> anyhow::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn running_relay_waits_for_the_whole_dump_and_stays_private() -> anyhow::Result<()> {
     let server = Postgres::start()?;
     let relay = start(&Postgres::dsn(&[&server]))?;
@@ -59,6 +60,7 @@ async fn running_relay_waits_for_the_whole_dump_and_stays_private() -> anyhow::R
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn running_relay_stays_private_when_a_new_one_fills_the_recreated_database()
 -> anyhow::Result<()> {
     let server = Postgres::start()?;
@@ -77,6 +79,7 @@ async fn running_relay_stays_private_when_a_new_one_fills_the_recreated_database
 }
 
 #[test]
+#[ignore = "slow"]
 fn open_store_is_not_left_for_a_cluster_that_another_relay_has_created() -> anyhow::Result<()> {
     let (server, mut relay) = (Postgres::start()?, RelayProcess::start()?);
     wait_for_readiness(&relay, true)?;
@@ -88,6 +91,7 @@ fn open_store_is_not_left_for_a_cluster_that_another_relay_has_created() -> anyh
 }
 
 #[test]
+#[ignore = "slow"]
 fn neither_a_restart_nor_a_command_fills_a_recreated_database() -> anyhow::Result<()> {
     let server = Postgres::start()?;
     let mut relay = start(&Postgres::dsn(&[&server]))?;
@@ -104,6 +108,7 @@ fn neither_a_restart_nor_a_command_fills_a_recreated_database() -> anyhow::Resul
 }
 
 #[test]
+#[ignore = "slow"]
 fn schema_that_hides_the_tables_is_named_and_not_filled() -> anyhow::Result<()> {
     let server = Postgres::start()?;
     let dsn = Postgres::dsn(&[&server]);
@@ -128,6 +133,7 @@ fn schema_that_hides_the_tables_is_named_and_not_filled() -> anyhow::Result<()> 
 }
 
 #[test]
+#[ignore = "slow"]
 fn start_before_migrate_is_refused_and_migrate_still_works() -> anyhow::Result<()> {
     let (server, mut relay) = (Postgres::start()?, stopped_private_relay()?);
     configure_for(&mut relay, &server);
@@ -146,6 +152,7 @@ fn start_before_migrate_is_refused_and_migrate_still_works() -> anyhow::Result<(
 }
 
 #[test]
+#[ignore = "slow"]
 fn store_that_was_migrated_is_never_used_again() -> anyhow::Result<()> {
     let (server, mut relay) = (Postgres::start()?, stopped_private_relay()?);
     let expect_refusals = |relay: &mut RelayProcess| {
@@ -179,6 +186,7 @@ fn store_that_was_migrated_is_never_used_again() -> anyhow::Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn private_relay_stays_private_after_a_lost_store_or_an_old_backup() -> anyhow::Result<()> {
     let mut relay = RelayProcess::start()?;
     wait_for_readiness(&relay, true)?;

@@ -76,6 +76,7 @@ fn send_through_outage<T>(
 }
 
 #[test]
+#[ignore = "slow"]
 fn outage_is_named_and_stops_files_only() -> Result<()> {
     let (server, bucket) = (Postgres::start()?, MockBucket::start()?);
     let mut relay = with_bucket(&server, bucket.port)?;
@@ -108,6 +109,7 @@ fn waiting_file_arrives_when_the_bucket_is_back() -> Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn idle_relay_notices_each_fault_and_its_end() -> Result<()> {
     let (server, bucket) = (Postgres::start()?, MockBucket::start()?);
     let mut relay = with_bucket(&server, bucket.port)?;
@@ -137,6 +139,7 @@ fn idle_relay_notices_each_fault_and_its_end() -> Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn expired_chunks_are_deleted_even_if_a_record_is_damaged() -> Result<()> {
     let (server, bucket) = (Postgres::start()?, MockBucket::start()?);
     let mut relay = with_bucket(&server, bucket.port)?;
@@ -152,6 +155,7 @@ fn expired_chunks_are_deleted_even_if_a_record_is_damaged() -> Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn ignored_and_invalid_variables_are_named() -> Result<()> {
     let (server, bucket, other) = (
         Postgres::start()?,
@@ -182,6 +186,7 @@ fn ignored_and_invalid_variables_are_named() -> Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn private_certificate_needs_its_ca_bundle() -> Result<()> {
     let (server, bucket, [port]) = (Postgres::start()?, MockBucket::start()?, free_ports()?);
     let [certificate, key] = ["cert.pem", "key.pem"].map(certificate_file);

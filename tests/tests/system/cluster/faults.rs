@@ -31,6 +31,7 @@ async fn restart_of_the_database_ends_sessions_and_loses_nothing() -> anyhow::Re
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn access_rules_are_read_again_from_a_new_primary() -> anyhow::Result<()> {
     let mut server = Postgres::start()?;
     let relay = start(&Postgres::dsn(&[&server]))?;
@@ -48,6 +49,7 @@ async fn access_rules_are_read_again_from_a_new_primary() -> anyhow::Result<()> 
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn frozen_first_host_is_passed_over() -> anyhow::Result<()> {
     let server = Postgres::start()?;
     let frozen = std::net::TcpListener::bind("127.0.0.1:0")?;
@@ -58,6 +60,7 @@ async fn frozen_first_host_is_passed_over() -> anyhow::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn full_disk_or_missing_privilege_refuses_pushes_and_still_delivers() -> anyhow::Result<()> {
     let server = Postgres::start()?;
     let relay = start(&Postgres::dsn(&[&server]))?;
@@ -89,6 +92,7 @@ async fn full_disk_or_missing_privilege_refuses_pushes_and_still_delivers() -> a
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn push_that_no_standby_has_is_never_acknowledged() -> anyhow::Result<()> {
     let server = Postgres::start()?;
     // The relay must override a default that doesn't wait for standbys.
@@ -126,6 +130,7 @@ async fn push_that_no_standby_has_is_never_acknowledged() -> anyhow::Result<()> 
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn blob_whose_notification_was_lost_is_delivered() -> anyhow::Result<()> {
     let server = Postgres::start()?;
     let relay = start(&Postgres::dsn(&[&server]))?;

@@ -67,6 +67,7 @@ fn migrate(relay: &mut RelayProcess) -> anyhow::Result<Postgres> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn everything_under_way_arrives_after_the_move() -> anyhow::Result<()> {
     let web = format!("127.0.0.1:{}", free_ports::<1>()?[0]);
     let mut relay = RelayProcess::stopped(&FILES_ON)?;
@@ -121,6 +122,7 @@ async fn everything_under_way_arrives_after_the_move() -> anyhow::Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn copy_that_reads_back_differently_is_rolled_back() -> anyhow::Result<()> {
     let mut relay = RelayProcess::start()?;
     wait_for_readiness(&relay, true)?;

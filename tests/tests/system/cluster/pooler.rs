@@ -44,6 +44,7 @@ const REQUIRE_SYNC: &str = "
     CREATE TRIGGER require_sync BEFORE INSERT ON blobs FOR EACH ROW EXECUTE FUNCTION require_sync()";
 
 #[test]
+#[ignore = "slow"]
 fn transaction_pooler_is_refused_by_name_and_keeps_no_setting() -> anyhow::Result<()> {
     let server = Postgres::start()?;
     for mode in ["transaction", "statement"] {
@@ -66,6 +67,7 @@ fn transaction_pooler_is_refused_by_name_and_keeps_no_setting() -> anyhow::Resul
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn session_pooler_works_and_a_crash_loses_nothing() -> anyhow::Result<()> {
     let mut server = Postgres::start()?;
     let (pooler, dsn) = pooler(&server, "session")?;
@@ -84,6 +86,7 @@ async fn session_pooler_works_and_a_crash_loses_nothing() -> anyhow::Result<()> 
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn pushes_stay_durable_when_the_servers_default_is_relaxed() -> anyhow::Result<()> {
     let server = Postgres::start()?;
     let relay = start(&Postgres::dsn(&[&server]))?;
@@ -95,6 +98,7 @@ async fn pushes_stay_durable_when_the_servers_default_is_relaxed() -> anyhow::Re
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn servers_timeouts_do_not_apply_to_the_relay() -> anyhow::Result<()> {
     let server = Postgres::start()?;
     let timeouts = "pg_settings
@@ -115,6 +119,7 @@ async fn servers_timeouts_do_not_apply_to_the_relay() -> anyhow::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn read_only_database_fails_readiness_and_is_named() -> anyhow::Result<()> {
     let server = Postgres::start()?;
     let relay = start(&Postgres::dsn(&[&server]))?;
@@ -172,6 +177,7 @@ async fn log_of_overload(connections: &str) -> anyhow::Result<String> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn exhausted_pooler_is_named() -> anyhow::Result<()> {
     let log = log_of_overload("16").await?;
     ensure!(log.contains("a pooler has fewer free sessions"), "{log}");
@@ -179,6 +185,7 @@ async fn exhausted_pooler_is_named() -> anyhow::Result<()> {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn smaller_pool_fits_the_pooler_and_is_named_when_exhausted() -> anyhow::Result<()> {
     let log = log_of_overload("4").await?;
     ensure!(

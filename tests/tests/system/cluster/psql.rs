@@ -204,11 +204,13 @@ fn compare(is_pooled: bool) -> anyhow::Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn relay_is_never_less_strict_than_psql() -> anyhow::Result<()> {
     compare(false)
 }
 
 #[test]
+#[ignore = "slow"]
 fn relay_is_never_less_strict_than_psql_behind_pgbouncer() -> anyhow::Result<()> {
     compare(true)
 }

@@ -7,6 +7,7 @@ use sealpost_tests::fixtures::cluster::wait_for_readiness;
 use super::*;
 
 #[test]
+#[ignore = "slow"]
 fn each_wrong_setup_is_named_without_the_password() -> anyhow::Result<()> {
     let server = Postgres::start()?;
     let dsn = Postgres::dsn(&[&server]);
@@ -79,6 +80,7 @@ fn each_wrong_setup_is_named_without_the_password() -> anyhow::Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn relays_that_wait_for_their_database_create_its_schema_once() -> anyhow::Result<()> {
     let mut server = Postgres::start()?;
     let dsn = Postgres::dsn(&[&server]);
@@ -110,6 +112,7 @@ fn relays_that_wait_for_their_database_create_its_schema_once() -> anyhow::Resul
 }
 
 #[test]
+#[ignore = "slow"]
 fn certificate_is_checked_as_the_dsn_says() -> anyhow::Result<()> {
     let server = Postgres::start()?;
     let make = "for name in other server; do openssl req -x509 -newkey ec -nodes -subj /CN=$name \

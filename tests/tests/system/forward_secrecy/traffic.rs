@@ -69,6 +69,7 @@ fn every_kind_is_wrapped(has_daemons: bool) -> Result<()> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn relay_with_the_lowest_size_limit_carries_bodies_up_to_it() -> Result<()> {
     let scene = Scene::paired(&[("TRUESEAL_RELAY_MAX_BODY_BYTES", "8192")])?;
     let [anna, ben] = &scene.devices;

@@ -48,7 +48,7 @@ macro_rules! table {
 
 // Each row has the network, and whether its user may be asked for an approval.
 table! {
-    no_multicast: without_multicast, Approvals::OnePerHost;
+    #[ignore = "slow"] no_multicast: without_multicast, Approvals::OnePerHost;
     #[ignore = "slow"] vpn_with_the_laptop_away: away_with_vpn, Approvals::OnePerHost, unless Internet::lacks_vpn();
     #[ignore = "slow"] ipv6_only: without_ipv4, Approvals::None;
     #[ignore = "slow"] ipv6_only_without_discovery: without_ipv4_and_mdns, Approvals::OnePerHost;

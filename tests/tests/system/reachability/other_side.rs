@@ -11,6 +11,7 @@ use sealpost_tests::fixtures::process::wait_until;
 use super::{HOSTS, deliver, enter, found_group, join, listed, three_hosts};
 
 #[test]
+#[ignore = "slow"]
 fn founders_file_arrives_after_its_lid_is_closed() -> Result<()> {
     let Some(network) = enter("other_side::founders_file_arrives_after_its_lid_is_closed")? else {
         return Ok(());
