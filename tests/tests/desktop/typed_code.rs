@@ -128,7 +128,6 @@ async fn until_error(window: &AppWindow, code: &str) -> anyhow::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "slow"]
 async fn two_windows_pair_by_a_code_that_is_read_out() {
     let _turn = crate::ONE_AT_A_TIME.lock().await;
     let stage = Stage::set().unwrap();

@@ -143,7 +143,6 @@ fn invitation_from_an_unknown_device_continues_only_a_named_group() -> anyhow::R
 }
 
 #[test]
-#[ignore = "slow"]
 fn backup_passes_through_a_pipe_with_and_without_daemons() -> anyhow::Result<()> {
     let scene = Scene::new(1_200_000)?;
     for (has_daemons, source) in [(false, "-"), (true, "/dev/stdin")] {

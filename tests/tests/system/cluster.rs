@@ -117,7 +117,6 @@ fn cluster_under_load_survives_kills_and_a_failover() {
 }
 
 #[test]
-#[ignore = "slow"]
 fn file_arrives_through_rolling_restarts() -> anyhow::Result<()> {
     let mut cluster = Cluster::start(&FILES_ON)?;
     let (sender, recipient) = (Device::new("cli", "Anna")?, Device::new("cli", "Ben")?);

@@ -262,7 +262,6 @@ fn network_silence(
 }
 
 #[test]
-#[ignore = "slow"]
 fn the_app_lists_relays_and_announces_its_own_until_it_is_told_not_to() {
     let name = "home_network::the_app_lists_relays_and_announces_its_own_until_it_is_told_not_to";
     let Some(network) = HomeNetwork::enter(name).unwrap() else {

@@ -76,7 +76,6 @@ fn send_through_outage<T>(
 }
 
 #[test]
-#[ignore = "slow"]
 fn outage_is_named_and_stops_files_only() -> Result<()> {
     let (server, bucket) = (Postgres::start()?, MockBucket::start()?);
     let mut relay = with_bucket(&server, bucket.port)?;
