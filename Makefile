@@ -8,7 +8,7 @@ HISTORIES ?= 4000
 
 # Huge pages for rustc's allocator save it most page faults on Linux. Not for benchmarks,
 # whose peers read the same variable.
-run install check test test-full test-windows compat package package-windows package-arm64: export MALLOC_CONF ?= thp:always,metadata_thp:always
+run install check test test-full test-repeat test-windows compat package package-windows package-arm64: export MALLOC_CONF ?= thp:always,metadata_thp:always
 
 # A program of tests/src/bin. Those that start the relay or the client build them first.
 TOOL = cargo run --quiet --features sealpost-tests/tools --bin
@@ -34,16 +34,19 @@ cluster: setup ## PostgreSQL, three relays and HAProxy on loopback, until Ctrl+C
 	@$(TOOL) cluster
 
 ##@ Test
-.PHONY: check test test-full test-windows journeys compat wormhole
+.PHONY: check test test-repeat test-full test-windows journeys compat wormhole
 
 check: ## formatting, lints and unit tests, for use while working
 	@scripts/setup check
 	@scripts/test check
 
-test: setup ## the gate: every check, and end-to-end tests of every feature
+test: setup ## the gate: every linter, the unit tests, and an end-to-end test of each feature
 	@scripts/test gate
 
-test-full: setup ## the gate and everything slower; JOB=slow, windows, compat or packages for one part; needs root
+test-repeat: setup ## the tests that a change adds, 20 times beside a busy core; BASE= the commit before the change
+	@scripts/test-repeat $(BASE)
+
+test-full: setup ## the gate and everything slower; JOB=slow, cluster, wormhole, checkers, windows, compat or packages; needs root
 	@scripts/test full $(JOB)
 
 test-windows: setup ## the Windows builds of everything but the app, and the demo, under Wine
@@ -56,7 +59,7 @@ compat: setup ## check this version against the programs, data and API of earlie
 	@scripts/compat
 
 wormhole: setup ## the tests of Magic Wormhole's client and server, Python and Rust clients, against the relay
-	@scripts/test full build wormhole
+	@scripts/test full wormhole
 
 ##@ Search for bugs
 .PHONY: model sim sim-membership sim-link soak soak-cluster fuzz

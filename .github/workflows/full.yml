@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [slow, windows, compat, packages]
+        job: [slow, cluster, wormhole, checkers, windows, compat, packages]
     runs-on: ubuntu-24.04
     # The tests make networks of their own, and install the packages on a clean system.
     container:
