@@ -266,7 +266,13 @@ impl EmbeddedRelay {
         let names = name
             .into_iter()
             .chain(self.with_running(|relay| relay.local_name()));
-        WebConfig::bundled(self.listen_address(port), names.collect())
+        let mut config = WebConfig::bundled(self.listen_address(port), names.collect());
+        // The rates are counted in real time, while the tests skip through their phones' delays.
+        if cfg!(test) {
+            config.limits.request_rate.burst = 100_000;
+            config.limits.put_rate.burst = 100_000;
+        }
+        config
     }
 
     /// Reads the running relay without a clone of it, which would keep `stop` from owning it.

@@ -130,9 +130,10 @@ async fn converge(round: &mut impl AsyncFnMut() -> Settled, mut steps: Option<u6
     }
 }
 
-/// Never zero, so that a timer that stays due can't stop the time.
+/// Never less than 100 ms. Timers that are close together then share a round, and one that stays
+/// due can't stop the time.
 fn next_timer(settled: Settled) -> Duration {
-    Duration::from_millis(settled.next_timer_ms.unwrap_or(u64::MAX).max(10))
+    Duration::from_millis(settled.next_timer_ms.unwrap_or(u64::MAX).max(100))
 }
 
 async fn round() -> Settled {

@@ -18,6 +18,7 @@ use sealpost_protocol::link::feed::{FromDesktop, FromPhone, Message, tail_key};
 use sealpost_protocol::link::key::{Direction, LinkToken, MailboxId};
 use sealpost_protocol::link::payload::PayloadId;
 use sealpost_relay::mailbox::Refusal;
+use sealpost_testkit::TestRelay;
 
 pub(super) use self::test_phone::TestPhone;
 use super::*;
@@ -109,6 +110,13 @@ async fn relay_is(app: &App, on: bool) {
         .set_relay_running(SetRelayRunning { on })
         .await
         .unwrap();
+}
+
+/// Starts a server for phones. It counts requests in real time, which the tests skip.
+async fn phone_server() -> TestRelay {
+    let server = TestRelay::builder();
+    let server = server.web(|web| web.limits.request_rate.burst = 100_000);
+    server.start().await
 }
 
 #[tokio::test(flavor = "multi_thread")]

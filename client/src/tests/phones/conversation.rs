@@ -6,7 +6,7 @@ use rand_core::{OsRng, RngCore as _};
 use sealpost_engine::keys::KeyStore as _;
 use sealpost_protocol::label;
 use sealpost_protocol::link::feed::GROUPS_KEY;
-use sealpost_testkit::{TestRelay, sqlcipher};
+use sealpost_testkit::sqlcipher;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 
@@ -209,7 +209,7 @@ async fn phone_replies_reacts_edits_and_deletes_for_everyone() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn phone_paired_through_a_server_edits_its_own_message() {
-    let server = TestRelay::builder().web(|_| {}).start().await;
+    let server = phone_server().await;
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;
     let (url, group) = (server.url(), app.start_group().await);

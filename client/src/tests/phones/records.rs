@@ -184,7 +184,7 @@ async fn phone_keeps_its_groups_through_the_same_server_but_not_through_another(
     let (_data, app, group) = alone().await;
     let mut servers = Vec::new();
     for _ in 0..2 {
-        servers.push(TestRelay::builder().web(|_| {}).start().await);
+        servers.push(phone_server().await);
     }
     let start = async |server: &TestRelay, instead_of| {
         let url = server.url();
