@@ -89,7 +89,7 @@ pub(crate) struct Groups {
     this: Weak<Self>,
     state: Mutex<State>,
     /// Held during [`Self::save_ends`], so that a concurrent call also waits for the write.
-    saving_ends: tokio::sync::Mutex<()>,
+    pub(crate) saving_ends: tokio::sync::Mutex<()>,
     /// Held while cached counts are reloaded or a read position is published, so that a concurrent
     /// task never sees or stores outdated counts.
     counting: tokio::sync::Mutex<()>,

@@ -87,8 +87,6 @@ struct RecordedWindow {
     screens: Mutex<Vec<Screen>>,
     /// Until its sender is gone, the service that shows notifications doesn't answer.
     hung_notices: Mutex<Option<std::sync::mpsc::Receiver<()>>>,
-    /// Whoever tells the tray next meets the test there twice, and stands still in between.
-    halt: Mutex<Option<Arc<std::sync::Barrier>>>,
     emit_count: AtomicUsize,
     rows: watch::Sender<Option<MessagesChanged>>,
     tray: Mutex<Option<TrayView>>,
@@ -138,7 +136,6 @@ impl RecordedWindow {
             view: watch::Sender::new(None),
             screens: Mutex::default(),
             hung_notices: Mutex::default(),
-            halt: Mutex::default(),
             emit_count: AtomicUsize::new(0),
             rows: watch::Sender::new(None),
             tray: Mutex::new(None),
@@ -257,10 +254,6 @@ impl Window for RecordedWindow {
     }
 
     fn update_tray(&self, tray: TrayView) {
-        if let Some(halt) = self.halt.lock().unwrap().take() {
-            halt.wait();
-            halt.wait();
-        }
         self.emit_count.fetch_add(1, Ordering::SeqCst);
         *self.tray.lock().unwrap() = Some(tray);
     }

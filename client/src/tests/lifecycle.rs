@@ -278,15 +278,12 @@ async fn how_a_group_ended_is_kept_before_it_is_told_and_not_while_the_engine_sa
         status: Status::NotJoined,
         reason: Some(Reason::Removed),
     };
-    // The task that writes it later stands still meanwhile.
-    let halt = Arc::new(std::sync::Barrier::new(2));
-    *app.window.halt.lock().unwrap() = Some(Arc::clone(&halt));
-    app.controller.context.changed();
-    halt.wait();
-    app.controller.client.groups.handle_event(&group, removed);
-    let written_at_once = ENDED_GROUPS.get(&profile).remove(&group);
-    halt.wait();
-    assert_eq!(written_at_once, None);
+    let groups = &app.controller.client.groups;
+    // Every task that could write it later waits for this lock.
+    let saving = groups.saving_ends.lock().await;
+    groups.handle_event(&group, removed);
+    assert_eq!(ENDED_GROUPS.get(&profile).remove(&group), None);
+    drop(saving);
     // This looks at each view as it comes, because the order is what is tested.
     app.window
         .until("the end", |view| {
