@@ -45,8 +45,8 @@ use crate::view::{CohesionView, ConnectionState, GroupStatus, GroupView, MarkRea
 /// The shortest time between two looks: a burst of messages is told together.
 pub(crate) const PACE: Duration = Duration::from_millis(50);
 
-/// When it is looked again without a reason: what had to wait may go now.
-const PATIENCE: Duration = Duration::from_secs(10);
+/// How often the feed runs without an event, because what had to wait may go by then.
+const RETRY_INTERVAL: Duration = Duration::from_secs(10);
 
 /// How many messages of a phone are taken at once.
 const ARRIVED_AT_ONCE: usize = 50;
@@ -111,7 +111,7 @@ pub(crate) async fn run(phones: Weak<Phones>, links: Links, due: Arc<Notify>) {
                 None => return,
             },
             () = idle(due.notified()) => None,
-            () = sleep(PATIENCE) => None,
+            () = sleep(RETRY_INTERVAL) => None,
         };
         let Some(phones) = phones.upgrade() else {
             return;
