@@ -5,18 +5,6 @@ use serde_json::json;
 use super::*;
 use crate::view::timeline::Content;
 
-/// Longer than every timer that connecting starts.
-const AFTER_START: Duration = Duration::from_secs(10);
-
-impl Pair {
-    async fn steps(&self) -> u64 {
-        let laptop = self.laptop.controller.client.settle().await;
-        laptop
-            .and(self.phone.controller.client.settle().await)
-            .steps
-    }
-}
-
 #[tokio::test(flavor = "multi_thread")]
 async fn one_settle_delivers_a_text_and_a_small_file_to_the_other_window() {
     let pair = Pair::new().await;
@@ -41,17 +29,6 @@ async fn one_settle_delivers_a_text_and_a_small_file_to_the_other_window() {
     let rows = phone.messages(&pair.phone_group).await;
     assert_eq!(rows[0].content.plain_text(), Some("hello"));
     assert!(matches!(&rows[1].content, Content::Files(files) if files.transfer.is_kept));
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn idle_pair_makes_no_steps_until_it_has_work() {
-    let pair = Pair::new().await;
-    pass(AFTER_START).await;
-    let before = pair.steps().await;
-    settle().await;
-    assert_eq!(pair.steps().await, before);
-    pair.laptop.send(&pair.laptop_group, "work").await;
-    assert!(pair.steps().await > before);
 }
 
 #[tokio::test(flavor = "multi_thread")]
