@@ -45,4 +45,4 @@ use {crypto_secretbox as _, proptest as _};
 
 pub use clock::TestClock;
 pub use log::CapturedLog;
-pub use relay::{TestRelay, TestRelayBuilder, loopback_config};
+pub use relay::{TestRelay, TestRelayBuilder, loopback_config, without_rates};

@@ -15,8 +15,8 @@ use sealpost_protocol::key::NoiseSecret;
 use sealpost_relay::cluster::open_operator;
 use sealpost_relay::store::{Operator, Quota};
 use sealpost_relay::{
-    Clock, Config, FileStats, FilesConfig, Numbers, Options, Ports, Relay, StartError,
-    StoreOpenError, SystemClock, WebConfig,
+    Clock, Config, FileStats, FilesConfig, Numbers, Options, Ports, Rate, Relay, StartError,
+    StoreOpenError, SystemClock, WebConfig, WebLimits,
 };
 use tempfile::TempDir;
 
@@ -42,6 +42,23 @@ pub fn loopback_config(directory: &Path) -> Config {
     };
     config.store.disk_free_bytes_min = 0;
     config
+}
+
+/// Returns `limits` with rates that no test reaches. The web port counts them in real time, while
+/// tests skip their phones' delays.
+pub fn without_rates(limits: WebLimits) -> WebLimits {
+    let many = Rate {
+        count: 100_000,
+        period: Duration::from_secs(1),
+        burst: 100_000,
+    };
+    WebLimits {
+        request_rate: many,
+        put_rate: many,
+        failure_rate: many,
+        creation_rate: many,
+        ..limits
+    }
 }
 
 /// Configures a [`TestRelay`]. The defaults are [`loopback_config`] in a new temporary directory,

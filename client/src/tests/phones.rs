@@ -112,10 +112,9 @@ async fn relay_is(app: &App, on: bool) {
         .unwrap();
 }
 
-/// Starts a server for phones. It counts requests in real time, which the tests skip.
 async fn phone_server() -> TestRelay {
     let server = TestRelay::builder();
-    let server = server.web(|web| web.limits.request_rate.burst = 100_000);
+    let server = server.web(|web| web.limits = sealpost_testkit::without_rates(web.limits));
     server.start().await
 }
 

@@ -26,7 +26,7 @@ const LIBFAKETIME = "/usr/$LIB/faketime/libfaketime.so.1";
 /** Timers that are due within this time are waited out. It equals `QUIET` in testkit/src/settle.rs. */
 const QUIET_MS = 2500;
 /** Keeps a timer that stays due from stopping the time. */
-const DELAY_MS_MIN = 10;
+const DELAY_MS_MIN = 100;
 
 interface Settled {
   steps: number;

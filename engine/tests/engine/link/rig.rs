@@ -15,9 +15,9 @@ use sealpost_engine::link::{
 };
 use sealpost_engine::profile::ProfileId;
 use sealpost_protocol::link::payload::PayloadId;
-use sealpost_relay::{Claims, Rate, WebLimits};
+use sealpost_relay::{Claims, WebLimits};
 use sealpost_testkit::wait::{until, until_async};
-use sealpost_testkit::{TestClock, TestRelay, settle};
+use sealpost_testkit::{TestClock, TestRelay, settle, without_rates};
 
 /// Starts a relay with a web port on which anyone may create mailboxes.
 pub(crate) async fn start_relay() -> TestRelay {
@@ -26,20 +26,9 @@ pub(crate) async fn start_relay() -> TestRelay {
 
 /// Starts a relay with a web port whose rate limits no test reaches.
 pub(crate) async fn start_relay_with(claims: Claims) -> TestRelay {
-    let many = Rate {
-        count: 100_000,
-        period: Duration::from_secs(1),
-        burst: 100_000,
-    };
     let relay = TestRelay::builder().web(|web| {
         web.claims = claims;
-        web.limits = WebLimits {
-            request_rate: many,
-            put_rate: many,
-            failure_rate: many,
-            creation_rate: many,
-            ..WebLimits::default()
-        };
+        web.limits = without_rates(WebLimits::default());
     });
     relay.start().await
 }
