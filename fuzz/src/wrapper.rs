@@ -50,7 +50,9 @@ pub(crate) fn run(bytes: &[u8]) {
         wrapper = wrapper.joined(&encapsulation).unwrap_or(wrapper);
     }
     let opens = wrapper.open(&SECRET, &RECIPIENT, &AUTHOR).is_ok();
-    assert_eq!(opens, bytes == split || bytes == GENUINE.whole());
+    // `parse` has checked that nothing but the recipient's field can precede a wrapper.
+    let is_genuine = bytes.ends_with(&split) || bytes.ends_with(&GENUINE.whole());
+    assert_eq!(opens, is_genuine);
 }
 
 pub(crate) fn seeds() -> Vec<Vec<u8>> {

@@ -21,12 +21,17 @@ use zeroize::Zeroizing;
 use self::suite::ContentKey;
 use crate::key::{NoisePublic, SigningPublic};
 use crate::label;
-use crate::limit::{ENVELOPE_BYTES_MAX, SEALED_KEY_BYTES, TAG_BYTES, WRAPPER_HINT_BYTES};
+use crate::limit::{
+    ENVELOPE_BYTES_MAX, KEY_BYTES, SEALED_KEY_BYTES, TAG_BYTES, WRAPPER_HINT_BYTES,
+};
 
 pub use encapsulation::{Encapsulation, Hint};
 pub use prekey::{Prekey, PrekeyId, PrekeySecret};
 pub use status::PrekeyStatus;
 pub(crate) use status::WirePrekeyStatus;
+
+/// The key and length of protobuf field 3, the recipient, which only [`with_recipient`] adds.
+const RECIPIENT_HEADER: &[u8] = &[0x1a, 0x20];
 
 /// Protobuf field 7 with the version 21328, and then the key and length of field 10, the hint.
 const PREFIX: &[u8] = &[0x38, 0xd0, 0xa6, 0x01, 0x52, 0x10];
@@ -71,6 +76,14 @@ pub fn wrap(
     rng: &mut (impl RngCore + CryptoRng),
 ) -> Result<Wrapped, WrapperError> {
     Wrapping::new(prekey, recipient, author, rng)?.wrap(envelope)
+}
+
+/// Returns the wrapper `blob` with its recipient in front, as TrueSeal's relay requires of every
+/// blob. Returns `None` if `blob` is no wrapper or has that field already.
+#[must_use]
+pub fn with_recipient(blob: &[u8], recipient: &NoisePublic) -> Option<Vec<u8>> {
+    let is_plain_wrapper = blob.starts_with(PREFIX);
+    is_plain_wrapper.then(|| [RECIPIENT_HEADER, recipient.as_bytes(), blob].concat())
 }
 
 /// A content key for a batch of envelopes, which then share the cost of one encapsulation.
@@ -188,10 +201,14 @@ impl core::fmt::Debug for Wrapper<'_> {
 }
 
 impl<'a> Wrapper<'a> {
-    /// Parses a blob. Returns `None` for anything but the exact layout of a wrapper, from which a
-    /// bare envelope differs in its first byte.
+    /// Parses a blob. Returns `None` for anything but the exact layout of a wrapper.
     #[must_use]
     pub fn parse(blob: &'a [u8]) -> Option<Self> {
+        // The recipient is for the relay. `open` authenticates the real one.
+        let blob = match blob.strip_prefix(RECIPIENT_HEADER) {
+            Some(field) => field.get(KEY_BYTES..)?,
+            None => blob,
+        };
         let (hint, rest) = blob.strip_prefix(PREFIX)?.split_first_chunk()?;
         let hint = Hint::from_bytes(*hint);
         let (encapsulation, rest) = match rest.strip_prefix(SEALED_KEY_HEADER) {

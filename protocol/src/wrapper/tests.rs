@@ -186,6 +186,23 @@ fn only_the_exact_encoding_is_a_wrapper() {
 }
 
 #[test]
+fn wrapper_with_its_recipient_opens_and_nothing_else_gets_that_field() {
+    let (keys, blob) = (Keys::new(), vector("blob"));
+    let recipient = NoisePublic::from_bytes([7; KEY_BYTES]);
+    let named = with_recipient(&blob, &recipient).unwrap();
+    assert_eq!(named, [&[0x1a, 0x20], &[7; KEY_BYTES][..], &blob].concat());
+    let envelope = vectors::bytes("/envelope/envelope");
+    assert_eq!(
+        keys.open(&Wrapper::parse(&named).unwrap()),
+        Ok(envelope.clone())
+    );
+    assert!((0..named.len()).all(|at| Wrapper::parse(&named[..at]).is_none()));
+
+    assert_eq!(with_recipient(&named, &recipient), None);
+    assert_eq!(with_recipient(&envelope, &recipient), None);
+}
+
+#[test]
 fn envelope_decoder_reads_both_forms_as_a_newer_version() {
     let wrapped = Keys::new().wrap(b"hello").unwrap();
     for blob in [wrapped.whole(), wrapped.split().1] {

@@ -141,6 +141,7 @@ impl RelayTasks {
             registrar: jobs.clone(),
             dialler: Dialler::Network,
             dialect: shared.dialect.clone(),
+            names_recipients: false,
             timing: Timing::default(),
         };
         Self {

@@ -8,6 +8,7 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Mutex};
 
 use sealpost_protocol::frame::Frame;
+use sealpost_protocol::wrapper::with_recipient;
 use tokio::io::AsyncWriteExt;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::sync::watch;
@@ -55,6 +56,9 @@ pub(crate) struct Pusher {
     pub(crate) registrar: UnboundedSender<Job>,
     pub(crate) dialler: Dialler,
     pub(crate) dialect: DialectMemory,
+    /// Whether the relay has refused a wrapper as malformed, as TrueSeal's does unless the wrapper
+    /// names its recipient. The dialect is no proof of that, because our relay speaks both.
+    pub(crate) names_recipients: bool,
     pub(crate) timing: Timing,
 }
 
@@ -99,6 +103,7 @@ impl Pusher {
                     None => return,
                 }
             }
+            self.names_recipients &= matches!(self.relays.has_changed(), Ok(false));
             let relay = self.relays.borrow_and_update().clone();
             let mut relays = self.relays.clone();
             let open = match relay {
@@ -197,7 +202,7 @@ impl Pusher {
                     Ok(record) => {
                         let answer = answer(&mut open, &record);
                         match (answer, unanswered.pop_front()) {
-                            (Some(outcome), Some(push)) => self.finish(push, outcome),
+                            (Some(outcome), Some(push)) => queue.extend(self.finish(push, outcome)),
                             (_, push) => {
                                 unanswered.extend(push);
                                 (self.report)(Report::BadFrame);
@@ -220,10 +225,15 @@ impl Pusher {
     async fn start(
         &self,
         open: &mut Open,
-        push: Push,
+        mut push: Push,
         unanswered: &mut VecDeque<Push>,
         end: Instant,
     ) -> Result<(), Stop> {
+        if self.names_recipients
+            && let Some(named) = with_recipient(&push.envelope, &push.recipient)
+        {
+            push.envelope = named;
+        }
         let frame = Frame::Push {
             recipient: push.recipient,
             envelope: &push.envelope,
@@ -243,7 +253,14 @@ impl Pusher {
         }
     }
 
-    fn finish(&self, push: Push, outcome: PushOutcome) {
+    /// Passes on the relay's answer. Returns the push if it is to be sent again.
+    fn finish(&mut self, push: Push, outcome: PushOutcome) -> Option<Push> {
+        if outcome == PushOutcome::Refused(Refusal::Malformed)
+            && with_recipient(&push.envelope, &push.recipient).is_some()
+        {
+            self.names_recipients = true;
+            return Some(push);
+        }
         let id = push.id;
         if let PushOutcome::Refused(refusal) = outcome
             && !refusal.is_permanent()
@@ -252,9 +269,10 @@ impl Pusher {
                 .send(Job::Repeat(vec![push], refusal))
                 .is_ok()
         {
-            return;
+            return None;
         }
         (self.report)(Report::Pushed(id, outcome));
+        None
     }
 
     async fn connect(&self, relay: &RelayAddress) -> Result<Open, SessionFault> {

@@ -61,6 +61,7 @@ impl Rig {
             failure: PushFailure::default(),
             registrar: jobs.clone(),
             dialect: dialect::DialectMemory::default(),
+            names_recipients: false,
             dialler,
             timing,
         };

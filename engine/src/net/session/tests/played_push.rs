@@ -53,6 +53,7 @@ impl Rig {
             failure: PushFailure::default(),
             registrar: unbounded_channel().0,
             dialect: dialect::DialectMemory::default(),
+            names_recipients: false,
             dialler: Dialler::Mock(Arc::new(connect)),
             timing: Timing::default(),
         };

@@ -30,6 +30,7 @@ impl Rig {
             failure: shared_failure,
             registrar: unbounded_channel().0,
             dialect: dialect::DialectMemory::default(),
+            names_recipients: false,
             dialler: Dialler::Network,
             timing,
         };
