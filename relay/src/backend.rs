@@ -9,6 +9,7 @@
 //! - the methods that return statistics never wait, and may be stale until
 //!   [`Inboxes::refresh_stats`].
 
+pub(crate) mod admission;
 pub(crate) mod local;
 
 use std::collections::BTreeSet;
@@ -24,7 +25,7 @@ use sealpost_protocol::link::key::{Direction, MailboxId};
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
-use crate::admission::Submission;
+use self::admission::Submission;
 use crate::files::{Files, Transfers};
 use crate::mailbox::{
     Claimed, DirectionHead, MailboxAccess, MailboxSums, Making, Page, PageIndex, Stored,
@@ -215,4 +216,11 @@ pub(crate) trait Links: Send + Sync {
     fn in_memory(&self) -> Option<&dyn MailboxStore> {
         None
     }
+}
+
+/// Reads the capacity on a blocking thread, as it queries the disk. Returns `None` on a panic.
+pub(crate) async fn capacity_of(store: &Arc<dyn Inboxes>) -> Option<Capacity> {
+    let store = Arc::clone(store);
+    let asking = tokio::task::spawn_blocking(move || store.capacity());
+    asking.await.ok()
 }

@@ -36,11 +36,11 @@ use self::registrations::ClusterRegistrations;
 use self::transfers::{ChunkStorage, ClusterTransfers};
 use self::wormholes::ClusterWormholes;
 use crate::backend::Backend;
-use crate::clock::Clock;
 use crate::config::{ClusterConfig, Config, Options};
-use crate::database_error::DatabaseError;
 use crate::files::Files;
+use crate::os::clock::Clock;
 use crate::start_error::StartError;
+use crate::store::database_error::DatabaseError;
 
 pub use import::{ImportError, Imported};
 pub use operator::{is_unused, open_operator};

@@ -4,6 +4,7 @@
 //! opens no file or socket. A relay never starts with a lifetime or a body size limit above the
 //! protocol's maximum, whichever source set it.
 
+mod authority;
 mod cluster;
 mod dsn;
 mod duration;
@@ -25,6 +26,7 @@ use sealpost_protocol::limit;
 
 use crate::limits::{MailboxLimits, SessionLimits, StoreLimits};
 
+pub use authority::Authority;
 pub use cluster::{BucketConfig, ClusterConfig};
 pub use dsn::Dsn;
 pub(crate) use dsn::Verification;

@@ -25,10 +25,10 @@ use self::buffers::Buffers;
 pub(crate) use self::chunk_store::{ChunkFolder, ChunkStore};
 pub(crate) use self::ledger::UploadRequest;
 pub(crate) use self::local::LocalTransfers;
-use crate::clock::Clock;
 use crate::config::FilesConfig;
-use crate::mutex::lock;
-use crate::occupancy::Occupancy;
+use crate::limits::occupancy::Occupancy;
+use crate::os::clock::Clock;
+use crate::os::lock;
 
 /// Stores the metadata records and the chunks of all file transfers.
 #[async_trait]

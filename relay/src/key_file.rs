@@ -18,8 +18,8 @@ use rand_core::{OsRng, RngCore};
 use sealpost_protocol::key::NoiseSecret;
 use zeroize::Zeroizing;
 
-use crate::folder::{beside, create_private_folder, folder_of, private_file_new, sync_folder};
-use crate::text_file;
+use crate::os::folder::{beside, create_private_folder, folder_of, private_file_new, sync_folder};
+use crate::os::text_file;
 
 /// Why there is no key. Paths are not repeated; the caller knows which one it gave.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
@@ -168,7 +168,7 @@ fn write_private(path: &Path, key: &NoiseSecret) -> io::Result<()> {
     let mut file = private_file_new(path)?;
     let written = file
         .write_all(text.as_bytes())
-        .and_then(|()| crate::fsync::all(&file));
+        .and_then(|()| crate::os::fsync::all(&file));
     // It is this call's own file, and half of it would be in the way of the next attempt.
     written.inspect_err(|_| drop(fs::remove_file(path)))
 }

@@ -18,84 +18,67 @@
 //!
 //! # Design
 //!
-//! A message enters through `endpoints::native`, is checked by `admission` against `limits`, and is
+//! A message enters through `endpoints::native`, is checked by `backend::admission` against `limits`, and is
 //! committed by [`store`]. File transfers are in `files`. Phones use `endpoints::web` and
 //! `endpoints::link`, under the rules in [`mailbox`]. [`cluster`] runs relays on PostgreSQL.
 
 #[macro_use]
 mod redact;
 
-mod access;
-mod admission;
-mod announcer;
-mod authority;
 mod backend;
-mod capacity_log;
-mod clock;
 pub mod cluster;
 pub mod command_line;
 mod config;
-mod database_error;
 mod endpoints;
 mod files;
-mod folder;
-mod fsync;
-mod health;
-mod in_process;
-mod interfaces;
 pub mod key_file;
 mod limits;
-mod listener;
 pub mod mailbox;
 mod metrics;
-mod mutex;
-mod occupancy;
+mod os;
 pub mod process;
 mod relay;
-mod shares;
-mod sql;
 mod start_error;
 pub mod store;
 pub mod terminal_code;
-pub mod text_file;
 pub mod transit;
 pub mod wormhole;
 
-pub use admission::{Admission, Submission};
-pub use announcer::AnnounceError;
-pub use authority::Authority;
-pub use clock::{Clock, SystemClock};
+pub use backend::admission::{Admission, Submission};
 pub use config::{
-    AccessMode, BucketConfig, Claims, ClusterConfig, Config, ConfigError, Dsn, DurationError,
-    FilesConfig, Hosts, Options, Place, Reason, Settings, SuppliedKey, TlsFiles, TransitConfig,
-    WebConfig, WormholeConfig, effective_toml, effective_toml_in, effective_toml_with, everywhere,
-    parse_duration, parse_size,
+    AccessMode, Authority, BucketConfig, Claims, ClusterConfig, Config, ConfigError, Dsn,
+    DurationError, FilesConfig, Hosts, Options, Place, Reason, Settings, SuppliedKey, TlsFiles,
+    TransitConfig, WebConfig, WormholeConfig, effective_toml, effective_toml_in,
+    effective_toml_with, everywhere, parse_duration, parse_size,
 };
-pub use database_error::{DatabaseError, HiddenTables};
 pub use endpoints::link::{
     DirectionRequest, MailboxRequest, Route, RouteError, WATCH_PROTOCOL, bearer_of_header,
     bearer_of_protocols,
 };
+pub use endpoints::mailboxes::Mailboxes;
 pub use endpoints::web::{
     ChunkAnswer, ChunkRequest, PhoneFiles, answer_forwarded, check_certificate,
 };
 pub use files::FileStats;
-pub use in_process::Mailboxes;
-pub use interfaces::{OwnAddress, own_addresses, reachable_addresses};
 pub use limits::{
     BLOB_OVERHEAD_BYTES, MailboxLimits, PushRate, PushRates, Rate, Rates, SessionLimits,
     StoreLimits, WebLimits, WormholeLimits, WormholeRates, WormholeTimes,
 };
+pub use os::clock::{Clock, SystemClock};
+pub use os::interfaces::{OwnAddress, own_addresses, reachable_addresses};
+pub use os::text_file;
+pub use relay::announcer::AnnounceError;
 pub use relay::{Numbers, Ports, Relay};
 pub use start_error::{CertificateError, Port, StartError};
 pub use store::StoreOpenError;
+pub use store::database_error::{DatabaseError, HiddenTables};
 
 /// Items that only Sealpost's own crates use. They are outside the promise of compatibility and can
 /// change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::endpoints::listener::is_free;
     pub use crate::limits::InboxUsage;
-    pub use crate::listener::is_free;
     pub use crate::relay::code_announcement::AnnounceCodesExt;
     pub use crate::relay::holdings::HoldingsExt;
 }

@@ -1,10 +1,11 @@
 //! The resource limits per recipient, per device and for the whole relay.
 //!
-//! This module defines the limits and their token buckets ([`rates`]). It reads no clock and takes
-//! no lock. The native endpoint's limits are keyed on the recipient or the device key, or are
-//! global. Only the web endpoint's are keyed on IP addresses, which are kept until the bucket
-//! refills.
+//! This module defines the limits, their token buckets ([`rates`]) and their counters
+//! ([`occupancy`]). It reads no clock. The native endpoint's limits are keyed on the recipient or
+//! the device key, or are global. Only the web endpoint's are keyed on IP addresses, which are kept
+//! until the bucket refills.
 
+pub(crate) mod occupancy;
 mod rates;
 mod web;
 mod wormhole;

@@ -4,6 +4,8 @@
 //! disk is touched. Shutdown stops accepting connections, lets pushes in progress commit, cancels
 //! the remaining sessions and closes the store.
 
+pub(crate) mod announcer;
+mod capacity_log;
 pub(crate) mod code_announcement;
 pub(crate) mod holdings;
 mod startup;
@@ -21,21 +23,21 @@ use sealpost_protocol::key::{NoisePublic, NoiseSecret};
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
+use self::announcer::{AnnounceError, Announcer};
 use self::startup::Setup;
-use crate::announcer::{self, AnnounceError, Announcer};
-use crate::authority::Authority;
 use crate::backend::{Inboxes, local};
-use crate::clock::Clock;
 use crate::cluster::{Cluster, ClusterError};
+use crate::config::Authority;
 use crate::config::{AccessMode, Config, Options, WebConfig};
+use crate::endpoints::mailboxes::Mailboxes;
 use crate::endpoints::native::NativeEndpoint;
 use crate::endpoints::transit::Transit;
 use crate::endpoints::web::{OpenEndpoint, PhoneFiles, WebPort};
 use crate::endpoints::wormhole::Wormholes;
 use crate::files::FileStats;
-use crate::in_process::Mailboxes;
 use crate::metrics::WebMetrics;
-use crate::mutex::lock;
+use crate::os::clock::Clock;
+use crate::os::lock;
 use crate::start_error::StartError;
 use crate::store::Capacity;
 
@@ -490,7 +492,7 @@ impl fmt::Debug for Relay {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::clock::SystemClock;
+    use crate::os::clock::SystemClock;
 
     #[tokio::test]
     async fn ended_resolves_when_the_store_closes() {

@@ -14,6 +14,7 @@ pub(crate) mod access_table;
 mod backup;
 #[cfg(test)]
 mod conformance;
+pub(crate) mod database_error;
 mod disk;
 mod envelope_cache;
 mod free_space;
@@ -33,7 +34,9 @@ mod private_marker;
 mod reader;
 mod registry;
 mod schema;
+pub(crate) mod shares;
 mod spool;
+pub(crate) mod sql;
 mod sqlite;
 mod wal;
 #[cfg(test)]
@@ -53,13 +56,13 @@ use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::link::key::{Direction, MailboxId};
 use tokio::sync::{Notify, OwnedSemaphorePermit, oneshot};
 
-use crate::database_error::DatabaseError;
+use self::database_error::DatabaseError;
+use self::shares::ShareLease;
+use self::sql::SqlError;
 use crate::mailbox::{
     Claimed, DirectionHead, MailboxAccess, MailboxIndex, MailboxSums, Making, Page, PageIndex,
     Refusal, Stored,
 };
-use crate::shares::ShareLease;
-use crate::sql::SqlError;
 
 pub use crate::limits::InboxUsage;
 pub use access_table::{AccessError, Quota, TokenUsage};

@@ -10,10 +10,10 @@ use self::inboxes::LocalInboxes;
 use self::links::LocalLinks;
 use self::registrations::LocalRegistrations;
 use super::Backend;
-use crate::admission::Admission;
-use crate::clock::Clock;
+use crate::backend::admission::Admission;
 use crate::config::{Config, Options};
 use crate::files::{Files, LocalTransfers};
+use crate::os::clock::Clock;
 use crate::store::{SqliteStore, StoreOpenError, StoreSettings, WriterPace};
 
 /// Opens the store of `config`, and creates it if there is none.

@@ -25,7 +25,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::notifier::Notifier;
 use crate::config::ClusterConfig;
-use crate::database_error::DatabaseError;
+use crate::store::database_error::DatabaseError;
 
 /// How long a request waits for its answer.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(10);

@@ -19,10 +19,10 @@ use super::totals::{self, Totals};
 use super::transaction::{self, Mode, Transaction};
 use super::{hosts, schema};
 use crate::config::ClusterConfig;
-use crate::database_error::DatabaseError;
 use crate::metrics::StoreMetrics;
-use crate::mutex::lock;
-use crate::sql::SqlError;
+use crate::os::lock;
+use crate::store::database_error::DatabaseError;
+use crate::store::sql::SqlError;
 
 const PING_INTERVAL: Duration = Duration::from_secs(1);
 const RECONNECT_INTERVAL: Duration = Duration::from_millis(250);

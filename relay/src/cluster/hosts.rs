@@ -13,7 +13,7 @@ use super::connection::{Primary, TIMEOUT, Target};
 use super::notifier::Notifier;
 use super::{libpq_files, tls};
 use crate::config::ClusterConfig;
-use crate::database_error::DatabaseError;
+use crate::store::database_error::DatabaseError;
 
 /// Connects to the first address that accepts writes, or returns the most useful error. Reads the
 /// certificates and the password file on every call.

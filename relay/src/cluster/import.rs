@@ -20,9 +20,9 @@ use super::transaction::{Mode, Transaction, Value};
 use super::transfers::records::Records;
 use super::transfers::{BucketError, ChunkError, ChunkKey, ChunkStorage};
 use super::{Cluster, schema};
-use crate::database_error::DatabaseError;
 use crate::files::{ChunkFolder, ChunkStore as _};
-use crate::sql::{Sql, SqlError};
+use crate::store::database_error::DatabaseError;
+use crate::store::sql::{Sql, SqlError};
 use crate::store::{SpoolFolder, StoreOpenError, open_exclusively};
 
 /// The tables that have the same columns in both databases.

@@ -22,15 +22,15 @@ use super::database::Database;
 use super::notifier::{Subscription, Topic};
 use super::registrations::ClusterRegistrations;
 use super::totals::{self, Totals};
-use crate::admission::Submission;
+use crate::backend::admission::Submission;
 use crate::backend::{Inboxes, OpenInbox, Registrations as _};
 use crate::config::Config;
-use crate::database_error::DatabaseError;
 use crate::limits::{
     BLOB_OVERHEAD_BYTES, InboxUsage, StoreLimits, charged_bytes, full_threshold, is_nearly_full,
 };
-use crate::mutex::lock;
-use crate::sql;
+use crate::os::lock;
+use crate::store::database_error::DatabaseError;
+use crate::store::sql;
 use crate::store::{
     Blob, BlobId, CHUNK_BLOBS_MAX, CHUNK_BYTES_MAX, Capacity, Chunk, PutRoom, PutTicket, Seconds,
     StoreError, Sums,

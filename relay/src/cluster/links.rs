@@ -21,8 +21,8 @@ use crate::mailbox::{
     Change, Claimed, DirectionHead, EnvelopeDigest, Going, MailboxAccess, MailboxIndex,
     MailboxSums, Making, Page, PageIndex, Refusal, Stored,
 };
-use crate::mutex::lock;
-use crate::sql::{self, Sql, SqlError};
+use crate::os::lock;
+use crate::store::sql::{self, Sql, SqlError};
 use crate::store::{
     MailboxError, MailboxWatch, PutRoom, SharedMailboxes, StoreError, WatchEnd, WatchFeed,
     WatchRefusal, mailbox_rows,

@@ -18,7 +18,7 @@ use sealpost_protocol::transfer::TransferId;
 use tokio::sync::Notify;
 use tokio_postgres::{Client, Error};
 
-use crate::mutex::lock;
+use crate::os::lock;
 
 /// This keeps a `NOTIFY` payload below PostgreSQL's limit of 8,000 bytes.
 const TOPICS_PER_PAYLOAD: usize = 120;

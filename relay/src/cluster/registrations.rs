@@ -16,11 +16,11 @@ use super::database::Database;
 use super::transaction::Transaction;
 use crate::backend::Registrations;
 use crate::config::{AccessMode, Config};
-use crate::database_error::DatabaseError;
-use crate::mutex::lock;
-use crate::shares::{Allowance, ShareLimits};
-use crate::sql::{self, Sql, SqlError};
+use crate::os::lock;
 use crate::store::access_table::{self, DEVICES_MAX, REFRESH_INTERVAL, Registration};
+use crate::store::database_error::DatabaseError;
+use crate::store::shares::{Allowance, ShareLimits};
+use crate::store::sql::{self, Sql, SqlError};
 use crate::store::{AccessError, Registry};
 
 const DELIVERY_TOKENS: &str = "SELECT delivery_hashes FROM devices WHERE key = $1";
@@ -204,7 +204,7 @@ impl Registrations for ClusterRegistrations {
     }
 }
 
-/// The delivery tokens that an inbox asks for. The rules are those of `crate::shares`.
+/// The delivery tokens that an inbox asks for. The rules are those of `crate::store::shares`.
 struct ShareRequest<'a> {
     inbox: NoisePublic,
     tokens: &'a [TokenHash],

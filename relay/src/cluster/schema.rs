@@ -8,8 +8,8 @@ use rusqlite::params;
 use sealpost_protocol::key::NoisePublic;
 
 use super::transaction::Transaction;
-use crate::database_error::{DatabaseError, HiddenTables};
-use crate::sql::{Result, Sql as _};
+use crate::store::database_error::{DatabaseError, HiddenTables};
+use crate::store::sql::{Result, Sql as _};
 
 /// The SQL that leads to each version, the oldest first.
 const STEPS: [&str; 1] = [include_str!("schema/1.sql")];

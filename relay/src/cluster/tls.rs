@@ -16,7 +16,7 @@ use tokio_rustls::rustls::{ClientConfig, DEFAULT_VERSIONS, Error, SupportedProto
 use self::verifier::{Verifier, public_key};
 use super::libpq_files::{default_file, read_key};
 use crate::config::{ClusterConfig, Dsn, Verification};
-use crate::database_error::DatabaseError;
+use crate::store::database_error::DatabaseError;
 
 /// Reads the certificates and the key that connecting to the database would, without connecting.
 ///

@@ -10,7 +10,7 @@ use std::ops::Sub;
 
 use crate::limits::charged_bytes;
 use crate::mailbox::MailboxSums;
-use crate::sql::{Result, Row, Sql};
+use crate::store::sql::{Result, Row, Sql};
 use crate::store::{Sums, WormholeSums};
 
 /// Sums the totals for each [`Kind`], in the form that [`Totals::set`] takes.

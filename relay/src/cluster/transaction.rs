@@ -16,8 +16,8 @@ use tokio_postgres::types::{IsNull, ToSql, Type, to_sql_checked};
 
 use super::notifier::Topic;
 use super::totals::{self, Kind, Tally};
-use crate::database_error::DatabaseError;
-use crate::sql::{Columns, Result, Row, Sql, SqlError, Values};
+use crate::store::database_error::DatabaseError;
+use crate::store::sql::{Columns, Result, Row, Sql, SqlError, Values};
 
 #[derive(Clone, Copy)]
 pub(super) enum Mode {

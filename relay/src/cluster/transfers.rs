@@ -23,10 +23,10 @@ pub(super) use self::chunks::{ChunkError, ChunkKey, ChunkStorage, chunk_storage}
 use self::records::{Failure, Found, LATEST, Records};
 use super::database::Database;
 use super::notifier::Topic;
-use crate::database_error::DatabaseError;
 use crate::files::record::Record;
 use crate::files::{Buffer, Files, Transfers, Upload, UploadRequest};
-use crate::mutex::lock;
+use crate::os::lock;
+use crate::store::database_error::DatabaseError;
 
 #[derive(Clone)]
 pub(super) struct ClusterTransfers {

@@ -21,8 +21,8 @@ use super::totals::{Kind, Tally, Totals};
 use super::transaction::{Mode, Transaction};
 use crate::config::Config;
 use crate::limits::WORMHOLE_QUEUE_BYTES_MAX;
-use crate::mutex::lock;
-use crate::sql::{self, Sql};
+use crate::os::lock;
+use crate::store::sql::{self, Sql};
 use crate::store::wormhole_transaction::{Replay, SqlTransaction, replay};
 use crate::store::{
     Counters, Interruption, Live, StoreError, WormholeClient, WormholeStore, WormholeSums,

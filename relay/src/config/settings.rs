@@ -32,7 +32,7 @@ use super::{
     check_drain, check_life,
 };
 use crate::key_file;
-use crate::text_file::trim;
+use crate::os::text_file::trim;
 
 /// A configuration together with where the key comes from.
 #[derive(Debug, Default)]

@@ -9,6 +9,7 @@
 //!   `receive_sessions_per_key_max` Receive Sessions per device;
 //! - the total size of pushes that await a commit is bounded, including those of closed sessions.
 
+mod access;
 mod ending;
 mod extension;
 mod greeting;
@@ -33,17 +34,17 @@ use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+use self::access::Access;
 use self::ending::Ending;
 use self::slots::{Slot, Slots};
 use self::socket::Socket;
-use crate::access::Access;
 use crate::backend::{Backend, Inboxes};
-use crate::clock::Clock;
+use crate::endpoints::listener::Acceptor;
 use crate::files::{FileStats, Files, Transfers};
+use crate::limits::occupancy::Occupancy;
 use crate::limits::{STRANGER_SESSIONS_MAX, SessionLimits};
-use crate::listener::Acceptor;
 use crate::metrics::{EndpointMetrics, PortMetrics};
-use crate::occupancy::Occupancy;
+use crate::os::clock::Clock;
 
 /// The limit on the total size of pushes that await a commit. A session that would exceed it stops
 /// reading from its socket until memory is released.

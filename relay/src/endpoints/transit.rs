@@ -20,11 +20,11 @@ use tokio::time::{Instant, sleep_until, timeout, timeout_at};
 use tokio_util::sync::CancellationToken;
 
 use crate::config::TransitConfig;
+use crate::endpoints::listener::{Acceptor, bind};
 use crate::limits::AddressKey;
-use crate::listener::{Acceptor, bind};
+use crate::limits::occupancy::{Occupancy, Occupant};
 use crate::metrics::{TransitEnding as Ending, TransitMetrics};
-use crate::mutex::lock;
-use crate::occupancy::{Occupancy, Occupant};
+use crate::os::lock;
 use crate::transit::{Access, Handshake, HandshakeError, Pacer, Pairing};
 
 /// How long a closing connection is drained. Closing a socket with unread data resets it, and the

@@ -61,13 +61,13 @@ use super::native::{NativeEndpoint, SessionKind};
 use super::page;
 use super::transit::{Transit, is_transit};
 use super::wormhole::{self, Wormholes};
-use crate::clock::Clock;
 use crate::config::{Claims, TransitConfig, WebConfig};
-use crate::in_process::Mailboxes;
+use crate::endpoints::listener::{Acceptor, listen, local_port};
+use crate::endpoints::mailboxes::Mailboxes;
+use crate::limits::occupancy::{Occupancy, Occupant};
 use crate::limits::{AddressKey, WebLimits};
-use crate::listener::{Acceptor, listen, local_port};
 use crate::metrics::WebMetrics;
-use crate::occupancy::{Occupancy, Occupant};
+use crate::os::clock::Clock;
 use crate::start_error::{Port, StartError};
 
 pub use files::{ChunkAnswer, ChunkRequest, PhoneFiles};

@@ -20,8 +20,8 @@ use axum::http::{HeaderMap, HeaderValue, Method, Response, StatusCode};
 
 use self::session::{Caller, Session};
 use super::web::{Asked, REAL_IP, WebEndpoint};
-use crate::clock::Clock;
 use crate::config::WormholeConfig;
+use crate::os::clock::Clock;
 use crate::store::{WormholeStore, WormholeSums};
 use crate::wormhole::{Address, Rules};
 

@@ -7,7 +7,7 @@ use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::limit::{CHUNK_BYTES, TAG_BYTES};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use crate::mutex::lock;
+use crate::os::lock;
 
 /// The limit on chunks in memory across all sessions. Further sessions queue for a buffer.
 const BUFFERS_MAX: usize = 48;

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use sealpost_protocol::transfer::{Layout, TransferId};
 
 use super::record::Record;
-use crate::folder::{create_private_folder, folder_of, free_bytes, private_file, sync_folder};
+use crate::os::folder::{create_private_folder, folder_of, free_bytes, private_file, sync_folder};
 
 /// Durable storage for records and chunks. Every method may block.
 ///
@@ -136,7 +136,7 @@ impl ChunkStore for ChunkFolder {
 
     fn sync_chunks(&self, id: &TransferId) -> io::Result<()> {
         let file = self.open_to_write(id, CHUNKS)?;
-        crate::fsync::data(&file)?;
+        crate::os::fsync::data(&file)?;
         #[cfg(target_os = "linux")]
         uncache_older_chunks(&file);
         Ok(())
@@ -183,7 +183,7 @@ fn uncache_older_chunks(file: &File) {
 
 fn overwrite(mut file: File, record: &Record) -> io::Result<()> {
     file.write_all(&record.encode())?;
-    crate::fsync::data(&file)
+    crate::os::fsync::data(&file)
 }
 
 /// The transfer that a file belongs to; `None` for a file that the relay didn't create.

@@ -22,7 +22,7 @@ use super::record::Record;
 use super::transfer::Transfer;
 use super::{Buffer, Files, Transfers, Upload, UploadRequest};
 use crate::config::Config;
-use crate::mutex::lock;
+use crate::os::lock;
 
 /// The limit on blocking threads for file I/O, which leaves the rest of tokio's pool for messages.
 const JOBS_MAX: u32 = 16;

@@ -16,7 +16,7 @@ use tokio::sync::watch;
 
 use super::record::Record;
 use super::{Buffer, LocalTransfers, Upload, UploadRequest};
-use crate::mutex::lock;
+use crate::os::lock;
 
 /// The locks and the change notifier of one transfer id, shared by all sessions that use the id.
 pub(super) struct Transfer {

@@ -4,7 +4,7 @@ use sealpost_protocol::announcement::Announcement;
 use sealpost_protocol::internal::code_relay::announced_ports;
 
 use super::Relay;
-use crate::announcer::{AnnounceError, Announcer};
+use super::announcer::{AnnounceError, Announcer};
 use crate::config::everywhere;
 
 /// See the module.

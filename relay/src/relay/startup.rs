@@ -9,16 +9,16 @@ use tokio_util::sync::CancellationToken;
 
 use super::{Ports, Relay, upkeep};
 use crate::backend::Backend;
-use crate::clock::Clock;
 use crate::config::{Config, Options};
+use crate::endpoints::health::{self, Health, Source};
+use crate::endpoints::listener::{listen, local_port};
+use crate::endpoints::mailboxes::Mailboxes;
 use crate::endpoints::native::{NativeEndpoint, SessionKind};
 use crate::endpoints::transit::Transit;
 use crate::endpoints::web::WebPort;
 use crate::endpoints::wormhole::Wormholes;
-use crate::health::{self, Health, Source};
-use crate::in_process::Mailboxes;
 use crate::limits::HealthLimits;
-use crate::listener::{listen, local_port};
+use crate::os::clock::Clock;
 use crate::start_error::{Port, StartError};
 
 /// The validated settings of a relay, and the sockets that were bound for them.

@@ -6,8 +6,7 @@ use std::time::Duration;
 use tokio::task::JoinHandle;
 use tokio::time::sleep;
 
-use super::Relay;
-use crate::capacity_log;
+use super::{Relay, capacity_log};
 use crate::files::Transfers;
 
 /// How often the rate limiter drops its entries for recipients without recent pushes.

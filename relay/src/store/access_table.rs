@@ -21,9 +21,9 @@ use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::{GROUP_MEMBERS_MAX, RELAY_LIFE_MS_MAX};
 
 use super::{Registry, StoreOpenError};
-use crate::database_error::DatabaseError;
 use crate::limits::charged_bytes;
-use crate::sql::{Result, Row, Sql, SqlError, Values};
+use crate::store::database_error::DatabaseError;
+use crate::store::sql::{Result, Row, Sql, SqlError, Values};
 
 /// The maximum age of the cached registry, and so the delay until an operator's change applies.
 pub(crate) const REFRESH_INTERVAL: Duration = Duration::from_millis(100);

@@ -16,7 +16,7 @@ use rusqlite::{Connection, OpenFlags, OptionalExtension as _};
 
 use super::schema::{self, APPLICATION_ID, BUSY_TIMEOUT, PAGE_BYTES, StoreOpenError, wal_path};
 use super::spool::{self, SpoolFolder};
-use crate::folder::{beside, folder_of, private_file_new, sync_folder};
+use crate::os::folder::{beside, folder_of, private_file_new, sync_folder};
 
 /// Pages that are copied between two reports.
 const PAGES_PER_STEP: i32 = 1_024;
@@ -244,7 +244,7 @@ impl Draft {
     /// Makes it durable and gives it its name, unless somebody took that meanwhile.
     fn publish(self, copy: &Path) -> Result<(), BackupError> {
         let publish = || {
-            crate::fsync::all(&File::options().write(true).open(&self.path)?)?;
+            crate::os::fsync::all(&File::options().write(true).open(&self.path)?)?;
             if let Err(error) = fs::hard_link(&self.path, copy) {
                 if error.kind() == io::ErrorKind::AlreadyExists || copy.symlink_metadata().is_ok() {
                     return Err(io::ErrorKind::AlreadyExists.into());

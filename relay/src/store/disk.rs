@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::folder::{folder_of, free_bytes};
+use crate::os::folder::{folder_of, free_bytes};
 
 /// A margin for the bytes that a batch writes in addition to its envelopes.
 const SLACK_BYTES: u64 = 1_024 * 1_024;

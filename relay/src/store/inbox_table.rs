@@ -14,7 +14,7 @@ use sealpost_protocol::key::NoisePublic;
 use super::inboxes::{Inboxes, IndexEntry, Removed, SharedInboxes};
 use super::spool::{ENVELOPE_BYTES_MIN, Spool, SpoolChanges, SpoolFolder};
 use super::{PutAnswer, Seconds, StoreError, StoreOpenError};
-use crate::sql::{self, Sql};
+use crate::store::sql::{self, Sql};
 
 /// How many blob ids are reserved at once. Each reservation costs one extra row update, and a
 /// restart skips the unused rest of the block.

@@ -18,8 +18,8 @@ use tokio::sync::Notify;
 use super::envelope_cache::EnvelopeCache;
 use super::{BlobId, PutRefusal, PutRoom, Seconds};
 use crate::limits::{InboxUsage, StoreLimits, charged_bytes, is_nearly_full};
-use crate::mutex::lock;
-use crate::shares::ShareLease;
+use crate::os::lock;
+use crate::store::shares::ShareLease;
 
 /// The limits on one batch from [`Inboxes::after`]. The byte limit bounds the memory that a session
 /// holds while its device doesn't read.

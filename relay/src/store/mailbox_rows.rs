@@ -8,7 +8,7 @@ use rusqlite::params;
 use sealpost_protocol::link::key::{Direction, MailboxId};
 
 use crate::mailbox::{Change, DirectionSlots, EnvelopeDigest, Mailbox, MailboxIndex, TokenDigest};
-use crate::sql::{Result, Row, Sql, SqlError};
+use crate::store::sql::{Result, Row, Sql, SqlError};
 
 /// Writes a change. `envelope` is that of the request.
 pub(crate) fn write(sql: &dyn Sql, change: &Change, envelope: &[u8]) -> Result<()> {

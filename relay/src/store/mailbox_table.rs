@@ -22,7 +22,7 @@ use crate::limits::charged_bytes;
 use crate::mailbox::{
     Change, Claimed, EnvelopeDigest, MailboxAccess, MailboxIndex, Making, Refusal, Stored,
 };
-use crate::sql::SqlError;
+use crate::store::sql::SqlError;
 
 /// The caller's end of a request. If the command is dropped unanswered, the store is closed.
 pub(super) type Outcome<T> = oneshot::Receiver<Result<T, MailboxError>>;

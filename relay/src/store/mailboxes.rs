@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep_until};
 
 use crate::limits::{WATCH_FRAME_INTERVAL, WATCHES_PER_DIRECTION_MAX};
 use crate::mailbox::{Change, DirectionHead, Going, Mailbox, MailboxAccess, MailboxIndex, Refusal};
-use crate::mutex::lock;
+use crate::os::lock;
 
 /// Mailboxes that a commit has changed, as they are afterwards.
 pub(super) type Changed = BTreeMap<MailboxId, Option<Arc<Mailbox>>>;

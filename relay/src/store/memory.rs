@@ -16,7 +16,7 @@ use super::{
     StoreFuture, StoreSettings,
 };
 use crate::mailbox::{MailboxIndex, MemoryMailboxes};
-use crate::mutex::lock;
+use crate::os::lock;
 
 #[derive(Default)]
 struct Envelopes {

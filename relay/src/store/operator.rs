@@ -11,7 +11,7 @@ use sealpost_protocol::name;
 use super::access_table::{self, AccessError, Group, Quota, REFRESH_INTERVAL, TokenUsage};
 use super::private_marker::PrivateMarker;
 use super::schema::{self, StoreOpenError};
-use crate::sql::Sql;
+use crate::store::sql::Sql;
 
 /// Work on the access tables.
 pub(crate) type AccessJob<'a> = Box<dyn FnOnce(&dyn Sql) -> Result<(), AccessError> + Send + 'a>;

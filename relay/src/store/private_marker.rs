@@ -6,7 +6,7 @@ use std::{fs, io};
 
 use rusqlite::Connection;
 
-use crate::folder::{folder_of, private_file_new, sync_folder};
+use crate::os::folder::{folder_of, private_file_new, sync_folder};
 
 pub(super) struct PrivateMarker(PathBuf);
 

@@ -22,8 +22,8 @@ use super::spool::SpoolFolder;
 use super::wal::ReadGate;
 use super::{Blob, BlobId, Chunk, StoreError};
 use crate::metrics::StoreMetrics;
-use crate::mutex::lock;
-use crate::sql::SqlError;
+use crate::os::lock;
+use crate::store::sql::SqlError;
 
 const READERS_MAX: usize = 2;
 

@@ -7,7 +7,7 @@ use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::NoisePublic;
 
 use crate::limits::{GUEST_BYTES_MAX, InboxUsage, KEEPING_UP_BYTES_MAX};
-use crate::shares::Allowance;
+use crate::store::shares::Allowance;
 
 /// A snapshot of the access tables. The default describes an open relay without registrations.
 #[derive(Default)]

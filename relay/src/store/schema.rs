@@ -30,8 +30,10 @@ use rusqlite::{Connection, OpenFlags, Transaction, TransactionBehavior};
 
 use super::migration;
 use super::private_marker::PrivateMarker;
-use crate::folder::{beside, create_private_folder, create_with_owner_of, folder_of, private_file};
-use crate::sql::SqlError;
+use crate::os::folder::{
+    beside, create_private_folder, create_with_owner_of, folder_of, private_file,
+};
+use crate::store::sql::SqlError;
 
 /// The Relay Store Version that this release reads and writes.
 pub(super) const STORE_VERSION: u32 = 6;

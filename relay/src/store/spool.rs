@@ -20,7 +20,7 @@ use rusqlite::{Connection, OptionalExtension as _, Row, Transaction, Transaction
 use sealpost_protocol::limit::ENVELOPE_BYTES_MAX;
 
 use super::{StoreError, StoreOpenError};
-use crate::folder::{beside, create_private_folder, folder_of, private_file_new, sync_folder};
+use crate::os::folder::{beside, create_private_folder, folder_of, private_file_new, sync_folder};
 
 /// The minimum size at which an envelope may go into a segment file instead of the database.
 pub(super) const ENVELOPE_BYTES_MIN: u32 = 2_048;
@@ -347,7 +347,7 @@ fn write_durably(file: &mut File, envelopes: &[(u64, &Bytes)]) -> io::Result<()>
             written => IoSlice::advance_slices(&mut rest, written),
         }
     }
-    crate::fsync::data(file)
+    crate::os::fsync::data(file)
 }
 
 /// Puts an envelope into the row of its blob.

@@ -35,7 +35,7 @@ use super::{
 };
 use crate::limits::InboxUsage;
 use crate::metrics::StoreMetrics;
-use crate::mutex::lock;
+use crate::os::lock;
 
 /// The batch size for removing expired blobs, so that the lock and the writer aren't held for long.
 const EXPIRED_AT_ONCE: usize = 4_096;

@@ -16,7 +16,7 @@ use super::wormhole_transaction::SqlTransaction;
 use super::wormholes::{Seat, SharedWormholes};
 use super::{StoreError, StoreOpenError};
 use crate::limits::charged_bytes;
-use crate::sql::SqlError;
+use crate::store::sql::SqlError;
 use crate::wormhole::{Answer, AppId, Notice, Outcome, Request, Rules, Side};
 
 /// Statements that are kept prepared; the rules use about forty.

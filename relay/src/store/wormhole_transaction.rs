@@ -9,7 +9,7 @@ use rusqlite::params;
 
 use super::wormhole_table::Counters;
 use crate::limits::BLOB_OVERHEAD_BYTES;
-use crate::sql::{Result, Row, Sql, SqlError, Text};
+use crate::store::sql::{Result, Row, Sql, SqlError, Text};
 use crate::wormhole::{
     AppId, Body, CommandId, MailboxName, MailboxRow, MailboxSide, Message, Mood, Nameplate,
     NameplateRow, NameplateSide, Phase, Seqnum, Shelf, Side, Usage,

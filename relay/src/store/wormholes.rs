@@ -19,7 +19,7 @@ use super::StoreError;
 use super::wormhole_table::{Done, Kept, WormholeCommand, WormholeSums};
 use super::wormhole_transaction::Replay;
 use crate::limits::{BLOB_OVERHEAD_BYTES, WORMHOLE_QUEUE_BYTES_MAX, WORMHOLE_QUEUES_BYTES_MAX};
-use crate::mutex::lock;
+use crate::os::lock;
 use crate::wormhole::{Answer, AppId, Audience, Message, Notice, Outcome, Request, Rules, Side};
 
 /// Stores the nameplates and mailboxes of Magic Wormhole.

@@ -27,7 +27,7 @@ use super::wormhole_table::{WormholeBatch, WormholeCommand, WormholeTable};
 use super::wormholes::SharedWormholes;
 use crate::limits::charged_bytes;
 use crate::metrics::StoreMetrics;
-use crate::sql::SqlError;
+use crate::store::sql::SqlError;
 use crate::wormhole::Rules;
 
 /// A batch is committed once it has this many bytes, even if more writes are queued.

@@ -7,7 +7,7 @@ use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::NoisePublic;
 use tokio::sync::Notify;
 
-use crate::admission::{Admission, Submission};
+use crate::backend::admission::{Admission, Submission};
 use crate::backend::{Inboxes, OpenInbox};
 use crate::store::{
     BlobId, Capacity, Chunk, InboxStore as _, InboxWatch, PutRoom, PutTicket, SqliteStore,

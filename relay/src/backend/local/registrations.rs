@@ -11,11 +11,11 @@ use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::NoisePublic;
 use tokio::sync::Mutex;
 
-use crate::admission::Admission;
 use crate::backend::Registrations;
+use crate::backend::admission::Admission;
 use crate::config::AccessMode;
-use crate::sql::Sql;
 use crate::store::access_table::{self, Registration};
+use crate::store::sql::Sql;
 use crate::store::{AccessError, Registry, SqliteStore, StoreOpenError};
 
 pub(super) struct LocalRegistrations {

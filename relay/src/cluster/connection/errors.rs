@@ -7,7 +7,7 @@ use tokio_postgres::Error;
 use tokio_postgres::error::SqlState;
 use tokio_rustls::rustls::{self, CertificateError};
 
-use crate::database_error::DatabaseError;
+use crate::store::database_error::DatabaseError;
 
 /// PgBouncer reports all of these as a protocol violation, and doesn't translate them.
 const POOLER_MESSAGES: [(&str, DatabaseError); 8] = [

@@ -14,7 +14,7 @@ use sealpost_protocol::key::NoisePublic;
 use crate::cluster::totals::Totals;
 use crate::config::Config;
 use crate::limits::{InboxUsage, Rate, StoreLimits, TokenBucket, charged_bytes};
-use crate::shares::ShareLimits;
+use crate::store::shares::ShareLimits;
 use crate::store::{Registry, Seconds, check_room};
 
 pub(super) struct Push {

@@ -16,9 +16,9 @@ use super::accounts::{Account, Accounts, Push, Rules, Verdict};
 use super::{key_of, signed};
 use crate::cluster::notifier::{Notifier, Topic};
 use crate::cluster::totals::{self, Kind, Tally, Totals};
-use crate::database_error::DatabaseError;
 use crate::limits::{BLOB_OVERHEAD_BYTES, TokenBucket};
-use crate::sql;
+use crate::store::database_error::DatabaseError;
+use crate::store::sql;
 use crate::store::{Registry, Seconds};
 
 const LOCK: &str = "INSERT INTO recipients (key) SELECT unnest($1::bytea[])

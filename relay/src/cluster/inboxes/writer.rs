@@ -19,7 +19,7 @@ use crate::backend::Registrations as _;
 use crate::cluster::connection::{Primary, TIMEOUT};
 use crate::cluster::database::Database;
 use crate::cluster::registrations::ClusterRegistrations;
-use crate::database_error::DatabaseError;
+use crate::store::database_error::DatabaseError;
 use crate::store::{BlobId, PutAnswer, PutFailure, Seconds, StoreError};
 
 /// The maximum number of commands in one batch.

@@ -22,7 +22,7 @@ use self::variables::Variables;
 pub use self::variables::{BucketVariableError, check_bucket_variables};
 use super::chunks::{ChunkError, ChunkKey, ChunkStorage, fill};
 use crate::config::BucketConfig;
-use crate::mutex::lock;
+use crate::os::lock;
 
 /// How long one request may take, with its retries.
 const TIMEOUT: Duration = Duration::from_secs(20);

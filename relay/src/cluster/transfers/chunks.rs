@@ -8,7 +8,7 @@ use bytes::Bytes;
 use super::bucket::{Bucket, BucketError};
 use crate::cluster::database::Database;
 use crate::config::BucketConfig;
-use crate::database_error::DatabaseError;
+use crate::store::database_error::DatabaseError;
 
 /// The limit on chunks deleted by one statement, so that no statement runs for long.
 const DELETED_AT_ONCE: i64 = 64;

@@ -13,11 +13,11 @@ use super::chunks::{ChunkError, ChunkKey};
 use crate::cluster::database::Database;
 use crate::cluster::notifier::Topic;
 use crate::cluster::transaction::Transaction;
-use crate::database_error::DatabaseError;
 use crate::files::UploadRequest;
 use crate::files::ledger::TOMBSTONES_MAX;
 use crate::files::record::Record;
-use crate::sql::{Result, Row, Sql as _, SqlError};
+use crate::store::database_error::DatabaseError;
+use crate::store::sql::{Result, Row, Sql as _, SqlError};
 
 /// A chunk index above all real ones, which makes a lookup return the transfer's latest upload.
 pub(super) const LATEST: u32 = u32::MAX;

@@ -2,7 +2,7 @@
 
 use super::value::{address, deadline, number, path, switch, unless};
 use super::{Reason, Setting, settings};
-use crate::authority::Authority;
+use crate::config::Authority;
 use crate::config::web::{CREATIONS_PERIOD, MINUTE, RATE};
 use crate::config::{CONNECTIONS, Claims, Hosts, TlsFiles, WebConfig, WormholeConfig, everywhere};
 use crate::limits::Rate;

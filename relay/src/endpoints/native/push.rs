@@ -21,7 +21,7 @@ use super::record_reader::RecordReader;
 use super::slots::Slot;
 use super::socket::Socket;
 use super::{NativeEndpoint, before_deadline, extension, wire};
-use crate::admission::Submission;
+use crate::backend::admission::Submission;
 use crate::limits::charged_bytes;
 use crate::store::{PutFailure, PutRefusal, PutRoom, PutTicket, StoreError};
 

@@ -30,8 +30,8 @@ use super::record_reader::RecordReader;
 use super::slots::Slot;
 use super::socket::Socket;
 use super::{NativeEndpoint, before_deadline, wire};
-use crate::access::Standing;
 use crate::backend::OpenInbox;
+use crate::endpoints::native::access::Standing;
 use crate::store::BlobId;
 
 /// How long the relay tries to send its final error frames before it closes a session.

@@ -12,7 +12,7 @@ use std::sync::{Arc, Mutex};
 
 use tokio::sync::Notify;
 
-use crate::mutex::lock;
+use crate::os::lock;
 
 pub(super) struct Slots {
     max: usize,

@@ -15,7 +15,7 @@ use socket2::SockRef;
 use tokio::io::{AsyncRead as _, AsyncWrite as _, DuplexStream, ReadBuf};
 use tokio::net::TcpStream;
 
-use crate::mutex::lock;
+use crate::os::lock;
 
 /// The size of one socket read, which fits the largest Noise message and its length prefix.
 const READ_BYTES: usize = 65_537;

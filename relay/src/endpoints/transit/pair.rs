@@ -10,7 +10,7 @@ use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 
 use super::{Ending, Transit};
-use crate::mutex::lock;
+use crate::os::lock;
 
 /// All that the relay holds of one direction. A slow reader slows its partner down through TCP.
 const BUFFER_BYTES: usize = 64 * 1_024;

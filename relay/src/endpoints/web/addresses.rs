@@ -10,9 +10,9 @@ use std::time::Duration;
 
 use sealpost_protocol::link::key::{Direction, MailboxId};
 
+use crate::limits::occupancy::{Occupancy, Occupant};
 use crate::limits::{AddressKey, Rates, WebLimits, WormholeRates};
-use crate::mutex::lock;
-use crate::occupancy::{Occupancy, Occupant};
+use crate::os::lock;
 
 struct Used {
     requests: Rates<AddressKey>,

@@ -16,7 +16,7 @@ use sealpost_protocol::transfer::TransferId;
 
 use super::RequestBody;
 use crate::endpoints::link::{Problem, bearer, empty};
-use crate::in_process::Mailboxes;
+use crate::endpoints::mailboxes::Mailboxes;
 use crate::mailbox::MailboxAccess;
 
 /// The first part of every path of these routes.

@@ -30,7 +30,7 @@ use tokio_util::sync::{CancellationToken, DropGuard};
 use super::RequestBody;
 use super::files::{self, ChunkRoute, PhoneFiles};
 use crate::endpoints::link::{Problem, empty};
-use crate::mutex::lock;
+use crate::os::lock;
 
 /// How often each end pings the other.
 const PING_INTERVAL: Duration = Duration::from_millis(HEARTBEAT_INTERVAL_MS);

@@ -14,9 +14,9 @@ use rand_core::{OsRng, RngCore as _};
 use sealpost_protocol::limit::FRONT_END_PATH;
 
 use super::host;
-use crate::authority::Authority;
+use crate::config::Authority;
 use crate::endpoints::link;
-use crate::mutex::lock;
+use crate::os::lock;
 
 /// A port's front end, which can change while the port is open.
 pub(crate) struct FrontEnd {

@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use axum::http::header::{HOST, HeaderName, ORIGIN};
 use axum::http::{HeaderMap, HeaderValue};
 
-use crate::authority::Authority;
+use crate::config::Authority;
 use crate::config::{Hosts, WebConfig};
 use crate::endpoints::link::Problem;
 

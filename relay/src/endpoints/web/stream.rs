@@ -13,7 +13,7 @@ use tokio::time::{Instant, Sleep, sleep_until};
 use tokio_rustls::server::TlsStream;
 use tokio_util::either::Either;
 
-use crate::mutex::lock;
+use crate::os::lock;
 
 /// How many bytes of a chunk restart its timeout. A client that only trickles still times out.
 const PROGRESS_BYTES: usize = 16 * 1_024;

@@ -13,9 +13,9 @@ use tokio_rustls::rustls::pki_types::pem::PemObject as _;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
 use crate::config::TlsFiles;
-use crate::mutex::lock;
+use crate::os::lock;
+use crate::os::text_file;
 use crate::start_error::CertificateError;
-use crate::text_file;
 
 /// How often the files are looked at.
 pub(super) const RELOAD_INTERVAL: Duration = Duration::from_secs(60);

@@ -9,7 +9,7 @@ use axum::body::Bytes;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
-use crate::mutex::lock;
+use crate::os::lock;
 
 /// What a frame costs beside its bytes.
 const FRAME_OVERHEAD: usize = 256;

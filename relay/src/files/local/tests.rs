@@ -10,9 +10,9 @@ use sealpost_protocol::transfer::{Layout, PayloadKey};
 use sealpost_testkit::wait::blocking_until;
 
 use super::*;
-use crate::clock::SystemClock;
 use crate::config::FilesConfig;
 use crate::files::record::Record;
+use crate::os::clock::SystemClock;
 
 const MIB: u64 = CHUNK_BYTES as u64;
 const FLOOR: u64 = 100 * MIB;

@@ -13,7 +13,7 @@ use crate::limits::charged_bytes;
 use crate::mailbox::{
     Claimed, DirectionHead, MailboxAccess, Making, MemoryMailboxes, Page, Refusal, Stored,
 };
-use crate::mutex::lock;
+use crate::os::lock;
 
 impl MemoryStore {
     /// Runs one request and tells the watches what it has changed.

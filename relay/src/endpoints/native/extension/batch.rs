@@ -5,7 +5,7 @@ use std::iter;
 use sealpost_protocol::extension::{Batch, Rejection};
 use sealpost_protocol::frame::Frame;
 
-use crate::admission::Submission;
+use crate::backend::admission::Submission;
 use crate::endpoints::native::{NativeEndpoint, push};
 use crate::limits::charged_bytes;
 use crate::store::access_table::Registration;

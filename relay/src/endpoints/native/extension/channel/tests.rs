@@ -9,9 +9,9 @@ use sealpost_protocol::version::Prefix;
 use tokio::io::{AsyncWriteExt as _, duplex};
 
 use super::*;
-use crate::clock::SystemClock;
 use crate::config::FilesConfig;
 use crate::files::Buffer;
+use crate::os::clock::SystemClock;
 
 const SECOND: Duration = Duration::from_secs(1);
 const IDLE: Duration = Duration::from_secs(75);

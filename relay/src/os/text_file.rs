@@ -43,12 +43,12 @@ pub(crate) fn read_pem(source: impl Read) -> io::Result<Zeroizing<String>> {
 ///
 /// The file exists or can't be written.
 pub fn create(path: &Path, text: &str) -> io::Result<()> {
-    let folder = crate::folder::folder_of(path);
+    let folder = crate::os::folder::folder_of(path);
     fs::create_dir_all(folder)?;
     let mut file = File::create_new(path)?;
     file.write_all(text.as_bytes())?;
-    crate::fsync::all(&file)?;
-    crate::folder::sync_folder(folder)
+    crate::os::fsync::all(&file)?;
+    crate::os::folder::sync_folder(folder)
 }
 
 /// Removes the white space and byte order marks around a value.

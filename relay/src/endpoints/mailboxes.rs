@@ -10,11 +10,11 @@ use sealpost_protocol::link::key::{Direction, LinkToken, MailboxId};
 use tokio::sync::Semaphore;
 
 use crate::backend::{Links, Place};
-use crate::clock::Clock;
 use crate::limits::{MailboxLimits, charged_bytes};
 use crate::mailbox::{
     Claimed, DirectionHead, MailboxAccess, MailboxSums, Making, Page, PageIndex, Refusal, Stored,
 };
+use crate::os::clock::Clock;
 use crate::store::{MailboxError, MailboxStore, MailboxWatch, StoreError, WatchRefusal};
 
 /// Bytes of all Envelopes that are queued for a commit. A request that would go over it waits.

@@ -74,7 +74,7 @@ fn private(options: &mut OpenOptions) -> &mut OpenOptions {
 /// Makes the creation and renaming of files in `folder` durable. Only Unix has a call for this.
 #[cfg(unix)]
 pub(crate) fn sync_folder(folder: &Path) -> io::Result<()> {
-    crate::fsync::folder(&File::open(folder)?)
+    crate::os::fsync::folder(&File::open(folder)?)
 }
 
 #[cfg(not(unix))]

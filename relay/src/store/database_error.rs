@@ -3,7 +3,7 @@
 use std::io;
 use std::sync::Mutex;
 
-use crate::mutex::lock;
+use crate::os::lock;
 
 /// See the module. It never repeats the server's words, which can contain parts of the DSN or of a
 /// row.

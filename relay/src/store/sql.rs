@@ -7,7 +7,7 @@
 use rusqlite::types::{FromSql, FromSqlError, FromSqlResult, ValueRef};
 use rusqlite::{Connection, ToSql};
 
-use crate::database_error::DatabaseError;
+use crate::store::database_error::DatabaseError;
 
 pub(crate) type Result<T, E = SqlError> = std::result::Result<T, E>;
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 
-use crate::backend::Inboxes;
+use crate::backend::{Inboxes, capacity_of};
 use crate::store::Capacity;
 
 /// The shortest time between two reports, and the longest between two checks.
@@ -29,13 +29,6 @@ pub(crate) async fn run(store: Arc<dyn Inboxes>, refused: &Notify) {
             let _ = timeout(REPORT_INTERVAL - CHECK_INTERVAL, refused.notified()).await;
         }
     }
-}
-
-/// Reads the capacity on a blocking thread, as it queries the disk. Returns `None` on a panic.
-pub(crate) async fn capacity_of(store: &Arc<dyn Inboxes>) -> Option<Capacity> {
-    let store = Arc::clone(store);
-    let asking = tokio::task::spawn_blocking(move || store.capacity());
-    asking.await.ok()
 }
 
 /// Logs the transitions between two states, and returns whether there was one.

@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use crate::backend::Inboxes;
 use crate::config::AccessMode;
+use crate::endpoints::mailboxes::Mailboxes;
 use crate::endpoints::native::NativeEndpoint;
-use crate::folder::beside;
-use crate::in_process::Mailboxes;
 use crate::metrics::{self, MetricSet, StoreMetrics, TransitMetrics, WebMetrics};
+use crate::os::folder::beside;
 use crate::store::{SpoolFolder, WormholeStore};
 
 /// Where the stats of a page come from.

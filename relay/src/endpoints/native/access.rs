@@ -15,9 +15,9 @@ use sealpost_protocol::key::NoisePublic;
 use tokio::sync::Notify;
 
 use crate::backend::Registrations;
-use crate::clock::Clock;
 use crate::config::AccessMode;
-use crate::mutex::lock;
+use crate::os::clock::Clock;
+use crate::os::lock;
 use crate::store::Registry;
 use crate::store::access_table::{REFRESH_INTERVAL, Registration};
 

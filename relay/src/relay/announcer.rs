@@ -14,8 +14,8 @@ use mdns_sd::{HostnameResolutionEvent, IfKind, IfPredicate, ScopedIp, ServiceDae
 use sealpost_protocol::announcement::{Announcement, SERVICE, host_name};
 use tokio::time::{Instant, timeout, timeout_at};
 
-use crate::interfaces::fact;
-use crate::mutex::lock;
+use crate::os::interfaces::fact;
+use crate::os::lock;
 
 /// How often the interfaces are looked at, in seconds. Whoever looks for a relay that moved waits
 /// for this.

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-use crate::mutex::lock;
+use crate::os::lock;
 
 /// The number of occupants of each key. Clones share their counts.
 #[derive(Clone)]

@@ -1,4 +1,10 @@
-//! Locking without poisoning.
+//! What the relay needs of the operating system: the clock, files, network interfaces and locks.
+
+pub(crate) mod clock;
+pub(crate) mod folder;
+pub(crate) mod fsync;
+pub(crate) mod interfaces;
+pub mod text_file;
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 

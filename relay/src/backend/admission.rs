@@ -11,8 +11,8 @@ use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::NoisePublic;
 
 use crate::limits::{PushRate, PushRates, StoreLimits, charged_bytes};
-use crate::mutex::lock;
-use crate::shares::Shares;
+use crate::os::lock;
+use crate::store::shares::Shares;
 use crate::store::{BlobId, InboxStore, PutRoom, PutTicket, Registry};
 
 /// Checks registration, rate limits and quotas before it passes a push to the store.

@@ -24,11 +24,11 @@ use serde::Serialize;
 use tokio::net::TcpListener;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use crate::capacity_log::capacity_of;
+use crate::backend::capacity_of;
 use crate::config::AccessMode;
+use crate::endpoints::listener::Acceptor;
 use crate::endpoints::web::{Deadline, TimedStream, WebStream};
 use crate::limits::HealthLimits;
-use crate::listener::Acceptor;
 use crate::metrics;
 
 pub(crate) use metrics_page::Source;
@@ -182,11 +182,11 @@ mod tests {
     use sealpost_protocol::key::NoiseSecret;
 
     use crate::backend::local;
-    use crate::clock::SystemClock;
     use crate::config::{Config, Options, everywhere};
+    use crate::endpoints::listener::{listen, local_port};
+    use crate::endpoints::mailboxes::Mailboxes;
     use crate::endpoints::native::NativeEndpoint;
-    use crate::in_process::Mailboxes;
-    use crate::listener::{listen, local_port};
+    use crate::os::clock::SystemClock;
     use crate::start_error::Port;
 
     async fn start(limits: HealthLimits) -> (u16, tempfile::TempDir) {
