@@ -169,49 +169,44 @@ const SHUTDOWN_DRAIN_MAX: Duration = Duration::from_secs(10);
 /// A duration that something waits for; none at all would close everything at once.
 fn check_deadline(duration: Duration) -> Result<(), Reason> {
     let range = Duration::from_millis(1)..=Duration::from_hours(24);
-    if range.contains(&duration) {
-        Ok(())
-    } else {
-        Err(Reason::NotDeadline)
+    if !range.contains(&duration) {
+        return Err("a duration from 1ms to 24h is expected".into());
     }
+    Ok(())
 }
 
 fn check_drain(duration: Duration) -> Result<(), Reason> {
-    if duration <= SHUTDOWN_DRAIN_MAX {
-        Ok(())
-    } else {
-        Err(Reason::DrainTooLong {
-            seconds_max: SHUTDOWN_DRAIN_MAX.as_secs(),
-        })
+    if duration > SHUTDOWN_DRAIN_MAX {
+        return Err(format!(
+            "it must be at most {} s",
+            SHUTDOWN_DRAIN_MAX.as_secs()
+        ));
     }
+    Ok(())
 }
 
 fn check_life(life_ms: u64) -> Result<(), Reason> {
     if life_ms > limit::RELAY_LIFE_MS_MAX {
-        return Err(Reason::LifeAboveCeiling);
+        return Err("it must be at most 720h (30 days), the protocol's limit".into());
     }
-    check_range(life_ms, 1_000, u64::MAX).map_err(|_| Reason::DurationTooShort { seconds_min: 1 })
+    check_range(life_ms, 1_000, u64::MAX).map_err(|_| "it must be 1 s or longer".into())
 }
 
 fn check_body(bytes: u64) -> Result<(), Reason> {
-    if bytes > limit::BODY_BYTES_MAX as u64 {
-        return Err(Reason::BodyAboveCeiling {
-            max: limit::BODY_BYTES_MAX as u64,
-        });
+    let max = limit::BODY_BYTES_MAX as u64;
+    if bytes > max {
+        return Err(format!(
+            "the protocol's limit of {max} bytes can be lowered but not raised"
+        ));
     }
-    check_range(
-        bytes,
-        limit::BODY_BYTES_LIMIT_MIN as u64,
-        limit::BODY_BYTES_MAX as u64,
-    )
+    check_range(bytes, limit::BODY_BYTES_LIMIT_MIN as u64, max)
 }
 
 fn check_range(value: u64, min: u64, max: u64) -> Result<(), Reason> {
-    if (min..=max).contains(&value) {
-        Ok(())
-    } else {
-        Err(Reason::OutOfRange { min, max })
+    if !(min..=max).contains(&value) {
+        return Err(format!("it must be from {min} to {max}"));
     }
+    Ok(())
 }
 
 /// Why a configuration is refused.
@@ -246,46 +241,18 @@ pub enum ConfigError {
         name: &'static str,
     },
     /// A value that can't be used.
-    #[error("{place} sets {setting}: {}", expectation(.setting, *.reason))]
+    #[error("{place} sets {setting}: {reason}")]
     Invalid {
         /// Where it stands.
         place: Place,
         /// Its key in the file, or its variable where it has no key.
         setting: &'static str,
-        /// What is wrong with it.
-        reason: Reason,
+        /// What is wrong with it, without the value itself.
+        reason: String,
     },
 }
 
-/// The text of a reason. [`Reason`] can't grow, so a newer setting reuses the nearest variant.
-fn expectation(setting: &str, reason: Reason) -> String {
-    let text = match (setting, reason) {
-        ("relay.access", Reason::NotSwitch) => "open or private is expected",
-        (_, Reason::NotNumber) if setting.contains("bytes") => {
-            "a whole number of bytes or of a unit is expected, such as \"500MiB\" or \"2GB\""
-        }
-        ("wormhole.mailbox_life", Reason::DurationTooShort { .. }) => "it must be from 1m to 8760h",
-        ("files.ttl", Reason::LifeAboveCeiling) => "files are kept 720h (30 days) at most",
-        ("store.postgres_dsn", Reason::NotAddress) => {
-            "a connection string is expected, such as postgres://USER:PASSWORD@HOST/DATABASE, with \
-             the password percent-encoded, and only options that psql accepts"
-        }
-        ("files.s3_bucket", Reason::NotAddress) => "NAME or NAME/PREFIX is expected",
-        ("files.s3_endpoint", Reason::NotAddress) => {
-            "a URL without credentials is expected, such as https://s3.example"
-        }
-        ("store.type", Reason::HalfTls) => "postgres needs store.postgres_dsn",
-        (
-            "store.postgres_dsn" | "store.postgres_max_connections" | "files.s3_bucket",
-            Reason::HalfTls,
-        ) => "it needs store.type = \"postgres\"",
-        ("files.s3_endpoint", Reason::HalfTls) => "it needs files.s3_bucket",
-        _ => return dsn::expectation(setting, reason).unwrap_or_else(|| reason.to_string()),
-    };
-    text.to_owned()
-}
-
-/// What to write instead of a misspelt name, or one of earlier releases.
+/// What to write instead of a misspelt name, or of one that only TrueSeal's relay has.
 fn hint(name: &str) -> String {
     let intended = match name {
         "relay.max_envelope_bytes" => Some("relay.max_body_bytes"),
@@ -312,84 +279,11 @@ pub enum Place {
     Code,
 }
 
-/// What is wrong with a value. The value itself is never repeated.
-#[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
-pub enum Reason {
-    /// Neither a text nor a whole number nor true or false.
-    #[error("a string, a decimal integer or a boolean is expected")]
-    NotScalar,
-    /// Not text at all.
-    #[error("the value is not valid UTF-8")]
-    NotText,
-    /// Not a whole number.
-    #[error("a whole number is expected")]
-    NotNumber,
-    /// A number outside of its range.
-    #[error("it must be from {min} to {max}")]
-    OutOfRange {
-        /// Smallest.
-        min: u64,
-        /// Largest.
-        max: u64,
-    },
-    /// Not a duration.
-    #[error("{0}")]
-    NotDuration(DurationError),
-    /// A duration below its floor.
-    #[error("it must be {seconds_min} s or longer")]
-    DurationTooShort {
-        /// Smallest, in seconds.
-        seconds_min: u64,
-    },
-    /// A time limit of nothing, or of more than a day.
-    #[error("a duration from 1ms to 24h is expected")]
-    NotDeadline,
-    /// A stopping relay would be waited for too long.
-    #[error("it must be at most {seconds_max} s")]
-    DrainTooLong {
-        /// Largest, in seconds.
-        seconds_max: u64,
-    },
-    /// A lifetime above 30 days.
-    #[error("it must be at most 720h (30 days), the protocol's limit")]
-    LifeAboveCeiling,
-    /// A body limit above the protocol's.
-    #[error("the protocol's limit of {max} bytes can be lowered but not raised")]
-    BodyAboveCeiling {
-        /// The protocol's limit.
-        max: u64,
-    },
-    /// Not an address to listen on.
-    #[error("an IP address and a port are expected, such as 127.0.0.1:7700, [::1]:7700 or :7700")]
-    NotAddress,
-    /// Not 0 or 1.
-    #[error("1, true, 0 or false is expected")]
-    NotSwitch,
-    /// An empty text where a path is expected.
-    #[error("a path is expected")]
-    EmptyPath,
-    /// Neither of the two policies.
-    #[error("open or local is expected")]
-    NotClaims,
-    /// Not a list of hosts.
-    #[error("`any` or a comma-separated list of hosts is expected, such as relay.example:7703")]
-    NotHosts,
-    /// Not a list of origins.
-    #[error("`none` or a comma-separated list of origins is expected, such as https://example.org")]
-    NotOrigins,
-    /// Not a choice of when to serve the page.
-    #[error("tls, on or off is expected")]
-    NotPage,
-    /// A setting without another that it needs, such as a certificate without its key.
-    #[error("web.tls_cert and web.tls_key must be set together")]
-    HalfTls,
-    /// A store this release doesn't have.
-    #[error("sqlite or postgres is expected")]
-    UnknownStore,
-    /// Not 64 hex digits.
-    #[error("64 hex digits are expected")]
-    NotKey,
-}
+/// What is wrong with a value, for the operator. It never repeats the value, which may be a secret.
+type Reason = String;
+
+/// The reason for bytes that aren't text.
+const NOT_TEXT: &str = "the value is not valid UTF-8";
 
 #[cfg(test)]
 mod tests {
@@ -406,14 +300,11 @@ mod tests {
             life_ms: config.life_ms + 1_000,
             ..config
         };
-        assert!(matches!(
-            config.check(),
-            Err(ConfigError::Invalid {
-                setting: "relay.ttl",
-                reason: Reason::LifeAboveCeiling,
-                ..
-            })
-        ));
+        let error = config.check().unwrap_err().to_string();
+        assert!(
+            error.contains("relay.ttl: it must be at most 720h"),
+            "{error}"
+        );
     }
 
     #[test]

@@ -47,7 +47,7 @@ pub mod wormhole;
 pub use backend::admission::{Admission, Submission};
 pub use config::{
     AccessMode, Authority, BucketConfig, Claims, ClusterConfig, Config, ConfigError, Dsn,
-    DurationError, FilesConfig, Hosts, Options, Place, Reason, Settings, SuppliedKey, TlsFiles,
+    DurationError, FilesConfig, Hosts, Options, Place, Settings, SuppliedKey, TlsFiles,
     TransitConfig, WebConfig, WormholeConfig, effective_toml, effective_toml_in,
     effective_toml_with, everywhere, parse_duration, parse_size,
 };

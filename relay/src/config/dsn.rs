@@ -12,9 +12,8 @@ use tokio_postgres::Config;
 use tokio_postgres::config::{ChannelBinding, SslMode, SslNegotiation, TargetSessionAttrs};
 
 use self::parameters::Refused;
-use super::{ConfigError, Place, Reason};
+use super::{ConfigError, Place};
 
-pub(super) use keywords::expectation;
 pub(super) use parameters::Parameters;
 
 /// How long a host that doesn't answer delays the next one, unless the DSN says otherwise.
@@ -142,7 +141,10 @@ fn tls_options(given: &Parameters) -> Result<TlsOptions, Refused> {
     };
     match options.allows_tls12 || options.allows_tls13 {
         true => Ok(options),
-        false => Err(("ssl_max_protocol_version", Reason::HalfTls)),
+        false => Err((
+            "ssl_max_protocol_version",
+            "it is below the minimum version".into(),
+        )),
     }
 }
 
@@ -153,11 +155,14 @@ fn ssl_mode(given: &Parameters) -> Result<SslMode, Refused> {
         None | Some("allow" | "prefer") if !is_implied => SslMode::Prefer,
         _ => return Ok(SslMode::Require),
     };
-    for (name, value) in [("sslrootcert", "system"), ("sslnegotiation", "direct")] {
+    for (name, value, needed) in [
+        ("sslrootcert", "system", "verify-full"),
+        ("sslnegotiation", "direct", "require or stricter"),
+    ] {
         // Release 0.2 let `sslmode=disable` override the rest of its own string.
         let is_one_string = given.variable(name).or(given.variable("sslmode")).is_none();
         if given.text(name) == Some(value) && !(mode == SslMode::Disable && is_one_string) {
-            return Err((name, Reason::HalfTls));
+            return Err((name, format!("{value} needs sslmode={needed}")));
         }
     }
     Ok(mode)
@@ -168,9 +173,14 @@ fn ssl_mode(given: &Parameters) -> Result<SslMode, Refused> {
 fn servers(given: &Parameters, verification: Verification) -> Result<Vec<Config>, Refused> {
     let [hosts, addresses, ports] = ["host", "hostaddr", "port"].map(|name| given.list(name));
     let count = hosts.len().max(addresses.len()).max(1);
-    let invalid = |name| (name, Reason::NotAddress);
+    let invalid_port = || {
+        (
+            "port",
+            "one port number, or one for each host, is expected".into(),
+        )
+    };
     if ports.len() > 1 && ports.len() != count {
-        return Err(invalid("port"));
+        return Err(invalid_port());
     }
     let shared = shared_config(given, ssl_mode(given)?);
     let server = |index: usize| {
@@ -182,19 +192,25 @@ fn servers(given: &Parameters, verification: Verification) -> Result<Vec<Config>
         .map(|item| item.copied().filter(|text| !text.is_empty()));
         let mut server = shared.clone();
         let port = port.map_or(Ok(DEFAULT_PORT), |port| port.trim().parse());
-        server.port(port.map_err(|_| invalid("port"))?);
+        server.port(port.map_err(|_| invalid_port())?);
         if let Some(address) = address {
             let name = host.filter(|host| !host.starts_with('/'));
             if name.is_none() && verification == Verification::IssuerAndHost {
-                return Err(("hostaddr", Reason::HalfTls));
+                return Err((
+                    "hostaddr",
+                    "checking the server's name also needs host".into(),
+                ));
             }
-            server.hostaddr(address.parse().map_err(|_| invalid("hostaddr"))?);
+            let invalid = |_| ("hostaddr", "an IP address for each host is expected".into());
+            server.hostaddr(address.parse().map_err(invalid)?);
             // The library starts TLS only if it has a host.
             server.host(name.unwrap_or(address));
             return Ok(server);
         }
         match host.unwrap_or(Dsn::DEFAULT_HOST) {
-            host if host.starts_with('@') => return Err(invalid("host")),
+            host if host.starts_with('@') => {
+                return Err(("host", "the relay doesn't support abstract sockets".into()));
+            }
             // PostgreSQL has no TLS on Unix sockets, and libpq ignores `sslmode` there.
             host if host.starts_with('/') => server.host(host).ssl_mode(SslMode::Disable),
             host => server.host(host),

@@ -28,8 +28,8 @@ use self::value::{
 };
 use self::web::WebDraft;
 use super::{
-    CONNECTIONS, Config, ConfigError, Options, PUSH_RATE, Place, Reason, SESSIONS_PER_KEY,
-    check_drain, check_life,
+    CONNECTIONS, Config, ConfigError, NOT_TEXT, Options, PUSH_RATE, Place, Reason,
+    SESSIONS_PER_KEY, check_drain, check_life,
 };
 use crate::key_file;
 use crate::os::text_file::trim;
@@ -39,7 +39,7 @@ use crate::os::text_file::trim;
 pub struct Settings {
     /// What the relay itself needs.
     pub config: Config,
-    /// The settings that [`Config`] has no field for.
+    /// Its access mode and optional services.
     pub options: Options,
     /// Whether the store's path was set and isn't the default.
     pub store_path_is_set: bool,
@@ -86,8 +86,10 @@ impl Settings {
                     return Err(unknown_key(text, key.span(), name));
                 };
                 let place = Place::Line(line_of(text, Some(key.span())));
-                let scalar = scalar_text(value.get_ref())
-                    .ok_or_else(|| setting.refuse(place.clone(), Reason::NotScalar))?;
+                let Some(scalar) = scalar_text(value.get_ref()) else {
+                    let reason = "a string, a decimal integer or a boolean is expected";
+                    return Err(setting.refuse(place, reason.into()));
+                };
                 self.set(setting, place, &scalar)?;
             }
         }
@@ -116,7 +118,7 @@ impl Settings {
                     let place = Place::Variable(setting.variable);
                     match value.to_str() {
                         Some(value) => self.set(setting, place, value)?,
-                        None => return Err(setting.refuse(place, Reason::NotText)),
+                        None => return Err(setting.refuse(place, NOT_TEXT.into())),
                     }
                 }
                 None => return Err(ConfigError::UnknownVariable { name }),
@@ -281,7 +283,7 @@ const SPECIAL_SETTINGS: &[Setting] = &[
         key: None,
         variable: "TRUESEAL_RELAY_KEYPAIR_HEX",
         apply: |to, text| {
-            let key = key_file::parse(text).ok_or(Reason::NotKey)?;
+            let key = key_file::parse(text).ok_or("64 hex digits are expected")?;
             to.supplied_key = Some(SuppliedKey(key));
             Ok(())
         },

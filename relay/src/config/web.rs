@@ -69,7 +69,8 @@ impl WebConfig {
                 .any(|file| file.as_os_str().is_empty())
         };
         if self.tls.as_ref().is_some_and(is_half) {
-            return Err(invalid("web.tls_cert")(Reason::HalfTls));
+            let reason = "web.tls_cert and web.tls_key must be set together";
+            return Err(invalid("web.tls_cert")(reason.into()));
         }
         let limits = &self.limits;
         for (setting, connections) in [

@@ -1,7 +1,7 @@
 //! libpq's connection options, up to PostgreSQL 18, and the values that the relay accepts for them.
 
 use self::Values::{Any, Integer, OneOf, Unsupported};
-use crate::config::Reason;
+use crate::config::{NOT_TEXT, Reason};
 
 /// One connection option.
 #[derive(Debug)]
@@ -112,33 +112,17 @@ impl Keyword {
         if self.name == "password" {
             return Ok(());
         }
-        let text = str::from_utf8(value).map_err(|_| Reason::NotText)?;
+        let text = str::from_utf8(value).map_err(|_| NOT_TEXT)?;
         match self.values {
-            Integer if text.trim().parse::<i64>().is_err() => Err(Reason::NotNumber),
-            OneOf(values) if !values.contains(&text) => Err(Reason::NotSwitch),
-            Unsupported if !text.is_empty() => Err(Reason::NotSwitch),
+            Integer if text.trim().parse::<i64>().is_err() => {
+                Err("a whole number is expected".into())
+            }
+            OneOf(values) if !values.contains(&text) => {
+                let values = values.strip_prefix(&[""]).unwrap_or(values);
+                Err(format!("the relay supports only {}", values.join(", ")))
+            }
+            Unsupported if !text.is_empty() => Err("the relay doesn't support this option".into()),
             _ => Ok(()),
         }
     }
-}
-
-/// The text of a reason, if `setting` is a connection option.
-pub(in crate::config) fn expectation(setting: &str, reason: Reason) -> Option<String> {
-    let keyword = all().find(|keyword| keyword.setting == setting)?;
-    let text = match (keyword.name, &keyword.values, reason) {
-        (_, OneOf(values), Reason::NotSwitch) => {
-            let values = values.strip_prefix(&[""]).unwrap_or(values);
-            return Some(format!("the relay supports only {}", values.join(", ")));
-        }
-        (_, Unsupported, _) => "the relay doesn't support this option",
-        ("host", _, Reason::NotAddress) => "the relay doesn't support abstract sockets",
-        ("port", _, Reason::NotAddress) => "one port number, or one for each host, is expected",
-        ("hostaddr", _, Reason::NotAddress) => "an IP address for each host is expected",
-        ("hostaddr", _, Reason::HalfTls) => "checking the server's name also needs host",
-        ("sslnegotiation", _, Reason::HalfTls) => "direct needs sslmode=require or stricter",
-        ("sslrootcert", _, Reason::HalfTls) => "system needs sslmode=verify-full",
-        ("ssl_max_protocol_version", _, Reason::HalfTls) => "it is below the minimum version",
-        _ => return None,
-    };
-    Some(text.to_owned())
 }

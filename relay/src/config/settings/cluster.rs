@@ -35,7 +35,7 @@ pub(super) const SETTINGS: &[Setting] = settings! { |to, text|
     "store.type", "TRUESEAL_RELAY_STORE_TYPE" =>
         to.cluster.is_postgres = is_postgres(text)?;
     "store.postgres_dsn", "TRUESEAL_RELAY_STORE_POSTGRES_DSN" =>
-        to.cluster.dsn = unless(text, "", |text| Parameters::parse(text).ok_or(Reason::NotAddress))?;
+        to.cluster.dsn = unless(text, "", dsn)?;
     "store.postgres_max_connections", "TRUESEAL_RELAY_STORE_POSTGRES_MAX_CONNECTIONS" =>
         to.cluster.connections_max = Some(number(text, CONNECTIONS)?);
     "files.s3_bucket", "TRUESEAL_RELAY_FILES_S3_BUCKET" =>
@@ -48,20 +48,28 @@ fn is_postgres(text: &str) -> Result<bool, Reason> {
     match text {
         "sqlite" => Ok(false),
         "postgres" | "postgresql" => Ok(true),
-        _ => Err(Reason::UnknownStore),
+        _ => Err("sqlite or postgres is expected".into()),
     }
 }
 
+fn dsn(text: &str) -> Result<Parameters, Reason> {
+    Ok(Parameters::parse(text).ok_or(
+        "a connection string is expected, such as postgres://USER:PASSWORD@HOST/DATABASE, with the \
+         password percent-encoded, and only options that psql accepts",
+    )?)
+}
+
 fn bucket(text: &str) -> Result<BucketConfig, Reason> {
-    BucketConfig::parse(text).ok_or(Reason::NotAddress)
+    Ok(BucketConfig::parse(text).ok_or("NAME or NAME/PREFIX is expected")?)
 }
 
 fn endpoint(text: &str) -> Result<String, Reason> {
-    let uri: Uri = text.parse().map_err(|_| Reason::NotAddress)?;
-    let is_web = matches!(uri.scheme_str(), Some("http" | "https"));
-    let is_plain = is_web && uri.query().is_none() && !text.contains('@');
-    let url = text.trim_end_matches('/').to_owned();
-    is_plain.then_some(url).ok_or(Reason::NotAddress)
+    let is_plain =
+        |uri: Uri| matches!(uri.scheme_str(), Some("http" | "https")) && uri.query().is_none();
+    if text.contains('@') || !text.parse().is_ok_and(is_plain) {
+        return Err("a URL without credentials is expected, such as https://s3.example".into());
+    }
+    Ok(text.trim_end_matches('/').to_owned())
 }
 
 impl Settings {
@@ -82,12 +90,17 @@ impl Settings {
         let place = |setting| self.places.get(setting).cloned().unwrap_or(Place::Code);
         let default = ClusterConfig::DEFAULT_CONNECTIONS;
         let connections_max = draft.connections_max.unwrap_or(default);
-        let setting = match (draft.is_postgres, &draft.dsn, &draft.bucket) {
-            (true, None, _) => "store.type",
-            (false, Some(_), _) => "store.postgres_dsn",
-            (false, _, Some(_)) => "files.s3_bucket",
-            (false, _, _) if connections_max != default => "store.postgres_max_connections",
-            (_, _, None) if draft.endpoint.is_some() => "files.s3_endpoint",
+        let needs_postgres = "it needs store.type = \"postgres\"";
+        let (setting, reason) = match (draft.is_postgres, &draft.dsn, &draft.bucket) {
+            (true, None, _) => ("store.type", "postgres needs store.postgres_dsn"),
+            (false, Some(_), _) => ("store.postgres_dsn", needs_postgres),
+            (false, _, Some(_)) => ("files.s3_bucket", needs_postgres),
+            (false, _, _) if connections_max != default => {
+                ("store.postgres_max_connections", needs_postgres)
+            }
+            (_, _, None) if draft.endpoint.is_some() => {
+                ("files.s3_endpoint", "it needs files.s3_bucket")
+            }
             (false, None, None) => return Ok(None),
             (true, Some(dsn), bucket) => {
                 let dsn = Dsn::resolve(dsn, place("store.postgres_dsn"), &draft.environment)?;
@@ -103,7 +116,7 @@ impl Settings {
         Err(ConfigError::Invalid {
             place: place(setting),
             setting,
-            reason: Reason::HalfTls,
+            reason: reason.into(),
         })
     }
 }

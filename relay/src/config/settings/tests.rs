@@ -292,7 +292,7 @@ fn unknown_keys_are_named_with_their_line() {
 }
 
 #[test]
-fn a_key_of_earlier_releases_says_what_replaced_it() {
+fn a_key_of_trueseals_relay_says_what_replaces_it() {
     let error = from_file("[relay]\nmax_envelope_bytes = 1\n").unwrap_err();
     assert!(error.to_string().contains("relay.max_body_bytes"));
     let error = from_environment(&[("TRUESEAL_RELAY_MAX_ENVELOPE_BYTES", "1")]).unwrap_err();
@@ -305,40 +305,32 @@ fn a_key_of_earlier_releases_says_what_replaced_it() {
 #[test]
 fn invalid_values_are_named_with_line_and_reason() {
     let cases = [
-        ("[relay]\nttl = \"721h\"", Reason::LifeAboveCeiling),
-        ("[relay]\nttl = \"720h0m1s\"", Reason::LifeAboveCeiling),
+        ("[relay]\nttl = \"721h\"", "at most 720h"),
+        ("[relay]\nttl = \"720h0m1s\"", "at most 720h"),
         (
             "[relay]\nmax_body_bytes = 61441",
-            Reason::BodyAboveCeiling { max: 61_440 },
+            "61440 bytes can be lowered",
         ),
-        (
-            "[relay]\nmax_body_bytes = 8191",
-            Reason::OutOfRange {
-                min: 8_192,
-                max: 61_440,
-            },
-        ),
-        ("[relay]\nmax_connections = -1", Reason::NotNumber),
-        ("[relay]\nmax_connections = 0x10", Reason::NotScalar),
-        ("[relay]\nmax_connections = [1]", Reason::NotScalar),
-        ("[relay]\nlisten_push = \"localhost:1\"", Reason::NotAddress),
-        ("[relay]\nlisten_push = \":70000\"", Reason::NotAddress),
-        ("[relay]\nhandshake_timeout = \"0s\"", Reason::NotDeadline),
-        (
-            "[relay]\nshutdown_drain = \"11s\"",
-            Reason::DrainTooLong { seconds_max: 10 },
-        ),
-        ("[relay]\nkeypair_path = \"\"", Reason::EmptyPath),
-        ("[store]\ntype = \"mysql\"", Reason::UnknownStore),
-        ("[web]\nclaims = \"all\"", Reason::NotClaims),
-        ("[web]\nhosts = \"http://relay\"", Reason::NotHosts),
-        ("[web]\norigins = \"relay.example\"", Reason::NotOrigins),
-        ("[web]\npage = \"yes\"", Reason::NotPage),
+        ("[relay]\nmax_body_bytes = 8191", "from 8192 to 61440"),
+        ("[relay]\nmax_connections = -1", "a whole number"),
+        ("[relay]\nmax_connections = 0x10", "a decimal integer"),
+        ("[relay]\nmax_connections = [1]", "a decimal integer"),
+        ("[relay]\nlisten_push = \"localhost:1\"", "an IP address"),
+        ("[relay]\nlisten_push = \":70000\"", "an IP address"),
+        ("[relay]\nhandshake_timeout = \"0s\"", "from 1ms to 24h"),
+        ("[relay]\nshutdown_drain = \"11s\"", "at most 10 s"),
+        ("[relay]\nkeypair_path = \"\"", "a path"),
+        ("[store]\ntype = \"mysql\"", "sqlite or postgres"),
+        ("[web]\nclaims = \"all\"", "open or local"),
+        ("[web]\nhosts = \"http://relay\"", "list of hosts"),
+        ("[web]\norigins = \"relay.example\"", "list of origins"),
+        ("[web]\npage = \"yes\"", "tls, on or off"),
     ];
     for (text, expected) in cases {
         match from_file(text) {
             Err(ConfigError::Invalid { place, reason, .. }) => {
-                assert_eq!((place, reason), (Place::Line(2), expected), "{text}");
+                assert_eq!(place, Place::Line(2), "{text}");
+                assert!(reason.contains(expected), "{text}: {reason}");
             }
             other => panic!("{text}: {other:?}"),
         }
@@ -384,7 +376,7 @@ fn values_that_are_no_text_are_refused_and_those_of_others_are_not_looked_at() {
         let error = read(setting.variable.into()).unwrap_err();
         assert_eq!(
             error,
-            setting.refuse(Place::Variable(setting.variable), Reason::NotText)
+            setting.refuse(Place::Variable(setting.variable), NOT_TEXT.into())
         );
     }
     assert_eq!(read("HOME".into()), Ok(()));

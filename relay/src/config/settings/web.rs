@@ -99,7 +99,7 @@ fn claims(text: &str) -> Result<Claims, Reason> {
     match text {
         "open" => Ok(Claims::Open),
         "local" => Ok(Claims::Local),
-        _ => Err(Reason::NotClaims),
+        _ => Err("open or local is expected".into()),
     }
 }
 
@@ -109,9 +109,8 @@ fn hosts(text: &str) -> Result<Hosts, Reason> {
         return Ok(Hosts::Any);
     }
     let are_hosts = listed.iter().all(|name| Authority::parse(name).is_some());
-    are_hosts
-        .then_some(Hosts::Listed(listed))
-        .ok_or(Reason::NotHosts)
+    let reason = "`any` or a comma-separated list of hosts is expected, such as relay.example:7703";
+    Ok(are_hosts.then_some(Hosts::Listed(listed)).ok_or(reason)?)
 }
 
 fn origins(text: &str) -> Result<Vec<String>, Reason> {
@@ -122,7 +121,9 @@ fn origins(text: &str) -> Result<Vec<String>, Reason> {
             .or_else(|| origin.strip_prefix("http://"));
         site.and_then(Authority::parse).is_some()
     });
-    are_origins.then_some(origins).ok_or(Reason::NotOrigins)
+    let reason =
+        "`none` or a comma-separated list of origins is expected, such as https://example.org";
+    Ok(are_origins.then_some(origins).ok_or(reason)?)
 }
 
 fn page(text: &str) -> Result<Page, Reason> {
@@ -130,7 +131,7 @@ fn page(text: &str) -> Result<Page, Reason> {
         "tls" => Ok(Page::WithTls),
         "on" => Ok(Page::On),
         "off" => Ok(Page::Off),
-        _ => Err(Reason::NotPage),
+        _ => Err("tls, on or off is expected".into()),
     }
 }
 

@@ -15,7 +15,7 @@ const FRAME_BYTES: RangeInclusive<u64> = 4_096..=64 * 1_024 * 1_024;
 
 fn life(text: &str) -> Result<u64, Reason> {
     let life_ms = Some(milliseconds(text)?).filter(|life_ms| LIFE_MS.contains(life_ms));
-    life_ms.ok_or(Reason::DurationTooShort { seconds_min: 60 })
+    Ok(life_ms.ok_or("it must be from 1m to 8760h")?)
 }
 
 pub(super) const SETTINGS: &[Setting] = settings! { |to, text|

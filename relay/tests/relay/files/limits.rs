@@ -255,5 +255,9 @@ async fn lifetime_above_thirty_days_is_refused() {
     let Err(StartError::Config(error)) = builder.try_start().await else {
         panic!("the lifetime is refused");
     };
-    assert!(error.to_string().contains("files.ttl: files are kept 720h"));
+    assert!(
+        error
+            .to_string()
+            .contains("files.ttl: it must be at most 720h")
+    );
 }
