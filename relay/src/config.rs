@@ -1,18 +1,16 @@
 //! The relay's [`Config`], with its defaults and upper bounds (`docs/relay/configuration.md`).
 //!
-//! [`settings`] parses the file and the environment, and [`duration`] parses durations. This module
-//! opens no file or socket. A relay never starts with a lifetime or a body size limit above the
-//! protocol's maximum, whichever source set it.
+//! [`settings`] parses the file and the environment. This module opens no file or socket. A relay
+//! never starts with a lifetime or a body size limit above the protocol's maximum, whichever source
+//! set it.
 
 mod authority;
 mod cluster;
 mod dsn;
-mod duration;
 mod effective;
 mod files;
 mod options;
 mod settings;
-mod size;
 mod transit;
 mod web;
 mod wormhole;
@@ -30,12 +28,10 @@ pub use authority::Authority;
 pub use cluster::{BucketConfig, ClusterConfig};
 pub use dsn::Dsn;
 pub(crate) use dsn::Verification;
-pub use duration::{DurationError, parse_duration};
 pub use effective::{effective_toml, effective_toml_in, effective_toml_with};
 pub use files::FilesConfig;
 pub use options::{AccessMode, Options};
 pub use settings::{Settings, SuppliedKey};
-pub use size::parse_size;
 pub use transit::TransitConfig;
 pub use web::{Claims, Hosts, TlsFiles, WebConfig};
 pub use wormhole::WormholeConfig;

@@ -47,9 +47,8 @@ pub mod wormhole;
 pub use backend::admission::{Admission, Submission};
 pub use config::{
     AccessMode, Authority, BucketConfig, Claims, ClusterConfig, Config, ConfigError, Dsn,
-    DurationError, FilesConfig, Hosts, Options, Place, Settings, SuppliedKey, TlsFiles,
-    TransitConfig, WebConfig, WormholeConfig, effective_toml, effective_toml_in,
-    effective_toml_with, everywhere, parse_duration, parse_size,
+    FilesConfig, Hosts, Options, Place, Settings, SuppliedKey, TlsFiles, TransitConfig, WebConfig,
+    WormholeConfig, effective_toml, effective_toml_in, effective_toml_with, everywhere,
 };
 pub use endpoints::link::{
     DirectionRequest, MailboxRequest, Route, RouteError, WATCH_PROTOCOL, bearer_of_header,

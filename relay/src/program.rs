@@ -15,7 +15,6 @@ pub(crate) mod manual;
 pub(crate) mod run;
 mod secrets;
 mod setup;
-mod size;
 mod sources;
 mod store_choice;
 pub(crate) mod token;

@@ -3,10 +3,11 @@
 use std::ffi::OsString;
 use std::path::PathBuf;
 
+use bytesize::ParseOptions;
 use clap::{Args, Parser, Subcommand};
 use sealpost_relay::command_line::{self, Shell};
 
-use super::{escape, size};
+use super::escape;
 
 /// Parses the arguments of this process.
 pub(crate) fn parse() -> Result<Arguments, clap::Error> {
@@ -121,7 +122,7 @@ pub(crate) struct NewTokenOptions {
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
     pub(crate) devices: Option<u32>,
     /// Storage quota for its devices' messages, such as 500MiB or 2GB [default: 1GiB]
-    #[arg(long, value_name = "SIZE", value_parser = size::parse_quota)]
+    #[arg(long, value_name = "SIZE", value_parser = parse_quota)]
     pub(crate) bytes: Option<u64>,
 }
 
@@ -224,5 +225,42 @@ mod tests {
     #[test]
     fn the_options_are_consistent() {
         Arguments::command().debug_assert();
+    }
+}
+
+/// Parses a quota such as `500MiB`. The smallest one still holds the largest envelope.
+fn parse_quota(text: &str) -> Result<u64, &'static str> {
+    let size = ParseOptions::default().reject_short_units().parse(text);
+    let size = size.map_err(|_| "expected a size such as 500MiB or 2GB")?;
+    Some(size.as_u64())
+        .filter(|bytes| (1 << 16..=1 << 50).contains(bytes))
+        .ok_or("it must be from 64KiB to 1024TiB")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn quota_is_parsed_with_or_without_a_unit() {
+        for (text, bytes) in [
+            ("65536", 65_536),
+            ("64KiB", 65_536),
+            (" 500 mib ", 500 << 20),
+            ("2GB", 2_000_000_000),
+            ("1024TiB", 1 << 50),
+        ] {
+            assert_eq!(parse_quota(text), Ok(bytes), "{text}");
+        }
+    }
+
+    #[test]
+    fn invalid_quota_names_its_cause() {
+        for text in ["", "GiB", "-1", "1G", "1 000 000", "٣MiB"] {
+            assert!(parse_quota(text).unwrap_err().contains("a size"), "{text}");
+        }
+        for text in ["0", "65535", "1025TiB", "99999999999TiB", &"9".repeat(30)] {
+            assert!(parse_quota(text).unwrap_err().contains("from"), "{text}");
+        }
     }
 }

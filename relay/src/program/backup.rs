@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use bytesize::ByteSize;
 use sealpost_relay::store::{BackupError, BackupProgress, back_up};
 
 use super::arguments::BackupOptions;
@@ -36,7 +37,7 @@ pub(crate) fn back_up_store(options: &BackupOptions) -> Result<(), Explanation> 
     let copied = copied.map_err(|error| explain(options, &store, error))?;
     let done = format!(
         "Copied {} to {}.",
-        size(copied.bytes_total),
+        ByteSize(copied.bytes_total),
         shown(&options.file)
     );
     print(format!(
@@ -48,17 +49,7 @@ pub(crate) fn back_up_store(options: &BackupOptions) -> Result<(), Explanation> 
 
 fn words(progress: BackupProgress) -> String {
     let percent = progress.bytes.saturating_mul(100) / progress.bytes_total.max(1);
-    format!("{percent} % of {}", size(progress.bytes_total))
-}
-
-/// Rounded up, so that no copy has nought bytes.
-fn size(bytes: u64) -> String {
-    const MIB: u64 = 1_024 * 1_024;
-    if bytes < MIB {
-        format!("{} KiB", bytes.div_ceil(1_024))
-    } else {
-        format!("{} MiB", bytes.div_ceil(MIB))
-    }
+    format!("{percent} % of {}", ByteSize(progress.bytes_total))
 }
 
 fn explain(options: &BackupOptions, store: &std::path::Path, error: BackupError) -> Explanation {
@@ -103,11 +94,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn progress_is_told_in_whole_percent_and_no_size_is_nought() {
+    fn progress_is_told_in_whole_percent() {
         let describe = |bytes, bytes_total| words(BackupProgress { bytes, bytes_total });
-        assert_eq!(describe(4_096, 4_096), "100 % of 4 KiB");
-        assert_eq!(describe(1, 3 << 20), "0 % of 3 MiB");
-        assert_eq!(describe(0, 0), "0 % of 0 KiB");
-        assert_eq!(size(1), "1 KiB");
+        assert_eq!(describe(4_096, 4_096), "100 % of 4.0 KiB");
+        assert_eq!(describe(1, 3 << 20), "0 % of 3.0 MiB");
+        assert_eq!(describe(0, 0), "0 % of 0 B");
     }
 }

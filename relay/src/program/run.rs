@@ -3,6 +3,7 @@
 use std::io::IsTerminal as _;
 use std::sync::Arc;
 
+use bytesize::ByteSize;
 use sealpost_relay::{AccessMode, Config, Relay, SystemClock, reachable_addresses};
 use tokio::runtime::Runtime;
 use tracing::level_filters::LevelFilter;
@@ -12,7 +13,7 @@ use super::access::{NEW_TOKEN, open_operator};
 use super::arguments::RunOptions;
 use super::explanation::Explanation;
 use super::setup::Setup;
-use super::{bucket, cluster, key, print, report, shown, size, store_choice};
+use super::{bucket, cluster, key, print, report, shown, store_choice};
 
 /// Runs the relay.
 pub(crate) fn run(options: &RunOptions) -> Result<(), Explanation> {
@@ -192,7 +193,7 @@ fn print_files(setup: &Setup, quota: u64) -> Result<(), Explanation> {
     let state = match (quota, setup.options.files.bytes_max) {
         (0, None) => "off while the relay is open; set files.max_bytes to allow them".to_owned(),
         (0, Some(_)) => "off".to_owned(),
-        _ => format!("up to {}", size::format(quota)),
+        _ => format!("up to {}", ByteSize(quota)),
     };
     print(format!("  Files:        {state}"))
 }

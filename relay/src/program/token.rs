@@ -1,12 +1,13 @@
 //! `token`: the access tokens of a private relay.
 
+use bytesize::ByteSize;
 use sealpost_relay::store::{Quota, TokenUsage};
 
 use super::access::{NEW_TOKEN, Tables};
 use super::arguments::{NewTokenOptions, TokenCommand};
 use super::explanation::Explanation;
 use super::setup::Setup;
-use super::{count, escape, print, report, size};
+use super::{count, escape, print, report};
 
 /// Runs a subcommand of `token`.
 pub(crate) fn run(command: &TokenCommand) -> Result<(), Explanation> {
@@ -33,7 +34,7 @@ fn create(options: &NewTokenOptions) -> Result<(), Explanation> {
          Give it to the person who sets up the group, along with the relay's address.",
         escape(&name),
         count(quota.devices.into(), "device", "devices"),
-        size::format(quota.bytes),
+        ByteSize(quota.bytes),
     ));
     tables.warn_if_open()
 }
@@ -53,7 +54,7 @@ fn list(tables: &Tables) -> Result<(), Explanation> {
 fn table(tokens: &[TokenUsage]) -> String {
     let mut rows = vec![["NAME", "DEVICES", "STORAGE"].map(str::to_owned)];
     rows.extend(tokens.iter().map(|token| {
-        let [used, max] = [token.bytes, token.quota.bytes].map(size::format);
+        let [used, max] = [token.bytes, token.quota.bytes].map(ByteSize);
         [
             escape(&token.name),
             format!("{} / {}", token.keys.len(), token.quota.devices),

@@ -5,10 +5,9 @@ use std::ops::RangeInclusive;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use crate::config::{
-    AccessMode, Reason, check_body, check_deadline, check_range, everywhere, parse_duration,
-    parse_size,
-};
+use bytesize::ParseOptions;
+
+use crate::config::{AccessMode, Reason, check_body, check_deadline, check_range, everywhere};
 
 pub(super) const COUNT: RangeInclusive<u64> = 1..=1_000_000_000;
 pub(super) const BYTES_MAX: u64 = 1 << 50;
@@ -21,9 +20,12 @@ pub(super) fn number<T: TryFrom<u64>>(text: &str, range: RangeInclusive<u64>) ->
     size(text, range)
 }
 
-/// A number of bytes, which may have a unit.
+/// A number of bytes, which may have a unit. `1G` is refused, because it could mean GB or GiB.
 pub(super) fn size<T: TryFrom<u64>>(text: &str, range: RangeInclusive<u64>) -> Result<T, Reason> {
-    let value = parse_size(text).ok_or("a size is expected, such as \"500MiB\" or \"2GB\"")?;
+    let size = ParseOptions::default().reject_short_units().parse(text);
+    let value = size
+        .map_err(|_| "a size is expected, such as \"500MiB\" or \"2GB\"")?
+        .as_u64();
     check_range(value, *range.start(), *range.end())?;
     value.try_into().map_err(|_| "it is too large".into())
 }
@@ -33,7 +35,8 @@ pub(super) fn body_bytes(text: &str) -> Result<usize, Reason> {
 }
 
 pub(super) fn duration(text: &str) -> Result<Duration, Reason> {
-    parse_duration(text).map_err(|error| error.to_string())
+    humantime::parse_duration(text)
+        .map_err(|_| "a duration is expected, such as 30d, 1h30m or 250ms".into())
 }
 
 pub(super) fn milliseconds(text: &str) -> Result<u64, Reason> {
@@ -89,4 +92,76 @@ pub(super) fn unless<T>(
 
 pub(super) fn checked<T: Copy>(value: T, check: fn(T) -> Result<(), Reason>) -> Result<T, Reason> {
     check(value).map(|()| value)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn durations_have_their_documented_values() {
+        for (text, nanoseconds) in [
+            ("0", 0),
+            ("0ns", 0),
+            ("7ns", 7),
+            ("3us", 3_000),
+            ("3µs", 3_000),
+            ("250ms", 250_000_000),
+            ("1000ms", 1_000_000_000),
+            ("1.5s", 1_500_000_000),
+            ("75s", 75_000_000_000),
+            ("11m", 660_000_000_000),
+            ("1h30m", 5_400_000_000_000),
+            ("1.500h", 5_400_000_000_000),
+            ("720h", 2_592_000_000_000_000),
+            ("30d", 2_592_000_000_000_000),
+            ("8760h", 31_536_000_000_000_000),
+        ] {
+            assert_eq!(
+                duration(text),
+                Ok(Duration::from_nanos(nanoseconds)),
+                "{text}"
+            );
+        }
+        for text in [
+            "",
+            "10",
+            "h",
+            "1.2.3s",
+            "-1s",
+            "1s m",
+            "0.5ns",
+            "99999999999999999999h",
+        ] {
+            assert!(duration(text).unwrap_err().contains("a duration"), "{text}");
+        }
+    }
+
+    #[test]
+    fn sizes_have_their_documented_values() {
+        let size = |text| size::<u64>(text, 0..=BYTES_MAX);
+        for (text, bytes) in [
+            ("0", 0),
+            ("85899345920", 85_899_345_920),
+            ("7B", 7),
+            ("2kB", 2_000),
+            ("2KB", 2_000),
+            ("2MB", 2_000_000),
+            ("2 GB", 2_000_000_000),
+            ("2TB", 2_000_000_000_000),
+            ("2KiB", 2 << 10),
+            ("500 mib", 500 << 20),
+            ("50GiB", 50 << 30),
+            ("1.5GiB", 3 << 29),
+            ("1024TiB", 1 << 50),
+        ] {
+            assert_eq!(size(text), Ok(bytes), "{text}");
+        }
+        for text in ["", "GiB", "-1", "1G", "1 000 000", "٣MiB"] {
+            assert!(size(text).unwrap_err().contains("a size"), "{text}");
+        }
+        for text in ["1025TiB", "99999999999TiB", "999999999999999999999999"] {
+            assert!(size(text).unwrap_err().contains("from 0 to"), "{text}");
+        }
+    }
 }

@@ -53,7 +53,7 @@ async fn tokens_and_devices_take_effect_in_a_running_relay() {
     let listed = succeed(run(folder, "token list"));
     assert_eq!(
         listed,
-        "NAME  DEVICES  STORAGE\nhome  1 / 1    260 B / 2 MiB\n"
+        "NAME  DEVICES  STORAGE\nhome  1 / 1    260 B / 2.0 MiB\n"
     );
     let [hex, other] = [keys.noise, device(1).public()].map(|key| hex::encode(key.as_bytes()));
     assert_eq!(
