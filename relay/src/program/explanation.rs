@@ -63,7 +63,7 @@ impl Explanation {
         )
     }
 
-    pub(crate) fn no_health_answer(error: &io::Error) -> Self {
+    pub(crate) fn no_health_answer(error: impl fmt::Display) -> Self {
         Self::new(
             "The health check failed.",
             format!("the health port gives no answer: {error}."),

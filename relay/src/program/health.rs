@@ -1,21 +1,38 @@
 //! `health`: queries a running relay's health, for container health checks and scripts.
 
-use std::io::{self, Read, Write};
-use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpStream};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Duration;
 
+use bytes::Bytes;
+use http_body_util::{BodyExt as _, Empty, Limited};
+use hyper::client::conn::http1;
+use hyper::header::{HOST, USER_AGENT};
+use hyper::{Request, StatusCode};
+use hyper_util::rt::TokioIo;
 use serde::Deserialize;
+use tokio::net::TcpStream;
+use tokio::runtime::Builder;
+use tokio::time::timeout;
 
 use super::arguments::HealthOptions;
 use super::explanation::Explanation;
 use super::setup::Setup;
 use super::{count, escape, print};
 
-/// The longest wait for each step of an answer.
+/// The longest wait for the answer.
 const TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Bytes of an answer that are looked at; `/healthz` says less.
-const ANSWER_BYTES_MAX: u64 = 4_096;
+/// The longest body that is read; that of `/healthz` is shorter.
+const BODY_BYTES_MAX: usize = 4_096;
+
+/// The details in `/healthz`.
+#[derive(Deserialize)]
+struct Report {
+    full: bool,
+    full_inboxes: u64,
+    file_storage_error: Option<String>,
+    database_error: Option<String>,
+}
 
 /// Asks `/healthz` of the configured port.
 pub(crate) fn check(options: &HealthOptions) -> Result<(), Explanation> {
@@ -25,32 +42,39 @@ pub(crate) fn check(options: &HealthOptions) -> Result<(), Explanation> {
         .listen_health
         .filter(|address| address.port() != 0)
         .ok_or_else(Explanation::no_health_port)?;
-    let answer = ask(reachable(address)).map_err(|error| Explanation::no_health_answer(&error))?;
-    let is_relay = answer.contains(r#"{"status":"#);
-    match answer.split(' ').nth(1) {
-        Some("200") if is_relay => print_report(&answer, options),
-        Some("503") if is_relay => Err(explain_outage(&answer)),
+    let runtime = Builder::new_current_thread().enable_all().build();
+    let runtime = runtime.map_err(Explanation::no_health_answer)?;
+    let answer = runtime.block_on(async { timeout(TIMEOUT, ask(reachable(address))).await });
+    match answer.map_err(|_| Explanation::no_health_answer("timed out"))?? {
+        (StatusCode::OK, report) => print_report(report, options),
+        (StatusCode::SERVICE_UNAVAILABLE, report) => Err(explain_outage(report)),
         _ => Err(Explanation::not_a_relay()),
     }
 }
 
-/// The details in `/healthz`. Older relays omit them.
-#[derive(Default, Deserialize)]
-#[serde(default)]
-struct Report {
-    full: bool,
-    full_inboxes: u64,
-    file_storage_error: Option<String>,
-    database_error: Option<String>,
+async fn ask(address: SocketAddr) -> Result<(StatusCode, Report), Explanation> {
+    let explain = |error: hyper::Error| match error.is_parse() {
+        true => Explanation::not_a_relay(),
+        false => Explanation::no_health_answer(error),
+    };
+    let stream = TcpStream::connect(address).await;
+    let stream = TokioIo::new(stream.map_err(Explanation::no_health_answer)?);
+    let (mut sender, connection) = http1::handshake(stream).await.map_err(explain)?;
+    tokio::spawn(connection);
+    let request = Request::get("/healthz")
+        .header(HOST, "relay")
+        .header(USER_AGENT, "sealpost-relay")
+        .body(Empty::<Bytes>::new())
+        .expect("the request is constant");
+    let response = sender.send_request(request).await.map_err(explain)?;
+    let status = response.status();
+    let body = Limited::new(response, BODY_BYTES_MAX).collect().await.ok();
+    let report = body.and_then(|body| serde_json::from_slice(&body.to_bytes()).ok());
+    Ok((status, report.ok_or_else(Explanation::not_a_relay)?))
 }
 
-fn parse_report(answer: &str) -> Option<Report> {
-    let (_, body) = answer.split_once("\r\n\r\n")?;
-    serde_json::from_str(body).ok()
-}
-
-fn explain_outage(answer: &str) -> Explanation {
-    match parse_report(answer).and_then(|report| report.database_error) {
+fn explain_outage(report: Report) -> Explanation {
+    match report.database_error {
         Some(cause) => Explanation::new(
             "The relay is running, but can't use its database.",
             format!("{cause}."),
@@ -61,8 +85,8 @@ fn explain_outage(answer: &str) -> Explanation {
 }
 
 /// A full inbox is not a failure: any absent device can have one, and a restart doesn't help.
-fn print_report(answer: &str, options: &HealthOptions) -> Result<(), Explanation> {
-    match parse_report(answer).ok_or_else(Explanation::not_a_relay)? {
+fn print_report(report: Report, options: &HealthOptions) -> Result<(), Explanation> {
+    match report {
         Report { full: true, .. } => Err(Explanation::full()),
         Report {
             file_storage_error: Some(cause),
@@ -96,16 +120,4 @@ pub(super) fn reachable(address: SocketAddr) -> SocketAddr {
     } else {
         address
     }
-}
-
-fn ask(address: SocketAddr) -> io::Result<String> {
-    let mut stream = TcpStream::connect_timeout(&address, TIMEOUT)?;
-    stream.set_read_timeout(Some(TIMEOUT))?;
-    stream.set_write_timeout(Some(TIMEOUT))?;
-    stream.write_all(b"GET /healthz HTTP/1.1\r\nHost: relay\r\nUser-Agent: sealpost-relay\r\nConnection: close\r\n\r\n")?;
-    let mut answer = Vec::new();
-    if stream.take(ANSWER_BYTES_MAX).read_to_end(&mut answer)? == 0 {
-        return Err(io::ErrorKind::UnexpectedEof.into());
-    }
-    Ok(String::from_utf8_lossy(&answer).into_owned())
 }
