@@ -28,7 +28,7 @@ pub use authority::Authority;
 pub use cluster::{BucketConfig, ClusterConfig};
 pub use dsn::Dsn;
 pub(crate) use dsn::Verification;
-pub use effective::{effective_toml, effective_toml_in, effective_toml_with};
+pub use effective::effective_toml;
 pub use files::FilesConfig;
 pub use options::{AccessMode, Options};
 pub use settings::{Settings, SuppliedKey};

@@ -48,20 +48,21 @@ pub use backend::admission::{Admission, Submission};
 pub use config::{
     AccessMode, Authority, BucketConfig, Claims, ClusterConfig, Config, ConfigError, Dsn,
     FilesConfig, Hosts, Options, Place, Settings, SuppliedKey, TlsFiles, TransitConfig, WebConfig,
-    WormholeConfig, effective_toml, effective_toml_in, effective_toml_with, everywhere,
+    WormholeConfig, effective_toml, everywhere,
 };
 pub use endpoints::link::{
     DirectionRequest, MailboxRequest, Route, RouteError, WATCH_PROTOCOL, bearer_of_header,
     bearer_of_protocols,
 };
+pub use endpoints::listener::is_free;
 pub use endpoints::mailboxes::Mailboxes;
 pub use endpoints::web::{
     ChunkAnswer, ChunkRequest, PhoneFiles, answer_forwarded, check_certificate,
 };
 pub use files::FileStats;
 pub use limits::{
-    BLOB_OVERHEAD_BYTES, MailboxLimits, PushRate, PushRates, Rate, Rates, SessionLimits,
-    StoreLimits, WebLimits, WormholeLimits, WormholeRates, WormholeTimes,
+    BLOB_OVERHEAD_BYTES, InboxUsage, MailboxLimits, PushRate, PushRates, Rate, Rates,
+    SessionLimits, StoreLimits, WebLimits, WormholeLimits, WormholeRates, WormholeTimes,
 };
 pub use os::clock::{Clock, SystemClock};
 pub use os::interfaces::{OwnAddress, own_addresses, reachable_addresses};
@@ -71,13 +72,3 @@ pub use relay::{Numbers, Ports, Relay};
 pub use start_error::{CertificateError, Port, StartError};
 pub use store::StoreOpenError;
 pub use store::database_error::{DatabaseError, HiddenTables};
-
-/// Items that only Sealpost's own crates use. They are outside the promise of compatibility and can
-/// change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::endpoints::listener::is_free;
-    pub use crate::limits::InboxUsage;
-    pub use crate::relay::code_announcement::AnnounceCodesExt;
-    pub use crate::relay::holdings::HoldingsExt;
-}

@@ -6,8 +6,6 @@
 
 pub(crate) mod announcer;
 mod capacity_log;
-pub(crate) mod code_announcement;
-pub(crate) mod holdings;
 mod startup;
 mod upkeep;
 
@@ -17,9 +15,12 @@ use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
+use sealpost_protocol::access::TokenHash;
 use sealpost_protocol::address::{AddressError, RelayAddress};
 use sealpost_protocol::announcement::{self, AnnouncedPorts, Announcement};
+use sealpost_protocol::internal::code_relay::announced_ports;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
+use sealpost_protocol::transfer::TransferId;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
@@ -28,13 +29,14 @@ use self::startup::Setup;
 use crate::backend::{Inboxes, local};
 use crate::cluster::{Cluster, ClusterError};
 use crate::config::Authority;
-use crate::config::{AccessMode, Config, Options, WebConfig};
+use crate::config::{AccessMode, Config, Options, WebConfig, everywhere};
 use crate::endpoints::mailboxes::Mailboxes;
 use crate::endpoints::native::NativeEndpoint;
 use crate::endpoints::transit::Transit;
 use crate::endpoints::web::{OpenEndpoint, PhoneFiles, WebPort};
 use crate::endpoints::wormhole::Wormholes;
 use crate::files::FileStats;
+use crate::limits::InboxUsage;
 use crate::metrics::WebMetrics;
 use crate::os::clock::Clock;
 use crate::os::lock;
@@ -182,7 +184,7 @@ impl Relay {
     /// # Errors
     ///
     /// Fails if the port can't be opened, or with [`StartError::WebOpen`] if it is already open.
-    pub fn open_web_with_files(
+    pub fn open_web(
         &self,
         config: WebConfig,
         files: Option<Arc<dyn PhoneFiles>>,
@@ -301,6 +303,20 @@ impl Relay {
         }
     }
 
+    /// Announces only the port of [`Self::open_wormhole_port`], which must listen on every
+    /// interface, for a relay that serves nothing but short codes.
+    ///
+    /// # Errors
+    ///
+    /// That port isn't open, or the announcement can't be published.
+    pub fn announce_codes(&self, name: &str) -> Result<(), AnnounceError> {
+        let port = self.wormhole_port().ok_or(AnnounceError::NotReachable)?;
+        let announcement = Announcement::new(self.public_key, announced_ports(port), Some(name));
+        let announcement = announcement.map_err(|_| AnnounceError::Refused)?;
+        *self.announcer() = Some(Announcer::start(announcement, everywhere(port))?);
+        Ok(())
+    }
+
     /// Withdraws the mDNS announcement, if there is one.
     pub async fn stop_announcing(&self) {
         let announcer = self.announcer().take();
@@ -403,6 +419,18 @@ impl Relay {
         self.endpoint.file_quota()
     }
 
+    /// Returns how many blobs wait for a device, and whether it is connected. A relay of a cluster
+    /// doesn't know.
+    pub fn inbox_usage(&self, device: NoisePublic) -> Option<InboxUsage> {
+        self.store.usage(device)
+    }
+
+    /// Whether the relay has a whole transfer that the owner of `token` has yet to release. A relay
+    /// of a cluster doesn't know.
+    pub fn awaits_release(&self, id: &TransferId, token: &TokenHash) -> bool {
+        self.endpoint.transfers().awaits_release(id, token)
+    }
+
     /// Returns which storage limits are reached. This may block while it reads the free disk space.
     pub fn capacity(&self) -> Capacity {
         self.store.capacity()
@@ -453,23 +481,6 @@ impl Relay {
     }
 }
 
-/// # Shorthands from earlier releases
-impl Relay {
-    /// [`Self::start_with`] with the default options.
-    pub async fn start(
-        config: Config,
-        key: NoiseSecret,
-        clock: Arc<dyn Clock>,
-    ) -> Result<Self, StartError> {
-        Self::start_with(config, Options::default(), key, clock).await
-    }
-
-    /// [`Self::open_web_with_files`] without `files`.
-    pub fn open_web(&self, config: WebConfig) -> Result<u16, StartError> {
-        self.open_web_with_files(config, None)
-    }
-}
-
 impl Drop for Relay {
     fn drop(&mut self) {
         self.stop.cancel();
@@ -506,7 +517,7 @@ mod tests {
             ..Config::default()
         };
         let key = NoiseSecret::from_bytes([7; 32]);
-        let relay = Relay::start(config, key, Arc::new(SystemClock));
+        let relay = Relay::start_with(config, Options::default(), key, Arc::new(SystemClock));
         let relay = relay.await.unwrap();
         let mut ended = Box::pin(relay.ended());
         let now = std::future::poll_fn(|context| {

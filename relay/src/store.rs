@@ -64,7 +64,6 @@ use crate::mailbox::{
     Refusal, Stored,
 };
 
-pub use crate::limits::InboxUsage;
 pub use access_table::{AccessError, Quota, TokenUsage};
 pub use backup::{BackupError, BackupProgress, back_up};
 pub(crate) use inboxes::{CHUNK_BLOBS_MAX, CHUNK_BYTES_MAX, check_room};

@@ -10,7 +10,7 @@ use super::{
 };
 
 /// Every setting of the file and its value, as TOML. The DSN of a cluster is not shown.
-pub fn effective_toml_in(
+pub fn effective_toml(
     cluster: Option<&ClusterConfig>,
     config: &Config,
     options: &Options,
@@ -48,16 +48,6 @@ pub fn effective_toml_in(
         section("store", &store_values),
     ];
     sections.join("\n")
-}
-
-/// Shorthand for [`effective_toml_in`], without a cluster and with the default options.
-pub fn effective_toml(config: &Config, key_path: &Path) -> String {
-    effective_toml_with(config, &Options::default(), key_path)
-}
-
-/// Shorthand for [`effective_toml_in`], without a cluster.
-pub fn effective_toml_with(config: &Config, options: &Options, key_path: &Path) -> String {
-    effective_toml_in(None, config, options, key_path)
 }
 
 fn section(name: &str, values: &[(&str, String)]) -> String {
@@ -265,7 +255,7 @@ mod tests {
             }),
             ..Config::default()
         };
-        let text = effective_toml(&config, Path::new("key"));
+        let text = effective_toml(None, &config, &Options::default(), Path::new("key"));
         let settings = read(&text);
         assert_eq!(settings.config, config);
         assert_eq!(settings.key_path, Some(PathBuf::from("key")));
@@ -290,7 +280,7 @@ mod tests {
             transit,
             ..Options::default()
         };
-        let text = effective_toml_with(&Config::default(), &options, Path::new("key"));
+        let text = effective_toml(None, &Config::default(), &options, Path::new("key"));
         assert_eq!(read(&text).options, options);
     }
 
@@ -307,7 +297,7 @@ mod tests {
                 files,
                 ..Options::default()
             };
-            let text = effective_toml_with(&Config::default(), &options, Path::new("key"));
+            let text = effective_toml(None, &Config::default(), &options, Path::new("key"));
             assert_eq!(read(&text).options, options);
         }
     }

@@ -1,15 +1,15 @@
-//! The settings that [`Config`] has no field for.
+//! A relay's access mode and optional services.
 
 use super::{Config, ConfigError, FilesConfig, TransitConfig};
 
-/// Settings beside [`Config`], which can't gain fields.
+/// Who may use a relay, and what it serves besides messages. [`Config`] has its store and limits.
 #[derive(Clone, Debug, Eq, PartialEq)]
 #[non_exhaustive]
 pub struct Options {
     /// Who may have an inbox. Without it, the [operator's](crate::store::Operator) choice in the
     /// store applies, which is open at first.
     pub access: Option<AccessMode>,
-    /// The Magic Wormhole transit relay, which [`crate::Relay::open_transit`] starts.
+    /// The Magic Wormhole transit relay.
     pub transit: TransitConfig,
     /// The limits of file transfers.
     pub files: FilesConfig,

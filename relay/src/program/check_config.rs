@@ -1,7 +1,7 @@
 //! `check-config`: reports whether `run` would accept the configuration.
 
 use sealpost_relay::cluster::check_tls_files;
-use sealpost_relay::{check_certificate, effective_toml_in};
+use sealpost_relay::{check_certificate, effective_toml};
 
 use super::arguments::Place;
 use super::explanation::Explanation;
@@ -29,7 +29,7 @@ pub(crate) fn check(place: &Place) -> Result<(), Explanation> {
         None => "No configuration file; the environment and the defaults can be used.".to_owned(),
     };
     print(source)?;
-    let settings = effective_toml_in(
+    let settings = effective_toml(
         setup.cluster.as_ref(),
         &setup.config,
         &setup.options,

@@ -334,6 +334,7 @@ mod tests {
     use std::sync::mpsc;
 
     use sealpost_protocol::key::NoiseSecret;
+    use sealpost_relay::Options;
 
     use super::*;
 
@@ -351,7 +352,12 @@ mod tests {
         };
         let start = || {
             let key = NoiseSecret::from_bytes([7; 32]);
-            Relay::start(config.clone(), key, Arc::new(SystemClock))
+            Relay::start_with(
+                config.clone(),
+                Options::default(),
+                key,
+                Arc::new(SystemClock),
+            )
         };
         let relay = start().await.unwrap();
         let explanation = run_until(relay, pending(), ready(())).await.unwrap_err();

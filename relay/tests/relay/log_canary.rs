@@ -11,7 +11,7 @@ use sealpost_protocol::channel::{self, Opener, RecordBuffer, Sealer};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::link::key::{LinkToken, MailboxId};
-use sealpost_relay::{Hosts, Relay, StartError, SystemClock, WebConfig};
+use sealpost_relay::{Hosts, Options, Relay, StartError, SystemClock, WebConfig};
 use sealpost_testkit::{CapturedLog, loopback_config};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -202,7 +202,7 @@ async fn start(folder: &Path, key: NoiseSecret) -> Result<Relay, StartError> {
     config.sessions.handshake = Duration::from_millis(1_500);
     config.sessions.push_session = Duration::from_secs(4);
 
-    Relay::start(config, key, Arc::new(SystemClock)).await
+    Relay::start_with(config, Options::default(), key, Arc::new(SystemClock)).await
 }
 
 /// Lets a blob wait and ruins the disk below it, so that it can't be delivered.
@@ -331,7 +331,7 @@ async fn use_web_port(relay: &Relay, secrets: &mut Secrets) {
     let mut config = WebConfig::server(free);
     config.limits.header_read = Duration::from_millis(300);
     config.hosts = Hosts::Listed(vec!["canary-host.example".to_owned()]);
-    let port = relay.open_web(config).unwrap();
+    let port = relay.open_web(config, None).unwrap();
     let token = LinkToken::generate(&mut OsRng);
     let mailbox = MailboxId::from_bytes(rand_bytes());
     secrets.add_bytes(token.as_bytes());
@@ -360,7 +360,7 @@ async fn use_web_port(relay: &Relay, secrets: &mut Secrets) {
     relay.close_web().await;
     assert!(
         relay
-            .open_web(WebConfig::server("192.0.2.1:0".parse().unwrap()))
+            .open_web(WebConfig::server("192.0.2.1:0".parse().unwrap()), None)
             .is_err()
     );
 }

@@ -117,7 +117,7 @@ async fn welcome_announces_the_transit_port_once_it_is_open() {
 async fn only_the_code_port_carries_files_beside_http() {
     let (relay, _folder) = start_relay(|_| {}).await.unwrap();
     let web = || WebConfig::bundled(([127, 0, 0, 1], 0).into(), Vec::new());
-    let phone_port = relay.open_web(web()).unwrap();
+    let phone_port = relay.open_web(web(), None).unwrap();
     let welcome = Person::connect(phone_port).await.welcomed().await;
     assert_eq!(welcome.get("transit-port"), None);
     let port = relay.open_wormhole_port(web()).unwrap();

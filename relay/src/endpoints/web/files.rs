@@ -25,7 +25,7 @@ pub(super) const BASE: &str = "/v1/transfers/";
 pub(super) const CHUNKS: HeaderName = HeaderName::from_static("x-transfer-chunks");
 pub(super) const STATE: HeaderName = HeaderName::from_static("x-transfer-state");
 
-/// Answers the chunk requests of phones; see [`crate::Relay::open_web_with_files`].
+/// Answers the chunk requests of phones; see [`crate::Relay::open_web`].
 pub trait PhoneFiles: Send + Sync {
     /// Answers a request of the phone that holds the token of `mailbox`. The future is dropped if
     /// the connection ends first.

@@ -236,13 +236,16 @@ async fn the_process_and_the_port_share_mailboxes_and_the_port_may_close() {
     let port = server
         .relay
         .running()
-        .open_web(super::web_relay::config())
+        .open_web(super::web_relay::config(), None)
         .unwrap();
     assert_eq!(
         at(&["a2b"]).head().send(port).await.number("x-relay-last"),
         Some(1)
     );
-    let twice = server.relay.running().open_web(super::web_relay::config());
+    let twice = server
+        .relay
+        .running()
+        .open_web(super::web_relay::config(), None);
     assert!(twice.is_err(), "it is open");
     let numbers = server.relay.stats();
     assert_eq!((numbers.mailboxes, numbers.mailbox_envelopes), (1, 0));

@@ -58,7 +58,7 @@ async fn open_with(change: impl FnOnce(&mut WebConfig)) -> (WebRelay, Arc<Host>)
     let mut config = WebConfig::server("127.0.0.1:0".parse().unwrap());
     change(&mut config);
     let files: Arc<dyn PhoneFiles> = Arc::<Host>::clone(&host);
-    server.port = relay.open_web_with_files(config, Some(files)).unwrap();
+    server.port = relay.open_web(config, Some(files)).unwrap();
     (server, host)
 }
 

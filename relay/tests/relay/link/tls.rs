@@ -146,7 +146,7 @@ async fn a_certificate_that_is_of_no_use_is_told_and_opens_nothing() {
         let opened = server
             .relay
             .running()
-            .open_web(WebConfig { tls, ..config() });
+            .open_web(WebConfig { tls, ..config() }, None);
         assert_eq!(opened, Err(StartError::Certificate(expected)));
     }
     assert_eq!(server.relay.running().ports().web, None);

@@ -27,7 +27,7 @@ async fn a_port_in_use_is_named_for_each_port() {
     let address = |port: u16| format!("127.0.0.1:{port}").parse().unwrap();
     let web = relay
         .running()
-        .open_web(WebConfig::server(address(0)))
+        .open_web(WebConfig::server(address(0)), None)
         .unwrap();
     for port in [Port::Receive, Port::Push, Port::Health, Port::Web] {
         let folder = Arc::new(tempfile::tempdir().unwrap());

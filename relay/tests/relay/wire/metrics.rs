@@ -254,7 +254,7 @@ async fn web_port_metrics_are_exact() {
     let relay = TestRelay::start().await;
     let port = relay
         .running()
-        .open_web(WebConfig::server("127.0.0.1:0".parse().unwrap()));
+        .open_web(WebConfig::server("127.0.0.1:0".parse().unwrap()), None);
     let port = port.unwrap();
     let token = LinkToken::from_bytes([7; 32]);
     let mailbox = MailboxId::from_bytes([9; 16]);
