@@ -10,7 +10,6 @@ mod startup;
 mod upkeep;
 
 use std::fmt;
-use std::io;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
@@ -32,7 +31,6 @@ use crate::config::Authority;
 use crate::config::{AccessMode, Config, Options, WebConfig, everywhere};
 use crate::endpoints::mailboxes::Mailboxes;
 use crate::endpoints::native::NativeEndpoint;
-use crate::endpoints::transit::Transit;
 use crate::endpoints::web::{OpenEndpoint, PhoneFiles, WebPort};
 use crate::endpoints::wormhole::Wormholes;
 use crate::files::FileStats;
@@ -55,7 +53,6 @@ pub struct Relay {
     web: Mutex<Option<OpenEndpoint>>,
     web_sessions: bool,
     wormhole_port: OnceLock<OpenEndpoint>,
-    transit: Arc<Transit>,
     announcer: Mutex<Option<Announcer>>,
     listen_receive: SocketAddr,
     web_metrics: Arc<WebMetrics>,
@@ -77,6 +74,8 @@ pub struct Ports {
     pub health: Option<u16>,
     /// The HTTP or HTTPS port for phones and browsers, if it is open.
     pub web: Option<u16>,
+    /// The port of the Magic Wormhole transit relay, if it is enabled.
+    pub transit: Option<u16>,
 }
 
 /// A snapshot of a relay's statistics. All values are totals, which identify no device.
@@ -237,18 +236,6 @@ impl Relay {
     /// The port that [`Self::open_wormhole_port`] opened.
     pub fn wormhole_port(&self) -> Option<u16> {
         self.wormhole_port.get().map(OpenEndpoint::port)
-    }
-
-    /// Opens the transit port of [`Options::transit`] until the relay stops, and returns its
-    /// number; `None` if it is off. This is a separate step because [`StartError`] can't name
-    /// another port. The mailbox server announces the port to its clients.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the port can't be opened.
-    pub fn open_transit(&self) -> io::Result<Option<u16>> {
-        let port = self.transit.open(&self.stop)?;
-        Ok(port.inspect(|port| self.wormholes.announce_transit(*port)))
     }
 
     fn serve_web(

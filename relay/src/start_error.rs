@@ -63,6 +63,8 @@ pub enum Port {
     Health,
     /// Where phones and browsers arrive.
     Web,
+    /// Where Magic Wormhole clients exchange files.
+    Transit,
 }
 
 impl fmt::Display for Port {
@@ -72,6 +74,7 @@ impl fmt::Display for Port {
             Self::Push => "push",
             Self::Health => "health",
             Self::Web => "web",
+            Self::Transit => "transit",
         })
     }
 }

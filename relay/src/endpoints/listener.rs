@@ -31,8 +31,7 @@ pub fn is_free(address: SocketAddr) -> bool {
     bind(address).is_ok()
 }
 
-/// Like [`listen`], but returns the plain I/O error, for ports that have no [`Port`] variant.
-pub(crate) fn bind(address: SocketAddr) -> io::Result<TcpListener> {
+fn bind(address: SocketAddr) -> io::Result<TcpListener> {
     if !cfg!(target_os = "linux") {
         let interfaces = if_addrs::get_if_addrs().unwrap_or_default();
         let local: Vec<IpAddr> = interfaces.iter().map(if_addrs::Interface::ip).collect();

@@ -9,18 +9,17 @@
 
 mod pair;
 
-use std::io;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
+use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep_until, timeout, timeout_at};
 use tokio_util::sync::CancellationToken;
 
 use crate::config::TransitConfig;
-use crate::endpoints::listener::{Acceptor, bind};
+use crate::endpoints::listener::Acceptor;
 use crate::limits::AddressKey;
 use crate::limits::occupancy::{Occupancy, Occupant};
 use crate::metrics::{TransitEnding as Ending, TransitMetrics};
@@ -58,19 +57,13 @@ impl Transit {
         Arc::clone(&self.metrics)
     }
 
-    /// Opens the port, if one is configured, and serves it until `stop`.
-    pub(crate) fn open(self: &Arc<Self>, stop: &CancellationToken) -> io::Result<Option<u16>> {
-        let Some(address) = self.config.listen else {
-            return Ok(None);
-        };
-        let listener = bind(address)?;
-        let port = listener.local_addr()?.port();
-        let accepting = Arc::clone(self).accept(Acceptor::new(listener), stop.clone());
-        tokio::spawn(stop.clone().run_until_cancelled_owned(accepting));
-        Ok(Some(port))
-    }
-
-    async fn accept(self: Arc<Self>, mut acceptor: Acceptor, stop: CancellationToken) {
+    /// Accepts the connections of the transit port. Each is served until `stop`.
+    pub(crate) async fn serve_port(
+        self: Arc<Self>,
+        listener: TcpListener,
+        stop: CancellationToken,
+    ) {
+        let mut acceptor = Acceptor::new(listener);
         loop {
             let (stream, address) = acceptor.accept_with_address().await;
             match self.admit(stream, address.into()) {

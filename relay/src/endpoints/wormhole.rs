@@ -8,7 +8,7 @@ mod incoming;
 mod session;
 
 use std::net::IpAddr;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 use std::time::Duration;
 
 use axum::RequestPartsExt as _;
@@ -48,21 +48,21 @@ const REAL_PORT: HeaderName = HeaderName::from_static("x-real-port");
 pub(crate) struct Wormholes {
     store: Arc<dyn WormholeStore>,
     clock: Arc<dyn Clock>,
-    transit_port: Arc<OnceLock<u16>>,
+    /// The port of the transit relay, which every welcome names.
+    transit_port: Option<u16>,
 }
 
 impl Wormholes {
-    pub(crate) fn new(store: Arc<dyn WormholeStore>, clock: Arc<dyn Clock>) -> Self {
+    pub(crate) fn new(
+        store: Arc<dyn WormholeStore>,
+        clock: Arc<dyn Clock>,
+        transit_port: Option<u16>,
+    ) -> Self {
         Self {
             store,
             clock,
-            transit_port: Arc::default(),
+            transit_port,
         }
-    }
-
-    /// Names the transit relay's port in every later welcome.
-    pub(crate) fn announce_transit(&self, port: u16) {
-        self.transit_port.get_or_init(|| port);
     }
 
     /// What is stored, and how many connections have a mailbox open.
@@ -151,8 +151,7 @@ async fn connect(
     };
     let session = Session::new(wormholes.clone(), config, (caller, endpoint.stopping()));
     let session = Box::new(session);
-    let transit_port = wormholes.transit_port.get().copied();
-    let transit_port = transit_port.or_else(|| endpoint.transit_port());
+    let transit_port = wormholes.transit_port.or_else(|| endpoint.transit_port());
     let welcome = config
         .welcome
         .text_with_transit(Some(address), transit_port, endpoint.now_ms());

@@ -47,14 +47,6 @@ impl Explanation {
         )
     }
 
-    pub(crate) fn transit(error: &io::Error) -> Self {
-        Self::new(
-            "The relay did not start.",
-            format!("the transit port can't be opened: {error}."),
-            "set transit.listen to a free port above 1023, such as :4001, or to off.",
-        )
-    }
-
     pub(crate) fn no_health_port() -> Self {
         Self::new(
             "The relay's health can't be checked.",
@@ -274,6 +266,7 @@ fn option_of(port: Port) -> &'static str {
         Port::Push => "--listen-push",
         Port::Health => "--listen-health",
         Port::Web => "--listen-web",
+        Port::Transit => "transit.listen =",
     }
 }
 

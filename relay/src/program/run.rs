@@ -72,10 +72,7 @@ async fn serve(setup: &Setup) -> Result<(), Explanation> {
         () = &mut stop => return Ok(()),
     };
     let access = relay.access().await;
-    let transit = relay
-        .open_transit()
-        .map_err(|error| Explanation::transit(&error));
-    if let Err(error) = transit.and_then(|port| print_start(setup, &relay, access, port)) {
+    if let Err(error) = print_start(setup, &relay, access) {
         relay.stop().await;
         return Err(error);
     }
@@ -143,12 +140,7 @@ async fn run_until(
     Ok(())
 }
 
-fn print_start(
-    setup: &Setup,
-    relay: &Relay,
-    access: AccessMode,
-    transit_port: Option<u16>,
-) -> Result<(), Explanation> {
+fn print_start(setup: &Setup, relay: &Relay, access: AccessMode) -> Result<(), Explanation> {
     let ports = relay.ports();
     print("The relay is running.")?;
     print(format!("  Receive port: {}", ports.receive))?;
@@ -160,7 +152,7 @@ fn print_start(
     if let Some(port) = ports.web {
         print(format!("  Web port:     {port}"))?;
     }
-    if let Some(port) = transit_port {
+    if let Some(port) = ports.transit {
         print(format!(
             "  Transit port: {port} (open to anyone who can reach it, even on a private relay)"
         ))?;

@@ -28,6 +28,7 @@ pub(super) struct Setup {
     receive: TcpListener,
     push: TcpListener,
     health: Option<TcpListener>,
+    transit: Option<TcpListener>,
     web: Option<WebPort>,
     ports: Ports,
 }
@@ -38,19 +39,23 @@ impl Setup {
         options.check(&config)?;
         let receive = listen(Port::Receive, config.listen_receive)?;
         let push = listen(Port::Push, config.listen_push)?;
-        let health = (config.listen_health).map(|address| listen(Port::Health, address));
-        let health = health.transpose()?;
-        let health_port = health.as_ref().map(|one| local_port(Port::Health, one));
+        let listen_if = |port, address: Option<_>| address.map(|at| listen(port, at)).transpose();
+        let health = listen_if(Port::Health, config.listen_health)?;
+        let transit = listen_if(Port::Transit, options.transit.listen)?;
+        let port_of =
+            |port, listener: Option<_>| listener.map(|one| local_port(port, one)).transpose();
         Ok(Self {
             ports: Ports {
                 receive: local_port(Port::Receive, &receive)?,
                 push: local_port(Port::Push, &push)?,
-                health: health_port.transpose()?,
+                health: port_of(Port::Health, health.as_ref())?,
                 web: None,
+                transit: port_of(Port::Transit, transit.as_ref())?,
             },
             receive,
             push,
             health,
+            transit,
             web: config.web.clone().map(WebPort::open).transpose()?,
             config,
             options,
@@ -69,6 +74,8 @@ impl Relay {
     ) -> Self {
         let (config, options) = (setup.config, setup.options);
         let links = Arc::clone(&backend.links);
+        let transit = Transit::new(options.transit);
+        let wormholes = Arc::clone(&backend.wormholes);
         let mut relay = Self {
             public_key: key.public(),
             ports: setup.ports,
@@ -76,11 +83,10 @@ impl Relay {
             endpoint: NativeEndpoint::new(key, &backend, Arc::clone(&clock), config.sessions),
             store: Arc::clone(&backend.inboxes),
             mailboxes: Mailboxes::new(links, Arc::clone(&clock), config.mailboxes),
-            wormholes: Wormholes::new(Arc::clone(&backend.wormholes), Arc::clone(&clock)),
+            wormholes: Wormholes::new(wormholes, Arc::clone(&clock), setup.ports.transit),
             web: Mutex::default(),
             web_sessions: options.web_sessions,
             wormhole_port: OnceLock::new(),
-            transit: Transit::new(options.transit),
             announcer: Mutex::new(None),
             listen_receive: config.listen_receive,
             web_metrics: Arc::default(),
@@ -97,7 +103,7 @@ impl Relay {
                 mailboxes: relay.mailboxes.clone(),
                 wormholes: backend.wormholes,
                 web: Arc::clone(&relay.web_metrics),
-                transit: relay.transit.metrics(),
+                transit: transit.metrics(),
                 commits: backend.metrics,
                 store_path,
                 started_at_ms: relay.clock.now_ms(),
@@ -109,6 +115,10 @@ impl Relay {
             let stopped = relay.stop.clone().cancelled_owned();
             let serving = health::serve(listener, health, HealthLimits::default(), stopped);
             relay.tasks.push(tokio::spawn(serving));
+        }
+        if let Some(listener) = setup.transit {
+            let serving = transit.serve_port(listener, relay.stop.clone());
+            relay.tasks.push(upkeep::until_stop(&relay, serving));
         }
         relay.endpoint.serve(SessionKind::Receive, setup.receive);
         relay.endpoint.serve(SessionKind::Push, setup.push);

@@ -59,7 +59,10 @@ pub(super) fn spawn(
     ]
 }
 
-fn until_stop(relay: &Relay, work: impl Future<Output = ()> + Send + 'static) -> JoinHandle<()> {
+pub(super) fn until_stop(
+    relay: &Relay,
+    work: impl Future<Output = ()> + Send + 'static,
+) -> JoinHandle<()> {
     let stop = relay.stop.clone();
     tokio::spawn(async move {
         let _ = stop.run_until_cancelled(work).await;

@@ -1,11 +1,10 @@
 //! The Magic Wormhole transit relay over real sockets. `tests/wormhole` runs real clients.
 
-use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::Duration;
 
 use sealpost_protocol::key::NoiseSecret;
-use sealpost_relay::{Options, Relay, StartError, SystemClock, TransitConfig, WebConfig};
+use sealpost_relay::{Options, Port, Relay, StartError, SystemClock, TransitConfig, WebConfig};
 use sealpost_testkit::loopback_config;
 use sealpost_testkit::wait::{until_async, within};
 use tempfile::TempDir;
@@ -44,7 +43,7 @@ impl Transit {
             change(config);
         });
         let (relay, _folder) = started.await.unwrap();
-        let port = relay.open_transit().unwrap().unwrap();
+        let port = relay.ports().transit.unwrap();
         Self {
             relay,
             port,
@@ -100,17 +99,15 @@ async fn rest(mut stream: TcpStream) -> Vec<u8> {
 }
 
 #[tokio::test]
-async fn welcome_announces_the_transit_port_once_it_is_open() {
+async fn welcome_announces_the_transit_port() {
     let loopback = ([127, 0, 0, 1], 0).into();
     let (relay, _folder) = start_relay(|config| config.listen = Some(loopback))
         .await
         .unwrap();
     let web = WebConfig::bundled(loopback, Vec::new());
     let mailbox = relay.open_wormhole_port(web).unwrap();
-    let welcome = async || Person::connect(mailbox).await.welcomed().await;
-    assert_eq!(welcome().await["transit-port"], mailbox);
-    let port = relay.open_transit().unwrap().unwrap();
-    assert_eq!(welcome().await["transit-port"], port);
+    let welcome = Person::connect(mailbox).await.welcomed().await;
+    assert_eq!(welcome["transit-port"], relay.ports().transit.unwrap());
 }
 
 #[tokio::test]
@@ -121,6 +118,8 @@ async fn only_the_code_port_carries_files_beside_http() {
     let welcome = Person::connect(phone_port).await.welcomed().await;
     assert_eq!(welcome.get("transit-port"), None);
     let port = relay.open_wormhole_port(web()).unwrap();
+    let welcome = Person::connect(port).await.welcomed().await;
+    assert_eq!(welcome["transit-port"], port);
     let transit = Transit {
         relay,
         port,
@@ -136,7 +135,7 @@ async fn only_the_code_port_carries_files_beside_http() {
 #[tokio::test]
 async fn it_is_off_by_default() {
     let (relay, _folder) = start_relay(|_| {}).await.unwrap();
-    assert_eq!(relay.open_transit().unwrap(), None);
+    assert_eq!(relay.ports().transit, None);
 }
 
 #[tokio::test]
@@ -146,11 +145,9 @@ async fn bad_limits_and_a_port_in_use_are_errors() {
     assert!(error.contains("transit.bytes_per_second"), "{error}");
     let first = Transit::start(|_| {}).await;
     let taken = Some(([127, 0, 0, 1], first.port).into());
-    let (second, _folder) = start_relay(|config| config.listen = taken).await.unwrap();
-    assert_eq!(
-        second.open_transit().unwrap_err().kind(),
-        ErrorKind::AddrInUse
-    );
+    let second = start_relay(|config| config.listen = taken).await;
+    let (port, number) = (Port::Transit, first.port);
+    assert_eq!(second.unwrap_err(), StartError::PortInUse { port, number });
 }
 
 #[tokio::test]

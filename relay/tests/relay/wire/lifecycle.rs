@@ -36,6 +36,7 @@ async fn a_port_in_use_is_named_for_each_port() {
             Port::Push => ports.push,
             Port::Health => ports.health.unwrap(),
             Port::Web => web,
+            Port::Transit => unreachable!("it has a test in `transit`"),
         };
         let second = TestRelay::builder().directory(Arc::clone(&folder));
         let second = second.config(|config| match port {
@@ -43,6 +44,7 @@ async fn a_port_in_use_is_named_for_each_port() {
             Port::Push => config.listen_push = address(number),
             Port::Health => config.listen_health = Some(address(number)),
             Port::Web => config.web = Some(WebConfig::server(address(number))),
+            Port::Transit => unreachable!(),
         });
         let error = second.try_start().await.err().unwrap();
         assert_eq!(error, StartError::PortInUse { port, number });
