@@ -51,7 +51,7 @@ impl EmbeddedRelay {
             .or(self.public_address(key).filter(|_| is_mapped))
     }
 
-    /// The outside address for the device info, in which releases up to 0.3 accept no name.
+    /// The outside address for the device info, whose format takes only a public IP address.
     pub(crate) fn outside_ip_address(&self, key: NoisePublic) -> Option<RelayAddress> {
         let chosen = self
             .chosen_address(key)

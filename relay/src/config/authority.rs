@@ -2,6 +2,8 @@
 
 use std::net::IpAddr;
 
+use url::{Host, Url};
+
 /// A host with an optional port, as in a `Host` header.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Authority {
@@ -12,33 +14,20 @@ pub struct Authority {
 impl Authority {
     /// Parses a host with an optional port. An IPv6 address must be in brackets.
     pub fn parse(text: &str) -> Option<Self> {
-        let (host, port) = match text.strip_prefix('[') {
-            Some(rest) => {
-                let (address, rest) = rest.split_once(']')?;
-                address.parse::<std::net::Ipv6Addr>().ok()?;
-                match rest {
-                    "" => (address, None),
-                    rest => (address, Some(rest.strip_prefix(':')?)),
-                }
-            }
-            None => match text.split_once(':') {
-                Some((host, port)) => (host, Some(port)),
-                None => (text, None),
-            },
-        };
-        let is_known = |byte: u8| byte.is_ascii_alphanumeric() || b"-._:".contains(&byte);
-        if host.is_empty() || !host.bytes().all(is_known) {
+        let is_known = |byte: u8| byte.is_ascii_alphanumeric() || b"-._:[]".contains(&byte);
+        if text.ends_with(':') || !text.bytes().all(is_known) {
             return None;
         }
-        let host = host.strip_suffix('.').unwrap_or(host).to_ascii_lowercase();
-        let port = match port {
-            Some(port) if port.bytes().all(|byte| byte.is_ascii_digit()) => {
-                Some(port.parse().ok()?)
-            }
-            Some(_) => return None,
-            None => None,
+        // Under `http`, the parser would drop a port of 80, and read `0x7f.1` as an IP address.
+        let url = Url::parse(&format!("host://{text}")).ok()?;
+        let host = match url.host()? {
+            Host::Ipv6(address) => address.to_string(),
+            name => name.to_string().to_ascii_lowercase(),
         };
-        Some(Self { host, port })
+        Some(Self {
+            host: host.strip_suffix('.').unwrap_or(&host).to_owned(),
+            port: url.port(),
+        })
     }
 
     pub(crate) fn address(&self) -> Option<IpAddr> {

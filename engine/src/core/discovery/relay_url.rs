@@ -3,8 +3,11 @@
 //! A URL consists of `http://` or `https://`, a host, an optional port, and an optional path prefix
 //! that a reverse proxy strips. Anything else is rejected with an error that names the faulty part.
 
+use std::net::Ipv6Addr;
+
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::limit::WEB_PORT;
+use url::{Host, ParseError, Position, Url};
 
 /// The maximum length of a URL, which has to fit into a QR code.
 const TEXT_BYTES_MAX: usize = 512;
@@ -61,28 +64,47 @@ impl RelayUrl {
     ///
     /// [`RelayUrlError`] names the part that is wrong.
     pub fn parse(text: &str) -> Result<Self, RelayUrlError> {
-        let text = text.trim();
-        if text.len() > TEXT_BYTES_MAX {
-            return Err(RelayUrlError::TooLong);
+        let (scheme, rest) = text.trim().split_once("://").ok_or(RelayUrlError::Scheme)?;
+        match scheme.to_ascii_lowercase().as_str() {
+            "http" => Self::split(false, rest, 80),
+            "https" => Self::split(true, rest, 443),
+            _ => Err(RelayUrlError::Scheme),
         }
-        let (is_tls, rest) = strip_scheme(text).ok_or(RelayUrlError::Scheme)?;
-        let (authority, path) = match rest.find(['/', '?', '#']) {
-            Some(at) => rest.split_at(at),
-            None => (rest, ""),
+    }
+
+    /// Reads `HOST[:PORT][/PATH]`.
+    fn split(is_tls: bool, text: &str, default_port: u16) -> Result<Self, RelayUrlError> {
+        // Under `http`, the parser would drop a port of 80, and turn `192.168.1` into `192.168.0.1`.
+        let url = Url::parse(&format!("relay://{text}")).map_err(|error| match error {
+            ParseError::InvalidPort => RelayUrlError::Port,
+            _ => RelayUrlError::Host,
+        })?;
+        let host = match url.host() {
+            _ if url.authority().contains('@') => return Err(RelayUrlError::Host),
+            Some(Host::Ipv6(address)) => address.to_string(),
+            Some(Host::Domain(name)) if name.len() <= 253 && is_plain(name, b"-._") => {
+                name.to_ascii_lowercase()
+            }
+            _ => return Err(RelayUrlError::Host),
         };
-        let (host, port) = split_port(authority)?;
-        let port = match port {
-            Some(port) => parse_port(port)?,
-            None if is_tls => 443,
-            None => 80,
-        };
-        Ok(Self {
+        if url.port() == Some(0) || text.ends_with(':') {
+            return Err(RelayUrlError::Port);
+        }
+        // The parser would escape a space, and drop a line break.
+        let has_blank = text.contains(char::is_whitespace);
+        if has_blank || !is_plain(&url[Position::BeforePath..], b"/-._~%") {
+            return Err(RelayUrlError::Path);
+        }
+        let url = Self {
             is_tls,
-            host: check_host(host)?,
-            port,
-            path: check_path(path)?,
+            host,
+            port: url.port().unwrap_or(default_port),
+            path: url.path().trim_end_matches('/').to_owned(),
             is_public_only: false,
-        })
+        };
+        (url.to_text().len() <= TEXT_BYTES_MAX)
+            .then_some(url)
+            .ok_or(RelayUrlError::TooLong)
     }
 
     /// Parses user input: a URL, `host:port`, a bare host or a [`RelayAddress`]. The last two imply
@@ -100,14 +122,9 @@ impl RelayUrl {
         if text.contains("://") {
             return Self::parse(text);
         }
-        if text.parse::<std::net::Ipv6Addr>().is_ok() {
-            return Self::parse(&format!("http://[{text}]:{WEB_PORT}"));
-        }
-        let end = text.find(['/', '?', '#']).unwrap_or(text.len());
-        let (authority, path) = text.split_at(end);
-        match split_port(authority)? {
-            (_, Some(_)) => Self::parse(&format!("http://{text}")),
-            (_, None) => Self::parse(&format!("http://{authority}:{WEB_PORT}{path}")),
+        match text.parse::<Ipv6Addr>() {
+            Ok(address) => Self::split(false, &format!("[{address}]"), WEB_PORT),
+            Err(_) => Self::split(false, text, WEB_PORT),
         }
     }
 
@@ -117,14 +134,9 @@ impl RelayUrl {
     ///
     /// The host of the relay can't be part of a URL.
     pub fn of_relay(relay: &RelayAddress) -> Result<Self, RelayUrlError> {
-        let host = relay.host();
-        let text = match host.contains(':') {
-            true => format!("http://[{host}]:{WEB_PORT}"),
-            false => format!("http://{host}:{WEB_PORT}"),
-        };
         Ok(Self {
             is_public_only: relay.is_public_only(),
-            ..Self::parse(&text)?
+            ..Self::read_typed(relay.host()).map_err(|_| RelayUrlError::Host)?
         })
     }
 
@@ -213,58 +225,10 @@ impl RelayUrl {
 
 redacted_debug!(RelayUrl);
 
-fn strip_scheme(text: &str) -> Option<(bool, &str)> {
-    let (scheme, rest) = text.split_once("://")?;
-    match scheme.to_ascii_lowercase().as_str() {
-        "http" => Some((false, rest)),
-        "https" => Some((true, rest)),
-        _ => None,
-    }
-}
-
-fn split_port(authority: &str) -> Result<(&str, Option<&str>), RelayUrlError> {
-    if let Some(rest) = authority.strip_prefix('[') {
-        let (host, rest) = rest.split_once(']').ok_or(RelayUrlError::Host)?;
-        if host.parse::<std::net::Ipv6Addr>().is_err() {
-            return Err(RelayUrlError::Host);
-        }
-        return match rest.strip_prefix(':') {
-            Some(port) => Ok((host, Some(port))),
-            None if rest.is_empty() => Ok((host, None)),
-            None => Err(RelayUrlError::Port),
-        };
-    }
-    match authority.split_once(':') {
-        Some((host, port)) => Ok((host, Some(port))),
-        None => Ok((authority, None)),
-    }
-}
-
-fn parse_port(port: &str) -> Result<u16, RelayUrlError> {
-    let is_plain = !port.is_empty() && port.bytes().all(|byte| byte.is_ascii_digit());
-    let port = port.parse().ok().filter(|port| is_plain && *port != 0);
-    port.ok_or(RelayUrlError::Port)
-}
-
-fn check_host(host: &str) -> Result<String, RelayUrlError> {
-    let is_address = host.parse::<std::net::Ipv6Addr>().is_ok();
-    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_');
-    let is_name = !host.is_empty() && host.len() <= 253 && host.bytes().all(is_plain);
-    if is_address || is_name {
-        Ok(host.to_ascii_lowercase())
-    } else {
-        Err(RelayUrlError::Host)
-    }
-}
-
-fn check_path(path: &str) -> Result<String, RelayUrlError> {
-    let path = path.trim_end_matches('/');
-    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"/-._~%".contains(&byte);
-    if path.bytes().all(is_plain) {
-        Ok(path.to_owned())
-    } else {
-        Err(RelayUrlError::Path)
-    }
+/// Whether `text` has only ASCII letters, digits and `signs`.
+fn is_plain(text: &str, signs: &[u8]) -> bool {
+    text.bytes()
+        .all(|byte| byte.is_ascii_alphanumeric() || signs.contains(&byte))
 }
 
 #[cfg(test)]
@@ -283,6 +247,10 @@ mod tests {
             ),
             (" http://[2001:db8::1]:7703 ", "http://[2001:db8::1]:7703"),
             ("http://box.local:80", "http://box.local"),
+            ("http://my_box.:1/a%20b", "http://my_box.:1/a%20b"),
+            ("http://192.168.1", "http://192.168.1"),
+            ("http://node.7", "http://node.7"),
+            ("http://[::ffff:192.0.2.1]", "http://[::ffff:192.0.2.1]"),
         ] {
             let url = RelayUrl::parse(text).unwrap();
             assert_eq!(url.to_text(), written);
@@ -298,6 +266,10 @@ mod tests {
             ("ftp://relay.example", E::Scheme),
             ("http://", E::Host),
             ("http://user@relay.example", E::Host),
+            ("http://:secret@relay.example", E::Host),
+            ("http:///relay.example", E::Host),
+            ("http://relay.example\\@other.example", E::Host),
+            ("http://relay%2eexample", E::Host),
             ("http://[::1", E::Host),
             ("http://[relay]", E::Host),
             ("http://relay example", E::Host),
@@ -305,7 +277,7 @@ mod tests {
             ("http://relay:0", E::Port),
             ("http://relay:+1", E::Port),
             ("http://relay:65536", E::Port),
-            ("http://[::1]7", E::Port),
+            ("http://[::1]7", E::Host),
             ("http://relay/p?x=1", E::Path),
             ("http://relay#x", E::Path),
             ("http://relay/a b", E::Path),
