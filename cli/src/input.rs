@@ -6,8 +6,8 @@ use std::fs::File;
 use std::io::{self, BufRead, BufReader, IsTerminal as _, Read};
 use std::path::{Path, PathBuf};
 
+use encoding_rs::UTF_8;
 use sealpost_client::{Error, ErrorCode};
-use sealpost_relay::command_line::{decode_text, without_bom};
 use serde_json::Value;
 use tokio::sync::mpsc;
 
@@ -37,12 +37,12 @@ const UNCLEAR_LINES_MAX: usize = 20;
 pub(crate) fn message(argument: &str) -> Result<String, Failure> {
     let text = exact(argument)?;
     match argument {
-        "-" => not_empty(without_bom(&text).trim_end_matches(['\n', '\r']).to_owned()),
+        "-" => not_empty(text.trim_end_matches(['\n', '\r']).to_owned()),
         _ => Ok(text),
     }
 }
 
-/// The argument, or for `-` the whole input.
+/// The argument, or for `-` the whole input: UTF-8, or what its byte order mark says.
 pub(crate) fn exact(argument: &str) -> Result<String, Failure> {
     if argument != "-" {
         return not_empty(argument.to_owned());
@@ -55,7 +55,15 @@ pub(crate) fn exact(argument: &str) -> Result<String, Failure> {
     if bytes.len() as u64 > TEXT_BYTES_MAX {
         return Err(too_large());
     }
-    not_empty(decode_text(&bytes).map_err(|error| not_utf8(error.line))?)
+    let (text, _, is_malformed) = UTF_8.decode(&bytes);
+    if is_malformed {
+        let valid = text
+            .split(char::REPLACEMENT_CHARACTER)
+            .next()
+            .unwrap_or_default();
+        return Err(not_utf8(valid.split('\n').count()));
+    }
+    not_empty(text.into_owned())
 }
 
 /// Whether the argument for a text is the path of an existing file or folder.
@@ -230,12 +238,12 @@ fn read_line(input: &mut impl BufRead, number: usize) -> io::Result<Option<Line>
         input.skip_until(b'\n')?;
         return Ok(Some(Err(too_large())));
     }
+    let (text, is_malformed) = UTF_8.decode_with_bom_removal(&line);
     // The lines of UTF-16 would pass for UTF-8 with a NUL after each letter.
-    let text = String::from_utf8(line)
-        .ok()
-        .filter(|text| !text.contains('\0'));
-    let text = text.map(|text| without_bom(&text).trim_end_matches(['\n', '\r']).to_owned());
-    Ok(Some(text.ok_or_else(|| not_utf8(number))))
+    Ok(Some(match is_malformed || text.contains('\0') {
+        true => Err(not_utf8(number)),
+        false => Ok(text.trim_end_matches(['\n', '\r']).to_owned()),
+    }))
 }
 
 fn not_empty(text: String) -> Result<String, Failure> {

@@ -4,7 +4,7 @@ use std::fs;
 use std::io::{self, Read as _};
 use std::path::Path;
 
-use sealpost_relay::command_line::decode_text;
+use encoding_rs::{Encoding, UTF_8};
 use serde_json::json;
 use zeroize::Zeroizing;
 
@@ -13,6 +13,14 @@ use crate::texts;
 
 /// The most that is read of a passphrase file.
 const FILE_BYTES_MAX: usize = 4 * 1024;
+
+/// What happens to a line that doesn't end within [`FILE_BYTES_MAX`].
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum LongLine {
+    /// For opening: release 0.1 protected data with the start of such a line.
+    Cut,
+    Refuse,
+}
 
 /// What a passphrase protects.
 #[derive(Clone, Copy)]
@@ -33,21 +41,15 @@ pub(crate) const BACKUP: Secret = Secret {
 impl Secret {
     /// The passphrase of something that exists.
     pub(crate) fn existing(self, file: Option<&Path>) -> Result<Zeroizing<String>, Failure> {
-        self.given(file)?.map_or_else(|| self.prompt("current"), Ok)
+        self.given(file, LongLine::Cut)?
+            .map_or_else(|| self.prompt("current"), Ok)
     }
 
     /// A passphrase for something new.
     pub(crate) fn choose(self, file: Option<&Path>) -> Result<Zeroizing<String>, Failure> {
-        let given = self.given(file)?;
-        // Opening takes such a line, because release 0.1 cut it without saying so.
-        if file.is_some()
-            && given
-                .as_ref()
-                .is_some_and(|line| line.len() >= FILE_BYTES_MAX)
-        {
-            return Err(file_failure("long").with("max", FILE_BYTES_MAX - 1));
-        }
-        choose(given, |step| self.prompt(step))
+        choose(self.given(file, LongLine::Refuse)?, |step| {
+            self.prompt(step)
+        })
     }
 
     /// Asks at the terminal, without echo.
@@ -59,13 +61,17 @@ impl Secret {
         })
     }
 
-    fn given(self, file: Option<&Path>) -> Result<Option<Zeroizing<String>>, Failure> {
+    fn given(
+        self,
+        file: Option<&Path>,
+        long: LongLine,
+    ) -> Result<Option<Zeroizing<String>>, Failure> {
         let line = match file {
             None => return from_variable(self.variable),
-            Some(path) if path == Path::new("-") => first_line(io::stdin().lock()),
+            Some(path) if path == Path::new("-") => first_line(io::stdin().lock(), long),
             Some(path) => fs::File::open(path)
                 .map_err(|error| unreadable(&error))
-                .and_then(|file| first_line(io::BufReader::new(file))),
+                .and_then(|file| first_line(io::BufReader::new(file), long)),
         };
         line.map(Some)
     }
@@ -92,9 +98,11 @@ pub(crate) fn choose(
     Ok(passphrase)
 }
 
-/// The first line, in UTF-8 or UTF-16. A byte order mark stays, because release 0.1 made it part
-/// of the passphrase; the client tries both.
-pub(crate) fn first_line(source: impl io::BufRead) -> Result<Zeroizing<String>, Failure> {
+/// The first line, in UTF-8 or UTF-16, without a byte order mark.
+pub(crate) fn first_line(
+    source: impl io::BufRead,
+    long: LongLine,
+) -> Result<Zeroizing<String>, Failure> {
     use io::BufRead as _;
 
     let (mut source, mut bytes) = (
@@ -104,12 +112,20 @@ pub(crate) fn first_line(source: impl io::BufRead) -> Result<Zeroizing<String>, 
     source
         .read_until(b'\n', &mut bytes)
         .map_err(|error| unreadable(&error))?;
-    if matches!(bytes.as_slice(), [0xff, 0xfe, ..] | [0xfe, 0xff, ..]) {
+    // In UTF-16, the byte of a line feed can be part of another character.
+    if Encoding::for_bom(&bytes).is_some_and(|(encoding, _)| encoding != UTF_8) {
         source
             .read_to_end(&mut bytes)
             .map_err(|error| unreadable(&error))?;
     }
-    let text = Zeroizing::new(decode_text(&bytes).map_err(|_| file_failure("encoding"))?);
+    let (text, _, is_malformed) = UTF_8.decode(&bytes);
+    let text = Zeroizing::new(text.into_owned());
+    if long == LongLine::Refuse && bytes.len() == FILE_BYTES_MAX && !text.contains('\n') {
+        return Err(file_failure("long").with("max", FILE_BYTES_MAX - 1));
+    }
+    if is_malformed {
+        return Err(file_failure("encoding"));
+    }
     Ok(Zeroizing::new(
         text.lines()
             .next()

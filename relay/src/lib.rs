@@ -27,7 +27,6 @@ mod redact;
 
 mod backend;
 pub mod cluster;
-pub mod command_line;
 mod config;
 mod endpoints;
 mod files;
@@ -36,11 +35,9 @@ mod limits;
 pub mod mailbox;
 mod metrics;
 mod os;
-pub mod process;
 mod relay;
 mod start_error;
 pub mod store;
-pub mod terminal_code;
 pub mod transit;
 pub mod wormhole;
 

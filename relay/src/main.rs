@@ -3,8 +3,8 @@
 
 mod program;
 
-use sealpost_relay::command_line::print_usage;
-use sealpost_relay::process::exit;
+// The exit handlers of SQLCipher would crash other threads (`docs/design/storage.md#exiting`).
+use signal_hook::low_level::exit;
 
 use crate::program::arguments::{self, Command};
 use crate::program::{
@@ -12,7 +12,7 @@ use crate::program::{
 };
 
 fn main() -> ! {
-    let arguments = arguments::parse().unwrap_or_else(|error| exit(print_usage(&error)));
+    let arguments = arguments::parse().unwrap_or_else(|error| exit(arguments::print_usage(&error)));
     let result = match arguments.command {
         Command::Run(options) => run::run(&options),
         Command::Pubkey(options) => address::print_public_key(&options),

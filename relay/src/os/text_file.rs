@@ -4,9 +4,11 @@ use std::fs::{self, File};
 use std::io::{self, Read, Write as _};
 use std::path::Path;
 
+use encoding_rs::UTF_8;
 use zeroize::Zeroizing;
 
-use crate::command_line::{decode_text, without_bom};
+use super::folder::{folder_of, sync_folder};
+use super::fsync;
 
 /// The size limit of a file.
 const BYTES_MAX: u64 = 1 << 20;
@@ -20,21 +22,32 @@ const BYTES_MAX: u64 = 1 << 20;
 /// encoding, or the error of `source`.
 pub fn read(source: impl Read) -> io::Result<Zeroizing<String>> {
     let invalid = |cause: String| io::Error::new(io::ErrorKind::InvalidData, cause);
-    let text = decode_text(&read_bytes(source)?).map_err(|error| invalid(error.to_string()))?;
-    let text = Zeroizing::new(text);
+    let bytes = read_bytes(source)?;
+    let (text, _, is_malformed) = UTF_8.decode(&bytes);
+    let text = Zeroizing::new(text.into_owned());
+    if is_malformed {
+        let valid = text
+            .split(char::REPLACEMENT_CHARACTER)
+            .next()
+            .unwrap_or_default();
+        return Err(invalid(format!(
+            "not valid UTF-8 (line {})",
+            valid.split('\n').count()
+        )));
+    }
     if text.contains('\0') {
         let cause = "it contains NUL bytes, like UTF-16 without a byte order mark";
         return Err(invalid(cause.to_owned()));
     }
-    Ok(Zeroizing::new(without_bom(&text).to_owned()))
+    Ok(text)
 }
 
 /// Reads a PEM file. Comments between its sections may have any encoding, and a chain that was
 /// concatenated from several files may have a byte order mark before each section.
 pub(crate) fn read_pem(source: impl Read) -> io::Result<Zeroizing<String>> {
     let bytes = read_bytes(source)?;
-    let text = decode_text(&bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes).into());
-    Ok(Zeroizing::new(Zeroizing::new(text).replace('\u{feff}', "")))
+    let text = Zeroizing::new(UTF_8.decode(&bytes).0.into_owned());
+    Ok(Zeroizing::new(text.replace('\u{feff}', "")))
 }
 
 /// Durably creates a file, and its folder if that is missing.
@@ -43,12 +56,12 @@ pub(crate) fn read_pem(source: impl Read) -> io::Result<Zeroizing<String>> {
 ///
 /// The file exists or can't be written.
 pub fn create(path: &Path, text: &str) -> io::Result<()> {
-    let folder = crate::os::folder::folder_of(path);
+    let folder = folder_of(path);
     fs::create_dir_all(folder)?;
     let mut file = File::create_new(path)?;
     file.write_all(text.as_bytes())?;
-    crate::os::fsync::all(&file)?;
-    crate::os::folder::sync_folder(folder)
+    fsync::all(&file)?;
+    sync_folder(folder)
 }
 
 /// Removes the white space and byte order marks around a value.

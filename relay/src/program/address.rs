@@ -1,8 +1,10 @@
 //! `pubkey` and `address`: print the key and the address that devices need to reach this relay.
 
+use qrcode::QrCode;
+use qrcode::render::unicode::Dense1x2;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoiseSecret;
-use sealpost_relay::{reachable_addresses, terminal_code, text_file};
+use sealpost_relay::{reachable_addresses, text_file};
 
 use super::arguments::{AddressOptions, Place};
 use super::explanation::Explanation;
@@ -34,8 +36,14 @@ pub(crate) fn print_address(options: &AddressOptions) -> Result<(), Explanation>
     // Invalid arguments must not leave a key behind, so they are tried with a placeholder.
     address(NoiseSecret::from_bytes([1; 32]).public())?;
     let text = address(key::for_query(&setup, options.receive_port)?.public())?.to_text();
-    if options.code {
-        print(terminal_code::draw(&text).unwrap_or_default())?;
+    if options.code
+        && let Ok(code) = QrCode::new(&text)
+    {
+        // Black on white, because scanners may not read light modules on a dark theme.
+        for row in code.render::<Dense1x2>().build().lines() {
+            print(format!("\u{1b}[30;107m{row}\u{1b}[0m"))?;
+        }
+        print("")?;
     }
     print(text)
 }

@@ -1,28 +1,52 @@
 //! The options of the command line.
 
 use std::ffi::OsString;
+use std::io::{self, Write as _};
 use std::path::PathBuf;
 
 use bytesize::ParseOptions;
-use clap::{Args, Parser, Subcommand};
-use sealpost_relay::command_line::{self, Shell};
+use clap::error::ErrorKind;
+use clap::{Args, CommandFactory as _, Parser, Subcommand};
+use clap_complete::Shell;
 
-use super::escape;
+use super::{escape, report};
+
+/// The arguments that ask for help or the version.
+const HELP_ARGUMENTS: [&str; 5] = ["-h", "--help", "help", "-V", "--version"];
 
 /// Parses the arguments of this process.
 pub(crate) fn parse() -> Result<Arguments, clap::Error> {
     let arguments: Vec<OsString> = std::env::args_os().collect();
-    command_line::parse(&arguments).map_err(|error| {
+    Arguments::try_parse_from(&arguments).map_err(|error| {
+        // clap reads `-hourly.db` as `-h` and more flags, and would exit with 0.
+        let is_help = |argument: &OsString| HELP_ARGUMENTS.iter().any(|help| argument == help);
+        if !error.use_stderr() && !arguments.iter().any(is_help) {
+            return Arguments::command().error(
+                ErrorKind::UnknownArgument,
+                "an argument starts with '-' but is not an option; to pass it as a value, put \
+                 '--' before it",
+            );
+        }
         // clap echoes arguments verbatim, so take the message for their escaped form.
         let escaped = arguments
             .iter()
-            .map(|argument| escape(&argument.to_string_lossy()).into());
-        let escaped = command_line::parse::<Arguments>(&escaped.collect::<Vec<_>>());
-        escaped
+            .map(|argument| escape(&argument.to_string_lossy()));
+        Arguments::try_parse_from(escaped)
             .err()
             .filter(|escaped| escaped.kind() == error.kind())
             .unwrap_or(error)
     })
+}
+
+/// Prints the usage error, help or version of a failed [`parse`], and returns the exit code.
+pub(crate) fn print_usage(error: &clap::Error) -> i32 {
+    match error.print().and_then(|()| io::stdout().flush()) {
+        Err(failure) if !error.use_stderr() && failure.kind() != io::ErrorKind::BrokenPipe => {
+            report(format!("error: can't write the output: {failure}"));
+            1
+        }
+        _ => error.exit_code(),
+    }
 }
 
 /// Stores and forwards messages between devices, without being able to read them.
@@ -216,18 +240,6 @@ pub(crate) struct BackupOptions {
     pub(crate) file: PathBuf,
 }
 
-#[cfg(test)]
-mod tests {
-    use clap::CommandFactory;
-
-    use super::*;
-
-    #[test]
-    fn the_options_are_consistent() {
-        Arguments::command().debug_assert();
-    }
-}
-
 /// Parses a quota such as `500MiB`. The smallest one still holds the largest envelope.
 fn parse_quota(text: &str) -> Result<u64, &'static str> {
     let size = ParseOptions::default().reject_short_units().parse(text);
@@ -240,6 +252,11 @@ fn parse_quota(text: &str) -> Result<u64, &'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_options_are_consistent() {
+        Arguments::command().debug_assert();
+    }
 
     #[test]
     fn quota_is_parsed_with_or_without_a_unit() {

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use clap::CommandFactory as _;
-use sealpost_relay::command_line::{Shell, completions, write_man_pages};
+use clap_complete::Shell;
 
 use super::arguments::Arguments;
 use super::explanation::Explanation;
@@ -12,11 +12,17 @@ use super::setup::check_path;
 
 /// Prints the completion script for a shell.
 pub(crate) fn print_completions(shell: Shell) -> Result<(), Explanation> {
+    let mut script = Vec::new();
+    clap_complete::generate(
+        shell,
+        &mut Arguments::command(),
+        "sealpost-relay",
+        &mut script,
+    );
     // For bash, clap_complete 4.6 spells the hyphen in the program's name in two ways, so that
     // nothing completes after a subcommand.
-    let script = completions(Arguments::command(), shell);
     print(
-        script
+        String::from_utf8_lossy(&script)
             .replace("sealpost__subcmd__relay", "sealpost__relay")
             .trim_end(),
     )
@@ -25,7 +31,9 @@ pub(crate) fn print_completions(shell: Shell) -> Result<(), Explanation> {
 /// Writes the man pages into a directory.
 pub(crate) fn write_pages(directory: &Path) -> Result<(), Explanation> {
     check_path(directory)?;
-    write_man_pages(Arguments::command(), directory).map_err(|error| {
+    let written = std::fs::create_dir_all(directory)
+        .and_then(|()| clap_mangen::generate_to(Arguments::command(), directory));
+    written.map_err(|error| {
         Explanation::new(
             format!(
                 "The man pages could not be written to {}.",

@@ -50,7 +50,9 @@ pub(crate) fn run(options: &RunOptions) -> Result<(), Explanation> {
     )?;
     setup.sources.warn();
     start_log(options, &setup.config);
-    raise_file_limit();
+    if rlimit::increase_nofile_limit(u64::MAX).is_err() {
+        tracing::debug!("the open file limit could not be raised");
+    }
     #[cfg(unix)]
     warn_of_file_limit(&setup);
     let runtime = Runtime::new().map_err(|error| Explanation::runtime(&error))?;
@@ -247,25 +249,6 @@ fn start_log(options: &RunOptions, config: &Config) {
     }
 }
 
-/// Lets the relay hold as many connections as the system allows this user.
-#[cfg(unix)]
-fn raise_file_limit() {
-    use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-    // This much remains if macOS refuses its own hard limit.
-    sealpost_relay::process::raise_file_limit();
-    let Rlimit { maximum, .. } = getrlimit(Resource::Nofile);
-    let raised = setrlimit(
-        Resource::Nofile,
-        Rlimit {
-            current: maximum,
-            maximum,
-        },
-    );
-    if raised.is_err() {
-        tracing::debug!("the open file limit could not be raised");
-    }
-}
-
 /// Each connection takes a descriptor, so a low limit overrides the `max_connections` settings.
 #[cfg(unix)]
 fn warn_of_file_limit(setup: &Setup) {
@@ -283,9 +266,6 @@ fn warn_of_file_limit(setup: &Setup) {
         );
     }
 }
-
-#[cfg(not(unix))]
-fn raise_file_limit() {}
 
 /// Resolves when somebody asks the program to stop.
 #[cfg(unix)]

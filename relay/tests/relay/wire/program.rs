@@ -7,7 +7,7 @@ use std::path::Path;
 use std::process::{Child, Command, Output, Stdio};
 
 use sealpost_protocol::address::RelayAddress;
-use sealpost_relay::{reachable_addresses, terminal_code};
+use sealpost_relay::reachable_addresses;
 use sealpost_testkit::subprocess::with_empty_environment;
 #[cfg(unix)]
 use sealpost_testkit::wait::until;
@@ -158,7 +158,6 @@ fn the_address_is_that_in_the_local_network_where_no_host_is_given() {
     }
 }
 
-/// The code itself is read back where it is drawn.
 #[test]
 fn the_address_is_drawn_above_its_text_when_asked() {
     let folder = folder();
@@ -170,10 +169,25 @@ fn the_address_is_drawn_above_its_text_when_asked() {
     let plain = run(&[]);
     let drawn = run(&["--code"]);
     let drawing = drawn.strip_suffix(&plain).unwrap().trim_end();
-    assert_eq!(
-        drawing,
-        terminal_code::draw(plain.trim()).unwrap().trim_end()
-    );
+    assert_eq!(scan(drawing), plain.trim());
+}
+
+/// Reads a QR code of half blocks in black on white, as a camera would.
+fn scan(drawing: &str) -> String {
+    const SCALE: usize = 4;
+    let row = |line: &str| {
+        let row = line.strip_circumfix("\u{1b}[30;107m", "\u{1b}[0m").unwrap();
+        Vec::from_iter(row.chars())
+    };
+    let rows = Vec::from_iter(drawing.lines().map(row));
+    let (width, height) = (rows[0].len() * SCALE, rows.len() * 2 * SCALE);
+    let mut image = rqrr::PreparedImage::prepare_from_greyscale(width, height, |x, y| {
+        match (rows[y / SCALE / 2][x / SCALE], y / SCALE % 2) {
+            ('█', _) | ('▀', 0) | ('▄', 1) => 0,
+            _ => 255,
+        }
+    });
+    image.detect_grids()[0].decode().unwrap().1
 }
 
 #[test]

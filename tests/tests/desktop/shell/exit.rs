@@ -1,6 +1,6 @@
 //! No program runs exit handlers: those of SQLCipher and OpenSSL crash other threads
-//! (`sealpost_relay::process`). That race is lost too seldom to be waited for, so the loader is
-//! asked what it ran.
+//! (`docs/design/storage.md#exiting`). That race is lost too seldom to be waited for, so the loader
+//! is asked what it ran.
 
 use std::path::Path;
 use std::process::{Command, ExitStatus};

@@ -1,50 +1,19 @@
 //! Renders a QR code for a terminal, with two modules per character. It sets explicit colours,
 //! including for the quiet zone, because scanners may not read light modules on a dark theme.
 
-use std::fmt::Write as _;
+use qrcode::QrCode;
+use qrcode::render::unicode::Dense1x2;
 
-use qrcode::{Color, EcLevel, QrCode};
-
-/// Light modules around the code, as the standard asks.
-const QUIET_MODULES: usize = 4;
 /// Black on bright white.
 const COLOURS_ON: &str = "\u{1b}[30;107m";
 /// The terminal's own colours again.
 const COLOURS_OFF: &str = "\u{1b}[0m";
 
 /// Draws `text`, or nothing when it is too long for any code.
-#[must_use]
-pub fn draw(text: &str) -> Option<String> {
-    let code = QrCode::with_error_correction_level(text, EcLevel::M).ok()?;
-    let side = code.width() + 2 * QUIET_MODULES;
-    let is_dark = |x: usize, y: usize| {
-        let inside = |place: usize| {
-            place
-                .checked_sub(QUIET_MODULES)
-                .filter(|i| *i < code.width())
-        };
-        inside(x)
-            .zip(inside(y))
-            .is_some_and(|place| code[place] == Color::Dark)
-    };
-    let mut drawing = String::new();
-    for y in (0..side).step_by(2) {
-        let row: String = (0..side)
-            .map(|x| half(is_dark(x, y), is_dark(x, y + 1)))
-            .collect();
-        let _ = writeln!(drawing, "{COLOURS_ON}{row}{COLOURS_OFF}");
-    }
-    Some(drawing)
-}
-
-/// The character with a dark upper and a dark lower half, as wanted.
-const fn half(upper: bool, lower: bool) -> char {
-    match (upper, lower) {
-        (true, true) => '█',
-        (true, false) => '▀',
-        (false, true) => '▄',
-        (false, false) => ' ',
-    }
+pub(crate) fn draw(text: &str) -> Option<String> {
+    let drawing = QrCode::new(text).ok()?.render::<Dense1x2>().build();
+    let coloured = |row| format!("{COLOURS_ON}{row}{COLOURS_OFF}\n");
+    Some(drawing.lines().map(coloured).collect())
 }
 
 #[cfg(test)]
