@@ -62,9 +62,9 @@ const CRATE_RULES: [CrateRule; 10] = [
     },
     CrateRule {
         name: "sealpost",
-        may_use: &["sealpost-client", "sealpost-protocol", "sealpost-relay"],
+        may_use: &["sealpost-client", "sealpost-protocol"],
         tests_may_use: &["sealpost-testkit"],
-        sentence: "the app is a front end of the client, and reaches the engine only through it",
+        sentence: "the app is a front end, and reaches the engine and the relay only through the client",
     },
     CrateRule {
         name: "sealpost-testkit",
