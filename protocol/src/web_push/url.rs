@@ -1,6 +1,6 @@
 //! A strict subset of URLs, in which the host that is checked is the host that is dialled.
 
-use core::net::Ipv6Addr;
+use url::{Host, Position, Url};
 
 use crate::address;
 
@@ -26,14 +26,17 @@ impl PostUrl {
             "http" => false,
             _ => return None,
         };
-        let (authority, target) = rest.split_once('/').unwrap_or((rest, ""));
-        let is_plain = |b: u8| b.is_ascii_alphanumeric() || b"-._~%!$&'()*+,;=:@/?".contains(&b);
-        if target.len() > TARGET_BYTES_MAX || !target.bytes().all(is_plain) {
+        let url = split(rest)?;
+        let target = match &url[Position::BeforePath..] {
+            "" => "",
+            target => target.strip_prefix('/')?,
+        };
+        if target.len() > TARGET_BYTES_MAX {
             return None;
         }
         Some(Self {
             is_tls,
-            authority: Authority::parse(authority, if is_tls { HTTPS_PORT } else { HTTP_PORT })?,
+            authority: Authority::of(&url, if is_tls { HTTPS_PORT } else { HTTP_PORT })?,
             target: format!("/{target}"),
         })
     }
@@ -63,14 +66,17 @@ pub(super) struct Authority {
 
 impl Authority {
     pub(super) fn parse(text: &str, default_port: u16) -> Option<Self> {
-        let (host, port) = address::split_port(text).ok()?;
-        let port = port.map_or(Some(default_port), address::port)?;
-        let host = match host.strip_prefix('[') {
-            Some(rest) => format!("[{}]", rest.strip_suffix(']')?.parse::<Ipv6Addr>().ok()?),
-            None => address::named_host(host).ok()?,
+        let url = split(text).filter(|url| url[Position::BeforePath..].is_empty())?;
+        Self::of(&url, default_port).filter(|_| !text.ends_with(':'))
+    }
+
+    fn of(url: &Url, default_port: u16) -> Option<Self> {
+        let host = match url.host()? {
+            Host::Ipv6(address) => format!("[{address}]"),
+            name => address::named_host(&name.to_string()).ok()?,
         };
-        let port = (port != default_port).then_some(port);
-        Some(Self { host, port })
+        let port = url.port().filter(|port| *port != default_port);
+        (port != Some(0)).then_some(Self { host, port })
     }
 
     pub(super) fn to_text(&self) -> String {
@@ -79,6 +85,14 @@ impl Authority {
             None => self.host.clone(),
         }
     }
+}
+
+/// Splits what follows the scheme. Under `https`, the parser would also rewrite the host, and read
+/// `push%2eexample` or `0x7f.1` as something else.
+fn split(text: &str) -> Option<Url> {
+    let is_plain = |b: u8| b.is_ascii_alphanumeric() || b"-._~%!$&'()*+,;=:@/?[]".contains(&b);
+    let url = Url::parse(&format!("post://{text}")).ok()?;
+    (text.bytes().all(is_plain) && !url.authority().contains('@')).then_some(url)
 }
 
 redacted_debug!(PostUrl);
