@@ -22,8 +22,8 @@
 //! committed by [`store`]. File transfers are in `files`. Phones use `endpoints::web` and
 //! `endpoints::link`, under the rules in [`mailbox`]. [`cluster`] runs relays on PostgreSQL.
 
-#[macro_use]
-mod redact;
+#[macro_use(redacted_debug)]
+extern crate sealpost_protocol;
 
 mod backend;
 pub mod cluster;
