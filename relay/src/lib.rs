@@ -48,8 +48,7 @@ pub use config::{
     WormholeConfig, effective_toml, everywhere,
 };
 pub use endpoints::link::{
-    DirectionRequest, MailboxRequest, Route, RouteError, WATCH_PROTOCOL, bearer_of_header,
-    bearer_of_protocols,
+    DirectionRequest, MailboxRequest, Route, RouteError, bearer_of_header, bearer_of_protocols,
 };
 pub use endpoints::listener::is_free;
 pub use endpoints::mailboxes::Mailboxes;
@@ -58,8 +57,8 @@ pub use endpoints::web::{
 };
 pub use files::FileStats;
 pub use limits::{
-    BLOB_OVERHEAD_BYTES, InboxUsage, MailboxLimits, PushRate, PushRates, Rate, Rates,
-    SessionLimits, StoreLimits, WebLimits, WormholeLimits, WormholeRates, WormholeTimes,
+    BLOB_OVERHEAD_BYTES, InboxUsage, MailboxLimits, PushRate, Rate, SessionLimits, StoreLimits,
+    WebLimits, WormholeLimits, WormholeRates, WormholeTimes,
 };
 pub use os::clock::{Clock, SystemClock};
 pub use os::interfaces::{OwnAddress, own_addresses, reachable_addresses};

@@ -15,8 +15,8 @@ use std::time::Duration;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit;
 
-pub(crate) use rates::TokenBucket;
-pub use rates::{Rate, Rates};
+pub use rates::Rate;
+pub(crate) use rates::{Rates, TokenBucket};
 pub(crate) use web::AddressKey;
 pub use web::{MailboxLimits, WebLimits};
 pub(crate) use wormhole::{WORMHOLE_QUEUE_BYTES_MAX, WORMHOLE_QUEUES_BYTES_MAX};
@@ -228,16 +228,16 @@ impl PushRate {
 
 /// A rate limiter for pushes, with one token bucket per recipient.
 #[derive(Debug)]
-pub struct PushRates(Rates<NoisePublic>);
+pub(crate) struct PushRates(Rates<NoisePublic>);
 
 impl PushRates {
     /// Creates a rate limiter in which every recipient starts with a full bucket.
-    pub fn new(rate: PushRate) -> Self {
+    pub(crate) fn new(rate: PushRate) -> Self {
         Self(Rates::new(rate.as_rate()))
     }
 
     /// Takes one token from the bucket of `recipient`. Returns `false` if the bucket is empty.
-    pub fn take(&mut self, recipient: NoisePublic, now_ms: u64) -> bool {
+    pub(crate) fn take(&mut self, recipient: NoisePublic, now_ms: u64) -> bool {
         self.0.take(recipient, now_ms)
     }
 

@@ -3,7 +3,7 @@
 //!
 //! Claiming, storing, paging, pruning, erasing and expiry are pure functions, which the database
 //! writer, the test store and the fault simulation share. They read no clock, never inspect an
-//! envelope, and return their writes as [`Change`]s.
+//! envelope, and return their writes as `Change`s.
 //!
 //! Invariants:
 //! - only storing an envelope or claiming extends a mailbox's lifetime, and nothing shortens it,
@@ -22,8 +22,9 @@ use sealpost_protocol::link::key::{Direction, LinkToken, MailboxId};
 use sha2::{Digest as _, Sha256};
 use subtle::ConstantTimeEq as _;
 
-pub use direction::DirectionSlots;
-pub use index::{Mailbox, MailboxIndex, MailboxSums};
+pub(crate) use direction::DirectionSlots;
+pub use index::MailboxSums;
+pub(crate) use index::{Mailbox, MailboxIndex};
 pub use memory::MemoryMailboxes;
 
 /// What a relay keeps of a token: its SHA-256.
@@ -32,22 +33,22 @@ pub struct TokenDigest([u8; limit::HASH_BYTES]);
 
 impl TokenDigest {
     /// The digest of a token.
-    pub fn of(token: &LinkToken) -> Self {
+    pub(crate) fn of(token: &LinkToken) -> Self {
         Self(token.digest())
     }
 
     /// A stored digest.
-    pub const fn from_bytes(bytes: [u8; limit::HASH_BYTES]) -> Self {
+    pub(crate) const fn from_bytes(bytes: [u8; limit::HASH_BYTES]) -> Self {
         Self(bytes)
     }
 
     /// The digest, for storing it.
-    pub const fn as_bytes(&self) -> &[u8; limit::HASH_BYTES] {
+    pub(crate) const fn as_bytes(&self) -> &[u8; limit::HASH_BYTES] {
         &self.0
     }
 
     /// Whether both are of the same token, in constant time.
-    pub fn is_same(&self, other: &Self) -> bool {
+    pub(crate) fn is_same(&self, other: &Self) -> bool {
         self.0.ct_eq(&other.0).into()
     }
 }
@@ -75,7 +76,7 @@ impl MailboxAccess {
 
 /// What the rules need to know of an Envelope: its length and its SHA-256.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub struct EnvelopeDigest {
+pub(crate) struct EnvelopeDigest {
     bytes: u32,
     hash: [u8; limit::HASH_BYTES],
 }
@@ -86,7 +87,7 @@ impl EnvelopeDigest {
     /// # Errors
     ///
     /// Refuses one that is too large or too small to be one.
-    pub fn of(envelope: &[u8]) -> Result<Self, Refusal> {
+    pub(crate) fn of(envelope: &[u8]) -> Result<Self, Refusal> {
         if envelope.len() > limit::LINK_ENVELOPE_BYTES_MAX {
             return Err(Refusal::EnvelopeTooLarge);
         }
@@ -99,17 +100,17 @@ impl EnvelopeDigest {
     }
 
     /// A stored digest.
-    pub const fn from_parts(bytes: u32, hash: [u8; limit::HASH_BYTES]) -> Self {
+    pub(crate) const fn from_parts(bytes: u32, hash: [u8; limit::HASH_BYTES]) -> Self {
         Self { bytes, hash }
     }
 
     /// The Envelope's length.
-    pub const fn bytes(&self) -> u32 {
+    pub(crate) const fn bytes(&self) -> u32 {
         self.bytes
     }
 
     /// The Envelope's SHA-256.
-    pub const fn hash(&self) -> &[u8; limit::HASH_BYTES] {
+    pub(crate) const fn hash(&self) -> &[u8; limit::HASH_BYTES] {
         &self.hash
     }
 }
@@ -192,13 +193,13 @@ pub struct Stored {
 
 /// Which Envelopes a page has.
 #[derive(Clone, Debug, Eq, PartialEq)]
-pub struct PageIndex {
+pub(crate) struct PageIndex {
     /// The direction.
-    pub head: DirectionHead,
+    pub(crate) head: DirectionHead,
     /// Envelopes beyond this page.
-    pub more: u32,
+    pub(crate) more: u32,
     /// The sequences on it, ascending, and the lengths of their Envelopes.
-    pub slots: Vec<(u64, u32)>,
+    pub(crate) slots: Vec<(u64, u32)>,
     /// Names the mailbox in the store.
     pub(crate) number: u64,
 }
@@ -245,7 +246,7 @@ pub enum Making {
 
 /// Why a mailbox is gone.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub enum Going {
+pub(crate) enum Going {
     /// One of its devices has erased it.
     Erased,
     /// Its time was over.
@@ -254,7 +255,7 @@ pub enum Going {
 
 /// What a request has changed, and has to be written.
 #[derive(Clone, Copy, Debug)]
-pub enum Change {
+pub(crate) enum Change {
     /// A new mailbox.
     Created {
         /// Its name on the wire.

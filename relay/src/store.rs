@@ -1,6 +1,6 @@
 //! The relay's store, which keeps blobs in inboxes until their devices fetch them.
 //!
-//! The interface is [`InboxStore`] and [`MailboxStore`]. [`SqliteStore`] implements it on disk and
+//! The interface is [`InboxStore`] and `MailboxStore`. [`SqliteStore`] implements it on disk and
 //! [`MemoryStore`] for tests and simulations, and both pass the same conformance suites. A store
 //! never inspects an envelope, doesn't know its sender, and keeps no record of a deleted blob.
 //!
@@ -59,6 +59,7 @@ use tokio::sync::{Notify, OwnedSemaphorePermit, oneshot};
 use self::database_error::DatabaseError;
 use self::shares::ShareLease;
 use self::sql::SqlError;
+use crate::limits::InboxUsage;
 use crate::mailbox::{
     Claimed, DirectionHead, MailboxAccess, MailboxIndex, MailboxSums, Making, Page, PageIndex,
     Refusal, Stored,
@@ -68,8 +69,8 @@ pub use access_table::{AccessError, Quota, TokenUsage};
 pub use backup::{BackupError, BackupProgress, back_up};
 pub(crate) use inboxes::{CHUNK_BLOBS_MAX, CHUNK_BYTES_MAX, check_room};
 pub use inboxes::{Capacity, InboxWatch, Sums};
-pub(crate) use mailboxes::WatchFeed;
-pub use mailboxes::{MailboxWatch, SharedMailboxes, WatchEnd, WatchFrame, WatchRefusal};
+pub use mailboxes::{MailboxWatch, WatchEnd, WatchFrame, WatchRefusal};
+pub(crate) use mailboxes::{SharedMailboxes, WatchFeed};
 pub use memory::MemoryStore;
 pub use operator::Operator;
 pub(crate) use operator::{AccessJob, AccessTables};
@@ -78,8 +79,7 @@ pub use schema::StoreOpenError;
 pub(crate) use schema::open_exclusively;
 pub(crate) use spool::SpoolFolder;
 pub use sqlite::SqliteStore;
-pub(crate) use wormhole_table::Counters;
-pub use wormhole_table::WormholeSums;
+pub(crate) use wormhole_table::{Counters, WormholeSums};
 pub(crate) use wormholes::{Interruption, Live, WormholeClient, WormholeStore};
 pub use writer::WriterPace;
 
@@ -145,7 +145,7 @@ pub trait InboxStore: Send + Sync + 'static {
 
 /// The storage interface for link mailboxes, which follow the rules in [`crate::mailbox`]. A change
 /// is confirmed only after its commit.
-pub trait MailboxStore: Send + Sync + 'static {
+pub(crate) trait MailboxStore: Send + Sync + 'static {
     /// Returns the in-memory index of all mailboxes.
     fn shared_mailboxes(&self) -> &SharedMailboxes;
 
@@ -285,7 +285,8 @@ pub trait MailboxStore: Send + Sync + 'static {
 }
 
 /// The boxed future that the methods of [`MailboxStore`] return.
-pub type MailboxFuture<'a, T> = Pin<Box<dyn Future<Output = Result<T, MailboxError>> + Send + 'a>>;
+pub(crate) type MailboxFuture<'a, T> =
+    Pin<Box<dyn Future<Output = Result<T, MailboxError>> + Send + 'a>>;
 
 /// Why a request to a mailbox fails.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]

@@ -1,7 +1,7 @@
 //! The rules of Magic Wormhole mailboxes (`docs/wire/wormhole.md`).
 //!
 //! They cover nameplates, two-sided mailboxes, acknowledgement, pruning and usage records, and run
-//! on a store transaction, which is the trait [`Shelf`]. [`Connection`] decides which commands a
+//! on a store transaction, which is the trait [`Shelf`]. `Connection` decides which commands a
 //! client may send when. The database writer runs the rules in its transaction; the model test and
 //! the fuzz target use a [`MemoryShelf`]. The rules use no clock, socket or system randomness.
 //!
@@ -31,20 +31,24 @@ mod model_tests;
 
 use std::sync::Arc;
 
-pub use ack::{ABILITIES, Retire, SEQNUMS};
-pub use connection::{Bound, Connection, Outcome, Reaction, Request, Then};
-pub use frame::{Fields, Frame, NotAnObject};
+pub use ack::ABILITIES;
+pub(crate) use ack::Retire;
+pub(crate) use connection::{Connection, Outcome, Request, Then};
+pub(crate) use frame::Frame;
 pub use memory::MemoryShelf;
 pub use memory_server::MemoryServer;
 pub use nameplate::Nameplate;
-pub use reply::{Address, Reply, Welcome, error_text, message_text};
-pub(crate) use rules::SIDES_MAX;
-pub use rules::{Added, Answer, Audience, Notice, Opening, Refusal, Rules};
+pub use reply::Welcome;
+pub(crate) use reply::{Address, Reply, error_text, message_text};
+#[cfg(test)]
+pub(crate) use rules::Refusal;
+pub use rules::Rules;
+pub(crate) use rules::{Added, Answer, Audience, Notice, Opening, SIDES_MAX};
 pub use transaction::{MailboxRow, MailboxSide, NameplateRow, NameplateSide, Shelf};
 pub use usage::{Client, Times, Usage, UsageResult};
 
 /// Bytes of the texts that name something: app, side, mailbox, phase, and the id of a message.
-pub const NAME_BYTES_MAX: usize = 256;
+pub(crate) const NAME_BYTES_MAX: usize = 256;
 
 /// Defines texts that clients choose, whose `Debug` prints a fixed word.
 macro_rules! client_text {
@@ -55,12 +59,12 @@ macro_rules! client_text {
 
         impl $name {
             /// The text as a client gave it.
-            pub fn new(text: impl Into<Arc<str>>) -> Self {
+            pub(crate) fn new(text: impl Into<Arc<str>>) -> Self {
                 Self(text.into())
             }
 
             /// The text, letter for letter.
-            pub fn as_str(&self) -> &str {
+            pub(crate) fn as_str(&self) -> &str {
                 &self.0
             }
         }
@@ -92,15 +96,15 @@ pub struct Seqnum(u64);
 
 impl Seqnum {
     /// The largest that JavaScript counts exactly.
-    pub const MAX: Self = Self((1 << 53) - 1);
+    pub(crate) const MAX: Self = Self((1 << 53) - 1);
 
     /// A number that isn't above [`Self::MAX`].
-    pub fn new(number: u64) -> Option<Self> {
+    pub(crate) fn new(number: u64) -> Option<Self> {
         (number <= Self::MAX.0).then_some(Self(number))
     }
 
     /// The number.
-    pub const fn as_u64(self) -> u64 {
+    pub(crate) const fn as_u64(self) -> u64 {
         self.0
     }
 }
@@ -124,7 +128,7 @@ pub struct Message {
 
 impl Message {
     /// Bytes of its texts, as counted against the bounds.
-    pub fn bytes(&self) -> u64 {
+    pub(crate) fn bytes(&self) -> u64 {
         let texts = [
             self.side.as_str(),
             self.phase.as_str(),

@@ -26,9 +26,9 @@ use crate::store::WatchRefusal;
 
 pub(crate) use answer::{EXPOSED, Problem, empty, json};
 pub(crate) use route::BASE;
+use route::WATCH_PROTOCOL;
 pub use route::{
-    DirectionRequest, MailboxRequest, Route, RouteError, WATCH_PROTOCOL, bearer_of_header,
-    bearer_of_protocols,
+    DirectionRequest, MailboxRequest, Route, RouteError, bearer_of_header, bearer_of_protocols,
 };
 
 /// Answers a request whose path begins with [`BASE`] and that has passed the checks of every

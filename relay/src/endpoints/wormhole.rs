@@ -154,7 +154,7 @@ async fn connect(
     let transit_port = wormholes.transit_port.or_else(|| endpoint.transit_port());
     let welcome = config
         .welcome
-        .text_with_transit(Some(address), transit_port, endpoint.now_ms());
+        .text(Some(address), transit_port, endpoint.now_ms());
     asked.deadline.watch();
     let served = endpoint.count_watch();
     let upgrade = upgrade

@@ -89,7 +89,7 @@ impl TokenBucket {
 
 /// A rate limiter with one token bucket per key. A key without an entry has a full bucket.
 #[derive(Debug)]
-pub struct Rates<Key> {
+pub(crate) struct Rates<Key> {
     rate: Rate,
     buckets: BTreeMap<Key, TokenBucket>,
     /// The number of buckets that triggers the next [`Self::sweep`].
@@ -101,7 +101,7 @@ pub(super) const SWEEP_FLOOR: usize = 4_096;
 
 impl<Key: Ord> Rates<Key> {
     /// Creates a rate limiter in which every key starts with a full bucket.
-    pub fn new(rate: Rate) -> Self {
+    pub(crate) fn new(rate: Rate) -> Self {
         Self {
             rate,
             buckets: BTreeMap::new(),
@@ -110,7 +110,7 @@ impl<Key: Ord> Rates<Key> {
     }
 
     /// Takes one token from the bucket of `key`. Returns `false` if the bucket is empty.
-    pub fn take(&mut self, key: Key, now_ms: u64) -> bool {
+    pub(crate) fn take(&mut self, key: Key, now_ms: u64) -> bool {
         if self.buckets.len() >= self.sweep_at {
             self.sweep(now_ms);
         }
@@ -130,17 +130,8 @@ impl<Key: Ord> Rates<Key> {
         }
     }
 
-    /// Returns whether `key` has a token available, without taking it.
-    pub fn has(&self, key: &Key, now_ms: u64) -> bool {
-        self.buckets.get(key).is_none_or(|bucket| {
-            let mut bucket = *bucket;
-            bucket.fill(self.rate, now_ms);
-            bucket.take(self.rate)
-        })
-    }
-
     /// Returns the rate that applies to each key.
-    pub fn rate(&self) -> Rate {
+    pub(crate) fn rate(&self) -> Rate {
         self.rate
     }
 

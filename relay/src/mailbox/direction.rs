@@ -28,7 +28,7 @@ pub(super) enum SlotAnswer {
 
 /// One direction of a mailbox.
 #[derive(Clone, Debug, Default)]
-pub struct DirectionSlots {
+pub(crate) struct DirectionSlots {
     /// The highest sequence ever stored, and the hash of what was stored under it.
     last: Option<(u64, [u8; limit::HASH_BYTES])>,
     stored: BTreeMap<u64, EnvelopeDigest>,
@@ -53,17 +53,17 @@ impl DirectionSlots {
     }
 
     /// The highest sequence ever stored.
-    pub fn last(&self) -> Option<u64> {
+    pub(crate) fn last(&self) -> Option<u64> {
         self.last.map(|(last, _)| last)
     }
 
     /// Envelopes stored now.
-    pub fn count(&self) -> u32 {
+    pub(crate) fn count(&self) -> u32 {
         u32::try_from(self.stored.len()).unwrap_or(u32::MAX)
     }
 
     /// Bytes of the Envelopes stored now.
-    pub fn bytes(&self) -> u64 {
+    pub(crate) fn bytes(&self) -> u64 {
         self.stored
             .values()
             .map(|digest| u64::from(digest.bytes()))
@@ -71,7 +71,7 @@ impl DirectionSlots {
     }
 
     /// The lowest stored sequence.
-    pub fn oldest(&self) -> Option<u64> {
+    pub(crate) fn oldest(&self) -> Option<u64> {
         self.stored.first_key_value().map(|(sequence, _)| *sequence)
     }
 

@@ -17,7 +17,7 @@ use super::{
 
 /// One mailbox.
 #[derive(Clone, Debug)]
-pub struct Mailbox {
+pub(crate) struct Mailbox {
     number: u64,
     token: TokenDigest,
     created_ms: u64,
@@ -48,7 +48,7 @@ impl Mailbox {
     }
 
     /// One of its sides.
-    pub fn direction(&self, direction: Direction) -> &DirectionSlots {
+    pub(crate) fn direction(&self, direction: Direction) -> &DirectionSlots {
         let [a_to_b, b_to_a] = &self.directions;
         match direction {
             Direction::AToB => a_to_b,
@@ -65,7 +65,7 @@ impl Mailbox {
     }
 
     /// Whether its time is over.
-    pub fn is_expired(&self, now_ms: u64) -> bool {
+    pub(crate) fn is_expired(&self, now_ms: u64) -> bool {
         now_ms >= self.expires_ms()
     }
 
@@ -85,7 +85,7 @@ impl Mailbox {
     }
 
     /// What answers tell about one of its sides.
-    pub fn head(&self, direction: Direction) -> DirectionHead {
+    pub(crate) fn head(&self, direction: Direction) -> DirectionHead {
         let slots = self.direction(direction);
         DirectionHead {
             last: slots.last(),
@@ -133,7 +133,7 @@ impl MailboxSums {
 
 /// All of them. Cloning shares what isn't changed afterwards.
 #[derive(Clone, Debug, Default)]
-pub struct MailboxIndex {
+pub(crate) struct MailboxIndex {
     mailboxes: BTreeMap<MailboxId, Arc<Mailbox>>,
     stats: MailboxSums,
     /// The last number given, for a name that no earlier mailbox had.
@@ -143,7 +143,7 @@ pub struct MailboxIndex {
 
 impl MailboxIndex {
     /// No mailboxes.
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Self::default()
     }
 
@@ -153,12 +153,12 @@ impl MailboxIndex {
     }
 
     /// What has to be written since the last time, in order.
-    pub fn take_changes(&mut self) -> Vec<Change> {
+    pub(crate) fn take_changes(&mut self) -> Vec<Change> {
         std::mem::take(&mut self.changes)
     }
 
     /// What is stored.
-    pub fn sums(&self) -> MailboxSums {
+    pub(crate) fn sums(&self) -> MailboxSums {
         self.stats
     }
 
@@ -183,7 +183,7 @@ impl MailboxIndex {
     }
 
     /// The mailboxes whose time is over.
-    pub fn expired(&self, now_ms: u64) -> Vec<MailboxId> {
+    pub(crate) fn expired(&self, now_ms: u64) -> Vec<MailboxId> {
         let is_over = |mailbox: &Arc<Mailbox>| mailbox.is_expired(now_ms);
         self.mailboxes
             .iter()
@@ -193,7 +193,7 @@ impl MailboxIndex {
     }
 
     /// Removes a mailbox whose time is over.
-    pub fn expire(&mut self, mailbox: MailboxId, now_ms: u64) {
+    pub(crate) fn expire(&mut self, mailbox: MailboxId, now_ms: u64) {
         let is_over = |mailbox: &Arc<Mailbox>| mailbox.is_expired(now_ms);
         if self.mailboxes.get(&mailbox).is_some_and(is_over) {
             self.remove(mailbox, Going::Expired);
@@ -205,7 +205,7 @@ impl MailboxIndex {
     /// # Errors
     ///
     /// Refuses whoever has another token, and a new mailbox where none may be made.
-    pub fn claim(
+    pub(crate) fn claim(
         &mut self,
         access: &MailboxAccess,
         making: Making,
@@ -275,7 +275,7 @@ impl MailboxIndex {
     /// # Errors
     ///
     /// There is no such mailbox, or it is another's.
-    pub fn head(
+    pub(crate) fn head(
         &self,
         access: &MailboxAccess,
         direction: Direction,
@@ -289,7 +289,7 @@ impl MailboxIndex {
     /// # Errors
     ///
     /// There is no such mailbox, or it is another's.
-    pub fn page(
+    pub(crate) fn page(
         &self,
         access: &MailboxAccess,
         direction: Direction,
@@ -315,7 +315,7 @@ impl MailboxIndex {
     /// In this order: the mailbox doesn't exist or has another token; the sequence is out of range,
     /// not above the last one, or too far above it; the direction is full; the relay has no room.
     /// Repeating a put with the same sequence and bytes is not an error.
-    pub fn put(
+    pub(crate) fn put(
         &mut self,
         access: &MailboxAccess,
         direction: Direction,
@@ -365,7 +365,7 @@ impl MailboxIndex {
     /// # Errors
     ///
     /// There is no such mailbox, or it is another's.
-    pub fn prune(
+    pub(crate) fn prune(
         &mut self,
         access: &MailboxAccess,
         direction: Direction,
@@ -395,7 +395,7 @@ impl MailboxIndex {
     /// # Errors
     ///
     /// There is no such mailbox, or it is another's.
-    pub fn erase(&mut self, access: &MailboxAccess, now_ms: u64) -> Result<(), Refusal> {
+    pub(crate) fn erase(&mut self, access: &MailboxAccess, now_ms: u64) -> Result<(), Refusal> {
         self.expire(access.mailbox, now_ms);
         self.open(access, now_ms)?;
         self.remove(access.mailbox, Going::Erased);
@@ -403,7 +403,7 @@ impl MailboxIndex {
     }
 
     /// Removes a mailbox that its relay knows to be of no link any more, like an erased one.
-    pub fn forget(&mut self, mailbox: MailboxId) {
+    pub(crate) fn forget(&mut self, mailbox: MailboxId) {
         self.remove(mailbox, Going::Erased);
     }
 

@@ -8,7 +8,7 @@ use sealpost_protocol::link::key::{Direction, MailboxId};
 
 use super::{
     Change, Claimed, DirectionHead, EnvelopeDigest, MailboxAccess, MailboxIndex, MailboxSums,
-    Making, Page, PageIndex, Refusal, Stored,
+    Making, Page, Refusal, Stored,
 };
 
 /// All mailboxes of a relay.
@@ -31,7 +31,7 @@ impl MemoryMailboxes {
         self.index.sums()
     }
 
-    /// See [`MailboxIndex::claim`].
+    /// See `MailboxIndex::claim`.
     ///
     /// # Errors
     ///
@@ -47,7 +47,7 @@ impl MemoryMailboxes {
         claimed
     }
 
-    /// See [`MailboxIndex::head`].
+    /// See `MailboxIndex::head`.
     ///
     /// # Errors
     ///
@@ -61,22 +61,7 @@ impl MemoryMailboxes {
         self.index.head(access, direction, now_ms)
     }
 
-    /// See [`MailboxIndex::page`].
-    ///
-    /// # Errors
-    ///
-    /// See there.
-    pub fn page_index(
-        &self,
-        access: &MailboxAccess,
-        direction: Direction,
-        bounds: (u64, usize),
-        now_ms: u64,
-    ) -> Result<PageIndex, Refusal> {
-        self.index.page(access, direction, bounds, now_ms)
-    }
-
-    /// The Envelopes of [`Self::page_index`].
+    /// The envelopes that `MailboxIndex::page` selects.
     ///
     /// # Errors
     ///
@@ -96,7 +81,7 @@ impl MemoryMailboxes {
         Ok(page.to_page(page.slots.iter().filter_map(envelope).collect()))
     }
 
-    /// See [`MailboxIndex::put`]; the length is checked first.
+    /// See `MailboxIndex::put`; the length is checked first.
     ///
     /// # Errors
     ///
@@ -116,7 +101,7 @@ impl MemoryMailboxes {
         stored
     }
 
-    /// See [`MailboxIndex::prune`].
+    /// See `MailboxIndex::prune`.
     ///
     /// # Errors
     ///
@@ -133,7 +118,7 @@ impl MemoryMailboxes {
         head
     }
 
-    /// See [`MailboxIndex::erase`].
+    /// See `MailboxIndex::erase`.
     ///
     /// # Errors
     ///
@@ -144,7 +129,7 @@ impl MemoryMailboxes {
         erased
     }
 
-    /// See [`MailboxIndex::forget`].
+    /// See `MailboxIndex::forget`.
     pub fn forget(&mut self, mailbox: MailboxId) {
         self.index.forget(mailbox);
         self.apply(&Bytes::new());

@@ -141,7 +141,7 @@ struct Shared {
 
 /// The mailboxes as endpoints, sweeper and writer share them.
 #[derive(Clone)]
-pub struct SharedMailboxes(Arc<Mutex<Shared>>);
+pub(crate) struct SharedMailboxes(Arc<Mutex<Shared>>);
 
 impl SharedMailboxes {
     pub(crate) fn new(index: MailboxIndex) -> Self {

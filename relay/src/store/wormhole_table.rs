@@ -170,13 +170,13 @@ impl WormholeBatch {
 
 /// What is stored, in numbers.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
-pub struct WormholeSums {
+pub(crate) struct WormholeSums {
     /// Mailboxes.
-    pub mailboxes: u64,
+    pub(crate) mailboxes: u64,
     /// Messages in them.
-    pub messages: u64,
+    pub(crate) messages: u64,
     /// Bytes of those.
-    pub bytes: u64,
+    pub(crate) bytes: u64,
 }
 
 /// What was given out and what is there.

@@ -10,11 +10,11 @@ use super::{Phase, Seqnum, Side};
 pub const ABILITIES: [&str; 2] = ["message-delete-v1", SEQNUMS];
 
 /// The ability that makes a client be told `opened`.
-pub const SEQNUMS: &str = "message-seqnum-v1";
+pub(crate) const SEQNUMS: &str = "message-seqnum-v1";
 
 /// A side's word that it needs messages no longer.
 #[derive(Clone, Debug, Eq, PartialEq)]
-pub enum Retire {
+pub(crate) enum Retire {
     /// Those of a side and a phase.
     Phase(Side, Phase),
     /// The numbered ones of a side, up to a number.
@@ -23,7 +23,7 @@ pub enum Retire {
 
 impl Retire {
     /// Whose messages they are.
-    pub fn author(&self) -> &Side {
+    pub(crate) fn author(&self) -> &Side {
         match self {
             Self::Phase(author, _) | Self::Through(author, _) => author,
         }

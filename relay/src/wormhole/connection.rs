@@ -24,18 +24,18 @@ const UNSTORED_MAX: usize = 256;
 
 /// What a connection is bound to.
 #[derive(Clone, Debug, Eq, PartialEq)]
-pub struct Bound {
+pub(crate) struct Bound {
     /// The application.
-    pub app: AppId,
+    pub(crate) app: AppId,
     /// The client.
-    pub side: Side,
+    pub(crate) side: Side,
     /// Whether it wants to be told `opened`, and that a third side has come.
     wants_opened: bool,
 }
 
 /// What the rules are asked for.
 #[derive(Clone, Debug, Eq, PartialEq)]
-pub enum Request {
+pub(crate) enum Request {
     /// To note a client's version.
     Bind(Client),
     /// To list nameplates.
@@ -58,7 +58,7 @@ pub enum Request {
 
 /// What the rules have answered.
 #[derive(Clone, Debug, Eq, PartialEq)]
-pub enum Outcome {
+pub(crate) enum Outcome {
     /// It is done, and there is nothing to say.
     Done,
     /// To [`Request::List`].
@@ -77,16 +77,16 @@ pub enum Outcome {
 
 /// What is to happen because of a frame: first the ack is sent, then the rest is done.
 #[derive(Debug)]
-pub struct Reaction {
+pub(crate) struct Reaction {
     /// The frame to send first. A frame without a type gets none.
-    pub ack: Option<String>,
+    pub(crate) ack: Option<String>,
     /// What comes after it.
-    pub then: Then,
+    pub(crate) then: Then,
 }
 
 /// What comes after the ack.
 #[derive(Debug)]
-pub enum Then {
+pub(crate) enum Then {
     /// Nothing.
     Nothing,
     /// An answer.
@@ -99,7 +99,7 @@ pub enum Then {
 
 /// The state of one connection.
 #[derive(Debug)]
-pub struct Connection {
+pub(crate) struct Connection {
     is_listing: bool,
     bound: Option<Bound>,
     has_allocated: bool,
@@ -122,7 +122,7 @@ type Checked = Result<Then, String>;
 
 impl Connection {
     /// A connection that has said nothing. Without listing, `list` finds nothing.
-    pub fn new(is_listing: bool) -> Self {
+    pub(crate) fn new(is_listing: bool) -> Self {
         Self {
             is_listing,
             bound: None,
@@ -138,24 +138,24 @@ impl Connection {
     }
 
     /// The application and side, once bound.
-    pub fn bound(&self) -> Option<&Bound> {
+    pub(crate) fn bound(&self) -> Option<&Bound> {
         self.bound.as_ref()
     }
 
     /// The number of the mailbox that it has open.
-    pub fn opened(&self) -> Option<u64> {
+    pub(crate) fn opened(&self) -> Option<u64> {
         self.opened
     }
 
     /// What it is told when a third side has come to its mailbox. A client that doesn't count
     /// sees the protocol as it was: it goes on, and meets the crowd at its next open.
-    pub fn crowd_text(&self, now_ms: u64) -> Option<String> {
+    pub(crate) fn crowd_text(&self, now_ms: u64) -> Option<String> {
         let counts = self.bound.as_ref().is_some_and(|bound| bound.wants_opened);
         counts.then(|| error_text(&Refusal::Crowded.to_string(), None, now_ms))
     }
 
     /// Takes a frame in.
-    pub fn handle(&mut self, frame: &Frame, now_ms: u64) -> Reaction {
+    pub(crate) fn handle(&mut self, frame: &Frame, now_ms: u64) -> Reaction {
         self.note_unstored();
         let refused = |ack, error: &str| Reaction {
             ack,
@@ -191,7 +191,7 @@ impl Connection {
     /// # Errors
     ///
     /// Passes a refusal on.
-    pub fn answered(&mut self, outcome: Answer<Outcome>) -> Answer<Option<Reply>> {
+    pub(crate) fn answered(&mut self, outcome: Answer<Outcome>) -> Answer<Option<Reply>> {
         // Under a number that was used before something is stored.
         if matches!(outcome, Ok(Outcome::Done) | Err(Refusal::SeqnumUsed))
             && let Some(seqnum) = self.adding.take()

@@ -6,16 +6,16 @@ use serde_json::{Map, Value};
 use super::NAME_BYTES_MAX;
 
 /// The fields of a command.
-pub type Fields = Map<String, Value>;
+pub(crate) type Fields = Map<String, Value>;
 
 /// A frame that can't even be refused by quoting it.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
 #[error("a frame must be one JSON object")]
-pub struct NotAnObject;
+pub(crate) struct NotAnObject;
 
 /// A frame that is a JSON object.
 #[derive(Clone)]
-pub struct Frame {
+pub(crate) struct Frame {
     /// Nothing if it is JSON that can't be held: a number such as 1e999, half a surrogate pair,
     /// or arrays in arrays without end.
     fields: Option<Fields>,
@@ -28,7 +28,7 @@ impl Frame {
     /// # Errors
     ///
     /// It isn't UTF-8, not JSON, or not an object.
-    pub fn read(bytes: &[u8]) -> Result<Self, NotAnObject> {
+    pub(crate) fn read(bytes: &[u8]) -> Result<Self, NotAnObject> {
         let text = std::str::from_utf8(bytes).map_err(|_| NotAnObject)?.trim();
         let fields = serde_json::from_str::<Fields>(text).ok();
         let is_object = text.starts_with('{') && serde_json::from_str::<IgnoredAny>(text).is_ok();
@@ -40,7 +40,7 @@ impl Frame {
     }
 
     /// What it says, letter for letter.
-    pub fn text(&self) -> &str {
+    pub(crate) fn text(&self) -> &str {
         &self.text
     }
 

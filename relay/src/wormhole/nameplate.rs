@@ -23,7 +23,7 @@ pub struct Nameplate(Arc<str>);
 
 impl Nameplate {
     /// Reads one as a client gave it.
-    pub fn parse(text: &str) -> Option<Self> {
+    pub(crate) fn parse(text: &str) -> Option<Self> {
         let is_number = text.bytes().all(|byte| byte.is_ascii_digit());
         let fits = (1..=DIGITS_MAX).contains(&text.len());
         (is_number && fits).then(|| Self(text.into()))
@@ -34,12 +34,12 @@ impl Nameplate {
     }
 
     /// The digits.
-    pub fn as_str(&self) -> &str {
+    pub(crate) fn as_str(&self) -> &str {
         &self.0
     }
 
     /// How many digits it has.
-    pub fn digits(&self) -> usize {
+    pub(crate) fn digits(&self) -> usize {
         self.0.len()
     }
 }

@@ -21,21 +21,16 @@ pub struct Welcome {
 
 /// Where a client connects from, as the relay sees it.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub struct Address {
+pub(crate) struct Address {
     /// The client's or, as a proxy tells it, that of the proxy's client.
-    pub ip: IpAddr,
+    pub(crate) ip: IpAddr,
     /// Its port, if it is known.
-    pub port: Option<u16>,
+    pub(crate) port: Option<u16>,
 }
 
 impl Welcome {
-    /// The first frame of a connection.
-    pub fn text(&self, address: Option<Address>, now_ms: u64) -> String {
-        self.text_with_transit(address, None, now_ms)
-    }
-
     /// The first frame of a connection, which also announces the transit relay's port.
-    pub(crate) fn text_with_transit(
+    pub(crate) fn text(
         &self,
         address: Option<Address>,
         transit_port: Option<u16>,
@@ -66,7 +61,7 @@ impl Welcome {
 
 /// What a command is answered.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Reply {
+pub(crate) enum Reply {
     /// To a ping, with what it said.
     Pong(Value),
     /// All nameplates of the application, sorted as strings.
@@ -92,7 +87,7 @@ pub enum Reply {
 
 impl Reply {
     /// The frame.
-    pub fn text(&self, now_ms: u64) -> String {
+    pub(crate) fn text(&self, now_ms: u64) -> String {
         match self {
             Self::Pong(ping) => object("pong", json!({ "pong": ping }), now_ms),
             Self::Nameplates(nameplates) => {
@@ -139,7 +134,7 @@ pub(super) fn ack_text(id: Option<&Value>, now_ms: u64) -> String {
 }
 
 /// A refusal. `orig` is the command as it came, which is JSON already.
-pub fn error_text(error: &str, orig: Option<&str>, now_ms: u64) -> String {
+pub(crate) fn error_text(error: &str, orig: Option<&str>, now_ms: u64) -> String {
     let error = Value::from(error).to_string();
     let orig = orig.unwrap_or("null");
     let at = seconds(now_ms);
@@ -147,7 +142,7 @@ pub fn error_text(error: &str, orig: Option<&str>, now_ms: u64) -> String {
 }
 
 /// A message of a mailbox.
-pub fn message_text(message: &Message, now_ms: u64) -> String {
+pub(crate) fn message_text(message: &Message, now_ms: u64) -> String {
     let quoted = |text: &str| Value::from(text).to_string();
     let (side, phase) = (
         quoted(message.side.as_str()),
@@ -219,7 +214,7 @@ mod tests {
 
     #[test]
     fn a_welcome_shows_what_is_set_and_where_the_client_is() {
-        let bare = read(&Welcome::default().text(None, 0));
+        let bare = read(&Welcome::default().text(None, None, 0));
         assert_eq!(
             bare["welcome"],
             json!({ "mailbox-abilities": ["message-delete-v1", "message-seqnum-v1"] })
@@ -233,7 +228,7 @@ mod tests {
             ip: "::ffff:192.0.2.7".parse().unwrap(),
             port: Some(9),
         };
-        let full = read(&welcome.text(Some(address), 0))["welcome"].clone();
+        let full = read(&welcome.text(Some(address), None, 0))["welcome"].clone();
         assert_eq!(full["motd"], "hello");
         assert_eq!(full["current_cli_version"], "1.2");
         assert_eq!(full["error"], "closed today");

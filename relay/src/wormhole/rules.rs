@@ -42,7 +42,7 @@ impl Default for Rules {
 
 /// Why a command isn't done.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
-pub enum Refusal {
+pub(crate) enum Refusal {
     /// More than two sides have asked.
     #[error("crowded")]
     Crowded,
@@ -70,11 +70,11 @@ pub enum Refusal {
 }
 
 /// What a command is answered once the store has done it.
-pub type Answer<T> = Result<T, Refusal>;
+pub(crate) type Answer<T> = Result<T, Refusal>;
 
 /// Whom a message goes to.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub enum Audience {
+pub(crate) enum Audience {
     /// Every connection that has the mailbox open.
     Everybody,
     /// Those of the author only: the other side has it, or has declared it done.
@@ -83,18 +83,18 @@ pub enum Audience {
 
 /// What became of a message.
 #[derive(Clone, Debug, Eq, PartialEq)]
-pub struct Added {
+pub(crate) struct Added {
     /// The number of its mailbox.
-    pub mailbox: u64,
+    pub(crate) mailbox: u64,
     /// The message as it is to be sent.
-    pub message: Message,
+    pub(crate) message: Message,
     /// To whom.
-    pub audience: Audience,
+    pub(crate) audience: Audience,
 }
 
 /// What those who have a mailbox open are to hear.
 #[derive(Clone, Debug, Eq, PartialEq)]
-pub enum Notice {
+pub(crate) enum Notice {
     /// There is a message.
     Added(Added),
     /// A third side has come, and nobody enters the mailbox any more. Said once.
@@ -106,15 +106,15 @@ pub enum Notice {
 
 /// A mailbox that was opened.
 #[derive(Clone, Debug, Eq, PartialEq)]
-pub struct Opening {
+pub(crate) struct Opening {
     /// Its number.
-    pub number: u64,
+    pub(crate) number: u64,
     /// Messages below this count of arrivals are to be replayed; the others come by themselves.
-    pub replay_below: u64,
+    pub(crate) replay_below: u64,
     /// The highest number that the mailbox knows of each side, stored or acknowledged.
-    pub seqnums: BTreeMap<Side, Seqnum>,
+    pub(crate) seqnums: BTreeMap<Side, Seqnum>,
     /// What was acknowledged of each side.
-    pub acked: BTreeMap<Side, Seqnum>,
+    pub(crate) acked: BTreeMap<Side, Seqnum>,
 }
 
 impl Rules {
@@ -124,7 +124,7 @@ impl Rules {
     /// # Errors
     ///
     /// The store can't be read or written.
-    pub fn run<S: Shelf>(
+    pub(crate) fn run<S: Shelf>(
         &self,
         transaction: &mut S,
         who: (&AppId, &Side),
@@ -174,7 +174,7 @@ impl Rules {
     /// # Errors
     ///
     /// The store can't be read or written; so for every rule.
-    pub fn bind<S: Shelf>(
+    pub(crate) fn bind<S: Shelf>(
         &self,
         transaction: &mut S,
         (app, side): (&AppId, &Side),
@@ -197,7 +197,7 @@ impl Rules {
     /// # Errors
     ///
     /// See [`Self::bind`].
-    pub fn allocate<S: Shelf>(
+    pub(crate) fn allocate<S: Shelf>(
         &self,
         transaction: &mut S,
         (app, side): (&AppId, &Side),
@@ -224,7 +224,7 @@ impl Rules {
     /// # Errors
     ///
     /// See [`Self::bind`].
-    pub fn claim<S: Shelf>(
+    pub(crate) fn claim<S: Shelf>(
         &self,
         transaction: &mut S,
         (app, side): (&AppId, &Side),
@@ -273,7 +273,7 @@ impl Rules {
     /// # Errors
     ///
     /// See [`Self::bind`].
-    pub fn release<S: Shelf>(
+    pub(crate) fn release<S: Shelf>(
         &self,
         transaction: &mut S,
         (app, side): (&AppId, &Side),
@@ -300,7 +300,7 @@ impl Rules {
     /// # Errors
     ///
     /// See [`Self::bind`].
-    pub fn open<S: Shelf>(
+    pub(crate) fn open<S: Shelf>(
         &self,
         transaction: &mut S,
         (app, side): (&AppId, &Side),
@@ -335,7 +335,7 @@ impl Rules {
     /// # Errors
     ///
     /// See [`Self::bind`].
-    pub fn add<S: Shelf>(
+    pub(crate) fn add<S: Shelf>(
         &self,
         transaction: &mut S,
         mailbox: u64,
@@ -395,7 +395,7 @@ impl Rules {
     /// # Errors
     ///
     /// See [`Self::bind`].
-    pub fn retire<S: Shelf>(
+    pub(crate) fn retire<S: Shelf>(
         &self,
         transaction: &mut S,
         mailbox: u64,
@@ -428,7 +428,7 @@ impl Rules {
     /// # Errors
     ///
     /// See [`Self::bind`].
-    pub fn close<S: Shelf>(
+    pub(crate) fn close<S: Shelf>(
         &self,
         transaction: &mut S,
         (app, side): (&AppId, &Side),
@@ -464,7 +464,7 @@ impl Rules {
     /// # Errors
     ///
     /// See [`Self::bind`].
-    pub fn prune<S: Shelf>(
+    pub(crate) fn prune<S: Shelf>(
         &self,
         transaction: &mut S,
         opened: &BTreeSet<u64>,
@@ -488,7 +488,7 @@ impl Rules {
     /// # Errors
     ///
     /// See [`Self::bind`].
-    pub fn note_current<S: Shelf>(
+    pub(crate) fn note_current<S: Shelf>(
         &self,
         transaction: &mut S,
         (started_ms, openings): (u64, u64),

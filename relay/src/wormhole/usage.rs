@@ -26,7 +26,7 @@ pub enum UsageResult {
 
 impl UsageResult {
     /// The word that is stored.
-    pub fn as_str(self) -> &'static str {
+    pub(crate) fn as_str(self) -> &'static str {
         match self {
             Self::Quiet => "quiet",
             Self::Happy => "happy",

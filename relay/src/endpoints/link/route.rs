@@ -175,7 +175,7 @@ pub fn bearer_of_header(value: &str) -> Option<LinkToken> {
 }
 
 /// The subprotocol of a watch.
-pub const WATCH_PROTOCOL: &str = "mailbox.watch.v1";
+pub(crate) const WATCH_PROTOCOL: &str = "mailbox.watch.v1";
 
 /// The token among the subprotocols that a browser offers: it can't set another header.
 pub fn bearer_of_protocols<'a>(values: impl Iterator<Item = &'a str>) -> Option<LinkToken> {
