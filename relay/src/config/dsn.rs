@@ -159,7 +159,7 @@ fn ssl_mode(given: &Parameters) -> Result<SslMode, Refused> {
         ("sslrootcert", "system", "verify-full"),
         ("sslnegotiation", "direct", "require or stricter"),
     ] {
-        // Release 0.2 let `sslmode=disable` override the rest of its own string.
+        // Unlike in libpq, `sslmode=disable` overrides the rest of its own string.
         let is_one_string = given.variable(name).or(given.variable("sslmode")).is_none();
         if given.text(name) == Some(value) && !(mode == SslMode::Disable && is_one_string) {
             return Err((name, format!("{value} needs sslmode={needed}")));

@@ -151,7 +151,7 @@ pub(crate) fn make_private(options: &MakePrivateOptions) -> Result<(), Explanati
     tables.check(operator.set_private(true))?;
     print(format!(
         "The relay is private: it stores messages only for registered devices.\n{outcome}\n\
-         Devices that last connected before the upgrade from 0.1 are not known.\n\
+         A store that was just upgraded may not know all of its devices yet.\n\
          Next, create a token for each group with `{NEW_TOKEN}`. A group needs one to register \
          its devices, now and when new ones join."
     ))

@@ -80,7 +80,7 @@ pub(crate) enum Command {
     /// Create, list and revoke the access tokens of a private relay
     #[command(subcommand)]
     Token(TokenCommand),
-    /// Register devices that can't use a token, such as those of release 0.1
+    /// Register devices that can't use a token, such as TrueSeal's
     #[command(subcommand)]
     Device(DeviceCommand),
     /// Print the completion script for a shell

@@ -94,7 +94,7 @@ pub(super) const WITHOUT_EFFECT: &[Keyword] = keywords! {
     "max_protocol_version", "PGMAXPROTOCOLVERSION", OneOf(&["3.0", "3.2", "latest"]);
     "replication", "", OneOf(&["", "0", "false", "no", "off"]);
     "sslcompression", "PGSSLCOMPRESSION", Any;
-    // Release 0.2 accepted `read-only`.
+    // The relay always needs the primary, even with `read-only`.
     "target_session_attrs", "PGTARGETSESSIONATTRS",
         OneOf(&["any", "read-write", "primary", "prefer-standby", "read-only"]);
 };

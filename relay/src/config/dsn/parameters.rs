@@ -31,7 +31,7 @@ impl Parameters {
             let values = written.entry(keywords::find(name)?.name).or_default();
             values.push(value);
         }
-        // The last value wins, except that repeated hosts form a list, as in release 0.2.
+        // The last value wins, except that repeated hosts form a list.
         let joined = |name| written.get(name).map(|values| values.join(&b','));
         let count = |name| joined(name).map(|list| list.split(|byte| *byte == b',').count());
         let has_port_list = count("port") == count("host").max(count("hostaddr"));

@@ -50,7 +50,7 @@ fn split_url(url: &str) -> Option<Pairs> {
 }
 
 /// Whether the text before the first `@` reaches into the query. A slash alone doesn't show that,
-/// because release 0.2 accepted one in a password.
+/// because a password may have one.
 fn ends_in_query(text: &str) -> bool {
     let (_, query) = split_at(split_at(text, '/').1, '?');
     let mut options = query.split('&').filter_map(|option| option.split_once('='));

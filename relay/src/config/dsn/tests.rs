@@ -31,9 +31,9 @@ fn both_forms_give_the_same_settings() {
     assert_eq!(format!("{dsn:?}"), "Dsn(..)");
 }
 
-/// Release 0.2 used the library's parser, which accepts more than libpq.
+/// The parser of `tokio-postgres` accepts more than libpq.
 #[test]
-fn strings_of_release_0_2_keep_their_meaning() {
+fn strings_mean_what_they_mean_to_tokio_postgres() {
     for text in [
         "postgres://me:a/b?c=d@db/relay",
         "postgres://me:12/b@db/relay",

@@ -1,6 +1,6 @@
 //! Tracks the source of each setting, and warns about settings that have no effect.
 //!
-//! These are warnings and not errors, because earlier releases start with such configurations.
+//! These are warnings and not errors, because the relay works with such a configuration.
 
 use sealpost_protocol::name;
 
