@@ -97,7 +97,7 @@ impl OpenGroup<'_> {
         match self.read_inbox().await? {
             Freshness::Overdue => self.output.note("not-caught-up", &Value::Null),
             Freshness::Offline => self.note_if_daemon_needed().await?,
-            _ => {}
+            Freshness::Current => {}
         }
         Ok(())
     }

@@ -500,7 +500,7 @@ api! {
         /// Writes a backup to a file. `withFiles` includes the contents of the files that this device has.
         create_backup(args: CreateBackup) -> BackupSummary = this.client.backups.write(args.file.path.into(), &args.file.passphrase.passphrase, args.with_files).await;
         /// Starts a backup for `read_backup_stream`. It ends with this connection.
-        start_backup_stream(args: StartBackupStream) -> () = this.backup_streams.start_backup(&this.client.backups, args).await;
+        start_backup_stream(args: StartBackup) -> () = this.backup_streams.start_backup(&this.client.backups, args).await;
         /// Restores a backup from a file.
         read_backup(args: BackupFile) -> RestoredBackup = this.client.backups.restore(args.path.into(), &args.passphrase.passphrase).await;
         /// Starts a restore for `write_restore_stream`. It ends with this connection.
@@ -527,29 +527,5 @@ api! {
         acknowledge_wormhole(args: AcknowledgeWormhole) -> () = this.client.wormholes.acknowledge(args).await;
         /// Ends a wormhole, or removes one that has ended. With `forget`, the other side isn't notified.
         end_wormhole(args: EndWormhole) -> () = this.client.wormholes.end(args).await;
-    };
-
-    /// # Shorthands from earlier releases
-    ///
-    /// Each is a special case of the command that it names. An older app or daemon has only these.
-    true => {
-        /// `send_transfer` without `replyTo` and `skipUnreadable`.
-        [wait_for_inbox] send_files(args: SendFiles) -> SentFiles = this.send_transfer(SendTransfer::new(args)).await;
-        /// `send_transfer` with `replyTo`.
-        [wait_for_inbox] reply_with_files(args: ReplyWithFiles) -> SentFiles = this.send_transfer(SendTransfer { reply_to: Some(args.reply_to), ..SendTransfer::new(args.files) }).await;
-        /// `send_transfer` with `skipUnreadable`.
-        [wait_for_inbox] send_readable_files(args: SendReadableFiles) -> SentFiles = this.send_transfer(SendTransfer { files: args.files, reply_to: args.reply_to, skip_unreadable: true }).await;
-        /// `data_progress` without `fileBytes`.
-        data_work() -> Option<DataWorkView> = Ok(this.data_progress().await?.map(|progress| progress.work));
-        /// The `fileBytes` of `data_progress`.
-        data_work_bytes() -> Option<DataWorkBytes> = Ok(this.data_progress().await?.and_then(|progress| progress.file_bytes));
-    }
-    false => {
-        /// `remove_member_with` without `keepServers` and `standIn`.
-        [wait_for_inbox] remove_member(args: MemberIn) -> () = this.remove_member_with(RemoveMember::new(args.group, args.member)).await;
-        /// `create_backup` without `withFiles`.
-        write_backup(args: BackupFile) -> BackedUp = Ok(this.create_backup(CreateBackup::new(args)).await?.backup);
-        /// `create_backup` with `withFiles`.
-        write_backup_with_files(args: BackupFile) -> BackupSummary = this.create_backup(CreateBackup { file: args, with_files: true }).await;
     };
 }

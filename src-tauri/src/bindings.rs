@@ -183,11 +183,9 @@ fn export_file_types(directory: &Path) {
         window::view::MessagesIn,
         window::view::OpenedFile,
         window::view::PageState,
-        window::view::ReplyWithAttachments,
         window::view::SetClipboardSender,
         window::view::SetKeepsLocation,
         window::view::SendAttachments,
-        window::view::SendAttachmentsTo,
         view::SendMessageTo,
         view::DevicesIn,
         window::view::SentAttachments,
@@ -338,16 +336,11 @@ fn the_window_may_not_name_a_path() {
         "accept_by_code",
         "create_backup",
         "read_backup",
-        "reply_with_files",
         "save_file",
         "send_by_code",
-        "send_files",
-        "send_readable_files",
         "send_transfer",
         "send_transfer_to",
         "set_auto_save",
-        "write_backup",
-        "write_backup_with_files",
     ] {
         assert!(METHODS.contains(&command), "{command} was renamed");
         assert!(!allowed_commands().contains(command), "{command}");

@@ -73,12 +73,10 @@ async fn make(
         let failure = Failure::new("backup-out-of-reach", Exit::Data);
         return Err(failure.with("path", path.to_string_lossy()));
     }
-    if backup.with_files {
-        return Ok(api.write_backup_with_files(file(path, passphrase)).await?);
-    }
-    let mut summary = view::BackupSummary::default();
-    summary.backup = api.write_backup(file(path, passphrase)).await?;
-    Ok(summary)
+    let (file, with_files) = (file(path, passphrase), backup.with_files);
+    Ok(api
+        .create_backup(view::CreateBackup { file, with_files })
+        .await?)
 }
 
 fn reports(summary: &view::BackupSummary, with_files: bool) -> Vec<Report> {
@@ -176,15 +174,10 @@ async fn follow<T, E: Into<Failure>>(
     let mut is_line_open = false;
     let watch = async {
         while timeout(PROGRESS_INTERVAL, &mut end).await.is_err() {
-            if let Ok(Some(view::DataWorkView {
-                done,
-                total: Some(total),
-                ..
-            })) = api.data_work().await
+            if let Ok(Some(progress)) = api.data_progress().await
+                && let Some(total) = progress.work.total
             {
-                // A daemon of release 0.2 lacks this method.
-                let file_bytes = api.data_work_bytes().await.unwrap_or_default();
-                is_line_open |= output.progress(done, total, file_bytes);
+                is_line_open |= output.progress(progress.work.done, total, progress.file_bytes);
             }
         }
         // Again and again: the job may not have begun yet.

@@ -80,18 +80,13 @@ pub(super) async fn remove(cli: &Invocation, args: &Remove) -> Result<(), Failur
     Question::new("remove")
         .confirm(args.confirmed.yes, &mut None, cli.output)
         .await?;
-    if args.keep_servers || args.stand_in {
-        let mut removal = view::RemoveMember::new(group.id.clone(), member.id.clone());
-        removal.keep_servers = args.keep_servers;
-        removal.stand_in = args.stand_in;
-        group.api.remove_member_with(removal).await?;
-    } else {
-        // An older app or daemon has only this method.
-        group
-            .api
-            .remove_member(member_args(&group, &member.id))
-            .await?;
-    }
+    let removal = view::RemoveMember {
+        group: group.id.clone(),
+        member: member.id.clone(),
+        keep_servers: args.keep_servers,
+        stand_in: args.stand_in,
+    };
+    group.api.remove_member_with(removal).await?;
     let told = group.flush().await;
     let mut waiting = group.view().await?.waiting;
     waiting.retain(|to| to.has_manifest);

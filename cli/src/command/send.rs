@@ -32,12 +32,19 @@ pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
     input::note_if_path(argument, cli.output);
     let group = cli.group(send.group.group.as_ref()).await?;
     group.prepare_to_write().await?;
-    let reply_to = match &send.reply {
-        Some(id) => Some(group.message(id).await?.position),
-        None => None,
+    let message = view::SendMessage {
+        group: group.id.clone(),
+        text,
+        id: Some(view::new_client_id()),
+        reply_to: reply_position(&group, send).await?,
     };
-    let stored = store(&group, NewText::new(text), reply_to, &send.to).await;
-    let message_id = stored.map_err(|error| suggest_file(not_addressed(error)))?;
+    let sent = if send.to.is_empty() {
+        group.api.send_message(message).await
+    } else {
+        let addressed = SendMessageTo::new(message, send.to.clone());
+        group.api.send_message_to(addressed).await
+    };
+    let message_id = sent.map_err(|error| suggest_file(error.into()))?.id;
     let outbox = print_queued(&group, [message_id.clone()]).await?;
     if stays_here(&group, send, &outbox, &message_id).await? {
         return Ok(());
@@ -173,11 +180,14 @@ async fn is_for_own_phones(
     Ok(delivery.is_some_and(|delivery| delivery.state == DeliveryState::Kept))
 }
 
-/// Converts the error of a method for `--to`, which an older app or daemon lacks.
-pub(super) fn not_addressed(error: Error) -> Failure {
-    match error.is_unknown_method() {
-        true => Failure::new("holder-cannot-address", Exit::Profile),
-        false => error.into(),
+/// The position of the message that `--reply` names.
+pub(super) async fn reply_position(
+    group: &OpenGroup<'_>,
+    send: &Send,
+) -> Result<Option<u64>, Error> {
+    match &send.reply {
+        Some(id) => Ok(Some(group.message(id).await?.position)),
+        None => Ok(None),
     }
 }
 
@@ -314,15 +324,9 @@ async fn held_recipients(group: &OpenGroup<'_>, outbox: &OutboxView) -> Option<F
 pub(super) async fn queue_all(group: &OpenGroup<'_>, texts: Vec<String>) -> Result<bool, Failure> {
     let texts = Vec::from_iter(texts.into_iter().map(NewText::new));
     let (mut done, mut is_held) = (0, false);
-    while let Some(rest @ [first, ..]) = texts.get(done..) {
+    while let Some(rest @ [_, ..]) = texts.get(done..) {
         let args = view::QueueMessages::new(group.id.clone(), rest.to_vec());
-        let queued = match group.api.queue_messages(args).await {
-            // The app or the daemon of release 0.3 may still be running after an upgrade.
-            Err(error) if error.is_unknown_method() => store(group, first.clone(), None, &[])
-                .await
-                .map(|id| vec![id]),
-            answer => answer,
-        };
+        let queued = group.api.queue_messages(args).await;
         match skip_too_large(queued.map_err(Failure::from), group.output)? {
             Some(ids) => {
                 done += ids.len();
@@ -332,28 +336,6 @@ pub(super) async fn queue_all(group: &OpenGroup<'_>, texts: Vec<String>) -> Resu
         }
     }
     Ok(is_held)
-}
-
-/// Stores one text, and returns its Message ID.
-async fn store(
-    group: &OpenGroup<'_>,
-    text: NewText,
-    reply_to: Option<u64>,
-    to: &[String],
-) -> Result<String, Error> {
-    let args = view::SendMessage {
-        group: group.id.clone(),
-        text: text.text,
-        id: Some(text.id),
-        reply_to,
-    };
-    let sent = if to.is_empty() {
-        group.api.send_message(args).await
-    } else {
-        let args = SendMessageTo::new(args, to.to_vec());
-        group.api.send_message_to(args).await
-    };
-    Ok(sent?.id)
 }
 
 /// Prints the Message IDs of stored messages.

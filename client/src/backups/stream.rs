@@ -20,9 +20,7 @@ use super::Backups;
 use crate::error::{Error, ErrorCode};
 use crate::profile::passphrase;
 use crate::runtime::lock;
-use crate::view::{
-    BackupPiece, BackupSummary, DataWork, Passphrase, RestoredBackup, StartBackupStream,
-};
+use crate::view::{BackupPiece, BackupSummary, DataWork, Passphrase, RestoredBackup, StartBackup};
 
 /// The largest piece of a backup that a caller is given.
 const PIECE_BYTES: usize = 1 << 20;
@@ -51,7 +49,7 @@ impl BackupStreams {
     pub(crate) async fn start_backup(
         &self,
         backups: &Arc<Backups>,
-        args: StartBackupStream,
+        args: StartBackup,
     ) -> Result<(), Error> {
         let passphrase = passphrase::prepare(&args.passphrase.passphrase)?;
         let (backups, with_files) = (Arc::clone(backups), args.with_files);

@@ -60,8 +60,8 @@ impl Client {
         to: Option<&[String]>,
         spools: Spools,
     ) -> Result<SentFiles, Error> {
-        let to = self.address(&args.files.group, to, args.reply_to).await?;
-        let group = self.groups.get(&args.files.group)?;
+        let to = self.address(&args.group, to, args.reply_to).await?;
+        let group = self.groups.get(&args.group)?;
         group.files.send(args, spools, to).await
     }
 

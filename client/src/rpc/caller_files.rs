@@ -22,7 +22,7 @@ use serde::de::DeserializeOwned;
 pub use self::methods::Access;
 use self::methods::{
     DESCRIBE_FILES, INSPECT_PATHS, InspectPaths, PackedThumbnail, READ_SAVES, RECORD_SAVE,
-    RecordSave, SAVE_FILE, SEND_PACKED, SEND_PACKED_TO, SaveWithUmask, SendPacked, Sight,
+    RecordSave, SAVE_FILE, SEND_PACKED, SaveWithUmask, SendPacked, Sight,
 };
 use super::Connection;
 use crate::api::json::{decode, encode};
@@ -155,8 +155,8 @@ impl CallerFiles<'_> {
         mut input: Option<Spool>,
         stop: impl Future<Output = ()> + Unpin,
     ) -> Result<Option<SentFiles>, Error> {
-        let (files, skips) = (args.files, args.skip_unreadable);
-        let (sources, remove_location) = (files.items, files.remove_location);
+        let (sources, skips) = (args.items, args.skip_unreadable);
+        let remove_location = args.remove_location;
         let (packed, thumbnail) = blocking(move || -> Result<_, Error> {
             let items = read_sources(sources, |_| Ok(input.take()), remove_location, skips)?;
             let items = items.ok_or_else(spool_lost)?;
@@ -167,17 +167,16 @@ impl CallerFiles<'_> {
         let Some(spool) = self.spool(packed, stop).await? else {
             return Ok(None);
         };
-        let method = to.as_ref().map_or(SEND_PACKED, |_| SEND_PACKED_TO);
         let send = SendPacked {
-            group: files.group,
-            id: files.id.unwrap_or_else(new_client_id),
+            group: args.group,
+            id: args.id.unwrap_or_else(new_client_id),
             spool,
-            caption: files.caption,
+            caption: args.caption,
             reply_to: args.reply_to,
             thumbnail,
             to,
         };
-        self.call(method, &send).await.map(Some)
+        self.call(SEND_PACKED, &send).await.map(Some)
     }
 
     /// Passes the files to a new spool, and returns its id.

@@ -172,7 +172,7 @@ impl Connection {
         is_repeatable: bool,
     ) -> Result<WithPayload, Error> {
         // Without an id, the new holder couldn't recognise a message that it has already.
-        let is_send = method.starts_with("send_") || method == "reply_with_files";
+        let is_send = method.starts_with("send_");
         let is_repeatable = is_repeatable && (!is_send || params["id"].is_string());
         let mut attempts = 1;
         loop {

@@ -150,7 +150,7 @@ impl Connection {
     ///
     /// # Errors
     ///
-    /// As [`Self::write_backup`].
+    /// As [`Self::create_backup`].
     pub async fn read_backup_stream(&self) -> Result<BackupPiece, Error> {
         let answer = self.exchange(READ_BACKUP, &Value::Null, &[], false).await?;
         let mut piece: BackupPiece = decode(answer.json)?;

@@ -45,6 +45,8 @@ impl Pair {
             ids: ids.to_vec(),
             caption: "Holiday".to_owned(),
             keep_location,
+            reply_to: None,
+            to: None,
         };
         self.laptop.controller.send_attachments(args).await.unwrap()
     }
@@ -271,7 +273,7 @@ async fn only_the_first_attachment_answers_a_message() {
         let args = json!({
             "group": group, "ids": ids, "caption": "", "keepLocation": false, "replyTo": position,
         });
-        app.json("reply_with_attachments", args).await
+        app.json("send_attachments", args).await
     };
     assert_eq!(reply(99).await["error"]["code"], "message-unknown");
     assert_eq!(app.controller.file_space().await.unwrap().used_bytes, 0);

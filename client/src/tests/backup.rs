@@ -9,6 +9,13 @@ fn passphrase(text: &str) -> Passphrase {
     }
 }
 
+fn backup(text: &str) -> StartBackup {
+    StartBackup {
+        passphrase: passphrase(text),
+        with_files: false,
+    }
+}
+
 /// Two apps in one group, and what the first wrote.
 async fn with_messages() -> Pair {
     let pair = Pair::new().await;
@@ -31,10 +38,10 @@ async fn a_backup_brings_the_messages_back_on_a_first_start_and_no_second_copy()
     laptop.controller.set_settings(dark).await.unwrap();
     let file = data.path().join("a.sealpost-backup");
     *laptop.window.file.lock().unwrap() = Some(file.clone());
-    let short = laptop.controller.back_up(passphrase("short")).await.err();
+    let short = laptop.controller.back_up(backup("short")).await.err();
     assert_eq!(short.unwrap().code, ErrorCode::PassphraseTooShort);
-    let made = laptop.controller.back_up(passphrase("four plain words"));
-    let made = made.await.unwrap();
+    let made = laptop.controller.back_up(backup("four plain words"));
+    let made = made.await.unwrap().backup;
     assert_eq!(made.file.as_deref(), file.to_str());
     assert_eq!((made.groups, made.messages, made.left_out), (1, 2, 0));
     assert!(laptop.controller.view().await.data_work.is_none());
@@ -86,7 +93,15 @@ async fn what_is_no_backup_or_can_not_be_written_says_so_and_changes_nothing() {
     let app = App::fresh(data.path(), "default").await;
     let words = || passphrase("four plain words");
     // The person closed the dialog.
-    assert_eq!(app.controller.back_up(words()).await.unwrap().file, None);
+    assert_eq!(
+        app.controller
+            .back_up(backup("four plain words"))
+            .await
+            .unwrap()
+            .backup
+            .file,
+        None
+    );
     let unchosen = app.controller.restore_backup(words()).await.err();
     assert_eq!(unchosen, Some(ErrorCode::FileUnreadable.into()));
     let choose = |name: &str, content: &[u8]| {
@@ -113,7 +128,11 @@ async fn what_is_no_backup_or_can_not_be_written_says_so_and_changes_nothing() {
         .with_reason("truncated");
     assert_eq!(cut, Some(truncated));
     *app.window.file.lock().unwrap() = Some(data.path().join("no/such/folder/a"));
-    let unwritable = app.controller.back_up(words()).await.err();
+    let unwritable = app
+        .controller
+        .back_up(backup("four plain words"))
+        .await
+        .err();
     assert_eq!(unwritable.unwrap().code, ErrorCode::FileUnwritable);
     let view = app.controller.view().await;
     assert_eq!((view.screen, view.failure), (Screen::FirstStart, None));
@@ -129,7 +148,7 @@ async fn work_that_is_cancelled_is_shown_until_then_and_leaves_nothing() {
     // Deriving the key usually takes longer than showing the backup. If not, it is too late to cancel.
     for _ in 0..5 {
         *laptop.window.file.lock().unwrap() = Some(file.clone());
-        let mut working = std::pin::pin!(laptop.controller.back_up(passphrase("four plain words")));
+        let mut working = std::pin::pin!(laptop.controller.back_up(backup("four plain words")));
         let made = tokio::select! {
             made = &mut working => made,
             _ = laptop.window.until("a running backup", |view| view.data_work.is_some()) => {
@@ -165,8 +184,8 @@ async fn where_no_group_opens_a_backup_comes_back_and_what_is_readable_goes_out(
     let (app, keychain) = (&pair.laptop, Arc::clone(&pair.laptop.keychain));
     let kept = data.join("a.sealpost-backup");
     *app.window.file.lock().unwrap() = Some(kept.clone());
-    let made = app.controller.back_up(passphrase("four plain words"));
-    assert_eq!(made.await.unwrap().messages, 2);
+    let made = app.controller.back_up(backup("four plain words"));
+    assert_eq!(made.await.unwrap().backup.messages, 2);
     app.controller.quit().await;
     let profile = data.join("laptop");
     let path = damage(&profile, &pair.laptop_group);
@@ -202,15 +221,15 @@ async fn where_no_group_opens_a_backup_comes_back_and_what_is_readable_goes_out(
     let refused = app.controller.export_messages().await.err();
     let exists = Error::new(ErrorCode::FileUnwritable).with_word("system", "entity already exists");
     assert_eq!(refused, Some(exists));
-    let refused = app.controller.back_up(passphrase("four plain words")).await;
+    let refused = app.controller.back_up(backup("four plain words")).await;
     assert_eq!(refused.err(), Some(ErrorCode::BackupWouldReplace.into()));
     assert_eq!(std::fs::read(&kept).unwrap(), was);
     // Without the damaged one a backup is whole again.
     app.controller.retire_damaged_groups().await.unwrap();
     let view = app.controller.view().await;
     assert_eq!((view.groups.len(), view.failure), (1, None));
-    let made = app.controller.back_up(passphrase("four plain words"));
-    assert_eq!(made.await.unwrap().messages, 2);
+    let made = app.controller.back_up(backup("four plain words"));
+    assert_eq!(made.await.unwrap().backup.messages, 2);
     app.controller.quit().await;
 }
 
@@ -263,7 +282,7 @@ async fn work_that_waits_for_its_turn_is_stopped_by_what_closes_everything() {
     *app.window.file.lock().unwrap() = Some(file.clone());
     let lifecycle = app.controller.context.lifecycle.lock().await;
     let working = app.controller.clone();
-    let made = tokio::spawn(async move { working.back_up(passphrase("four plain words")).await });
+    let made = tokio::spawn(async move { working.back_up(backup("four plain words")).await });
     app.window
         .until("a backup that waits", |view| view.data_work.is_some())
         .await;

@@ -73,7 +73,7 @@ async fn an_export_of_a_restored_backup_lacks_what_expires_while_it_is_read() {
     app.group_with_markers(1).await;
     let file =
         json!({ "path": data.path().join("backup"), "passphrase": "seven blue otters sing" });
-    app.json("write_backup", file.clone()).await;
+    app.json("create_backup", file.clone()).await;
     let api = app.become_command().await;
     let restored = api.read_backup(serde_json::from_value(file).unwrap());
     let id = restored.await.unwrap().ids.remove(0);

@@ -221,21 +221,22 @@ impl Device {
         MessageIn { group, position }
     }
 
-    fn sending(&self, paths: &[&Path]) -> SendFiles {
+    fn sending(&self, paths: &[&Path]) -> SendTransfer {
         let source = |path: &&Path| FileSource::Path {
             path: path.to_path_buf().into(),
         };
-        SendFiles {
+        SendTransfer {
             group: self.group.clone(),
             items: paths.iter().map(source).collect(),
-            caption: String::new(),
-            remove_location: false,
-            id: None,
+            ..SendTransfer::default()
         }
     }
 
     async fn send(&self, path: &Path) -> SentFiles {
-        self.api().send_files(self.sending(&[path])).await.unwrap()
+        self.api()
+            .send_transfer(self.sending(&[path]))
+            .await
+            .unwrap()
     }
 
     /// Sends a text, and returns its id.

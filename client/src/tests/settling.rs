@@ -11,15 +11,13 @@ async fn one_settle_delivers_a_text_and_a_small_file_to_the_other_window() {
     let (laptop, phone) = (&pair.laptop, &pair.phone);
     let path = pair._data.path().join("plan.txt");
     std::fs::write(&path, "a plan").unwrap();
-    let file = SendFiles {
+    let file = SendTransfer {
         group: pair.laptop_group.clone(),
         items: vec![FileSource::Path { path: path.into() }],
-        caption: String::new(),
-        remove_location: false,
-        id: None,
+        ..SendTransfer::default()
     };
     laptop.send(&pair.laptop_group, "hello").await;
-    laptop.controller.send_files(file).await.unwrap();
+    laptop.controller.send_transfer(file).await.unwrap();
     settle().await;
 
     assert_eq!(laptop.window.group(&pair.laptop_group).last_position, 2);

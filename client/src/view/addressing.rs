@@ -8,7 +8,6 @@ use super::{SendMessage, SendTransfer};
 /// A computer or phone that a message can be addressed to.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct AddresseeView {
     /// Names it in `to`, also after it was renamed.
     pub id: String,
@@ -25,7 +24,6 @@ pub struct AddresseeView {
 /// A message that isn't for the whole group.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct AddressedMessage {
     /// The message.
     pub position: u64,
@@ -39,7 +37,6 @@ pub struct AddressedMessage {
 
 /// The arguments of `send_message_to`.
 #[derive(Clone, Serialize, Deserialize, TS)]
-#[non_exhaustive]
 pub struct SendMessageTo {
     /// What to send.
     #[serde(flatten)]
@@ -57,7 +54,6 @@ impl SendMessageTo {
 
 /// The arguments of `send_transfer_to`.
 #[derive(Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct SendTransferTo {
     /// What to send.
     #[serde(flatten)]
@@ -75,7 +71,6 @@ impl SendTransferTo {
 
 /// Some devices of a group.
 #[derive(Clone, Serialize, Deserialize, TS)]
-#[non_exhaustive]
 pub struct DevicesIn {
     /// The group.
     pub group: String,

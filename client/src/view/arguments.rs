@@ -179,7 +179,7 @@ pub struct SetRelayRunning {
     pub on: bool,
 }
 
-/// The arguments of `choose_passphrase`, `unlock` and `remove_passphrase`, and of `back_up` and
+/// The arguments of `choose_passphrase`, `unlock` and `remove_passphrase`, and of
 /// `restore_backup`. Erased from memory when dropped.
 #[derive(Serialize, Deserialize, TS, Zeroize, ZeroizeOnDrop)]
 #[serde(rename_all = "camelCase")]
@@ -196,7 +196,7 @@ pub struct CopyText {
     pub text: String,
 }
 
-/// The arguments of `remove_member` and `compare_code`.
+/// The arguments of `removal_preview` and `compare_code`.
 #[derive(Clone, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct MemberIn {
@@ -480,7 +480,6 @@ pub struct CreateGroup {
 
 /// The arguments of `host_group`.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct HostGroup {
     /// The group's name.
     pub name: String,

@@ -32,7 +32,7 @@ pub enum DataWork {
     Export,
 }
 
-/// The answer of `back_up`.
+/// What a backup holds, apart from files.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct BackedUp {
@@ -48,10 +48,9 @@ pub struct BackedUp {
     pub file_messages: u64,
 }
 
-/// What a backup holds, including its files.
+/// The answer of `create_backup` and `back_up`.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct BackupSummary {
     /// Its `file_messages` counts only the messages whose files aren't included. For a stream, its
     /// `file` is `-`.
@@ -68,7 +67,6 @@ pub struct BackupSummary {
 /// A message whose files aren't on this device, have changed or were cancelled.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct MissingFiles {
     /// The group's id.
     pub group: String,
@@ -82,7 +80,6 @@ pub struct MissingFiles {
 
 /// How far a backup or a restore is with its files.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize, TS)]
-#[non_exhaustive]
 pub struct DataWorkBytes {
     /// How many bytes are done.
     pub done: u64,
@@ -91,9 +88,8 @@ pub struct DataWorkBytes {
 }
 
 /// The answer of `data_progress`.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct DataProgress {
     /// What is running, and how far it is with the messages.
     #[serde(flatten)]
@@ -105,7 +101,6 @@ pub struct DataProgress {
 /// The arguments of `create_backup`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct CreateBackup {
     /// Where to write it, and its passphrase.
     #[serde(flatten)]
@@ -125,11 +120,10 @@ impl CreateBackup {
     }
 }
 
-/// The arguments of `start_backup_stream`.
+/// The arguments of `start_backup_stream` and `back_up`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct StartBackupStream {
+pub struct StartBackup {
     /// The backup's passphrase.
     #[serde(flatten)]
     pub passphrase: Passphrase,
@@ -138,7 +132,7 @@ pub struct StartBackupStream {
     pub with_files: bool,
 }
 
-impl StartBackupStream {
+impl StartBackup {
     /// Creates the arguments.
     #[must_use]
     pub const fn new(passphrase: Passphrase, with_files: bool) -> Self {
@@ -151,7 +145,6 @@ impl StartBackupStream {
 
 /// The answer of `read_backup_stream`.
 #[derive(Deserialize)]
-#[non_exhaustive]
 pub struct BackupPiece {
     /// The next bytes of the backup; empty at its end. They follow the JSON as a payload.
     #[serde(skip)]
@@ -202,7 +195,7 @@ pub struct RestoredBackup {
     pub messages: u64,
 }
 
-/// The arguments of `write_backup` and `read_backup`.
+/// The arguments of `read_backup`.
 #[derive(Serialize, Deserialize)]
 pub struct BackupFile {
     /// The file's absolute path.
@@ -269,7 +262,6 @@ pub struct ReadExport {
 
 /// The arguments of `export_addressees`.
 #[derive(Clone, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct InExport {
     /// The positions of the messages.
     pub positions: Vec<u64>,
@@ -285,7 +277,6 @@ impl InExport {
 
 /// A message of an export that isn't for the whole group.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ExportedAddressees {
     /// The message.
     pub position: u64,

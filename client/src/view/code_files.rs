@@ -11,7 +11,6 @@ use super::{FileChanges, FileItem, FilePath, TransferView};
 /// The link and the files that belong to the current codes.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct CodeDetails {
     /// The `wormhole-transfer:` link to what this device offers, until somebody uses its code.
     pub link: Option<String>,
@@ -26,7 +25,6 @@ pub struct CodeDetails {
 /// A file or folder that travels by a code.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct CodeFiles {
     /// Its name and size.
     pub item: FileItem,
@@ -45,7 +43,6 @@ pub struct CodeFiles {
 /// The contents of a `wormhole-transfer:` link.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct CodeLink {
     /// The code.
     pub code: String,
@@ -57,7 +54,6 @@ pub struct CodeLink {
 
 /// The arguments of `send_by_code`.
 #[derive(Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct SendByCode {
     /// The absolute paths of files and folders. Several arrive as one folder.
     pub paths: Vec<FilePath>,
@@ -74,7 +70,6 @@ impl SendByCode {
 
 /// The answer of `receive_by_code`.
 #[derive(Serialize, Deserialize, TS, Zeroize, ZeroizeOnDrop)]
-#[non_exhaustive]
 pub struct ReceivedByCode {
     /// The text; null for an offer of files, which is then in [`CodeDetails::taken`].
     pub text: Option<String>,
@@ -82,7 +77,6 @@ pub struct ReceivedByCode {
 
 /// The arguments of `accept_by_code`.
 #[derive(Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct AcceptByCode {
     /// The absolute path of the folder to save in. A name that is taken there gets a number.
     pub folder: FilePath,

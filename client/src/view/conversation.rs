@@ -77,7 +77,6 @@ pub struct FindMessage {
 
 /// The arguments of `queue_messages`.
 #[derive(Clone, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct QueueMessages {
     /// The group.
     pub group: String,
@@ -94,7 +93,6 @@ impl QueueMessages {
 
 /// A text to send.
 #[derive(Clone, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct NewText {
     /// What the person wrote.
     pub text: String,
@@ -112,7 +110,6 @@ impl NewText {
 
 /// The arguments of `provenance`.
 #[derive(Clone, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ReadProvenance {
     /// The group.
     pub group: String,
@@ -130,7 +127,6 @@ impl ReadProvenance {
 /// How a message reached this device.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Provenance {
     /// The message.
     pub position: u64,

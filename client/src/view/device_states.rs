@@ -6,7 +6,6 @@ use ts_rs::TS;
 /// What this computer knows about the other devices of a group. Empty unless it is a member.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct DeviceStates {
     /// The other members, and then this computer's phones that see the group.
     pub devices: Vec<DeviceState>,
@@ -17,7 +16,6 @@ pub struct DeviceStates {
 /// What this computer knows about one device.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct DeviceState {
     /// The member's id; null for a phone.
     pub member: Option<String>,
@@ -38,7 +36,6 @@ pub struct DeviceState {
 /// Whether there is a path from this computer to a device.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum Reach {
     /// It is connected to the relay on this computer, or this computer to the relay on it.
     Reachable,

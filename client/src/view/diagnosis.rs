@@ -8,7 +8,6 @@ use super::{GroupRelayView, RelayTestCause};
 /// Which of a group's computers reach which relay, and what would follow if one went off.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct GroupDiagnosis {
     /// The relays in use, in order of preference.
     pub relays: Vec<RelayDiagnosis>,
@@ -22,7 +21,6 @@ pub struct GroupDiagnosis {
 /// The test of one of a group's relays.
 #[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct RelayDiagnosis {
     /// The relay.
     pub relay: GroupRelayView,
@@ -37,7 +35,6 @@ pub struct RelayDiagnosis {
 /// Who could still talk without one relay, and without the computer that hosts it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Outage {
     /// The relay's name.
     pub off: String,

@@ -142,35 +142,9 @@ pub struct TransferChanged {
 }
 
 /// The arguments of `send_transfer`.
-#[derive(Serialize, Deserialize)]
+#[derive(Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct SendTransfer {
-    /// What to send.
-    #[serde(flatten)]
-    pub files: SendFiles,
-    /// The position of the message that it answers, if any.
-    pub reply_to: Option<u64>,
-    /// Whether to leave out what can't be read or has no Unicode name, instead of failing.
-    #[serde(default)]
-    pub skip_unreadable: bool,
-}
-
-impl SendTransfer {
-    /// Sends all of `files`, and not as a reply.
-    pub const fn new(files: SendFiles) -> Self {
-        Self {
-            files,
-            reply_to: None,
-            skip_unreadable: false,
-        }
-    }
-}
-
-/// What `send_transfer` sends, and the arguments of `send_files`.
-#[derive(Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct SendFiles {
     /// The group.
     pub group: String,
     /// The top-level files and folders.
@@ -183,6 +157,11 @@ pub struct SendFiles {
     pub remove_location: bool,
     /// An id of 32 hexadecimal digits that the caller chose. A retry with it sends nothing new.
     pub id: Option<String>,
+    /// The position of the message that it answers, if any.
+    pub reply_to: Option<u64>,
+    /// Whether to leave out what can't be read or has no Unicode name, instead of failing.
+    #[serde(default)]
+    pub skip_unreadable: bool,
 }
 
 /// Where a top-level item comes from.
@@ -203,7 +182,7 @@ pub enum FileSource {
     },
 }
 
-/// The answer of `send_files`.
+/// The answer of `send_transfer`.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct SentFiles {
@@ -314,7 +293,6 @@ pub struct FileSpace {
 
 /// The arguments of `file_downloads`.
 #[derive(Clone, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ReadDownloads {
     /// The group.
     pub group: String,
@@ -335,7 +313,6 @@ impl ReadDownloads {
 /// A recipient's report that it has downloaded a message's files.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct FileDownload {
     /// The message's position.
     pub position: u64,
@@ -363,28 +340,8 @@ pub struct SetFetchAll {
     pub on: bool,
 }
 
-/// The arguments of `reply_with_files`.
-#[derive(Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct ReplyWithFiles {
-    /// What to send.
-    #[serde(flatten)]
-    pub files: SendFiles,
-    /// The position of the message that it answers.
-    pub reply_to: u64,
-}
-
-impl ReplyWithFiles {
-    /// Answers the message at `reply_to` with `files`.
-    pub const fn new(files: SendFiles, reply_to: u64) -> Self {
-        Self { files, reply_to }
-    }
-}
-
 /// The arguments of `set_auto_save`.
 #[derive(Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct SetAutoSave {
     /// The group.
     pub group: String,
@@ -401,7 +358,6 @@ impl SetAutoSave {
 
 /// Where a group's files are saved automatically.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
-#[non_exhaustive]
 pub struct AutoSaveView {
     /// The folder's path, for display.
     pub folder: String,
@@ -413,7 +369,6 @@ pub struct AutoSaveView {
 
 /// A computer or a phone in a group, as the source of what lands on the clipboard.
 #[derive(Clone, Serialize, Deserialize, TS)]
-#[non_exhaustive]
 pub struct ClipboardSender {
     /// The id of the computer, or of the phone's computer.
     pub member: String,

@@ -6,7 +6,6 @@ use ts_rs::TS;
 /// A message in the index: what it can be found by, without its thumbnail or its transfer's state.
 #[derive(Clone, Serialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct IndexEntry {
     /// The message's position.
     pub position: u64,
@@ -30,7 +29,6 @@ pub struct IndexEntry {
 
 /// A page of an index, newest first.
 #[derive(Clone, Serialize, TS)]
-#[non_exhaustive]
 pub struct IndexPage {
     /// The messages.
     pub entries: Vec<IndexEntry>,

@@ -215,7 +215,6 @@ pub struct OutboxView {
 /// Whether a group has read all that waited on its relay, and so knows its members and timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum Freshness {
     /// It has.
     Current,

@@ -6,7 +6,6 @@ use ts_rs::TS;
 /// The settings for phones.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct PhoneSettingsView {
     /// The URL under which a front end serves the port for phones.
     pub https_address: Option<String>,
@@ -19,7 +18,6 @@ pub struct PhoneSettingsView {
 /// How a phone is notified while its page is closed.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct PhoneNotifications {
     /// The phone's id.
     pub phone: String,
@@ -41,7 +39,6 @@ pub struct PhoneNotifications {
 
 /// The arguments of `set_phone_address`.
 #[derive(Clone, Serialize, Deserialize, TS)]
-#[non_exhaustive]
 pub struct SetPhoneAddress {
     /// The address, with or without `https://`; null removes it.
     pub url: Option<String>,
@@ -57,7 +54,6 @@ impl SetPhoneAddress {
 
 /// The arguments of `set_phone_port`.
 #[derive(Clone, Copy, Serialize, Deserialize, TS)]
-#[non_exhaustive]
 pub struct SetPhonePort {
     /// The TCP port, from 1 to 65535.
     pub port: u16,
@@ -73,7 +69,6 @@ impl SetPhonePort {
 
 /// The arguments of `set_push_hosts`.
 #[derive(Clone, Serialize, Deserialize, TS)]
-#[non_exhaustive]
 pub struct SetPushHosts {
     /// Entries of the form `host`, `*.suffix` or `host:port`; null restores the default list.
     pub hosts: Option<Vec<String>>,
@@ -89,7 +84,6 @@ impl SetPushHosts {
 
 /// The arguments of `set_phone_ntfy`.
 #[derive(Clone, Serialize, Deserialize, TS)]
-#[non_exhaustive]
 pub struct SetPhoneNtfy {
     /// The phone's id.
     pub phone: String,
@@ -108,7 +102,6 @@ impl SetPhoneNtfy {
 /// An address at which paired phones open their page.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct PhonePage {
     /// The page's URL. It pairs nobody.
     pub url: String,
@@ -120,7 +113,6 @@ pub struct PhonePage {
 
 /// The arguments of `continue_phone`.
 #[derive(Clone, Serialize, Deserialize, TS)]
-#[non_exhaustive]
 pub struct ContinuePhone {
     /// The known phone's id; null for a new phone.
     pub phone: Option<String>,

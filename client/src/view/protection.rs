@@ -7,7 +7,6 @@ use ts_rs::TS;
 /// Whether the messages between this computer and another device have forward secrecy.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct DeviceProtection {
     /// The other member's id; null for a phone.
     pub member: Option<String>,
@@ -57,7 +56,6 @@ impl DeviceProtection {
 /// Whether messages have forward secrecy. They are end-to-end encrypted in every state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum ProtectionState {
     /// Both devices replace their keys, and erase the old ones.
     Protected,

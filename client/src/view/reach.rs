@@ -62,7 +62,6 @@ pub struct SetRelayOutside {
 
 /// The arguments of `set_outside_address`.
 #[derive(Clone, Serialize, Deserialize, TS)]
-#[non_exhaustive]
 pub struct SetOutsideAddress {
     /// `HOST`, `HOST:RECEIVE` or `HOST:RECEIVE,PUSH`; null removes the address.
     pub address: Option<String>,
@@ -78,7 +77,6 @@ impl SetOutsideAddress {
 /// The open invitation, for a device in another network.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct OutsideInvitation {
     /// The link, which names a relay's outside address.
     pub link: String,

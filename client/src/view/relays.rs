@@ -10,7 +10,6 @@ use crate::error::Error;
 /// The relays of a group.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct GroupRelaysView {
     /// The relays, in order of preference.
     pub relays: Vec<GroupRelayView>,
@@ -27,7 +26,6 @@ pub struct GroupRelaysView {
 /// One relay of a group.
 #[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct GroupRelayView {
     /// Its public key in hexadecimal.
     pub key: String,
@@ -64,7 +62,6 @@ pub struct GroupRelayView {
 /// Where a relay runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum GroupRelayKind {
     /// In this profile's app or daemon.
     ThisComputer,
@@ -77,7 +74,6 @@ pub enum GroupRelayKind {
 /// How a group uses a relay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum GroupRelayState {
     /// It is tried first.
     Preferred,
@@ -94,7 +90,6 @@ pub enum GroupRelayState {
 /// Whether the relay on this computer serves a group.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum StandInState {
     /// It does, while the app or the daemon runs.
     On,
@@ -109,7 +104,6 @@ pub enum StandInState {
 
 /// The suggestion that this computer keeps a group working while another one is off.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
-#[non_exhaustive]
 pub struct StandInOffer {
     /// The other computer's name, if it is known. Before joining, it is unverified.
     pub host: Option<String>,
@@ -117,7 +111,6 @@ pub struct StandInOffer {
 
 /// The arguments of `set_stand_in`.
 #[derive(Clone, Serialize, Deserialize, TS)]
-#[non_exhaustive]
 pub struct SetStandIn {
     /// The group to include or exclude; null leaves each group's choice as it is.
     pub group: Option<String>,
@@ -135,7 +128,6 @@ impl SetStandIn {
 /// The arguments of `add_relay`. Erased from memory when dropped.
 #[derive(Serialize, Deserialize, TS, Zeroize, ZeroizeOnDrop)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct AddRelay {
     /// The group.
     pub group: String,
@@ -167,7 +159,6 @@ impl AddRelay {
 
 /// The arguments of the commands that act on one relay of a group.
 #[derive(Clone, Serialize, Deserialize, TS)]
-#[non_exhaustive]
 pub struct RelayIn {
     /// The group.
     pub group: String,
@@ -184,7 +175,6 @@ impl RelayIn {
 
 /// The arguments of `set_approval`.
 #[derive(Clone, Serialize, Deserialize, TS)]
-#[non_exhaustive]
 pub struct SetApproval {
     /// The group.
     pub group: String,
@@ -208,7 +198,6 @@ impl SetApproval {
 /// What removing a member would do to a group's relays.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct RemovalPreview {
     /// Whether the member hosts a relay, which is dropped in any case.
     pub hosts_relay: bool,
@@ -225,7 +214,6 @@ pub struct RemovalPreview {
 /// Who can still be reached after a removal.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct RemovalOutcome {
     /// The names of the members that are too old to follow, and lose their relay.
     pub stranded: Vec<String>,
@@ -236,7 +224,6 @@ pub struct RemovalOutcome {
 /// The arguments of `remove_member_with`.
 #[derive(Clone, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct RemoveMember {
     /// The group.
     pub group: String,
@@ -265,7 +252,6 @@ impl RemoveMember {
 /// One change to a group's relays.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct RelayChangeView {
     /// When this device learned of it.
     pub at_ms: u64,
@@ -282,7 +268,6 @@ pub struct RelayChangeView {
 /// What happened to a relay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub enum RelayChangeKind {
     /// A server was added, or a member began to stand in.
     Added,

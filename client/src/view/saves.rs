@@ -4,7 +4,6 @@ use serde::{Deserialize, Serialize};
 
 /// The latest completed save of a transfer to one destination.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct FileSave {
     /// An id that differs for every save.
     pub id: String,
@@ -18,7 +17,6 @@ pub struct FileSave {
 
 /// The arguments of `check_save`.
 #[derive(Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct CheckSave {
     /// The group.
     pub group: String,

@@ -6,7 +6,6 @@ use ts_rs::TS;
 /// The answer of `storage`.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct StorageView {
     /// The choice of `set_keep_once`; null until the user has made it.
     pub keep_once: Option<bool>,
@@ -17,7 +16,6 @@ pub struct StorageView {
 /// The space that one group takes in the profile.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct GroupStorage {
     /// The group.
     pub group: String,
@@ -34,7 +32,6 @@ pub struct GroupStorage {
 
 /// The arguments of `set_keep_once`.
 #[derive(Clone, Copy, Serialize, Deserialize, TS)]
-#[non_exhaustive]
 pub struct SetKeepOnce {
     /// Whether copies are dropped.
     pub on: bool,

@@ -82,8 +82,10 @@ impl WindowSession {
                 .groups
                 .get(group)
                 .is_ok_and(|group| group.preferences.keeps_location()),
+            reply_to: None,
+            to: to.map(<[String]>::to_vec),
         };
-        let sent = self.send_held(args, None, to).await;
+        let sent = self.send_held(args).await;
         self.state().attachments.remove(&ids);
         sent?.error.map_or(Ok(()), Err)
     }

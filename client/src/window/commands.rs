@@ -14,7 +14,7 @@ use crate::view::*;
 
 /// The commands that count as using the app, for the automatic lock. What the window
 /// does by itself when a message arrives doesn't count.
-const USES: [&str; 17] = [
+const USES: [&str; 15] = [
     "accept_to_downloads",
     "accept_to_folder",
     "attach_dropped",
@@ -22,13 +22,11 @@ const USES: [&str; 17] = [
     "forward_messages",
     "open_file",
     "receive_by_code",
-    "reply_with_attachments",
     "retry_message",
     "save_draft",
     "search",
     "send_attachments",
     "send_attachments_by_code",
-    "send_attachments_to",
     "send_message",
     "send_message_to",
     "view_image",
@@ -140,12 +138,8 @@ methods! {
         skip_unreadable(args: AttachmentId) -> () = this.state().attachments.skip_unreadable(args.id);
         /// Forgets attachments.
         remove_attachments(args: AttachmentIds) -> () = Ok(this.state().attachments.remove(&args.ids));
-        /// Sends attachments to a group.
-        send_attachments(args: SendAttachments) -> SentAttachments = this.send_held(args, None, None).await;
-        /// Like [`Self::send_attachments`], but answers the message at `replyTo`.
-        reply_with_attachments(args: ReplyWithAttachments) -> SentAttachments = this.send_held(args.attachments, Some(args.reply_to), None).await;
-        /// Like [`Self::send_attachments`], for the devices in `to` only.
-        send_attachments_to(args: SendAttachmentsTo) -> SentAttachments = this.send_held(args.attachments, args.reply_to, Some(&args.to)).await;
+        /// Sends attachments to a group, or to some of its devices.
+        send_attachments(args: SendAttachments) -> SentAttachments = this.send_held(args).await;
         /// Stores the ids of the devices that the composer has chosen, or none for the whole group.
         set_send_to(args: DevicesIn) -> () = this.client.groups.get(&args.group)?.preferences.set_send_to(args.to).await;
         /// Sets whether the preview proposes to send a group's photos with their location.
@@ -193,9 +187,7 @@ methods! {
         show_accepted() -> () = this.show_accepted_file().await;
 
         /// Writes a backup where the user chooses.
-        back_up(args: Passphrase) -> BackedUp = Ok(this.save_backup(&args.passphrase, false).await?.backup);
-        /// Like [`Self::back_up`], but includes the files that this device has.
-        back_up_with_files(args: Passphrase) -> BackupSummary = this.save_backup(&args.passphrase, true).await;
+        back_up(args: StartBackup) -> BackupSummary = this.save_backup(&args.passphrase.passphrase, args.with_files).await;
         /// Asks the user for a backup to restore.
         choose_backup() -> ChosenFile = this.pick_backup().await;
         /// Restores the backup that was chosen.

@@ -78,6 +78,10 @@ pub struct SendAttachments {
     pub caption: String,
     /// Whether photos are sent with their location data.
     pub keep_location: bool,
+    /// The position of the message that the first one answers, if any.
+    pub reply_to: Option<u64>,
+    /// The ids of the addressees; null for the whole group, or for the devices that `reply_to` went to.
+    pub to: Option<Vec<String>>,
 }
 
 /// The answer of `send_attachments`, which may take several messages and stop between two.
@@ -100,36 +104,8 @@ pub struct ImageView {
     pub height: u32,
 }
 
-/// The arguments of `reply_with_attachments`.
-#[derive(Clone, Deserialize, TS)]
-#[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct ReplyWithAttachments {
-    /// What to send.
-    #[serde(flatten)]
-    pub attachments: SendAttachments,
-    /// The position of the message that the first one answers.
-    pub reply_to: u64,
-}
-
-/// The arguments of `send_attachments_to`.
-#[derive(Clone, Deserialize, TS)]
-#[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct SendAttachmentsTo {
-    /// What to send.
-    #[serde(flatten)]
-    pub attachments: SendAttachments,
-    /// The position of the message that the first one answers, if any.
-    #[ts(optional)]
-    pub reply_to: Option<u64>,
-    /// The ids of the addressees.
-    pub to: Vec<String>,
-}
-
 /// The arguments of `inline_image`.
 #[derive(Clone, Deserialize, TS)]
-#[non_exhaustive]
 pub struct InlineImage {
     /// The message.
     #[serde(flatten)]
@@ -141,7 +117,6 @@ pub struct InlineImage {
 /// The answer of `open_file`.
 #[derive(Clone, Copy, Default, Serialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct OpenedFile {
     /// Whether the file was only shown in its folder, because it isn't known to be passive.
     pub is_refused: bool,
@@ -149,7 +124,6 @@ pub struct OpenedFile {
 
 /// Several messages of a group.
 #[derive(Clone, Deserialize, TS)]
-#[non_exhaustive]
 pub struct MessagesIn {
     /// The group.
     pub group: String,
@@ -159,7 +133,6 @@ pub struct MessagesIn {
 
 /// The arguments of `forward_messages`.
 #[derive(Clone, Deserialize, TS)]
-#[non_exhaustive]
 pub struct ForwardMessages {
     /// What to forward.
     #[serde(flatten)]
@@ -171,7 +144,6 @@ pub struct ForwardMessages {
 /// The arguments of `choose_auto_save`.
 #[derive(Clone, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ChooseAutoSave {
     /// The group.
     pub group: String,
@@ -184,7 +156,6 @@ pub struct ChooseAutoSave {
 
 /// The arguments of `set_keeps_location`.
 #[derive(Clone, Deserialize, TS)]
-#[non_exhaustive]
 pub struct SetKeepsLocation {
     /// The group.
     pub group: String,
@@ -194,7 +165,6 @@ pub struct SetKeepsLocation {
 
 /// The arguments of `set_clipboard_sender`.
 #[derive(Clone, Deserialize, TS)]
-#[non_exhaustive]
 pub struct SetClipboardSender {
     /// The group.
     pub group: String,
@@ -206,7 +176,6 @@ pub struct SetClipboardSender {
 
 /// How the clipboard is sent without the window.
 #[derive(Clone, Default, Serialize, Deserialize, TS)]
-#[non_exhaustive]
 pub struct ClipboardSettings {
     /// The group that gets it; null for the only one, or for a question if there are several.
     pub group: Option<String>,
@@ -219,7 +188,6 @@ pub struct ClipboardSettings {
 
 /// What a page that is freed leaves for the next one.
 #[derive(Clone, Serialize, Deserialize, TS)]
-#[non_exhaustive]
 pub struct PageState {
     /// Only the page knows its form.
     pub json: String,
@@ -228,7 +196,6 @@ pub struct PageState {
 /// The arguments of `send_attachments_by_code`.
 #[derive(Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct SendAttachmentsByCode {
     /// The attachments. Several arrive as one folder.
     pub ids: Vec<u32>,

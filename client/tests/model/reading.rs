@@ -3,8 +3,8 @@
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use sealpost_client::timeline::Content;
 use sealpost_client::view::{
-    BackupFile, MessageView, MessagesAfter, OpenExport, Passphrase, ReadExport, ReadFile,
-    ReadMessages, Search, TransferState,
+    BackupFile, CreateBackup, MessageView, MessagesAfter, OpenExport, Passphrase, ReadExport,
+    ReadFile, ReadMessages, Search, TransferState,
 };
 use serde::Serialize;
 use serde_json::json;
@@ -82,7 +82,7 @@ impl World {
         };
         self.devices[actor]
             .api()
-            .write_backup(file())
+            .create_backup(CreateBackup::new(file()))
             .await
             .unwrap();
         let mut restored = Device::new(&self.clock).await;

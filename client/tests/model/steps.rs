@@ -5,9 +5,9 @@ use std::iter::repeat_n;
 use sealpost_client::Mode;
 use sealpost_client::timeline::Content;
 use sealpost_client::view::{
-    AcceptRequest, EditMessage, FileSource, GroupStatus, HistoryChoice, JoinGroup, MemberIn,
-    MessageView, React, Receive, SendFiles, SendMessage, SendMessageTo, SendTransfer,
-    SendTransferTo, SetTimer, TransferState,
+    AcceptRequest, EditMessage, FileSource, GroupStatus, HistoryChoice, JoinGroup, MessageView,
+    React, Receive, RemoveMember, SendMessage, SendMessageTo, SendTransfer, SendTransferTo,
+    SetTimer, TransferState,
 };
 use sealpost_testkit::wait::{until_async, until_some};
 
@@ -242,19 +242,17 @@ impl World {
         std::fs::write(&path, marker.to_string()).unwrap();
         let source = OrdinaryFile::new(actor, marker, path.clone());
         self.ordinary_files.push(source);
-        let files = SendFiles {
+        let files = SendTransfer {
             group: device.group.clone(),
             items: vec![FileSource::Path { path: path.into() }],
-            caption: String::new(),
-            remove_location: false,
-            id: None,
+            ..SendTransfer::default()
         };
         let sent = match ids {
             Some(ids) => {
-                let addressed = SendTransferTo::new(SendTransfer::new(files), ids);
+                let addressed = SendTransferTo::new(files, ids);
                 device.api().send_transfer_to(addressed).await
             }
-            None => device.api().send_files(files).await,
+            None => device.api().send_transfer(files).await,
         };
         let position = sent.unwrap().position;
         until_async("the file is uploaded", async || {
@@ -330,7 +328,7 @@ impl World {
         let group = device.group.clone();
         device
             .api()
-            .remove_member(MemberIn { group, member })
+            .remove_member_with(RemoveMember::new(group, member))
             .await
             .unwrap();
         self.model.members.remove(&removed);

@@ -4,7 +4,7 @@ use std::io::{self, IsTerminal};
 use std::path::Path;
 
 use sealpost_client::rpc::Connection;
-use sealpost_client::view::{BackupSummary, RestoredBackup, StartBackupStream};
+use sealpost_client::view::{BackupSummary, RestoredBackup, StartBackup};
 use tokio::io::AsyncWriteExt as _;
 
 use super::{cancelled, follow, passphrase_argument, unreadable};
@@ -44,7 +44,7 @@ pub(super) async fn write(
     with_files: bool,
 ) -> Result<BackupSummary, Failure> {
     let (mut output, mut end) = (tokio::io::stdout(), interrupted());
-    let args = StartBackupStream::new(passphrase_argument(passphrase), with_files);
+    let args = StartBackup::new(passphrase_argument(passphrase), with_files);
     api.start_backup_stream(args).await?;
     loop {
         let piece = api.read_backup_stream().await?;

@@ -1,27 +1,12 @@
-//! Leaves unreadable files out by choice, and names what a send or a save changed or left out.
+//! Names what a send or a save changed or left out.
 
 use sealpost_client::ErrorCode;
-use sealpost_client::view::{FileChanges, SendFiles, SendReadableFiles, SentFiles};
+use sealpost_client::view::FileChanges;
 use serde_json::{Value, json};
 
-use crate::arguments::Send;
 use crate::failure::Failure;
 use crate::open_group::OpenGroup;
 use crate::output::Output;
-
-/// Queues `files` for `send --skip-unreadable`.
-pub(super) async fn send_readable(
-    group: &OpenGroup<'_>,
-    args: &Send,
-    files: SendFiles,
-) -> Result<SentFiles, Failure> {
-    let reply_to = match &args.reply {
-        Some(id) => Some(group.message(id).await?.position),
-        None => None,
-    };
-    let readable = SendReadableFiles::new(files, reply_to);
-    Ok(group.api.send_readable_files(readable).await?)
-}
 
 /// Prints a note for each change to the transfer at `position`.
 pub(super) async fn note(group: &OpenGroup<'_>, position: u64) -> Result<(), Failure> {

@@ -13,7 +13,7 @@ use super::follow::{Limit, follow};
 use crate::arguments::{Send, is_stream};
 use crate::command::backup::cancelled;
 use crate::command::send::{
-    deadline, not_addressed, note_held, print_queued, stays_here, wait_for_receipts,
+    deadline, note_held, print_queued, reply_position, stays_here, wait_for_receipts,
     wait_for_relay, wait_until_left,
 };
 use crate::failure::{Exit, Failure};
@@ -43,12 +43,14 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
     let items = attachments.paths().map(source);
     let items: Vec<_> = items.collect::<Result<_, _>>()?;
     let group = cli.group(args.group.group.as_ref()).await?;
-    let files = view::SendFiles {
+    let files = view::SendTransfer {
         group: group.id.clone(),
         items,
         caption,
         remove_location: attachments.remove_location,
         id: Some(view::new_client_id()),
+        reply_to: None,
+        skip_unreadable: attachments.skip_unreadable,
     };
     let paths = attachments.paths().filter(|path| !is_stream(path));
     let paths = paths.map(|path| resolve(path)).collect::<Result<_, _>>()?;
@@ -85,7 +87,7 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &Send) -> Result<(),
 async fn queue_by_holder(
     group: &OpenGroup<'_>,
     args: &Send,
-    files: view::SendFiles,
+    mut files: view::SendTransfer,
     spool: &str,
 ) -> Result<(view::SentFiles, Limit), Failure> {
     if args.attachments.inputs() > 0 {
@@ -95,21 +97,12 @@ async fn queue_by_holder(
     }
     group.prepare_to_write().await?;
     let limit = Limit::new(args.wait);
-    let sent = match &args.reply {
-        _ if !args.to.is_empty() => {
-            let transfer = transfer(group, args, files).await?;
-            let addressed = view::SendTransferTo::new(transfer, args.to.clone());
-            let sent = group.api.send_transfer_to(addressed).await;
-            sent.map_err(not_addressed)?
-        }
-        _ if args.attachments.skip_unreadable => {
-            super::changes::send_readable(group, args, files).await?
-        }
-        Some(id) => {
-            let reply = view::ReplyWithFiles::new(files, group.message(id).await?.position);
-            group.api.reply_with_files(reply).await?
-        }
-        None => group.api.send_files(files).await?,
+    files.reply_to = reply_position(group, args).await?;
+    let sent = if args.to.is_empty() {
+        group.api.send_transfer(files).await?
+    } else {
+        let addressed = view::SendTransferTo::new(files, args.to.clone());
+        group.api.send_transfer_to(addressed).await?
     };
     Ok((sent, limit))
 }
@@ -118,7 +111,7 @@ async fn queue_by_holder(
 async fn queue_directly(
     group: &OpenGroup<'_>,
     args: &Send,
-    files: view::SendFiles,
+    mut files: view::SendTransfer,
 ) -> Result<(view::SentFiles, Limit), Failure> {
     check_early(group, args).await?;
     let mut input = None;
@@ -129,9 +122,9 @@ async fn queue_directly(
     }
     group.prepare_to_write().await?;
     let mut limit = Limit::new(args.wait);
-    let send = transfer(group, args, files).await?;
+    files.reply_to = reply_position(group, args).await?;
     let to = Some(args.to.clone()).filter(|to| !to.is_empty());
-    let sent = CallerFiles(group.api).send(send, to, input, &mut limit.interrupt);
+    let sent = CallerFiles(group.api).send(files, to, input, &mut limit.interrupt);
     Ok((sent.await?.ok_or_else(cancelled)?, limit))
 }
 
@@ -142,22 +135,7 @@ async fn check_early(group: &OpenGroup<'_>, args: &Send) -> Result<(), Failure> 
         return Ok(group.api.check_files(group.args()).await?);
     }
     let devices = view::DevicesIn::new(group.id.clone(), args.to.clone());
-    let checked = group.api.check_addressees(devices).await;
-    checked.map_err(not_addressed)
-}
-
-/// Adds the command's options to `files`.
-async fn transfer(
-    group: &OpenGroup<'_>,
-    args: &Send,
-    files: view::SendFiles,
-) -> Result<view::SendTransfer, Failure> {
-    let mut send = view::SendTransfer::new(files);
-    send.skip_unreadable = args.attachments.skip_unreadable;
-    if let Some(id) = &args.reply {
-        send.reply_to = Some(group.message(id).await?.position);
-    }
-    Ok(send)
+    Ok(group.api.check_addressees(devices).await?)
 }
 
 /// Waits for the message that announces an upload, as for a text.

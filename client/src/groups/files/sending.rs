@@ -32,7 +32,6 @@ impl Files {
         to: Addressing,
     ) -> Result<SentFiles, Error> {
         let options = SendOptions::new(args.reply_to).skipping_unreadable(args.skip_unreadable);
-        let args = args.files;
         let id = read_client_id(&args.id.unwrap_or_else(new_client_id))?;
         let (sources, remove_location) = (args.items, args.remove_location);
         if remove_location {

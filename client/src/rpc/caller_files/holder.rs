@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::methods::{
     DESCRIBE_FILES, INSPECT_PATHS, InspectPaths, PackedThumbnail, READ_SAVES, RECORD_SAVE,
-    RecordSave, SAVE_FILE, SEND_PACKED, SEND_PACKED_TO, SaveWithUmask, SendPacked,
+    RecordSave, SAVE_FILE, SEND_PACKED, SaveWithUmask, SendPacked,
 };
 use crate::api::json::{decode, encode};
 use crate::api::session::Session;
@@ -20,8 +20,7 @@ use crate::view::{MessageIn, SentFiles, read_client_id};
 pub(in crate::rpc) fn serves(method: &str, params: &Value) -> bool {
     match method {
         SAVE_FILE => !params["umask"].is_null(),
-        INSPECT_PATHS | DESCRIBE_FILES | READ_SAVES | RECORD_SAVE | SEND_PACKED
-        | SEND_PACKED_TO => true,
+        INSPECT_PATHS | DESCRIBE_FILES | READ_SAVES | RECORD_SAVE | SEND_PACKED => true,
         _ => false,
     }
 }
@@ -65,7 +64,7 @@ pub(in crate::rpc) async fn serve(
             recorded.await?;
             Ok(Value::Null)
         }
-        SEND_PACKED | SEND_PACKED_TO => encode(send_packed(session, decode(params)?).await?),
+        SEND_PACKED => encode(send_packed(session, decode(params)?).await?),
         _ => Err(invalid("method")),
     }
 }

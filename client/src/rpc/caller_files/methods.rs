@@ -16,8 +16,6 @@ pub(super) const DESCRIBE_FILES: &str = "describe_files";
 pub(super) const READ_SAVES: &str = "read_saves";
 pub(super) const RECORD_SAVE: &str = "record_save";
 pub(super) const SEND_PACKED: &str = "send_packed";
-/// A method of its own, because an older holder would ignore `to` and send to the whole group.
-pub(super) const SEND_PACKED_TO: &str = "send_packed_to";
 
 /// What is to be done at a path.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -102,7 +100,6 @@ pub(super) struct SendPacked {
     pub(super) caption: String,
     pub(super) reply_to: Option<u64>,
     pub(super) thumbnail: Option<PackedThumbnail>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) to: Option<Vec<String>>,
 }
 

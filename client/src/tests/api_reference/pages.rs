@@ -10,9 +10,8 @@ const NOTICE: &str = "<!-- Generated from client/src by `make bindings`. Do not 
 const METHODS_INTRODUCTION: &str = "\
 # Local API: methods
 
-These are the methods of [the local API](../api.md). See also their [types](types.md),
-[errors and events](../wire/local-api.md), and the [shorthands](shorthands.md) from earlier releases.
-The methods for relays and networks have [their own page](relay-methods.md).
+These are the methods of [the local API](../api.md). See also their [types](types.md), and
+[errors and events](../wire/local-api.md). The methods for relays and networks have [their own page](relay-methods.md).
 
 - `?` marks a parameter that can be left out.
 - `group` is a group's id, from `list_groups` or `find_group`. `position` is a message's place in
@@ -31,14 +30,6 @@ The methods for relays and networks have [their own page](relay-methods.md).
 | `read_bytes` | Does the same as `read_file`, with up to 1 MiB of [raw bytes](../api.md#raw-bytes) after the response. | those of `read_file` | {`payloadBytes`: integer} |
 | `read_backup_stream` † | Returns the next raw bytes after `start_backup_stream`. The backup is whole once a `summary` with a `file` arrives. | | {`payloadBytes`: integer, `summary`: [BackupSummary](types.md#backupsummary) or null} |
 | `write_restore_stream` † | Passes the next raw bytes after `start_restore_stream`. Returns null while more are expected. Wait for each answer. | `isLast`: boolean<br>`payloadBytes?`: integer | [RestoredBackup](types.md#restoredbackup) or null |
-";
-
-const SHORTHANDS_INTRODUCTION: &str = "\
-# Local API: shorthands from earlier releases
-
-Each of these is a special case of one of [the methods](methods.md), and keeps working. Use them with
-an app or daemon of release 0.3, which lacks `send_transfer`, `create_backup` and `data_progress`.
-
 ";
 
 const RELAY_METHODS_INTRODUCTION: &str = "\
@@ -65,7 +56,6 @@ This page continues [the types](types.md) of [the methods](methods.md), in the s
 
 const METHODS_PAGE: &str = "methods.md";
 const RELAY_METHODS_PAGE: &str = "relay-methods.md";
-const SHORTHANDS_PAGE: &str = "shorthands.md";
 const TYPES_PAGE: &str = "types.md";
 const RELAY_TYPES_PAGE: &str = "relay-types.md";
 
@@ -106,14 +96,12 @@ const SECTIONS: &[(&str, &[&str])] = &[
 ];
 
 /// Returns the file name and the text of each page.
-pub(super) fn render(methods: &[Method], types: &Types) -> [(&'static str, String); 5] {
+pub(super) fn render(methods: &[Method], types: &Types) -> [(&'static str, String); 4] {
     let mut renderer = Renderer {
         types,
         linked: BTreeSet::new(),
         page: METHODS_PAGE,
     };
-    let shorthands = methods.iter().filter(|method| method.is_shorthand);
-    let shorthands: String = shorthands.map(|method| renderer.row(method)).collect();
     let methods = renderer.methods(methods);
     let methods_page = |page, introduction| {
         let own = SECTIONS.iter().zip(&methods).filter(|((title, _), _)| {
@@ -133,10 +121,6 @@ pub(super) fn render(methods: &[Method], types: &Types) -> [(&'static str, Strin
     [
         methods_page(METHODS_PAGE, METHODS_INTRODUCTION),
         methods_page(RELAY_METHODS_PAGE, RELAY_METHODS_INTRODUCTION),
-        (
-            SHORTHANDS_PAGE,
-            [NOTICE, SHORTHANDS_INTRODUCTION, TABLE_HEADER, &shorthands].concat(),
-        ),
         types_page(TYPES_PAGE, TYPES_INTRODUCTION),
         types_page(RELAY_TYPES_PAGE, RELAY_TYPES_INTRODUCTION),
     ]
@@ -170,7 +154,7 @@ impl Renderer<'_> {
             .iter()
             .map(|(title, _)| format!("\n## {title}\n\n{TABLE_HEADER}"));
         let (mut sections, mut current) = (Vec::from_iter(sections), 0);
-        for method in methods.iter().filter(|method| !method.is_shorthand) {
+        for method in methods {
             let started = SECTIONS
                 .iter()
                 .position(|(_, first)| first.contains(&method.name.as_str()));

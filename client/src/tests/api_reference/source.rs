@@ -27,7 +27,6 @@ pub(super) struct Method {
     pub(super) parameters: Option<String>,
     pub(super) result: String,
     pub(super) is_repeatable: bool,
-    pub(super) is_shorthand: bool,
 }
 
 /// A struct, an enum, a variant or a field.
@@ -69,11 +68,9 @@ pub(super) type Types = BTreeMap<String, Item>;
 pub(super) fn methods() -> Vec<Method> {
     let (_, table) = include_str!("../../api.rs").split_once("\napi! {").unwrap();
     let (mut methods, mut comment, mut is_repeatable) = (Vec::new(), Vec::new(), true);
-    let mut is_shorthand = false;
     for line in table.lines().map(str::trim) {
         if let Some(block) = line.strip_suffix(" => {") {
             is_repeatable = block == "true";
-            is_shorthand |= take(&mut comment).contains(&"# Shorthands from earlier releases");
         } else if let Some(text) = line.strip_prefix("/// ") {
             comment.push(text);
         } else if !comment.is_empty() && line != "///" {
@@ -86,7 +83,6 @@ pub(super) fn methods() -> Vec<Method> {
                 parameters: parameters.split_once(": ").map(|(_, name)| name.to_owned()),
                 result: rest.split_once(" = ").unwrap().0.to_owned(),
                 is_repeatable,
-                is_shorthand,
             });
         }
     }

@@ -18,7 +18,7 @@ impl Device {
 
     async fn remove_other_computer(&self) {
         let member = self.app.group(&self.group).await.members.remove(0).id;
-        self.json("remove_member", json!({ "member": member }))
+        self.json("remove_member_with", json!({ "member": member }))
             .await;
     }
 }
@@ -37,7 +37,7 @@ async fn every_photo_of_a_reply_goes_only_to_the_devices_of_its_original() {
         ids.push(ben.json("attach_files", json!({})).await["attachments"][0]["id"].clone());
     }
     let args = json!({ "ids": ids, "caption": "", "keepLocation": false, "replyTo": position });
-    let sent = ben.json("reply_with_attachments", args).await;
+    let sent = ben.json("send_attachments", args).await;
     assert_eq!(sent["error"], Value::Null);
     let expected = ["Phone", "Laptop", "Laptop"].map(|name| json!([name]));
     assert_eq!(ben.addressees_of_all().await, expected);

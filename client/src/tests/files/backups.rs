@@ -8,6 +8,11 @@ fn passphrase() -> Passphrase {
     }
 }
 
+fn backup(scene: &Scene, with_files: bool) -> CreateBackup {
+    let file = backup_file(scene);
+    CreateBackup { file, with_files }
+}
+
 fn backup_file(scene: &Scene) -> BackupFile {
     BackupFile {
         path: scene.data.path().join("backup").into(),
@@ -38,10 +43,7 @@ async fn damaged_and_cancelled_copies_are_named_and_leave_the_backup_usable() {
     api.cancel_file(sender.at(cancelled)).await.unwrap();
     send("whole").await;
 
-    let summary = api
-        .write_backup_with_files(backup_file(&scene))
-        .await
-        .unwrap();
+    let summary = api.create_backup(backup(&scene, true)).await.unwrap();
     let missing = summary.missing.iter().map(|files| files.names.concat());
     assert_eq!(Vec::from_iter(missing), ["damaged", "cancelled"]);
     assert_eq!((summary.transfers, summary.file_bytes), (1, 10));
@@ -56,7 +58,7 @@ async fn joining_again_continues_the_restored_copy_that_has_the_files() {
     let app = App::fresh(scene.data.path(), "new").await;
     sender
         .api()
-        .write_backup_with_files(backup_file(&scene))
+        .create_backup(backup(&scene, true))
         .await
         .unwrap();
     let restored = app.controller.read_backup(backup_file(&scene)).await;
@@ -65,7 +67,7 @@ async fn joining_again_continues_the_restored_copy_that_has_the_files() {
     sender.write("later").await;
     sender
         .api()
-        .write_backup(backup_file(&scene))
+        .create_backup(backup(&scene, false))
         .await
         .unwrap();
     app.controller

@@ -112,7 +112,8 @@ async fn removed_device_does_not_reach_the_clipboard() {
     let (anna, ben) = (&scene.sender, &scene.recipient);
     anna.app.send(&anna.group, "before it knew").await;
     let member = ben.app.group(&ben.group).await.members[0].id.clone();
-    ben.json("remove_member", json!({ "member": member })).await;
+    ben.json("remove_member_with", json!({ "member": member }))
+        .await;
     scene.relay.resume().await;
     pass(RECONNECT_MAX).await;
     assert!(!anna.app.window.group(&anna.group).admits());

@@ -234,7 +234,7 @@ async fn absent_member_has_yet_to_confirm_a_removal_but_an_admission_is_none() {
     assert_eq!((newcomer.reach, newcomer.waiting), (Reach::Reachable, 0));
     assert!(named("Phone").await.unconfirmed_removals.is_empty());
 
-    host.json("remove_member", json!({ "member": newcomer.member }))
+    host.json("remove_member_with", json!({ "member": newcomer.member }))
         .await;
     assert_eq!(named("Phone").await.unconfirmed_removals, ["Tablet"]);
     guest.start().await;

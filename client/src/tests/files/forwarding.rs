@@ -19,7 +19,7 @@ async fn messages_are_forwarded_in_order_as_new_transfers() {
     let files = files.map(|(name, size)| scene.file(name, size));
     let mut sending = anna.sending(&files.each_ref().map(|(path, _)| path.as_path()));
     "Three".clone_into(&mut sending.caption);
-    let sent = anna.api().send_files(sending).await.unwrap();
+    let sent = anna.api().send_transfer(sending).await.unwrap();
     settle().await;
     let text = ben.position(&text).await;
     let photo = ben.position(&photo.id).await;

@@ -78,7 +78,7 @@ async fn url_index_has_captions_but_no_file_names_or_parts_of_urls() {
     let (sender, (path, _)) = (&scene.sender, scene.file("www.example.org.pdf", 10));
     let mut files = sender.sending(&[&path]);
     files.caption = "From https://example.org".to_owned();
-    sender.api().send_files(files).await.unwrap();
+    sender.api().send_transfer(files).await.unwrap();
     let kept = format!("https://example.org/first {} ", "ö".repeat(8_170));
     let cut = format!("{kept}https://example.org.elsewhere.example/second");
     scene.say(&cut).await;

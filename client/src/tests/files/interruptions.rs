@@ -73,7 +73,7 @@ async fn a_command_resumes_transfers_only_when_it_receives() {
     scene.gate.uploads.lift();
 
     let (api, (path, _)) = (sender.settling_command().await, scene.file("second.bin", 9));
-    let second = api.send_files(sender.sending(&[&path])).await.unwrap();
+    let second = api.send_transfer(sender.sending(&[&path])).await.unwrap();
     let state = async |position| api.file_status(sender.at(position)).await.unwrap().state;
     settle().await;
     assert_eq!(state(second.position).await, TransferState::Done);
@@ -92,7 +92,7 @@ async fn the_app_takes_over_an_upload_from_a_command() {
     scene.gate.uploads.stop_at(3 << 20);
     let (api, (path, bytes)) = (scene.sender.command().await, scene.file("a.bin", 4 * MIB));
     let sent = api
-        .send_files(scene.sender.sending(&[&path]))
+        .send_transfer(scene.sender.sending(&[&path]))
         .await
         .unwrap();
     let at = scene.sender.at(sent.position);

@@ -115,7 +115,12 @@ async fn a_restored_offer_is_fetched_once_the_group_is_joined_again() {
             passphrase: "four plain words".to_owned(),
         },
     };
-    let made = recipient.api().write_backup(backup()).await.unwrap();
+    let made = recipient
+        .api()
+        .create_backup(CreateBackup::new(backup()))
+        .await
+        .unwrap()
+        .backup;
     assert_eq!((made.messages, made.file_messages), (2, 1));
 
     let app = App::fresh(scene.data.path(), "new").await;

@@ -231,11 +231,11 @@ async fn photo_is_served_from_its_original_without_the_location() {
     let scene = Scene::new().await;
     let (anna, ben) = (&scene.sender, &scene.recipient);
     let path = scene.file_with("a.jpg", LOCATED_JPEG);
-    let sending = SendFiles {
+    let sending = SendTransfer {
         remove_location: true,
         ..anna.sending(&[&path])
     };
-    let sent = anna.api().send_files(sending).await.unwrap();
+    let sent = anna.api().send_transfer(sending).await.unwrap();
     settle().await;
     let position = ben.position(&sent.id).await;
     let received = ben.kept_bytes(position).await;
@@ -271,12 +271,14 @@ async fn only_copy_is_forwarded_and_backed_up_and_survives_deletions_and_timers(
         device.keep_once(true).await;
         assert_eq!(device.used_bytes().await, 0);
     }
-    let backup = ben.api().write_backup_with_files(BackupFile {
+    let file = BackupFile {
         path: scene.data.path().join("backup").into(),
         passphrase: Passphrase {
             passphrase: "four plain words".to_owned(),
         },
-    });
+    };
+    let with_files = true;
+    let backup = ben.api().create_backup(CreateBackup { file, with_files });
     assert!(backup.await.unwrap().file_bytes >= 9);
     let forward = json!({ "positions": [deleted.received], "to": ben.group });
     ben.json("forward_messages", forward).await;

@@ -10,7 +10,7 @@ async fn files_and_a_folder_are_listed_read_and_saved() {
     let (inner, inner_bytes) = scene.file("album/day/one.raw", 300);
     let mut args = sender.sending(&[&report, inner.ancestors().nth(2).unwrap()]);
     args.caption = "For the meeting".to_owned();
-    let sent = sender.api().send_files(args).await.unwrap();
+    let sent = sender.api().send_transfer(args).await.unwrap();
     settle().await;
     let position = recipient.position(&sent.id).await;
 

@@ -22,7 +22,10 @@ async fn a_command_that_removes_the_only_recipient_deletes_its_files_on_the_rela
     let ben = anna.other_member().await;
     anna.quit().await;
     let command = anna.command().await;
-    command.remove_member(ben).await.unwrap();
+    command
+        .remove_member_with(RemoveMember::new(ben.group, ben.member))
+        .await
+        .unwrap();
     command.close().await;
     // The command may end before the relay has answered its last request.
     until("the deletion", || scene.transfers_on_relay() == 0).await;
@@ -41,7 +44,10 @@ async fn what_a_removed_member_sent_before_it_knew_leaves_no_issue() {
     scene.relay.stop().await;
     scene.sender.start().await;
     let anna = &scene.sender;
-    anna.api().remove_member(member).await.unwrap();
+    anna.api()
+        .remove_member_with(RemoveMember::new(member.group, member.member))
+        .await
+        .unwrap();
     scene.relay.resume().await;
     pass(RECONNECT_MAX).await;
     let engine = anna.api().client.groups.engine(&anna.group).unwrap();

@@ -14,8 +14,8 @@ fn piece(spool: &str, offset: u64, bytes: &[u8]) -> SpoolPiece {
     }
 }
 
-fn spooled(device: &Device, spool: &str, id: &str) -> SendFiles {
-    SendFiles {
+fn spooled(device: &Device, spool: &str, id: &str) -> SendTransfer {
+    SendTransfer {
         items: vec![FileSource::Spooled {
             spool: spool.to_owned(),
             name: "input.txt".to_owned(),
@@ -102,11 +102,11 @@ async fn spooled_pieces_arrive_once_although_calls_are_repeated() {
             .unwrap();
     }
     let sent = api
-        .send_files(spooled(&scene.sender, &spool, &id))
+        .send_transfer(spooled(&scene.sender, &spool, &id))
         .await
         .unwrap();
     let again = api
-        .send_files(spooled(&scene.sender, &spool, &id))
+        .send_transfer(spooled(&scene.sender, &spool, &id))
         .await
         .unwrap();
     assert!(sent == again);
@@ -129,7 +129,7 @@ async fn a_spool_belongs_to_its_session_and_refuses_bad_pieces() {
     let send = async |api: &Connection, remove_location| {
         let mut args = spooled(sender, &spool, &new_client_id());
         args.remove_location = remove_location;
-        cause(api.send_files(args).await.err().unwrap())
+        cause(api.send_transfer(args).await.err().unwrap())
     };
     api.spool(piece(&spool, 0, b"one")).await.unwrap();
     assert_eq!(send(&other, false).await, lost);
@@ -185,7 +185,7 @@ async fn spools_are_limited_and_freed_with_their_session() {
 async fn what_cannot_be_sent_is_refused_and_leaves_no_message() {
     let scene = Scene::new().await;
     let (sender, (path, _)) = (&scene.sender, scene.file("a.bin", 10));
-    let refusal = async |args| sender.api().send_files(args).await.err().unwrap();
+    let refusal = async |args| sender.api().send_transfer(args).await.err().unwrap();
     let absent = path.with_file_name("private name");
     let missing = refusal(sender.sending(&[&path, &absent])).await;
     assert_eq!(missing.path.as_deref(), absent.to_str());
@@ -215,7 +215,7 @@ async fn a_relay_without_file_storage_is_reported_before_anything_is_sent() {
     let disabled = because(ErrorCode::FileRefused, "disabled");
     let checked = sender.api().check_files(in_group(&sender.group)).await;
     assert_eq!(cause(checked.unwrap_err()), disabled);
-    let sent = sender.api().send_files(sender.sending(&[&path])).await;
+    let sent = sender.api().send_transfer(sender.sending(&[&path])).await;
     assert_eq!(cause(sent.err().unwrap()), disabled);
 }
 
@@ -270,11 +270,11 @@ async fn a_location_is_removed_only_on_request() {
     let scene = Scene::new().await;
     let path = scene.file_with("photo.jpg", &photo);
     for remove_location in [false, true] {
-        let args = SendFiles {
+        let args = SendTransfer {
             remove_location,
             ..scene.sender.sending(&[&path])
         };
-        let sent = scene.sender.api().send_files(args).await.unwrap();
+        let sent = scene.sender.api().send_transfer(args).await.unwrap();
         settle().await;
         let position = scene.recipient.position(&sent.id).await;
         let received = scene.recipient.kept_bytes(position).await;

@@ -19,7 +19,7 @@ type Batch = Vec<(u32, Held)>;
 
 impl WindowSession {
     /// Sends each image as a message of its own, then everything else as one. The first message
-    /// has the caption, and answers the one at `reply_to`. All of them go to the same devices.
+    /// has the caption, and answers the one at `args.reply_to`. All of them go to the same devices.
     ///
     /// # Errors
     ///
@@ -27,8 +27,6 @@ impl WindowSession {
     pub(in crate::window) async fn send_held(
         &self,
         args: SendAttachments,
-        reply_to: Option<u64>,
-        to: Option<&[String]>,
     ) -> Result<SentAttachments, Error> {
         // A second click waits here, and then finds its attachments gone.
         let _sending = self.sending.lock().await;
@@ -38,6 +36,7 @@ impl WindowSession {
             return Err(ErrorCode::MessageEmpty.into());
         }
         // Only the first message is a reply, so the others can't inherit its addressees.
+        let (to, reply_to) = (args.to.as_deref(), args.reply_to);
         let to = self.client.address(&args.group, to, reply_to).await?;
         let mut outcome = SentAttachments::default();
         for batch in blocking(move || batches(sources)).await? {
