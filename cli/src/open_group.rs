@@ -111,7 +111,10 @@ impl OpenGroup<'_> {
             return Ok(Vec::new());
         }
         let positions = page.iter().map(|message| message.position).collect();
-        let args = view::ReadProvenance::new(self.id.clone(), positions);
+        let args = view::ReadProvenance {
+            group: self.id.clone(),
+            positions,
+        };
         or_default_if_unknown(self.api.addressed_messages(args).await)
     }
 

@@ -37,7 +37,11 @@ pub(super) async fn approve(group: &OpenGroup<'_>, args: RelayIn) -> Result<(), 
     APPROVE
         .confirm(!output.is_interactive(), &mut None, output)
         .await?;
-    let approval = SetApproval::new(args.group, relay.unapproved, true);
+    let approval = SetApproval {
+        group: args.group,
+        addresses: relay.unapproved,
+        approved: true,
+    };
     Ok(group.api.set_approval(approval).await?)
 }
 

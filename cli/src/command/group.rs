@@ -79,7 +79,7 @@ async fn create_here(cli: &Invocation, new: &GroupNew) -> Result<(), Failure> {
         super::profile::init(cli, &Init::default()).await?;
     }
     let (api, output) = (cli.api().await?, cli.output);
-    let id = match api.host_group(view::HostGroup::new(name)).await {
+    let id = match api.host_group(view::HostGroup { name }).await {
         Err(error) if error.is_unknown_method() => {
             return Err(Failure::new("daemon-too-old", Exit::Profile));
         }

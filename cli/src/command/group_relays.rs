@@ -39,7 +39,10 @@ pub(super) async fn run(cli: &Invocation, args: &GroupRelays) -> Result<(), Fail
 
 async fn apply(group: &OpenGroup<'_>, change: &RelayChange) -> Result<(), Failure> {
     group.prepare_to_write().await?;
-    let args = |listed: &ListedRelay| RelayIn::new(group.id.clone(), listed.relay.clone());
+    let args = |listed: &ListedRelay| RelayIn {
+        group: group.id.clone(),
+        relay: listed.relay.clone(),
+    };
     match change {
         RelayChange::Add {
             address,
@@ -48,7 +51,12 @@ async fn apply(group: &OpenGroup<'_>, change: &RelayChange) -> Result<(), Failur
         } => {
             let address = read_address(address)?;
             let add = async |token| {
-                let args = AddRelay::new(group.id.clone(), address.to_text(), token, *prefer);
+                let args = AddRelay {
+                    group: group.id.clone(),
+                    address: address.to_text(),
+                    access_token: token,
+                    prefer: *prefer,
+                };
                 group.api.add_relay(args).await
             };
             with_token(token.given()?, add).await?;
@@ -57,7 +65,10 @@ async fn apply(group: &OpenGroup<'_>, change: &RelayChange) -> Result<(), Failur
         RelayChange::Retire(listed) => drop(group.api.retire_relay(args(listed)).await?),
         RelayChange::Approve(listed) => super::approval::approve(group, args(listed)).await?,
         RelayChange::StandIn => {
-            let args = SetStandIn::new(Some(group.id.clone()), true);
+            let args = SetStandIn {
+                group: Some(group.id.clone()),
+                on: true,
+            };
             group.api.set_stand_in(args).await?;
             group.output.note("standing-in", &Value::Null);
         }

@@ -170,7 +170,10 @@ impl<'a> Phones<'a> {
         let PhoneReport { phone, name, .. } = self.find(&args.phone).await?;
         if args.no_ntfy || args.ntfy.is_some() {
             let url = args.ntfy.as_deref().map(input::message).transpose()?;
-            let topic = view::SetPhoneNtfy::new(phone.clone(), url.map(|url| url.trim().into()));
+            let topic = view::SetPhoneNtfy {
+                phone: phone.clone(),
+                url: url.map(|url| url.trim().into()),
+            };
             api.set_phone_ntfy(topic).await?;
         }
         if args.test {
@@ -206,19 +209,19 @@ impl<'a> Phones<'a> {
         let api = self.current_api()?;
         if args.default || !args.hosts.is_empty() {
             let hosts = (!args.default).then(|| args.hosts.clone());
-            api.set_push_hosts(view::SetPushHosts::new(hosts)).await?;
+            api.set_push_hosts(view::SetPushHosts { hosts }).await?;
         }
         let hosts = self.settings().await?.push_hosts;
         self.output.print(Report::PushHosts { hosts })
     }
 
     async fn set_address(self, url: Option<String>) -> Result<(), Failure> {
-        let address = view::SetPhoneAddress::new(url);
+        let address = view::SetPhoneAddress { url };
         Ok(self.current_api()?.set_phone_address(address).await?)
     }
 
     async fn set_port(self, port: u16) -> Result<(), Failure> {
-        let port = view::SetPhonePort::new(port);
+        let port = view::SetPhonePort { port };
         Ok(self.current_api()?.set_phone_port(port).await?)
     }
 

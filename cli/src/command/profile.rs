@@ -85,7 +85,13 @@ pub(super) async fn hold(cli: &Invocation, daemon: &Daemon) -> Result<(), Failur
     let api = cli.connect(setup, None).await?;
     // A proxy or a busy port must not keep a service from receiving.
     let standing_in = match daemon.stand_in {
-        true => api.set_stand_in(view::SetStandIn::new(None, true)).await,
+        true => {
+            api.set_stand_in(view::SetStandIn {
+                group: None,
+                on: true,
+            })
+            .await
+        }
         false => Ok(()),
     };
     let state = api.state().await?;

@@ -39,8 +39,10 @@ pub(super) async fn outside(
 ) -> Result<(), Failure> {
     let api = cli.api().await?;
     if let Some(address) = address {
-        api.set_outside_address(SetOutsideAddress::new(unless_off(address)))
-            .await?;
+        api.set_outside_address(SetOutsideAddress {
+            address: unless_off(address),
+        })
+        .await?;
     }
     if let Some(switch) = switch {
         let on = switch == Switch::On;

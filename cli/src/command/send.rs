@@ -41,7 +41,10 @@ pub(super) async fn run(cli: &Invocation, send: &Send) -> Result<(), Failure> {
     let sent = if send.to.is_empty() {
         group.api.send_message(message).await
     } else {
-        let addressed = SendMessageTo::new(message, send.to.clone());
+        let addressed = SendMessageTo {
+            message,
+            to: send.to.clone(),
+        };
         group.api.send_message_to(addressed).await
     };
     let message_id = sent.map_err(|error| suggest_file(error.into()))?.id;
@@ -325,7 +328,10 @@ pub(super) async fn queue_all(group: &OpenGroup<'_>, texts: Vec<String>) -> Resu
     let texts = Vec::from_iter(texts.into_iter().map(NewText::new));
     let (mut done, mut is_held) = (0, false);
     while let Some(rest @ [_, ..]) = texts.get(done..) {
-        let args = view::QueueMessages::new(group.id.clone(), rest.to_vec());
+        let args = view::QueueMessages {
+            group: group.id.clone(),
+            messages: rest.to_vec(),
+        };
         let queued = group.api.queue_messages(args).await;
         match skip_too_large(queued.map_err(Failure::from), group.output)? {
             Some(ids) => {

@@ -15,7 +15,7 @@ pub(super) async fn run(cli: &Invocation, keep_once: Option<Switch>) -> Result<(
         if on {
             cli.output.note("keep-once-warning", &Value::Null);
         }
-        api.set_keep_once(SetKeepOnce::new(on)).await?;
+        api.set_keep_once(SetKeepOnce { on }).await?;
     }
     let freed_bytes = api.drop_due_copies().await?;
     let view = api.storage().await?;

@@ -272,7 +272,10 @@ pub(crate) async fn messages(
     views: Vec<MessageView>,
 ) -> Result<Vec<MessageJson>, Error> {
     let quoted = views.iter().filter_map(MessageView::quoted_position);
-    let args = ReadProvenance::new(source.group.clone(), quoted.collect());
+    let args = ReadProvenance {
+        group: source.group.clone(),
+        positions: quoted.collect(),
+    };
     let offers = ReadDownloads::new(source.group.clone(), &views);
     let group = source.session.client.groups.get(&source.group)?;
     let client = &source.session.client;
@@ -352,7 +355,10 @@ pub(crate) async fn search_page(
     }
     let mut found = BTreeMap::new();
     for (group, positions) in positions {
-        let args = ReadProvenance::new(group.clone(), positions);
+        let args = ReadProvenance {
+            group: group.clone(),
+            positions,
+        };
         let open = source.session.client.groups.get(&group)?;
         found.insert(group, open.conversation.provenance(args).await?);
     }

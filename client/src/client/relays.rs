@@ -62,8 +62,11 @@ impl Client {
             .iter()
             .any(|one| !one.is_own && is_active(one))
         {
-            self.set_stand_in(SetStandIn::new(Some(args.group), false))
-                .await?;
+            self.set_stand_in(SetStandIn {
+                group: Some(args.group),
+                on: false,
+            })
+            .await?;
         } else {
             return Err(RelayListError::LastRelay.into());
         }
@@ -85,8 +88,11 @@ impl Client {
         if args.stand_in {
             // This fails for an unknown member, before any port opens.
             self.removal_preview(&member).await?;
-            self.set_stand_in(SetStandIn::new(Some(member.group.clone()), true))
-                .await?;
+            self.set_stand_in(SetStandIn {
+                group: Some(member.group.clone()),
+                on: true,
+            })
+            .await?;
         }
         let servers = match args.keep_servers {
             true => AddedServers::Keep,

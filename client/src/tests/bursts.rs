@@ -9,7 +9,10 @@ fn new_texts(texts: &[&str]) -> Vec<NewText> {
 
 impl App {
     async fn queue(&self, group: &str, texts: &[NewText]) -> Result<Vec<String>, Error> {
-        let args = QueueMessages::new(group.to_owned(), texts.to_vec());
+        let args = QueueMessages {
+            group: group.to_owned(),
+            messages: texts.to_vec(),
+        };
         self.controller.queue_messages(args).await
     }
 

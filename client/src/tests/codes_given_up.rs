@@ -240,7 +240,12 @@ async fn a_code_ends_with_its_window_whatever_closes_it() {
                     .clone();
                 let group = pair.phone_group.clone();
                 phone
-                    .remove_member_with(RemoveMember::new(group, member))
+                    .remove_member_with(RemoveMember {
+                        group,
+                        member,
+                        keep_servers: false,
+                        stand_in: false,
+                    })
                     .await
                     .unwrap();
             }

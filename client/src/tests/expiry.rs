@@ -31,7 +31,10 @@ impl App {
         self.json("send_message", reply).await;
         self.json("set_timer", timer(Some(LIFETIME_S))).await;
         let texts = (0..more).map(|_| NewText::new(MARKER.to_owned()));
-        let markers = QueueMessages::new(group.clone(), texts.collect());
+        let markers = QueueMessages {
+            group: group.clone(),
+            messages: texts.collect(),
+        };
         let queued = self.controller.queue_messages(markers).await;
         assert_eq!(queued.unwrap().len(), more);
         group

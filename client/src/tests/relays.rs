@@ -27,7 +27,10 @@ impl App {
 
     async fn stand_in(&self, group: &str, on: bool) -> Result<(), Error> {
         self.controller
-            .set_stand_in(SetStandIn::new(Some(group.to_owned()), on))
+            .set_stand_in(SetStandIn {
+                group: Some(group.to_owned()),
+                on,
+            })
             .await
     }
 
@@ -37,7 +40,12 @@ impl App {
         server: &TestRelay,
         token: Option<String>,
     ) -> Result<GroupRelayView, Error> {
-        let args = AddRelay::new(group.to_owned(), server.address().to_text(), token, true);
+        let args = AddRelay {
+            group: group.to_owned(),
+            address: server.address().to_text(),
+            access_token: token,
+            prefer: true,
+        };
         self.controller.add_relay(args).await
     }
 
@@ -55,7 +63,10 @@ impl App {
 }
 
 fn relay_in(group: &str, relay: &str) -> RelayIn {
-    RelayIn::new(group.to_owned(), relay.to_owned())
+    RelayIn {
+        group: group.to_owned(),
+        relay: relay.to_owned(),
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -394,7 +405,12 @@ async fn removal_drops_the_hosts_relay_and_keeps_its_server_only_on_request() {
             ConnectionState::Connected
         );
         let member = app.group(group).await.members.remove(0).id;
-        let mut removal = RemoveMember::new(group.clone(), member.clone());
+        let mut removal = RemoveMember {
+            group: group.clone(),
+            member: member.clone(),
+            keep_servers: false,
+            stand_in: false,
+        };
         let args = MemberIn {
             group: group.clone(),
             member,
@@ -437,7 +453,12 @@ async fn removed_founders_relay_gets_no_token_and_is_not_shared() {
     let pair = Pair::new().await;
     let (app, group) = (&pair.phone, &pair.phone_group);
     let member = app.group(group).await.members.remove(0).id;
-    let mut removal = RemoveMember::new(group.clone(), member);
+    let mut removal = RemoveMember {
+        group: group.clone(),
+        member,
+        keep_servers: false,
+        stand_in: false,
+    };
     removal.stand_in = true;
     app.controller.remove_member_with(removal).await.unwrap();
 

@@ -45,13 +45,6 @@ pub struct SendMessageTo {
     pub to: Vec<String>,
 }
 
-impl SendMessageTo {
-    /// Sends `message` to the devices in `to`.
-    pub const fn new(message: SendMessage, to: Vec<String>) -> Self {
-        Self { message, to }
-    }
-}
-
 /// The arguments of `send_transfer_to`.
 #[derive(Serialize, Deserialize)]
 pub struct SendTransferTo {
@@ -62,13 +55,6 @@ pub struct SendTransferTo {
     pub to: Vec<String>,
 }
 
-impl SendTransferTo {
-    /// Sends `transfer` to the devices in `to`.
-    pub const fn new(transfer: SendTransfer, to: Vec<String>) -> Self {
-        Self { transfer, to }
-    }
-}
-
 /// Some devices of a group.
 #[derive(Clone, Serialize, Deserialize, TS)]
 pub struct DevicesIn {
@@ -76,11 +62,4 @@ pub struct DevicesIn {
     pub group: String,
     /// The devices, as for `send_message_to`.
     pub to: Vec<String>,
-}
-
-impl DevicesIn {
-    /// Names the devices `to` of `group`.
-    pub const fn new(group: String, to: Vec<String>) -> Self {
-        Self { group, to }
-    }
 }

@@ -485,13 +485,6 @@ pub struct HostGroup {
     pub name: String,
 }
 
-impl HostGroup {
-    /// Asks for a group with this name.
-    pub const fn new(name: String) -> Self {
-        Self { name }
-    }
-}
-
 /// The arguments of `receive`.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct Receive {

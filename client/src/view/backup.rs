@@ -110,16 +110,6 @@ pub struct CreateBackup {
     pub with_files: bool,
 }
 
-impl CreateBackup {
-    /// Writes to `file`, without the contents of files.
-    pub const fn new(file: BackupFile) -> Self {
-        Self {
-            file,
-            with_files: false,
-        }
-    }
-}
-
 /// The arguments of `start_backup_stream` and `back_up`.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -130,17 +120,6 @@ pub struct StartBackup {
     /// Whether to include the contents of files.
     #[serde(default)]
     pub with_files: bool,
-}
-
-impl StartBackup {
-    /// Creates the arguments.
-    #[must_use]
-    pub const fn new(passphrase: Passphrase, with_files: bool) -> Self {
-        Self {
-            passphrase,
-            with_files,
-        }
-    }
 }
 
 /// The answer of `read_backup_stream`.

@@ -61,13 +61,6 @@ pub struct SendByCode {
     pub relay: Option<String>,
 }
 
-impl SendByCode {
-    /// Offers `paths` at `relay`.
-    pub const fn new(paths: Vec<FilePath>, relay: Option<String>) -> Self {
-        Self { paths, relay }
-    }
-}
-
 /// The answer of `receive_by_code`.
 #[derive(Serialize, Deserialize, TS, Zeroize, ZeroizeOnDrop)]
 pub struct ReceivedByCode {
@@ -80,11 +73,4 @@ pub struct ReceivedByCode {
 pub struct AcceptByCode {
     /// The absolute path of the folder to save in. A name that is taken there gets a number.
     pub folder: FilePath,
-}
-
-impl AcceptByCode {
-    /// Saves the offered files in `folder`.
-    pub const fn new(folder: FilePath) -> Self {
-        Self { folder }
-    }
 }

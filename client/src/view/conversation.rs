@@ -84,13 +84,6 @@ pub struct QueueMessages {
     pub messages: Vec<NewText>,
 }
 
-impl QueueMessages {
-    /// Sends `messages` to `group`.
-    pub const fn new(group: String, messages: Vec<NewText>) -> Self {
-        Self { group, messages }
-    }
-}
-
 /// A text to send.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct NewText {
@@ -115,13 +108,6 @@ pub struct ReadProvenance {
     pub group: String,
     /// The messages. Only the first 1,000 are read.
     pub positions: Vec<u64>,
-}
-
-impl ReadProvenance {
-    /// Asks about the messages at `positions`.
-    pub const fn new(group: String, positions: Vec<u64>) -> Self {
-        Self { group, positions }
-    }
 }
 
 /// How a message reached this device.

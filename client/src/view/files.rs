@@ -349,13 +349,6 @@ pub struct SetAutoSave {
     pub folder: Option<FilePath>,
 }
 
-impl SetAutoSave {
-    /// Saves the files that arrive in `group` from now on in `folder`, or none.
-    pub const fn new(group: String, folder: Option<FilePath>) -> Self {
-        Self { group, folder }
-    }
-}
-
 /// Where a group's files are saved automatically.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 pub struct AutoSaveView {

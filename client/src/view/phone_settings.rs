@@ -44,27 +44,11 @@ pub struct SetPhoneAddress {
     pub url: Option<String>,
 }
 
-impl SetPhoneAddress {
-    /// Sets the address, or removes it.
-    #[must_use]
-    pub const fn new(url: Option<String>) -> Self {
-        Self { url }
-    }
-}
-
 /// The arguments of `set_phone_port`.
 #[derive(Clone, Copy, Serialize, Deserialize, TS)]
 pub struct SetPhonePort {
     /// The TCP port, from 1 to 65535.
     pub port: u16,
-}
-
-impl SetPhonePort {
-    /// Selects `port`.
-    #[must_use]
-    pub const fn new(port: u16) -> Self {
-        Self { port }
-    }
 }
 
 /// The arguments of `set_push_hosts`.
@@ -74,14 +58,6 @@ pub struct SetPushHosts {
     pub hosts: Option<Vec<String>>,
 }
 
-impl SetPushHosts {
-    /// Replaces the list, or restores the default one.
-    #[must_use]
-    pub const fn new(hosts: Option<Vec<String>>) -> Self {
-        Self { hosts }
-    }
-}
-
 /// The arguments of `set_phone_ntfy`.
 #[derive(Clone, Serialize, Deserialize, TS)]
 pub struct SetPhoneNtfy {
@@ -89,14 +65,6 @@ pub struct SetPhoneNtfy {
     pub phone: String,
     /// The URL of the topic; null removes it.
     pub url: Option<String>,
-}
-
-impl SetPhoneNtfy {
-    /// Sets a phone's topic, or removes it.
-    #[must_use]
-    pub const fn new(phone: String, url: Option<String>) -> Self {
-        Self { phone, url }
-    }
 }
 
 /// An address at which paired phones open their page.
@@ -116,12 +84,4 @@ pub struct PhonePage {
 pub struct ContinuePhone {
     /// The known phone's id; null for a new phone.
     pub phone: Option<String>,
-}
-
-impl ContinuePhone {
-    /// Chooses a known phone, or a new one.
-    #[must_use]
-    pub const fn new(phone: Option<String>) -> Self {
-        Self { phone }
-    }
 }

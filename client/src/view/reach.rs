@@ -67,13 +67,6 @@ pub struct SetOutsideAddress {
     pub address: Option<String>,
 }
 
-impl SetOutsideAddress {
-    /// Creates the arguments.
-    pub const fn new(address: Option<String>) -> Self {
-        Self { address }
-    }
-}
-
 /// The open invitation, for a device in another network.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]

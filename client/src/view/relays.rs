@@ -118,13 +118,6 @@ pub struct SetStandIn {
     pub on: bool,
 }
 
-impl SetStandIn {
-    /// Creates the arguments.
-    pub const fn new(group: Option<String>, on: bool) -> Self {
-        Self { group, on }
-    }
-}
-
 /// The arguments of `add_relay`. Erased from memory when dropped.
 #[derive(Serialize, Deserialize, TS, Zeroize, ZeroizeOnDrop)]
 #[serde(rename_all = "camelCase")]
@@ -140,23 +133,6 @@ pub struct AddRelay {
     pub prefer: bool,
 }
 
-impl AddRelay {
-    /// Creates the arguments.
-    pub const fn new(
-        group: String,
-        address: String,
-        access_token: Option<String>,
-        prefer: bool,
-    ) -> Self {
-        Self {
-            group,
-            address,
-            access_token,
-            prefer,
-        }
-    }
-}
-
 /// The arguments of the commands that act on one relay of a group.
 #[derive(Clone, Serialize, Deserialize, TS)]
 pub struct RelayIn {
@@ -164,13 +140,6 @@ pub struct RelayIn {
     pub group: String,
     /// The relay's name or address, or at least eight digits from the start of its key.
     pub relay: String,
-}
-
-impl RelayIn {
-    /// Creates the arguments.
-    pub const fn new(group: String, relay: String) -> Self {
-        Self { group, relay }
-    }
 }
 
 /// The arguments of `set_approval`.
@@ -182,17 +151,6 @@ pub struct SetApproval {
     pub addresses: Vec<String>,
     /// Whether this device may try them. If not, it stops suggesting them.
     pub approved: bool,
-}
-
-impl SetApproval {
-    /// Creates the arguments.
-    pub const fn new(group: String, addresses: Vec<String>, approved: bool) -> Self {
-        Self {
-            group,
-            addresses,
-            approved,
-        }
-    }
 }
 
 /// What removing a member would do to a group's relays.
@@ -235,18 +193,6 @@ pub struct RemoveMember {
     /// Whether the relay on this computer starts serving the group first.
     #[serde(default)]
     pub stand_in: bool,
-}
-
-impl RemoveMember {
-    /// Creates the arguments, with both options off.
-    pub const fn new(group: String, member: String) -> Self {
-        Self {
-            group,
-            member,
-            keep_servers: false,
-            stand_in: false,
-        }
-    }
 }
 
 /// One change to a group's relays.

@@ -25,14 +25,3 @@ pub struct CheckSave {
     /// The save's id.
     pub id: String,
 }
-
-impl CheckSave {
-    /// Checks the save `id` of the message at `position`.
-    pub const fn new(group: String, position: u64, id: String) -> Self {
-        Self {
-            group,
-            position,
-            id,
-        }
-    }
-}

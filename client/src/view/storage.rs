@@ -36,10 +36,3 @@ pub struct SetKeepOnce {
     /// Whether copies are dropped.
     pub on: bool,
 }
-
-impl SetKeepOnce {
-    /// Makes the choice for all groups of the profile.
-    pub const fn new(on: bool) -> Self {
-        Self { on }
-    }
-}

@@ -101,7 +101,10 @@ impl World {
     async fn take_for(&mut self, actor: usize, step: Step, name: &str) {
         let device = &self.devices[actor];
         until_async("the addressee is known", async || {
-            let args = DevicesIn::new(device.group.clone(), vec![name.to_owned()]);
+            let args = DevicesIn {
+                group: device.group.clone(),
+                to: vec![name.to_owned()],
+            };
             device.api().check_addressees(args).await.is_ok()
         })
         .await;
@@ -179,9 +182,7 @@ async fn stand_by_as_older_member(world: &mut World) {
         reply_to: None,
     };
     let to = vec!["Device 1".to_owned(), "Older".to_owned()];
-    let refused = sender
-        .api()
-        .send_message_to(SendMessageTo::new(message, to));
+    let refused = sender.api().send_message_to(SendMessageTo { message, to });
     assert_eq!(refused.await.map(drop).unwrap_err().reason, "toOutdated");
 
     world.take_for(0, Step::TextToSome, "Device 1").await;

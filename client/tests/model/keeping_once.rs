@@ -71,7 +71,7 @@ impl World {
     /// The actor agrees to keep files once. A month later, every member drops what is due.
     pub(crate) async fn drop_copies(&mut self, actor: usize) {
         let were_off = self.start_all().await;
-        let choice = SetKeepOnce::new(true);
+        let choice = SetKeepOnce { on: true };
         let api = self.devices[actor].api();
         api.set_keep_once(choice).await.unwrap();
         self.model.keeping_once.insert(actor);

@@ -82,7 +82,10 @@ impl World {
         };
         self.devices[actor]
             .api()
-            .create_backup(CreateBackup::new(file()))
+            .create_backup(CreateBackup {
+                file: file(),
+                with_files: false,
+            })
             .await
             .unwrap();
         let mut restored = Device::new(&self.clock).await;

@@ -205,7 +205,7 @@ impl World {
         let message = text_message(device, marker, None);
         let sent = match ids {
             Some(ids) => {
-                let addressed = SendMessageTo::new(message, ids);
+                let addressed = SendMessageTo { message, to: ids };
                 device.api().send_message_to(addressed).await
             }
             None => device.api().send_message(message).await,
@@ -249,7 +249,10 @@ impl World {
         };
         let sent = match ids {
             Some(ids) => {
-                let addressed = SendTransferTo::new(files, ids);
+                let addressed = SendTransferTo {
+                    transfer: files,
+                    to: ids,
+                };
                 device.api().send_transfer_to(addressed).await
             }
             None => device.api().send_transfer(files).await,
@@ -328,7 +331,12 @@ impl World {
         let group = device.group.clone();
         device
             .api()
-            .remove_member_with(RemoveMember::new(group, member))
+            .remove_member_with(RemoveMember {
+                group,
+                member,
+                keep_servers: false,
+                stand_in: false,
+            })
             .await
             .unwrap();
         self.model.members.remove(&removed);

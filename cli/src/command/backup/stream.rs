@@ -44,7 +44,10 @@ pub(super) async fn write(
     with_files: bool,
 ) -> Result<BackupSummary, Failure> {
     let (mut output, mut end) = (tokio::io::stdout(), interrupted());
-    let args = StartBackup::new(passphrase_argument(passphrase), with_files);
+    let args = StartBackup {
+        passphrase: passphrase_argument(passphrase),
+        with_files,
+    };
     api.start_backup_stream(args).await?;
     loop {
         let piece = api.read_backup_stream().await?;

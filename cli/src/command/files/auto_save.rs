@@ -27,7 +27,10 @@ pub(in crate::command) async fn run(cli: &Invocation, args: &GroupSaveTo) -> Res
         if let Some(Folder(path)) = &folder {
             check_reach(group.api, path).await?;
         }
-        let change = SetAutoSave::new(group.id.clone(), folder.map(|folder| folder.0.into()));
+        let change = SetAutoSave {
+            group: group.id.clone(),
+            folder: folder.map(|folder| folder.0.into()),
+        };
         group.api.set_auto_save(change).await?;
     }
     let view = group.api.auto_save(group.args()).await?;

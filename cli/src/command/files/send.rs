@@ -101,7 +101,10 @@ async fn queue_by_holder(
     let sent = if args.to.is_empty() {
         group.api.send_transfer(files).await?
     } else {
-        let addressed = view::SendTransferTo::new(files, args.to.clone());
+        let addressed = view::SendTransferTo {
+            transfer: files,
+            to: args.to.clone(),
+        };
         group.api.send_transfer_to(addressed).await?
     };
     Ok((sent, limit))
@@ -134,7 +137,10 @@ async fn check_early(group: &OpenGroup<'_>, args: &Send) -> Result<(), Failure> 
     if args.to.is_empty() {
         return Ok(group.api.check_files(group.args()).await?);
     }
-    let devices = view::DevicesIn::new(group.id.clone(), args.to.clone());
+    let devices = view::DevicesIn {
+        group: group.id.clone(),
+        to: args.to.clone(),
+    };
     Ok(group.api.check_addressees(devices).await?)
 }
 

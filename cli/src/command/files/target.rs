@@ -160,7 +160,11 @@ impl<'a> Target<'a> {
     /// For a save without an id, only the name and the sizes can be compared.
     async fn is_unchanged(&self, save: &Finished) -> Result<bool, Failure> {
         if let Some(id) = &save.id {
-            let check = view::CheckSave::new(self.group.id.clone(), self.position, id.clone());
+            let check = view::CheckSave {
+                group: self.group.id.clone(),
+                position: self.position,
+                id: id.clone(),
+            };
             return Ok(self.group.api.check_save(check).await?);
         }
         let message = message_at(self.group, self.position).await?;

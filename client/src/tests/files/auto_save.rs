@@ -9,10 +9,10 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(10);
 
 impl Device {
     async fn save_automatically(&self, folder: Option<&Path>) {
-        let args = SetAutoSave::new(
-            self.group.clone(),
-            folder.map(|path| path.to_owned().into()),
-        );
+        let args = SetAutoSave {
+            group: self.group.clone(),
+            folder: folder.map(|path| path.to_owned().into()),
+        };
         self.api().set_auto_save(args).await.unwrap();
     }
 
@@ -111,7 +111,10 @@ async fn folder_must_be_absolute_and_exist() {
         ("here".into(), "path"),
         (data.path().join("gone"), "folderMissing"),
     ] {
-        let args = SetAutoSave::new(group.clone(), Some(folder.into()));
+        let args = SetAutoSave {
+            group: group.clone(),
+            folder: Some(folder.into()),
+        };
         let refused = app.controller.set_auto_save(args).await.unwrap_err();
         assert_eq!(refused.reason, reason);
     }

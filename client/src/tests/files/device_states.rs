@@ -146,7 +146,12 @@ async fn message_on_the_hosts_relay_leaves_through_a_server_that_is_added() {
     host.write_expecting(DeliveryState::OnRelay).await;
     assert_eq!(host.backlog().await, (Reach::Unreachable, 1, 1));
     let server = TestRelay::start().await;
-    let args = AddRelay::new(host.group.clone(), server.address().to_text(), None, false);
+    let args = AddRelay {
+        group: host.group.clone(),
+        address: server.address().to_text(),
+        access_token: None,
+        prefer: false,
+    };
     host.api().add_relay(args).await.unwrap();
     settle().await;
     assert_eq!(host.backlog().await, (Reach::Unknown, 1, 0));

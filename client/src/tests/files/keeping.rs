@@ -117,7 +117,10 @@ async fn a_restored_offer_is_fetched_once_the_group_is_joined_again() {
     };
     let made = recipient
         .api()
-        .create_backup(CreateBackup::new(backup()))
+        .create_backup(CreateBackup {
+            file: backup(),
+            with_files: false,
+        })
         .await
         .unwrap()
         .backup;

@@ -46,7 +46,7 @@ impl Scene {
 
 impl Device {
     async fn keep_once(&self, on: bool) -> u64 {
-        let choice = SetKeepOnce::new(on);
+        let choice = SetKeepOnce { on };
         self.api().set_keep_once(choice).await.unwrap();
         self.api().drop_due_copies().await.unwrap()
     }
@@ -196,7 +196,10 @@ async fn copy_stays_while_a_member_waits_for_it() {
     let command = anna.settling_command().await;
     let group = in_group(&anna.group);
     command.prepare_to_write(group).await.unwrap();
-    command.set_keep_once(SetKeepOnce::new(true)).await.unwrap();
+    command
+        .set_keep_once(SetKeepOnce { on: true })
+        .await
+        .unwrap();
     assert_eq!(command.drop_due_copies().await.unwrap(), 0);
     command.receive(Receive { group: None }).await.unwrap();
     settle().await;
@@ -314,7 +317,7 @@ async fn pass_looks_at_each_copy_once_and_a_monthly_sweep_retries_the_rest() {
     let new = scene.share_and_save("new", 9).await.received;
     let ben = &mut scene.recipient;
     ben.api()
-        .set_keep_once(SetKeepOnce::new(true))
+        .set_keep_once(SetKeepOnce { on: true })
         .await
         .unwrap();
     ben.app.clock.advance(29 * DAY_MS);

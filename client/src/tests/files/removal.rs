@@ -23,7 +23,12 @@ async fn a_command_that_removes_the_only_recipient_deletes_its_files_on_the_rela
     anna.quit().await;
     let command = anna.command().await;
     command
-        .remove_member_with(RemoveMember::new(ben.group, ben.member))
+        .remove_member_with(RemoveMember {
+            group: ben.group,
+            member: ben.member,
+            keep_servers: false,
+            stand_in: false,
+        })
         .await
         .unwrap();
     command.close().await;
@@ -45,7 +50,12 @@ async fn what_a_removed_member_sent_before_it_knew_leaves_no_issue() {
     scene.sender.start().await;
     let anna = &scene.sender;
     anna.api()
-        .remove_member_with(RemoveMember::new(member.group, member.member))
+        .remove_member_with(RemoveMember {
+            group: member.group,
+            member: member.member,
+            keep_servers: false,
+            stand_in: false,
+        })
         .await
         .unwrap();
     scene.relay.resume().await;

@@ -27,7 +27,9 @@ async fn store_address(app: &App, url: &str) {
 }
 
 async fn set_address(app: &App, url: Option<&str>) {
-    let args = SetPhoneAddress::new(url.map(str::to_owned));
+    let args = SetPhoneAddress {
+        url: url.map(str::to_owned),
+    };
     app.controller.set_phone_address(args).await.unwrap();
 }
 
@@ -146,7 +148,7 @@ async fn address_and_port_can_be_set_before_the_first_pairing() {
     let drawn = app.phones().await.port;
     assert_ne!(drawn, 0);
 
-    let set_port = |port| app.controller.set_phone_port(SetPhonePort::new(port));
+    let set_port = |port| app.controller.set_phone_port(SetPhonePort { port });
     // On Windows, a port is taken only for the same address.
     let taken = TcpListener::bind(app.controller.client.relay.listen_address(0)).unwrap();
     let port = taken.local_addr().unwrap().port();

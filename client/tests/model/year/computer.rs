@@ -83,7 +83,10 @@ impl Computer {
         for relay in self.relays().await {
             if relay.needs_approval {
                 // The group or the relay may have ended meanwhile.
-                let relay = RelayIn::new(device.group.clone(), relay.key);
+                let relay = RelayIn {
+                    group: device.group.clone(),
+                    relay: relay.key,
+                };
                 let _ = api.approve_relay(relay).await;
             }
         }

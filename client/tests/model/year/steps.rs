@@ -189,7 +189,10 @@ impl Year {
             id: None,
             reply_to: None,
         };
-        let args = SendMessageTo::new(text, vec![self.computers[to].device.member_id()]);
+        let args = SendMessageTo {
+            message: text,
+            to: vec![self.computers[to].device.member_id()],
+        };
         match device.api().send_message_to(args).await {
             Ok(_) => drop(self.addressed.insert(message, [actor, to])),
             Err(error) => assert!(
@@ -229,9 +232,18 @@ impl Year {
         let (device, address) = (&self.computers[actor].device, self.relays[1].address());
         let (api, group) = (device.api(), device.group.clone());
         let result = if action == "retire" {
-            api.retire_relay(RelayIn::new(group, address)).await
+            api.retire_relay(RelayIn {
+                group,
+                relay: address,
+            })
+            .await
         } else {
-            let relay = AddRelay::new(group, address, None, action == "prefer");
+            let relay = AddRelay {
+                group,
+                address,
+                access_token: None,
+                prefer: action == "prefer",
+            };
             api.add_relay(relay).await
         };
         eprintln!("    {action}: {:?}", result.map(drop));
@@ -251,7 +263,12 @@ impl Year {
         if !is_listed(target) || !knows_guests || !self.stays_connected(target, None) {
             return;
         }
-        let mut removal = RemoveMember::new(device.group.clone(), id_of(target));
+        let mut removal = RemoveMember {
+            group: device.group.clone(),
+            member: id_of(target),
+            keep_servers: false,
+            stand_in: false,
+        };
         removal.keep_servers = true;
         let result = match target == actor {
             true => device.api().leave_group(device.args()).await,
