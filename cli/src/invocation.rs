@@ -4,7 +4,6 @@ use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 use std::time::Duration;
 
-use sealpost_client::internal::connect_reporting_upgrades;
 use sealpost_client::profile::{self, APP_PROFILE};
 use sealpost_client::rpc::Connection;
 use sealpost_client::{Error, Mode, Setup, view};
@@ -100,7 +99,15 @@ impl Invocation {
                 .or_else(|| passphrase::KEY_FILE.prompt("current").ok())
         };
         let on_upgrade = progress::upgrade_bar(self.output);
-        let open = || connect_reporting_upgrades(setup, Box::new(ask), on_upgrade);
+        let open = || {
+            Connection::open(
+                Setup {
+                    on_upgrade,
+                    ..setup
+                },
+                Box::new(ask),
+            )
+        };
         Ok(self.api.get_or_try_init(open).await?)
     }
 

@@ -80,16 +80,7 @@ impl OpenGroup<'_> {
 
     /// Learns of the changes that wait on the relay, without starting downloads or timers.
     pub(crate) async fn read_inbox(&self) -> Result<Freshness, Error> {
-        match self.api.prepare_to_write(self.args()).await {
-            // The app or the daemon of release 0.2 may still be running after an upgrade.
-            Err(error) if error.is_unknown_method() => {
-                Ok(match self.api.catch_up(self.args()).await? {
-                    true => Freshness::Current,
-                    false => Freshness::Offline,
-                })
-            }
-            answer => answer,
-        }
+        self.api.prepare_to_write(self.args()).await
     }
 
     /// Reads the inbox, and warns if that can't be finished.
@@ -115,12 +106,12 @@ impl OpenGroup<'_> {
             group: self.id.clone(),
             positions,
         };
-        or_default_if_unknown(self.api.addressed_messages(args).await)
+        self.api.addressed_messages(args).await
     }
 
     /// Whether the group's only relay is the one in this computer's app or daemon, and neither runs.
     pub(crate) async fn needs_daemon(&self) -> Result<bool, Error> {
-        or_default_if_unknown(self.api.needs_daemon(self.args()).await)
+        self.api.needs_daemon(self.args()).await
     }
 
     pub(crate) async fn note_if_daemon_needed(&self) -> Result<(), Error> {
@@ -175,14 +166,6 @@ impl OpenGroup<'_> {
 pub(crate) fn end_reason(view: &GroupView) -> Option<StatusReason> {
     let is_outside = view.status == GroupStatus::NotJoined;
     view.status_reason.filter(|why| is_outside && why.is_end())
-}
-
-/// Treats a method that an older app or daemon lacks as if it had returned an empty result.
-pub(crate) fn or_default_if_unknown<T: Default>(answer: Result<T, Error>) -> Result<T, Error> {
-    match answer {
-        Err(error) if error.is_unknown_method() => Ok(T::default()),
-        answer => answer,
-    }
 }
 
 /// Fails for a group in which nothing can arrive any more.

@@ -1,7 +1,7 @@
 //! The file in a profile's folder by which `pair --cancel` stops a running `pair`.
 //!
 //! `pair` creates and locks it, and ends when it is gone. A file rather than the socket, so that
-//! cancelling needs no passphrase and reaches a `pair` of release 0.1 too.
+//! cancelling needs no passphrase.
 
 use std::fs::{self, File};
 use std::io;

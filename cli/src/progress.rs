@@ -5,7 +5,6 @@ use std::io::{self, IsTerminal as _};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use indicatif::{MultiProgress, ProgressBar, ProgressFinish, ProgressStyle};
-use sealpost_client::internal::UpgradeListener;
 use sealpost_client::view::{TransferState, TransferView, TransferWait};
 use serde::Serialize;
 use serde_json::json;
@@ -123,7 +122,7 @@ impl Drop for Progress {
 }
 
 /// Returns a listener that shows a bar while a group's database is being upgraded.
-pub(crate) fn upgrade_bar(output: Output) -> UpgradeListener {
+pub(crate) fn upgrade_bar(output: Output) -> Arc<dyn Fn(Option<u8>) + Send + Sync> {
     let bar = Mutex::new(None);
     Arc::new(move |percent| {
         let mut bar = bar.lock().unwrap_or_else(PoisonError::into_inner);

@@ -596,7 +596,7 @@ pub(crate) struct StatusReport {
     pub(crate) rejection: Option<RelayRejection>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) waiting: Vec<WaitingView>,
-    /// How many messages haven't left this computer. Absent if an older app or daemon runs.
+    /// How many messages haven't left this computer. Absent if that can't be read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) waiting_here: Option<u64>,
     #[serde(skip_serializing_if = "Vec::is_empty")]

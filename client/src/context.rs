@@ -6,7 +6,7 @@
 //!   holds [`Context::lifecycle`], so that two such operations never interleave.
 
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, Weak};
+use std::sync::{Arc, Mutex, MutexGuard, Weak};
 
 use sealpost_engine::internal::tasks::Tasks;
 use sealpost_engine::keys::KeyStore;
@@ -56,9 +56,6 @@ pub(crate) struct Access {
     pub(crate) upgrade_percent: Option<u8>,
 }
 
-/// Is told how far the upgrade of a group's database is, in percent, and `None` when it is over.
-pub type UpgradeListener = Arc<dyn Fn(Option<u8>) + Send + Sync>;
-
 pub(crate) type Unlocked = (Arc<Profile>, Arc<dyn KeyStore>);
 
 pub(crate) struct Context {
@@ -66,8 +63,6 @@ pub(crate) struct Context {
     /// The background tasks that the client waits for when it settles.
     pub(crate) tasks: Tasks,
     pub(crate) lifecycle: tokio::sync::Mutex<()>,
-    /// For a program that can't read the state meanwhile, because its own call opens the group.
-    pub(crate) upgrade_listener: OnceLock<UpgradeListener>,
     access: Mutex<Access>,
     listeners: Mutex<Vec<Weak<dyn Listener>>>,
     changes: watch::Sender<()>,
@@ -81,7 +76,6 @@ impl Context {
             tasks: Tasks::new(Arc::clone(&setup.clock)),
             setup,
             lifecycle: tokio::sync::Mutex::default(),
-            upgrade_listener: OnceLock::new(),
             access: Mutex::default(),
             listeners: Mutex::default(),
             changes: watch::Sender::new(()),
@@ -133,9 +127,7 @@ impl Context {
             access.stage = Stage::Starting;
         }
         drop(access);
-        if let Some(listener) = self.upgrade_listener.get() {
-            listener(percent);
-        }
+        (self.setup.on_upgrade)(percent);
         self.changed();
     }
 

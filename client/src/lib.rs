@@ -114,8 +114,6 @@ pub mod internal {
     pub use crate::codes::exchange::{CodeExchange, CodeProgress, CodeRequest};
     pub use crate::codes::local_relay::LocalCodeRelay;
     pub use crate::codes::shared_address::for_other_side;
-    pub use crate::context::UpgradeListener;
     pub use crate::relay::{KEY_FILE, STORE_FILE};
     pub use crate::rpc::caller_files::{Access, CallerFiles, EarlierSave};
-    pub use crate::rpc::connection::connect_reporting_upgrades;
 }

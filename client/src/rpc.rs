@@ -5,12 +5,13 @@
 
 pub(crate) mod caller_files;
 mod channel;
-pub(crate) mod connection;
+mod connection;
 pub(crate) mod fuzzing;
 mod payload;
 mod server;
 mod socket;
 
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tokio::io::{AsyncRead, AsyncWrite};
 
@@ -27,8 +28,30 @@ const EVENTS_MAX: usize = 1_024;
 /// The last notification of a holder that has answered every request that it ran.
 const CLOSING: &str = "closing";
 
+/// The method that returns the holder's [`Version`], also while the profile is locked.
+const VERSION: &str = "version";
+
 /// The internal method behind [`Connection::settle`].
 const SETTLE: &str = "settle";
+
+/// The version of a program.
+#[derive(PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+struct Version {
+    major: u32,
+    minor: u32,
+    patch: u32,
+}
+
+impl Version {
+    fn own() -> Self {
+        let number = |text: &str| text.parse().expect("Cargo sets a number");
+        Self {
+            major: number(env!("CARGO_PKG_VERSION_MAJOR")),
+            minor: number(env!("CARGO_PKG_VERSION_MINOR")),
+            patch: number(env!("CARGO_PKG_VERSION_PATCH")),
+        }
+    }
+}
 
 trait Stream: AsyncRead + AsyncWrite + Send + Unpin + 'static {}
 
@@ -38,15 +61,6 @@ impl<T: AsyncRead + AsyncWrite + Send + Unpin + 'static> Stream for T {}
 fn frame(mut message: Value) -> Vec<u8> {
     message["jsonrpc"] = "2.0".into();
     format!("{message}\n").into_bytes()
-}
-
-impl Error {
-    /// Whether the holder doesn't have the method that was called. An earlier release's app or
-    /// daemon may still be running after an upgrade.
-    #[must_use]
-    pub fn is_unknown_method(&self) -> bool {
-        self.code == ErrorCode::InvalidRequest && self.reason == "method"
-    }
 }
 
 fn unavailable(reason: &str) -> Error {

@@ -483,6 +483,7 @@ impl App {
             keychain: Arc::<MemoryStore>::clone(keychain),
             clock: Arc::<TestClock>::clone(&clock),
             catalogue: Arc::new(CurrentCatalogue::new(Language::English)),
+            on_upgrade: Arc::new(drop),
         };
         change(&mut setup);
         let controller =

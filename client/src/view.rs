@@ -276,19 +276,14 @@ pub struct GroupView {
     /// Whether its files are fetched automatically whatever their size.
     pub fetches_all_files: bool,
     /// Whether its messages raise no notification and leave the tray icon unmarked.
-    #[serde(default)]
     pub muted: bool,
     /// How long new messages are kept, in seconds; null if they don't disappear.
-    #[serde(default)]
     pub timer_seconds: Option<u32>,
     /// When its messages were last cleared on this device; zero if they never were.
-    #[serde(default)]
     pub cleared_at_ms: u64,
     /// Changes whenever `membership_history` may have a new line.
-    #[serde(default)]
     pub history_revision: u32,
     /// Earlier messages on their way to a new device, which may be this one.
-    #[serde(default)]
     pub history_transfer: Option<HistoryTransfer>,
 }
 
@@ -415,7 +410,6 @@ pub struct MemberView {
     pub receives_files: bool,
     /// Whether it has announced that it applies edits, deletions, reactions, timers and new names.
     /// If not, it keeps every message as it first arrived.
-    #[serde(default)]
     pub applies_changes: bool,
 }
 
@@ -589,12 +583,10 @@ pub struct RelayView {
     /// How many of its inboxes are full.
     pub full_inboxes: u64,
     /// The interfaces whose address can be given out, best first.
-    #[serde(default)]
     pub interfaces: Vec<InterfaceView>,
     /// The one that the user chose, while it is up.
     pub interface: Option<String>,
     /// Whether it can be reached from outside its network.
-    #[serde(default)]
     pub outside: OutsideView,
 }
 

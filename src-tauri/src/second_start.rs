@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use crate::options::{Options, PRODUCT_NAME, is_link};
 
 /// Marks an activation token that travels in place of the program's name. The plug-in's call has
-/// no room for one, and no version reads that name, so an older app that still runs understands it.
+/// no room for one, and nothing reads that name.
 const TOKEN_PREFIX: &str = "activation-token=";
 
 /// How long the running app may take to answer, and to quit.
@@ -143,31 +143,18 @@ pub fn hand_over(instance: &str) -> Result<HandOver, NotAnswering> {
 
 /// Waits until no app runs as `instance`, so that the next start isn't handed to one that is ending.
 ///
-/// Release 0.3 may still run after an upgrade, and ignores `--quit`. An app that stays therefore
-/// gets `SIGTERM`, on which every release quits in the same way.
-///
 /// # Errors
 ///
 /// There is no session bus, or the app doesn't end in time.
 #[cfg(target_os = "linux")]
 pub fn wait_for_end(instance: &str) -> anyhow::Result<()> {
     use anyhow::Context as _;
-    use rustix::process::{Pid, Signal, kill_process};
-
-    const SIGNAL_DELAY: std::time::Duration = std::time::Duration::from_secs(2);
 
     let bus = crate::session_bus::connect(ANSWER_TIMEOUT)
         .context("a running app can't be reached without a session bus")?;
-    let (begun, mut is_signalled) = (std::time::Instant::now(), false);
+    let begun = std::time::Instant::now();
     while let Some(process) = process_of(&bus, instance) {
         anyhow::ensure!(begun.elapsed() < ANSWER_TIMEOUT, NotAnswering { process });
-        if begun.elapsed() >= SIGNAL_DELAY
-            && !std::mem::replace(&mut is_signalled, true)
-            && let Some(process) = i32::try_from(process).ok().and_then(Pid::from_raw)
-        {
-            // If this fails, the process has ended, or the timeout reports it.
-            let _ = kill_process(process, Signal::TERM);
-        }
         std::thread::sleep(std::time::Duration::from_millis(20));
     }
     Ok(())

@@ -10,7 +10,7 @@ use serde_json::json;
 use tokio::time::sleep;
 
 use crate::failure::Failure;
-use crate::open_group::{OpenGroup, or_default_if_unknown};
+use crate::open_group::OpenGroup;
 use crate::output::Output;
 use crate::question::Question;
 use crate::report::endpoints;
@@ -25,7 +25,7 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 pub(super) async fn approve(group: &OpenGroup<'_>, args: RelayIn) -> Result<(), Failure> {
     let found = match read_address(&args.relay) {
         Ok(_) => None,
-        Err(_) => or_default_if_unknown(group.api.find_relay(args.clone()).await.map(Some))?,
+        Err(_) => Some(group.api.find_relay(args.clone()).await?),
     };
     let Some(relay) = found.filter(|relay| !relay.unapproved.is_empty()) else {
         group.api.approve_relay(args).await?;

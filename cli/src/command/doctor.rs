@@ -15,7 +15,7 @@ use super::group_relays::{check_unless_one_server, is_worth_listing, main_relay}
 use crate::arguments::Doctor;
 use crate::failure::Failure;
 use crate::invocation::Invocation;
-use crate::open_group::{OpenGroup, or_default_if_unknown};
+use crate::open_group::OpenGroup;
 use crate::output::Output;
 use crate::report::{DiagnosisReport, GroupDiagnosisReport, Report};
 
@@ -108,7 +108,7 @@ async fn test_group(
         group.api.diagnose_group(group.args()),
     );
     tested?;
-    let diagnosis = or_default_if_unknown(diagnosis).unwrap_or_else(|error| {
+    let diagnosis = diagnosis.unwrap_or_else(|error| {
         cli.output.warn(&error.into(), "plain");
         view::GroupDiagnosis::default()
     });

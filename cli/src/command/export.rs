@@ -10,7 +10,6 @@ use crate::arguments::InGroup;
 use crate::failure::{Exit, Failure};
 use crate::interrupt::interrupted;
 use crate::invocation::Invocation;
-use crate::open_group::or_default_if_unknown;
 use crate::output::Output;
 use crate::report::Report;
 
@@ -78,7 +77,7 @@ async fn print(
         };
         after = last.position;
         let addressed = api.export_addressees(view::InExport::new(&page)).await;
-        let addressed = or_default_if_unknown(addressed)?;
+        let addressed = addressed?;
         let reports = page.into_iter().map(Report::from);
         output.print_all(reports.map(|report| report.with_exported_addressees(&addressed)))?;
     }

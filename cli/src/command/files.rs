@@ -19,7 +19,7 @@ use self::follow::{Limit, follow, is_running};
 use crate::arguments::{Files, FilesCommand};
 use crate::failure::{Exit, Failure};
 use crate::invocation::Invocation;
-use crate::open_group::{OpenGroup, or_default_if_unknown};
+use crate::open_group::OpenGroup;
 use crate::output::Output;
 use crate::report::{Report, TransferReport};
 
@@ -82,8 +82,7 @@ async fn print(
     messages: impl Iterator<Item = &MessageView> + Clone,
 ) -> Result<(), Failure> {
     let offers = view::ReadDownloads::new(group.id.clone(), messages.clone());
-    // A holder of release 0.2 lacks the method.
-    let downloads = or_default_if_unknown(group.api.file_downloads(offers).await)?;
+    let downloads = group.api.file_downloads(offers).await?;
     let is_served = !group.api.is_holder().await;
     group.output.print_all(messages.filter_map(|message| {
         let report = TransferReport::new(message, files_of(message)?, &downloads, is_served);

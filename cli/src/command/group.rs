@@ -8,7 +8,7 @@ use sealpost_protocol::name;
 
 use crate::access_token::with_token;
 use crate::arguments::{Group, GroupNew, GroupRelay, GroupToken, Init};
-use crate::failure::{Exit, Failure};
+use crate::failure::Failure;
 use crate::invocation::Invocation;
 use crate::open_group::{OpenGroup, check_connection, end_reason};
 use crate::report::{Report, script_status};
@@ -79,12 +79,7 @@ async fn create_here(cli: &Invocation, new: &GroupNew) -> Result<(), Failure> {
         super::profile::init(cli, &Init::default()).await?;
     }
     let (api, output) = (cli.api().await?, cli.output);
-    let id = match api.host_group(view::HostGroup { name }).await {
-        Err(error) if error.is_unknown_method() => {
-            return Err(Failure::new("daemon-too-old", Exit::Profile));
-        }
-        hosted => hosted?.group,
-    };
+    let id = api.host_group(view::HostGroup { name }).await?.group;
     let group = OpenGroup { api, output, id };
     print(&group).await?;
     Ok(group.note_if_daemon_needed().await?)

@@ -10,7 +10,7 @@ use crate::access_token::with_token;
 use crate::arguments::{GroupRelays, ListedRelay, RelayChange};
 use crate::failure::Failure;
 use crate::invocation::Invocation;
-use crate::open_group::{OpenGroup, or_default_if_unknown};
+use crate::open_group::OpenGroup;
 use crate::report::Report;
 
 pub(super) async fn run(cli: &Invocation, args: &GroupRelays) -> Result<(), Failure> {
@@ -80,7 +80,7 @@ async fn apply(group: &OpenGroup<'_>, change: &RelayChange) -> Result<(), Failur
 pub(super) async fn check_unless_one_server(
     group: &OpenGroup<'_>,
 ) -> Result<Option<GroupRelaysView>, Error> {
-    let listed = or_default_if_unknown(group.api.group_relays(group.args()).await)?;
+    let listed = group.api.group_relays(group.args()).await?;
     let is_server = |relay: &GroupRelayView| relay.kind == GroupRelayKind::Server;
     if !is_worth_listing(&listed) && listed.relays.iter().all(is_server) {
         return Ok(None);

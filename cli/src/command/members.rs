@@ -1,15 +1,13 @@
 //! `members`, `compare` and `remove`: the devices of a group.
 
-use sealpost_client::view::{
-    self, CohesionView, GroupStatus, GroupView, ManifestView, MemberView, ProtectionState,
-};
+use sealpost_client::view::{self, CohesionView, GroupStatus, GroupView, ManifestView, MemberView};
 use sealpost_client::{Error, ErrorCode};
 use serde_json::json;
 
 use crate::arguments::{InGroup, Members, Remove};
 use crate::failure::{Exit, Failure};
 use crate::invocation::{Invocation, pick};
-use crate::open_group::{OpenGroup, or_default_if_unknown};
+use crate::open_group::OpenGroup;
 use crate::question::Question;
 use crate::report::{ProtectionReport, Report};
 
@@ -18,35 +16,20 @@ pub(super) async fn run(cli: &Invocation, args: &Members) -> Result<(), Failure>
     if args.history {
         return history(&group, args).await;
     }
-    let mut view = group.view().await?;
-    let devices = match group.api.protection(group.args()).await {
-        Ok(devices) => Ok(devices),
-        // An app or daemon without this method has no forward secrecy either.
-        Err(error) if error.is_unknown_method() => {
-            view.me.phones = own_phones(&group).await?;
-            Err(ProtectionState::Off)
-        }
-        // Neither a damaged store of phones nor a newer daemon's new state may hide the members.
-        Err(error) => {
-            cli.output.warn(&error.into(), "protection-unknown");
-            Err(ProtectionState::Unknown)
-        }
-    };
+    let view = group.view().await?;
+    // A damaged store of phones must not hide the members.
+    let devices = group.api.protection(group.args()).await;
+    if let Err(error) = &devices {
+        cli.output.warn(&error.clone().into(), "protection-unknown");
+    }
     let reports = sorted(&view).into_iter().map(|member| {
         let protection = match &devices {
             Ok(devices) => ProtectionReport::new(member, devices),
-            Err(state) => ProtectionReport::uniform(member, *state),
+            Err(_) => ProtectionReport::unknown(member),
         };
         report(&view, member, protection, args.keys)
     });
     cli.output.print_all(reports.chain(membership(&view)))
-}
-
-/// The names of this computer's phones that see the group. Only the whole state has them.
-async fn own_phones(group: &OpenGroup<'_>) -> Result<Vec<String>, Error> {
-    let mut groups = group.api.state().await?.groups.into_iter();
-    let view = groups.find(|view| view.id == group.id);
-    Ok(view.map(|view| view.me.phones).unwrap_or_default())
 }
 
 /// Prints the codes that show whether two members hold each other's real keys.
@@ -105,7 +88,7 @@ async fn warn_of_dropped_relays(
     args: &Remove,
 ) -> Result<(), Error> {
     let preview = group.api.removal_preview(member_args(group, &member.id));
-    let preview = or_default_if_unknown(preview.await)?;
+    let preview = preview.await?;
     let outcome = if args.keep_servers {
         preview.keeping
     } else {

@@ -31,7 +31,7 @@ const ACCEPT: Question = Question::new("accept");
 const UPLOAD_STALL: Duration = Duration::from_secs(30);
 
 /// How long after its admission a device may take to announce itself, before the offer of its
-/// history is left to a later command. Release 0.1 never announces itself.
+/// history is left to a later command.
 const ANNOUNCEMENT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// An invitation while this command shows it.
@@ -115,7 +115,7 @@ impl Invitation<'_> {
         let outside = self.group.api.outside_invitation(self.group.args()).await;
         output.print(Report::Invitation {
             link: self.link.clone(),
-            // An older daemon has none, and the loop below reports an invitation that has closed.
+            // The loop below reports an invitation that has closed.
             outside_link: outside.ok().flatten().map(|outside| outside.link),
             minutes: args.good_for.div_ceil(60),
             seconds: args.good_for,
@@ -251,13 +251,8 @@ impl Invitation<'_> {
     async fn is_offer_held(&self, earlier: &[MemberView]) -> Result<bool, Error> {
         let mut members = self.group.view().await?.members;
         members.retain(|one| earlier.iter().all(|known| known.id != one.id));
-        // Every release that announces itself also applies changes.
-        if members.iter().all(|one| one.applies_changes) {
-            return Ok(false);
-        }
-        // An app or daemon without forward secrecy sends the offer at once.
-        let protection = self.group.api.protection(self.group.args()).await;
-        Ok(!protection.is_err_and(|error| error.is_unknown_method()))
+        // Every member that announces itself also applies changes.
+        Ok(members.iter().any(|one| !one.applies_changes))
     }
 
     /// Shows the upload's progress for as long as it advances. Returns whether it is complete.

@@ -28,8 +28,6 @@ const UNPAIR: Question = Question {
 struct Phones<'a> {
     api: &'a Connection,
     output: Output,
-    /// Whether it runs a release without HTTPS addresses and notifications.
-    is_old: bool,
 }
 
 pub(super) async fn run(cli: &Invocation, command: &Phone) -> Result<(), Failure> {
@@ -52,17 +50,8 @@ impl<'a> Phones<'a> {
     async fn connect(cli: &'a Invocation) -> Result<(Self, PhoneSettingsView), Failure> {
         let (api, output) = (cli.api().await?, cli.output);
         // This call fails if only a command holds the profile.
-        let (is_old, settings) = match api.phone_settings().await {
-            Ok(settings) => (false, settings),
-            Err(error) if error.is_unknown_method() => (true, PhoneSettingsView::default()),
-            Err(error) => return Err(error.into()),
-        };
-        let phones = Self {
-            api,
-            output,
-            is_old,
-        };
-        Ok((phones, settings))
+        let settings = api.phone_settings().await?;
+        Ok((Self { api, output }, settings))
     }
 
     async fn list(self, settings: &PhoneSettingsView) -> Result<(), Failure> {
@@ -90,7 +79,7 @@ impl<'a> Phones<'a> {
             None => self.all().await?,
         };
         let mut is_any_shown = false;
-        for page in self.pages().await? {
+        for page in self.api.phone_pages().await? {
             let there = phones.iter().filter(|one| page.phones.contains(&one.phone));
             let names = Vec::from_iter(there.map(|one| one.name.clone()));
             if names.is_empty() {
@@ -160,13 +149,12 @@ impl<'a> Phones<'a> {
         }
         let port = self.api.state().await?.phones.port;
         self.output.print(Report::PhoneAddress {
-            url: self.settings().await?.https_address,
+            url: self.api.phone_settings().await?.https_address,
             port: (port != 0).then_some(port),
         })
     }
 
     async fn notify(self, args: &PhoneNotify) -> Result<(), Failure> {
-        let api = self.current_api()?;
         let PhoneReport { phone, name, .. } = self.find(&args.phone).await?;
         if args.no_ntfy || args.ntfy.is_some() {
             let url = args.ntfy.as_deref().map(input::message).transpose()?;
@@ -174,13 +162,13 @@ impl<'a> Phones<'a> {
                 phone: phone.clone(),
                 url: url.map(|url| url.trim().into()),
             };
-            api.set_phone_ntfy(topic).await?;
+            self.api.set_phone_ntfy(topic).await?;
         }
         if args.test {
             let target = view::OfPhone {
                 phone: phone.clone(),
             };
-            if let Err(error) = api.test_phone_notification(target).await {
+            if let Err(error) = self.api.test_phone_notification(target).await {
                 self.note_answers(&phone).await;
                 return Err(error.into());
             }
@@ -206,50 +194,28 @@ impl<'a> Phones<'a> {
     }
 
     async fn push_hosts(self, args: &PushHosts) -> Result<(), Failure> {
-        let api = self.current_api()?;
         if args.default || !args.hosts.is_empty() {
             let hosts = (!args.default).then(|| args.hosts.clone());
-            api.set_push_hosts(view::SetPushHosts { hosts }).await?;
+            self.api
+                .set_push_hosts(view::SetPushHosts { hosts })
+                .await?;
         }
-        let hosts = self.settings().await?.push_hosts;
+        let hosts = self.api.phone_settings().await?.push_hosts;
         self.output.print(Report::PushHosts { hosts })
     }
 
     async fn set_address(self, url: Option<String>) -> Result<(), Failure> {
         let address = view::SetPhoneAddress { url };
-        Ok(self.current_api()?.set_phone_address(address).await?)
+        Ok(self.api.set_phone_address(address).await?)
     }
 
     async fn set_port(self, port: u16) -> Result<(), Failure> {
         let port = view::SetPhonePort { port };
-        Ok(self.current_api()?.set_phone_port(port).await?)
-    }
-
-    /// The connection, for a call that older releases lack.
-    fn current_api(self) -> Result<&'a Connection, Failure> {
-        match self.is_old {
-            true => Err(too_old()),
-            false => Ok(self.api),
-        }
-    }
-
-    /// Fails for a release that keeps no record of a phone across its pairings.
-    async fn pages(self) -> Result<Vec<view::PhonePage>, Failure> {
-        match self.api.phone_pages().await {
-            Err(error) if error.is_unknown_method() => Err(too_old()),
-            pages => Ok(pages?),
-        }
-    }
-
-    async fn settings(self) -> Result<PhoneSettingsView, Error> {
-        match self.is_old {
-            true => Ok(PhoneSettingsView::default()),
-            false => self.api.phone_settings().await,
-        }
+        Ok(self.api.set_phone_port(port).await?)
     }
 
     async fn all(self) -> Result<Vec<PhoneReport>, Error> {
-        reports(&self.api.state().await?, &self.settings().await?)
+        reports(&self.api.state().await?, &self.api.phone_settings().await?)
     }
 
     async fn find(self, wanted: &str) -> Result<PhoneReport, Failure> {
@@ -268,10 +234,6 @@ impl<'a> Phones<'a> {
         }
         Ok(ids)
     }
-}
-
-fn too_old() -> Failure {
-    Failure::new("daemon-too-old", Exit::Profile)
 }
 
 fn reports(state: &AppView, settings: &PhoneSettingsView) -> Result<Vec<PhoneReport>, Error> {

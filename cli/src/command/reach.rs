@@ -10,7 +10,6 @@ use tokio::time::Instant;
 use crate::arguments::Switch;
 use crate::failure::Failure;
 use crate::invocation::{Invocation, poll_until};
-use crate::open_group::or_default_if_unknown;
 use crate::report::Report;
 
 /// How long a router may take to answer one of the three protocols.
@@ -54,7 +53,7 @@ pub(super) async fn outside(
     cli.output.print(Report::RelayOutside {
         state: view.state,
         address: view.address,
-        chosen_address: or_default_if_unknown(api.outside_address().await)?,
+        chosen_address: api.outside_address().await?,
     })?;
     view.failure.map_or(Ok(()), |error| Err(error.into()))
 }

@@ -231,7 +231,7 @@ pub(super) async fn wait_for_relay(
                 .delivery
                 .as_ref()
                 .map_or((0, 0), |delivery| (delivery.on_relay, delivery.total));
-            // An older app or daemon can't tell, and that is no reason to fail a send.
+            // The message may be gone already, and that is no reason to fail a send.
             let here = waits_here_for(group, &message_id).await;
             group.output.print(Report::Delivery {
                 waits_here_for: here.unwrap_or_default(),

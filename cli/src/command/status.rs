@@ -75,11 +75,10 @@ pub(super) async fn run(cli: &Invocation, args: &InGroup) -> Result<(), Failure>
     Ok(())
 }
 
-/// Neither an older app or daemon nor a damaged store of phones may hide the rest of the status.
+/// A damaged store of phones must not hide the rest of the status.
 async fn device_states(group: &OpenGroup<'_>) -> Option<DeviceStates> {
     match group.api.device_states(group.args()).await {
         Ok(states) => Some(states),
-        Err(error) if error.is_unknown_method() => None,
         Err(error) => {
             group.output.warn(&error.into(), "devices-unknown");
             None

@@ -32,7 +32,7 @@ struct State {
 impl ProtectionReport {
     /// Picks a member's entries from the result of the API's `protection`.
     pub(crate) fn new(member: &MemberView, devices: &[DeviceProtection]) -> Self {
-        let mut report = Self::uniform(member, ProtectionState::Unknown);
+        let mut report = Self::unknown(member);
         let is_member = |one: &&DeviceProtection| one.member.as_ref() == Some(&member.id);
         if member.is_me {
             report.phones = devices.iter().filter_map(own_phone).collect();
@@ -42,19 +42,15 @@ impl ProtectionReport {
         report
     }
 
-    /// Reports one state for every device that this computer exchanges messages with. It knows
-    /// nothing about the link between another member and its phones.
-    pub(crate) fn uniform(member: &MemberView, state: ProtectionState) -> Self {
-        let (state, of_phones) = match member.is_me {
-            true => (None, state),
-            false => (Some(state.into()), ProtectionState::Unknown),
-        };
+    /// Reports that the protection of a member and of its phones isn't known.
+    pub(crate) fn unknown(member: &MemberView) -> Self {
+        let state = ProtectionState::Unknown.into();
         let phones = member.phones.iter().map(|name| Phone {
             name: name.clone(),
-            state: of_phones.into(),
+            state,
         });
         Self {
-            state,
+            state: (!member.is_me).then_some(state),
             phones: phones.collect(),
         }
     }

@@ -642,12 +642,11 @@ fn protection_of_another_members_phone_is_unknown() {
 }
 
 #[test]
-fn older_daemon_gives_no_protection_to_members_or_own_phones() {
-    let off = |member: &MemberView| ProtectionReport::uniform(member, ProtectionState::Off);
-    let [me, other] = [true, false].map(|is_me| json!(member(is_me, off)));
+fn unreadable_protection_is_unknown_for_members_and_phones() {
+    let [me, other] = [true, false].map(|is_me| json!(member(is_me, ProtectionReport::unknown)));
     assert_eq!(me["protection"], Value::Null);
-    assert_eq!(me["phones"][0]["protection"], "off");
-    assert_eq!(other["protection"], "off");
+    assert_eq!(me["phones"][0]["protection"], "unknown");
+    assert_eq!(other["protection"], "unknown");
     assert_eq!(other["phones"][0]["protection"], "unknown");
 }
 

@@ -56,6 +56,9 @@ pub struct Setup {
     pub clock: Arc<dyn Clock>,
     /// The translated user-facing strings.
     pub catalogue: Arc<CurrentCatalogue>,
+    /// Is told how far this process is with upgrading a group's database, in percent, and `None`
+    /// when that is over. A program can't read the state meanwhile if its own call opens the group.
+    pub on_upgrade: Arc<dyn Fn(Option<u8>) + Send + Sync>,
 }
 
 impl Setup {
@@ -75,6 +78,7 @@ impl Setup {
             keychain: Arc::new(KeychainStore::new()),
             clock: Arc::new(SystemClock),
             catalogue: Arc::new(CurrentCatalogue::new(Language::of_system())),
+            on_upgrade: Arc::new(drop),
         }
     }
 

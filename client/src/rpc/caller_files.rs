@@ -4,8 +4,7 @@
 //! wherever it sees what the caller sees, because that is resumable and needs no further copy.
 //! Otherwise the caller reads or writes the files, and their contents pass through the socket.
 //!
-//! Only the command line uses these methods, so they can change in any release. A holder that lacks
-//! them is taken to see every path.
+//! Only the command line uses these methods, so they can change in any release.
 
 pub(super) mod holder;
 mod methods;
@@ -22,7 +21,7 @@ use serde::de::DeserializeOwned;
 pub use self::methods::Access;
 use self::methods::{
     DESCRIBE_FILES, INSPECT_PATHS, InspectPaths, PackedThumbnail, READ_SAVES, RECORD_SAVE,
-    RecordSave, SAVE_FILE, SEND_PACKED, SaveWithUmask, SendPacked, Sight,
+    RecordSave, SAVE_WITH_UMASK, SEND_PACKED, SaveWithUmask, SendPacked, Sight,
 };
 use super::Connection;
 use crate::api::json::{decode, encode};
@@ -59,10 +58,7 @@ impl CallerFiles<'_> {
         }
         let paths = paths.into_iter().map(Into::into).collect();
         let question = InspectPaths { paths, access };
-        let theirs: Vec<Sight> = match self.call(INSPECT_PATHS, &question).await {
-            Err(error) if error.is_unknown_method() => return Ok(false),
-            answer => answer?,
-        };
+        let theirs: Vec<Sight> = self.call(INSPECT_PATHS, &question).await?;
         let own = blocking(move || question.answer()).await?;
         // The holder would create a missing folder where it sees that path.
         Ok(own != theirs || (access == Access::Write && own.iter().any(Sight::is_missing)))
@@ -74,8 +70,13 @@ impl CallerFiles<'_> {
     ///
     /// As [`Connection::save_file`].
     pub async fn save_by_holder(self, save: SaveFile) -> Result<(), Error> {
-        let umask = own_umask();
-        self.call(SAVE_FILE, &SaveWithUmask { save, umask }).await
+        match own_umask() {
+            Some(umask) => {
+                self.call(SAVE_WITH_UMASK, &SaveWithUmask { save, umask })
+                    .await
+            }
+            None => self.0.save_file(save).await,
+        }
     }
 
     /// Returns the latest save with the destination of `save`.

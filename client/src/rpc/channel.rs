@@ -24,8 +24,6 @@ pub(crate) struct Channel {
 struct State {
     last_id: u64,
     waiting: BTreeMap<u64, oneshot::Sender<Result<WithPayload, Error>>>,
-    /// Whether the holder is known to read payloads.
-    takes_payloads: bool,
     end: Option<End>,
 }
 
@@ -100,29 +98,12 @@ impl Channel {
         method: &str,
         params: &Value,
     ) -> Result<Result<Value, Error>, End> {
-        let outcome = self.request(method, params, &[]).await?;
+        let outcome = self.exchange(method, params, &[]).await?;
         Ok(outcome.map(|answer| answer.json))
     }
 
-    /// Like [`Self::call`], with payloads. The first request that has one is sent without it
-    /// beforehand, because a holder that lacks the method would run the payload as requests.
+    /// Like [`Self::call`], with payloads.
     pub(super) async fn exchange(
-        &self,
-        method: &str,
-        params: &Value,
-        payload: &[u8],
-    ) -> Result<Result<WithPayload, Error>, End> {
-        let takes_payloads = lock(&self.state).takes_payloads;
-        if !payload.is_empty() && !takes_payloads {
-            if let Err(error) = self.call(method, params).await? {
-                return Ok(Err(error));
-            }
-            lock(&self.state).takes_payloads = true;
-        }
-        self.request(method, params, payload).await
-    }
-
-    async fn request(
         &self,
         method: &str,
         params: &Value,
@@ -164,33 +145,5 @@ impl Channel {
 impl Drop for Channel {
     fn drop(&mut self) {
         self.reader.abort();
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::rpc::fuzzing::answer_without_running;
-
-    #[tokio::test]
-    async fn holder_that_lacks_the_method_gets_no_payload() {
-        let (ours, theirs) = tokio::io::duplex(4_096);
-        let holder = tokio::spawn(async move {
-            let (mut lines, mut seen) = (BufReader::new(theirs).lines(), String::new());
-            while let Some(line) = lines.next_line().await.unwrap() {
-                // Like release 0.2, this knows only the methods of `api.rs`.
-                let answer = answer_without_running(line.as_bytes()).unwrap();
-                lines.get_mut().write_all(&answer).await.unwrap();
-                seen += &line;
-            }
-            seen
-        });
-        let (channel, params) = (Channel::new(ours, broadcast::Sender::new(1)), json!({}));
-        for _ in 0..2 {
-            let answer = channel.exchange(payload::SPOOL_BYTES, &params, b"contents\n");
-            assert!(matches!(answer.await, Ok(Err(error)) if error.is_unknown_method()));
-        }
-        drop(channel);
-        assert!(!holder.await.unwrap().contains("contents"));
     }
 }

@@ -12,16 +12,15 @@ use sealpost_engine::internal::tasks::Settled;
 use sealpost_engine::profile::{KeyStoreKind, Profile, ProfileError};
 use serde_json::{Value, json};
 use tokio::sync::broadcast;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, sleep, timeout, timeout_at};
 use zeroize::Zeroizing;
 
 use super::channel::{Channel, End};
 use super::payload::WithPayload;
 use super::server::Server;
-use super::{EVENTS_MAX, SETTLE, socket, unavailable};
+use super::{EVENTS_MAX, SETTLE, VERSION, Version, socket, unavailable};
 use crate::api::json::{decode, encode};
 use crate::client::Client;
-use crate::context::UpgradeListener;
 use crate::error::{Error, ErrorCode};
 use crate::profile;
 use crate::profile::keys;
@@ -48,7 +47,6 @@ pub type PassphraseSource = Box<dyn Fn() -> Option<Zeroizing<String>> + Send + S
 pub struct Connection {
     setup: Setup,
     ask_passphrase: PassphraseSource,
-    on_upgrade: UpgradeListener,
     passphrase: OnceLock<Option<Zeroizing<String>>>,
     route: tokio::sync::Mutex<Option<Route>>,
     events: broadcast::Sender<Box<Event>>,
@@ -74,17 +72,10 @@ impl Connection {
     ///
     /// # Errors
     ///
-    /// `profile-missing`, `profile-in-use`, `locked`, `passphrase-needed`, `api-unavailable`, and
-    /// what keeps the profile or its keys from being opened.
+    /// `profile-missing`, `profile-in-use`, `locked`, `passphrase-needed`, `api-unavailable` (with
+    /// the reason `outdated` if the holder is older than this program), and what keeps the profile
+    /// or its keys from being opened.
     pub async fn open(setup: Setup, ask_passphrase: PassphraseSource) -> Result<Self, Error> {
-        Self::open_with(setup, ask_passphrase, Arc::new(drop)).await
-    }
-
-    async fn open_with(
-        setup: Setup,
-        ask_passphrase: PassphraseSource,
-        on_upgrade: UpgradeListener,
-    ) -> Result<Self, Error> {
         profile::check_name(&setup.profile)?;
         if !profile::exists(&setup.directory()) {
             return Err(ErrorCode::ProfileMissing.into());
@@ -95,7 +86,6 @@ impl Connection {
         let connection = Self {
             setup,
             ask_passphrase,
-            on_upgrade,
             passphrase: OnceLock::new(),
             route: tokio::sync::Mutex::default(),
             events,
@@ -241,7 +231,6 @@ impl Connection {
             };
             let channel = Arc::clone(&route.insert(new).channel);
             let params = json!({ "omitMessages": true });
-            // A holder that was stopped, as by Ctrl+Z, accepts connections and never answers.
             let answered =
                 timeout(HOLDER_TIMEOUT, channel.exchange("subscribe", &params, &[])).await;
             let subscribed = match answered.map_err(|_| ErrorCode::ProfileInUse)? {
@@ -295,10 +284,7 @@ impl Connection {
             )
         })
         .await?;
-        let (keys, client) = (keys?, Client::new(self.setup.clone()));
-        let listener = &client.context.upgrade_listener;
-        listener.get_or_init(|| Arc::clone(&self.on_upgrade));
-        let server = Server::new(client);
+        let (keys, server) = (keys?, Server::new(Client::new(self.setup.clone())));
         if let Err(error) = server.start_unlocked(profile, keys).await {
             server.close().await;
             return Err(error);
@@ -314,19 +300,6 @@ impl Connection {
         let given = self.passphrase.get_or_init(&self.ask_passphrase);
         given.as_ref().map(|given| given.as_str())
     }
-}
-
-/// Like [`Connection::open`], but reports the upgrades that this process runs as the holder.
-///
-/// # Errors
-///
-/// As [`Connection::open`].
-pub async fn connect_reporting_upgrades(
-    setup: Setup,
-    ask_passphrase: PassphraseSource,
-    on_upgrade: UpgradeListener,
-) -> Result<Connection, Error> {
-    Connection::open_with(setup, ask_passphrase, on_upgrade).await
 }
 
 /// Takes a profile's lock, from a command if need be, or connects to the program that keeps it.
@@ -353,19 +326,20 @@ pub(super) async fn acquire(
         match socket::connect(&path).await {
             Ok(stream) => {
                 let channel = Channel::new(stream, events.clone());
-                if setup.mode == Mode::Command {
-                    return Ok(Acquired::Held(channel, in_use));
-                }
-                if let Ok(Ok(Ok(Value::Bool(false)))) =
-                    tokio::time::timeout_at(deadline, channel.call("release", &Value::Null)).await
-                {
-                    return Ok(Acquired::Held(channel, in_use));
+                // A holder that was stopped, as by Ctrl+Z, accepts connections and never answers.
+                match timeout_at(deadline, greet(&channel, setup.mode)).await {
+                    Ok(Ok(Holder::Leaving) | Err(_)) | Err(_) => {}
+                    // The app and the daemon never call another holder, whatever its version.
+                    Ok(Ok(Holder::Outdated)) if setup.mode != Mode::Resident => {
+                        return Err(unavailable("outdated"));
+                    }
+                    Ok(Ok(_)) => return Ok(Acquired::Held(channel, in_use)),
                 }
             }
             Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
                 return Err(unavailable("owner"));
             }
-            // The holder is starting or closing, or is a version without a socket.
+            // The holder is starting or closing.
             Err(_) => {}
         }
         if Instant::now() >= deadline {
@@ -373,4 +347,29 @@ pub(super) async fn acquire(
         }
         sleep(POLL_INTERVAL).await;
     }
+}
+
+/// What a holder is to a program that has connected to it.
+enum Holder {
+    /// It keeps the profile, and knows every call of this program.
+    Current,
+    /// It keeps the profile, and is older than this program.
+    Outdated,
+    /// It hands the profile over.
+    Leaving,
+}
+
+/// Checks the holder's version, and asks for the profile unless this program is a command.
+///
+/// The version comes first, because an outdated holder may ignore a parameter that limits who gets
+/// a message, or run a payload as requests. One that doesn't state its version is outdated too.
+async fn greet(channel: &Channel, mode: Mode) -> Result<Holder, End> {
+    let version = channel.call(VERSION, &Value::Null).await?;
+    if mode != Mode::Command && channel.call("release", &Value::Null).await? == Ok(true.into()) {
+        return Ok(Holder::Leaving);
+    }
+    Ok(match version.and_then(decode::<Version>) {
+        Ok(version) if version >= Version::own() => Holder::Current,
+        _ => Holder::Outdated,
+    })
 }

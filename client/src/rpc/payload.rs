@@ -1,10 +1,8 @@
 //! The methods that carry a file or a backup as a *payload*: raw, directly after a line of JSON.
 //!
-//! Invariant: a payload is never read as requests. A caller sends one only to a holder that has
-//! accepted an empty one, and a holder ends the connection if it can't tell where a payload ends.
+//! Invariant: a payload is never read as requests. A caller has checked the holder's version
+//! before it sends one, and a holder ends the connection if it can't tell where a payload ends.
 
-use base64::Engine as _;
-use base64::engine::general_purpose::STANDARD;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::io::{AsyncRead, AsyncReadExt as _};
@@ -12,9 +10,9 @@ use tokio::io::{AsyncRead, AsyncReadExt as _};
 use super::Connection;
 use crate::api::json::{decode, encode};
 use crate::api::session::Session;
-use crate::error::{Error, ErrorCode, invalid};
+use crate::error::{Error, invalid};
 use crate::runtime::blocking;
-use crate::view::{BackupPiece, PIECE_BYTES_MAX, ReadFile, RestoredBackup, SpoolPiece};
+use crate::view::{BackupPiece, PIECE_BYTES_MAX, ReadFile, RestoredBackup};
 
 pub(super) const SPOOL_BYTES: &str = "spool_bytes";
 pub(super) const READ_BYTES: &str = "read_bytes";
@@ -103,7 +101,7 @@ pub(super) async fn serve_restore(
 }
 
 impl Connection {
-    /// Like [`Self::spool`], but without base64 unless the holder is of release 0.2.
+    /// Like [`Self::spool`], but without base64.
     ///
     /// This is not cancel safe: if you drop the future, close the connection.
     ///
@@ -115,34 +113,19 @@ impl Connection {
             return Err(invalid_size());
         }
         let params = json!({ "spool": spool, "offset": offset });
-        match self.exchange(SPOOL_BYTES, &params, bytes, true).await {
-            Err(error) if error.is_unknown_method() => {
-                let piece = SpoolPiece {
-                    spool: spool.to_owned(),
-                    offset,
-                    bytes_base64: STANDARD.encode(bytes),
-                };
-                self.spool(piece).await
-            }
-            answer => answer.map(drop),
-        }
+        self.exchange(SPOOL_BYTES, &params, bytes, true).await?;
+        Ok(())
     }
 
-    /// Like [`Self::read_file`], but without base64 unless the holder is of release 0.2. It may
-    /// return fewer bytes than requested before the end; continue directly after them.
+    /// Like [`Self::read_file`], but without base64. It may return fewer bytes than requested
+    /// before the end; continue directly after them.
     ///
     /// # Errors
     ///
     /// As [`Self::read_file`].
     pub async fn read_bytes(&self, args: ReadFile) -> Result<Vec<u8>, Error> {
-        let params = encode(&args)?;
-        match self.exchange(READ_BYTES, &params, &[], true).await {
-            Err(error) if error.is_unknown_method() => {
-                let bytes = STANDARD.decode(self.read_file(args).await?.bytes_base64);
-                bytes.map_err(|_| ErrorCode::Internal.into())
-            }
-            answer => answer.map(|answer| answer.payload),
-        }
+        let answer = self.exchange(READ_BYTES, &encode(args)?, &[], true).await?;
+        Ok(answer.payload)
     }
 
     /// Returns the next piece of the backup that [`Self::start_backup_stream`] has started. The

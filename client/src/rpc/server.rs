@@ -28,7 +28,9 @@ use zeroize::Zeroizing;
 use super::connection::{Acquired, acquire};
 use super::payload::{self, READ_BACKUP, READ_BYTES, SPOOL_BYTES, WRITE_RESTORE, WithPayload};
 use super::socket::{self, Socket};
-use super::{CLOSING, EVENTS_MAX, SETTLE, Stream, caller_files, frame, unavailable};
+use super::{
+    CLOSING, EVENTS_MAX, SETTLE, Stream, VERSION, Version, caller_files, frame, unavailable,
+};
 use crate::api::json::{Source, decode, encode};
 use crate::api::session::Session;
 use crate::client::Client;
@@ -292,6 +294,9 @@ impl Peer {
     }
 
     async fn call(&self, method: &str, params: WithPayload) -> Result<WithPayload, Error> {
+        if method == VERSION {
+            return Ok(encode(Version::own())?.into());
+        }
         if method == "release" {
             return Ok(Value::Bool(self.release()).into());
         }
@@ -322,7 +327,7 @@ impl Peer {
             READ_BYTES => payload::serve_read(&self.session, params.json).await,
             READ_BACKUP => payload::serve_backup(&self.session).await,
             WRITE_RESTORE => payload::serve_restore(&self.session, params).await,
-            _ if caller_files::holder::serves(method, &params.json) => {
+            _ if caller_files::holder::METHODS.contains(&method) => {
                 let result = caller_files::holder::serve(&self.session, method, params.json);
                 Ok(Box::pin(result).await?.into())
             }

@@ -157,7 +157,7 @@ async fn work_that_is_cancelled_is_shown_until_then_and_leaves_nothing() {
             }
         };
         assert!(laptop.controller.view().await.data_work.is_none());
-        if made.unwrap().file.is_none() {
+        if made.unwrap().backup.file.is_none() {
             assert!(!file.exists());
             return;
         }
@@ -288,7 +288,7 @@ async fn work_that_waits_for_its_turn_is_stopped_by_what_closes_everything() {
         .await;
     app.controller.cancel_data_work().await.unwrap();
     drop(lifecycle);
-    assert_eq!(made.await.unwrap().unwrap().file, None);
+    assert_eq!(made.await.unwrap().unwrap().backup.file, None);
     assert!(!file.exists());
     assert!(app.controller.view().await.data_work.is_none());
     app.controller.quit().await;

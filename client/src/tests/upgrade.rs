@@ -5,7 +5,7 @@ use sealpost_engine::keys::GroupKeys;
 use sealpost_engine::profile::database_path;
 
 use super::*;
-use crate::internal::connect_reporting_upgrades;
+use crate::rpc::Connection;
 
 /// Creates a profile with a group whose pages count as unscrubbed, like those of release 0.3.
 async fn profile_to_upgrade(data: &Path) -> Setup {
@@ -27,14 +27,13 @@ async fn profile_to_upgrade(data: &Path) -> Setup {
 async fn a_command_and_a_daemon_are_told_the_progress_and_the_end() {
     for mode in [Mode::Command, Mode::Resident] {
         let data = tempfile::tempdir().unwrap();
+        let (reporter, reports) = std::sync::mpsc::channel();
         let setup = Setup {
             mode,
+            on_upgrade: Arc::new(move |percent| reporter.send(percent).unwrap()),
             ..profile_to_upgrade(data.path()).await
         };
-        let (reporter, reports) = std::sync::mpsc::channel();
-        let on_upgrade = Arc::new(move |percent| reporter.send(percent).unwrap());
-        let api = connect_reporting_upgrades(setup, Box::new(|| None), on_upgrade);
-        let api = api.await.unwrap();
+        let api = Connection::open(setup, Box::new(|| None)).await.unwrap();
         assert_eq!(api.state().await.unwrap().groups.len(), 1);
         api.close().await;
         let reports = Vec::from_iter(reports.try_iter());

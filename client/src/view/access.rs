@@ -77,10 +77,8 @@ pub struct RelayCheck {
     /// The most important obstacle.
     pub obstacle: Option<Obstacle>,
     /// Whether it was reached through a proxy.
-    #[serde(default)]
     pub is_proxied: bool,
     /// Whether it was reached over WebSocket, because its own ports weren't.
-    #[serde(default)]
     pub uses_websocket: bool,
     /// Why it can't be reached from outside, if it runs in this app and the user wants that.
     pub outside_failure: Option<crate::error::Error>,

@@ -47,7 +47,6 @@ pub enum Event {
         code: String,
         message_id: Option<String>,
         needs_attention: bool,
-        #[serde(default)]
         is_junk: bool,
     },
     /// No group has a delivery issue any more.

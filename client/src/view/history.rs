@@ -41,7 +41,6 @@ pub struct HistoryEntry {
     /// The earlier name for `renamed`, and the ignored one for `nameIgnored`.
     pub other_name: Option<String>,
     /// The seconds for `timerSet`, null if it was switched off; the messages of a history.
-    #[serde(default)]
     pub number: Option<u32>,
     /// Whether it is an attempted change that was ignored.
     pub is_warning: bool,

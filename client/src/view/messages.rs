@@ -53,19 +53,14 @@ pub struct MessageView {
     /// What is known about an own message on its way.
     pub delivery: Option<DeliveryView>,
     /// The message that it answers.
-    #[serde(default)]
     pub reply_to: Option<Quote>,
     /// Whether its author has changed the text.
-    #[serde(default)]
     pub edited: bool,
     /// The reactions, by emoji, in the order of their first use.
-    #[serde(default)]
     pub reactions: Vec<ReactionView>,
     /// When this device deletes it.
-    #[serde(default)]
     pub disappears_at_ms: Option<u64>,
     /// The name of the device that passed it on when this one joined. Only that device vouches for it.
-    #[serde(default)]
     pub passed_on_by: Option<String>,
     /// The recipients whose copies were taken back, because they or this device left the group.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -94,13 +89,10 @@ pub struct DeliveryView {
     /// For how many recipients the relay has stored it.
     pub on_relay: u32,
     /// How many recipients have confirmed that they have stored it.
-    #[serde(default)]
     pub delivered: u32,
     /// How many have said that it was read.
-    #[serde(default)]
     pub read: u32,
     /// How many more are expected to confirm it. The others send no receipts, which is no fault.
-    #[serde(default)]
     pub awaited: u32,
     /// How many recipients there are; who left the group meanwhile isn't counted.
     pub total: u32,
@@ -157,13 +149,10 @@ pub struct RecipientView {
     /// Why the relay doesn't take the copy, while it waits.
     pub rejection: Option<RelayRejection>,
     /// When its delivery receipt arrived.
-    #[serde(default)]
     pub delivered_at_ms: Option<u64>,
     /// When its read receipt arrived.
-    #[serde(default)]
     pub read_at_ms: Option<u64>,
     /// Whether its delivery receipt is still expected.
-    #[serde(default)]
     pub is_awaited: bool,
 }
 

@@ -40,7 +40,7 @@ impl DeviceProtection {
                 (ProtectionState::Unconfirmed, Some(since_ms))
             }
             Some(Protection::Off) => (ProtectionState::Off, None),
-            // This includes a silent member, because a released caller can't decode a new state.
+            // This includes a silent member, which `silent_since_ms` tells apart.
             _ => (ProtectionState::Unknown, None),
         };
         Self {
@@ -59,7 +59,7 @@ impl DeviceProtection {
 pub enum ProtectionState {
     /// Both devices replace their keys, and erase the old ones.
     Protected,
-    /// The devices haven't exchanged keys yet. A member on release 0.1 never does.
+    /// The devices haven't exchanged keys yet.
     Waiting,
     /// The other device runs a version without forward secrecy.
     TooOld,

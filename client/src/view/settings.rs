@@ -38,7 +38,6 @@ pub struct SettingsView {
     /// The largest transfer that is fetched without being requested; see `set_auto_fetch`.
     pub auto_fetch_bytes: u64,
     /// Which receipts this device sends; see `set_receipts`.
-    #[serde(default)]
     pub receipts: ReceiptChoice,
     /// Whether this system tells the app that the screen was locked.
     pub tells_screen_lock: bool,

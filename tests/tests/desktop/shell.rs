@@ -13,7 +13,6 @@ mod keep_awake;
 mod keychain;
 mod notification;
 mod page;
-mod quit;
 mod screen_lock;
 mod scrolling;
 mod stage;

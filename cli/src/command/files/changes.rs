@@ -12,10 +12,8 @@ use crate::output::Output;
 pub(super) async fn note(group: &OpenGroup<'_>, position: u64) -> Result<(), Failure> {
     let changes = match group.api.file_changes(group.at(position)).await {
         Ok(changes) => changes,
-        // A holder of release 0.2 lacks the method, and a message can disappear after its save.
-        Err(error) if error.is_unknown_method() || error.code == ErrorCode::FileUnknown => {
-            return Ok(());
-        }
+        // A message can disappear after its save.
+        Err(error) if error.code == ErrorCode::FileUnknown => return Ok(()),
         Err(error) => return Err(error.into()),
     };
     print(&changes, group.output);

@@ -16,7 +16,7 @@ use super::follow::is_running;
 use super::save::Folder;
 use super::{files_of, message_at, unknown};
 use crate::failure::Failure;
-use crate::open_group::{OpenGroup, or_default_if_unknown};
+use crate::open_group::OpenGroup;
 
 pub(super) struct Target<'a> {
     group: &'a OpenGroup<'a>,
@@ -143,7 +143,7 @@ impl<'a> Target<'a> {
     /// The latest finished save to this destination.
     async fn find(&self, transfer: &TransferView) -> Result<Option<Finished>, Failure> {
         let (group, folder) = (self.group, self.folder.as_path());
-        let saves = or_default_if_unknown(group.api.file_saves(group.at(self.position)).await)?;
+        let saves = group.api.file_saves(group.at(self.position)).await?;
         if saves.is_empty() {
             let paths = transfer.saved.clone();
             let is_here = paths.first().map(Path::new).and_then(Path::parent) == Some(folder);

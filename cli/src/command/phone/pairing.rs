@@ -40,10 +40,7 @@ pub(super) async fn run(phones: Phones<'_>, args: &PhonePair) -> Result<(), Fail
     let groups = phones.group_ids(&args.groups).await?;
     let earlier = phones.all().await?;
     let instead_of = match &args.again {
-        Some(wanted) => {
-            phones.pages().await?;
-            Some(phones.find(wanted).await?.phone)
-        }
+        Some(wanted) => Some(phones.find(wanted).await?.phone),
         None => None,
     };
     if instead_of.is_none() && !earlier.is_empty() {
@@ -86,7 +83,7 @@ async fn start_or_restore(
     args: &PhonePair,
     request: view::StartPhonePairing,
 ) -> Result<(), Failure> {
-    let address = phones.settings().await?.https_address;
+    let address = phones.api.phone_settings().await?.https_address;
     let port = phones.api.state().await?.phones.port;
     let started = start(phones, args, request).await;
     if started.is_err() {
@@ -122,7 +119,7 @@ impl Pairing<'_> {
     /// Follows the pairing until the phone is paired. Without `groups`, it sees the default ones.
     /// Returns the id of the known phone that was paired again, which the window can choose too.
     async fn follow(&self, groups: Vec<String>) -> Result<Option<String>, Failure> {
-        let Phones { api, output, .. } = self.phones;
+        let Phones { api, output } = self.phones;
         if !groups.is_empty() {
             let sharing = PhoneSharingView {
                 groups,

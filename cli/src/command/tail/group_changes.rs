@@ -10,7 +10,7 @@ use sealpost_client::view::{
 };
 
 use crate::failure::Failure;
-use crate::open_group::{OpenGroup, end_reason, or_default_if_unknown};
+use crate::open_group::{OpenGroup, end_reason};
 use crate::report::Report;
 
 /// How many entries of the membership history are compared.
@@ -99,9 +99,7 @@ async fn history(group: &OpenGroup<'_>) -> Result<Vec<HistoryEntry>, Failure> {
 }
 
 async fn relay_history(group: &OpenGroup<'_>) -> Result<Vec<RelayChangeView>, Failure> {
-    Ok(or_default_if_unknown(
-        group.api.relay_history(group.args()).await,
-    )?)
+    Ok(group.api.relay_history(group.args()).await?)
 }
 
 fn key(entry: &HistoryEntry) -> EntryKey {

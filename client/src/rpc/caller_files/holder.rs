@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::methods::{
     DESCRIBE_FILES, INSPECT_PATHS, InspectPaths, PackedThumbnail, READ_SAVES, RECORD_SAVE,
-    RecordSave, SAVE_FILE, SEND_PACKED, SaveWithUmask, SendPacked,
+    RecordSave, SAVE_WITH_UMASK, SEND_PACKED, SaveWithUmask, SendPacked,
 };
 use crate::api::json::{decode, encode};
 use crate::api::session::Session;
@@ -16,14 +16,15 @@ use crate::error::{Error, ErrorCode, invalid, spool_lost};
 use crate::runtime::blocking;
 use crate::view::{MessageIn, SentFiles, read_client_id};
 
-/// Whether a request is one for [`serve`].
-pub(in crate::rpc) fn serves(method: &str, params: &Value) -> bool {
-    match method {
-        SAVE_FILE => !params["umask"].is_null(),
-        INSPECT_PATHS | DESCRIBE_FILES | READ_SAVES | RECORD_SAVE | SEND_PACKED => true,
-        _ => false,
-    }
-}
+/// The methods that [`serve`] runs.
+pub(in crate::rpc) const METHODS: [&str; 6] = [
+    INSPECT_PATHS,
+    SAVE_WITH_UMASK,
+    DESCRIBE_FILES,
+    READ_SAVES,
+    RECORD_SAVE,
+    SEND_PACKED,
+];
 
 pub(in crate::rpc) async fn serve(
     session: &Session,
@@ -39,12 +40,9 @@ pub(in crate::rpc) async fn serve(
             let question: InspectPaths = decode(params)?;
             encode(blocking(move || question.answer()).await?)
         }
-        SAVE_FILE => {
+        SAVE_WITH_UMASK => {
             let SaveWithUmask { save, umask } = decode(params)?;
-            let (group, umask) = (
-                groups.get(&save.group)?,
-                umask.ok_or_else(|| invalid("umask"))?,
-            );
+            let group = groups.get(&save.group)?;
             group.files.save_with_umask(save, umask).await?;
             Ok(Value::Null)
         }

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use crate::view::{FilePath, MessageIn, SaveFile};
 
 pub(super) const INSPECT_PATHS: &str = "inspect_paths";
-pub(super) const SAVE_FILE: &str = "save_file";
+pub(super) const SAVE_WITH_UMASK: &str = "save_with_umask";
 pub(super) const DESCRIBE_FILES: &str = "describe_files";
 pub(super) const READ_SAVES: &str = "read_saves";
 pub(super) const RECORD_SAVE: &str = "record_save";
@@ -75,12 +75,12 @@ impl Sight {
     }
 }
 
-/// The parameters of `save_file`, and one that an older holder ignores.
+/// The parameters of `save_file`, and the caller's umask.
 #[derive(Serialize, Deserialize)]
 pub(super) struct SaveWithUmask {
     #[serde(flatten)]
     pub(super) save: SaveFile,
-    pub(super) umask: Option<u32>,
+    pub(super) umask: u32,
 }
 
 #[derive(Serialize, Deserialize)]

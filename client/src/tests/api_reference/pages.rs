@@ -23,6 +23,7 @@ These are the methods of [the local API](../api.md). See also their [types](type
 
 | Method | Description | Parameters | Result |
 |---|---|---|---|
+| `version` | Returns [the holder's version](../api.md#versions). It needs no passphrase. | | {`major`: integer, `minor`: integer, `patch`: integer} |
 | `authenticate` | Authorises this connection if the keys have a passphrase, or fails with `passphrase-wrong`. | `passphrase`: string | null |
 | `subscribe` | Starts sending [events](../wire/local-api.md#events) on this connection. | `omitMessages?`: boolean | null |
 | `release` | Asks the holder to [hand the profile over](../api.md#handover), and returns whether it will. It needs no passphrase. | | boolean |
