@@ -6,8 +6,7 @@ use sealpost_client::Error;
 use sealpost_client::event::Event;
 use sealpost_client::rpc::Connection;
 use sealpost_client::view::{
-    self, AddressedMessage, Freshness, GroupStatus, GroupView, MessageView, OutboxView,
-    StatusReason,
+    self, Freshness, GroupStatus, GroupView, MessageView, OutboxView, StatusReason,
 };
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
@@ -91,22 +90,6 @@ impl OpenGroup<'_> {
             Freshness::Current => {}
         }
         Ok(())
-    }
-
-    /// Describes those of the messages in `page` that aren't for the whole group.
-    pub(crate) async fn addressed(
-        &self,
-        page: &[MessageView],
-    ) -> Result<Vec<AddressedMessage>, Error> {
-        if page.is_empty() {
-            return Ok(Vec::new());
-        }
-        let positions = page.iter().map(|message| message.position).collect();
-        let args = view::ReadProvenance {
-            group: self.id.clone(),
-            positions,
-        };
-        self.api.addressed_messages(args).await
     }
 
     /// Whether the group's only relay is the one in this computer's app or daemon, and neither runs.

@@ -16,12 +16,11 @@ use crate::codes::Which;
 use crate::error::{Error, invalid};
 use crate::view::*;
 
-/// Declares commands: their methods on a type, the list of their names, and `dispatch`. A function
-/// after `=>` adds fields to the JSON of the result; see `api/json.rs`.
+/// Declares commands: their methods on a type, the list of their names, and `dispatch`.
 macro_rules! methods {
     ($(#[$list_doc:meta])* $list:ident of $target:ty as $this:ident;
      $($(#[$section:meta])* {
-        $($(#[$doc:meta])* $name:ident($($arg:ident: $args:ty)?) -> $result:ty = $body:expr $(=> $json:path)?;)*
+        $($(#[$doc:meta])* $name:ident($($arg:ident: $args:ty)?) -> $result:ty = $body:expr;)*
     })*) => {
         $(#[$list_doc])*
         pub const $list: &[&str] = &[$($(stringify!($name),)*)*];
@@ -37,15 +36,11 @@ macro_rules! methods {
             })*
         })*
 
-        #[expect(clippy::allow_attributes, reason = "only some tables need it")]
         impl $target {
             async fn dispatch(&self, method: &str, params: Value) -> Result<Value, Error> {
-                #[allow(unused_variables, reason = "only rows with `=>` use it")]
-                let source = $crate::api::json::Source::new(self, &params);
                 match method {
                     $($(stringify!($name) => {
                         let result = Box::pin(self.$name($($crate::api::json::decode::<$args>(params)?)?)).await?;
-                        $(let result = Box::pin($json(&source, result)).await?;)?
                         $crate::api::json::encode(result)
                     })*)*
                     _ => Err($crate::error::invalid("method")),
@@ -62,12 +57,12 @@ pub(crate) use methods;
 /// inbox. Destroying doesn't wait, because the inbox may hold this device's removal by a thief.
 macro_rules! api {
     ($this:ident; $($(#[$section:meta])* $($repeatable:literal => {
-        $($(#[$doc:meta])* $([$wait:ident])? $name:ident($($arg:ident: $args:ty)?) -> $result:ty = $body:expr $(=> $json:path)?;)*
+        $($(#[$doc:meta])* $([$wait:ident])? $name:ident($($arg:ident: $args:ty)?) -> $result:ty = $body:expr;)*
     })+;)*) => {
         methods! {
             /// The names of all commands of the API.
             METHODS of Session as $this;
-            $($(#[$section])* { $($($(#[$doc])* $name($($arg: $args)?) -> $result = $body $(=> $json)?;)*)* })*
+            $($(#[$section])* { $($($(#[$doc])* $name($($arg: $args)?) -> $result = $body;)*)* })*
         }
 
         impl Session {
@@ -126,7 +121,7 @@ api! {
     this;
     true => {
         /// Returns the profile's whole state, except for messages.
-        state() -> AppView = { this.client.groups.ensure_all_open().await?; Ok(this.snapshot().await) } => json::state;
+        state() -> AppView = { this.client.groups.ensure_all_open().await?; Ok(this.snapshot().await) };
         /// Returns this device's name and the kind of its key store.
         profile() -> ProfileView = {
             let profile = this.client.context.opened_data()?.0;
@@ -142,7 +137,7 @@ api! {
         /// Returns the id of the group whose name, number or id is `name`, or of the only group if `name` is absent.
         find_group(args: FindGroup) -> String = this.client.groups.find(args.name.as_deref()).await;
         /// Returns one group's state.
-        group(args: InGroup) -> GroupView = this.client.groups.view(&args.group).await => json::group;
+        group(args: InGroup) -> GroupView = this.client.group_view(&args.group).await;
         /// Starts fetching messages and resumes transfers, in one group or in all. The app and the daemon always do this.
         receive(args: Receive) -> () = this.client.groups.receive(args.group.as_deref()).await;
         /// Does the same as `receive`, then waits up to 5 s for the inbox to be empty. Returns whether it is.
@@ -198,13 +193,13 @@ api! {
         /// Fails as `send_message_to` would for the devices in `to`, without sending anything.
         [wait_for_inbox] check_addressees(args: DevicesIn) -> () = this.client.address(&args.group, Some(&args.to), None).await.map(drop);
         /// Describes the messages that aren't for the whole group, among up to 1,000 positions.
-        addressed_messages(args: ReadProvenance) -> Vec<AddressedMessage> = this.client.addressed_messages(&args.group, args.positions).await;
+        addressed_messages(args: MessagesIn) -> Vec<AddressedMessage> = this.client.addressed_messages(&args.group, args.positions).await;
         /// Queues up to 256 texts with one commit, and returns their Message IDs. It stops before a text that is too large, and fails if that is the first.
         [wait_for_inbox] queue_messages(args: QueueMessages) -> Vec<String> = this.client.groups.get(&args.group)?.conversation.queue(args.messages).await;
         /// Returns the latest messages, or those before a position, oldest first.
-        messages(args: ReadMessages) -> MessagePage = this.client.groups.get(&args.group)?.conversation.page(args).await => json::conversation_page;
+        messages(args: ReadMessages) -> MessagePage = this.client.messages(args).await;
         /// Returns the messages after a position, oldest first. Pass 0 to start at the beginning.
-        messages_after(args: MessagesAfter) -> Vec<MessageView> = this.client.groups.get(&args.group)?.conversation.after(args).await => json::messages;
+        messages_after(args: MessagesAfter) -> Vec<MessageView> = this.client.messages_after(args).await;
         /// Returns the full text of a message.
         message_text(args: MessageIn) -> MessageText = this.client.groups.get(&args.group)?.conversation.text(args.position).await;
         /// Counts the copies that wait for the relay, and returns the delivery state of the Message ID in `message`.
@@ -214,9 +209,9 @@ api! {
         /// Deletes a message on this device.
         delete_message(args: MessageIn) -> () = this.client.groups.get(&args.group)?.conversation.delete(args.position).await;
         /// Returns the message whose Message ID or position is `id`.
-        find_message(args: FindMessage) -> MessageView = this.client.groups.get(&args.group)?.conversation.find(args).await => json::message;
+        find_message(args: FindMessage) -> MessageView = this.client.find_message(args).await;
         /// Returns which device passed each message on as history, for up to 1,000 positions. Unknown ones are left out.
-        provenance(args: ReadProvenance) -> Vec<Provenance> = this.client.groups.get(&args.group)?.conversation.provenance(args).await;
+        provenance(args: MessagesIn) -> Vec<Provenance> = this.client.groups.get(&args.group)?.conversation.provenance(args.positions).await;
         /// Sets this device's reaction to a message, or removes it if `emoji` is absent.
         [wait_for_inbox] react(args: React) -> () = this.client.groups.get(&args.group)?.conversation.react(args).await;
         /// Replaces the text of a message that this device wrote, for all members.
@@ -230,7 +225,7 @@ api! {
         /// Stores a group's unsent text.
         save_draft(args: SaveDraft) -> () = this.client.groups.get(&args.group)?.conversation.save_draft(args.text).await;
         /// Searches the messages of all groups.
-        search(args: Search) -> SearchPage = this.client.groups.search(args).await => json::search_page;
+        search(args: Search) -> SearchPage = this.client.groups.search(args).await;
         /// Counts the waiting copies for devices that have a full inbox and don't answer.
         stalled_copies(args: InGroup) -> u64 = this.client.groups.get(&args.group)?.conversation.stalled_copies().await;
         /// Returns the delivery issues of one group or of all, newest first.
@@ -251,11 +246,11 @@ api! {
         /// Names what a transfer's sender left out, and what its last save changed.
         file_changes(args: MessageIn) -> FileChanges = Ok(this.client.groups.transfers(&args.group)?.changes(args.position).await?.into());
         /// Returns the latest messages with files, or those before a position, newest first.
-        files(args: ReadMessages) -> MessagePage = this.client.groups.get(&args.group)?.conversation.file_messages(args).await => json::message_page;
+        files(args: ReadMessages) -> MessagePage = this.client.file_messages(args).await;
         /// Returns the state and progress of a message's transfer.
         file_status(args: MessageIn) -> TransferView = this.client.groups.get(&args.group)?.files.status(args.position).await;
         /// Returns which recipients have downloaded this device's files.
-        file_downloads(args: ReadDownloads) -> Vec<FileDownload> = this.client.groups.get(&args.group)?.files.downloads(args).await;
+        file_downloads(args: MessagesIn) -> Vec<FileDownload> = this.client.groups.get(&args.group)?.files.downloads(args.positions).await;
         /// Lists the files and folders of a transfer whose contents are on this device.
         file_entries(args: ReadEntries) -> EntryPage = this.client.groups.get(&args.group)?.files.entries(args).await;
         /// Returns up to 4 MiB of a transfer whose contents are on this device. `file_entries` has each file's offset.
@@ -506,7 +501,7 @@ api! {
         /// Starts a restore for `write_restore_stream`. It ends with this connection.
         start_restore_stream(args: Passphrase) -> () = this.backup_streams.start_restore(&this.client.backups, args).await;
         /// Returns the messages after a position in the group that `open_export` opened.
-        read_export(args: ReadExport) -> Vec<MessageView> = this.export_page(args.after).await => json::exported_messages;
+        read_export(args: ReadExport) -> Vec<MessageView> = this.export_page(args.after).await;
         /// Names the addressees of that group's messages that aren't for everyone, among up to 1,000 positions.
         export_addressees(args: InExport) -> Vec<ExportedAddressees> = this.opened_export()?.addressees(args.positions).await;
 

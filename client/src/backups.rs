@@ -31,10 +31,12 @@ use crate::groups::{Groups, count_file_messages};
 use crate::profile::passphrase;
 use crate::profile::settings::{PREFERENCES, stored_groups};
 use crate::runtime::{blocking, lock};
-use crate::view::timeline::{addressee_names, message_view, provenance};
+use crate::view::timeline::{
+    addressee_names, mark_quotes, message_view, provenance, quoted_positions,
+};
 use crate::view::{
     BackedUp, BackupSummary, DataProgress, DataWork, DataWorkBytes, DataWorkView, ExportView,
-    Exported, ExportedAddressees, MessageView, MissingFiles, Provenance, RestoredBackup,
+    Exported, ExportedAddressees, MessageView, MissingFiles, RestoredBackup,
 };
 
 /// How often subscribers see a job's progress.
@@ -63,14 +65,6 @@ pub(crate) enum OpenedExport {
 }
 
 impl OpenedExport {
-    pub(crate) async fn provenance(&self, positions: Vec<u64>) -> Result<Vec<Provenance>, Error> {
-        let details = match self {
-            Self::Live(groups, group) => groups.engine(group)?.details(positions).await?,
-            Self::Copy(copy) => lock(copy).0.details(positions)?,
-        };
-        Ok(details.into_iter().map(provenance).collect())
-    }
-
     pub(crate) async fn addressees(
         &self,
         mut positions: Vec<u64>,
@@ -114,6 +108,8 @@ impl OpenedExport {
                         |_| false,
                     );
                 }
+                let quoted = export.details(quoted_positions(&views))?.into_iter();
+                mark_quotes(&mut views, &Vec::from_iter(quoted.map(provenance)));
                 Ok(views)
             }
         }

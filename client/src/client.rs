@@ -18,6 +18,7 @@ mod settling;
 mod standing_in;
 mod unlocking;
 mod upkeep;
+mod views;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, Weak};

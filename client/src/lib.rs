@@ -67,8 +67,6 @@ pub use sealpost_engine::core::timing::PAIRING_WINDOW_MS;
 pub use sealpost_engine::net::authority;
 pub use sealpost_engine::{settle_cipher, utc};
 
-#[doc(hidden)]
-pub use self::api::json::export_bindings;
 pub use self::api::session::Session;
 pub use self::codes::read_code_link;
 pub use self::error::{Error, ErrorArgument, ErrorCode};

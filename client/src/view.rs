@@ -139,6 +139,26 @@ pub struct AppView {
     pub data_work: Option<DataWorkView>,
     /// Whether a backup can be restored and messages be read out: also where no group opens.
     pub is_data_open: bool,
+    /// The settings for phones, while the app or the daemon has the profile open.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    pub phone_settings: Option<PhoneSettingsView>,
+    /// The offers and the progress of files by code, if there are any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    pub code_details: Option<CodeDetails>,
+    /// The choice of `set_keep_once`, once the user has made it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    pub keep_once: Option<bool>,
+    /// The bytes that it could free, while the user should be asked to choose.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    pub keep_once_offer: Option<u64>,
+    /// How far the upgrade of a group's database is, while one runs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    pub upgrade_percent: Option<u8>,
 }
 
 /// A place in the window that something outside of it leads to.
@@ -204,7 +224,7 @@ pub struct KeychainView {
 }
 
 /// One group as the window shows it.
-#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct GroupView {
     /// The group's id in this app: its namespace.
@@ -285,6 +305,58 @@ pub struct GroupView {
     pub history_revision: u32,
     /// Earlier messages on their way to a new device, which may be this one.
     pub history_transfer: Option<HistoryTransfer>,
+    /// The name of the device that passed the newest message on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    pub last_passed_on_by: Option<String>,
+    /// Whether messages are sent although the inbox couldn't be read to its end.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub inbox_overdue: bool,
+    /// How many messages from this device's phones weren't read here. `unread` doesn't count them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    pub unread_from_phones: Option<u64>,
+    /// The position of the oldest of them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    pub first_unread_from_phones: Option<u64>,
+    /// Where its files are saved automatically.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    pub auto_save: Option<AutoSaveView>,
+    /// Whether the user doesn't want that.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub auto_save_declined: bool,
+    /// Whether the window sends photos with their location.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keeps_location: bool,
+    /// The devices whose new messages land on the clipboard.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub clipboard_senders: Vec<ClipboardSender>,
+    /// Whether the user should choose those again, because a permission fitted two phones.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub clipboard_asks_again: bool,
+    /// Its relays.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    pub relays: Option<GroupRelaysView>,
+    /// Set while the user should be asked whether this computer stands in for the group's host.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    pub stand_in_offer: Option<StandInOffer>,
+    /// Which members have forward secrecy with this computer, and then which of `me.phones`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub protection: Vec<DeviceProtection>,
+    /// The computers and phones that a message can be addressed to.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub addressees: Vec<AddresseeView>,
+    /// The ids of those that the window has chosen. One that isn't among `addressees` has left.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub send_to: Vec<String>,
+    /// Which devices are reachable, and what waits for them. Only the app and the daemon set it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    pub device_states: Option<DeviceStates>,
 }
 
 /// Identifies a group's member list. Devices that agree have the same.
@@ -297,10 +369,11 @@ pub struct ManifestView {
 }
 
 /// Where this device stands in a group.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub enum GroupStatus {
     /// Started here, and no other device was admitted yet: there is nobody to write to.
+    #[default]
     New,
     /// Not in the group any more; what was written stays readable.
     NotJoined,
@@ -339,7 +412,7 @@ pub enum StatusReason {
 }
 
 /// Whether the relay of a group is reached.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct ConnectionView {
     /// The state.
@@ -349,10 +422,11 @@ pub struct ConnectionView {
 }
 
 /// The states of the connection to a relay.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub enum ConnectionState {
     /// On the way.
+    #[default]
     Connecting,
     /// There.
     Connected,
@@ -385,7 +459,7 @@ pub enum ConnectReason {
 }
 
 /// A member of a group.
-#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct MemberView {
     /// The Member ID.

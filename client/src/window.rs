@@ -42,11 +42,6 @@ pub trait Window: Send + Sync + 'static {
     /// Hands a new state to the window.
     fn emit_view(&self, view: &AppView);
 
-    /// Like [`Self::emit_view`], for a window that takes the JSON, which has more fields.
-    fn emit_view_json(&self, view: &AppView, _json: &serde_json::Value) {
-        self.emit_view(view);
-    }
-
     /// Tells the window that rows of messages changed.
     fn emit_messages(&self, change: &MessagesChanged);
 

@@ -38,7 +38,6 @@ macro_rules! export {
 /// Writes the definition of each type that crosses the border, its parts included.
 fn export_types(directory: &Path) {
     let config = config(directory);
-    sealpost_client::export_bindings(&config).expect("a type can be written");
     export!(config; view::LookForRelays, view::NetworkView, view::SetAccessToken, view::SetRelayPrivate);
     export!(config; view::NewAccessToken, view::RelayUserName, view::RelayUsers);
     export!(config; view::SetProxy, view::SetRelayInterface, view::SetRelayOutside);
@@ -180,7 +179,7 @@ fn export_file_types(directory: &Path) {
         window::view::ForwardMessages,
         window::view::ImageView,
         window::view::InlineImage,
-        window::view::MessagesIn,
+        view::MessagesIn,
         window::view::OpenedFile,
         window::view::PageState,
         window::view::SetClipboardSender,

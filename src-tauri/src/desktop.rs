@@ -180,10 +180,6 @@ impl Window for Desktop {
         self.emit(VIEW_EVENT, view);
     }
 
-    fn emit_view_json(&self, _view: &AppView, json: &serde_json::Value) {
-        self.emit(VIEW_EVENT, json);
-    }
-
     fn emit_messages(&self, change: &MessagesChanged) {
         self.emit(MESSAGES_EVENT, change);
     }

@@ -79,13 +79,11 @@ async fn print_one(group: &OpenGroup<'_>, position: u64) -> Result<(), Failure> 
 
 async fn print(
     group: &OpenGroup<'_>,
-    messages: impl Iterator<Item = &MessageView> + Clone,
+    messages: impl Iterator<Item = &MessageView>,
 ) -> Result<(), Failure> {
-    let offers = view::ReadDownloads::new(group.id.clone(), messages.clone());
-    let downloads = group.api.file_downloads(offers).await?;
     let is_served = !group.api.is_holder().await;
     group.output.print_all(messages.filter_map(|message| {
-        let report = TransferReport::new(message, files_of(message)?, &downloads, is_served);
+        let report = TransferReport::new(message, files_of(message)?, is_served);
         Some(Report::Transfer(report.into()))
     }))
 }

@@ -20,10 +20,7 @@ pub(super) async fn run(cli: &Invocation, args: &Messages) -> Result<(), Failure
             return Ok(());
         };
         after = last.position;
-        let addressed = group.addressed(&page).await?;
-        let reports = page.into_iter().map(Report::from);
-        let reports = reports.map(|report| report.with_addressees(&addressed));
-        cli.output.print_all(reports)?;
+        cli.output.print_all(page.into_iter().map(Report::from))?;
     }
 }
 

@@ -277,7 +277,7 @@ impl Follower<'_> {
             page.retain(|message| message.position <= self.printed);
             let last = page.last().map_or(self.printed, |last| last.position);
             // An author's copy may have replaced a passed-on offer, which wasn't saved.
-            let mut to_save = incoming_files(&page, &self.group.addressed(&page).await?);
+            let mut to_save = incoming_files(&page);
             to_save.retain(|position| !self.messages.has_authors_copy(*position));
             let mut reports = self.messages.compare(after + 1..=last, page);
             reports.retain(|report| output.json || !matches!(report, Report::Delivered(_)));
@@ -310,17 +310,15 @@ impl Follower<'_> {
         // Reading a message can start its timer, so no more are read than will be printed.
         let page =
             at_most_after(self.group, self.printed, self.remaining.unwrap_or(u64::MAX)).await?;
-        let addressed = self.group.addressed(&page).await?;
         if let Some(remaining) = &mut self.remaining {
-            *remaining -= incoming(&page, &addressed).count() as u64;
+            *remaining -= incoming(&page).count() as u64;
         }
         let Some(last) = page.last() else {
             return Ok(false);
         };
         self.printed = last.position;
-        let to_save = incoming_files(&page, &addressed);
+        let to_save = incoming_files(&page);
         let reports = page.into_iter().map(|message| self.messages.add(message));
-        let reports = reports.map(|report| report.with_addressees(&addressed));
         self.group.output.print_all(reports)?;
         self.save(to_save).await?;
         Ok(true)
@@ -387,21 +385,16 @@ impl Follower<'_> {
 }
 
 /// The messages from other devices, except those that this computer only holds for a phone.
-fn incoming<'a>(
-    page: &'a [view::MessageView],
-    addressed: &[view::AddressedMessage],
-) -> impl Iterator<Item = &'a view::MessageView> {
+fn incoming(page: &[view::MessageView]) -> impl Iterator<Item = &view::MessageView> {
     page.iter().filter(|message| {
-        let found = addressed
-            .iter()
-            .find(|one| one.position == message.position);
-        message.is_incoming() && found.is_none_or(|one| one.is_for_this_computer)
+        let addressed = message.addressed.as_ref();
+        message.is_incoming() && addressed.is_none_or(|one| one.is_for_this_computer)
     })
 }
 
 /// The positions of those of them that have files.
-fn incoming_files(page: &[view::MessageView], addressed: &[view::AddressedMessage]) -> Vec<u64> {
-    incoming(page, addressed)
+fn incoming_files(page: &[view::MessageView]) -> Vec<u64> {
+    incoming(page)
         .filter(|message| matches!(message.content, Content::Files(_)))
         .map(|message| message.position)
         .collect()

@@ -1,8 +1,7 @@
 //! Reports about files.
 
 use sealpost_client::view::{
-    DeliveryState, FileDownload, FileItem, FilesView, MessageView, TransferState, TransferView,
-    TransferWait,
+    DeliveryState, FileItem, FilesView, MessageView, TransferState, TransferView, TransferWait,
 };
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -62,16 +61,8 @@ pub(crate) struct TransferReport {
 
 impl TransferReport {
     /// `is_served` says whether a program will go on running transfers after this command.
-    pub(crate) fn new(
-        message: &MessageView,
-        files: &FilesView,
-        downloads: &[FileDownload],
-        is_served: bool,
-    ) -> Self {
-        let own_downloads = downloads
-            .iter()
-            .filter(|one| one.position == message.position);
-        let downloaded_by = Vec::from_iter(own_downloads.map(|one| one.member.clone()));
+    pub(crate) fn new(message: &MessageView, files: &FilesView, is_served: bool) -> Self {
+        let downloaded_by = Vec::from_iter(message.downloads.iter().map(|one| one.member.clone()));
         let recipients = message.delivery.iter().flat_map(|all| &all.recipients);
         let names = recipients.filter(|to| downloaded_by.contains(&to.member));
         let names = Vec::from_iter(names.map(|to| to.name.as_str()));

@@ -2,8 +2,8 @@
 
 use sealpost_client::timeline::Content;
 use sealpost_client::view::{
-    AddressedMessage, DeliveryState, ExportedAddressees, FailureReason, MessageView, Quote,
-    ReactionView, RelayRejection,
+    DeliveryState, ExportedAddressees, FailureReason, MessageView, Quote, ReactionView,
+    RelayRejection,
 };
 use serde::Serialize;
 
@@ -47,23 +47,21 @@ struct AddresseeReport {
     name: String,
 }
 
+fn addressee_reports(names: Vec<String>) -> Vec<AddresseeReport> {
+    names
+        .into_iter()
+        .map(|name| AddresseeReport { name })
+        .collect()
+}
+
 impl Report {
-    /// Adds the addressees to the report of a new message, if that is among `addressed`.
-    pub(crate) fn with_addressees(self, addressed: &[AddressedMessage]) -> Self {
-        self.with_names(addressed.iter().map(|one| (one.position, &one.to)))
-    }
-
-    /// Like [`Self::with_addressees`], for a message of an export.
-    pub(crate) fn with_exported_addressees(self, addressed: &[ExportedAddressees]) -> Self {
-        self.with_names(addressed.iter().map(|one| (one.position, &one.to)))
-    }
-
-    fn with_names<'a>(mut self, mut all: impl Iterator<Item = (u64, &'a Vec<String>)>) -> Self {
-        if let Self::Message(message) = &mut self
-            && let Some((_, names)) = all.find(|(position, _)| *position == message.position)
-        {
-            let names = names.iter().cloned();
-            message.to = Some(names.map(|name| AddresseeReport { name }).collect());
+    /// Adds the addressees to the report of an exported message, if that is among `addressed`.
+    pub(crate) fn with_exported_addressees(mut self, addressed: &[ExportedAddressees]) -> Self {
+        if let Self::Message(message) = &mut self {
+            let found = addressed
+                .iter()
+                .find(|one| one.position == message.position);
+            message.to = found.map(|one| addressee_reports(one.to.clone()));
         }
         self
     }
@@ -143,7 +141,7 @@ impl From<MessageView> for MessageReport {
             author: message.author_id,
             author_name: message.author_name,
             via: message.via,
-            to: None,
+            to: message.addressed.map(|one| addressee_reports(one.to)),
             text: message.content.plain_text().map(str::to_owned),
             files: match &message.content {
                 Content::Files(files) => Some(Box::new(files.as_ref().into())),

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use sealpost_client::view::{
     CohesionView, DeviceProtection, DroppedReason, GroupRelaysView, GroupStatus, IssueView,
-    MemberView, MessageView, ProtectionState, RelayTestState, RelayTestStep, RelayTestStepName,
-    SpentCode, StorageView,
+    MemberView, MessageView, RelayTestState, RelayTestStep, RelayTestStepName, SpentCode,
+    StorageView,
 };
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};

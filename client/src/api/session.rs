@@ -18,12 +18,12 @@ use crate::groups::files::spools::Spools;
 use crate::network::doctor::RelayTest;
 use crate::network::nearby::RelayList;
 use crate::profile::keys::may_choose_passphrase;
-use crate::profile::settings::ZOOM_STEPS;
+use crate::profile::settings::{KEEP_ONCE, ZOOM_STEPS};
 use crate::runtime::{blocking, lock};
 use crate::view::event::{Event, Listener};
 use crate::view::{
-    AppView, ExportView, KeyStoreChoice, KeychainView, MessageView, RelayTestStarted, Screen,
-    SettingsView, SpoolPiece, TestRelay, VersionsView,
+    AppView, CodeDetails, ExportView, GroupView, KeyStoreChoice, KeychainView, MessageView,
+    RelayTestStarted, Screen, SettingsView, SpoolPiece, TestRelay, VersionsView,
 };
 
 /// A subscriber's handle of a client. Its methods are the API; see [`crate::api`].
@@ -137,13 +137,7 @@ impl Session {
     /// The whole state but for the messages. A window adds its own fields.
     pub(crate) async fn snapshot(&self) -> AppView {
         let Client {
-            context,
-            groups,
-            relay,
-            phones,
-            codes,
-            backups,
-            ..
+            context, groups, ..
         } = &*self.client;
         // Groups that were listed before they were open would look like a first start.
         let (mut views, stage, profile) = loop {
@@ -164,24 +158,41 @@ impl Session {
         ) {
             views.clear();
         }
+        self.app_view(views, stage, profile.as_deref())
+    }
+
+    fn app_view(
+        &self,
+        mut views: Vec<GroupView>,
+        stage: Stage,
+        profile: Option<&Profile>,
+    ) -> AppView {
+        let Client {
+            context,
+            groups,
+            relay,
+            phones,
+            codes,
+            backups,
+            ..
+        } = &*self.client;
         let hosted = relay.users(groups);
         for view in &mut views {
             view.relay_is_here = hosted.contains(&view.id);
             view.me.phones = ListedPhone::names(phones.listed_in(&view.id).unwrap_or_default());
+            self.client.complete_group(view);
         }
+        let upgrade_percent = context.access().upgrade_percent;
         let (network, found) =
             self.relay_list(|list| (list.view(context, relay.public_key()), list.found(context)));
         AppView {
             screen: screen(&stage, views.is_empty()),
-            keychain: keychain_view(&stage, profile.as_deref()),
+            keychain: keychain_view(&stage, profile),
             failure: match stage {
                 Stage::Failed(error) => Some(error),
                 _ => groups.failure(),
             },
-            device_name: profile
-                .as_deref()
-                .and_then(Profile::device_name)
-                .unwrap_or_default(),
+            device_name: profile.and_then(Profile::device_name).unwrap_or_default(),
             suggested_device_name: context.setup.suggested_device_name.clone(),
             issue_count: views.iter().map(|group| group.issue_count).sum(),
             groups: views,
@@ -200,6 +211,11 @@ impl Session {
             destination: None,
             data_work: backups.progress().map(|progress| progress.work),
             is_data_open: context.opened_data().is_ok(),
+            phone_settings: phones.settings_view().ok(),
+            code_details: Some(codes.details()).filter(|all| *all != CodeDetails::default()),
+            keep_once: context.setting(KEEP_ONCE),
+            keep_once_offer: groups.keep_once_offer(),
+            upgrade_percent,
         }
     }
 }

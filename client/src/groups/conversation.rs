@@ -23,7 +23,7 @@ use super::files::Files;
 use super::scope::Scope;
 use crate::error::{Error, ErrorCode};
 use crate::view::timeline::provenance;
-use crate::view::{EditMessage, FindMessage, MessageView, Provenance, React, ReadProvenance};
+use crate::view::{EditMessage, FindMessage, MessageView, Provenance, React};
 
 pub(super) use self::messages::max_text_bytes;
 pub(crate) use self::messages::message_at;
@@ -58,15 +58,15 @@ impl Conversation {
 
     pub(crate) async fn provenance(
         &self,
-        mut args: ReadProvenance,
+        mut positions: Vec<u64>,
     ) -> Result<Vec<Provenance>, Error> {
         let engine = &self.scope.engine;
         // Most pages quote no messages, so skip the round trip to the engine's thread.
-        if args.positions.is_empty() {
+        if positions.is_empty() {
             return Ok(Vec::new());
         }
-        args.positions.truncate(PAGE_ROWS_MAX);
-        let details = engine.details(args.positions).await?;
+        positions.truncate(PAGE_ROWS_MAX);
+        let details = engine.details(positions).await?;
         Ok(details.into_iter().map(provenance).collect())
     }
 

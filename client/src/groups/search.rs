@@ -9,7 +9,7 @@ use sealpost_engine::core::history::{PAGE_ROWS_MAX, SearchHit as Found};
 use super::Groups;
 use super::membership::page_rows;
 use crate::error::Error;
-use crate::view::timeline::Content;
+use crate::view::timeline::{Content, passed_on_by};
 use crate::view::{MatchRange, Search, SearchHit, SearchPage};
 
 /// The number of characters that a snippet shows before the first match. Twice as many follow.
@@ -42,10 +42,12 @@ impl Groups {
                 .iter_mut()
                 .filter(|hit| hit.group == group.scope.id)
                 .collect();
-            let positions = hits.iter().map(|hit| hit.position).collect();
+            let positions = Vec::from_iter(hits.iter().map(|hit| hit.position));
+            let passed_on = group.conversation.provenance(positions.clone()).await?;
             let mut found = group.files.views_at(positions).await?;
             for hit in &mut hits {
                 hit.files = found.remove(&hit.position).map(|(files, _)| files);
+                hit.passed_on_by = passed_on_by(&passed_on, hit.position);
             }
         }
         Ok(SearchPage { hits, next })
@@ -66,6 +68,7 @@ fn hit_view(group: String, group_name: String, hit: Found) -> SearchHit {
         matches,
         at_ms: message.stored_at_ms,
         files: None,
+        passed_on_by: None,
     }
 }
 

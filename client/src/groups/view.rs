@@ -190,7 +190,7 @@ pub(crate) fn cohesion_view(cohesion: Option<Cohesion>) -> CohesionView {
     }
 }
 
-/// Builds a group's view. The fields for the embedded relay and own phones are filled in later.
+/// Builds a group's view. The client adds the fields that depend on its other parts.
 fn group_view(parts: &Group) -> GroupView {
     let (engine, devices) = (&parts.scope.engine, &parts.devices);
     let (relay_owner, invited_to) = (devices.relay_owner(), parts.invitation_relay());
@@ -222,7 +222,6 @@ fn group_view(parts: &Group) -> GroupView {
             .filter(|places| places.current() != places.for_others())
             .map(|places| places.current().host().to_owned()),
         found_again: group.found_again.clone(),
-        relay_is_here: false,
         relay_owner,
         me: member_view(&engine.me(), true, group, devices),
         members: engine
@@ -255,6 +254,10 @@ fn group_view(parts: &Group) -> GroupView {
             refusal: engine.join_refusal().map(refusal_view),
         }),
         pairing: window.and_then(|window| parts.invitations.view(&window, invited_to)),
+        last_passed_on_by: summary.last_passed_on_by,
+        unread_from_phones: Some(summary.from_phones.count).filter(|count| *count > 0),
+        first_unread_from_phones: summary.from_phones.first,
+        ..GroupView::default()
     }
 }
 

@@ -15,9 +15,9 @@ use super::Phones;
 use super::addressing::{Audiences, Viewer};
 use crate::groups::Directory;
 use crate::view::timeline::addressee_names;
+use crate::view::timeline::own_offers;
 use crate::view::{
-    GroupView, HistoryEntry, HistoryKind, MessageView, Quote, ReactionView, ReadDownloads,
-    ReadHistory,
+    GroupView, HistoryEntry, HistoryKind, MessageView, Quote, ReactionView, ReadHistory,
 };
 
 /// These limits leave room in a body for the longest message.
@@ -101,7 +101,7 @@ impl Phones {
         let audiences = AddressedMessages(&engine).audiences([&positions[..], &quoted].concat());
         let audiences = audiences.await.ok()?;
         let quoted = engine.details(quoted).await.ok()?;
-        let offers = ReadDownloads::new(group.to_owned(), &views);
+        let offers = own_offers(&views);
         let downloads = open.files.downloads(offers).await.ok()?;
         let files = self.files_of(group, positions).await?;
         let details = views.into_iter().map(|view| {

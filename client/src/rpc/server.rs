@@ -31,7 +31,7 @@ use super::socket::{self, Socket};
 use super::{
     CLOSING, EVENTS_MAX, SETTLE, Stream, VERSION, Version, caller_files, frame, unavailable,
 };
-use crate::api::json::{Source, decode, encode};
+use crate::api::json::{decode, encode};
 use crate::api::session::Session;
 use crate::client::Client;
 use crate::context::Stage;
@@ -423,10 +423,6 @@ impl Peer {
             };
             let mut page = self.session.messages_after(next).await.unwrap_or_default();
             page.retain(|message| message.position == *position);
-            let source = Source::new(&self.session, &notification["params"]);
-            let page = crate::api::json::messages(&source, page)
-                .await
-                .unwrap_or_default();
             notification["params"]["message"] = json!(page.first());
         }
         notification

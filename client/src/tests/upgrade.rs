@@ -48,12 +48,12 @@ async fn the_window_shows_the_progress_on_the_starting_screen_also_after_unlocki
     let app = App::fresh(data.path(), "default").await;
     app.start_group().await;
     app.controller.lock().await.unwrap();
-    let json = async || crate::api::json::app_view(&app.controller, app.controller.view().await);
 
     app.controller.context.report_upgrade(Some(40));
     settle().await;
     assert_eq!(app.window.view().screen, Screen::Starting);
-    assert_eq!(json().await.unwrap()["upgradePercent"], 40);
+    assert_eq!(app.window.view().upgrade_percent, Some(40));
     app.controller.context.report_upgrade(None);
-    assert_eq!(json().await.unwrap().get("upgradePercent"), None);
+    settle().await;
+    assert_eq!(app.window.view().upgrade_percent, None);
 }

@@ -101,12 +101,12 @@ impl NewText {
     }
 }
 
-/// The arguments of `provenance`.
-#[derive(Clone, Serialize, Deserialize)]
-pub struct ReadProvenance {
+/// Several messages of a group.
+#[derive(Clone, Serialize, Deserialize, TS)]
+pub struct MessagesIn {
     /// The group.
     pub group: String,
-    /// The messages. Only the first 1,000 are read.
+    /// Their positions.
     pub positions: Vec<u64>,
 }
 

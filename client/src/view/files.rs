@@ -4,9 +4,7 @@ use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
 use super::FilePath;
-use super::MessageView;
 use crate::error::Error;
-use crate::view::timeline::Content;
 
 /// The name of the event that carries a [`TransferChanged`].
 pub const TRANSFER_EVENT: &str = "transfer";
@@ -291,25 +289,6 @@ pub struct FileSpace {
     pub freed_bytes: u64,
 }
 
-/// The arguments of `file_downloads`.
-#[derive(Clone, Serialize, Deserialize)]
-pub struct ReadDownloads {
-    /// The group.
-    pub group: String,
-    /// The messages.
-    pub positions: Vec<u64>,
-}
-
-impl ReadDownloads {
-    /// Asks about those of `messages` in which this device offers files.
-    pub fn new<'a>(group: String, messages: impl IntoIterator<Item = &'a MessageView>) -> Self {
-        let is_own_offer = |one: &&MessageView| one.own && matches!(one.content, Content::Files(_));
-        let offers = messages.into_iter().filter(is_own_offer);
-        let positions = offers.map(|offer| offer.position).collect();
-        Self { group, positions }
-    }
-}
-
 /// A recipient's report that it has downloaded a message's files.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
@@ -361,7 +340,7 @@ pub struct AutoSaveView {
 }
 
 /// A computer or a phone in a group, as the source of what lands on the clipboard.
-#[derive(Clone, Serialize, Deserialize, TS)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 pub struct ClipboardSender {
     /// The id of the computer, or of the phone's computer.
     pub member: String,

@@ -176,6 +176,10 @@ pub struct SearchHit {
     pub at_ms: u64,
     /// Its files, if it offers any.
     pub files: Option<Box<FilesView>>,
+    /// The name of the device that passed it on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    pub passed_on_by: Option<String>,
 }
 
 /// A part of a snippet, counted in UTF-16 code units as JavaScript does.

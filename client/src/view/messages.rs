@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
-use super::{Quote, ReactionView, RelayRejection};
+use super::{AddressedMessage, FileDownload, Quote, ReactionView, RelayRejection};
 use crate::error::Error;
 use crate::view::timeline::Content;
 
@@ -17,7 +17,7 @@ pub struct MessagesChanged {
     pub from: u64,
 }
 
-/// Some consecutive messages of a group, oldest first.
+/// Some consecutive messages of a group.
 #[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct MessagePage {
@@ -66,6 +66,26 @@ pub struct MessageView {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[ts(skip)]
     pub withdrawn: Vec<WithdrawnCopy>,
+    /// The name of the device that passed the quoted message on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    pub quote_passed_on_by: Option<String>,
+    /// Whether it is one file whose name is that of a type that the window opens.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_openable: bool,
+    /// Whether it is a photo that was sent together with the message before it. Only `messages` sets it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub continues_album: bool,
+    /// For this device's files, the recipients that have downloaded them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub downloads: Vec<FileDownload>,
+    /// Set if it isn't for the whole group. For an export, see `export_addressees`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[ts(optional)]
+    pub addressed: Option<AddressedMessage>,
+    /// The ids of the recipients that can get it only while this computer is on.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub waits_here_for: Vec<String>,
 }
 
 /// A group's newest message, as the list of groups shows it.

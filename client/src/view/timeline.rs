@@ -81,6 +81,12 @@ pub(crate) fn message_view(row: StoredMessage) -> MessageView {
         reactions: Vec::new(),
         disappears_at_ms: None,
         passed_on_by: None,
+        quote_passed_on_by: None,
+        is_openable: false,
+        continues_album: false,
+        downloads: Vec::new(),
+        addressed: None,
+        waits_here_for: Vec::new(),
     }
 }
 
@@ -92,7 +98,7 @@ impl MessageView {
     }
 
     /// Returns the position of the message that this one answers, if this device still has it.
-    pub(crate) const fn quoted_position(&self) -> Option<u64> {
+    const fn quoted_position(&self) -> Option<u64> {
         match self.reply_to {
             Some(Quote::Message { position, .. }) => Some(position),
             Some(Quote::Missing) | None => None,
@@ -153,6 +159,33 @@ pub(crate) fn provenance((position, details): (u64, Details)) -> Provenance {
     Provenance {
         position,
         passed_on_by: details.passed_on_by,
+    }
+}
+
+/// Returns the name of the device that passed on the message at `position`, if it is in `found`.
+pub(crate) fn passed_on_by(found: &[Provenance], position: u64) -> Option<String> {
+    let one = found.iter().find(|one| one.position == position)?;
+    one.passed_on_by.clone()
+}
+
+/// Returns the positions of those of `views` in which this device offers files.
+pub(crate) fn own_offers(views: &[MessageView]) -> Vec<u64> {
+    let is_own_offer = |view: &&MessageView| view.own && matches!(view.content, Content::Files(_));
+    let offers = views.iter().filter(is_own_offer);
+    offers.map(|view| view.position).collect()
+}
+
+/// Returns the positions of the messages that `views` quote.
+pub(crate) fn quoted_positions(views: &[MessageView]) -> Vec<u64> {
+    let quoted = views.iter().filter_map(MessageView::quoted_position);
+    quoted.collect()
+}
+
+/// Marks the quotes of messages that were passed on. `found` describes [`quoted_positions`].
+pub(crate) fn mark_quotes(views: &mut [MessageView], found: &[Provenance]) {
+    for view in views {
+        let quoted = view.quoted_position();
+        view.quote_passed_on_by = quoted.and_then(|position| passed_on_by(found, position));
     }
 }
 

@@ -43,7 +43,7 @@ impl WindowSession {
             self.note_use();
         }
         match method {
-            "view" => crate::api::json::app_view(self, self.view().await),
+            "view" => crate::api::json::encode(self.view().await),
             "quit" => {
                 self.quit().await;
                 Ok(Value::Null)
@@ -159,7 +159,7 @@ methods! {
         /// A page of the index of a group's messages that may hold a URL.
         url_index(args: ReadMessages) -> IndexPage = this.client.groups.get(&args.group)?.conversation.url_index(args).await;
         /// The messages at some positions, without those that are gone.
-        messages_at(args: MessagesIn) -> Vec<MessageView> = this.client.groups.get(&args.group)?.conversation.at(args.positions).await => crate::api::json::messages;
+        messages_at(args: MessagesIn) -> Vec<MessageView> = this.client.messages_at(&args.group, args.positions).await;
         /// Saves a message's file, and opens it if it is of a passive type.
         open_file(args: MessageIn) -> OpenedFile = this.open_saved(&args).await;
         /// Starts to save the files of several messages in a folder that the user chooses.

@@ -9,7 +9,6 @@ use std::time::Duration;
 
 use sealpost_engine::internal::tasks::{pause, timeout};
 use sealpost_protocol::message_id::MessageId;
-use serde_json::Value;
 use tokio::sync::watch;
 
 use super::session::WindowSession;
@@ -104,7 +103,7 @@ impl WindowSession {
 
     /// Sends the window and the tray all that changed since the last view, and returns how many
     /// messages were new.
-    async fn emit(&self, last: &mut Option<Value>) -> usize {
+    async fn emit(&self, last: &mut Option<AppView>) -> usize {
         let mut changed_rows = std::mem::take(&mut self.state().changed_rows);
         for id in self.client.groups.ids() {
             let group = self.client.groups.get(&id);
@@ -125,22 +124,14 @@ impl WindowSession {
         let view = self.view().await;
         // A group's end is on disk before it is shown.
         self.client.groups.save_ends().await;
-        let mut tray = view.tray();
-        let unmuted = view.groups.iter().filter(|group| !group.muted);
-        tray.unread += unmuted
-            .map(|group| self.client.groups.unread_from_phones(&group.id).count)
-            .sum::<u64>();
         self.window.set_tray_devices(self.tray_devices(&view));
-        self.window.update_tray(tray);
+        self.window.update_tray(view.tray());
         self.announce_folder_trouble(&view);
         self.announce_code_outcomes(&view);
         self.clean_up_lost_code(&view);
         self.lead_to_handed(&view);
-        if let Ok(json) = crate::api::json::app_view(self, view.clone())
-            && last.as_ref() != Some(&json)
-        {
-            self.window.emit_view_json(&view, &json);
-            *last = Some(json);
+        if last.as_ref() != Some(&view) {
+            self.window.emit_view(last.insert(view));
         }
         for (group, rows) in changed_rows {
             if let Some(from) = self.lowest_position(&group, rows).await {
@@ -170,7 +161,9 @@ impl AppView {
             relay_on: matches!(self.relay.state, RelayState::On | RelayState::Starting),
             relay_ready: matches!(self.screen, Screen::FirstStart | Screen::Ready)
                 && self.relay.state != RelayState::Starting,
-            unread: unmuted.map(|group| group.unread).sum(),
+            unread: unmuted
+                .map(|group| group.unread + group.unread_from_phones.unwrap_or(0))
+                .sum(),
             issues: self.issue_count,
             may_pair: self.groups.iter().any(GroupView::admits),
             muted: self.settings.muted_until_ms.is_some(),

@@ -10,12 +10,12 @@ use sealpost_engine::transfer::{Destination, State, Status};
 use sealpost_protocol::transfer::{FileOffer, OfferItem, safe_item_name};
 
 use super::session::WindowSession;
-use super::view::{ChooseAutoSave, ImageView, MessagesIn, OpenedFile};
+use super::view::{ChooseAutoSave, ImageView, OpenedFile};
 use crate::error::{Error, ErrorCode, destination_not_unicode};
 use crate::groups::into_folder;
 use crate::media::{album_file, passive_file, photo};
 use crate::runtime::blocking;
-use crate::view::{MessageIn, SavedFile};
+use crate::view::{MessageIn, MessagesIn, SavedFile};
 
 impl WindowSession {
     /// An image for the viewer or, at most `side` pixels long, for the list of messages.

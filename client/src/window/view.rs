@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
 use crate::error::Error;
-use crate::view::{ClipboardSender, MessageIn};
+use crate::view::{ClipboardSender, MessageIn, MessagesIn};
 
 /// A file or folder that waits in the window to be sent.
 #[derive(Clone, Serialize, TS)]
@@ -120,15 +120,6 @@ pub struct InlineImage {
 pub struct OpenedFile {
     /// Whether the file was only shown in its folder, because it isn't known to be passive.
     pub is_refused: bool,
-}
-
-/// Several messages of a group.
-#[derive(Clone, Deserialize, TS)]
-pub struct MessagesIn {
-    /// The group.
-    pub group: String,
-    /// Their positions.
-    pub positions: Vec<u64>,
 }
 
 /// The arguments of `forward_messages`.

@@ -16,7 +16,8 @@ use crate::error::{Error, ErrorCode, not_sent};
 use crate::groups::files::upload_state;
 use crate::groups::membership::page_rows;
 use crate::groups::relay_state::views_with_rejections;
-use crate::view::timeline::Content;
+use crate::media::passive_file::has_passive_name;
+use crate::view::timeline::{Content, mark_quotes, quoted_positions};
 use crate::view::{
     DeliveryState, MessagePage, MessageText, MessageView, MessagesAfter, NewText, OutboxView,
     ReadMessages, ReadOutbox, RetryMessage, SendMessage, SentMessage, read_client_id,
@@ -74,6 +75,14 @@ fn text_message(text: String, id: Option<&str>) -> Result<AppMessage, Error> {
     Ok(message)
 }
 
+fn is_openable(content: &Content) -> bool {
+    let Content::Files(files) = content else {
+        return false;
+    };
+    let only = files.items.first().filter(|_| files.item_count == 1);
+    only.is_some_and(|item| !item.is_folder && has_passive_name(&item.name))
+}
+
 impl SendMessage {
     /// Creates the arguments for sending a text that is not a reply.
     pub(crate) fn plain(group: &str, text: String) -> Self {
@@ -103,7 +112,7 @@ impl Conversation {
         let positions = views.iter().map(|view| view.position).collect();
         let (mut details, announced) =
             tokio::try_join!(engine.details(positions), engine.capabilities())?;
-        // A member without announced capabilities runs release 0.1, which sends no receipts.
+        // No receipt is expected from a member that hasn't announced its capabilities.
         let sends_receipts = |member: &str| {
             let found = announced.iter().find(|(id, _)| id.as_str() == member);
             found.is_some_and(|(_, one)| one.features & Capabilities::RECEIPTS != 0)
@@ -114,6 +123,11 @@ impl Conversation {
             view.add_details(details, Some(&me), sends_receipts);
         }
         self.files.add_to(&mut views).await?;
+        for view in &mut views {
+            view.is_openable = is_openable(&view.content);
+        }
+        let quoted = self.provenance(quoted_positions(&views)).await?;
+        mark_quotes(&mut views, &quoted);
         Ok(views)
     }
 

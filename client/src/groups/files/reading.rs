@@ -11,13 +11,13 @@ use crate::error::Error;
 use crate::groups::membership::page_rows;
 use crate::view::{
     CheckSave, EntryPage, FileDownload, FileEntry, FilePiece, FileSave, PIECE_BYTES_MAX,
-    ReadDownloads, ReadEntries, ReadFile,
+    ReadEntries, ReadFile,
 };
 
 impl Files {
-    pub(crate) async fn downloads(&self, args: ReadDownloads) -> Result<Vec<FileDownload>, Error> {
+    pub(crate) async fn downloads(&self, positions: Vec<u64>) -> Result<Vec<FileDownload>, Error> {
         let (engine, mut found) = (&self.scope.engine, Vec::new());
-        for page in args.positions.chunks(PAGE_ROWS_MAX) {
+        for page in positions.chunks(PAGE_ROWS_MAX) {
             for (position, details) in engine.details(page.to_vec()).await? {
                 for (member, at_ms) in details.downloads {
                     let member = member.as_str().to_owned();

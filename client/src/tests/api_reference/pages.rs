@@ -206,12 +206,7 @@ impl Renderer<'_> {
         let body = if item.is_enum {
             format!("One of {}.", self.variants(item).join(", "))
         } else {
-            // The socket sends the `…Json` twin from `json.rs`, if there is one.
-            let twin = self
-                .types
-                .get(&format!("{}Json", name.trim_end_matches("View")));
-            let twin = twin.filter(|twin| twin.children[0].option("flatten").is_some());
-            format!("- {}", self.fields(twin.unwrap_or(item)).join("\n- "))
+            format!("- {}", self.fields(item).join("\n- "))
         };
         format!("\n## [{name}](../../client/src/{})\n\n{body}\n", item.file)
     }

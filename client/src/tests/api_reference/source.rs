@@ -93,7 +93,7 @@ pub(super) fn types() -> Types {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
     let views = fs::read_dir(folder.join("view")).unwrap();
     let views = views.map(|entry| format!("view/{}", entry.unwrap().file_name().display()));
-    let others = ["error.rs", "api/json.rs", "view.rs"].map(str::to_owned);
+    let others = ["error.rs", "view.rs"].map(str::to_owned);
     let mut types = Types::new();
     // Events have their own page, which isn't generated.
     let has_types = |file: &String| file.ends_with(".rs") && file != "view/event.rs";
