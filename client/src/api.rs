@@ -1,50 +1,94 @@
 //! The API: every command of the client, declared once.
 //!
-//! Each row of the table becomes a method on [`Session`] and on [`Connection`], a command for the
-//! window and for JSON-RPC (`docs/api.md`), and a row of `docs/api/methods.md` (`make bindings`).
+//! Each row of the table becomes a method on [`Session`] and on [`Connection`], and a command for the
+//! window and for JSON-RPC (`docs/api.md`). `make bindings` writes its row of `docs/api/methods.md`
+//! and, if the window may call it, its function in `ui/src/bindings/commands.ts`.
 //!
 //! [`Connection`]: crate::rpc::Connection
 
 pub(crate) mod json;
 pub(crate) mod session;
 
+use futures_util::future::BoxFuture;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use self::json::{decode, encode};
+use self::json::{encode, read_parameters};
 use self::session::Session;
 use crate::codes::Which;
 use crate::error::{Error, invalid};
 use crate::view::*;
 
-/// Declares commands: their methods on a type, the list of their names, and `dispatch`.
-macro_rules! methods {
-    ($(#[$list_doc:meta])* $list:ident of $target:ty as $this:ident;
-     $($(#[$section:meta])* {
-        $($(#[$doc:meta])* $name:ident($($arg:ident: $args:ty)?) -> $result:ty = $body:expr;)*
-    })*) => {
-        $(#[$list_doc])*
-        pub const $list: &[&str] = &[$($(stringify!($name),)*)*];
+/// A call whose parameters were accepted. It has no effect until it is awaited.
+pub(crate) type Call<'a> = BoxFuture<'a, Result<Value, Error>>;
 
-        $($(#[$section])*
+/// Turns a command's parameters into a call on `T`.
+pub(crate) type Command<T> = for<'a> fn(&'a T, Value) -> Result<Call<'a>, Error>;
+
+/// Reads the parameters of `command`, and returns its call.
+pub(crate) fn prepare<'a, A, R, F>(
+    params: Value,
+    command: impl FnOnce(A) -> F,
+) -> Result<Call<'a>, Error>
+where
+    A: Serialize + DeserializeOwned,
+    R: Serialize,
+    F: Future<Output = Result<R, Error>> + Send + 'a,
+{
+    let call = command(read_parameters(params)?);
+    Ok(Box::pin(async move { encode(call.await?) }))
+}
+
+/// Is shown each row of a table, with its types.
+#[cfg(test)]
+pub(crate) trait Visitor {
+    fn visit<A: ts_rs::TS + 'static, R: ts_rs::TS + 'static>(
+        &mut self,
+        name: &'static str,
+        doc: &str,
+    );
+}
+
+/// The type of a row's parameters.
+macro_rules! parameters {
+    () => {
+        $crate::api::json::NoParameters
+    };
+    ($args:ty) => {
+        $args
+    };
+}
+pub(crate) use parameters;
+
+/// Declares commands: their methods on a type, and `command`, which finds one by its name.
+macro_rules! methods {
+    ($target:ty as $this:ident;
+     $($(#[doc = $doc:literal])* $name:ident($($arg:ident: $args:ty)?) -> $result:ty = $body:expr;)*) => {
         #[expect(clippy::allow_attributes, reason = "only some rows need it")]
         #[allow(clippy::unused_async, clippy::unit_arg, reason = "all commands have one signature")]
         impl $target {
-            $($(#[$doc])* pub async fn $name(&self $(, $arg: $args)?) -> Result<$result, Error> {
+            $($(#[doc = $doc])* pub(crate) async fn $name(&self $(, $arg: $args)?) -> Result<$result, Error> {
                 #[allow(unused_variables, reason = "some commands need no state")]
                 let $this = self;
                 $body
             })*
-        })*
 
-        impl $target {
-            async fn dispatch(&self, method: &str, params: Value) -> Result<Value, Error> {
+            fn command(method: &str) -> Option<$crate::api::Command<Self>> {
                 match method {
-                    $($(stringify!($name) => {
-                        let result = Box::pin(self.$name($($crate::api::json::decode::<$args>(params)?)?)).await?;
-                        $crate::api::json::encode(result)
-                    })*)*
-                    _ => Err($crate::error::invalid("method")),
+                    $(stringify!($name) => Some(|this, params| {
+                        $crate::api::prepare(params, |given: $crate::api::parameters!($($args)?)| {
+                            let ($($arg,)? ..) = (given,);
+                            this.$name($($arg)?)
+                        })
+                    }),)*
+                    _ => None,
                 }
+            }
+
+            #[cfg(test)]
+            pub(crate) fn visit_commands(visitor: &mut impl $crate::api::Visitor) {
+                $(visitor.visit::<$crate::api::parameters!($($args)?), $result>(stringify!($name), concat!($($doc),*));)*
             }
         }
     };
@@ -56,34 +100,32 @@ pub(crate) use methods;
 /// `[wait_for_inbox]` marks a command whose recipients or content depend on what waits in the group's
 /// inbox. Destroying doesn't wait, because the inbox may hold this device's removal by a thief.
 macro_rules! api {
-    ($this:ident; $($(#[$section:meta])* $($repeatable:literal => {
-        $($(#[$doc:meta])* $([$wait:ident])? $name:ident($($arg:ident: $args:ty)?) -> $result:ty = $body:expr;)*
-    })+;)*) => {
+    ($this:ident; $($repeatable:literal => {
+        $($(#[doc = $doc:literal])* $([$wait:ident])? $name:ident($($arg:ident: $args:ty)?) -> $result:ty = $body:expr;)*
+    })*) => {
         methods! {
-            /// The names of all commands of the API.
-            METHODS of Session as $this;
-            $($(#[$section])* { $($($(#[$doc])* $name($($arg: $args)?) -> $result = $body;)*)* })*
+            Session as $this;
+            $($($(#[doc = $doc])* $name($($arg: $args)?) -> $result = $body;)*)*
         }
 
         impl Session {
-            /// Like [`Self::call`], but a command that writes first waits for the group's inbox. The
+            /// Runs a command by its name. One that writes first waits for the group's inbox. The
             /// window doesn't wait: it queues at once, and the engine holds the copies.
             pub(crate) async fn call_caught_up(&self, method: &str, params: Value) -> Result<Value, Error> {
-                match (method, params.get("group").and_then(Value::as_str)) {
-                    $($($($((stringify!($name), Some(group)) => self.client.groups.$wait(group).await?,)?)*)*)*
+                let group = params["group"].as_str().map(str::to_owned);
+                let call = self.prepare_call(method, params)?;
+                match (method, &group) {
+                    $($($((stringify!($name), Some(group)) => self.client.groups.$wait(group).await?,)?)*)*
                     _ => {}
                 }
-                self.call(method, params).await
+                call.await
             }
         }
 
-        /// Decodes a command's parameters and encodes them again. For fuzzing.
+        /// Reads a command's parameters and encodes them again. For fuzzing.
         pub(crate) fn echo_params(method: &str, params: Value) -> Result<Value, Error> {
             match method {
-                $($($(stringify!($name) => {
-                    let [echo, ..] = [$(encode(decode::<$args>(params)?)?,)? Value::Null];
-                    Ok(echo)
-                })*)*)*
+                $($(stringify!($name) => encode(read_parameters::<parameters!($($args)?)>(params)?),)*)*
                 _ => Err(invalid("method")),
             }
         }
@@ -91,12 +133,12 @@ macro_rules! api {
         /// Gives a type one method for each command, which passes it to the type's own `call`.
         macro_rules! forward_commands {
             ($caller:ty) => {
-                $($(#[$section])* impl $caller {
-                    $($($(#[$doc])* pub async fn $name(&self $(, $arg: $args)?) -> Result<$result, Error> {
+                impl $caller {
+                    $($($(#[doc = $doc])* pub async fn $name(&self $(, $arg: $args)?) -> Result<$result, Error> {
                         let params = [$(encode($arg)?,)? Value::Null];
                         decode(self.call(stringify!($name), &params[0], $repeatable).await?)
                     })*)*
-                })*
+                }
             };
         }
         pub(crate) use forward_commands;
@@ -104,16 +146,17 @@ macro_rules! api {
 }
 
 impl Session {
-    /// Runs a command by its name. Opens the group that `params.group` names first.
-    ///
-    /// # Errors
-    ///
-    /// The command's own, or `invalid-request`.
-    pub async fn call(&self, method: &str, params: Value) -> Result<Value, Error> {
-        if let Some(group) = params.get("group").and_then(Value::as_str) {
-            self.client.groups.ensure_open(group).await?;
-        }
-        self.dispatch(method, params).await
+    /// Finds a command and reads its parameters. The call first opens the group that they name.
+    pub(crate) fn prepare_call(&self, method: &str, params: Value) -> Result<Call<'_>, Error> {
+        let group = params["group"].as_str().map(str::to_owned);
+        let command = Self::command(method).ok_or_else(|| invalid("method"))?;
+        let call = command(self, params)?;
+        Ok(Box::pin(async move {
+            if let Some(group) = group {
+                self.client.groups.ensure_open(&group).await?;
+            }
+            call.await
+        }))
     }
 }
 
@@ -522,5 +565,5 @@ api! {
         acknowledge_wormhole(args: AcknowledgeWormhole) -> () = this.client.wormholes.acknowledge(args).await;
         /// Ends a wormhole, or removes one that has ended. With `forget`, the other side isn't notified.
         end_wormhole(args: EndWormhole) -> () = this.client.wormholes.end(args).await;
-    };
+    }
 }

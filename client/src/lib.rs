@@ -40,7 +40,7 @@
 //! [`next_event`]: rpc::Connection::next_event
 //! [`messages_after`]: rpc::Connection::messages_after
 
-pub mod api;
+mod api;
 mod backups;
 mod client;
 mod codes;
@@ -67,7 +67,6 @@ pub use sealpost_engine::core::timing::PAIRING_WINDOW_MS;
 pub use sealpost_engine::net::authority;
 pub use sealpost_engine::{settle_cipher, utc};
 
-pub use self::api::session::Session;
 pub use self::codes::read_code_link;
 pub use self::error::{Error, ErrorArgument, ErrorCode};
 pub use self::groups::invitation::parse_invitation;

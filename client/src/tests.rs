@@ -6,6 +6,7 @@ mod api_reference;
 mod attachments;
 mod attention;
 mod backup;
+mod bindings;
 mod bursts;
 mod codes;
 mod codes_given_up;
@@ -22,6 +23,7 @@ mod network;
 mod new_network;
 mod paired;
 mod pairing;
+mod parameters;
 mod passed_on;
 mod passphrase;
 mod phone_port;
@@ -54,6 +56,7 @@ use std::sync::Mutex;
 
 use sealpost_engine::discovery::Discovery;
 
+use self::parameters::{add_if_known, only_known};
 use crate::notification::Subject;
 use crate::notification::words::Words;
 use crate::profile::keys::Keychain;

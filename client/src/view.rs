@@ -86,6 +86,9 @@ pub const SUSPEND_EVENT: &str = "suspend";
 /// The name of the event that carries a [`FileDrag`].
 pub const FILE_DRAG_EVENT: &str = "file-drag";
 
+/// The name of the event that carries the position of dragged files, as fractions of the page's size.
+pub const DRAG_POSITION_EVENT: &str = "drag-position";
+
 /// What happens to files that are dragged over the window.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
@@ -360,7 +363,7 @@ pub struct GroupView {
 }
 
 /// Identifies a group's member list. Devices that agree have the same.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 pub struct ManifestView {
     /// The version.
     pub version: u64,

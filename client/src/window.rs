@@ -1,7 +1,7 @@
 //! The desktop app's session, and its interface to the window and the desktop.
 //!
 //! [`WindowSession`] adds the state and the commands that only a window has (notifications, focus,
-//! file dialogs, the clipboard, the automatic lock) to a [`crate::Session`]. It doesn't depend on Tauri:
+//! file dialogs, the clipboard, the automatic lock) to those of the API. It doesn't depend on Tauri:
 //! the app implements [`Window`] with a real window, and the tests with a fake that records calls.
 
 mod attachments;
@@ -22,7 +22,7 @@ mod session;
 mod support;
 mod suspension;
 mod tray_devices;
-pub mod view;
+pub(crate) mod view;
 
 use std::path::{Path, PathBuf};
 
@@ -34,8 +34,8 @@ use crate::notification::words::Words;
 use crate::texts::Language;
 use crate::view::{AppView, FileDrag, MessagesChanged, RelayTestView, Theme, TransferChanged};
 
-pub use self::commands::WINDOW_METHODS;
 pub use self::session::WindowSession;
+pub use crate::api::json::read_parameters;
 
 /// The effects of a [`WindowSession`]. All of them return at once.
 pub trait Window: Send + Sync + 'static {

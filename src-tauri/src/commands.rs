@@ -5,7 +5,9 @@
 
 use std::sync::Arc;
 
-use sealpost_client::window::WindowSession;
+use sealpost_client::window::{WindowSession, read_parameters};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use tauri::Manager as _;
 use tauri::ipc::{Invoke, InvokeBody};
 
@@ -15,6 +17,23 @@ use crate::web_view;
 /// The two commands that aren't the client's; see [`crate::event_queue`] and [`web_view::announce`].
 const NEXT_EVENTS: &str = "next_events";
 const ANNOUNCE: &str = "announce";
+
+/// What the page sends with every command.
+#[derive(Serialize, Deserialize)]
+struct Request {
+    #[serde(default)]
+    args: Value,
+}
+
+#[derive(Serialize, Deserialize)]
+struct NextEvents {
+    from: Option<u64>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Announce {
+    text: String,
+}
 
 /// Runs a command and answers the page.
 pub fn handle(invoke: Invoke) -> bool {
@@ -29,22 +48,27 @@ pub fn handle(invoke: Invoke) -> bool {
     ) else {
         return false;
     };
-    if message.command() == NEXT_EVENTS {
-        let (desktop, from) = (Arc::clone(&desktop), payload["args"]["from"].as_u64());
-        resolver.respond_async(async move { Ok(desktop.events().next(from).await) });
-        return true;
+    let args = read_parameters(payload.clone()).map(|Request { args }| args);
+    match message.command() {
+        NEXT_EVENTS => {
+            let desktop = Arc::clone(&desktop);
+            resolver.respond_async(async move {
+                let NextEvents { from } = read_parameters(args?)?;
+                Ok(desktop.events().next(from).await)
+            });
+        }
+        ANNOUNCE => {
+            let announce = |Announce { text }| web_view::announce(&webview, &text);
+            resolver.respond(
+                args.and_then(read_parameters)
+                    .map(announce)
+                    .map_err(Into::into),
+            );
+        }
+        method => {
+            let (session, method) = (Arc::clone(&session), method.to_owned());
+            resolver.respond_async(async move { Ok(session.call(&method, args?).await?) });
+        }
     }
-    if message.command() == ANNOUNCE {
-        let text = payload["args"]["text"].as_str().unwrap_or_default();
-        web_view::announce(&webview, text);
-        resolver.resolve(());
-        return true;
-    }
-    let (session, method, args) = (
-        Arc::clone(&session),
-        message.command().to_owned(),
-        payload["args"].clone(),
-    );
-    resolver.respond_async(async move { Ok(session.call(&method, args).await?) });
     true
 }

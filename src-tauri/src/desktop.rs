@@ -11,7 +11,7 @@ use tauri::{AppHandle, Manager as _};
 use tauri_plugin_dialog::{DialogExt as _, FileDialogBuilder, MessageDialogKind};
 
 use crate::clipboard::Clipboard;
-use crate::drag::{self, DRAG_POSITION_EVENT};
+use crate::drag;
 use crate::event_queue::EventQueue;
 use crate::keep_awake::KeepAwake;
 use crate::main_window::MainWindow;
@@ -24,8 +24,9 @@ use sealpost_client::notification::Subject;
 use sealpost_client::notification::words::Words;
 use sealpost_client::texts::CurrentCatalogue;
 use sealpost_client::view::{
-    AppView, FILE_DRAG_EVENT, FileDrag, MESSAGES_EVENT, MessagesChanged, RELAY_TEST_EVENT,
-    RelayTestView, SUSPEND_EVENT, TRANSFER_EVENT, Theme, TransferChanged, VIEW_EVENT,
+    AppView, DRAG_POSITION_EVENT, FILE_DRAG_EVENT, FileDrag, MESSAGES_EVENT, MessagesChanged,
+    RELAY_TEST_EVENT, RelayTestView, SUSPEND_EVENT, TRANSFER_EVENT, Theme, TransferChanged,
+    VIEW_EVENT,
 };
 use sealpost_client::window::{Closing, FileProposal, LoginStart, Pick, TrayView, Window};
 use sealpost_client::{Error, ErrorCode};

@@ -4,9 +4,6 @@
 
 use tauri::{DragDropEvent, Webview, WebviewWindow};
 
-/// The name of the event that carries the result of [`position`].
-pub const DRAG_POSITION_EVENT: &str = "drag-position";
-
 /// Returns the pointer's distance from the top left corner, as fractions of the page's width and
 /// height. Unlike pixels, those don't depend on the zoom or the screen.
 pub fn position(window: &WebviewWindow, event: &DragDropEvent) -> Option<[f64; 2]> {

@@ -31,6 +31,3 @@ pub mod tray;
 pub mod web_process;
 pub mod web_view;
 pub mod window_frame;
-
-#[cfg(test)]
-mod bindings;

@@ -26,7 +26,7 @@ use crate::view::{
     RelayTestStarted, Screen, SettingsView, SpoolPiece, TestRelay, VersionsView,
 };
 
-/// A subscriber's handle of a client. Its methods are the API; see [`crate::api`].
+/// A subscriber's handle of a client. Its methods are the API.
 pub struct Session {
     pub(crate) client: Arc<Client>,
     listener: Weak<dyn Listener>,

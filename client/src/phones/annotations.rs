@@ -15,7 +15,7 @@ use super::Phones;
 use super::addressing::{Audiences, Viewer};
 use crate::groups::Directory;
 use crate::view::timeline::addressee_names;
-use crate::view::timeline::own_offers;
+use crate::view::timeline::{own_offers, quoted_positions};
 use crate::view::{
     GroupView, HistoryEntry, HistoryKind, MessageView, Quote, ReactionView, ReadHistory,
 };
@@ -97,7 +97,7 @@ impl Phones {
         );
         let positions = Vec::from_iter(rows.iter().map(|row| row.position));
         let views = open.conversation.views(rows).await.ok()?;
-        let quoted = Vec::from_iter(views.iter().filter_map(MessageView::quoted_position));
+        let quoted = quoted_positions(&views);
         let audiences = AddressedMessages(&engine).audiences([&positions[..], &quoted].concat());
         let audiences = audiences.await.ok()?;
         let quoted = engine.details(quoted).await.ok()?;

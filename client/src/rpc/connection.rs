@@ -43,7 +43,7 @@ const ATTEMPTS_MAX: u32 = 5;
 /// Gets the profile's passphrase from the user. It is called at most once.
 pub type PassphraseSource = Box<dyn Fn() -> Option<Zeroizing<String>> + Send + Sync>;
 
-/// A connection to a profile. Its methods are the API; see [`crate::api`].
+/// A connection to a profile. Its methods are the API, which `docs/api.md` explains.
 pub struct Connection {
     setup: Setup,
     ask_passphrase: PassphraseSource,
@@ -142,7 +142,7 @@ impl Connection {
         }
     }
 
-    pub(super) async fn call(
+    pub(crate) async fn call(
         &self,
         method: &str,
         params: &Value,

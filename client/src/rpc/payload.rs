@@ -3,12 +3,12 @@
 //! Invariant: a payload is never read as requests. A caller has checked the holder's version
 //! before it sends one, and a holder ends the connection if it can't tell where a payload ends.
 
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use tokio::io::{AsyncRead, AsyncReadExt as _};
 
 use super::Connection;
-use crate::api::json::{decode, encode};
+use crate::api::json::{NoParameters, decode, encode, read_parameters};
 use crate::api::session::Session;
 use crate::error::{Error, invalid};
 use crate::runtime::blocking;
@@ -35,18 +35,21 @@ impl From<Value> for WithPayload {
     }
 }
 
-/// The parameters of `spool_bytes`, apart from the payload's length.
-#[derive(Deserialize)]
+/// The parameters of `spool_bytes`.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
 struct SpoolBytes {
     spool: String,
     offset: u64,
+    payload_bytes: Option<u64>,
 }
 
-/// The parameters of `write_restore_stream`, apart from the payload's length.
-#[derive(Deserialize)]
+/// The parameters of `write_restore_stream`.
+#[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct RestorePiece {
     is_last: bool,
+    payload_bytes: Option<u64>,
 }
 
 /// Reads the payload that `fields` announce. Returns `None` if it is too large or cut short.
@@ -67,14 +70,14 @@ pub(super) async fn serve_spool(
     params: WithPayload,
 ) -> Result<WithPayload, Error> {
     let WithPayload { json, payload } = params;
-    let SpoolBytes { spool, offset } = decode(json)?;
+    let SpoolBytes { spool, offset, .. } = read_parameters(json)?;
     let (spools, context) = (session.spools.clone(), session.client.context.clone());
     blocking(move || spools.append_bytes(&spool, offset, &payload, &context)).await??;
     Ok(Value::Null.into())
 }
 
 pub(super) async fn serve_read(session: &Session, params: Value) -> Result<WithPayload, Error> {
-    let args: ReadFile = decode(params)?;
+    let args: ReadFile = read_parameters(params)?;
     session.client.groups.ensure_open(&args.group).await?;
     let transfers = session.client.groups.transfers(&args.group)?;
     let range = args.offset..args.offset.saturating_add(args.length);
@@ -83,7 +86,8 @@ pub(super) async fn serve_read(session: &Session, params: Value) -> Result<WithP
     Ok(WithPayload { json, payload })
 }
 
-pub(super) async fn serve_backup(session: &Session) -> Result<WithPayload, Error> {
+pub(super) async fn serve_backup(session: &Session, params: Value) -> Result<WithPayload, Error> {
+    let NoParameters {} = read_parameters(params)?;
     let piece = session.backup_streams.read().await?;
     let (summary, payload) = (encode(piece.summary)?, piece.bytes);
     let json = json!({ LENGTH: payload.len(), "summary": summary });
@@ -95,7 +99,7 @@ pub(super) async fn serve_restore(
     params: WithPayload,
 ) -> Result<WithPayload, Error> {
     let WithPayload { json, payload } = params;
-    let RestorePiece { is_last } = decode(json)?;
+    let RestorePiece { is_last, .. } = read_parameters(json)?;
     let restored = session.backup_streams.write(payload, is_last).await?;
     Ok(encode(restored)?.into())
 }

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use sealpost_engine::keys::KeyStore;
 use sealpost_engine::profile::{KeyStoreKind, Profile};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use tokio::io::{
     AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader, DuplexStream,
@@ -31,7 +31,7 @@ use super::socket::{self, Socket};
 use super::{
     CLOSING, EVENTS_MAX, SETTLE, Stream, VERSION, Version, caller_files, frame, unavailable,
 };
-use crate::api::json::{decode, encode};
+use crate::api::json::{NoParameters, encode, read_parameters};
 use crate::api::session::Session;
 use crate::client::Client;
 use crate::context::Stage;
@@ -86,7 +86,7 @@ struct Peer {
 }
 
 /// The parameters of `subscribe`.
-#[derive(Default, Deserialize)]
+#[derive(Default, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 struct Subscribe {
     omit_messages: bool,
@@ -295,15 +295,17 @@ impl Peer {
 
     async fn call(&self, method: &str, params: WithPayload) -> Result<WithPayload, Error> {
         if method == VERSION {
+            let NoParameters {} = read_parameters(params.json)?;
             return Ok(encode(Version::own())?.into());
         }
         if method == "release" {
+            let NoParameters {} = read_parameters(params.json)?;
             return Ok(Value::Bool(self.release()).into());
         }
         let profile = self.unlocked_profile().await?;
         let has_passphrase = profile.key_store() == Some(KeyStoreKind::PassphraseFile);
         if method == "authenticate" {
-            let given: Passphrase = decode(params.json)?;
+            let given: Passphrase = read_parameters(params.json)?;
             if has_passphrase {
                 let _one_at_a_time = self.server.authenticating.lock().await;
                 blocking(move || keys::open_passphrase_file(&profile, &given.passphrase)).await??;
@@ -316,25 +318,28 @@ impl Peer {
             return Err(ErrorCode::PassphraseNeeded.into());
         }
         if method == "subscribe" {
-            let Subscribe { omit_messages } = decode(params.json)?;
+            let Subscribe { omit_messages } = read_parameters(params.json)?;
             self.omits_messages.store(omit_messages, Ordering::SeqCst);
             self.is_subscribed.store(true, Ordering::SeqCst);
             return Ok(Value::Null.into());
         }
         match method {
-            SETTLE => Ok(encode(self.session.client.settle().await)?.into()),
+            SETTLE => {
+                let NoParameters {} = read_parameters(params.json)?;
+                Ok(encode(self.session.client.settle().await)?.into())
+            }
             SPOOL_BYTES => payload::serve_spool(&self.session, params).await,
             READ_BYTES => payload::serve_read(&self.session, params.json).await,
-            READ_BACKUP => payload::serve_backup(&self.session).await,
+            READ_BACKUP => payload::serve_backup(&self.session, params.json).await,
             WRITE_RESTORE => payload::serve_restore(&self.session, params).await,
-            _ if caller_files::holder::METHODS.contains(&method) => {
-                let result = caller_files::holder::serve(&self.session, method, params.json);
-                Ok(Box::pin(result).await?.into())
-            }
-            _ => {
-                let result = self.session.call_caught_up(method, params.json).await?;
-                Ok(result.into())
-            }
+            _ => Ok(match caller_files::holder::command(method) {
+                Some(command) => command(&self.session, params.json)?.await?.into(),
+                None => self
+                    .session
+                    .call_caught_up(method, params.json)
+                    .await?
+                    .into(),
+            }),
         }
     }
 

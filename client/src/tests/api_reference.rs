@@ -3,7 +3,7 @@
 //! With `SEALPOST_WRITE_BINDINGS=1` (`make bindings`), the pages are rewritten before the comparison.
 
 mod pages;
-mod source;
+pub(super) mod source;
 
 use std::fs;
 use std::path::Path;
@@ -12,7 +12,8 @@ use serde_json::{Value, json};
 
 use self::pages::{inner, is_optional};
 use self::source::{Item, Types};
-use crate::api::{METHODS, echo_params};
+use crate::api::echo_params;
+use crate::api::session::Session;
 
 /// `make bindings` selects this test by the word "bindings" in its name.
 #[test]
@@ -31,7 +32,9 @@ fn pages_match_what_make_bindings_writes() {
 #[test]
 fn every_method_is_listed() {
     let names = source::methods().into_iter().map(|method| method.name);
-    assert_eq!(Vec::from_iter(names), METHODS);
+    let mut declared = Vec::new();
+    Session::visit_commands(&mut declared);
+    assert_eq!(Vec::from_iter(names), declared);
 }
 
 /// Checks the parser against serde: the names, the types, and which parameters are optional.
@@ -55,7 +58,7 @@ fn documented_parameters_are_those_that_serde_accepts() {
 }
 
 /// A JSON value of this type, with every field set and the first variant of each enum.
-fn sample(types: &Types, rust_type: &str) -> Value {
+pub(super) fn sample(types: &Types, rust_type: &str) -> Value {
     if let Some(element) = inner(rust_type, "Vec") {
         return json!([sample(types, element)]);
     }

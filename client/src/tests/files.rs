@@ -203,7 +203,7 @@ impl Device {
 
     /// Runs a command of the window for this device's group.
     async fn call(&self, method: &str, mut args: Value) -> Result<Value, Error> {
-        args["group"] = json!(self.group);
+        add_if_known(method, &mut args, "group", &self.group);
         self.api().call(method, args).await
     }
 

@@ -46,7 +46,7 @@ pub struct SendMessageTo {
 }
 
 /// The arguments of `send_transfer_to`.
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize, Deserialize, TS)]
 pub struct SendTransferTo {
     /// What to send.
     #[serde(flatten)]

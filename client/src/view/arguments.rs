@@ -460,14 +460,14 @@ pub struct Arrived {
 }
 
 /// The arguments of `find_group`.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 pub struct FindGroup {
     /// The group's id, number or name; null for the only group.
     pub name: Option<String>,
 }
 
 /// The arguments of `create_group`.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct CreateGroup {
     /// The group's name.
@@ -479,14 +479,14 @@ pub struct CreateGroup {
 }
 
 /// The arguments of `host_group`.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 pub struct HostGroup {
     /// The group's name.
     pub name: String,
 }
 
 /// The arguments of `receive`.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 pub struct Receive {
     /// The group; null for all.
     pub group: Option<String>,
@@ -500,7 +500,7 @@ pub struct SetDeviceName {
 }
 
 /// The result of `profile`.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct ProfileView {
     /// This device's name, once one was chosen.

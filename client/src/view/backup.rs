@@ -99,7 +99,7 @@ pub struct DataProgress {
 }
 
 /// The arguments of `create_backup`.
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct CreateBackup {
     /// Where to write it, and its passphrase.
@@ -111,7 +111,7 @@ pub struct CreateBackup {
 }
 
 /// The arguments of `start_backup_stream` and `back_up`.
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct StartBackup {
     /// The backup's passphrase.
@@ -175,7 +175,7 @@ pub struct RestoredBackup {
 }
 
 /// The arguments of `read_backup`.
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize, Deserialize, TS)]
 pub struct BackupFile {
     /// The file's absolute path.
     pub path: FilePath,
@@ -185,13 +185,13 @@ pub struct BackupFile {
 }
 
 /// A path. JSON strings can't hold one that isn't Unicode.
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize, Deserialize, TS)]
 #[serde(untagged)]
 pub enum FilePath {
     /// A path in Unicode.
     Text(String),
     /// Any other, as serde writes an `OsString`.
-    Raw(OsString),
+    Raw(#[ts(type = "object")] OsString),
 }
 
 impl From<PathBuf> for FilePath {
@@ -212,14 +212,14 @@ impl From<FilePath> for PathBuf {
 }
 
 /// The arguments of `open_export`.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 pub struct OpenExport {
     /// The id of a group, which needn't open any more.
     pub id: String,
 }
 
 /// What can be read of a group.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct ExportView {
     /// The group's name.
@@ -233,14 +233,14 @@ pub struct ExportView {
 }
 
 /// The arguments of `read_export`.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 pub struct ReadExport {
     /// The position to start after.
     pub after: u64,
 }
 
 /// The arguments of `export_addressees`.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize, TS)]
 pub struct InExport {
     /// The positions of the messages.
     pub positions: Vec<u64>,
@@ -255,7 +255,7 @@ impl InExport {
 }
 
 /// A message of an export that isn't for the whole group.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 pub struct ExportedAddressees {
     /// The message.
     pub position: u64,

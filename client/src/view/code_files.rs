@@ -53,7 +53,7 @@ pub struct CodeLink {
 }
 
 /// The arguments of `send_by_code`.
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize, Deserialize, TS)]
 pub struct SendByCode {
     /// The absolute paths of files and folders. Several arrive as one folder.
     pub paths: Vec<FilePath>,
@@ -69,7 +69,7 @@ pub struct ReceivedByCode {
 }
 
 /// The arguments of `accept_by_code`.
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize, Deserialize, TS)]
 pub struct AcceptByCode {
     /// The absolute path of the folder to save in. A name that is taken there gets a number.
     pub folder: FilePath,

@@ -67,7 +67,7 @@ pub struct EditMessage {
 }
 
 /// The arguments of `find_message`.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize, TS)]
 pub struct FindMessage {
     /// The group.
     pub group: String,
@@ -76,7 +76,7 @@ pub struct FindMessage {
 }
 
 /// The arguments of `queue_messages`.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize, TS)]
 pub struct QueueMessages {
     /// The group.
     pub group: String,
@@ -85,7 +85,7 @@ pub struct QueueMessages {
 }
 
 /// A text to send.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize, TS)]
 pub struct NewText {
     /// What the person wrote.
     pub text: String,
@@ -111,7 +111,7 @@ pub struct MessagesIn {
 }
 
 /// How a message reached this device.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct Provenance {
     /// The message.

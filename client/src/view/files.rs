@@ -140,7 +140,7 @@ pub struct TransferChanged {
 }
 
 /// The arguments of `send_transfer`.
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Default, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct SendTransfer {
     /// The group.
@@ -163,7 +163,7 @@ pub struct SendTransfer {
 }
 
 /// Where a top-level item comes from.
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize, Deserialize, TS)]
 #[serde(untagged)]
 pub enum FileSource {
     /// A file or folder on this computer.
@@ -193,7 +193,7 @@ pub struct SentFiles {
 }
 
 /// The arguments of `spool`.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct SpoolPiece {
     /// An id of 32 hexadecimal digits that the caller chose.
@@ -205,7 +205,7 @@ pub struct SpoolPiece {
 }
 
 /// The arguments of `save_file`.
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct SaveFile {
     /// The group.
@@ -320,7 +320,7 @@ pub struct SetFetchAll {
 }
 
 /// The arguments of `set_auto_save`.
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize, Deserialize, TS)]
 pub struct SetAutoSave {
     /// The group.
     pub group: String,

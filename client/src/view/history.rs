@@ -193,7 +193,7 @@ pub struct MatchRange {
 }
 
 /// The ids in a line of the membership history.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct HistoryDetails {
     /// Its place in the history of this device; zero for a change of a key or name.

@@ -1,12 +1,13 @@
 //! Links to other devices, for callers that exchange their own messages over them.
 
 use serde::{Deserialize, Serialize};
+use ts_rs::TS;
 
 use super::PhonePairingStep;
 use crate::error::Error;
 
 /// The result of `links`.
-#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize, TS)]
 pub struct LinksView {
     /// The links, oldest first.
     pub links: Vec<LinkView>,
@@ -15,7 +16,7 @@ pub struct LinksView {
 }
 
 /// A link with what is needed to follow it.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct LinkView {
     /// Its state.
@@ -32,7 +33,7 @@ pub struct LinkView {
 }
 
 /// A link's state.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct LinkSummary {
     /// Its id on this device.
@@ -65,7 +66,7 @@ pub struct LinkSummary {
 }
 
 /// A link's pairing.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct LinkPairingView {
     /// How far it is.
@@ -79,21 +80,21 @@ pub struct LinkPairingView {
 }
 
 /// Names a link.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 pub struct OnLink {
     /// The link.
     pub link: String,
 }
 
 /// The arguments of `start_link` and `join_link`.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 pub struct LinkUrl {
     /// The URL of the relay's web port, or the code that another device shows.
     pub url: String,
 }
 
 /// The arguments of `send_link`.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 pub struct SendLink {
     /// The link.
     pub link: String,
@@ -106,7 +107,7 @@ pub struct SendLink {
 }
 
 /// Names messages of a link.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 pub struct LinkMessageIds {
     /// The link.
     pub link: String,
@@ -115,7 +116,7 @@ pub struct LinkMessageIds {
 }
 
 /// A message that the other device hasn't confirmed.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct LinkSent {
     /// The link.
@@ -135,7 +136,7 @@ pub struct LinkSent {
 }
 
 /// A message that arrived.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct LinkArrived {
     /// The link.
@@ -152,7 +153,7 @@ pub struct LinkArrived {
 }
 
 /// The body of a link's message.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 pub struct LinkBody {
     /// The key of a state.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -177,7 +177,7 @@ pub struct RecipientView {
 }
 
 /// A recipient whose copy was taken back.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 pub struct WithdrawnCopy {
     /// The Member ID.
     pub member: String,
@@ -186,7 +186,7 @@ pub struct WithdrawnCopy {
 }
 
 /// The arguments of `messages_after`.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 pub struct MessagesAfter {
     /// The group.
     pub group: String,
@@ -197,7 +197,7 @@ pub struct MessagesAfter {
 }
 
 /// The arguments of `outbox`.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 pub struct ReadOutbox {
     /// The group.
     pub group: String,
@@ -206,7 +206,7 @@ pub struct ReadOutbox {
 }
 
 /// What waits for the relay in a group.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct OutboxView {
     /// Copies that the relay doesn't have yet, one per message and recipient.
@@ -222,7 +222,7 @@ pub struct OutboxView {
 }
 
 /// Whether a group has read all that waited on its relay, and so knows its members and timer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub enum Freshness {
     /// It has.

@@ -1,9 +1,10 @@
 //! The completed saves of a transfer.
 
 use serde::{Deserialize, Serialize};
+use ts_rs::TS;
 
 /// The latest completed save of a transfer to one destination.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 pub struct FileSave {
     /// An id that differs for every save.
     pub id: String,
@@ -16,7 +17,7 @@ pub struct FileSave {
 }
 
 /// The arguments of `check_save`.
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize, Deserialize, TS)]
 pub struct CheckSave {
     /// The group.
     pub group: String,

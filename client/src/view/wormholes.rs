@@ -1,11 +1,12 @@
 //! The API types for lasting wormholes, which are kept for later messages.
 
 use serde::{Deserialize, Serialize};
+use ts_rs::TS;
 
 use crate::error::Error;
 
 /// A lasting wormhole with what is needed to follow it.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct WormholeView {
     /// Its state.
@@ -22,7 +23,7 @@ pub struct WormholeView {
 }
 
 /// A lasting wormhole's state.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct WormholeSummary {
     /// Its id on this device.
@@ -57,14 +58,14 @@ pub struct WormholeSummary {
 }
 
 /// Names a lasting wormhole.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 pub struct OnWormhole {
     /// The wormhole.
     pub wormhole: String,
 }
 
 /// The arguments of `open_wormhole`.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 pub struct OpenWormhole {
     /// The URL of the relay's web port.
     pub relay: String,
@@ -73,7 +74,7 @@ pub struct OpenWormhole {
 }
 
 /// The arguments of `send_wormhole` and `move_wormhole`.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 pub struct WormholeText {
     /// The wormhole.
     pub wormhole: String,
@@ -82,7 +83,7 @@ pub struct WormholeText {
 }
 
 /// The arguments of `acknowledge_wormhole`.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 pub struct AcknowledgeWormhole {
     /// The wormhole.
     pub wormhole: String,
@@ -94,7 +95,7 @@ pub struct AcknowledgeWormhole {
 }
 
 /// The arguments of `end_wormhole`.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 pub struct EndWormhole {
     /// The wormhole.
     pub wormhole: String,
@@ -104,7 +105,7 @@ pub struct EndWormhole {
 }
 
 /// A message that arrived.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
 pub struct WormholeMessage {
     /// The wormhole.

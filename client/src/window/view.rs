@@ -9,189 +9,189 @@ use crate::view::{ClipboardSender, MessageIn, MessagesIn};
 /// A file or folder that waits in the window to be sent.
 #[derive(Clone, Serialize, TS)]
 #[serde(rename_all = "camelCase")]
-pub struct Attachment {
+pub(crate) struct Attachment {
     /// Names it in other commands.
-    pub id: u32,
+    pub(crate) id: u32,
     /// Its name, safe to display.
-    pub name: String,
+    pub(crate) name: String,
     /// Whether it is a folder.
-    pub is_folder: bool,
+    pub(crate) is_folder: bool,
 }
 
 /// The answer of the commands that attach something.
 #[derive(Clone, Default, Serialize, TS)]
-pub struct Attached {
+pub(crate) struct Attached {
     /// Empty if the user chose nothing, or the clipboard holds a text.
-    pub attachments: Vec<Attachment>,
+    pub(crate) attachments: Vec<Attachment>,
     /// The clipboard's text, unless it is so long that it was attached as a file.
-    pub text: Option<String>,
+    pub(crate) text: Option<String>,
 }
 
 /// What sending an attachment would send.
 #[derive(Clone, Serialize, TS)]
 #[serde(rename_all = "camelCase")]
-pub struct AttachmentPreview {
+pub(crate) struct AttachmentPreview {
     /// Its size; for a folder, that of its contents.
-    pub bytes: u64,
+    pub(crate) bytes: u64,
     /// How many files it has.
-    pub files: u64,
+    pub(crate) files: u64,
     /// How many links and files inside a folder are left out.
-    pub skipped: u64,
+    pub(crate) skipped: u64,
     /// The `data:` URL of a small JPEG, for an image.
-    pub thumbnail: Option<String>,
+    pub(crate) thumbnail: Option<String>,
     /// How many of its photos have a location that is removed, unless the user keeps it.
-    pub located_photos: u64,
+    pub(crate) located_photos: u64,
     /// Whether a location may stay: in a video, some raw formats, or what is too large to search.
-    pub may_keep_location: bool,
+    pub(crate) may_keep_location: bool,
 }
 
 /// The arguments of `preview_attachment`.
-#[derive(Clone, Copy, Deserialize, TS)]
-pub struct AttachmentId {
+#[derive(Clone, Copy, Serialize, Deserialize, TS)]
+pub(crate) struct AttachmentId {
     /// The attachment.
-    pub id: u32,
+    pub(crate) id: u32,
 }
 
 /// The arguments of `remove_attachments`.
-#[derive(Clone, Deserialize, TS)]
-pub struct AttachmentIds {
+#[derive(Clone, Serialize, Deserialize, TS)]
+pub(crate) struct AttachmentIds {
     /// The attachments.
-    pub ids: Vec<u32>,
+    pub(crate) ids: Vec<u32>,
 }
 
 /// The arguments of `attach_text`.
-#[derive(Clone, Deserialize, TS)]
-pub struct AttachText {
+#[derive(Clone, Serialize, Deserialize, TS)]
+pub(crate) struct AttachText {
     /// The contents of the file.
-    pub text: String,
+    pub(crate) text: String,
 }
 
 /// The arguments of `send_attachments`.
-#[derive(Clone, Deserialize, TS)]
+#[derive(Clone, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-pub struct SendAttachments {
+pub(crate) struct SendAttachments {
     /// The group.
-    pub group: String,
+    pub(crate) group: String,
     /// The attachments, in order.
-    pub ids: Vec<u32>,
+    pub(crate) ids: Vec<u32>,
     /// A text for the first message; may be empty.
-    pub caption: String,
+    pub(crate) caption: String,
     /// Whether photos are sent with their location data.
-    pub keep_location: bool,
+    pub(crate) keep_location: bool,
     /// The position of the message that the first one answers, if any.
-    pub reply_to: Option<u64>,
+    pub(crate) reply_to: Option<u64>,
     /// The ids of the addressees; null for the whole group, or for the devices that `reply_to` went to.
-    pub to: Option<Vec<String>>,
+    pub(crate) to: Option<Vec<String>>,
 }
 
 /// The answer of `send_attachments`, which may take several messages and stop between two.
 #[derive(Clone, Default, Serialize, TS)]
-pub struct SentAttachments {
+pub(crate) struct SentAttachments {
     /// The attachments that were sent, and are forgotten. If there are any, so was the caption.
-    pub sent: Vec<u32>,
+    pub(crate) sent: Vec<u32>,
     /// Why the others weren't. They stay attached.
-    pub error: Option<Error>,
+    pub(crate) error: Option<Error>,
 }
 
 /// The answer of `view_image`.
 #[derive(Clone, Serialize, TS)]
-pub struct ImageView {
+pub(crate) struct ImageView {
     /// The `data:` URL of an upright PNG or JPEG that was encoded on this device.
-    pub src: String,
+    pub(crate) src: String,
     /// Its width in pixels.
-    pub width: u32,
+    pub(crate) width: u32,
     /// Its height in pixels.
-    pub height: u32,
+    pub(crate) height: u32,
 }
 
 /// The arguments of `inline_image`.
-#[derive(Clone, Deserialize, TS)]
-pub struct InlineImage {
+#[derive(Clone, Serialize, Deserialize, TS)]
+pub(crate) struct InlineImage {
     /// The message.
     #[serde(flatten)]
-    pub message: MessageIn,
+    pub(crate) message: MessageIn,
     /// The longest side that is shown, in the screen's pixels.
-    pub side: u32,
+    pub(crate) side: u32,
 }
 
 /// The answer of `open_file`.
 #[derive(Clone, Copy, Default, Serialize, TS)]
 #[serde(rename_all = "camelCase")]
-pub struct OpenedFile {
+pub(crate) struct OpenedFile {
     /// Whether the file was only shown in its folder, because it isn't known to be passive.
-    pub is_refused: bool,
+    pub(crate) is_refused: bool,
 }
 
 /// The arguments of `forward_messages`.
-#[derive(Clone, Deserialize, TS)]
-pub struct ForwardMessages {
+#[derive(Clone, Serialize, Deserialize, TS)]
+pub(crate) struct ForwardMessages {
     /// What to forward.
     #[serde(flatten)]
-    pub messages: MessagesIn,
+    pub(crate) messages: MessagesIn,
     /// The group that gets them.
-    pub to: String,
+    pub(crate) to: String,
 }
 
 /// The arguments of `choose_auto_save`.
-#[derive(Clone, Deserialize, TS)]
+#[derive(Clone, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-pub struct ChooseAutoSave {
+pub(crate) struct ChooseAutoSave {
     /// The group.
-    pub group: String,
+    pub(crate) group: String,
     /// The position of the first message to save; null for the next that arrives.
-    pub from: Option<u64>,
+    pub(crate) from: Option<u64>,
     /// The choice for `set_keep_once`, which counts only if a folder is chosen.
     #[ts(optional)]
-    pub keep_once: Option<bool>,
+    pub(crate) keep_once: Option<bool>,
 }
 
 /// The arguments of `set_keeps_location`.
-#[derive(Clone, Deserialize, TS)]
-pub struct SetKeepsLocation {
+#[derive(Clone, Serialize, Deserialize, TS)]
+pub(crate) struct SetKeepsLocation {
     /// The group.
-    pub group: String,
+    pub(crate) group: String,
     /// Whether its photos are sent with their location.
-    pub on: bool,
+    pub(crate) on: bool,
 }
 
 /// The arguments of `set_clipboard_sender`.
-#[derive(Clone, Deserialize, TS)]
-pub struct SetClipboardSender {
+#[derive(Clone, Serialize, Deserialize, TS)]
+pub(crate) struct SetClipboardSender {
     /// The group.
-    pub group: String,
+    pub(crate) group: String,
     /// A device in it.
-    pub sender: ClipboardSender,
+    pub(crate) sender: ClipboardSender,
     /// Whether its new texts and images land on the clipboard.
-    pub on: bool,
+    pub(crate) on: bool,
 }
 
 /// How the clipboard is sent without the window.
 #[derive(Clone, Default, Serialize, Deserialize, TS)]
-pub struct ClipboardSettings {
+pub(crate) struct ClipboardSettings {
     /// The group that gets it; null for the only one, or for a question if there are several.
-    pub group: Option<String>,
+    pub(crate) group: Option<String>,
     /// The global shortcut, such as `Control+Alt+KeyC`; null for none.
-    pub shortcut: Option<String>,
+    pub(crate) shortcut: Option<String>,
     /// The ids of the devices in `group` that get it; none for all.
     #[serde(default)]
-    pub to: Vec<String>,
+    pub(crate) to: Vec<String>,
 }
 
 /// What a page that is freed leaves for the next one.
 #[derive(Clone, Serialize, Deserialize, TS)]
-pub struct PageState {
+pub(crate) struct PageState {
     /// Only the page knows its form.
-    pub json: String,
+    pub(crate) json: String,
 }
 
 /// The arguments of `send_attachments_by_code`.
-#[derive(Deserialize, TS)]
+#[derive(Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-pub struct SendAttachmentsByCode {
+pub(crate) struct SendAttachmentsByCode {
     /// The attachments. Several arrive as one folder.
-    pub ids: Vec<u32>,
+    pub(crate) ids: Vec<u32>,
     /// Whether photos keep their location data.
-    pub keep_location: bool,
+    pub(crate) keep_location: bool,
     /// The name or address of a relay, `public`, or null for the relay on this computer.
-    pub relay: Option<String>,
+    pub(crate) relay: Option<String>,
 }

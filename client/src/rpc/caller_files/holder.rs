@@ -3,68 +3,59 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use sealpost_engine::internal::{ForCaller, Packed};
-use sealpost_engine::transfer::{Item, Outgoing};
-use serde_json::Value;
+use sealpost_engine::transfer::{FinishedSave, Item, Outgoing, Transfers};
 
 use super::methods::{
     DESCRIBE_FILES, INSPECT_PATHS, InspectPaths, PackedThumbnail, READ_SAVES, RECORD_SAVE,
     RecordSave, SAVE_WITH_UMASK, SEND_PACKED, SaveWithUmask, SendPacked,
 };
-use crate::api::json::{decode, encode};
 use crate::api::session::Session;
-use crate::error::{Error, ErrorCode, invalid, spool_lost};
+use crate::api::{Command, prepare};
+use crate::error::{Error, ErrorCode, spool_lost};
 use crate::runtime::blocking;
 use crate::view::{MessageIn, SentFiles, read_client_id};
 
-/// The methods that [`serve`] runs.
-pub(in crate::rpc) const METHODS: [&str; 6] = [
-    INSPECT_PATHS,
-    SAVE_WITH_UMASK,
-    DESCRIBE_FILES,
-    READ_SAVES,
-    RECORD_SAVE,
-    SEND_PACKED,
-];
-
-pub(in crate::rpc) async fn serve(
-    session: &Session,
-    method: &str,
-    params: Value,
-) -> Result<Value, Error> {
-    let groups = &session.client.groups;
-    if let Some(group) = params["group"].as_str() {
-        groups.ensure_open(group).await?;
-    }
-    match method {
+/// Returns the command for one of the methods between a caller and the holder.
+pub(in crate::rpc) fn command(method: &str) -> Option<Command<Session>> {
+    Some(match method {
         INSPECT_PATHS => {
-            let question: InspectPaths = decode(params)?;
-            encode(blocking(move || question.answer()).await?)
+            |_, params| prepare(params, |args: InspectPaths| blocking(|| args.answer()))
         }
-        SAVE_WITH_UMASK => {
-            let SaveWithUmask { save, umask } = decode(params)?;
-            let group = groups.get(&save.group)?;
-            group.files.save_with_umask(save, umask).await?;
-            Ok(Value::Null)
-        }
-        DESCRIBE_FILES => {
-            let MessageIn { group, position } = decode(params)?;
-            let transfers = ForCaller(groups.transfers(&group)?);
-            Ok(STANDARD.encode(transfers.describe(position).await?).into())
-        }
-        READ_SAVES => {
-            let MessageIn { group, position } = decode(params)?;
-            encode(groups.transfers(&group)?.finished_saves(position).await?)
-        }
-        RECORD_SAVE => {
-            let args: RecordSave = decode(params)?;
-            let transfers = ForCaller(groups.transfers(&args.message.group)?);
-            let recorded = transfers.record_save(args.message.position, args.save, args.changes);
-            recorded.await?;
-            Ok(Value::Null)
-        }
-        SEND_PACKED => encode(send_packed(session, decode(params)?).await?),
-        _ => Err(invalid("method")),
-    }
+        SAVE_WITH_UMASK => |session, params| prepare(params, |args| save(session, args)),
+        DESCRIBE_FILES => |session, params| prepare(params, |args| describe(session, args)),
+        READ_SAVES => |session, params| prepare(params, |args| read_saves(session, args)),
+        RECORD_SAVE => |session, params| prepare(params, |args| record_save(session, args)),
+        SEND_PACKED => |session, params| prepare(params, |args| send_packed(session, args)),
+        _ => return None,
+    })
+}
+
+async fn transfers(session: &Session, group: &str) -> Result<Transfers, Error> {
+    session.client.groups.ensure_open(group).await?;
+    session.client.groups.transfers(group)
+}
+
+async fn save(session: &Session, args: SaveWithUmask) -> Result<(), Error> {
+    let groups = &session.client.groups;
+    groups.ensure_open(&args.save.group).await?;
+    let group = groups.get(&args.save.group)?;
+    group.files.save_with_umask(args.save, args.umask).await
+}
+
+async fn describe(session: &Session, args: MessageIn) -> Result<String, Error> {
+    let transfers = ForCaller(transfers(session, &args.group).await?);
+    Ok(STANDARD.encode(transfers.describe(args.position).await?))
+}
+
+async fn read_saves(session: &Session, args: MessageIn) -> Result<Vec<FinishedSave>, Error> {
+    let transfers = transfers(session, &args.group).await?;
+    Ok(transfers.finished_saves(args.position).await?)
+}
+
+async fn record_save(session: &Session, args: RecordSave) -> Result<(), Error> {
+    let transfers = ForCaller(transfers(session, &args.message.group).await?);
+    let recorded = transfers.record_save(args.message.position, args.save, args.changes);
+    Ok(recorded.await?)
 }
 
 async fn send_packed(session: &Session, args: SendPacked) -> Result<SentFiles, Error> {

@@ -21,32 +21,32 @@ const KNOWN_OPTIONS: &[&str] = &[
 ];
 
 /// A row of the table in `api.rs`. The types are Rust source text.
-pub(super) struct Method {
-    pub(super) name: String,
-    pub(super) description: String,
-    pub(super) parameters: Option<String>,
-    pub(super) result: String,
-    pub(super) is_repeatable: bool,
+pub(in crate::tests) struct Method {
+    pub(in crate::tests) name: String,
+    pub(in crate::tests) description: String,
+    pub(in crate::tests) parameters: Option<String>,
+    pub(in crate::tests) result: String,
+    pub(in crate::tests) is_repeatable: bool,
 }
 
 /// A struct, an enum, a variant or a field.
 #[derive(Default)]
-pub(super) struct Item {
+pub(in crate::tests) struct Item {
     /// The Rust name of a type, or the JSON name of a variant or field.
-    pub(super) name: String,
+    pub(in crate::tests) name: String,
     /// The Rust type of a field or of a newtype variant.
-    pub(super) rust_type: Option<String>,
-    pub(super) is_enum: bool,
+    pub(in crate::tests) rust_type: Option<String>,
+    pub(in crate::tests) is_enum: bool,
     /// The fields or variants.
-    pub(super) children: Vec<Self>,
+    pub(in crate::tests) children: Vec<Self>,
     /// The file that declares a type, relative to `client/src`.
-    pub(super) file: String,
+    pub(in crate::tests) file: String,
     options: BTreeMap<String, String>,
 }
 
 impl Item {
     /// The value of a `#[serde(…)]` option, which is empty for a flag.
-    pub(super) fn option(&self, name: &str) -> Option<&str> {
+    pub(in crate::tests) fn option(&self, name: &str) -> Option<&str> {
         self.options.get(name).map(String::as_str)
     }
 
@@ -63,9 +63,9 @@ impl Item {
 }
 
 /// The types by their Rust names.
-pub(super) type Types = BTreeMap<String, Item>;
+pub(in crate::tests) type Types = BTreeMap<String, Item>;
 
-pub(super) fn methods() -> Vec<Method> {
+pub(in crate::tests) fn methods() -> Vec<Method> {
     let (_, table) = include_str!("../../api.rs").split_once("\napi! {").unwrap();
     let (mut methods, mut comment, mut is_repeatable) = (Vec::new(), Vec::new(), true);
     for line in table.lines().map(str::trim) {
@@ -89,11 +89,11 @@ pub(super) fn methods() -> Vec<Method> {
     methods
 }
 
-pub(super) fn types() -> Types {
+pub(in crate::tests) fn types() -> Types {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
     let views = fs::read_dir(folder.join("view")).unwrap();
     let views = views.map(|entry| format!("view/{}", entry.unwrap().file_name().display()));
-    let others = ["error.rs", "view.rs"].map(str::to_owned);
+    let others = ["error.rs", "view.rs", "window/view.rs"].map(str::to_owned);
     let mut types = Types::new();
     // Events have their own page, which isn't generated.
     let has_types = |file: &String| file.ends_with(".rs") && file != "view/event.rs";

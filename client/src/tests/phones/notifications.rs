@@ -55,7 +55,8 @@ impl Subscribed {
 
     /// Calls a method about the phone or its first group.
     async fn call(&self, method: &str, mut args: Value) -> Result<Value, Error> {
-        (args["phone"], args["group"]) = (json!(self.phone), json!(self.page.group));
+        add_if_known(method, &mut args, "phone", &self.phone);
+        add_if_known(method, &mut args, "group", &self.page.group);
         self.app.controller.call(method, args).await
     }
 
@@ -281,8 +282,8 @@ async fn message_that_a_script_or_another_phone_has_read_still_notifies() {
     rig.pause().await;
     let position = rig.send("hello").await;
     let read = json!({ "group": rig.page.group, "position": position });
-    let api: &crate::Session = &rig.app.controller;
-    api.call("mark_read", read).await.unwrap();
+    let api: &crate::api::session::Session = &rig.app.controller;
+    api.call_caught_up("mark_read", read).await.unwrap();
     for kind in ["seen", "read"] {
         other
             .ask(json!({ "type": kind, "position": position }))

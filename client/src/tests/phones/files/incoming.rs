@@ -25,7 +25,7 @@ impl Home {
     }
 
     async fn json(&self, method: &str, mut args: Value) -> Value {
-        args["group"] = json!(self.phone.group);
+        add_if_known(method, &mut args, "group", &self.phone.group);
         self.app.json(method, args).await
     }
 
@@ -310,8 +310,9 @@ async fn passed_on_photo_is_listed_as_from_its_phone() {
     assert_eq!(rows.len(), 1);
     let positions = [rows[0].position];
 
-    let args = json!({ "group": group, "limit": 9, "positions": positions });
-    let index = newcomer.json("file_index", args.clone()).await;
+    let page = json!({ "group": group, "limit": 9 });
+    let index = newcomer.json("file_index", page).await;
+    let args = json!({ "group": group, "positions": positions });
     let messages = newcomer.json("messages_at", args).await;
     for found in [&index["entries"][0], &messages[0]] {
         assert_eq!(found["via"], "Moto");
