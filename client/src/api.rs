@@ -508,7 +508,7 @@ api! {
         /// Dismisses the notice that a code was lost when the program last stopped.
         dismiss_lost_code() -> () = this.client.codes.dismiss_lost_code();
 
-        /// Creates a pairing code for a phone, which appears under `phones` in `state`. `insteadOf` is a phone to pair again.
+        /// Creates a pairing code for a phone, which appears under `phones` in `state`. `insteadOf` is a phone to pair again. It waits up to a minute for a front end that is fetching its certificate.
         start_phone_pairing(args: StartPhonePairing) -> () = this.client.start_phone_pairing(args).await;
         /// Cancels the pairing of a phone.
         cancel_phone_pairing() -> () = this.client.cancel_phone_pairing().await;

@@ -43,6 +43,7 @@ use self::notifications::Notifiers;
 pub(crate) use self::pairing::PairingRequest;
 use self::port::Port;
 use self::records::Records;
+pub(crate) use self::routes::Servers;
 use crate::context::Context;
 use crate::error::{Error, ErrorCode};
 use crate::groups::{Groups, ListedPhone};
@@ -83,6 +84,9 @@ struct State {
     pairing: Option<Pairing>,
     closed: Option<PhonePairingClosed>,
     switched_on: SwitchedOn,
+    /// Counts the requests to start or cancel a pairing. Only the latest is tried again.
+    turn: u64,
+    waits_for_certificate: bool,
     /// The messages that the phones haven't been told of, by group.
     changes: BTreeMap<String, BTreeSet<Row>>,
     /// The groups that need a new revision: a phone's messages may be out of date.

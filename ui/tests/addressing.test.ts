@@ -3,7 +3,7 @@
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import type { MessageJson } from "../src/bindings";
-import { at, openGroup, play, sample, settled, useWindows } from "./fixture";
+import { at, hold, openGroup, play, sample, settled, useWindows } from "./fixture";
 import { settings } from "./scene";
 import { choose, dragIn, HOUSEHOLD } from "./scenes_addressing";
 import { attach, openLibrary, shown, tray } from "./scenes_files";
@@ -38,16 +38,6 @@ async function write(page: Page, text: string): Promise<void> {
 async function menu(page: Page, position: number, item: string): Promise<void> {
   await page.locator(`li[data-position="${position}"] article`).click({ button: "right" });
   await at(page, `menu-${item}`).click();
-}
-
-/** Holds back the answers to a command, until the returned function is called. */
-async function hold(page: Page, command: string): Promise<() => Promise<unknown>> {
-  await page.evaluate(`{
-    const call = sampleApp.call.bind(sampleApp);
-    const held = new Promise((resolve) => (globalThis.release = resolve));
-    sampleApp.call = (name, args) => (name === "${command}" ? held.then(() => call(name, args)) : call(name, args));
-  }`);
-  return () => page.evaluate("release()");
 }
 
 async function suspendAndResume(page: Page): Promise<void> {

@@ -61,6 +61,16 @@ export function sample<Answer>(page: Page, read: (app: SampleApp) => Answer): Pr
   return page.evaluate(`(${read.toString()})(globalThis.sampleApp)`) as Promise<Answer>;
 }
 
+/** Holds back the answers to a command, until the returned function is called. */
+export async function hold(page: Page, command: string): Promise<() => Promise<unknown>> {
+  await page.evaluate(`{
+    const call = sampleApp.call.bind(sampleApp);
+    const held = new Promise((resolve) => (globalThis.release = resolve));
+    sampleApp.call = (name, args) => (name === "${command}" ? held.then(() => call(name, args)) : call(name, args));
+  }`);
+  return () => page.evaluate("release()");
+}
+
 export async function openGroup(page: Page, group: string): Promise<void> {
   await page.locator(`[data-group="${group}"]`).click();
   await page.locator(`[data-group="${group}"][aria-current]`).waitFor();

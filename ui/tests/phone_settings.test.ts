@@ -3,7 +3,7 @@
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
 import type { PhoneSettingsView } from "../src/bindings";
-import { at, play, sample, settled, useWindows } from "./fixture";
+import { at, hold, play, sample, settled, useWindows } from "./fixture";
 import { press } from "./scene";
 import { itFull } from "./tier";
 
@@ -69,14 +69,14 @@ describe("the HTTPS address", () => {
     }
   });
 
-  itFull("is checked again while its certificate may be on its way", async () => {
+  itFull("is said to be waited for while its certificate may be on its way", async () => {
     const page = await openPhones("https");
-    await sample(page, (app) => {
-      app.refused.set("start_phone_pairing", { code: "phone-server-unknown", args: {}, reason: "httpsSlow" });
-    });
+    const release = await hold(page, "start_phone_pairing");
     await press("pair-phone")(page);
+    await sample(page, (app) => app.set({ phones: { ...app.view.phones, waitsForCertificate: true } }));
     await page.getByText("certificate may be on its way").waitFor();
-    await play(page, "refuse", "start_phone_pairing", null);
+    await sample(page, (app) => app.set({ phones: { ...app.view.phones, waitsForCertificate: false } }));
+    await release();
     await at(page, "phone-route-address").waitFor();
     expect(await page.getByText("certificate may be on its way").count()).toBe(0);
   });

@@ -1,6 +1,5 @@
 //! `phone`: the phones that the app or the daemon serves.
 
-mod front_end;
 mod pairing;
 
 use sealpost_client::Error;

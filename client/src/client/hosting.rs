@@ -1,6 +1,9 @@
 //! Starts, stops and configures the embedded relay, and updates the components that depend on it.
 
+use std::time::Duration;
+
 use sealpost_protocol::address::RelayAddress;
+use tokio::time::{Instant, sleep};
 
 use super::Client;
 use crate::context::Unlocked;
@@ -8,12 +11,17 @@ use crate::error::{Error, ErrorCode};
 use crate::groups::read_address;
 use crate::groups::relays::is_home_dropped;
 use crate::media::qr_code;
-use crate::phones::PairingRequest;
+use crate::phones::{PairingRequest, Servers};
 use crate::profile::host_name;
 use crate::profile::settings::{GROUPS_ON_RELAY_HERE, RELAY, RelaySettings};
 use crate::relay::IfBusy;
 use crate::relay::replace_key;
 use crate::view::{RelayChoice, RelayCode, SetRelayPorts, StartPhonePairing};
+
+/// As long as Tailscale allows itself for a certificate.
+const CERTIFICATE_TIMEOUT: Duration = Duration::from_secs(60);
+
+const CERTIFICATE_RETRY_DELAY: Duration = Duration::from_secs(2);
 
 impl Client {
     /// Starts or stops the embedded relay. `None` toggles it.
@@ -110,13 +118,44 @@ impl Client {
         Ok(address.to_text())
     }
 
-    /// Starts pairing a phone. An existing code is kept unless another route is requested, because
-    /// a phone may be about to use it. A local route starts the embedded relay if needed, but fails
-    /// if the relay has users and was switched off deliberately.
+    /// Starts pairing a phone, and tries again while a front end may be fetching its certificate.
+    /// Cancelling the pairing or starting another ends that with the last error.
     pub(crate) async fn start_phone_pairing(&self, args: StartPhonePairing) -> Result<(), Error> {
-        self.refresh_addresses().await;
-        let servers = self.phones.servers().await;
-        let _lifecycle = self.context.lifecycle.lock().await;
+        let (turn, deadline) = (
+            self.phones.next_turn(),
+            Instant::now() + CERTIFICATE_TIMEOUT,
+        );
+        let mut slow = None;
+        loop {
+            self.refresh_addresses().await;
+            let servers = self.phones.servers().await;
+            let lifecycle = self.context.lifecycle.lock().await;
+            if let Some(error) = slow.filter(|_| !self.phones.has_turn(turn)) {
+                return Err(error);
+            }
+            let outcome = self.show_phone_code(args.clone(), servers).await;
+            slow = outcome
+                .clone()
+                .err()
+                .filter(|error| error.reason == "httpsSlow" && Instant::now() < deadline);
+            self.phones.set_waits_for_certificate(turn, slow.is_some());
+            if slow.is_none() {
+                return outcome;
+            }
+            // The user can lock, quit or cancel between two attempts.
+            drop(lifecycle);
+            sleep(CERTIFICATE_RETRY_DELAY).await;
+        }
+    }
+
+    /// Keeps an existing code unless another route is requested, because a phone may be about to use
+    /// it. A local route starts the embedded relay if needed, but fails if the relay has users and
+    /// was switched off deliberately. The caller holds the lifecycle lock.
+    async fn show_phone_code(
+        &self,
+        args: StartPhonePairing,
+        servers: Servers,
+    ) -> Result<(), Error> {
         let shown = self.phones.shown_route();
         let default = self.phones.default_route(&args, &servers);
         let route = args.route.or_else(|| shown.clone()).unwrap_or(default);
@@ -149,6 +188,7 @@ impl Client {
     }
 
     pub(crate) async fn cancel_phone_pairing(&self) -> Result<(), Error> {
+        self.phones.next_turn();
         let _lifecycle = self.context.lifecycle.lock().await;
         self.switch_off_unused(true).await
     }

@@ -57,6 +57,26 @@ impl Phones {
         self.state().front_end_route()
     }
 
+    /// Ends an earlier request's wait for a certificate, and returns the new request's number.
+    pub(crate) fn next_turn(&self) -> u64 {
+        let mut state = self.state();
+        (state.turn, state.waits_for_certificate) = (state.turn + 1, false);
+        self.context.changed();
+        state.turn
+    }
+
+    pub(crate) fn has_turn(&self, turn: u64) -> bool {
+        self.state().turn == turn
+    }
+
+    pub(crate) fn set_waits_for_certificate(&self, turn: u64, waits: bool) {
+        let mut state = self.state();
+        if state.turn == turn {
+            state.waits_for_certificate = waits;
+            self.context.changed();
+        }
+    }
+
     /// Makes the port, if it is open, answer to the front end's name.
     pub(super) fn admit_front_end(&self) {
         let url = self.state().front_end();

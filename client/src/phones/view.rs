@@ -39,6 +39,7 @@ impl Phones {
             host: self.relay.host(),
             pairing: pairing_view(state, &groups, &links),
             pairing_closed: state.closed,
+            waits_for_certificate: state.waits_for_certificate,
             phones: phones
                 .map(|info| phone_view(state, &groups, info, &addresses))
                 .collect(),

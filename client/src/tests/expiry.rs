@@ -97,7 +97,10 @@ async fn the_first_read_after_a_sleep_lacks_what_expired_meanwhile() {
         let params = json!({ "group": group, "text": "hunter2", "limit": 500 });
         let read = async || match method {
             "export_messages" => app.exported_text(data.path()).await,
-            _ => app.json(method, only_known(method, &params)).await.to_string(),
+            _ => app
+                .json(method, only_known(method, &params))
+                .await
+                .to_string(),
         };
         assert!(read().await.contains(MARKER), "{method}");
         app.clock.advance(LIFETIME_S * 1_000);

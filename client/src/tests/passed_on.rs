@@ -16,7 +16,9 @@ async fn search_hits_quotes_and_exports_name_who_passed_a_message_on() {
     assert_eq!(rows.len(), 1);
     let position = rows[0].position;
     for (method, path) in [("group", ""), ("state", "/groups/0"), ("view", "/groups/0")] {
-        let answer = app.json(method, only_known(method, &json!({ "group": group }))).await;
+        let answer = app
+            .json(method, only_known(method, &json!({ "group": group })))
+            .await;
         assert_eq!(answer.pointer(path).unwrap()["lastPassedOnBy"], "Laptop");
     }
     let reply = json!({ "group": group, "text": "word of today", "replyTo": position });

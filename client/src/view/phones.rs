@@ -23,6 +23,9 @@ pub struct PhonesView {
     pub pairing: Option<PhonePairingView>,
     /// How the last pairing ended, until the next one begins.
     pub pairing_closed: Option<PhonePairingClosed>,
+    /// Whether `start_phone_pairing` waits for a front end that may be fetching its certificate.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub waits_for_certificate: bool,
     /// The phones, in the order of their pairing.
     pub phones: Vec<PhoneView>,
 }

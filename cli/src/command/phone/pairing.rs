@@ -9,7 +9,7 @@ use sealpost_client::view::{
     self, GroupView, PhonePairingClosed, PhonePairingStep, PhonePairingView, PhoneSharingView,
 };
 use serde_json::{Value, json};
-use tokio::time::{Instant, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 use super::Phones;
 use crate::arguments::PhonePair;
@@ -22,6 +22,8 @@ use crate::report::{PhoneReport, Report, SharingReport};
 
 /// How long the reason for the end of a pairing may come after the end.
 const OUTCOME_TIMEOUT: Duration = Duration::from_secs(10);
+
+const CERTIFICATE_POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 const DIGITS: Question = Question {
     id: "phone-digits",
@@ -112,7 +114,22 @@ async fn start(
     if let Some(port) = args.listen.port {
         phones.set_port(port).await?;
     }
-    super::front_end::start_pairing(phones, request).await
+    tokio::select! {
+        started = phones.api.start_phone_pairing(request) => Ok(started?),
+        failure = note_certificate_wait(phones) => Err(failure),
+    }
+}
+
+/// Says why the start takes long, if it does. Returns only when the user interrupts that wait.
+async fn note_certificate_wait(phones: Phones<'_>) -> Failure {
+    let end = interrupted();
+    let waits = |state: view::AppView| state.phones.waits_for_certificate;
+    while !phones.api.state().await.is_ok_and(waits) {
+        sleep(CERTIFICATE_POLL_INTERVAL).await;
+    }
+    phones.output.note("https-waiting", &Value::Null);
+    end.await;
+    Failure::new("phone-pairing-cancelled", Exit::Interrupted)
 }
 
 impl Pairing<'_> {

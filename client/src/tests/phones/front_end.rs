@@ -167,3 +167,31 @@ async fn address_and_port_can_be_set_before_the_first_pairing() {
         "the same port changes nothing"
     );
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
+async fn front_end_without_a_certificate_is_tried_again_until_the_pairing_is_cancelled() {
+    let (_data, app, _) = alone().await;
+    let silent = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    store_address(&app, &format!("https://{}", silent.local_addr().unwrap())).await;
+    let started = app
+        .controller
+        .start_phone_pairing(StartPhonePairing::default());
+    let cancel = async {
+        let mut connections = Vec::new();
+        while !app.phones().await.waits_for_certificate {
+            let accepted = tokio::time::timeout(Duration::from_millis(100), silent.accept());
+            connections.extend(accepted.await);
+        }
+        connections.push(silent.accept().await);
+        app.controller.cancel_phone_pairing().await.unwrap();
+        assert!(!app.phones().await.waits_for_certificate);
+        connections
+    };
+    let (started, _connections) = within("the end of the wait", async {
+        tokio::join!(started, cancel)
+    })
+    .await;
+    assert_eq!(started.unwrap_err().reason, "httpsSlow");
+    assert!(app.phones().await.pairing.is_none());
+}

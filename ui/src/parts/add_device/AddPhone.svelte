@@ -1,11 +1,10 @@
 <!-- Starts pairing a phone at once, and shows why that failed or how it ended. -->
 <script lang="ts">
-  import { onDestroy, untrack } from "svelte";
+  import { untrack } from "svelte";
   import type { AppError } from "../../bindings/AppError";
   import type { PhonePairingView } from "../../bindings/PhonePairingView";
   import type { PhoneRoute } from "../../bindings/PhoneRoute";
   import { useDesk } from "../../desk";
-  import { retryWhileSlow } from "../../front_end";
   import { phoneSettings } from "../../phone_settings";
   import { closedAbout, closedSentence } from "../../phones";
   import { attempt } from "../../state.svelte";
@@ -35,9 +34,7 @@
   let changeFailure = $state.raw<AppError | null>(null);
   /** The route that the user chose last, for the next code. */
   let route: PhoneRoute | null = null;
-  /** Changes with each request and when the screen is left, which ends the retries of the previous one. */
-  let turn = 0;
-  let waitsForCertificate = $state(false);
+  const waitsForCertificate = $derived(phones?.waitsForCertificate ?? false);
   const pairing = $derived(phones?.pairing ?? replaced?.pairing ?? null);
   const needsRelay = $derived(failure?.code === "phones-need-relay");
   const ended = $derived(wasShown && phones?.pairingClosed !== "paired" ? (phones?.pairingClosed ?? null) : null);
@@ -52,26 +49,11 @@
     if (needsRelay && desk.view?.relay.state === "on") untrack(() => void start());
   });
 
-  onDestroy(() => (turn += 1));
-
-  async function request(work: () => Promise<void>): Promise<AppError | null> {
-    const own = ++turn;
-    waitsForCertificate = false;
-    const isLatest = (): boolean => turn === own;
-    const error = await retryWhileSlow(
-      () => attempt(work),
-      isLatest,
-      () => (waitsForCertificate = true),
-    );
-    if (isLatest()) waitsForCertificate = false;
-    return error;
-  }
-
   async function start(): Promise<void> {
     failure = null;
     wasShown = false;
     changeFailure = null;
-    failure = await request(() => desk.api.startPhonePairing({ insteadOf, group, route }));
+    failure = await attempt(() => desk.api.startPhonePairing({ insteadOf, group, route }));
     if (failure !== null) route = null;
   }
 
@@ -85,7 +67,7 @@
     if (pairing === null) return;
     const own = { pairing, route: wanted };
     replaced = own;
-    const error = await request(async () => {
+    const error = await attempt(async () => {
       await prepare?.();
       await desk.api.startPhonePairing({ insteadOf, group, route: wanted });
     });
