@@ -457,9 +457,6 @@ impl Phones {
                 Err(error) => asked.refuse(id, refusal(&error)?).await,
             },
             Action::Read { group, position } => {
-                // Pages before release 0.3 send no `seen`, but may have an ntfy topic.
-                let phone = &asked.phone.name;
-                self.handle_read_on_phone(phone, &group, position).await;
                 let read = MarkRead { group, position };
                 let marked = self.groups.mark_read_on_phone(asked.viewer.0, read);
                 marked.await.ok()

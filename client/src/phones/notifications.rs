@@ -112,15 +112,6 @@ impl Phones {
         *read = position.max(*read);
     }
 
-    /// Cancels one phone's notifications about the messages up to `position`, and ends its backoff.
-    pub(super) async fn handle_read_on_phone(&self, phone: &LinkName, group: &str, position: u64) {
-        let notifier = self.state().notifiers.get(phone);
-        if let Some(notifier) = notifier {
-            notifier.handle_seen(group, position);
-            notifier.handle_looked().await;
-        }
-    }
-
     /// Handles a phone's request; `None` if it has to wait.
     pub(super) async fn act_on_notifications(
         &self,

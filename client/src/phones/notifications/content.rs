@@ -7,7 +7,6 @@ use sealpost_engine::group::Engine;
 use sealpost_engine::internal::AddressedMessages;
 use sealpost_engine::link::{LinkInfo, Links};
 use sealpost_protocol::link::feed::{PushOutcome, PushSettings, Show};
-use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::web_push::{Notification, Post, PushHosts, Subscription};
 
 use super::schedule::Due;
@@ -105,7 +104,9 @@ impl Recipient<'_> {
         let viewer = self.phones.viewer(&self.phone.name);
         let rows = viewer.messages_before(engine, Some(due.positions.end() + 1), limit);
         let mut rows = rows.await.ok()?;
-        rows.retain(|row| due.positions.contains(&row.position) && !self.wrote(row));
+        let is_own =
+            |row: &StoredMessage| self.phones.has_marked(self.links, &self.phone.name, row);
+        rows.retain(|row| due.positions.contains(&row.position) && !is_own(row));
         let positions = rows.iter().map(|row| row.position).collect();
         let addressed = AddressedMessages(engine)
             .participants(positions)
@@ -114,16 +115,6 @@ impl Recipient<'_> {
         let read = self.phones.state().notifiers.read_in_window(&due.group);
         rows.retain(|row| row.position > read || addressed.contains_key(&row.position));
         Some(rows)
-    }
-
-    fn wrote(&self, row: &StoredMessage) -> bool {
-        let is_author = |phone: &LinkInfo| self.phones.has_marked(self.links, &phone.name, row);
-        if self.links.list().iter().any(is_author) {
-            return is_author(&self.phone);
-        }
-        // The page of release 0.1 doesn't mark its messages.
-        let name = DeviceName::of_phone(&self.phone.peer_name);
-        row.own && name.is_some_and(|name| row.via.as_deref() == Some(name.as_str()))
     }
 
     /// Whether the phone sees a group, and neither it nor this computer has muted that.

@@ -30,17 +30,6 @@ impl Subscribed {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn only_the_phones_own_seen_ends_the_backoff_of_both_channels() {
-    end_backoff_with("seen").await;
-}
-
-/// Pages before release 0.3 send only `read`.
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "slow"]
-async fn only_the_phones_own_read_ends_the_backoff_of_both_channels() {
-    end_backoff_with("read").await;
-}
-
-async fn end_backoff_with(look: &str) {
     let Some(rig) = Subscribed::start().await else {
         return;
     };
@@ -50,7 +39,7 @@ async fn end_backoff_with(look: &str) {
     let read = json!({ "position": position });
     rig.call("mark_read", read).await.unwrap();
     other
-        .ask(json!({ "type": look, "position": position }))
+        .ask(json!({ "type": "seen", "position": position }))
         .await;
     settle().await;
     for on in [true, false] {
@@ -63,7 +52,7 @@ async fn end_backoff_with(look: &str) {
 
     let position = rig.send("seen").await;
     rig.page
-        .ask(json!({ "type": look, "position": position }))
+        .ask(json!({ "type": "seen", "position": position }))
         .await;
     rig.send("after the look").await;
     rig.accept_both().await;
