@@ -18,8 +18,6 @@ mod passphrase;
 mod progress;
 mod question;
 mod report;
-#[cfg(target_os = "linux")]
-mod systemd;
 mod terminal_text;
 #[cfg(test)]
 mod tests;

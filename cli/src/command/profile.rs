@@ -109,7 +109,7 @@ pub(super) async fn hold(cli: &Invocation, daemon: &Daemon) -> Result<(), Failur
     })?;
     // If this fails, systemd reports that the start has timed out.
     #[cfg(target_os = "linux")]
-    let _ = crate::systemd::notify_ready();
+    let _ = notify_ready();
     tokio::select! {
         () = end => {}
         () = super::files::auto_save::report_trouble(api, cli.output) => {}
@@ -117,4 +117,23 @@ pub(super) async fn hold(cli: &Invocation, daemon: &Daemon) -> Result<(), Failur
     }
     cli.close().await;
     cli.output.print(Report::DaemonStopped)
+}
+
+/// Tells systemd that the daemon is serving, so that `systemctl start` returns only then. Does
+/// nothing if systemd hasn't asked for it. See `sd_notify(3)`.
+#[cfg(target_os = "linux")]
+fn notify_ready() -> std::io::Result<()> {
+    use std::os::linux::net::SocketAddrExt as _;
+    use std::os::unix::ffi::OsStrExt as _;
+    use std::os::unix::net::{SocketAddr, UnixDatagram};
+
+    let Some(socket) = std::env::var_os("NOTIFY_SOCKET") else {
+        return Ok(());
+    };
+    let address = match socket.as_bytes().strip_prefix(b"@") {
+        Some(name) => SocketAddr::from_abstract_name(name)?,
+        None => SocketAddr::from_pathname(&socket)?,
+    };
+    UnixDatagram::unbound()?.send_to_addr(b"READY=1", &address)?;
+    Ok(())
 }

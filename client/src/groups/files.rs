@@ -3,7 +3,6 @@
 //! Transfers resume and new files are downloaded only while the group is receiving. Otherwise, a
 //! transfer runs only if a command asks for it, so that sending a text never starts a download.
 
-mod peaks;
 mod reading;
 mod sending;
 pub(crate) mod spools;
@@ -22,7 +21,6 @@ use sealpost_engine::transfer::{Destination, State, Transfers};
 use sealpost_protocol::limit::TRANSFER_BYTES_MAX;
 use tokio::sync::{mpsc, watch};
 
-use self::peaks::Peaks;
 use self::reading::file_positions;
 use self::view::transfer_view;
 use super::Groups;
@@ -362,5 +360,49 @@ async fn publish_changes(this: Weak<Files>, mut changes: mpsc::UnboundedReceiver
                 context.publish(&Event::MessageChanged { group, id });
             }
         }
+    }
+}
+
+/// By position, the most bytes that an unfinished transfer has uploaded, downloaded and saved.
+#[derive(Default)]
+struct Peaks(BTreeMap<u64, [u64; 3]>);
+
+impl Peaks {
+    /// Takes a transfer's changed status, and returns whether it got further than ever before.
+    fn advance(&mut self, position: u64, state: State, done_bytes: u64) -> bool {
+        let phase = match state {
+            State::Uploading => 0,
+            State::Downloading => 1,
+            State::Saving => 2,
+            // A small file may be seen in no other state.
+            State::Done => {
+                self.0.remove(&position);
+                return true;
+            }
+            _ => return false,
+        };
+        let peak = &mut self.0.entry(position).or_default()[phase];
+        let is_further = done_bytes > *peak;
+        *peak = done_bytes.max(*peak);
+        is_further
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn retry_of_a_failing_save_counts_only_once_it_gets_further() {
+        let mut peaks = Peaks::default();
+        assert!(peaks.advance(1, State::Downloading, 900));
+        assert!(peaks.advance(1, State::Saving, 500));
+        assert!(!peaks.advance(1, State::Paused, 500));
+        assert!(!peaks.advance(1, State::Saving, 100));
+        assert!(!peaks.advance(1, State::Saving, 500));
+        assert!(peaks.advance(2, State::Saving, 100));
+        assert!(peaks.advance(1, State::Saving, 501));
+        assert!(peaks.advance(1, State::Done, 900));
+        assert!(peaks.advance(1, State::Saving, 100), "a second save");
     }
 }

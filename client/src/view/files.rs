@@ -347,3 +347,51 @@ pub struct ClipboardSender {
     /// The phone's name; null for the computer itself.
     pub phone: Option<String>,
 }
+
+/// The latest completed save of a transfer to one destination.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
+pub struct FileSave {
+    /// An id that differs for every save.
+    pub id: String,
+    /// The folder that was requested.
+    pub folder: String,
+    /// The name that was requested, if any.
+    pub name: Option<String>,
+    /// The paths that all top-level items got.
+    pub paths: Vec<String>,
+}
+
+/// The arguments of `check_save`.
+#[derive(Serialize, Deserialize, TS)]
+pub struct CheckSave {
+    /// The group.
+    pub group: String,
+    /// The message's position.
+    pub position: u64,
+    /// The save's id.
+    pub id: String,
+}
+
+/// How a transfer's files differ from their originals.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct FileChanges {
+    /// The first 1,000 changes whose paths are known.
+    pub named: Vec<FileChange>,
+    /// How many other changes there are.
+    pub more: u64,
+    /// Whether the message lacked room for permissions or links, which makes its items private.
+    pub is_truncated: bool,
+}
+
+/// A file, folder or link that was changed or left out.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
+#[serde(rename_all = "camelCase")]
+pub struct FileChange {
+    /// Its original path, from the top-level item on, for display.
+    pub path: String,
+    /// What happened to it. `docs/folders.md` lists the kinds, and a later release may add some.
+    pub kind: String,
+    /// Its new name, for the kind `renamed`.
+    pub new_name: Option<String>,
+}
