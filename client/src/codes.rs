@@ -12,12 +12,12 @@
 //! - A new exchange replaces a text in its direction, but never unfinished files.
 //! - Accepted files need no key of the profile, so they outlast a lock. Nothing shows them meanwhile.
 
-pub(crate) mod exchange;
+mod exchange;
 mod files;
 mod invitation;
 mod link;
-pub(crate) mod local_relay;
-pub(crate) mod shared_address;
+mod local_relay;
+mod shared_address;
 mod text;
 mod view;
 
@@ -26,14 +26,11 @@ use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
 
 use sealpost_engine::core::hand_over::{Parcel, Stage};
-use sealpost_engine::core::wormhole::timing::CODE_LIFE_MS;
 use sealpost_engine::transfer::by_code::{Exchange, FileStage, Server, Status};
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 use zeroize::Zeroizing;
 
-use self::exchange::CodeRequest;
-pub use self::link::read_code_link;
 use crate::context::{self, Context};
 use crate::error::{Error, ErrorCode};
 use crate::groups::Groups;
@@ -41,6 +38,14 @@ use crate::profile::settings::CODE_BEGUN;
 use crate::relay::{EmbeddedRelay, web_url};
 use crate::runtime::lock;
 use crate::view::LostCode;
+
+pub use sealpost_engine::core::wormhole::timing::CODE_LIFE_MS;
+pub use sealpost_engine::transfer::by_code::Server as CodeServer;
+
+pub use self::exchange::{CodeExchange, CodeProgress, CodeRequest};
+pub use self::link::read_code_link;
+pub use self::local_relay::LocalCodeRelay;
+pub use self::shared_address::for_other_side;
 
 /// How long it is waited until the other side could be told.
 const CONFIRM_TIMEOUT: Duration = Duration::from_secs(5);

@@ -29,7 +29,8 @@
 //! }
 //! ```
 //!
-//! `examples/echo_bot.rs` is a complete program, and `docs/api.md` explains the API.
+//! `examples/echo_bot.rs` is a complete program, and `docs/api.md` explains the API. The items that
+//! the example uses are stable, and any other can change in a release.
 //!
 //! The rules for delivery, pairing, membership and storage are in the engine and relay crates. This
 //! crate never logs anything that identifies a user or a device.
@@ -43,7 +44,7 @@
 mod api;
 mod backups;
 mod client;
-mod codes;
+pub mod codes;
 mod context;
 mod error;
 mod groups;
@@ -67,7 +68,6 @@ pub use sealpost_engine::core::timing::PAIRING_WINDOW_MS;
 pub use sealpost_engine::net::authority;
 pub use sealpost_engine::{settle_cipher, utc};
 
-pub use self::codes::read_code_link;
 pub use self::error::{Error, ErrorArgument, ErrorCode};
 pub use self::groups::invitation::parse_invitation;
 pub use self::groups::read_address;
@@ -75,6 +75,7 @@ pub use self::links::read_link_code;
 pub use self::network::{doctor, proxy};
 pub use self::profile::keys::Keychain;
 pub use self::profile::setup::{Mode, Setup};
+pub use self::relay::{KEY_FILE, STORE_FILE};
 pub use self::runtime::log;
 pub use self::texts::PRODUCT_NAME;
 
@@ -98,19 +99,4 @@ pub mod timeline {
 pub mod fuzzing {
     pub use crate::media::photo::location::patches as location_patches;
     pub use crate::rpc::fuzzing::{answer_without_running, call_answered_by};
-}
-
-/// Items that only Sealpost's own crates use. They are outside the promise of compatibility and can
-/// change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use sealpost_engine::core::wormhole::timing::CODE_LIFE_MS;
-    pub use sealpost_engine::transfer::Spool;
-    pub use sealpost_engine::transfer::by_code::Server as CodeServer;
-
-    pub use crate::codes::exchange::{CodeExchange, CodeProgress, CodeRequest};
-    pub use crate::codes::local_relay::LocalCodeRelay;
-    pub use crate::codes::shared_address::for_other_side;
-    pub use crate::relay::{KEY_FILE, STORE_FILE};
-    pub use crate::rpc::caller_files::{Access, CallerFiles, EarlierSave};
 }

@@ -40,7 +40,7 @@ pub enum Subject {
 
 /// A message that was stored.
 #[derive(Clone)]
-pub struct NewMessage {
+pub(crate) struct NewMessage {
     /// The group.
     pub group: String,
     /// Where it stands in the group.
@@ -84,7 +84,7 @@ pub struct Summary {
 
 /// What has to be done to the notifications of the system.
 #[derive(Clone, PartialEq, Eq)]
-pub enum Change {
+pub(crate) enum Change {
     /// Show or replace the one about a subject.
     Show(Subject, Summary),
     /// Take the one about a subject away.
@@ -93,7 +93,7 @@ pub enum Change {
 
 /// The notifications of the app.
 #[derive(Default)]
-pub struct Notifications {
+pub(crate) struct Notifications {
     privacy: NotificationPrivacy,
     muted_until_ms: u64,
     looked_at: Option<String>,
@@ -123,7 +123,7 @@ struct Entry {
 impl Notifications {
     /// Takes over what the person chose. What says more than is allowed now is withdrawn.
     /// A new mute silences what was to be shown, too.
-    pub fn choose(&mut self, privacy: NotificationPrivacy, muted_until_ms: Option<u64>) {
+    pub(crate) fn choose(&mut self, privacy: NotificationPrivacy, muted_until_ms: Option<u64>) {
         let muted_until_ms = muted_until_ms.unwrap_or_default();
         let is_quieter = muted_until_ms > self.muted_until_ms || self.privacy != privacy;
         self.muted_until_ms = muted_until_ms;
@@ -135,7 +135,7 @@ impl Notifications {
 
     /// Takes over what the person looks at: the group whose newest messages the window shows,
     /// or the delivery issues, and whether the window has the keyboard.
-    pub fn handle_look(&mut self, group: Option<String>, issues: bool, is_focused: bool) {
+    pub(crate) fn handle_look(&mut self, group: Option<String>, issues: bool, is_focused: bool) {
         self.looked_at = group;
         self.looks_at_issues = issues;
         self.is_focused = is_focused;
@@ -148,7 +148,7 @@ impl Notifications {
     }
 
     /// Handles a message of another device.
-    pub fn handle_message(&mut self, message: NewMessage, now_ms: u64) {
+    pub(crate) fn handle_message(&mut self, message: NewMessage, now_ms: u64) {
         let is_seen = self.is_focused && self.looked_at.as_ref() == Some(&message.group);
         if is_seen || self.is_muted(now_ms) {
             return;
@@ -190,7 +190,7 @@ impl Notifications {
     }
 
     /// Handles a delivery issue that needs the person.
-    pub fn handle_issue(&mut self, now_ms: u64) {
+    pub(crate) fn handle_issue(&mut self, now_ms: u64) {
         let is_seen = self.is_focused && self.looks_at_issues;
         if is_seen || self.is_muted(now_ms) {
             return;
@@ -201,7 +201,7 @@ impl Notifications {
     }
 
     /// Handles that everything up to a position was read, or that a message was deleted.
-    pub fn handle_read(&mut self, group: &str, position: u64) {
+    pub(crate) fn handle_read(&mut self, group: &str, position: u64) {
         let subject = Subject::Group(group.to_owned());
         if self
             .entries
@@ -214,7 +214,7 @@ impl Notifications {
 
     /// Takes an edited or deleted message's text out of its notification. A deleted message no
     /// longer counts.
-    pub fn handle_outdated(&mut self, group: &str, position: u64, is_deleted: bool) {
+    pub(crate) fn handle_outdated(&mut self, group: &str, position: u64, is_deleted: bool) {
         let subject = Subject::Group(group.to_owned());
         let covers = |entry: &&mut Entry| {
             entry
@@ -235,22 +235,22 @@ impl Notifications {
     }
 
     /// Withdraws the notification of a deleted group.
-    pub fn handle_deleted(&mut self, group: &str) {
+    pub(crate) fn handle_deleted(&mut self, group: &str) {
         self.withdraw(&Subject::Group(group.to_owned()));
     }
 
     /// Handles that the person looks at the list of delivery issues.
-    pub fn handle_issues_seen(&mut self) {
+    pub(crate) fn handle_issues_seen(&mut self) {
         self.withdraw(&Subject::Issues);
     }
 
     /// Handles that the person answered a notification, or the system took it away.
-    pub fn handle_gone(&mut self, subject: &Subject) {
+    pub(crate) fn handle_gone(&mut self, subject: &Subject) {
         self.entries.remove(subject);
     }
 
     /// Withdraws everything, for an app that locks or ends.
-    pub fn withdraw_all(&mut self) {
+    pub(crate) fn withdraw_all(&mut self) {
         let subjects: Vec<Subject> = self.entries.keys().cloned().collect();
         for subject in subjects {
             self.withdraw(&subject);
@@ -258,7 +258,7 @@ impl Notifications {
     }
 
     /// What has to be done now.
-    pub fn take_due(&mut self, now_ms: u64) -> Vec<Change> {
+    pub(crate) fn take_due(&mut self, now_ms: u64) -> Vec<Change> {
         let withdrawn = std::mem::take(&mut self.withdrawn);
         let mut changes: Vec<Change> = withdrawn.into_iter().map(Change::Withdraw).collect();
         for (subject, entry) in &mut self.entries {
@@ -272,7 +272,7 @@ impl Notifications {
     }
 
     /// When there is something to do next.
-    pub fn next_due_ms(&self) -> Option<u64> {
+    pub(crate) fn next_due_ms(&self) -> Option<u64> {
         if !self.withdrawn.is_empty() {
             return Some(0);
         }
@@ -280,7 +280,7 @@ impl Notifications {
     }
 
     /// Whether nothing is shown now.
-    pub fn is_muted(&self, now_ms: u64) -> bool {
+    pub(crate) fn is_muted(&self, now_ms: u64) -> bool {
         now_ms < self.muted_until_ms
     }
 

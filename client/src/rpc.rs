@@ -3,7 +3,7 @@
 //! The process that holds a profile's lock (the *holder*) serves all others. A [`Connection`]
 //! connects to the holder or becomes it, and does so again when the holder exits.
 
-pub(crate) mod caller_files;
+mod caller_files;
 mod channel;
 mod connection;
 pub(crate) mod fuzzing;
@@ -17,6 +17,9 @@ use tokio::io::{AsyncRead, AsyncWrite};
 
 use crate::error::{Error, ErrorCode};
 
+pub use sealpost_engine::transfer::Spool;
+
+pub use self::caller_files::{Access, CallerFiles, EarlierSave};
 pub use self::connection::{Connection, PassphraseSource};
 pub(crate) use self::server::Server;
 pub use self::socket::path as socket_path;

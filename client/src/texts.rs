@@ -28,7 +28,7 @@ pub enum Language {
 
 impl Language {
     /// The language for what the system prefers; English for all that we don't have.
-    pub fn for_tag(tag: &str) -> Self {
+    pub(crate) fn for_tag(tag: &str) -> Self {
         let primary = tag.split(['-', '_', '.']).next().unwrap_or_default();
         if primary.eq_ignore_ascii_case("de") {
             Self::German

@@ -53,7 +53,7 @@ pub use device_states::*;
 pub use diagnosis::*;
 pub use files::*;
 pub use history::*;
-pub use index::*;
+pub(crate) use index::*;
 pub use links::*;
 pub use messages::*;
 pub use network::*;

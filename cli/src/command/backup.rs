@@ -5,8 +5,7 @@ mod stream;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use sealpost_client::internal::{Access, CallerFiles};
-use sealpost_client::rpc::Connection;
+use sealpost_client::rpc::{Access, CallerFiles, Connection};
 use sealpost_client::view::{self, GroupView};
 use sealpost_client::{Error, ErrorCode};
 use serde_json::json;

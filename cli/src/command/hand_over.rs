@@ -8,9 +8,11 @@ mod typed_code;
 
 use std::time::Duration;
 
-use sealpost_client::internal::{CODE_LIFE_MS, CodeExchange, CodeProgress, CodeRequest};
+use sealpost_client::codes::{
+    CODE_LIFE_MS, CodeExchange, CodeProgress, CodeRequest, read_code_link,
+};
 use sealpost_client::view::CodeFiles;
-use sealpost_client::{Error, ErrorCode, read_code_link};
+use sealpost_client::{Error, ErrorCode};
 use sealpost_protocol::wormhole::WormholeCode;
 use serde_json::json;
 use tokio::time::timeout;

@@ -6,8 +6,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use sealpost_client::internal::{KEY_FILE, STORE_FILE};
-use sealpost_client::{Error, authority};
+use sealpost_client::{Error, KEY_FILE, STORE_FILE, authority};
 use sealpost_relay::{
     Config, Options, Relay, SystemClock, TlsFiles, WebConfig, everywhere, key_file,
 };

@@ -6,7 +6,7 @@ use tokio::task::JoinHandle;
 
 use super::codes::{port_of, start_code, take};
 use super::*;
-use crate::view::{CodeStep, MemberIn, SendText, TakeCode, TakenInvitation};
+use crate::view::{CodeStep, SendText, TakeCode, TakenInvitation};
 
 /// What a relay passes on holds this once the giving side has handed over.
 const HANDED_OVER: &[u8] = br#""phase":"0""#;

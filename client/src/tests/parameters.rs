@@ -86,7 +86,7 @@ fn with_extra(value: &Value, path: &str) -> Vec<(Value, String)> {
 async fn every_command_refuses_an_unknown_parameter_at_any_depth() {
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;
-    let (api, mut nested) = (super::rpc::connect(&app, None).await.unwrap(), 0);
+    let (api, mut nested) = (rpc::connect(&app, None).await.unwrap(), 0);
     let served = Vec::from_iter(source::methods().into_iter().map(|method| method.name));
     for (&method, valid) in &*SAMPLES {
         for (params, path) in with_extra(valid, "") {
@@ -108,7 +108,7 @@ async fn every_command_refuses_an_unknown_parameter_at_any_depth() {
 async fn the_sockets_own_methods_refuse_an_unknown_parameter() {
     let data = tempfile::tempdir().unwrap();
     let app = App::fresh(data.path(), "default").await;
-    let api = super::rpc::connect(&app, None).await.unwrap();
+    let api = rpc::connect(&app, None).await.unwrap();
     let read = json!({ "group": "", "position": 1, "offset": 0, "length": 1 });
     for (method, mut params) in [
         ("version", json!({})),
@@ -133,7 +133,7 @@ async fn the_sockets_own_methods_refuse_an_unknown_parameter() {
 async fn a_send_to_the_whole_group_refuses_addressees() {
     let pair = Pair::new().await;
     let (app, group) = (&pair.laptop, &pair.laptop_group);
-    let api = super::rpc::connect(app, None).await.unwrap();
+    let api = rpc::connect(app, None).await.unwrap();
     let path = pair._data.path().join("secret.txt");
     std::fs::write(&path, "secret").unwrap();
     for (method, mut params) in [

@@ -70,7 +70,7 @@ pub struct InvitationPreview {
 /// The arguments of `read_invitation_image`.
 #[derive(Clone, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-pub struct ReadInvitationImage {
+pub(crate) struct ReadInvitationImage {
     /// A PNG or JPEG file in base64.
     pub bytes_base64: String,
 }
@@ -78,7 +78,7 @@ pub struct ReadInvitationImage {
 /// The answer of `read_invitation_image`.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-pub struct InvitationText {
+pub(crate) struct InvitationText {
     /// What the code in the picture says.
     pub text: String,
 }
@@ -191,7 +191,7 @@ pub struct Passphrase {
 /// The arguments of `copy_text`.
 #[derive(Clone, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-pub struct CopyText {
+pub(crate) struct CopyText {
     /// What goes to the clipboard.
     pub text: String,
 }
@@ -392,7 +392,7 @@ pub struct SetRelayPorts {
 /// The arguments of `change_passphrase`. Erased from memory when dropped.
 #[derive(Serialize, Deserialize, TS, Zeroize, ZeroizeOnDrop)]
 #[serde(rename_all = "camelCase")]
-pub struct ChangePassphrase {
+pub(crate) struct ChangePassphrase {
     /// The passphrase until now; empty when the keys are in the keychain.
     pub current: String,
     /// The passphrase from now on.
@@ -402,7 +402,7 @@ pub struct ChangePassphrase {
 /// The arguments of `mute`.
 #[derive(Clone, Copy, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-pub struct Mute {
+pub(crate) struct Mute {
     /// Until when no notification is shown; null to show them again.
     pub until_ms: Option<u64>,
 }
@@ -410,7 +410,7 @@ pub struct Mute {
 /// The arguments of `mute_group`.
 #[derive(Clone, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-pub struct MuteGroup {
+pub(crate) struct MuteGroup {
     /// The group.
     pub group: String,
     /// Whether it is muted from now on.
@@ -420,7 +420,7 @@ pub struct MuteGroup {
 /// The answer of `support_bundle`.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-pub struct SupportBundle {
+pub(crate) struct SupportBundle {
     /// All of it, exactly as it would be saved.
     pub text: String,
 }
@@ -428,7 +428,7 @@ pub struct SupportBundle {
 /// The answer of what writes a file that the person chooses.
 #[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-pub struct SavedFile {
+pub(crate) struct SavedFile {
     /// Whether it was written; not when the person chose no file.
     pub saved: bool,
 }
@@ -436,7 +436,7 @@ pub struct SavedFile {
 /// The arguments of `open_link`.
 #[derive(Clone, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-pub struct OpenLink {
+pub(crate) struct OpenLink {
     /// An address that begins with http or https.
     pub url: String,
 }
@@ -444,7 +444,7 @@ pub struct OpenLink {
 /// The arguments of `showing`.
 #[derive(Clone, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-pub struct Showing {
+pub(crate) struct Showing {
     /// The group whose messages are on the screen, at their end; null for anything else.
     pub group: Option<String>,
     /// Whether the list of delivery issues is on the screen.
@@ -454,7 +454,7 @@ pub struct Showing {
 /// The arguments of `arrived`.
 #[derive(Clone, Copy, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-pub struct Arrived {
+pub(crate) struct Arrived {
     /// The destination's id.
     pub id: u32,
 }

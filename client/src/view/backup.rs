@@ -135,7 +135,7 @@ pub struct BackupPiece {
 /// The answer of `export_messages`.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-pub struct Exported {
+pub(crate) struct Exported {
     /// Where it was written; nothing when the person chose no place or cancelled.
     pub file: Option<String>,
     /// Of how many groups it has something.
@@ -151,7 +151,7 @@ pub struct Exported {
 /// The answer of `choose_backup`.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase")]
-pub struct ChosenFile {
+pub(crate) struct ChosenFile {
     /// The name of the file; nothing when the person chose none.
     pub name: Option<String>,
 }

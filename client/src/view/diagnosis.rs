@@ -11,8 +11,8 @@ use super::{GroupRelayView, RelayTestCause};
 pub struct GroupDiagnosis {
     /// The relays in use, in order of preference.
     pub relays: Vec<RelayDiagnosis>,
-    /// The names of the members that answered on no relay. They are off, older than release 0.3,
-    /// or share no relay with this computer.
+    /// The names of the members that answered on no relay. They are off, need an update, or
+    /// share no relay with this computer.
     pub silent: Vec<String>,
     /// One entry for each working relay whose loss would leave at least two computers.
     pub outages: Vec<Outage>,

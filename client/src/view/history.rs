@@ -101,7 +101,7 @@ pub struct IssuePage {
 pub const JUNK_CODE: &str = "junk";
 
 /// The id of that issue, which no stored issue has.
-pub const JUNK_ID: u64 = 0;
+pub(crate) const JUNK_ID: u64 = 0;
 
 /// One delivery issue.
 #[derive(Clone, PartialEq, Serialize, Deserialize, TS)]

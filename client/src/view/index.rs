@@ -6,7 +6,7 @@ use ts_rs::TS;
 /// A message in the index: what it can be found by, without its thumbnail or its transfer's state.
 #[derive(Clone, Serialize, TS)]
 #[serde(rename_all = "camelCase")]
-pub struct IndexEntry {
+pub(crate) struct IndexEntry {
     /// The message's position.
     pub position: u64,
     /// When it was stored.
@@ -29,7 +29,7 @@ pub struct IndexEntry {
 
 /// A page of an index, newest first.
 #[derive(Clone, Serialize, TS)]
-pub struct IndexPage {
+pub(crate) struct IndexPage {
     /// The messages.
     pub entries: Vec<IndexEntry>,
     /// `before` for the next page; null at the end.

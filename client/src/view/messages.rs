@@ -230,6 +230,5 @@ pub enum Freshness {
     /// The inbox wasn't empty after 30 s. Messages go to the members that are known so far.
     Overdue,
     /// The relay can't be reached, so messages wait in the outbox; or this device is no member.
-    #[serde(other)]
     Offline,
 }

@@ -57,7 +57,7 @@ pub struct SettingsView {
 #[derive(Clone, Default, Serialize, Deserialize, TS)]
 #[serde(rename_all = "camelCase", default)]
 #[ts(optional_fields)]
-pub struct SetSettings {
+pub(crate) struct SetSettings {
     /// How much a notification says.
     pub notifications: Option<NotificationPrivacy>,
     /// Whether the app starts when the person logs in.

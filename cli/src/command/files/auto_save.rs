@@ -5,8 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use sealpost_client::Error;
-use sealpost_client::internal::{Access, CallerFiles};
-use sealpost_client::rpc::Connection;
+use sealpost_client::rpc::{Access, CallerFiles, Connection};
 use sealpost_client::view::{InGroup, SetAutoSave};
 use tokio::time::sleep;
 

@@ -4,7 +4,7 @@
 
 use std::path::PathBuf;
 
-use sealpost_client::internal::CallerFiles;
+use sealpost_client::rpc::CallerFiles;
 use sealpost_client::view::{SaveFile, TransferView};
 
 use super::follow::is_running;

@@ -1,6 +1,6 @@
 //! Chooses who writes a save's files: the holder if it can reach the folder, or else this command.
 
-use sealpost_client::internal::{Access, CallerFiles};
+use sealpost_client::rpc::{Access, CallerFiles};
 use sealpost_client::view::TransferView;
 
 use super::direct::Direct;

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use sealpost_client::internal::{Access, CallerFiles, Spool};
+use sealpost_client::rpc::{Access, CallerFiles, Spool};
 use sealpost_client::view::{self, FileSource, TransferState, TransferView};
 use sealpost_client::{Error, ErrorCode};
 use serde_json::json;

@@ -9,7 +9,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use sealpost_client::internal::CallerFiles;
+use sealpost_client::rpc::CallerFiles;
 use sealpost_client::view::{self, TransferState, TransferView, TransferWait};
 
 use super::follow::is_running;

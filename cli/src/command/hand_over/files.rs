@@ -3,7 +3,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use sealpost_client::internal::CodeRequest;
+use sealpost_client::codes::CodeRequest;
 use sealpost_client::view::{CodeFiles, TransferState};
 use sealpost_client::{Error, ErrorCode};
 

@@ -1,7 +1,7 @@
 //! Which server a code is used at. The public one is used only if the user has chosen it.
 
 use sealpost_client::Error;
-use sealpost_client::internal::{CodeServer as Server, LocalCodeRelay, for_other_side};
+use sealpost_client::codes::{CodeServer as Server, LocalCodeRelay, for_other_side};
 use sealpost_client::view::CodeLink;
 use sealpost_protocol::wormhole::WormholeCode;
 use sealpost_relay::own_addresses;

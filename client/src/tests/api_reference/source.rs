@@ -11,7 +11,6 @@ use std::path::Path;
 const KNOWN_OPTIONS: &[&str] = &[
     "default",
     "flatten",
-    "other",
     "rename",
     "rename_all",
     "rename_all_fields",

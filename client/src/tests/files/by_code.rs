@@ -46,7 +46,7 @@ impl Strangers {
 
     async fn code(&self) -> TakeCode {
         let link = until_some("a link", async || details(&self.anna).await.link).await;
-        let link = crate::read_code_link(&link).unwrap().unwrap();
+        let link = crate::codes::read_code_link(&link).unwrap().unwrap();
         assert_eq!(link.relay, self.relay.url().to_spoken());
         take(&link.code, &link.relay)
     }
@@ -186,7 +186,7 @@ async fn guest_sends_through_the_recipients_relay() {
         app.json("send_text", json!({ "text": "hello", "relay": relay }))
             .await;
         let link = until_some("a link", async || details(app).await.link).await;
-        crate::read_code_link(&link).unwrap().unwrap()
+        crate::codes::read_code_link(&link).unwrap().unwrap()
     };
     ben.start_group().await;
     let relay = given(ben, None).await.relay;
