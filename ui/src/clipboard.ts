@@ -1,22 +1,6 @@
-// The commands about the clipboard outside the composer, and how a global shortcut is written.
+// How a global shortcut for the clipboard is written.
 
-import type { ClipboardSender, ClipboardSettings } from "./bindings";
-import type { CommandName } from "./bindings/names";
 import { IS_MAC } from "./shortcuts";
-
-type Call = <Answer>(command: CommandName, args?: object) => Promise<Answer>;
-
-export type ClipboardApi = ReturnType<typeof makeClipboardApi>;
-
-export function makeClipboardApi(call: Call) {
-  return {
-    settings: (): Promise<ClipboardSettings> => call("clipboard_settings"),
-    setSettings: (settings: ClipboardSettings): Promise<void> => call("set_clipboard_settings", settings),
-    setSender: (group: string, sender: ClipboardSender, on: boolean): Promise<void> =>
-      call("set_clipboard_sender", { group, sender, on }),
-    dismissQuestion: (group: string): Promise<void> => call("dismiss_clipboard_question", { group }),
-  };
-}
 
 type Press = Pick<KeyboardEvent, "code" | "ctrlKey" | "altKey" | "shiftKey" | "metaKey">;
 

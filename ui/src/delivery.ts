@@ -4,7 +4,7 @@
 import type { DeliveryState } from "./bindings/DeliveryState";
 import type { DeliveryView } from "./bindings/DeliveryView";
 import type { FailureReason } from "./bindings/FailureReason";
-import type { MessageJson } from "./bindings/MessageJson";
+import type { MessageView } from "./bindings/MessageView";
 import type { RecipientView } from "./bindings/RecipientView";
 import { NAMES_MAX } from "./devices";
 import { cleanName } from "./names";
@@ -31,7 +31,7 @@ const reasonKeys: Record<FailureReason, string> = {
 };
 
 /** A message's delivery as the window shows it. A copy on this computer's own relay is still waiting. */
-export function deliveryOf(message: Pick<MessageJson, "kind" | "delivery" | "downloads" | "waitsHereFor">): DeliveryView | null {
+export function deliveryOf(message: Pick<MessageView, "kind" | "delivery" | "downloads" | "waitsHereFor">): DeliveryView | null {
   const delivery = message.kind === "files" && message.delivery !== null ? withDownloads(message.delivery, message.downloads) : message.delivery;
   const isHere = (one: RecipientView): boolean => one.state === "onRelay" && one.deliveredAtMs === null && message.waitsHereFor?.includes(one.member) === true;
   if (delivery?.recipients.some(isHere) !== true) return delivery;
@@ -46,7 +46,7 @@ export function waitingHere({ recipients }: DeliveryView): RecipientView[] {
 }
 
 /** Files count as delivered once they are downloaded. */
-function withDownloads(delivery: DeliveryView, downloads: MessageJson["downloads"]): DeliveryView {
+function withDownloads(delivery: DeliveryView, downloads: MessageView["downloads"]): DeliveryView {
   const recipients = delivery.recipients.map((one) => {
     const deliveredAtMs = downloads?.find(({ member }) => member === one.member)?.atMs ?? null;
     if (deliveredAtMs !== null) return { ...one, deliveredAtMs };

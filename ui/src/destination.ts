@@ -22,7 +22,7 @@ export function arrive(desk: Desk, { id, place, group, invitation }: Destination
   else if (place === "join") enterInvitation(desk, invitation ?? "");
   else if (place === "relay") desk.showRelay();
   else if (place === "sendClipboard" || place === "sendFile") return void openPreview(desk, id, place, group);
-  void desk.api.arrived(id).catch(() => undefined);
+  void desk.api.arrived({ id }).catch(() => undefined);
 }
 
 /** Opens nothing unless the app has said who it is for, so that it never goes to everyone by mistake. */
@@ -32,9 +32,9 @@ async function openPreview(
   source: "sendClipboard" | "sendFile",
   group: string | null,
 ): Promise<void> {
-  const addressee = await desk.api.destinationAddressee(id).catch(() => false as const);
+  const addressee = await desk.api.destinationAddressee({ id }).catch(() => false as const);
   if (addressee !== false) void desk.files.handleTray(source, group, addressee);
-  await desk.api.arrived(id).catch(() => undefined);
+  await desk.api.arrived({ id }).catch(() => undefined);
 }
 
 /** Opens the join form, and stays with the group that is being joined again. */

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import type { DeviceState, GroupJson } from "./bindings";
+import type { DeviceState, GroupView } from "./bindings";
 import { headline, keepRunningSentence, phoneState, reachLabel, waitingLabels } from "./devices";
 import { groupLine } from "./groups";
 import { deviceState } from "./samples/devices";
@@ -9,11 +9,11 @@ import { setLanguage } from "./text";
 const plain = (text: string | null): string | undefined => text?.replace(/[\u2068\u2069]/g, "");
 const off = deviceState("desk", "Desk", "unreachable", { waiting: 1, waitingHere: 1 });
 
-function home(devices: DeviceState[], more: Partial<GroupJson> = {}): GroupJson {
+function home(devices: DeviceState[], more: Partial<GroupView> = {}): GroupView {
   return { ...group("home", "Home", [member("desk", "Desk")]), deviceStates: { devices, waitingHere: 0 }, ...more };
 }
 
-function said(of: GroupJson): (string | undefined)[] {
+function said(of: GroupView): (string | undefined)[] {
   const { mood, sentence, heard } = headline(of, Date.now());
   return [mood, plain(sentence), plain(heard)];
 }
@@ -22,7 +22,7 @@ beforeEach(() => setLanguage("en"));
 
 describe("the header", () => {
   it("says the same without a warning, whichever of two computers runs the relay", () => {
-    const asGuest = (connection: GroupJson["connection"]): GroupJson =>
+    const asGuest = (connection: GroupView["connection"]): GroupView =>
       home([off], { relayIsHere: false, relayOwner: "Desk", connection });
     for (const one of [
       home([off]),

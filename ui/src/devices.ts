@@ -1,6 +1,6 @@
 // The words for which devices are reachable, and for what waits for them. The client decides both.
 
-import type { DeviceState, GroupJson, MemberView, Reach } from "./bindings";
+import type { DeviceState, GroupView, MemberView, Reach } from "./bindings";
 import { areHostsAway, connectionMood, connectionSentence, type Mood } from "./groups";
 import { cleanName } from "./names";
 import { formatAgo, formatList, t } from "./text";
@@ -19,7 +19,7 @@ export interface Headline {
 }
 
 /** The line under a group's name: who is reachable, or else what is wrong with the relay. */
-export function headline(group: GroupJson, nowMs: number): Headline {
+export function headline(group: GroupView, nowMs: number): Headline {
   const computers = computersOf(group);
   const [mood, sentence] = [connectionMood(group), connectionSentence(group)];
   if (computers.length === 0 || (mood !== "good" && !areHostsAway(group))) return { mood, sentence, heard: null };
@@ -41,18 +41,18 @@ export function headline(group: GroupJson, nowMs: number): Headline {
 }
 
 /** What it takes for the waiting messages to reach the computers that are off; null if none wait for one. */
-export function keepRunningSentence(group: GroupJson): string | null {
+export function keepRunningSentence(group: GroupView): string | null {
   if (connectionMood(group) !== "good" && !areHostsAway(group)) return null;
   const awaited = withReach(computersOf(group), "unreachable").filter((one) => one.waitingHere > 0);
   return listed("devices-keep-running", awaited);
 }
 
-export function memberState(group: GroupJson, member: MemberView): DeviceState | null {
+export function memberState(group: GroupView, member: MemberView): DeviceState | null {
   return computersOf(group).find((one) => one.member === member.id) ?? null;
 }
 
 /** Only a phone's own computer knows its state. Names can repeat, so `index` picks the phone. */
-export function phoneState(group: GroupJson, member: MemberView, index: number): DeviceState | null {
+export function phoneState(group: GroupView, member: MemberView, index: number): DeviceState | null {
   const found = group.deviceStates?.devices.filter((one) => one.member === null)[index];
   return member.id === group.me.id && found !== undefined && found.name === member.phones[index] ? found : null;
 }
@@ -87,7 +87,7 @@ function listed(key: string, devices: { name: string }[]): string | null {
   return count === 0 ? null : t(key, { count, names: formatList(devices.map(({ name }) => cleanName(name))) });
 }
 
-function computersOf({ status, deviceStates }: GroupJson): DeviceState[] {
+function computersOf({ status, deviceStates }: GroupView): DeviceState[] {
   return status === "member" ? (deviceStates?.devices.filter((one) => one.member !== null) ?? []) : [];
 }
 

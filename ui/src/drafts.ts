@@ -75,7 +75,7 @@ export class Drafts {
     this.#timers.delete(group);
     const text = joined([...(this.#leaving.get(group) ?? []), this.#texts.get(group) ?? ""]);
     // What can't be kept is still in the window; the next key tries again.
-    void this.#api.saveDraft(group, text).catch(() => undefined);
+    void this.#api.saveDraft({ group, text }).catch(() => undefined);
   }
 }
 

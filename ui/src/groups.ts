@@ -2,7 +2,6 @@
 
 import type { ConnectionView } from "./bindings/ConnectionView";
 import type { ConnectReason } from "./bindings/ConnectReason";
-import type { GroupJson } from "./bindings/GroupJson";
 import type { GroupView } from "./bindings/GroupView";
 import type { StatusReason } from "./bindings/StatusReason";
 import { isJoining } from "./joining";
@@ -85,7 +84,7 @@ export function absentRelayOwner(group: GroupView): string | null {
 }
 
 /** Whether a group lacks a connection only because the computers that run its relays are off, which is normal. */
-export function areHostsAway(group: GroupJson): boolean {
+export function areHostsAway(group: GroupView): boolean {
   if (group.status !== "member" || group.relayIsHere || group.connection.state === "connected" || pathBlocked(group) !== null) return false;
   const isAway = (connection: ConnectionView): boolean => connection.state === "connecting" || seemsOff(connection);
   if (dependsOnHome(group)) return group.relayOwner !== null && isAway(group.connection);
@@ -175,7 +174,7 @@ export function groupLine(group: GroupView): string {
 }
 
 /** The newest message, which the list shows in place of {@link groupLine} while all is well. */
-export function lastMessageLine(group: GroupJson): { author: string | null; text: string } | null {
+export function lastMessageLine(group: GroupView): { author: string | null; text: string } | null {
   const { lastMessage } = group;
   if (lastMessage === null || !canWrite(group) || isJoining(group)) return null;
   if (connectionMood(group) !== "good" && !areHostsAway(group)) return null;
@@ -215,11 +214,11 @@ export function endedSentence(group: GroupView): string {
 }
 
 /** How many messages weren't read on this computer, with those from its own phones. */
-export function unreadCount({ unread, unreadFromPhones = 0 }: GroupJson): number {
+export function unreadCount({ unread, unreadFromPhones = 0 }: GroupView): number {
   return unread + unreadFromPhones;
 }
 
 /** The position before the first of those. */
-export function readUpTo({ readPosition, firstUnreadFromPhones = Infinity }: GroupJson): number {
+export function readUpTo({ readPosition, firstUnreadFromPhones = Infinity }: GroupView): number {
   return Math.min(readPosition, firstUnreadFromPhones - 1);
 }

@@ -39,7 +39,7 @@ export function contentMenu(desk: Desk, group: string, message: MessageView, tar
 export function groupMenu(desk: Desk, group: GroupView): MenuItem[] {
   const { id, status } = group;
   if (isJoining(group))
-    return [{ id: "cancel-join", label: t("join-cancel"), run: command(desk, () => desk.api.wordsDifferent(id)) }];
+    return [{ id: "cancel-join", label: t("join-cancel"), run: command(desk, () => desk.api.wordsDifferent({ group: id })) }];
   const inGroup = (action: Desk["groupAction"]) => (): void => {
     desk.openGroup(id);
     desk.groupAction = action;
@@ -48,7 +48,7 @@ export function groupMenu(desk: Desk, group: GroupView): MenuItem[] {
     inGroup(action)();
     desk.panel = "members";
   };
-  const markRead = command(desk, () => desk.api.markRead(id, group.lastPosition));
+  const markRead = command(desk, () => desk.api.markRead({ group: id, position: group.lastPosition }));
   const isEnding = status === "leaving" || status === "destroying";
   return [
     unreadCount(group) > 0 && { id: "mark-read", label: t("menu-mark-read"), run: markRead },
@@ -83,8 +83,8 @@ export function groupMenu(desk: Desk, group: GroupView): MenuItem[] {
 /** What the attach button offers. */
 export function attachMenu({ api, files }: Desk): MenuItem[] {
   return [
-    { id: "attach-files", label: t("attach-files"), run: () => void files.attach(api.files.attachFiles) },
-    { id: "attach-folder", label: t("attach-folder"), run: () => void files.attach(api.files.attachFolder) },
+    { id: "attach-files", label: t("attach-files"), run: () => void files.attach(api.attachFiles) },
+    { id: "attach-folder", label: t("attach-folder"), run: () => void files.attach(api.attachFolder) },
   ];
 }
 
@@ -100,7 +100,7 @@ function fileItems(desk: Desk, group: string, message: FileMessage): MenuItem[] 
 }
 
 function muteItem(desk: Desk, { id, muted }: GroupView): MenuItem {
-  const run = command(desk, () => desk.api.muteGroup(id, !muted));
+  const run = command(desk, () => desk.api.muteGroup({ group: id, on: !muted }));
   return { id: "mute", label: t(muted ? "menu-unmute" : "menu-mute"), run };
 }
 
@@ -113,7 +113,7 @@ function copyableText(target: EventTarget | null): string {
 
 function copyItem(desk: Desk, id: string, label: string, text: string): MenuItem {
   const copy = async (): Promise<void> => {
-    await desk.api.copyText(text);
+    await desk.api.copyText({ text });
     desk.say(t("copied"));
   };
   return { id, label, run: command(desk, copy) };

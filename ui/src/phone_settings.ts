@@ -3,9 +3,6 @@
 import type { AppView, PhoneNotifications, PhoneSettingsView, PhoneView } from "./bindings";
 import { t } from "./text";
 
-/** The app's state as the window receives it. */
-export type ViewWithPhoneSettings = AppView & { phoneSettings?: PhoneSettingsView };
-
 const NTFY_SERVER = "https://ntfy.sh";
 /** Crockford's base 32, which avoids letters that look alike: the topic is typed on a phone. */
 const TOPIC_ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz";
@@ -19,7 +16,7 @@ const troubleKeys: Record<string, string> = {
   unreachable: "phone-notify-unreachable",
 };
 
-export function phoneSettings(view: ViewWithPhoneSettings | null): PhoneSettingsView {
+export function phoneSettings(view: AppView | null): PhoneSettingsView {
   return view?.phoneSettings ?? { httpsAddress: null, pushHosts: [], notifications: [] };
 }
 

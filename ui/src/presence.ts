@@ -38,6 +38,6 @@ export class Presence {
   }
 
   #report(): void {
-    void this.#api.showing(this.#shown ?? null, this.#showsIssues).catch(() => undefined);
+    void this.#api.showing({ group: this.#shown ?? null, issues: this.#showsIssues }).catch(() => undefined);
   }
 }

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import type { GroupJson } from "./bindings";
+import type { GroupView } from "./bindings";
 import { memberProtection, phoneProtection, type Protection, protectionLabel, protectionReason } from "./protection";
 import { group, member } from "./samples/view";
 
 const anna = { ...member("anna", "Anna"), phones: ["Pixel"] };
 const me = { ...member("me", "Laptop", true), phones: ["Pixel", "Pixel"] };
-const home: GroupJson = {
+const home: GroupView = {
   ...group("home", "Home", [anna]),
   me,
   protection: [

@@ -1,6 +1,6 @@
 // Which of a group's devices lack forward secrecy with this computer, and the words for that.
 
-import type { DeviceProtection, GroupJson, MemberView, ProtectionState } from "./bindings";
+import type { DeviceProtection, GroupView, MemberView, ProtectionState } from "./bindings";
 import { formatDate, t } from "./text";
 
 type Missing = Exclude<ProtectionState, "protected" | "unknown">;
@@ -17,13 +17,13 @@ const stateKeys: Record<Protection["state"], string> = {
 };
 
 /** Null for this computer, and in a group in which no messages travel. */
-export function memberProtection(group: GroupJson, member: MemberView): Protection | null {
+export function memberProtection(group: GroupView, member: MemberView): Protection | null {
   if (member.id === group.me.id || group.status !== "member") return null;
   return missing(group.protection?.find((one) => one.member === member.id));
 }
 
 /** Only a phone's own computer knows its protection. Names can repeat, so `index` picks the phone. */
-export function phoneProtection(group: GroupJson, member: MemberView, index: number): Protection | null {
+export function phoneProtection(group: GroupView, member: MemberView, index: number): Protection | null {
   const found = group.protection?.filter((one) => one.phone !== null)[index];
   return member.id === group.me.id && found?.phone === member.phones[index] ? missing(found) : null;
 }

@@ -1,21 +1,4 @@
-// The commands that decide how this computer reaches relays, and how other devices reach it.
-
-import type { CommandName, OutsideInvitation } from "./bindings";
-
-type Call = <Answer>(command: CommandName, args?: object) => Promise<Answer>;
-
-export type ReachApi = ReturnType<typeof makeReachApi>;
-
-export function makeReachApi(call: Call) {
-  return {
-    setInterface: (name: string | null): Promise<void> => call("set_relay_interface", { interface: name }),
-    setOutside: (on: boolean): Promise<void> => call("set_relay_outside", { on }),
-    outsideAddress: (): Promise<string | null> => call("outside_address"),
-    setOutsideAddress: (address: string | null): Promise<string | null> => call("set_outside_address", { address }),
-    outsideInvitation: (group: string): Promise<OutsideInvitation | null> => call("outside_invitation", { group }),
-    setProxy: (url: string | null): Promise<void> => call("set_proxy", { url }),
-  };
-}
+// The parts of a relay's address.
 
 /** The host in a relay's address. */
 export function hostOf(address: string): string {

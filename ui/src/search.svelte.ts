@@ -5,7 +5,7 @@ import type { Api } from "./api";
 import { asAppError } from "./api";
 import type { AppError } from "./bindings/AppError";
 import type { MessagesChanged } from "./bindings/MessagesChanged";
-import type { SearchHitJson } from "./bindings/SearchHitJson";
+import type { SearchHit } from "./bindings/SearchHit";
 
 const PAGE = 40;
 const AFTER_MS = 180;
@@ -13,7 +13,7 @@ const AFTER_MS = 180;
 export class MessageSearch {
   /** What stands in the field. */
   text = $state("");
-  hits = $state.raw<SearchHitJson[]>([]);
+  hits = $state.raw<SearchHit[]>([]);
   next = $state<number | null>(null);
   busy = $state(false);
   /** What the hits are for; null before the first answer. */
@@ -69,7 +69,7 @@ export class MessageSearch {
     this.failure = null;
   }
 
-  async #ask(text: string, before: number | null, kept: SearchHitJson[], limit = PAGE): Promise<void> {
+  async #ask(text: string, before: number | null, kept: SearchHit[], limit = PAGE): Promise<void> {
     const asked = (this.#asked += 1);
     this.busy = true;
     try {

@@ -105,7 +105,7 @@ export class Desk {
     await this.api.onView((view) => (early.isOver ? this.handleView(view) : (early.view = view)));
     await this.api.onSuspend(() => void this.suspension.suspend().catch(() => undefined));
     await this.api.onMessages((change) => this.#handleMessages(change));
-    await this.api.files.onTransfer((change) => this.files.statuses.handleTransfer(change));
+    await this.api.onTransfer((change) => this.files.statuses.handleTransfer(change));
     await this.api.onRelayTest((test) => (this.relayTest = test));
     await this.api.onFileDrag((drag) => this.files.handleDrag(drag));
     await this.api.onDragPosition((position) => this.files.handleDragPosition(position));
@@ -161,7 +161,7 @@ export class Desk {
 
   #closeCodes(group: string | null, tab: PairTab): void {
     this.codeClosed = tab === "computer" && Boolean(this.group(group)?.pairing);
-    if (group !== null) void this.api.cancelPairing(group).catch(() => undefined);
+    if (group !== null) void this.api.cancelPairing({ group }).catch(() => undefined);
     // What the person has confirmed goes on wherever they are.
     if (this.view?.phones.pairing?.step !== "finishing") void this.api.cancelPhonePairing().catch(() => undefined);
   }
@@ -229,7 +229,7 @@ export class Desk {
 
   /** Opens an address of a message outside of this window. */
   openLink(url: string): void {
-    void this.api.openLink(url).catch((thrown: unknown) => (this.trouble = asAppError(thrown)));
+    void this.api.openLink({ url }).catch((thrown: unknown) => (this.trouble = asAppError(thrown)));
   }
 
   endWelcome(group: string): void {

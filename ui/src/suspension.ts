@@ -105,7 +105,7 @@ export class Suspension {
     if (reading !== null && place.at === "group") this.#resumed = { ...reading, group: place.group };
     if (preview === null) return;
     const { attachments, group, hasChoice, ...rest } = preview;
-    const outgoing = Object.assign(new Outgoing(desk.api.files, group, hasChoice), rest);
+    const outgoing = Object.assign(new Outgoing(desk.api, group, hasChoice), rest);
     outgoing.add(attachments);
     desk.files.outgoing = outgoing;
   }

@@ -2,7 +2,7 @@
 
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
-import type { MessageJson } from "../src/bindings";
+import type { MessageView } from "../src/bindings";
 import { at, hold, openGroup, play, sample, settled, useWindows } from "./fixture";
 import { settings } from "./scene";
 import { choose, dragIn, HOUSEHOLD } from "./scenes_addressing";
@@ -27,7 +27,7 @@ const written = (page: Page) =>
     app
       .rows("devices")
       .slice(8)
-      .map((row: MessageJson) => row.addressed?.to.join() ?? "everyone"),
+      .map((row: MessageView) => row.addressed?.to.join() ?? "everyone"),
   );
 
 async function write(page: Page, text: string): Promise<void> {

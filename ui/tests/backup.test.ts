@@ -81,7 +81,7 @@ describe("a backup", () => {
 
   itFull("says what kept it from being written, and keeps what was typed", async () => {
     const page = await open();
-    await play(page, "refuse", "back_up_with_files", "backup-no-room");
+    await play(page, "refuse", "back_up", "backup-no-room");
     await at(page, "settings").click();
     await at(page, "backup").click();
     await at(page, "passphrase").fill("four plain words");

@@ -41,7 +41,7 @@ describe("a refusal", () => {
 
   itFull("is in sight in a dialog with a passphrase, at 200 %", async () => {
     const page = await open("", LARGE);
-    await play(page, "refuse", "back_up_with_files", "backup-no-room");
+    await play(page, "refuse", "back_up", "backup-no-room");
     await at(page, "show-groups").click();
     await at(page, "settings").click();
     await at(page, "backup").click();

@@ -31,7 +31,7 @@ export const backupScenes: Record<string, Scene> = {
   "backup-working": { address: "", go: after(held, settings("backup"), newPassphrase, progressed) },
   "backup-done": { address: "", go: after(settings("backup"), newPassphrase, shows("backup-done")) },
   "backup-left-out": { address: "", isVariant: true, go: after(async (page) => sample(page, (app) => void (app.leftOut = 2)), settings("backup"), newPassphrase, shows("backup-left-out")) },
-  "backup-disk-full": { address: "", go: after(async (page) => play(page, "refuse", "back_up_with_files", "backup-no-room"), settings("backup"), newPassphrase, shows("error")) },
+  "backup-disk-full": { address: "", go: after(async (page) => play(page, "refuse", "back_up", "backup-no-room"), settings("backup"), newPassphrase, shows("error")) },
   "backup-cancelled": { address: "", isVariant: true, go: after(held, settings("backup"), newPassphrase, progressed, press("cancel-data-work"), shows("backup-cancelled")) },
   "restore": { address: "", go: settings("restore") },
   "restore-first": { address: "?scene=first", go: press("restore", "choose-backup") },

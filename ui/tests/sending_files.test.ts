@@ -41,7 +41,7 @@ describe("the preview", () => {
     await page.keyboard.press("Enter");
     await closed(page);
     expect(await sends(page)).toEqual([
-      { group: "devices", ids: [3], caption: "For the trip on Friday", keepLocation: false },
+      { group: "devices", ids: [3], caption: "For the trip on Friday", keepLocation: false, replyTo: null, to: null },
     ]);
     await at(page, "thumbnail").waitFor();
     expect(await at(page, "composer").inputValue()).toBe("");

@@ -62,7 +62,7 @@ describe("the next page", () => {
     await expect.poll(() => at(page, "attachment-size").count()).toBe(2);
     await at(page, "attach-reply").getByText("IMG_2.jpg").waitFor();
     await at(page, "attach-send").click();
-    const sent = { group: "devices", ids: [1, 2], caption: "Both of them", keepLocation: true, replyTo: 3 };
+    const sent = { group: "devices", ids: [1, 2], caption: "Both of them", keepLocation: true, replyTo: 3, to: null };
     await expect.poll(() => sample(page, (app) => app.files.sends)).toEqual([sent]);
   });
 });

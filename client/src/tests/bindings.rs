@@ -252,15 +252,11 @@ fn scripts_in(folder: &Path) -> String {
 #[test]
 fn the_window_uses_every_command_and_event() {
     let scripts = scripts_in(&repository().join("ui/src"));
-    let commands = allowed_commands()
-        .into_iter()
-        .map(|name| format!(".{}(", camel_case(name)));
-    let events = EVENTS.map(|name| format!("listen(\"{name}\""));
-    let unused = Vec::from_iter(
-        commands
-            .chain(events)
-            .filter(|call| !scripts.contains(call)),
-    );
+    let words = BTreeSet::from_iter(scripts.split(|letter: char| !letter.is_alphanumeric()));
+    let mut unused = Vec::from_iter(allowed_commands());
+    unused.retain(|name| !words.contains(camel_case(name).as_str()));
+    let is_unheard = |name: &&str| !scripts.contains(&format!("listen(\"{name}\""));
+    unused.extend(EVENTS.into_iter().filter(is_unheard));
     assert_eq!(unused, [""; 0]);
 }
 

@@ -137,7 +137,6 @@ pub struct SendMessage {
     #[ts(skip)]
     pub id: Option<String>,
     /// The position of the message that it answers.
-    #[ts(optional)]
     pub reply_to: Option<u64>,
 }
 

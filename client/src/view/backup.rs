@@ -191,7 +191,8 @@ pub enum FilePath {
     /// A path in Unicode.
     Text(String),
     /// Any other, as serde writes an `OsString`.
-    Raw(#[ts(type = "object")] OsString),
+    #[ts(skip)]
+    Raw(OsString),
 }
 
 impl From<PathBuf> for FilePath {

@@ -1,6 +1,7 @@
 // Who gets the next message, and how the devices are listed and named. Pure.
 
-import type { AddresseeView, GroupJson } from "../bindings";
+import type { Api } from "../api";
+import type { AddresseeView, GroupView, SendMessage, SentMessage } from "../bindings";
 import { cleanName } from "../names";
 import { formatList, t } from "../text";
 
@@ -25,7 +26,7 @@ export interface Device {
 }
 
 /** The computers in alphabetical order, each followed by its phones. */
-export function devicesOf({ addressees = [] }: GroupJson): Device[] {
+export function devicesOf({ addressees = [] }: GroupView): Device[] {
   const order = (one: AddresseeView, other: AddresseeView): number =>
     (one.computer ?? one.name).localeCompare(other.computer ?? other.name, undefined, { numeric: true }) ||
     one.member.localeCompare(other.member) ||
@@ -47,7 +48,7 @@ export function devicesOf({ addressees = [] }: GroupJson): Device[] {
 }
 
 /** Like `devicesOf`, followed by an entry for each id in `to` whose device has left. */
-export function devicesWith(group: GroupJson, to: string[]): Device[] {
+export function devicesWith(group: GroupView, to: string[]): Device[] {
   const present = devicesOf(group);
   const [name, note] = [t("to-gone"), t("to-gone.about")];
   const gone = to.filter((id) => !present.some((one) => one.id === id));
@@ -58,7 +59,7 @@ export function devicesWith(group: GroupJson, to: string[]): Device[] {
 }
 
 /** Whether there is anything to choose or to show. */
-export function hasChooser({ addressees = [] }: GroupJson, audience: Audience): boolean {
+export function hasChooser({ addressees = [] }: GroupView, audience: Audience): boolean {
   return addressees.length > 1 || !isEveryone(audience);
 }
 
@@ -81,10 +82,16 @@ export function namesText(names: string[]): string {
   return formatList(names.map((name) => cleanName(name)));
 }
 
-export function audienceText(group: GroupJson, audience: Audience): string {
+export function audienceText(group: GroupView, audience: Audience): string {
   if (audience.kind === "undecided") return t("to-undecided");
   if (isEveryone(audience)) return t("to-everyone");
   if (audience.kind !== "chosen") return audience.names?.length ? namesText(audience.names) : t("to-nobody");
   const chosen = devicesWith(group, audience.to).filter(({ id }) => audience.to.includes(id));
   return formatList(chosen.map(({ label }) => label));
+}
+
+/** Sends a text to the chosen devices, or else to everyone or where the answered message went. */
+export function sendText(api: Api, message: SendMessage, audience: Audience): Promise<SentMessage> {
+  const to = idsOf(audience);
+  return to.length === 0 ? api.sendMessage(message) : api.sendMessageTo({ ...message, to });
 }

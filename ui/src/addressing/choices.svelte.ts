@@ -7,7 +7,7 @@
 
 import { SvelteMap } from "svelte/reactivity";
 import { asAppError } from "../api";
-import type { AppView, GroupJson } from "../bindings";
+import type { AppView, GroupView } from "../bindings";
 import type { Target } from "../conversation/composing.svelte";
 import { readMessage } from "../messages.svelte";
 import type { Desk } from "../state.svelte";
@@ -37,7 +37,7 @@ export class Choices {
 
   /** Takes over what the app has stored. Later views may be older than the choice here. */
   handleView({ groups }: AppView): void {
-    for (const { id, sendTo } of groups as GroupJson[]) {
+    for (const { id, sendTo } of groups as GroupView[]) {
       if (sendTo === undefined || this.#choices.has(id)) continue;
       const mark = sendTo.find((one) => one === UNDECIDED || one.startsWith(REPLY)) ?? null;
       this.#choices.set(id, { to: sendTo.filter((one) => one !== mark), mark });
@@ -105,7 +105,7 @@ export class Choices {
     this.#choices.set(group, choice);
     // One after the other, so that the last choice is the one that stays.
     this.#saved = this.#saved
-      .then(() => this.#desk.api.setSendTo(group, stored))
+      .then(() => this.#desk.api.setSendTo({ group, to: stored }))
       .catch((thrown: unknown) => (this.#desk.trouble = asAppError(thrown)));
   }
 

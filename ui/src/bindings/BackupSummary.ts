@@ -2,7 +2,7 @@
 import type { MissingFiles } from "./MissingFiles";
 
 /**
- * What a backup holds, including its files.
+ * The answer of `create_backup` and `back_up`.
  */
 export type BackupSummary = { 
 /**

@@ -11,8 +11,8 @@ export type GroupDiagnosis = {
  */
 relays: Array<RelayDiagnosis>, 
 /**
- * The names of the members that answered on no relay. They are off, older than release 0.3,
- * or share no relay with this computer.
+ * The names of the members that answered on no relay. They are off, need an update, or
+ * share no relay with this computer.
  */
 silent: Array<string>, 
 /**

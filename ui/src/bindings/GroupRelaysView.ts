@@ -15,7 +15,7 @@ relays: Array<GroupRelayView>,
  */
 oldMembers: Array<string>, 
 /**
- * The names of the members that may be that old: they run release 0.1, or have been silent.
+ * The names of the members that may be that old: they have announced nothing.
  */
 unannouncedMembers?: Array<string>, 
 /**

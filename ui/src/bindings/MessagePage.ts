@@ -2,7 +2,7 @@
 import type { MessageView } from "./MessageView";
 
 /**
- * Some consecutive messages of a group, oldest first.
+ * Some consecutive messages of a group.
  */
 export type MessagePage = { 
 /**

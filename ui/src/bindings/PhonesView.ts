@@ -38,6 +38,10 @@ pairing: PhonePairingView | null,
  */
 pairingClosed: PhonePairingClosed | null, 
 /**
+ * Whether `start_phone_pairing` waits for a front end that may be fetching its certificate.
+ */
+waitsForCertificate?: boolean, 
+/**
  * The phones, in the order of their pairing.
  */
 phones: Array<PhoneView>, };

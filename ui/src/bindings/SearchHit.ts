@@ -41,4 +41,8 @@ atMs: number,
 /**
  * Its files, if it offers any.
  */
-files: FilesView | null, };
+files: FilesView | null, 
+/**
+ * The name of the device that passed it on.
+ */
+passedOnBy?: string, };

@@ -19,4 +19,12 @@ caption: string,
 /**
  * Whether photos are sent with their location data.
  */
-keepLocation: boolean, };
+keepLocation: boolean, 
+/**
+ * The position of the message that the first one answers, if any.
+ */
+replyTo: number | null, 
+/**
+ * The ids of the addressees; null for the whole group, or for the devices that `reply_to` went to.
+ */
+to: Array<string> | null, };

@@ -15,4 +15,4 @@ text: string,
 /**
  * The position of the message that it answers.
  */
-replyTo?: number, };
+replyTo: number | null, };

@@ -19,4 +19,4 @@ text: string,
 /**
  * The position of the message that it answers.
  */
-replyTo?: number, };
+replyTo: number | null, };

@@ -16,7 +16,7 @@ export class Parcel extends Attachments {
   readonly #desk: Desk;
 
   constructor(desk: Desk) {
-    super(desk.api.files);
+    super(desk.api);
     this.#desk = desk;
   }
 
@@ -82,7 +82,7 @@ export class Parcel extends Attachments {
     const { ids, keepLocation, text } = this;
     const relay = this.relay === HERE ? null : this.relay.trim();
     if (!(await this.finishMeasuring())) return;
-    if (relay === null && view?.relay.state !== "on") await api.setRelayRunning(true);
-    await (ids.length === 0 ? api.sendText(text, relay) : api.sendAttachmentsByCode({ ids, keepLocation, relay }));
+    if (relay === null && view?.relay.state !== "on") await api.setRelayRunning({ on: true });
+    await (ids.length === 0 ? api.sendText({ text, relay }) : api.sendAttachmentsByCode({ ids, keepLocation, relay }));
   }
 }

@@ -6,9 +6,7 @@ import { joinFacts, sizeLine } from "../files/offer";
 import { folderName, isRunning, pace } from "../files/status";
 import { t } from "../text";
 
-export type ViewWithCodeDetails = AppView & { codeDetails?: CodeDetails };
-
-export function codeDetails(view: ViewWithCodeDetails | null): CodeDetails {
+export function codeDetails(view: AppView | null): CodeDetails {
   return view?.codeDetails ?? { link: null, qrSvg: null, given: null, taken: null };
 }
 

@@ -62,7 +62,7 @@ export class MessageActions {
   /** Puts a message's text, image or files on the clipboard, and returns whether it did. */
   async copy(message: MessageView): Promise<boolean> {
     if (isFileMessage(message)) return this.#desk.files.saving.copy(this.#view.group().id, message);
-    await this.#desk.api.copyText(copiedText(message));
+    await this.#desk.api.copyText({ text: copiedText(message) });
     this.#desk.say(t("copied"));
     return true;
   }
@@ -75,7 +75,7 @@ export class MessageActions {
   async toggleReaction({ position, reactions }: MessageView, emoji: string): Promise<void> {
     const isSet = reactions.some((reaction) => reaction.own && isSameEmoji(reaction.emoji, emoji));
     const at = { group: this.#view.group().id, position };
-    this.#desk.trouble = await attempt(() => this.#desk.api.conversation.react(at, isSet ? null : emoji));
+    this.#desk.trouble = await attempt(() => this.#desk.api.react({ ...at, emoji: isSet ? null : emoji }));
   }
 
   /** Opens the menu at the pointer, or at the element for which a button or a key asked. */

@@ -4,10 +4,10 @@
 
 import { SvelteMap } from "svelte/reactivity";
 import type { Api } from "../api";
-import type { MessageJson, MessagesChanged } from "../bindings";
+import type { MessageView, MessagesChanged } from "../bindings";
 
 export interface Target {
-  message: MessageJson;
+  message: MessageView;
   /** The new text while the message is edited, kept apart from the draft; null for a reply. */
   edit: string | null;
 }

@@ -3,7 +3,7 @@
 import type { AppError } from "../bindings/AppError";
 import type { MessageIn } from "../bindings/MessageIn";
 import type { OpenedFile } from "../bindings/OpenedFile";
-import type { FilesApi } from "./api";
+import type { Api } from "../api";
 import type { Action } from "./status";
 
 interface Control {
@@ -11,7 +11,7 @@ interface Control {
   label: string;
   icon: "open" | "download" | "folder" | "pause" | "play" | "retry" | "close" | "saveAs";
   testid: string;
-  run: (api: FilesApi, at: MessageIn) => Promise<unknown>;
+  run: (api: Api, at: MessageIn) => Promise<unknown>;
 }
 
 /** The actions that leave a copy outside of the app. */
@@ -22,9 +22,9 @@ export const controls: Record<Action, Control> = {
     label: "transfer-open",
     icon: "open",
     testid: "file-launch",
-    run: (api, at) => api.open(at).then(checkOpened),
+    run: (api, at) => api.openFile(at).then(checkOpened),
   },
-  fetch: { label: "transfer-download", icon: "download", testid: "file-download", run: (api, at) => api.fetch(at) },
+  fetch: { label: "transfer-download", icon: "download", testid: "file-download", run: (api, at) => api.fetchFile(at) },
   download: {
     label: "transfer-download",
     icon: "download",
@@ -34,9 +34,9 @@ export const controls: Record<Action, Control> = {
   save: { label: "transfer-save", icon: "download", testid: "file-save", run: (api, at) => api.saveToDownloads(at) },
   saveAs: { label: "transfer-save-as", icon: "saveAs", testid: "file-save-as", run: (api, at) => api.saveAs(at) },
   show: { label: "transfer-show", icon: "folder", testid: "file-show", run: (api, at) => api.showInFolder(at) },
-  pause: { label: "transfer-pause", icon: "pause", testid: "file-pause", run: (api, at) => api.pause(at) },
-  resume: { label: "transfer-resume", icon: "play", testid: "file-resume", run: (api, at) => api.resume(at) },
-  retry: { label: "message-retry", icon: "retry", testid: "file-retry", run: (api, at) => api.resume(at) },
+  pause: { label: "transfer-pause", icon: "pause", testid: "file-pause", run: (api, at) => api.pauseFile(at) },
+  resume: { label: "transfer-resume", icon: "play", testid: "file-resume", run: (api, at) => api.resumeFile(at) },
+  retry: { label: "message-retry", icon: "retry", testid: "file-retry", run: (api, at) => api.resumeFile(at) },
   cancel: { label: "cancel", icon: "close", testid: "file-cancel", run: (api, at) => api.cancelDownload(at) },
 };
 

@@ -5,7 +5,7 @@ import type { AppError } from "../bindings/AppError";
 import type { Attachment } from "../bindings/Attachment";
 import type { AttachmentPreview } from "../bindings/AttachmentPreview";
 import type { FileChanges } from "../bindings/FileChanges";
-import type { FilesApi } from "./api";
+import type { Api } from "../api";
 
 export interface Row extends Attachment {
   /** Null until the app has measured it. */
@@ -22,10 +22,10 @@ export class Attachments {
   isSending = $state(false);
   failure = $state.raw<AppError | null>(null);
 
-  readonly #api: FilesApi;
+  readonly #api: Api;
   readonly #measuring = new WeakMap<Row, Promise<unknown>>();
 
-  constructor(api: FilesApi) {
+  constructor(api: Api) {
     this.#api = api;
   }
 
@@ -56,7 +56,7 @@ export class Attachments {
     this.failure = null;
     this.forget(ids);
     // The app forgets all attachments when it locks, which is also when this can fail.
-    if (ids.length > 0) void this.#api.detach(ids).catch(() => undefined);
+    if (ids.length > 0) void this.#api.removeAttachments({ ids }).catch(() => undefined);
   }
 
   /**
@@ -71,9 +71,9 @@ export class Attachments {
 
   async #measure(row: Row): Promise<void> {
     try {
-      if (row.skipsUnreadable) await this.#api.skipUnreadable(row.id);
-      row.preview = await this.#api.preview(row.id);
-      if (row.preview.skipped > 0) row.changes = await this.#api.previewChanges(row.id);
+      if (row.skipsUnreadable) await this.#api.skipUnreadable({ id: row.id });
+      row.preview = await this.#api.previewAttachment({ id: row.id });
+      if (row.preview.skipped > 0) row.changes = await this.#api.attachmentChanges({ id: row.id });
     } catch (thrown) {
       row.failure = asAppError(thrown);
     }

@@ -2,11 +2,11 @@
 
 import { namesText } from "../addressing/audience";
 import { originOf } from "../authors";
-import type { MessageJson } from "../bindings";
+import type { MessageView } from "../bindings";
 import { cleanName } from "../names";
 import { t } from "../text";
 
-type Authored = Pick<MessageJson, "own" | "via" | "authorName" | "addressed">;
+type Authored = Pick<MessageView, "own" | "via" | "authorName" | "addressed">;
 
 /** Where files came from and went, as short facts: the phone before its computer, and who passed them on. */
 export function creditOf(message: Authored & { passedOnBy?: string | null }): string[] {
@@ -20,6 +20,6 @@ export function creditOf(message: Authored & { passedOnBy?: string | null }): st
 }
 
 /** "To Desk", or null for a message to the whole group. */
-export function addresseesOf({ addressed }: Pick<MessageJson, "addressed">): string | null {
+export function addresseesOf({ addressed }: Pick<MessageView, "addressed">): string | null {
   return addressed === undefined ? null : t("to-names", { names: namesText(addressed.to) });
 }

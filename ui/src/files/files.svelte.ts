@@ -2,13 +2,12 @@
 // group's files and the statuses of transfers. Decides where a drop or the tray's request goes.
 
 import { SvelteSet } from "svelte/reactivity";
-import { type Audience, idsOf, isChoiceOf } from "../addressing/audience";
+import { type Audience, idsOf, isChoiceOf, sendText } from "../addressing/audience";
 import { type DragPosition, dropTargetAt } from "../addressing/drop_targets";
 import { asAppError } from "../api";
 import type { AppError } from "../bindings/AppError";
 import type { Attached } from "../bindings/Attached";
 import type { FileDrag } from "../bindings/FileDrag";
-import type { GroupJson } from "../bindings/GroupJson";
 import type { GroupView } from "../bindings/GroupView";
 import type { MessageView } from "../bindings/MessageView";
 import type { MessagesChanged } from "../bindings/MessagesChanged";
@@ -17,7 +16,7 @@ import type { Kind } from "../library/items";
 import type { Library } from "../library/library";
 import type { Desk } from "../state.svelte";
 import { charactersOver } from "../text_input";
-import type { FilesApi } from "./api";
+import type { Api } from "../api";
 import type { FileMessage } from "./offer";
 import { Outgoing } from "./outgoing.svelte";
 import { Saving } from "./saving.svelte";
@@ -51,7 +50,7 @@ export class Files {
   readonly saving: Saving;
   readonly sharp: SharpImages;
   readonly #desk: Desk;
-  readonly #api: FilesApi;
+  readonly #api: Api;
   /** Grows with every `close`; attachments that were asked for before one are dropped. */
   #closings = 0;
   /** The targets of the attachments that have been asked for, for example with a file dialog. */
@@ -59,7 +58,7 @@ export class Files {
 
   constructor(desk: Desk) {
     this.#desk = desk;
-    this.#api = desk.api.files;
+    this.#api = desk.api;
     this.statuses = new Statuses(this.#api);
     this.saving = new Saving(desk);
     this.sharp = new SharpImages(this.#api);
@@ -155,7 +154,7 @@ export class Files {
     }
     const text = await this.attach(ask, target);
     if (text === null || target === null) return;
-    if (charactersOver(text, group?.maxBodyBytes ?? 0) > 0) await this.attach(() => this.#api.attachText(text), target);
+    if (charactersOver(text, group?.maxBodyBytes ?? 0) > 0) await this.attach(() => this.#api.attachText({ text }), target);
     else this.#open(target).caption = text;
   }
 
@@ -173,7 +172,7 @@ export class Files {
         if (attachments.length > 0) this.#open(target).add(attachments);
         return text;
       }
-      await this.#api.detach(attachments.map(({ id }) => id));
+      await this.#api.removeAttachments({ ids: attachments.map(({ id }) => id) });
     } catch (thrown) {
       if (closings === this.#closings) this.#report(asAppError(thrown));
     } finally {
@@ -189,7 +188,7 @@ export class Files {
 
   /** Offers a draft that is too long for a message as a file. It stays the draft until that is sent. */
   async attachDraft(text: string): Promise<void> {
-    await this.attach(() => this.#api.attachText(text));
+    await this.attach(() => this.#api.attachText({ text }));
     const { outgoing } = this;
     if (outgoing === null) return;
     outgoing.caption = "";
@@ -220,7 +219,7 @@ export class Files {
 
   /** Each group has its own addressees, and its own choice about the location of photos. */
   chooseGroup(outgoing: Outgoing, group: string): void {
-    const chosen: GroupJson | null = this.#desk.group(group);
+    const chosen: GroupView | null = this.#desk.group(group);
     if (outgoing.to !== null) outgoing.earlierTo.set(outgoing.group, outgoing.to);
     outgoing.group = group;
     outgoing.keepLocation = chosen?.keepsLocation ?? false;
@@ -293,9 +292,8 @@ export class Files {
 
   async #sendText(outgoing: Outgoing, audience: Audience): Promise<void> {
     const { group, caption } = outgoing;
-    const replyTo = this.replyOf(outgoing)?.position;
-    outgoing.failure = await this.#desk.api
-      .sendMessage(group, caption, replyTo, idsOf(audience))
+    const replyTo = this.replyOf(outgoing)?.position ?? null;
+    outgoing.failure = await sendText(this.#api, { group, text: caption, replyTo }, audience)
       .then(() => null, asAppError);
   }
 

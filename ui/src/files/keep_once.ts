@@ -2,15 +2,12 @@
 
 import type { AppView } from "../bindings";
 
-/** The app's state as the window receives it. */
-export type ViewWithKeepOnce = AppView & { keepOnce?: boolean; keepOnceOffer?: number };
-
 /** The user's choice; null until it is made. */
-export function keepOnceChoice(view: ViewWithKeepOnce | null): boolean | null {
+export function keepOnceChoice(view: AppView | null): boolean | null {
   return view?.keepOnce ?? null;
 }
 
 /** How many bytes could be freed, while the user should be asked for the choice. */
-export function keepOnceOffer(view: ViewWithKeepOnce | null): number | null {
+export function keepOnceOffer(view: AppView | null): number | null {
   return view?.keepOnceOffer ?? null;
 }

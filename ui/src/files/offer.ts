@@ -1,14 +1,13 @@
 // How the files of a message are named and sized on the screen. Pure.
 
 import type { FileItem } from "../bindings/FileItem";
-import type { MessageJson } from "../bindings/MessageJson";
 import type { MessageView } from "../bindings/MessageView";
 import type { ThumbnailView } from "../bindings/ThumbnailView";
 import { cleanName } from "../names";
 import { formatBytes, t } from "../text";
 import { extensionOf, isAlbumName, isVideoName } from "./media";
 
-export type FileMessage = Extract<MessageJson, { kind: "files" }>;
+export type FileMessage = Extract<MessageView, { kind: "files" }>;
 
 /** Longer than any extension that a system runs, such as ".settingcontent-ms". */
 const ENDING = /(?:\.tar)?\.[^.]{1,20}$/u;

@@ -2,7 +2,7 @@
 
 import { SvelteMap } from "svelte/reactivity";
 import { asAppError } from "../api";
-import type { FilesApi } from "./api";
+import type { Api } from "../api";
 import { Attachments } from "./attachments.svelte";
 
 export class Outgoing extends Attachments {
@@ -20,9 +20,9 @@ export class Outgoing extends Attachments {
   /** The attachment that holds the group's draft, which was too long for a message. */
   draftAttachment: number | null = null;
 
-  readonly #api: FilesApi;
+  readonly #api: Api;
 
-  constructor(api: FilesApi, group: string, hasChoice: boolean) {
+  constructor(api: Api, group: string, hasChoice: boolean) {
     super(api);
     this.#api = api;
     this.group = group;
@@ -36,15 +36,10 @@ export class Outgoing extends Attachments {
     const { group, caption, keepLocation } = this;
     const args = { group, ids, caption: caption.trim() === "" ? "" : caption, keepLocation };
     const hasChosen = this.locatedPhotos > 0;
-    const sending =
-      to.length > 0
-        ? this.#api.sendTo(args, to, replyTo)
-        : replyTo === null
-          ? this.#api.send(args)
-          : this.#api.reply(args, replyTo);
+    const sending = this.#api.sendAttachments({ ...args, replyTo, to: to.length > 0 ? to : null });
     const { sent, error } = await sending.catch((thrown: unknown) => ({ sent: [], error: asAppError(thrown) }));
     // A choice that can't be stored is only asked for again.
-    if (hasChosen && sent.length > 0) await this.#api.setKeepsLocation(group, keepLocation).catch(() => undefined);
+    if (hasChosen && sent.length > 0) await this.#api.setKeepsLocation({ group, on: keepLocation }).catch(() => undefined);
     this.forget(sent);
     this.failure = error;
     if (sent.length > 0) this.caption = "";

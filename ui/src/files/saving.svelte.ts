@@ -20,13 +20,13 @@ export class Saving {
 
   async run(action: Action, group: string, message: FileMessage): Promise<void> {
     if (SAVING_ACTIONS.includes(action) && !(await this.#mayKeep([message]))) return;
-    await controls[action].run(this.#desk.api.files, { group, position: message.position });
+    await controls[action].run(this.#desk.api, { group, position: message.position });
   }
 
   /** Puts an image or files on the clipboard, and returns whether it did. */
   async copy(group: string, message: FileMessage): Promise<boolean> {
-    const { files } = this.#desk.api;
-    const isCopied = (await this.#mayKeep([message])) && (await files.copy({ group, position: message.position }));
+    const { api } = this.#desk;
+    const isCopied = (await this.#mayKeep([message])) && (await api.copyFile({ group, position: message.position }));
     if (isCopied) this.#desk.say(t("copied"));
     return isCopied;
   }
@@ -34,14 +34,14 @@ export class Saving {
   /** Asks for one folder for all of them, and returns whether the user chose one. */
   async saveMany(group: string, messages: FileMessage[]): Promise<boolean> {
     const positions = messages.map(({ position }) => position);
-    return (await this.#mayKeep(messages)) && (await this.#desk.api.files.saveMany(group, positions)).saved;
+    return (await this.#mayKeep(messages)) && (await this.#desk.api.saveMany({ group, positions })).saved;
   }
 
   /** The same for the whole album that has `photo`, of which only a part may be loaded. */
   async saveAlbum(group: string, photo: FileMessage): Promise<void> {
-    const { files } = this.#desk.api;
+    const { api } = this.#desk;
     if (await this.#mayKeep([photo]))
-      await files.saveMany(group, await files.albumOf({ group, position: photo.position }));
+      await api.saveMany({ group, positions: await api.albumPositions({ group, position: photo.position }) });
   }
 
   #mayKeep(messages: MessageView[]): Promise<boolean> {

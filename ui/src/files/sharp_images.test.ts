@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { MessageIn } from "../bindings";
-import type { FilesApi } from "./api";
+import type { Api } from "../api";
 import { SharpImages } from "./sharp_images";
 
 const UNREADABLE = 13;
@@ -11,7 +11,7 @@ function start() {
     decoded.push(position);
     return position === UNREADABLE ? Promise.reject(new Error()) : Promise.resolve({ src: `image ${position}` });
   };
-  const images = new SharpImages({ inlineImage } as unknown as FilesApi);
+  const images = new SharpImages({ inlineImage } as unknown as Api);
   const load = (position: number) =>
     images.load(`${position}`, { group: "a", position }, 100, (src) => shown.push(src));
   return { images, load, decoded, shown };

@@ -1,7 +1,7 @@
 // Downloaded images at the size at which the list shows them, in place of their small thumbnails.
 
 import type { MessageIn } from "../bindings";
-import type { FilesApi } from "./api";
+import type { Api } from "../api";
 
 /** How many are remembered, so that scrolling back decodes nothing again. */
 const KEPT_MAX = 60;
@@ -10,13 +10,13 @@ const KEPT_MAX = 60;
 const SETTLE_MS = 150;
 
 export class SharpImages {
-  readonly #api: FilesApi;
+  readonly #api: Api;
   /** Data URLs, the least recently used first. */
   readonly #kept = new Map<string, string>();
   /** One image is decoded at a time. */
   #queue = Promise.resolve();
 
-  constructor(api: FilesApi) {
+  constructor(api: Api) {
     this.#api = api;
   }
 
@@ -26,7 +26,7 @@ export class SharpImages {
     let isWanted = true;
     const decode = async (): Promise<void> => {
       if (!isWanted) return;
-      const src = this.#kept.get(key) ?? (await this.#api.inlineImage(at, side)).src;
+      const src = this.#kept.get(key) ?? (await this.#api.inlineImage({ ...at, side })).src;
       if (!isWanted) return;
       this.#keep(key, src);
       show(src);

@@ -6,7 +6,7 @@ import { Statuses } from "./statuses";
 
 const offer = (position: number) => fileMessage(group("a", "A", []), position, 0, { items: [item("a.bin", 1)] });
 const apiOf = (call: (args: object) => Promise<unknown>) =>
-  makeApi({ call: (_, args) => call(args), listen: () => Promise.resolve() }).files;
+  makeApi({ call: (_, args) => call(args), listen: () => Promise.resolve() });
 
 describe("the status of a transfer", () => {
   const message = offer(1);

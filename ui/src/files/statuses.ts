@@ -5,14 +5,14 @@ import { SvelteMap } from "svelte/reactivity";
 import type { MessagesChanged } from "../bindings/MessagesChanged";
 import type { TransferChanged } from "../bindings/TransferChanged";
 import type { TransferView } from "../bindings/TransferView";
-import type { FilesApi } from "./api";
+import type { Api } from "../api";
 import type { FileMessage } from "./offer";
 
 export class Statuses {
-  readonly #api: FilesApi;
+  readonly #api: Api;
   readonly #latest = new SvelteMap<string, TransferChanged>();
 
-  constructor(api: FilesApi) {
+  constructor(api: Api) {
     this.#api = api;
   }
 
@@ -28,7 +28,7 @@ export class Statuses {
   async handleMessages({ group, from }: MessagesChanged): Promise<void> {
     const affected = [...this.#latest].filter(([, known]) => known.group === group && known.position >= from);
     for (const [key, known] of affected) {
-      const transfer = await this.#api.status({ group, position: known.position }).catch(() => null);
+      const transfer = await this.#api.fileStatus({ group, position: known.position }).catch(() => null);
       // An event that came meanwhile is at least as new.
       if (this.#latest.get(key) !== known) continue;
       if (transfer === null) this.#latest.delete(key);

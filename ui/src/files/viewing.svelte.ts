@@ -1,6 +1,6 @@
 // The image in the viewer, among all images of its group or those that the Files panel shows.
 
-import type { FilesApi } from "./api";
+import type { Api } from "../api";
 import { type FileMessage, isFileMessage } from "./offer";
 
 export class Viewing {
@@ -12,12 +12,12 @@ export class Viewing {
   #all = $state.raw<number[]>([]);
 
   readonly group: string;
-  readonly #api: FilesApi;
+  readonly #api: Api;
   readonly #among: (() => number[]) | undefined;
   /** Reads run one at a time, so that each fits onto the positions that it began with. */
   #reading = Promise.resolve();
 
-  constructor(api: FilesApi, group: string, message: FileMessage, among?: () => number[]) {
+  constructor(api: Api, group: string, message: FileMessage, among?: () => number[]) {
     this.#among = among;
     this.#api = api;
     this.group = group;
@@ -46,7 +46,7 @@ export class Viewing {
     const position = this.neighbour(by);
     if (position === undefined) return;
     this.position = position;
-    const page = await this.#api.list({ group: this.group, before: position + 1, limit: 1 }).catch(() => null);
+    const page = await this.#api.files({ group: this.group, before: position + 1, limit: 1 }).catch(() => null);
     const message = page?.messages.filter(isFileMessage).find((one) => one.position === position);
     if (this.position !== position) return;
     if (message === undefined) this.position = this.message.position;
@@ -57,7 +57,7 @@ export class Viewing {
   handleChanged(from: number): Promise<void> {
     if (this.#among !== undefined) return this.#reading;
     return (this.#reading = this.#reading.then(async () => {
-      const fresh = await this.#api.imagesFrom({ group: this.group, position: from }).catch(() => null);
+      const fresh = await this.#api.imagePositions({ group: this.group, position: from }).catch(() => null);
       if (fresh !== null) this.#all = [...this.#all.filter((position) => position < from), ...fresh];
     }));
   }

@@ -1,6 +1,6 @@
 // What can be done with a photo, a file or a link in the Files panel.
 
-import type { AppError, MessageJson, TransferView } from "../bindings";
+import type { AppError, MessageView, TransferView } from "../bindings";
 import { contextMenu, type MenuItem } from "../context_menu.svelte";
 import { controls } from "../files/actions";
 import { type FileMessage, isFileMessage } from "../files/offer";
@@ -44,7 +44,7 @@ export class ItemActions {
   /** Opens an item. The viewer's arrows go through `photos`, which follows the filter and deletions. */
   async activate({ kind, position, url }: Item, photos: () => number[] = () => [position]): Promise<void> {
     const { api, files } = this.#desk;
-    if (url !== null) return this.#run(() => api.openLink(url));
+    if (url !== null) return this.#run(() => api.openLink({ url }));
     const { group, messages } = this.#library;
     const message = await messages.loaded(position);
     if (message === undefined || !isFileMessage(message)) return;
@@ -67,16 +67,16 @@ export class ItemActions {
   #linkItems(url: string): MenuItem[] {
     const desk = this.#desk;
     const copy = async (): Promise<void> => {
-      await desk.api.copyText(url);
+      await desk.api.copyText({ text: url });
       desk.say(t("copied"));
     };
     return [
-      this.#item("open-link", t("transfer-open"), () => desk.api.openLink(url)),
+      this.#item("open-link", t("transfer-open"), () => desk.api.openLink({ url })),
       this.#item("copy-link", t("code-copy"), copy),
     ];
   }
 
-  #fileItems(message: MessageJson | undefined): MenuItem[] {
+  #fileItems(message: MessageView | undefined): MenuItem[] {
     if (message === undefined || !isFileMessage(message)) return [];
     const [{ saving }, { group }, transfer] = [this.#desk.files, this.#library, this.transferOf(message)];
     // Cancelling may have to ask first, which the message's card does.

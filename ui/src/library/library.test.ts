@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { IndexEntry, MessageJson } from "../bindings";
+import type { IndexEntry, MessageView } from "../bindings";
 import { Devices } from "./devices";
 import { Index } from "./index.svelte";
 import { filterItems, itemsOf, termsOf } from "./items";
@@ -142,7 +142,7 @@ describe("the messages in view", () => {
     let deleted = -1;
     const messages = new Messages(async (positions) => {
       asked.push(...positions);
-      return positions.filter((position) => position !== deleted).map((position) => ({ position }) as MessageJson);
+      return positions.filter((position) => position !== deleted).map((position) => ({ position }) as MessageView);
     });
     await Promise.all([messages.want([1]), messages.want([2]), messages.want([3, 4])]);
     deleted = 4;

@@ -1,7 +1,7 @@
 // A group's photos, files and links, for as long as the Files panel is open.
 
 import type { AppError } from "../bindings";
-import type { FilesApi } from "../files/api";
+import type { Api } from "../api";
 import { Index } from "./index.svelte";
 import type { Item } from "./items";
 import { Messages } from "./messages.svelte";
@@ -11,9 +11,9 @@ export class Library {
   readonly messages: Messages;
   readonly #indexes: Index[];
 
-  constructor(api: FilesApi, group: string) {
+  constructor(api: Api, group: string) {
     this.group = group;
-    this.messages = new Messages((positions) => api.messagesAt(group, positions));
+    this.messages = new Messages((positions) => api.messagesAt({ group, positions }));
     this.#indexes = [
       new Index("files", (before, limit) => api.fileIndex({ group, before, limit })),
       new Index("urls", (before, limit) => api.urlIndex({ group, before, limit })),

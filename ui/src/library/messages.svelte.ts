@@ -2,7 +2,7 @@
 
 import { SvelteMap, SvelteSet } from "svelte/reactivity";
 import { asAppError } from "../api";
-import type { AppError, MessageJson } from "../bindings";
+import type { AppError, MessageView } from "../bindings";
 
 /** Each may hold a thumbnail of 20 KB. */
 const KEPT_MAX = 600;
@@ -12,18 +12,18 @@ const BATCH_MAX = 24;
 export class Messages {
   failure = $state.raw<AppError | null>(null);
 
-  readonly #read: (positions: number[]) => Promise<MessageJson[]>;
-  readonly #kept = new SvelteMap<number, MessageJson>();
+  readonly #read: (positions: number[]) => Promise<MessageView[]>;
+  readonly #kept = new SvelteMap<number, MessageView>();
   /** The positions that were asked for since they last changed. */
   readonly #fresh = new SvelteSet<number>();
   #wanted: number[] = [];
   #reading: Promise<void> | null = null;
 
-  constructor(read: (positions: number[]) => Promise<MessageJson[]>) {
+  constructor(read: (positions: number[]) => Promise<MessageView[]>) {
     this.#read = read;
   }
 
-  at(position: number): MessageJson | undefined {
+  at(position: number): MessageView | undefined {
     return this.#kept.get(position);
   }
 
@@ -35,7 +35,7 @@ export class Messages {
   }
 
   /** Returns a message that is in view, once it is loaded. */
-  async loaded(position: number): Promise<MessageJson | undefined> {
+  async loaded(position: number): Promise<MessageView | undefined> {
     if (!this.#kept.has(position)) await this.want([position, ...this.#wanted]);
     return this.at(position);
   }
@@ -65,7 +65,7 @@ export class Messages {
     this.#reading = null;
   }
 
-  #keep(asked: number[], found: MessageJson[]): void {
+  #keep(asked: number[], found: MessageView[]): void {
     for (const position of asked) this.#kept.delete(position);
     for (const message of found) this.#kept.set(message.position, message);
     const unwanted = [...this.#kept.keys()].filter((position) => !this.#wanted.includes(position));

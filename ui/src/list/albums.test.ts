@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { MessageJson } from "../bindings";
+import type { MessageView } from "../bindings";
 import { fileMessage, item } from "../samples/files";
 import { group } from "../samples/view";
 import { holds, layOutAlbums } from "./albums";
@@ -7,7 +7,7 @@ import { interleave, type Item } from "./items";
 import { buildRows } from "./rows";
 
 /** A message for each letter: "P" is a photo, "p" one that continues an album, "f" another file. */
-function messages(kinds: string): MessageJson[] {
+function messages(kinds: string): MessageView[] {
   return [...kinds].map((kind, index) => ({
     ...fileMessage(group("a", "A", []), index + 1, 0, { items: [item("a", 1)] }),
     thumbnail: kind === "f" ? null : { jpegBase64: "", width: 4, height: 3 },
@@ -15,7 +15,7 @@ function messages(kinds: string): MessageJson[] {
   }));
 }
 
-function layOut(loaded: MessageJson[], firstNew: number | null = null, cutAlbum: number[] = []): Item[] {
+function layOut(loaded: MessageView[], firstNew: number | null = null, cutAlbum: number[] = []): Item[] {
   const dayOf = (): number => 0;
   const items = interleave(buildRows(loaded, firstNew, dayOf), [], { more: false, newer: false }, dayOf);
   return layOutAlbums(items, cutAlbum);

@@ -4,10 +4,10 @@
 // twice, even if this computer's clock went back in between, unless it was days ahead.
 
 import { isWrittenHere } from "../authors";
-import type { MessageJson } from "../bindings/MessageJson";
+import type { MessageView } from "../bindings/MessageView";
 
 export interface Row {
-  message: MessageJson;
+  message: MessageView;
   /** A moment of the day that begins here, or null. */
   dayMs: number | null;
   /** Whether the messages that are new to the person begin here. */
@@ -21,12 +21,12 @@ const RUN_MS = 10 * 60_000;
 const SET_BACK_MS = 2 * 86_400_000;
 
 export function buildRows(
-  messages: readonly MessageJson[],
+  messages: readonly MessageView[],
   firstNew: number | null,
   dayOf: (ms: number) => number,
 ): Row[] {
   let lastDay = Number.NEGATIVE_INFINITY;
-  let before: MessageJson | null = null;
+  let before: MessageView | null = null;
   return messages.map((message) => {
     const day = dayOf(message.storedAtMs);
     const opensDay = day > lastDay || (before !== null && before.storedAtMs - message.storedAtMs > SET_BACK_MS);
@@ -44,10 +44,10 @@ export function buildRows(
 }
 
 /** The first message from another device after what was read. */
-export function firstNewAfter(messages: readonly MessageJson[], readPosition: number): MessageJson | null {
+export function firstNewAfter(messages: readonly MessageView[], readPosition: number): MessageView | null {
   return messages.find((message) => !isWrittenHere(message) && message.position > readPosition) ?? null;
 }
 
-function continuesRun(before: MessageJson, message: MessageJson): boolean {
+function continuesRun(before: MessageView, message: MessageView): boolean {
   return before.authorId === message.authorId && before.via === message.via && message.storedAtMs - before.storedAtMs < RUN_MS;
 }

@@ -1,6 +1,5 @@
 <!-- Makes a backup: what is in it, a passphrase, a place, and where it was written. -->
 <script lang="ts">
-  import type { BackedUp } from "../bindings/BackedUp";
   import type { BackupSummary } from "../bindings/BackupSummary";
   import { useDesk } from "../desk";
   import { t } from "../text";
@@ -18,19 +17,19 @@
   const { onclose, onexport }: Props = $props();
 
   const desk = useDesk();
-  let outcome = $state.raw<BackedUp | BackupSummary | null>(null);
+  let outcome = $state.raw<BackupSummary | null>(null);
   let withFiles = $state(true);
 
   async function backUp(passphrase: string): Promise<void> {
     outcome = null;
-    outcome = await (withFiles ? desk.api.backUpWithFiles(passphrase) : desk.api.backUp(passphrase));
+    outcome = await desk.api.backUp({ passphrase, withFiles });
   }
 </script>
 
 <DataDialog title={t("backup-title")} kind="backup" working={t("backup-working")} {onclose} testid="backup-dialog">
   {#if outcome !== null && outcome.file !== null}
     {const { groups, messages, leftOut } = $derived(outcome)}
-    {const summary = $derived("missing" in outcome ? outcome : null)}
+    {const summary = $derived(withFiles ? outcome : null)}
     {const fileMessages = $derived(summary === null ? outcome.fileMessages : 0)}
     <WrittenFile text={t("backup-done")} file={outcome.file} {groups} {messages} {fileMessages} {onclose} testid="backup">
       {#if summary !== null}<BackedUpFiles {summary} />{/if}

@@ -2,9 +2,9 @@
      input method is composing. Nothing is ever cut: what is too long stays, and is offered as a file. -->
 <script lang="ts">
   import { onMount, untrack } from "svelte";
-  import { type Audience, hasChooser, idsOf, isChoiceOf } from "../addressing/audience";
+  import { type Audience, hasChooser, isChoiceOf, sendText } from "../addressing/audience";
   import type { AppError } from "../bindings/AppError";
-  import type { GroupJson } from "../bindings/GroupJson";
+  import type { GroupView } from "../bindings/GroupView";
   import { contextMenu } from "../context_menu.svelte";
   import { useDesk } from "../desk";
   import { DRAFT_BYTES_MAX } from "../drafts";
@@ -19,7 +19,7 @@
   import Icon from "./Icon.svelte";
 
   interface Props {
-    group: GroupJson;
+    group: GroupView;
     onsent: () => void;
     /** Asked to begin editing the newest own text. */
     oneditlast: () => void;
@@ -93,7 +93,7 @@
     failure = null;
     refusedText = "";
     field?.focus();
-    void desk.files.attach(() => desk.api.files.attachText(long));
+    void desk.files.attach(() => desk.api.attachText({ text: long }));
   }
 
   function attachDraft(): void {
@@ -143,7 +143,7 @@
     desk.composing.set(id, null);
     const position = about?.message.position;
     const refused = await attempt(() =>
-      isEdit && position !== undefined ? desk.api.conversation.edit({ group: id, position }, sent) : desk.drafts.send(id, sent, () => desk.api.sendMessage(id, sent, position, idsOf(to))),
+      isEdit && position !== undefined ? desk.api.editMessage({ group: id, position, text: sent }) : desk.drafts.send(id, sent, () => sendText(desk.api, { group: id, text: sent, replyTo: position ?? null }, to)),
     );
     // The next attempt is about the same message, unless that is gone. An edit has no draft to go back to.
     if (refused !== null && (isEdit || refused.code !== "message-unknown") && desk.composing.target(id) === null) desk.composing.set(id, about);

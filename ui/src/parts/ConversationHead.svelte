@@ -1,6 +1,6 @@
 <!-- Above the messages: the group's name, who is reachable and what waits here, and the panels. -->
 <script lang="ts">
-  import type { GroupJson } from "../bindings/GroupJson";
+  import type { GroupView } from "../bindings/GroupView";
   import { clock } from "../clock.svelte";
   import { useDesk } from "../desk";
   import { headline, LEAVING_MS } from "../devices";
@@ -11,7 +11,7 @@
   import Icon from "./Icon.svelte";
 
   interface Props {
-    group: GroupJson;
+    group: GroupView;
   }
   const { group }: Props = $props();
 

@@ -23,7 +23,7 @@
   let failure = $state.raw<AppError | null>(null);
 
   async function copy(): Promise<void> {
-    failure = await attempt(() => desk.api.copyText(text));
+    failure = await attempt(() => desk.api.copyText({ text }));
     copied = failure === null;
     if (!copied) return;
     desk.say(t("copied"));

@@ -23,7 +23,7 @@
   // The view counts only messages, and one message can have gigabytes of files.
   $effect(() => {
     const poll = async () => {
-      bytes = await desk.api.dataWorkBytes();
+      bytes = (await desk.api.dataProgress())?.fileBytes ?? null;
     };
     const timer = setInterval(() => void attempt(poll), POLL_MS);
     return () => clearInterval(timer);

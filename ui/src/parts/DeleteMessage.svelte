@@ -20,7 +20,7 @@
   async function remove(): Promise<void> {
     // This dialog may be gone with its message before the app answers.
     const done = ondeleted;
-    await desk.api.deleteMessage(group, message.position);
+    await desk.api.deleteMessage({ group, position: message.position });
     desk.say(t("message-deleted"));
     done?.();
   }

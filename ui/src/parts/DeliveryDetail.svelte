@@ -1,7 +1,7 @@
 <!-- All about a message: where it is, recipient by recipient, who reacted, and when it goes. -->
 <script lang="ts">
   import { namesText } from "../addressing/audience";
-  import type { MessageJson } from "../bindings/MessageJson";
+  import type { MessageView } from "../bindings/MessageView";
   import { plainText } from "../content";
   import { deliveryOf, failureAction, recipientStage, recipientSummary, rejectionActions, stateOrder, waitingHere } from "../delivery";
   import { isFileMessage } from "../files/offer";
@@ -14,7 +14,7 @@
 
   interface Props {
     group: string;
-    message: MessageJson;
+    message: MessageView;
     onclose: () => void;
   }
   const { group, message, onclose }: Props = $props();

@@ -9,7 +9,7 @@
   const name = $derived(desk.view?.deviceName ?? "");
 
   async function rename(to: string): Promise<void> {
-    await desk.api.renameDevice(to);
+    await desk.api.renameDevice({ name: to });
     // The forms for a new group would offer what was typed on the first screen.
     desk.typedName = null;
     desk.say(t("device-renamed", { name: to }));

@@ -102,9 +102,9 @@
     let answer: InvitationPreview | null = null;
     let code: CodeReading | null = null;
     const refused = await attempt(async () => {
-      const typed = await desk.api.readCode(text, false);
+      const typed = await desk.api.readCode({ text, any: false });
       if (typed.isCode) code = typed;
-      else answer = await desk.api.readInvitation(text);
+      else answer = await desk.api.readInvitation({ text });
     });
     // Something newer may have been pasted meanwhile.
     if (turn !== turns) return;
@@ -161,7 +161,7 @@
   function handleFile(input: HTMLInputElement): void {
     const file = firstImage(input.files);
     input.value = "";
-    if (file !== null) void readImage(async () => desk.api.readInvitationImage(encodeBase64(await file.arrayBuffer())));
+    if (file !== null) void readImage(async () => desk.api.readInvitationImage({ bytesBase64: encodeBase64(await file.arrayBuffer()) }));
   }
 
   function handlePaste(event: ClipboardEvent): void {
@@ -196,7 +196,7 @@
   async function offerStandIn(joined: string, invitation: string): Promise<void> {
     desk.standInOffers.delete(joined);
     for (let count = 0; count < NAMING_ATTEMPTS_MAX; count += 1) {
-      const offer = await desk.api.relays.standInOffer(invitation);
+      const offer = await desk.api.standInOffer({ text: invitation });
       if (offer === null) return;
       desk.standInOffers.set(joined, { ...offer, on: desk.standInOffers.get(joined)?.on ?? true });
       if (offer.host !== null) return;

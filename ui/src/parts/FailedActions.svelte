@@ -26,12 +26,12 @@
   const text = $derived([...(fullText ?? "")].slice(0, NAMED_SIGNS).join(""));
 
   async function retry(): Promise<void> {
-    failure = await attempt(() => desk.api.retryMessage(group, message.id));
+    failure = await attempt(() => desk.api.retryMessage({ group, id: message.id }));
     if (failure === null) desk.say(t("message-retried"));
   }
 
   async function copy(): Promise<void> {
-    failure = await attempt(() => desk.api.copyText(fullText ?? ""));
+    failure = await attempt(() => desk.api.copyText({ text: fullText ?? "" }));
     if (failure === null) desk.say(t("copied"));
   }
 </script>

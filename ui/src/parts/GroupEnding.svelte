@@ -33,7 +33,7 @@
 
   async function askToLeave(): Promise<void> {
     // Where that can't be said, the question itself is asked all the same.
-    recent = (await desk.api.leavingWarning(group.id).catch(() => null))?.newcomer ?? null;
+    recent = (await desk.api.leavingWarning({ group: group.id }).catch(() => null))?.newcomer ?? null;
     asking = "leave";
   }
 
@@ -67,7 +67,7 @@
     doesNot={[t("leave-not-history"), ...(isAlone ? [] : [t("leave-not-others"), t("leave-not-full")])]}
     {...recent === null ? {} : { understood: t("leave-recent-anyway") }}
     confirm={t("leave-group")}
-    run={() => desk.api.leaveGroup(group.id).then(showOutcome)}
+    run={() => desk.api.leaveGroup({ group: group.id }).then(showOutcome)}
     onclose={() => (asking = null)}
   />
 {:else if asking === "destroy"}
@@ -77,7 +77,7 @@
     doesNot={[t("destroy-not-history"), t("destroy-not-offline"), t("destroy-not-back")]}
     understood={t("destroy-understood")}
     confirm={t("destroy-group")}
-    run={() => desk.api.destroyGroup(group.id).then(showOutcome)}
+    run={() => desk.api.destroyGroup({ group: group.id }).then(showOutcome)}
     onclose={() => (asking = null)}
   />
 {:else if asking === "forget"}
@@ -86,7 +86,7 @@
     does={[t("forget-does-end"), group.status === "leaving" ? t("forget-does-unheard") : t("forget-does-undestroyed")]}
     doesNot={[t("leave-not-history")]}
     confirm={t("forget-group")}
-    run={() => desk.api.forgetGroup(group.id)}
+    run={() => desk.api.forgetGroup({ group: group.id })}
     onclose={() => (asking = null)}
   />
 {:else if asking === "erase"}
@@ -95,7 +95,7 @@
     does={[t("erase-does-messages"), t("erase-does-list"), ...(group.status === "new" ? [t("erase-does-phones")] : [])]}
     doesNot={[t(group.status === "new" ? "erase-not-backup" : "erase-not-others")]}
     confirm={t(group.status === "new" ? "erase-new" : "erase-group")}
-    run={() => desk.api.deleteGroupHistory(group.id)}
+    run={() => desk.api.deleteGroupHistory({ group: group.id })}
     onclose={() => (asking = null)}
   />
 {/if}

@@ -21,7 +21,7 @@
   });
 
   async function rename(name: string): Promise<void> {
-    await desk.api.renameGroup(group.id, name);
+    await desk.api.renameGroup({ group: group.id, name });
     desk.say(t("group-renamed", { group: name }));
   }
 </script>

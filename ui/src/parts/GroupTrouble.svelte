@@ -1,7 +1,7 @@
 <!-- Above the composer: what is wrong with this group or this computer right now and needs
      a person, with the way to where it can be mended. -->
 <script lang="ts">
-  import type { GroupJson } from "../bindings/GroupJson";
+  import type { GroupView } from "../bindings/GroupView";
   import { useDesk } from "../desk";
   import { keepRunningSentence, LEAVING_MS } from "../devices";
   import { canPair, clockSentence, connectionAction, pathBlocked } from "../groups";
@@ -17,7 +17,7 @@
   import ApprovalOffer from "./relays/ApprovalOffer.svelte";
 
   interface Props {
-    group: GroupJson;
+    group: GroupView;
   }
   const { group }: Props = $props();
 
@@ -38,7 +38,7 @@
   const isWaiting = lasting(() => keepRunning !== null, () => LEAVING_MS);
 
   async function startRelay(): Promise<void> {
-    desk.trouble = await attempt(() => desk.api.setRelayRunning(true));
+    desk.trouble = await attempt(() => desk.api.setRelayRunning({ on: true }));
   }
 </script>
 
@@ -59,7 +59,7 @@
 {/if}
 {#if group.foundAgain !== null}
   <div class="in-column">
-    <Notice text={t("relay-found-again", { host: group.foundAgain })} onclose={() => desk.api.noteFoundAgain(group.id)} testid="found-again" />
+    <Notice text={t("relay-found-again", { host: group.foundAgain })} onclose={() => desk.api.noteFoundAgain({ group: group.id })} testid="found-again" />
   </div>
 {/if}
 {#if canPair(group) && group.inboxOverdue}

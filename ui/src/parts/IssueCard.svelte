@@ -36,7 +36,7 @@
 
   async function askToRemove(id: string): Promise<void> {
     failure = await attempt(async () => {
-      removal = await desk.api.removalPreview(issue.group, id);
+      removal = await desk.api.removalPreview({ group: issue.group, member: id });
     });
   }
 
@@ -56,14 +56,14 @@
     told();
   }
 
-  const dismiss = (): Promise<void> => run(() => desk.api.dismissIssue(issue.group, issue.id), t("issues-dismissed"));
+  const dismiss = (): Promise<void> => run(() => desk.api.dismissIssue({ group: issue.group, issue: issue.id }), t("issues-dismissed"));
 
   function retry(): Promise<void> {
     const { group: id, id: number, messageId } = issue;
     return run(async () => {
-      await desk.api.retryMessage(id, messageId ?? "");
+      await desk.api.retryMessage({ group: id, id: messageId ?? "" });
       // The list may have let go of it already, as its message is on its way again.
-      await desk.api.dismissIssue(id, number).catch(() => undefined);
+      await desk.api.dismissIssue({ group: id, issue: number }).catch(() => undefined);
     }, t("message-retried"));
   }
 </script>

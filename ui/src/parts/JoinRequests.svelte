@@ -50,9 +50,9 @@
     const [id, isLast] = [group, requests.length === 1];
     failure = await attempt(async () => {
       if (accepts) return accept(id, request);
-      await desk.api.dismissRequest(id, request.id);
+      await desk.api.dismissRequest({ group: id, request: request.id });
       // Somebody else may know the invitation, and the declined device can't use it again.
-      if (isLast) await desk.api.cancelPairing(id);
+      if (isLast) await desk.api.cancelPairing({ group: id });
     });
     busy = null;
   }

@@ -38,13 +38,13 @@
 
   async function compare(): Promise<void> {
     failure = await attempt(async () => {
-      code = (await desk.api.compareCode(group.id, member.id)).code;
+      code = (await desk.api.compareCode({ group: group.id, member: member.id })).code;
     });
   }
 
   async function askToRemove(): Promise<void> {
     failure = await attempt(async () => {
-      removal = await desk.api.removalPreview(group.id, member.id);
+      removal = await desk.api.removalPreview({ group: group.id, member: member.id });
     });
   }
 </script>

@@ -20,8 +20,8 @@
   const sentence = $derived(network === null ? null : keys[network.state]);
 
   onMount(() => {
-    void desk.api.lookForRelays(true);
-    return () => void desk.api.lookForRelays(false);
+    void desk.api.lookForRelays({ on: true });
+    return () => void desk.api.lookForRelays({ on: false });
   });
 </script>
 

@@ -1,12 +1,12 @@
 <!-- Explains why a member or its phones lack forward secrecy, if they do. -->
 <script lang="ts">
-  import type { GroupJson, MemberView } from "../bindings";
+  import type { GroupView, MemberView } from "../bindings";
   import { cleanName } from "../names";
   import { memberProtection, phoneProtection, protectionLabel, protectionReason } from "../protection";
   import { t } from "../text";
 
   interface Props {
-    group: GroupJson;
+    group: GroupView;
     member: MemberView;
   }
   const { group, member }: Props = $props();

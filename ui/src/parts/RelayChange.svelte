@@ -26,7 +26,7 @@
   async function save(): Promise<void> {
     busy = true;
     failure = await form.submit(async (relay) => {
-      await desk.api.setGroupRelay(group.id, relay);
+      await desk.api.setGroupRelay({ group: group.id, relay });
       desk.say(t("relay-changed"));
       onclose();
     });

@@ -23,7 +23,7 @@
 
   onMount(async () => {
     failure = await attempt(async () => {
-      code = await desk.api.relayCode(group);
+      code = await desk.api.relayCode({ group });
     });
   });
 </script>

@@ -1,7 +1,7 @@
 <!-- The relays of a group: the header's sentence, their list if there are several, and
      the way to test them. -->
 <script lang="ts">
-  import type { GroupJson } from "../bindings/GroupJson";
+  import type { GroupView } from "../bindings/GroupView";
   import { clock } from "../clock.svelte";
   import { headline } from "../devices";
   import { canWrite, clockSentence, connectionAction } from "../groups";
@@ -17,7 +17,7 @@
   import WholeGroupTest from "./relays/WholeGroupTest.svelte";
 
   interface Props {
-    group: GroupJson;
+    group: GroupView;
   }
   const { group }: Props = $props();
 

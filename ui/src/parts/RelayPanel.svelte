@@ -39,11 +39,11 @@
   let panel: Panel | undefined = $state();
 
   async function switchTo(on: boolean): Promise<void> {
-    failure = await attempt(() => desk.api.setRelayRunning(on));
+    failure = await attempt(() => desk.api.setRelayRunning({ on }));
   }
 
   async function chooseInterface(name: string | null): Promise<void> {
-    failure = await attempt(() => desk.api.reach.setInterface(name));
+    failure = await attempt(() => desk.api.setRelayInterface({ interface: name }));
   }
 
   async function set(change: SetSettings): Promise<void> {

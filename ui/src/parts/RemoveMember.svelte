@@ -31,7 +31,7 @@
     // The props can't be read once the member is gone.
     const spoken = t("member-removed", { name });
     const report = onremoved;
-    await desk.api.removeMember({ group: group.id, member: member.id, keepServers, standIn });
+    await desk.api.removeMemberWith({ group: group.id, member: member.id, keepServers, standIn });
     desk.say(spoken);
     report();
   }

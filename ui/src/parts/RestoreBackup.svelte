@@ -36,7 +36,7 @@
     // The first screen goes with the first group, and this dialog with it.
     const told = onrestored;
     isCancelled = false;
-    const { isDone, groups, messages } = await desk.api.restoreBackup(passphrase);
+    const { isDone, groups, messages } = await desk.api.restoreBackup({ passphrase });
     isCancelled = !isDone;
     if (isDone) told(t("restore-done", { groups: t("backup-groups", { count: groups }), messages: t("backup-messages", { count: messages }) }));
   }

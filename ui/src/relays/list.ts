@@ -1,12 +1,12 @@
 // Which of a group's relays the window names, and what it offers for each. Pure.
 // The home relay is the one that `relayHost`, `relayIsHere` and `relayOwner` describe.
 
-import type { GroupJson, GroupRelayView } from "../bindings";
+import type { GroupView, GroupRelayView } from "../bindings";
 
 export type RelayAction = "approve" | "prefer" | "retire";
 
 /** The relays to list, in order of preference. None if there is only the home relay, with nothing to decide. */
-export function listedRelays(group: GroupJson): GroupRelayView[] {
+export function listedRelays(group: GroupView): GroupRelayView[] {
   const relays = group.relays?.relays ?? [];
   return relays.every((relay) => relay.isHome && isServing(relay) && !isApprovable(relay)) ? [] : relays;
 }
@@ -18,7 +18,7 @@ function isApprovable(relay: GroupRelayView): boolean {
 }
 
 /** Whether the group depends on members' computers, or has several relays. */
-export function isWorthDiagnosing(group: GroupJson): boolean {
+export function isWorthDiagnosing(group: GroupView): boolean {
   const relays = group.relays?.relays.filter(isServing) ?? [];
   return group.members.length > 0 && (relays.length > 1 || relays.some(({ kind }) => kind !== "server"));
 }
@@ -34,7 +34,7 @@ function isOwnStandIn({ kind, isHome }: GroupRelayView): boolean {
 }
 
 /** The listed relay that the header names while the group is connected. */
-export function relayInUse(group: GroupJson): GroupRelayView | undefined {
+export function relayInUse(group: GroupView): GroupRelayView | undefined {
   const connected = listedRelays(group).filter(
     ({ connection, state }) => connection.state === "connected" && state !== "dropped",
   );
@@ -42,13 +42,13 @@ export function relayInUse(group: GroupJson): GroupRelayView | undefined {
 }
 
 /** Whether a missing connection can be explained by the home relay alone. */
-export function dependsOnHome(group: GroupJson): boolean {
+export function dependsOnHome(group: GroupView): boolean {
   const relays = listedRelays(group).filter((relay) => !isOwnStandIn(relay));
   return relays.every((relay) => relay.isHome === isServing(relay));
 }
 
 /** The listed relay that the open invitation names. */
-export function invitationRelay(group: GroupJson): GroupRelayView | undefined {
+export function invitationRelay(group: GroupView): GroupRelayView | undefined {
   return listedRelays(group).find(({ key }) => group.pairing?.link.includes(key));
 }
 

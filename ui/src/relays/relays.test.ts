@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { GroupJson, GroupRelayView, RelayChangeView } from "../bindings";
+import type { GroupView, GroupRelayView, RelayChangeView } from "../bindings";
 import { absentRelayOwner, connectionSentence } from "../groups";
 import { withRelayChanges } from "../list/items";
 import { sampleRelay, unreached } from "../samples/relays";
@@ -16,7 +16,7 @@ const change: RelayChangeView = { atMs: 0, kind: "added", by: "Attic", byIsMe: f
 
 const plain = (text: string) => text.replace(/[\u2068\u2069]/g, "");
 
-function groupWith(relays: GroupRelayView[]): GroupJson {
+function groupWith(relays: GroupRelayView[]): GroupView {
   return {
     ...group("one", "", []),
     relayIsHere: false,

@@ -1,7 +1,7 @@
 // A household whose devices can be addressed, and how the sample app finds them.
 // ?scene=household, or with :dozen, :crowd, :gone, :reply or :lost-reply.
 
-import type { AddressedMessage, AddresseeView, GroupJson, MessageJson } from "../bindings";
+import type { AddressedMessage, AddresseeView, GroupView, MessageView } from "../bindings";
 import type { Args } from "./app";
 import { albumFromPhone } from "./files";
 import { keptHere, onRelay, unchanged } from "./messages";
@@ -23,7 +23,7 @@ function device(name: string, computer: string | null = null, isOutdated = false
 }
 
 /** What the first two groups have beside their usual fields. */
-export function sampleAddressees([first, second]: GroupJson[], detail: string | undefined): void {
+export function sampleAddressees([first, second]: GroupView[], detail: string | undefined): void {
   if (first === undefined || second === undefined) return;
   first.addressees = [
     device("Pixel", "Laptop"),
@@ -41,14 +41,14 @@ export function sampleAddressees([first, second]: GroupJson[], detail: string | 
   if (detail === "lost-reply") Object.assign(first, { sendTo: ["reply:99"], draft: "It is 4711" });
 }
 
-export function addressedMessages(group: GroupJson, nowMs: number): MessageJson[] {
+export function addressedMessages(group: GroupView, nowMs: number): MessageView[] {
   const texts: [author: string, text: string, to: string[]][] = [
     ["Desk", "Dinner is at seven.", []],
     ["Laptop", "https://example.org/tickets", ["Pixel"]],
     ["Desk", "What is the code for the garage?", ["Laptop"]],
     ["Laptop", "The backup runs tonight, so leave these on.", ["Desk", "Attic"]],
   ];
-  const rows = texts.map(([author, text, to], index): MessageJson => {
+  const rows = texts.map(([author, text, to], index): MessageView => {
     const [position, own, atMs] = [index + 1, author === "Laptop", nowMs - (9 - index) * MINUTE_MS];
     const delivery = !own ? null : to[0] === "Pixel" ? keptHere : onRelay(to, atMs);
     const authored = { own, authorId: own ? "me" : "desk", authorName: author, via: null, delivery };
@@ -72,13 +72,13 @@ export function addressedMessages(group: GroupJson, nowMs: number): MessageJson[
 
 /** The field of a new message. Fails as the client does if an addressee can't get it. */
 export function addressOf(
-  group: GroupJson,
-  rows: MessageJson[],
+  group: GroupView,
+  rows: MessageView[],
   { to, replyTo }: Args,
 ): { addressed?: AddressedMessage } {
   const position = (rows.at(-1)?.position ?? 0) + 1;
   const inherited = rows.find((row) => row.position === replyTo)?.addressed?.repliesGoTo ?? [];
-  const names = (to as string[] | undefined)?.map((id) => {
+  const names = (to as string[] | null | undefined)?.map((id) => {
     const found = group.addressees?.find((one) => one.id === id);
     if (found === undefined) throw { code: "member-unknown", reason: "toGone", args: {} };
     if (found.isOutdated) throw { code: "not-available", reason: "toOutdated", args: { name: found.name } };

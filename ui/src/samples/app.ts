@@ -3,7 +3,7 @@
 
 import type { AppError } from "../bindings/AppError";
 import type { AppErrorCode } from "../bindings/AppErrorCode";
-import type { GroupJson } from "../bindings/GroupJson";
+import type { AppView } from "../bindings/AppView";
 import type { GroupView } from "../bindings/GroupView";
 import type { HistoryEntry } from "../bindings/HistoryEntry";
 import type { IssueView } from "../bindings/IssueView";
@@ -13,10 +13,7 @@ import type { RelayChangeView } from "../bindings/RelayChangeView";
 import type { RelayRejection } from "../bindings/RelayRejection";
 import type { RelayTestStepName } from "../bindings/RelayTestStepName";
 import type { RelayTestView } from "../bindings/RelayTestView";
-import type { ViewWithCodeDetails } from "../by_code/status";
 import { plainText } from "../content";
-import type { ViewWithKeepOnce } from "../files/keep_once";
-import type { ViewWithPhoneSettings } from "../phone_settings";
 import { addressedMessages } from "./addressing";
 import { chatMessages, quoteOf } from "./conversation";
 import { albumFromPhone, everydayFiles, filesInEveryState } from "./files";
@@ -25,11 +22,10 @@ import { sampleIssues, sampleMemberIssues } from "./lists";
 import { keptMessages, messagesInEveryState, sampleMessages, unchanged } from "./messages";
 import { member, otherWords, sceneView } from "./view";
 
-type SampleView = ViewWithPhoneSettings & ViewWithCodeDetails & ViewWithKeepOnce;
 export type Args = Record<string, unknown>;
 
 export class SampleState {
-  view: SampleView;
+  view: AppView;
   readonly messages = new Map<string, MessageView[]>();
   /** By group: what happened since the window was opened, newest first. */
   readonly events = new Map<string, HistoryEntry[]>();
@@ -98,17 +94,17 @@ export class SampleState {
     this.emit("view", this.view);
   }
 
-  set(change: Partial<SampleView>): void {
+  set(change: Partial<AppView>): void {
     this.view = { ...this.view, ...change };
     this.tell();
   }
 
   /** Changes one group and tells the window. */
-  change(id: string, change: Partial<GroupJson>): void {
+  change(id: string, change: Partial<GroupView>): void {
     this.set({ groups: this.view.groups.map((one) => (one.id === id ? { ...one, ...change } : one)) });
   }
 
-  group(id: unknown): GroupJson {
+  group(id: unknown): GroupView {
     const found = this.view.groups.find((one) => one.id === id);
     if (found === undefined) throw refusal("group-unknown");
     return found;
@@ -197,7 +193,7 @@ export class SampleState {
     }
   }
 
-  #sampleRows(one: GroupJson, count: number, nowMs: number): MessageView[] {
+  #sampleRows(one: GroupView, count: number, nowMs: number): MessageView[] {
     const me = { id: "me", name: "Laptop" };
     if (one.id === "chat") return chatMessages(nowMs);
     if (one.id === "devices" && one.addressees !== undefined) return addressedMessages(one, nowMs);

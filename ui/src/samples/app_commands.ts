@@ -1,7 +1,7 @@
 // The sample app's commands of the app as a whole: relay, settings, keys, data.
 
 import type { AppView } from "../bindings/AppView";
-import type { BackedUp } from "../bindings/BackedUp";
+import type { BackupSummary } from "../bindings/BackupSummary";
 import type { DataWork } from "../bindings/DataWork";
 import type { GroupView } from "../bindings/GroupView";
 import type { SettingsView } from "../bindings/SettingsView";
@@ -69,15 +69,16 @@ export function appCommands(app: SampleState) {
       const screen = app.view.settings.keyStore === "passphrase" ? { screen: "passphrase" as const } : { screen: "keychain" as const, keychain: { kind: "locked" as const, mayChoosePassphrase: false } };
       app.set({ ...screen, groups: [] });
     },
-    back_up: ({ passphrase }: Args) => backUp(app, passphrase),
-    back_up_with_files: async ({ passphrase }: Args) => {
+    back_up: async ({ passphrase, withFiles }: Args) => {
       const missing = [{ group: "home", groupName: "Home", position: 7, names: ["Holiday.mp4"] }];
       const backup = await backUp(app, passphrase);
+      if (withFiles !== true) return backup;
       return { ...backup, fileMessages: 1, transfers: FILE_MESSAGES - 1, fileBytes: FILE_BYTES, missing };
     },
-    data_work_bytes: () => {
+    data_progress: () => {
       const { dataWork } = app.view;
-      return dataWork?.kind === "backup" ? { done: (FILE_BYTES * dataWork.done) / MESSAGES, total: FILE_BYTES } : null;
+      const fileBytes = dataWork?.kind === "backup" ? { done: (FILE_BYTES * dataWork.done) / MESSAGES, total: FILE_BYTES } : null;
+      return dataWork && { ...dataWork, fileBytes };
     },
     export_messages: async () => {
       const done = await work(app, "export");
@@ -98,10 +99,10 @@ export function appCommands(app: SampleState) {
   };
 }
 
-async function backUp(app: SampleState, passphrase: unknown): Promise<BackedUp> {
+async function backUp(app: SampleState, passphrase: unknown): Promise<BackupSummary> {
   checkLength(passphrase);
   const file = (await work(app, "backup")) ? "/home/anna/Documents/sealpost.sealpost-backup" : null;
-  return { file, groups: app.view.groups.length, messages: MESSAGES, fileMessages: FILE_MESSAGES, leftOut: app.leftOut };
+  return { file, groups: app.view.groups.length, messages: MESSAGES, fileMessages: FILE_MESSAGES, leftOut: app.leftOut, transfers: 0, fileBytes: 0, missing: [] };
 }
 
 /** Whether it came to its end. It waits in the midst of it as long as the tests want. */

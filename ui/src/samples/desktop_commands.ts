@@ -1,6 +1,6 @@
 // The sample app's commands about the clipboard and the life of the page.
 
-import type { ClipboardSender, ClipboardSettings, GroupJson } from "../bindings";
+import type { ClipboardSender, ClipboardSettings, GroupView } from "../bindings";
 import type { Args, SampleState } from "./app";
 
 /** Stands in for the app's memory, which outlives the page. */
@@ -13,7 +13,7 @@ export function desktopCommands(app: SampleState, attached: Map<number, string>)
     set_clipboard_settings: (args: Args) => void (settings = args as ClipboardSettings),
     dismiss_clipboard_question: ({ group }: Args) => app.change(String(group), { clipboardAsksAgain: false }),
     set_clipboard_sender: ({ group, sender, on }: Args) => {
-      const { clipboardSenders = [] }: GroupJson = app.group(group);
+      const { clipboardSenders = [] }: GroupView = app.group(group);
       const others = clipboardSenders.filter((one) => JSON.stringify(one) !== JSON.stringify(sender));
       app.change(String(group), { clipboardSenders: on === true ? [...others, sender as ClipboardSender] : others });
     },

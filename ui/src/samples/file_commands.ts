@@ -3,7 +3,7 @@
 import type { Attached } from "../bindings/Attached";
 import type { AttachmentPreview } from "../bindings/AttachmentPreview";
 import type { FileChanges } from "../bindings/FileChanges";
-import type { GroupJson } from "../bindings/GroupJson";
+import type { GroupView } from "../bindings/GroupView";
 import type { MessagePage } from "../bindings/MessagePage";
 import type { SentAttachments } from "../bindings/SentAttachments";
 import type { StorageView } from "../bindings/StorageView";
@@ -76,7 +76,6 @@ export class SampleFiles {
       remove_attachments: ({ ids }: Args) => (ids as number[]).forEach((id) => this.attached.delete(id)),
       check_files: () => undefined,
       send_attachments: (args: Args) => this.#send(args),
-      send_attachments_to: (args: Args) => this.#send(args),
       files: (args: Args) => this.#page(args),
       ...indexCommands(app),
       file_status: (args: Args) => this.#message(args).transfer,
@@ -85,7 +84,6 @@ export class SampleFiles {
         return { src: drawImage(width, height, 4096), width, height };
       },
       ...this.#outsideCommands(),
-      reply_with_attachments: (args: Args) => this.#send(args),
       set_keeps_location: ({ group, on }: Args) => app.change(String(group), { keepsLocation: on === true }),
       inline_image: (args: Args) => {
         const { width = 1, height = 1 } = this.#message(args).thumbnail ?? {};
@@ -175,7 +173,7 @@ export class SampleFiles {
         if (typeof keepOnce === "boolean") this.#setKeepOnce(keepOnce);
       }),
       stop_auto_save: ({ group }: Args) => {
-        const changed: GroupJson = app.group(group);
+        const changed: GroupView = app.group(group);
         delete changed.autoSave;
         app.change(String(group), { autoSaveDeclined: true });
       },

@@ -6,7 +6,7 @@ import type { HistoryKind } from "../bindings/HistoryKind";
 import type { IssueAction } from "../bindings/IssueAction";
 import type { IssueView } from "../bindings/IssueView";
 import type { MessageView } from "../bindings/MessageView";
-import type { SearchHitJson } from "../bindings/SearchHitJson";
+import type { SearchHit } from "../bindings/SearchHit";
 import { plainText } from "../content";
 import { isFileMessage } from "../files/offer";
 
@@ -116,14 +116,14 @@ export function sampleMemberIssues(group: GroupView, nowMs: number): IssueView[]
 }
 
 /** Plain substrings, as the real search finds them too; case doesn't count. */
-export function sampleSearch(text: string, groups: GroupView[], messages: Map<string, MessageView[]>): SearchHitJson[] {
+export function sampleSearch(text: string, groups: GroupView[], messages: Map<string, MessageView[]>): SearchHit[] {
   const wanted = text.normalize("NFC").toLowerCase();
   return groups
     .flatMap((group) => (messages.get(group.id) ?? []).flatMap((row) => hitOf(group, row, wanted)))
     .sort((one, other) => other.atMs - one.atMs);
 }
 
-function hitOf(group: GroupView, row: MessageView, wanted: string): SearchHitJson[] {
+function hitOf(group: GroupView, row: MessageView, wanted: string): SearchHit[] {
   const text = plainText(row) ?? "";
   const at = text.toLowerCase().indexOf(wanted);
   if (at === -1) return [];

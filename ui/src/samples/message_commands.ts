@@ -1,8 +1,8 @@
 // The sample app's commands of messages, delivery issues and the search.
 
-import type { GroupJson } from "../bindings/GroupJson";
+import type { GroupView } from "../bindings/GroupView";
 import type { IssuePage } from "../bindings/IssuePage";
-import type { MessageJson } from "../bindings/MessageJson";
+import type { MessageView } from "../bindings/MessageView";
 import type { MessagePage } from "../bindings/MessagePage";
 import type { SearchPage } from "../bindings/SearchPage";
 import { plainText } from "../content";
@@ -21,7 +21,7 @@ export function messageCommands(app: SampleState) {
     set_send_to: ({ group: id, to }: Args) => app.change(String(id), { sendTo: to as string[] }),
     messages: (args: Args) => page(app, args),
     mark_read: ({ group: id, position }: Args) => {
-      const { unreadFromPhones = 0 }: GroupJson = app.group(id);
+      const { unreadFromPhones = 0 }: GroupView = app.group(id);
       if (unreadFromPhones > 0 && position === app.rows(id).at(-1)?.position) app.change(String(id), { unreadFromPhones: 0 });
       const left = app.rows(id).filter((row) => row.position > Number(position) && !row.own).length;
       const unread = Math.min(app.group(id).unread, left);
@@ -61,12 +61,12 @@ function send(app: SampleState, args: Args): { id: string } {
   const [id, text, replyTo] = [String(args["group"]), String(args["text"]), args["replyTo"]];
   const rows = app.rows(id);
   const position = (rows.at(-1)?.position ?? 0) + 1;
-  const sent: MessageJson = { ...app.newRow(position, "me", app.view.deviceName, text), ...addressOf(app.group(id), rows, args) };
+  const sent: MessageView = { ...app.newRow(position, "me", app.view.deviceName, text), ...addressOf(app.group(id), rows, args) };
   const names = sent.addressed?.to ?? app.group(id).members.map(({ name }) => name);
   const recipients = names.map((name) => ({ name, state: "waiting" as const, ...pending }));
   sent.delivery = names.length === 0 ? keptHere : { ...onRelay(names, 0), state: "waiting", onRelay: 0, keptUntilMs: null, recipients };
   const quoted = rows.find((row) => row.position === replyTo);
-  if (replyTo !== undefined) sent.replyTo = quoteOf(quoted);
+  if (replyTo !== null) sent.replyTo = quoteOf(quoted);
   if (typeof quoted?.passedOnBy === "string") sent.quotePassedOnBy = quoted.passedOnBy;
   const { timerSeconds } = app.group(id);
   if (timerSeconds !== null) sent.disappearsAtMs = sent.storedAtMs + timerSeconds * 1000;

@@ -1,6 +1,6 @@
 // Sample lists of relays: ?scene=relays, and relays:founder-off, :unreached, :approval, :question and :removal.
 
-import type { GroupDiagnosis, GroupJson, GroupRelayKind, GroupRelayView } from "../bindings";
+import type { GroupDiagnosis, GroupView, GroupRelayKind, GroupRelayView } from "../bindings";
 import { isServing } from "../relays/list";
 import { plainCause } from "./relay_test";
 
@@ -24,7 +24,7 @@ export function sampleRelay(name: string, kind: GroupRelayKind, change: Partial<
 }
 
 /** Turns a group into one that Desktop founded. */
-export function sampleRelays(detail = ""): Partial<GroupJson> {
+export function sampleRelays(detail = ""): Partial<GroupView> {
   const founder = sampleRelay("Desktop", "member", { isHome: true });
   const own = sampleRelay("Laptop", "thisComputer");
   const server = sampleRelay("relay.example.org", "server", { state: "preferred", addedBy: "Desktop" });

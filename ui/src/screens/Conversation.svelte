@@ -92,14 +92,14 @@
   async function loadEvents(id: string): Promise<void> {
     await Promise.all([
       attempt(async () => (history = (await desk.api.membershipHistory({ group: id, before: null, limit: EVENTS_MAX })).entries)),
-      attempt(async () => (relayChanges = await desk.api.relays.history(id))),
+      attempt(async () => (relayChanges = await desk.api.relayHistory({ group: id }))),
     ]);
   }
 
   $effect(() => {
     if (cutAt === undefined || untrack(() => cutAlbum.includes(cutAt))) return;
     const at = { group: groupId, position: cutAt };
-    void attempt(async () => (cutAlbum = await desk.api.files.albumOf(at)));
+    void attempt(async () => (cutAlbum = await desk.api.albumPositions(at)));
   });
 
   onMount(() => {
@@ -181,7 +181,7 @@
   function markSeen(): void {
     if (isCovered || !document.hasFocus() || lastSeen <= marked || unread === 0) return;
     marked = lastSeen;
-    void desk.api.markRead(group.id, marked).catch(() => undefined);
+    void desk.api.markRead({ group: group.id, position: marked }).catch(() => undefined);
   }
 
   // The count may come after the messages that it counts.

@@ -1,7 +1,7 @@
 <!-- Every exception to the promise that messages arrive: one list, newest first. -->
 <script lang="ts">
   import { tick, untrack } from "svelte";
-  import type { GroupJson } from "../bindings";
+  import type { GroupView } from "../bindings";
   import { useDesk } from "../desk";
   import { t } from "../text";
   import Empty from "../parts/Empty.svelte";
@@ -20,7 +20,7 @@
   const { issues } = desk;
   let list: HTMLElement | undefined = $state();
   const count = $derived(desk.view?.issueCount ?? 0);
-  const silent = $derived(desk.view?.groups.flatMap((group: GroupJson) => group.protection?.map((one) => one.silentSinceMs)).join());
+  const silent = $derived(desk.view?.groups.flatMap((group: GroupView) => group.protection?.map((one) => one.silentSinceMs)).join());
 
   // There is something to fetch whenever their number changes, or a silent member returns.
   $effect(() => {

@@ -50,8 +50,8 @@
   /** No port opens before the words match, and a relay that can't start doesn't stop the join. */
   async function confirm(): Promise<void> {
     const [id, on] = [group.id, offer?.on];
-    if (on !== undefined) desk.trouble = await attempt(() => desk.api.relays.setStandIn(id, on));
-    await desk.api.wordsSame(id);
+    if (on !== undefined) desk.trouble = await attempt(() => desk.api.setStandIn({ group: id, on }));
+    await desk.api.wordsSame({ group: id });
   }
 
   async function run(work: () => Promise<void>): Promise<void> {
@@ -71,7 +71,7 @@
     <Words {words} size={isConfirmed ? "small" : "big"} />
   {/if}
   {#if isComparing}
-    <MatchButtons compared={words} disabled={busy} onanswer={(isMatch) => run(() => (isMatch ? confirm() : desk.api.wordsDifferent(group.id)))} testids={["words-same", "words-different"]} />
+    <MatchButtons compared={words} disabled={busy} onanswer={(isMatch) => run(() => (isMatch ? confirm() : desk.api.wordsDifferent({ group: group.id })))} testids={["words-same", "words-different"]} />
     <p class="hint">{t("words-different-about")}</p>
   {/if}
   {#if isRefused}
@@ -95,7 +95,7 @@
     {#if group.status === "pendingJoin"}
       <button type="button" class={["button", { quiet: !isRefused, primary: isRefused }]} onclick={() => desk.go({ at: "join", group: group.id })} data-testid="enter-new-code">{t("join-new-code")}</button>
     {/if}
-    <button type="button" class={["button", { quiet: !isRefused }]} disabled={busy} onclick={() => run(() => (progress === "admitted" ? desk.api.wordsDifferent(group.id) : desk.api.cancelJoin(group.id)))} data-testid="cancel-join">
+    <button type="button" class={["button", { quiet: !isRefused }]} disabled={busy} onclick={() => run(() => (progress === "admitted" ? desk.api.wordsDifferent({ group: group.id }) : desk.api.cancelJoin({ group: group.id })))} data-testid="cancel-join">
       {t("join-cancel")}
     </button>
   </div>

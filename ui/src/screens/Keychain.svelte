@@ -76,7 +76,7 @@
       <section class="card stack" aria-labelledby="passphrase-title">
         <h2 id="passphrase-title">{t("passphrase-choose-title")}</h2>
         <p>{t("passphrase-choose-about")}</p>
-        <PassphraseForm isNew action={t("passphrase-choose")} onsubmit={(text) => desk.api.choosePassphrase(text)} />
+        <PassphraseForm isNew action={t("passphrase-choose")} onsubmit={(text) => desk.api.choosePassphrase({ passphrase: text })} />
       </section>
     {:else if !mayChoose && !isLocked}
       <p class="hint">{t("keychain-data-safe")}</p>

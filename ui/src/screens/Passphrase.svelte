@@ -14,7 +14,7 @@
     <div class="mark"><Seal /></div>
     <h1 id="page-title">{t("passphrase-title")}</h1>
     <p>{t("passphrase-about")}</p>
-    <PassphraseForm action={t("passphrase-unlock")} onsubmit={(text) => desk.api.unlock(text)} />
+    <PassphraseForm action={t("passphrase-unlock")} onsubmit={(text) => desk.api.unlock({ passphrase: text })} />
     <details>
       <summary data-testid="passphrase-lost">{t("passphrase-lost")}</summary>
       <div class="stack">

@@ -43,7 +43,7 @@
       const { group } = await desk.api.startGroup({ deviceName: name.trim(), relay });
       // The view may not have the group yet.
       if (desk.place === from) desk.addDevice(group, relay.kind !== "thisComputer");
-      if (wanted !== "") desk.trouble = await attempt(() => desk.api.renameGroup(group, wanted));
+      if (wanted !== "") desk.trouble = await attempt(() => desk.api.renameGroup({ group, name: wanted }));
     });
     busy = false;
   }

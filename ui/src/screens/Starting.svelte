@@ -2,12 +2,11 @@
 <script lang="ts">
   import { useDesk } from "../desk";
   import { t } from "../text";
-  import { upgradePercent } from "../upgrade";
   import Seal from "../parts/Seal.svelte";
   import Waiting from "../parts/Waiting.svelte";
 
   const desk = useDesk();
-  const percent = $derived(upgradePercent(desk.view));
+  const percent = $derived(desk.view?.upgradePercent ?? null);
   const text = $derived(percent === null ? t("starting") : t("starting-upgrade"));
 </script>
 

@@ -33,7 +33,7 @@
     event.preventDefault();
     busy = true;
     failure = await attempt(async () => {
-      created = await desk.api.allowGroup(name.trim());
+      created = await desk.api.allowGroup({ name: name.trim() });
     });
     busy = false;
     if (failure === null) desk.say(t("allow-once"));

@@ -27,7 +27,7 @@
     event.preventDefault();
     const close = onclose;
     busy = true;
-    failure = await attempt(() => desk.api.setAccessToken(group, token));
+    failure = await attempt(() => desk.api.setAccessToken({ group, accessToken: token }));
     busy = false;
     if (failure !== null) return field?.focus();
     desk.say(t("token-saved"));

@@ -56,7 +56,7 @@
   }
 
   async function revoke(name: string): Promise<void> {
-    await desk.api.revokeGroup(name);
+    await desk.api.revokeGroup({ name });
     revoking = null;
     desk.say(t("revoked", { name: cleanName(name) }));
     await load();

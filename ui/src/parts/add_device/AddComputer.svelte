@@ -44,11 +44,11 @@
   async function start(): Promise<void> {
     failure = null;
     wasShown = false;
-    failure = await attempt(() => desk.api.startPairing(group.id));
+    failure = await attempt(() => desk.api.startPairing({ group: group.id }));
   }
 
   async function startRelay(): Promise<void> {
-    failure = await attempt(() => desk.api.setRelayRunning(true));
+    failure = await attempt(() => desk.api.setRelayRunning({ on: true }));
   }
 </script>
 

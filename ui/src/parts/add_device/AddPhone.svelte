@@ -88,7 +88,7 @@
       wanted={replaced?.route ?? null}
       {httpsAddress}
       onroute={change}
-      oninterface={(name) => change({ kind: "address" }, () => desk.api.reach.setInterface(name))}
+      oninterface={(name) => change({ kind: "address" }, () => desk.api.setRelayInterface({ interface: name }))}
     />
   </div>
 {:else if phones && (needsRelay || (failure && phones.failure))}

@@ -27,11 +27,11 @@
   const shown = $derived((wantsOutside ? outside : null) ?? pairing);
 
   // A failure means that the invitation has closed, which the page around this one shows.
-  onMount(() => attempt(async () => (outside = await desk.api.reach.outsideInvitation(group))));
+  onMount(() => attempt(async () => (outside = await desk.api.outsideInvitation({ group }))));
 
   async function saveImage(): Promise<void> {
     failure = await attempt(async () => {
-      if ((await desk.api.saveQrImage(group)).saved) desk.say(t("code-saved"));
+      if ((await desk.api.saveQrImage({ group })).saved) desk.say(t("code-saved"));
     });
   }
 </script>

@@ -71,7 +71,7 @@
 
   async function ask(relay: string | null): Promise<void> {
     busy = true;
-    failure = await attempt(() => desk.api.startCode(group.id, relay));
+    failure = await attempt(() => desk.api.startCode({ group: group.id, relay }));
     busy = false;
   }
 

@@ -1,7 +1,7 @@
 <!-- Says who gets what is being written, and opens the list of devices unless that is fixed. -->
 <script lang="ts">
   import { type Audience, audienceText, devicesWith, idsOf, isEveryone } from "../../addressing/audience";
-  import type { GroupJson } from "../../bindings";
+  import type { GroupView } from "../../bindings";
   import { t } from "../../text";
   import Popover from "../conversation/Popover.svelte";
   import Icon from "../Icon.svelte";
@@ -10,7 +10,7 @@
   interface Props {
     /** The id of the element that names the audience, to describe a text field with. */
     id: string;
-    group: GroupJson;
+    group: GroupView;
     audience: Audience;
     label?: string;
     disabled?: boolean;

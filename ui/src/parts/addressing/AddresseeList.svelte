@@ -2,12 +2,12 @@
 <script lang="ts">
   import { onMount, tick } from "svelte";
   import { devicesWith } from "../../addressing/audience";
-  import type { GroupJson } from "../../bindings";
+  import type { GroupView } from "../../bindings";
   import { t } from "../../text";
   import Icon from "../Icon.svelte";
 
   interface Props {
-    group: GroupJson;
+    group: GroupView;
     /** Null while nothing is chosen, not even everyone. */
     to: string[] | null;
     onchange: (to: string[]) => void;

@@ -2,13 +2,13 @@
 <script lang="ts">
   import { type Audience, devicesOf, isChoiceOf } from "../../addressing/audience";
   import { EVERYONE } from "../../addressing/drop_targets";
-  import type { GroupJson } from "../../bindings";
+  import type { GroupView } from "../../bindings";
   import { groupName } from "../../groups";
   import { t } from "../../text";
   import Icon from "../Icon.svelte";
 
   interface Props {
-    group: GroupJson;
+    group: GroupView;
     /** Who would get the files if they were dropped now. */
     audience: Audience;
   }

@@ -55,8 +55,8 @@
   async function read(): Promise<boolean> {
     const turn = ++turns;
     const refused = await attempt(async () => {
-      const asLink = await desk.api.readCodeLink(typed);
-      const asCode = asLink === null ? await desk.api.readCode(typed, true) : null;
+      const asLink = await desk.api.readCodeLink({ text: typed });
+      const asCode = asLink === null ? await desk.api.readCode({ text: typed, any: true }) : null;
       if (turn === turns) [link, reading] = [asLink, asCode];
     });
     if (turn !== turns) return false;

@@ -51,7 +51,7 @@
         class="button small"
         bind:this={picker}
         disabled={isSending}
-        onclick={() => parcel.attach(api.files.attachFiles)}
+        onclick={() => parcel.attach(api.attachFiles)}
         data-testid="code-pick-files"
       >
         <Icon name="plus" size="small" />{t("attach-files")}
@@ -60,7 +60,7 @@
         type="button"
         class="button small"
         disabled={isSending}
-        onclick={() => parcel.attach(api.files.attachFolder)}
+        onclick={() => parcel.attach(api.attachFolder)}
         data-testid="code-pick-folder"
       >
         <Icon name="plus" size="small" />{t("attach-folder")}

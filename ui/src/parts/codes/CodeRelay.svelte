@@ -49,8 +49,8 @@
   }
 
   onMount(() => {
-    void desk.api.lookForRelays(true);
-    return () => void desk.api.lookForRelays(false);
+    void desk.api.lookForRelays({ on: true });
+    return () => void desk.api.lookForRelays({ on: false });
   });
 
   $effect(() => {

@@ -1,7 +1,7 @@
 <!-- Asks to which group messages are forwarded, and goes there. -->
 <script lang="ts">
   import { untrack } from "svelte";
-  import type { AppError, MessageJson } from "../../bindings";
+  import type { AppError, MessageView } from "../../bindings";
   import { useDesk } from "../../desk";
   import { groupName } from "../../groups";
   import { attempt } from "../../state.svelte";
@@ -13,7 +13,7 @@
 
   interface Props {
     group: string;
-    messages: MessageJson[];
+    messages: MessageView[];
     onclose: (isForwarded: boolean) => void;
   }
   const props: Props = $props();
@@ -28,7 +28,7 @@
   async function forward(): Promise<void> {
     const [target, positions] = [to, messages.map(({ position }) => position)];
     isBusy = true;
-    failure = await attempt(() => desk.api.conversation.forward(group, positions, target));
+    failure = await attempt(() => desk.api.forwardMessages({ group, positions, to: target }));
     isBusy = false;
     if (failure !== null) return;
     onclose(true);

@@ -19,7 +19,7 @@
   }
 
   async function clear(): Promise<void> {
-    await desk.api.conversation.clear(group.id);
+    await desk.api.clearHistory({ group: group.id });
     desk.say(t("clear-done"));
   }
 </script>

@@ -16,7 +16,7 @@
   const desk = useDesk();
 
   async function toggleMuted(): Promise<void> {
-    desk.trouble = await attempt(() => desk.api.muteGroup(group.id, !group.muted));
+    desk.trouble = await attempt(() => desk.api.muteGroup({ group: group.id, on: !group.muted }));
   }
 </script>
 

@@ -32,7 +32,7 @@
   }
 
   async function deleteForEveryone(position: number): Promise<void> {
-    await desk.api.conversation.deleteForEveryone({ group: group.id, position });
+    await desk.api.deleteForEveryone({ group: group.id, position });
     desk.say(t("delete-everywhere-done"));
   }
 

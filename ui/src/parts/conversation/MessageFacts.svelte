@@ -1,7 +1,7 @@
 <!-- The small print of a message: its time, and the signs for an edit, a timer and its delivery. -->
 <script lang="ts">
   import { isWrittenHere } from "../../authors";
-  import type { MessageJson } from "../../bindings";
+  import type { MessageView } from "../../bindings";
   import { clock } from "../../clock.svelte";
   import type { MessageActions } from "../../conversation/actions.svelte";
   import { deliveryOf } from "../../delivery";
@@ -12,7 +12,7 @@
   import Tip from "./Tip.svelte";
 
   interface Props {
-    message: MessageJson;
+    message: MessageView;
     actions: MessageActions;
   }
   const { message, actions }: Props = $props();

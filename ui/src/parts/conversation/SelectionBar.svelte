@@ -28,7 +28,7 @@
   async function remove(): Promise<void> {
     // This bar is gone with the last selected message.
     const [from, all] = [group, messages];
-    for (const { position } of all) await desk.api.deleteMessage(from, position);
+    for (const { position } of all) await desk.api.deleteMessage({ group: from, position });
     desk.say(t("message-deleted"));
   }
 </script>

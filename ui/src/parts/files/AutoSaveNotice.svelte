@@ -1,7 +1,7 @@
 <!-- Offers automatic saving once files have arrived, and says when its folder can't be used. -->
 <script lang="ts">
   import { isWrittenHere } from "../../authors";
-  import type { GroupJson, MessageView } from "../../bindings";
+  import type { GroupView, MessageView } from "../../bindings";
   import { useDesk } from "../../desk";
   import { keepOnceChoice } from "../../files/keep_once";
   import { isFileMessage } from "../../files/offer";
@@ -13,14 +13,14 @@
   import KeepOnceSwitch from "./KeepOnceSwitch.svelte";
 
   interface Props {
-    group: GroupJson;
+    group: GroupView;
     /** The loaded messages. */
     messages: readonly MessageView[];
   }
   const { group, messages }: Props = $props();
 
   const desk = useDesk();
-  const { files } = desk.api;
+  const { api } = desk;
   const isUndecided = $derived(canWrite(group) && group.autoSave === undefined && group.autoSaveDeclined !== true);
   const newest = $derived(isUndecided ? messages.findLast(wouldBeSaved) : undefined);
   const asksKeepOnce = $derived(newest !== undefined && keepOnceChoice(desk.view) === null);
@@ -40,13 +40,13 @@
     const [id, position] = [group.id, newest?.position];
     const choice = asksKeepOnce ? { keepOnce } : {};
     desk.trouble = await attempt(async () => {
-      const [first = null] = position === undefined ? [] : await files.albumOf({ group: id, position });
-      await files.chooseAutoSave({ group: id, from: first, ...choice });
+      const [first = null] = position === undefined ? [] : await api.albumPositions({ group: id, position });
+      await api.chooseAutoSave({ group: id, from: first, ...choice });
     });
   }
 
   async function decline(): Promise<void> {
-    desk.trouble = await attempt(() => files.stopAutoSave(group.id));
+    desk.trouble = await attempt(() => api.stopAutoSave({ group: group.id }));
   }
 </script>
 

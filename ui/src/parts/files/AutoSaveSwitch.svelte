@@ -1,6 +1,6 @@
 <!-- Whether a group's files are saved automatically, and where. -->
 <script lang="ts">
-  import type { AppError, GroupJson } from "../../bindings";
+  import type { AppError, GroupView } from "../../bindings";
   import { useDesk } from "../../desk";
   import { keepOnceChoice } from "../../files/keep_once";
   import { attempt } from "../../state.svelte";
@@ -10,12 +10,12 @@
   import KeepOnceSwitch from "./KeepOnceSwitch.svelte";
 
   interface Props {
-    group: GroupJson;
+    group: GroupView;
   }
   const { group }: Props = $props();
 
   const desk = useDesk();
-  const { files } = desk.api;
+  const { api } = desk;
   let failure = $state.raw<AppError | null>(null);
   /** Whether the choice to keep files once is shown, before the folder is chosen. */
   let isSettingUp = $state(false);
@@ -24,12 +24,12 @@
   async function set(on: boolean): Promise<void> {
     if (isSettingUp || (on && keepOnceChoice(desk.view) === null)) isSettingUp = on;
     else if (on) await choose();
-    else failure = await attempt(() => files.stopAutoSave(group.id));
+    else failure = await attempt(() => api.stopAutoSave({ group: group.id }));
   }
 
   async function choose(): Promise<void> {
     const choice = isSettingUp ? { keepOnce } : {};
-    failure = await attempt(() => files.chooseAutoSave({ group: group.id, from: null, ...choice }));
+    failure = await attempt(() => api.chooseAutoSave({ group: group.id, from: null, ...choice }));
     isSettingUp = false;
   }
 </script>

@@ -64,7 +64,7 @@
     if (isCompact) return undefined;
     let isCurrent = true;
     void attempt(async () => {
-      const found = await untrack(() => desk.api.files.changes(at));
+      const found = await untrack(() => desk.api.fileChanges(at));
       if (isCurrent) changes = found;
     });
     return () => (isCurrent = false);
@@ -143,7 +143,7 @@
     does={[t("transfer-cancel-does")]}
     doesNot={[t("transfer-cancel-not")]}
     confirm={t("transfer-cancel-go")}
-    run={() => desk.api.files.withdraw(at)}
+    run={() => desk.api.cancelFile(at)}
     onclose={() => (isCancelling = false)}
   />
 {/if}

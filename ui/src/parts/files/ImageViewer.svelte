@@ -54,7 +54,7 @@
       const { state } = desk.files.statuses.of(group, message);
       if (state !== "offered" && state !== "done") return;
       // If this fails, the card still has its Download button, which reports why.
-      void desk.api.files.fetch({ group, position }).catch(() => undefined);
+      void desk.api.fetchFile({ group, position }).catch(() => undefined);
     };
     if (message === opened) return untrack(download);
     const timer = setTimeout(download, PASSING_MS);
@@ -70,7 +70,7 @@
     const at = { group, position: message.position };
     decoding = decoding
       .then(async () => {
-        const decoded = isShown ? await desk.api.files.image(at) : null;
+        const decoded = isShown ? await desk.api.viewImage(at) : null;
         if (isShown) image = decoded;
       })
       .catch((thrown: unknown) => {

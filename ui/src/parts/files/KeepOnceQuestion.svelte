@@ -16,8 +16,8 @@
   async function answer(on: boolean): Promise<void> {
     onanswered();
     desk.trouble = await attempt(async () => {
-      await desk.api.files.setKeepOnce(on);
-      if (on) await desk.api.files.dropDueCopies();
+      await desk.api.setKeepOnce({ on });
+      if (on) await desk.api.dropDueCopies();
     });
   }
 </script>

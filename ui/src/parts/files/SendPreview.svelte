@@ -4,7 +4,7 @@
   import { audienceText, hasChooser, idsOf, isEveryone } from "../../addressing/audience";
   import { isWrittenHere, senderName } from "../../authors";
   import type { AppError } from "../../bindings/AppError";
-  import type { GroupJson } from "../../bindings/GroupJson";
+  import type { GroupView } from "../../bindings/GroupView";
   import { plainText } from "../../content";
   import { useDesk } from "../../desk";
   import { DRAFT_BYTES_MAX } from "../../drafts";
@@ -41,7 +41,7 @@
   const { rows, isSending } = $derived(outgoing);
   const reply = $derived(files.replyOf(outgoing));
   const hasRows = $derived(rows.length > 0);
-  const group: GroupJson | undefined = $derived(files.groups.find(({ id }) => id === outgoing.group));
+  const group: GroupView | undefined = $derived(files.groups.find(({ id }) => id === outgoing.group));
   const audience = $derived(files.audienceOf(outgoing));
   const isChooserShown = $derived(group !== undefined && hasChooser(group, audience));
   // A device that can be addressed also receives files.
@@ -81,7 +81,7 @@
     const asked = outgoing.group;
     refusal = null;
     if (!hasRows || isLocal) return;
-    void attempt(() => desk.api.files.checkRelay(asked)).then((error) => {
+    void attempt(() => desk.api.checkFiles({ group: asked })).then((error) => {
       if (asked === outgoing.group && !isLocal && error?.code === "file-refused") refusal = error;
     });
   });
@@ -152,7 +152,7 @@
         type="button"
         class="button small"
         disabled={isSending}
-        onclick={() => files.attach(desk.api.files.attachFiles)}
+        onclick={() => files.attach(desk.api.attachFiles)}
         data-testid="attach-more-files"
       >
         <Icon name="plus" size="small" />{t("attach-files")}
@@ -161,7 +161,7 @@
         type="button"
         class="button small"
         disabled={isSending}
-        onclick={() => files.attach(desk.api.files.attachFolder)}
+        onclick={() => files.attach(desk.api.attachFolder)}
         data-testid="attach-more-folder"
       >
         <Icon name="plus" size="small" />{t("attach-folder")}

@@ -14,7 +14,7 @@
   let failure = $state.raw<AppError | null>(null);
 
   async function setFetchAll(on: boolean): Promise<void> {
-    failure = await attempt(() => desk.api.files.setFetchAll(group.id, on));
+    failure = await attempt(() => desk.api.setFetchAll({ group: group.id, on }));
   }
 </script>
 

@@ -30,7 +30,7 @@
   const kindKeys = { photos: "files-photos", files: "files-files", links: "files-links" };
   const desk = useDesk();
   const id = untrack(() => group.id);
-  const library = new Library(desk.api.files, id);
+  const library = new Library(desk.api, id);
   const actions = new ItemActions(desk, library);
   let panel: Panel | undefined = $state();
   let list: MonthList | undefined = $state();
@@ -234,7 +234,7 @@
     does={[t("files-remove-does")]}
     doesNot={[t("space-free-not")]}
     confirm={t("files-remove")}
-    run={() => desk.api.files.removeCopy({ group: id, position })}
+    run={() => desk.api.removeFileCopy({ group: id, position })}
     onclose={() => (actions.removing = null)}
   />
 {/if}

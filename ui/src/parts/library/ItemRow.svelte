@@ -1,6 +1,6 @@
 <!-- A file, a folder or a link in a list. The row names what a click does, and a menu has the rest. -->
 <script lang="ts">
-  import type { MessageJson } from "../../bindings";
+  import type { MessageView } from "../../bindings";
   import { clock } from "../../clock.svelte";
   import { controls } from "../../files/actions";
   import { addresseesOf, creditOf } from "../../files/credit";
@@ -17,7 +17,7 @@
   interface Props {
     item: Item;
     /** Undefined while it loads. */
-    message: MessageJson | undefined;
+    message: MessageView | undefined;
     /** The name of the device that it came from. */
     device: string;
     /** The words of the filter. */

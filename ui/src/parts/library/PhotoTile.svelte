@@ -1,6 +1,6 @@
 <!-- A photo or a video in the grid. A click opens the viewer, which says more about its transfer. -->
 <script lang="ts">
-  import type { MessageJson } from "../../bindings";
+  import type { MessageView } from "../../bindings";
   import { creditOf } from "../../files/credit";
   import { isFileMessage, joinFacts, thumbnailUrl } from "../../files/offer";
   import { isUnfinished, sentenceOf } from "../../files/status";
@@ -14,7 +14,7 @@
   interface Props {
     item: Item;
     /** Undefined while it loads. */
-    message: MessageJson | undefined;
+    message: MessageView | undefined;
     actions: ItemActions;
     tabindex: number;
     onclick: () => void;

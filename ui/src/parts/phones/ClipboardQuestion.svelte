@@ -1,13 +1,13 @@
 <!-- Asks again whose messages are copied to the clipboard, after a permission by name may have fitted two phones. -->
 <script lang="ts">
   import { tick } from "svelte";
-  import type { GroupJson } from "../../bindings";
+  import type { GroupView } from "../../bindings";
   import { useDesk } from "../../desk";
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
 
   interface Props {
-    group: GroupJson;
+    group: GroupView;
   }
   const { group }: Props = $props();
 
@@ -20,7 +20,7 @@
   }
 
   async function dismiss(): Promise<void> {
-    desk.trouble = await attempt(() => desk.api.clipboard.dismissQuestion(group.id));
+    desk.trouble = await attempt(() => desk.api.dismissClipboardQuestion({ group: group.id }));
   }
 </script>
 

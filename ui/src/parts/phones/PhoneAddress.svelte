@@ -21,7 +21,7 @@
   async function save(url: string | null): Promise<void> {
     wanted = url === "" ? null : url;
     if (affected > 0) isAsking = true;
-    else await desk.api.setPhoneAddress(wanted);
+    else await desk.api.setPhoneAddress({ url: wanted });
   }
 </script>
 
@@ -41,7 +41,7 @@
     does={[t("phones-https-does-pair", { count: affected })]}
     doesNot={[t("phones-anew-not-groups")]}
     confirm={t(wanted === null ? "phones-setting-remove" : "phones-https-change")}
-    run={() => desk.api.setPhoneAddress(wanted)}
+    run={() => desk.api.setPhoneAddress({ url: wanted })}
     onclose={() => (isAsking = false)}
   />
 {/if}

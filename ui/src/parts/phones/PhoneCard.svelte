@@ -56,7 +56,7 @@
   async function save(event: SubmitEvent): Promise<void> {
     event.preventDefault();
     const wanted = typed?.trim() ?? "";
-    failure = await attempt(() => desk.api.renamePhone(phone.id, wanted));
+    failure = await attempt(() => desk.api.renamePhone({ phone: phone.id, name: wanted }));
     if (failure === null) await end();
   }
 
@@ -68,12 +68,12 @@
 
   /** What came since stays told. */
   async function noteSeen(): Promise<void> {
-    failure = await attempt(() => desk.api.notePassedOver(phone.id, phone.passedOver));
+    failure = await attempt(() => desk.api.notePassedOver({ phone: phone.id, count: phone.passedOver }));
     opener?.focus();
   }
 
   async function remove(): Promise<void> {
-    await desk.api.unpairPhone(phone.id);
+    await desk.api.unpairPhone({ phone: phone.id });
     desk.say(t("phone-unpaired-spoken", { name }));
     ongone();
   }
@@ -112,7 +112,7 @@
   {#if !hasEnded}
     <details>
       <summary>{t("phone-sees", { count: phone.sharing.groups.length })}</summary>
-      <PhoneSharing title={t("phone-sees-title", { name })} sharing={phone.sharing} onchange={(sharing) => desk.api.setPhoneSharing(phone.id, sharing)} />
+      <PhoneSharing title={t("phone-sees-title", { name })} sharing={phone.sharing} onchange={(sharing) => desk.api.setPhoneSharing({ phone: phone.id, sharing })} />
     </details>
     <details>
       <summary class={{ failing: notifications.trouble !== null }} data-testid="phone-notify">{notificationsSummary(notifications)}</summary>

@@ -45,7 +45,7 @@
   <div class="caution" data-testid="phones-need-relay">
     <Icon name="relay" />
     <p>{t(relay === "failed" ? "phones-relay-failed" : "phones-relay-off")}</p>
-    <button type="button" class="button small" disabled={busy} onclick={() => run(() => desk.api.setRelayRunning(true))} data-testid="phones-start-relay">{t("phones-start-relay")}</button>
+    <button type="button" class="button small" disabled={busy} onclick={() => run(() => desk.api.setRelayRunning({ on: true }))} data-testid="phones-start-relay">{t("phones-start-relay")}</button>
   </div>
 {:else if phones.failure}
   <ErrorText error={phones.failure} announce={false} />

@@ -25,12 +25,12 @@
     if (test === "running") return;
     test = "running";
     failure = null;
-    failure = await attempt(() => desk.api.testPhoneNotification(phone));
+    failure = await attempt(() => desk.api.testPhoneNotification({ phone }));
     test = failure === null ? "accepted" : null;
   }
 
   async function saveTopic(url: string | null): Promise<void> {
-    await desk.api.setPhoneNtfy(phone, url === "" ? null : url);
+    await desk.api.setPhoneNtfy({ phone, url: url === "" ? null : url });
     test = null;
     failure = null;
   }

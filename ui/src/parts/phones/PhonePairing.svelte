@@ -68,13 +68,13 @@
       <span aria-hidden="true" data-testid="phone-digits">{digits}</span>
       <span class="visually-hidden">{(pairing.digits ?? "").split("").join(" ")}</span>
     </p>
-    <KnownPhones phones={desk.view?.phones.phones ?? []} chosen={pairing.insteadOf} onchoose={(phone) => run(() => desk.api.continuePhone(phone))} />
+    <KnownPhones phones={desk.view?.phones.phones ?? []} chosen={pairing.insteadOf} onchoose={(phone) => run(() => desk.api.continuePhone({ phone }))} />
     {#if failure}<ErrorText error={failure} />{/if}
     <MatchButtons compared={(pairing.digits ?? "").split("")} disabled={busy} onanswer={(isMatch) => run(() => (isMatch ? desk.api.confirmPhone() : desk.api.declinePhone()))} testids={["phone-same", "phone-different"]} />
     <p class="hint">{t("phone-compare-why")}</p>
     <details>
       <summary data-testid="phone-sees">{t("phone-will-see", { count: pairing.sharing.groups.length })}</summary>
-      <PhoneSharing title={t("phone-sees-newcomer")} sharing={pairing.sharing} onchange={(sharing) => desk.api.setPhoneSharing(null, sharing)} />
+      <PhoneSharing title={t("phone-sees-newcomer")} sharing={pairing.sharing} onchange={(sharing) => desk.api.setPhoneSharing({ phone: null, sharing })} />
     </details>
   {:else if pairing.step === "finishing"}
     <h2 id="phone-pairing-title" tabindex="-1" bind:this={heading}>{t("phone-finishing-title", { name })}</h2>

@@ -20,7 +20,7 @@
 
   async function change(on: boolean): Promise<void> {
     busy = true;
-    failure = await attempt(() => desk.api.setPhonesOn(on));
+    failure = await attempt(() => desk.api.setPhonesOn({ on }));
     busy = false;
   }
 </script>

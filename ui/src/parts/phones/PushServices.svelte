@@ -19,7 +19,7 @@
     hint={t("phones-push-services-about")}
     saved={hosts.join("\n")}
     reset={t("phones-push-services-default")}
-    onsave={(text) => desk.api.setPushHosts(text?.split(/\s+/).filter(Boolean) ?? null)}
+    onsave={(text) => desk.api.setPushHosts({ hosts: text?.split(/\s+/).filter(Boolean) ?? null })}
     isMultiline
     testid="push-hosts"
   />

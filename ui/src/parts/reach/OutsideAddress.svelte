@@ -21,12 +21,12 @@
     });
   }
 
-  onMount(() => show(desk.api.reach.outsideAddress));
+  onMount(() => show(desk.api.outsideAddress));
 
   async function submit(event: SubmitEvent): Promise<void> {
     event.preventDefault();
     field?.focus();
-    await show(() => desk.api.reach.setOutsideAddress(typed));
+    await show(() => desk.api.setOutsideAddress({ address: typed }));
   }
 </script>
 

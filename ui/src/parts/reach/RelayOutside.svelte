@@ -25,7 +25,7 @@
 
   async function change(on: boolean): Promise<void> {
     wasSwitched = true;
-    refusal = await attempt(() => desk.api.reach.setOutside(on));
+    refusal = await attempt(() => desk.api.setRelayOutside({ on }));
   }
 </script>
 

@@ -29,7 +29,7 @@
     busy = true;
     failure = await form.submit(async (relay) => {
       if (relay.kind !== "address") return;
-      await desk.api.relays.add({
+      await desk.api.addRelay({
         group,
         address: relay.address,
         accessToken: relay.accessToken ?? null,

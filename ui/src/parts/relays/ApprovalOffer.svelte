@@ -1,6 +1,6 @@
 <!-- Offers the approval that would probably reach a member's relay. -->
 <script lang="ts">
-  import type { GroupJson, GroupRelayView } from "../../bindings";
+  import type { GroupView, GroupRelayView } from "../../bindings";
   import { useDesk } from "../../desk";
   import { relayName } from "../../relays/words";
   import { attempt } from "../../state.svelte";
@@ -9,7 +9,7 @@
   import ApproveAddresses from "./ApproveAddresses.svelte";
 
   interface Props {
-    group: GroupJson;
+    group: GroupView;
   }
   const { group }: Props = $props();
 
@@ -33,7 +33,7 @@
 
   async function decline({ unapproved = [] }: GroupRelayView): Promise<void> {
     const args = { group: group.id, addresses: unapproved, approved: false };
-    desk.trouble = await attempt(() => desk.api.relays.setApproval(args));
+    desk.trouble = await attempt(() => desk.api.setApproval(args));
   }
 </script>
 

@@ -20,7 +20,7 @@
   const { name, addresses } = untrack(() => ({ name: relayName(relay), addresses: relay.unapproved ?? [] }));
 
   async function approve(): Promise<void> {
-    await desk.api.relays.setApproval({ group, addresses, approved: true });
+    await desk.api.setApproval({ group, addresses, approved: true });
     desk.say(t("relays-approve.done", { name }));
   }
 </script>

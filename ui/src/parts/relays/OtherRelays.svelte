@@ -1,7 +1,7 @@
 <!-- The rarer things to do with a group's relays: add a server, share the address, enter a token, and
      move this computer alone. -->
 <script lang="ts">
-  import type { GroupJson } from "../../bindings";
+  import type { GroupView } from "../../bindings";
   import { canWrite } from "../../groups";
   import { isServing, listedRelays } from "../../relays/list";
   import { t } from "../../text";
@@ -12,7 +12,7 @@
   import RelayCode from "../RelayCode.svelte";
   import AddServer from "./AddServer.svelte";
 
-  const { group }: { group: GroupJson } = $props();
+  const { group }: { group: GroupView } = $props();
 
   let open = $state<"add" | "change" | "share" | "token" | null>(null);
   const hasRelay = $derived(group.relayHost !== "");

@@ -34,7 +34,8 @@
 
   async function run(action: RelayAction): Promise<void> {
     const spoken = t(`${actionKeys[action]}.done`, { name });
-    await desk.api.relays[action]({ group, relay: action === "approve" ? shownAddress : relay.key });
+    const { approveRelay: approve, preferRelay: prefer, retireRelay: retire } = desk.api;
+    await { approve, prefer, retire }[action]({ group, relay: action === "approve" ? shownAddress : relay.key });
     desk.say(spoken);
     await close();
   }

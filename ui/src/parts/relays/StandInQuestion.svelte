@@ -1,13 +1,13 @@
 <!-- Asks a profile once whether its relay should serve a group that depends on another computer. -->
 <script lang="ts">
-  import type { GroupJson } from "../../bindings";
+  import type { GroupView } from "../../bindings";
   import { useDesk } from "../../desk";
   import { standInArgs } from "../../relays/words";
   import { attempt } from "../../state.svelte";
   import { t } from "../../text";
 
   interface Props {
-    group: GroupJson;
+    group: GroupView;
     onanswered: () => void;
   }
   const { group, onanswered }: Props = $props();
@@ -18,7 +18,7 @@
   async function answer(on: boolean): Promise<void> {
     busy = true;
     onanswered();
-    desk.trouble = await attempt(() => desk.api.relays.setStandIn(group.id, on));
+    desk.trouble = await attempt(() => desk.api.setStandIn({ group: group.id, on }));
     busy = false;
   }
 </script>

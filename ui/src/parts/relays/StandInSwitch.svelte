@@ -18,7 +18,7 @@
   let failure = $state.raw<AppError | null>(null);
 
   async function set(on: boolean): Promise<void> {
-    failure = await attempt(() => desk.api.relays.setStandIn(group, on));
+    failure = await attempt(() => desk.api.setStandIn({ group, on }));
   }
 </script>
 

@@ -23,7 +23,7 @@
 
   onMount(async () => {
     failure = await attempt(async () => {
-      diagnosis = await desk.api.relays.diagnose(group);
+      diagnosis = await desk.api.diagnoseGroup({ group });
     });
   });
 

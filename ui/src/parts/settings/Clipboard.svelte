@@ -2,7 +2,7 @@
 <script lang="ts">
   import { onMount, untrack } from "svelte";
   import { type Audience, hasChooser } from "../../addressing/audience";
-  import type { AppError, ClipboardSender, ClipboardSettings, GroupJson } from "../../bindings";
+  import type { AppError, ClipboardSender, ClipboardSettings, GroupView } from "../../bindings";
   import { shortcutLabel, shortcutOf } from "../../clipboard";
   import { useDesk } from "../../desk";
   import { groupName } from "../../groups";
@@ -15,12 +15,12 @@
   import Section from "./Section.svelte";
 
   const desk = useDesk();
-  const { clipboard } = desk.api;
+  const { api } = desk;
   let settings = $state.raw<ClipboardSettings>({ group: null, shortcut: null, to: [] });
   let isRecording = $state(false);
   let failure = $state.raw<AppError | null>(null);
 
-  const groups: GroupJson[] = $derived(desk.files.groups);
+  const groups: GroupView[] = $derived(desk.files.groups);
   const options = $derived([
     { value: "", label: groups.length === 1 ? t("clipboard-group-only") : t("clipboard-group-ask") },
     ...groups.map((group) => ({ value: group.id, label: groupName(group) })),
@@ -43,12 +43,12 @@
   );
 
   onMount(async () => {
-    failure = await attempt(async () => (settings = await clipboard.settings()));
+    failure = await attempt(async () => (settings = await api.clipboardSettings()));
   });
 
   async function change(part: Partial<ClipboardSettings>): Promise<void> {
     const wanted = { ...settings, ...part };
-    failure = await attempt(() => clipboard.setSettings(wanted));
+    failure = await attempt(() => api.setClipboardSettings(wanted));
     if (failure === null) settings = { ...settings, ...part };
   }
 
@@ -56,7 +56,7 @@
   async function chooseDevices(group: string, to: string[]): Promise<void> {
     settings = { ...settings, group, to };
     await change({});
-    if (failure !== null) await attempt(async () => (settings = await clipboard.settings()));
+    if (failure !== null) await attempt(async () => (settings = await api.clipboardSettings()));
   }
 
   function record(event: KeyboardEvent): void {
@@ -72,7 +72,7 @@
     me,
     members,
     clipboardSenders = [],
-  }: GroupJson): { sender: ClipboardSender; label: string; on: boolean }[] {
+  }: GroupView): { sender: ClipboardSender; label: string; on: boolean }[] {
     return [me, ...members].flatMap(({ id, name, phones }) =>
       [...(id === me.id ? [] : [null]), ...phones].map((phone) => ({
         sender: { member: id, phone },
@@ -86,7 +86,7 @@
   }
 
   async function setSender(group: string, sender: ClipboardSender, on: boolean): Promise<void> {
-    failure = await attempt(() => clipboard.setSender(group, sender, on));
+    failure = await attempt(() => api.setClipboardSender({ group, sender, on }));
   }
 </script>
 

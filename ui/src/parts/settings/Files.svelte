@@ -26,7 +26,7 @@
   }
 
   async function setLimit(bytes: string): Promise<void> {
-    failure = await attempt(() => desk.api.files.setAutoFetch(Number(bytes)));
+    failure = await attempt(() => desk.api.setAutoFetch({ bytes: Number(bytes) }));
   }
 </script>
 

@@ -45,7 +45,7 @@
   }
 
   async function remove(passphrase: string): Promise<void> {
-    await desk.api.removePassphrase(passphrase);
+    await desk.api.removePassphrase({ passphrase });
     end(t("passphrase-removed"));
   }
 

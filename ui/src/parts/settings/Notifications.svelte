@@ -31,7 +31,7 @@
   }
 
   async function mute(untilMs: number | null): Promise<void> {
-    failure = await attempt(() => desk.api.mute(untilMs));
+    failure = await attempt(() => desk.api.mute({ untilMs }));
   }
 
   function tomorrowMorning(): number {

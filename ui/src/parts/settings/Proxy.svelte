@@ -24,7 +24,7 @@
   });
 
   async function set(url: string | null): Promise<void> {
-    failure = await attempt(() => desk.api.reach.setProxy(url));
+    failure = await attempt(() => desk.api.setProxy({ url }));
     if (failure === null) typed = "";
     field?.focus();
   }

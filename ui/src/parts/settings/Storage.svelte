@@ -14,7 +14,7 @@
   import Section from "./Section.svelte";
 
   const desk = useDesk();
-  const { files } = desk.api;
+  const { api } = desk;
   /** Null while the app measures them or drops copies. */
   let groups = $state.raw<GroupStorage[] | null>(null);
   let freedBytes = $state<number | null>(null);
@@ -30,23 +30,23 @@
     groups = null;
     failure = await attempt(async () => {
       freedBytes = (await free?.()) ?? null;
-      ({ groups } = await files.storage());
+      ({ groups } = await api.storage());
     });
   }
 
   async function switchKeepOnce(on: boolean): Promise<void> {
     if (on) asking = "keepOnce";
-    else failure = await attempt(() => files.setKeepOnce(false));
+    else failure = await attempt(() => api.setKeepOnce({ on: false }));
   }
 
   async function keepOnce(): Promise<void> {
-    await files.setKeepOnce(true);
+    await api.setKeepOnce({ on: true });
     // Hashing a year of photos takes minutes, so the dialog doesn't wait for it.
-    void measure(files.dropDueCopies);
+    void measure(api.dropDueCopies);
   }
 
   async function freeAll(): Promise<void> {
-    await measure(async () => (await files.freeSpace()).freedBytes);
+    await measure(async () => (await api.freeFileSpace()).freedBytes);
   }
 
   function factsOf(group: string): string {

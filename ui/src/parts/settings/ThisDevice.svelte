@@ -24,7 +24,7 @@
   let failure = $state.raw<AppError | null>(null);
 
   async function set(receipts: ReceiptChoice): Promise<void> {
-    failure = await attempt(() => desk.api.conversation.setReceipts(receipts));
+    failure = await attempt(() => desk.api.setReceipts({ receipts }));
   }
 </script>
 
