@@ -73,7 +73,7 @@ impl Connection {
     /// # Errors
     ///
     /// `profile-missing`, `profile-in-use`, `locked`, `passphrase-needed`, `api-unavailable` (with
-    /// the reason `outdated` if the holder is older than this program), and what keeps the profile
+    /// the reason `outdatedDaemon` if the holder is older than this program), and what keeps the profile
     /// or its keys from being opened.
     pub async fn open(setup: Setup, ask_passphrase: PassphraseSource) -> Result<Self, Error> {
         profile::check_name(&setup.profile)?;
@@ -331,7 +331,7 @@ pub(super) async fn acquire(
                     Ok(Ok(Holder::Leaving) | Err(_)) | Err(_) => {}
                     // The app and the daemon never call another holder, whatever its version.
                     Ok(Ok(Holder::Outdated)) if setup.mode != Mode::Resident => {
-                        return Err(unavailable("outdated"));
+                        return Err(unavailable("outdatedDaemon"));
                     }
                     Ok(Ok(_)) => return Ok(Acquired::Held(channel, in_use)),
                 }

@@ -111,7 +111,7 @@ async fn connect_to_holder(answer: Value, mode: Mode) -> (Result<(), Error>, Vec
 #[tokio::test(flavor = "multi_thread")]
 async fn an_outdated_holder_gets_no_command() {
     let refusal = |error: Error| json!({ "error": { "data": error } });
-    let outdated = Error::new(ErrorCode::ApiUnavailable).with_reason("outdated");
+    let outdated = Error::new(ErrorCode::ApiUnavailable).with_reason("outdatedDaemon");
     for answer in [
         // A holder without the method refuses it in one of three ways.
         refusal(crate::error::invalid("method")),
