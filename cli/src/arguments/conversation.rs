@@ -98,7 +98,7 @@ impl Lifetime {
 /// Which receipts a device sends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum ReceiptKind {
-    /// None. Senders with release 0.2 then can't resend what the relay loses.
+    /// None. Senders then don't see whether their messages were delivered.
     Off,
     /// That a message is stored here.
     Delivery,

@@ -13,7 +13,7 @@ pub(crate) struct RelayList {
     relays: Vec<RelayReport>,
     /// The members whose release uses only one relay.
     old_members: Vec<String>,
-    /// The members that run release 0.1, or haven't been heard from.
+    /// The members that have announced nothing.
     unannounced_members: Vec<String>,
 }
 

@@ -66,7 +66,7 @@ fn only_the_groups_with_the_name_are_opened() {
 fn an_outdated_or_damaged_index_is_rebuilt() {
     let folder = tempfile::tempdir().unwrap();
     let (folder, _relay) = (folder.path(), create_groups(folder.path()));
-    // An earlier release renames a group without updating the index.
+    // As if the group had been renamed without updating the index.
     let outdated = fs::read(index(folder)).unwrap();
     rename(folder, "3", "Office");
     fs::write(index(folder), &outdated).unwrap();

@@ -1,8 +1,8 @@
 //! Finds a group's images, and combines those that were sent together into albums.
 //!
-//! Each photo is a separate message, so it has its own thumbnail, can be replied to or deleted, and
-//! is shown by older releases. An album is a run of such messages that one device sent in quick
-//! succession. Only its first photo may have a caption or be a reply. A video counts as a photo.
+//! Each photo is a separate message, so it has its own thumbnail and can be replied to or deleted.
+//! An album is a run of such messages that one device sent in quick succession. Only its first photo
+//! may have a caption or be a reply. A video counts as a photo.
 
 use std::collections::BTreeSet;
 

@@ -22,7 +22,7 @@ use crate::view::DeviceProtection;
 #[derive(Clone)]
 pub(crate) struct ListedPhone {
     pub(crate) name: String,
-    /// Survives renaming it and pairing it again. Computers of release 0.3 or earlier send none.
+    /// Survives renaming it and pairing it again. It is optional in a device info.
     pub(crate) id: Option<u64>,
 }
 

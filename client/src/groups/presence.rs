@@ -174,7 +174,7 @@ impl Presence {
         if waiting.is_empty() {
             return Ok(waiting);
         }
-        // A member on release 0.1 never downloads files.
+        // A member that hasn't announced files never downloads them.
         let mut able = self.scope.engine.capabilities().await?;
         able.retain(|_, stated| stated.features & Capabilities::FILES != 0);
         let now_ms = self.scope.context.now_ms();

@@ -28,7 +28,7 @@ pub(super) struct Hosts<'a> {
     embedded: &'a EmbeddedRelay,
     /// The embedded relay's address, while it is off.
     pub(super) stopped: Option<RelayAddress>,
-    /// A founder of release 0.2 says that it runs the home relay, but doesn't list it.
+    /// Whether a member says that it runs the home relay, even if it hasn't listed it.
     has_home_owner: bool,
 }
 

@@ -15,7 +15,7 @@ pub struct GroupRelaysView {
     pub relays: Vec<GroupRelayView>,
     /// The names of the members whose release uses only one relay.
     pub old_members: Vec<String>,
-    /// The names of the members that may be that old: they run release 0.1, or have been silent.
+    /// The names of the members that may be that old: they have announced nothing.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[ts(as = "Option<Vec<String>>", optional)]
     pub unannounced_members: Vec<String>,

@@ -21,7 +21,7 @@ pub(super) enum FolderProblem {
 }
 
 impl FolderProblem {
-    /// The API has promised three reasons, so the others are kinds of one of them.
+    /// The API has three reasons, so the others are kinds of one of them.
     pub(super) fn to_error(&self, folder: &Path) -> Error {
         let mut error = match self {
             Self::Missing => folder_unusable("folderMissing"),

@@ -124,7 +124,7 @@ pub(super) fn transfer_view(status: Status) -> TransferView {
         }
         State::Waiting(cause) => {
             wait = Some(wait_view(cause));
-            // The released `TransferWait` enum has no variant for these causes, so report them here.
+            // `TransferWait` has no variant for these causes, so report them here.
             failure = match &status.awaited_member {
                 Some(name) => Some(Error::awaited_member(name.as_str())),
                 None => (cause == Wait::RelayStorage).then(Error::relay_storage),
