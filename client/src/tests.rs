@@ -542,9 +542,10 @@ impl App {
 
     /// Protects the keys with a passphrase, and returns the arguments of `unlock`.
     async fn set_passphrase(&self) -> serde_json::Value {
-        let args = serde_json::json!({ "current": "", "passphrase": "a long enough passphrase" });
-        self.json("change_passphrase", args.clone()).await;
-        args
+        let passphrase = "a long enough passphrase";
+        let args = serde_json::json!({ "current": "", "passphrase": passphrase });
+        self.json("change_passphrase", args).await;
+        serde_json::json!({ "passphrase": passphrase })
     }
 
     async fn link(&self, group: &str) -> String {
