@@ -416,10 +416,8 @@ async fn hanging_service_delays_no_message_and_retry_after_is_obeyed() {
     // Nothing settles while the request hangs.
     let meanwhile = async {
         until("the request", || !rig.server.is_idle()).await;
-        rig.page
-            .phone
-            .write(&rig.page.group, "from the phone")
-            .await;
+        let text = json!({ "type": "text", "text": "from the phone" });
+        rig.page.ask(text).await;
         rig.send("second").await;
         let has_all = async || texts_in(&rig.page.tail().await).len() == 3;
         until_async("both messages reach the phone", has_all).await;
