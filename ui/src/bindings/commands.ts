@@ -45,7 +45,6 @@ import type { MarkRead } from "./MarkRead";
 import type { MemberIn } from "./MemberIn";
 import type { MessageIn } from "./MessageIn";
 import type { MessagePage } from "./MessagePage";
-import type { MessageText } from "./MessageText";
 import type { MessageView } from "./MessageView";
 import type { MessagesIn } from "./MessagesIn";
 import type { Mute } from "./Mute";
@@ -174,8 +173,6 @@ export interface Commands {
   sendMessageTo: Command<SendMessageTo, SentMessage>;
   /** Returns the latest messages, or those before a position, oldest first. */
   messages: Command<ReadMessages, MessagePage>;
-  /** Returns the full text of a message. */
-  messageText: Command<MessageIn, MessageText>;
   /** Deletes a message on this device. */
   deleteMessage: Command<MessageIn, void>;
   /** Sets this device's reaction to a message, or removes it if `emoji` is absent. */
@@ -522,7 +519,6 @@ export const makeCommands = (call: <Answer>(command: CommandName, args: object) 
   sendMessage: (args) => call("send_message", args),
   sendMessageTo: (args) => call("send_message_to", args),
   messages: (args) => call("messages", args),
-  messageText: (args) => call("message_text", args),
   deleteMessage: (args) => call("delete_message", args),
   react: (args) => call("react", args),
   editMessage: (args) => call("edit_message", args),

@@ -109,7 +109,6 @@ export type * from "./MemberIn";
 export type * from "./MemberView";
 export type * from "./MessageIn";
 export type * from "./MessagePage";
-export type * from "./MessageText";
 export type * from "./MessageView";
 export type * from "./MessagesChanged";
 export type * from "./MessagesIn";

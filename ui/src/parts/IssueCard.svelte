@@ -45,7 +45,7 @@
     onended();
   }
 
-  async function run(work: () => Promise<void>, spoken: string): Promise<void> {
+  async function run(work: () => Promise<unknown>, spoken: string): Promise<void> {
     const [ended, told] = [issue, onended];
     busy = true;
     failure = await attempt(work);

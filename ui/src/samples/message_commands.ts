@@ -5,7 +5,6 @@ import type { IssuePage } from "../bindings/IssuePage";
 import type { MessageView } from "../bindings/MessageView";
 import type { MessagePage } from "../bindings/MessagePage";
 import type { SearchPage } from "../bindings/SearchPage";
-import { plainText } from "../content";
 import { addressOf } from "./addressing";
 import { type Args, refusal, type SampleState } from "./app";
 import { quoteOf } from "./conversation";
@@ -29,10 +28,6 @@ export function messageCommands(app: SampleState) {
     },
     retry_message: ({ group: id, id: message }: Args) => retry(app, String(id), message),
     delete_message: ({ group: id, position }: Args) => app.erase(String(id), Number(position)),
-    message_text: ({ group: id, position }: Args) => {
-      const row = app.rows(id).find((one) => one.position === position);
-      return { text: (row && plainText(row)) ?? "" };
-    },
     save_draft: ({ group: id, text }: Args) => app.change(String(id), { draft: String(text) }),
     showing: ({ group: id, issues }: Args) => {
       app.shown.push(id === null ? null : String(id));
