@@ -84,11 +84,6 @@ pub mod event {
     pub use crate::view::event::*;
 }
 
-/// Normalises passphrases that are typed or read from a file.
-pub mod passphrase {
-    pub use crate::profile::passphrase::prepare;
-}
-
 /// What a message contains, as all front ends display it.
 pub mod timeline {
     pub use crate::view::timeline::Content;

@@ -1,7 +1,7 @@
 //! Locates and creates profiles.
 
 pub(crate) mod keys;
-pub(crate) mod passphrase;
+pub mod passphrase;
 pub(crate) mod settings;
 pub(crate) mod setup;
 
