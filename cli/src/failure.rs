@@ -1,6 +1,8 @@
 //! A failed command: a code and an exit code for scripts, three sentences for people.
 
 pub(crate) mod codes;
+#[cfg(test)]
+mod tests;
 
 use std::{fmt, io};
 

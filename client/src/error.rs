@@ -11,6 +11,8 @@ mod groups;
 mod links;
 mod path;
 mod profile;
+#[cfg(test)]
+mod tests;
 
 use std::collections::BTreeMap;
 use std::{fmt, io};
