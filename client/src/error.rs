@@ -6,10 +6,10 @@
 //! logged.
 
 mod by_code;
+mod connection;
 mod files;
 mod groups;
 mod links;
-mod path;
 mod profile;
 #[cfg(test)]
 mod tests;
@@ -22,10 +22,10 @@ use sealpost_protocol::address::RelayAddress;
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
+pub(crate) use self::connection::session_fault;
 pub(crate) use self::files::{
     destination_not_unicode, folder_unusable, no_relay, not_forwarded, spool_lost, write_error,
 };
-pub(crate) use self::path::session_fault;
 
 /// Why a command failed, or what keeps something from working.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
