@@ -5,7 +5,6 @@
 //! carries a key, a name, an address or a text, and a path only in [`Error::path`], which is never
 //! logged.
 
-mod by_code;
 mod connection;
 mod files;
 mod groups;
@@ -15,17 +14,13 @@ mod profile;
 mod tests;
 
 use std::collections::BTreeMap;
-use std::{fmt, io};
+use std::fmt;
 
-use sealpost_engine::core::status::{ConnectFailure, Connection};
-use sealpost_protocol::address::RelayAddress;
 use serde::{Deserialize, Serialize};
 use ts_rs::TS;
 
-pub(crate) use self::connection::session_fault;
-pub(crate) use self::files::{
-    destination_not_unicode, folder_unusable, no_relay, not_forwarded, spool_lost, write_error,
-};
+pub(crate) use self::connection::{connection_error, session_fault};
+pub(crate) use self::files::{destination_not_unicode, spool_lost, write_error};
 
 /// Why a command failed, or what keeps something from working.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize, TS)]
@@ -309,6 +304,29 @@ pub enum ErrorCode {
     WormholeProblem,
 }
 
+impl ErrorCode {
+    pub(crate) fn because(self, reason: &str) -> Error {
+        Error::new(self).with_reason(reason)
+    }
+
+    /// An error whose reason is also its argument `kind`.
+    pub(crate) fn of_kind(self, kind: &str) -> Error {
+        self.because(kind).with_word("kind", kind)
+    }
+
+    fn in_part(self, part: &str, reason: &str) -> Error {
+        self.because(reason).with_word("part", part)
+    }
+
+    fn with_number(self, name: &str, number: impl TryInto<u64>) -> Error {
+        Error::new(self).with_number(name, number)
+    }
+
+    fn with_versions(self, found: impl TryInto<u64>, known: impl TryInto<u64>) -> Error {
+        self.with_number("found", found).with_number("known", known)
+    }
+}
+
 impl Error {
     /// An error whose sentences need nothing.
     pub fn new(code: ErrorCode) -> Self {
@@ -343,54 +361,25 @@ impl Error {
         self
     }
 
-    /// Puts the name of a library error's variant in front of the reason: `Token(Check)` becomes
-    /// `token.check` in two calls. The names are stable because the libraries' enums are.
-    #[must_use]
-    pub(crate) fn caused_by(mut self, cause: impl fmt::Debug) -> Self {
-        let mut name = format!("{cause:?}");
-        name.truncate(name.find(['(', ' ']).unwrap_or(name.len()));
-        if let Some(first) = name.get_mut(..1) {
-            first.make_ascii_lowercase();
-        }
-        self.reason = match self.reason.as_str() {
-            "" => name,
-            inner => format!("{name}.{inner}"),
-        };
+    /// Qualifies the reason, as `full` becomes `storage.full`.
+    pub(crate) fn within(mut self, scope: &str) -> Self {
+        self.reason = format!("{scope}.{}", self.reason);
         self
     }
 
-    fn with_versions(self, found: impl TryInto<u64>, known: impl TryInto<u64>) -> Self {
-        self.with_number("found", found).with_number("known", known)
+    fn with_system(self, words: impl fmt::Display) -> Self {
+        self.with_word("system", words)
     }
 
-    fn with_system(self, kind: io::ErrorKind) -> Self {
-        self.with_word("system", kind)
-    }
-}
-
-/// Why a connection to a relay isn't there, unless it is only starting.
-pub(crate) fn connection_error(
-    connection: Connection,
-    relay: Option<&RelayAddress>,
-) -> Option<Error> {
-    match connection {
-        Connection::Connecting
-        | Connection::Connected
-        | Connection::Disconnected(None | Some(ConnectFailure::NoHandler)) => None,
-        Connection::Disconnected(Some(failure)) => Some(match relay {
-            Some(relay) => Error::from(failure).at_relay(relay),
-            None => failure.into(),
-        }),
-        Connection::RelayVersionUnsupported { min, max } => {
-            let error = Error::new(ErrorCode::RelayUnreachable).with_reason("version");
-            Some(error.with_number("min", min).with_number("max", max))
-        }
+    fn with_path(mut self, path: impl fmt::Display) -> Self {
+        self.path = Some(path.to_string());
+        self
     }
 }
 
 /// An addressee of a message is no longer in the group.
 pub(crate) fn addressee_gone() -> Error {
-    Error::new(ErrorCode::MemberUnknown).with_reason("toGone")
+    ErrorCode::MemberUnknown.because("toGone")
 }
 
 /// Converts the error of sending. The engine finds no member only if an addressee is gone.
@@ -403,12 +392,18 @@ pub(crate) fn not_sent(error: impl Into<Error>) -> Error {
 
 /// Returns `invalid-request` with a reason that names the faulty part of the request.
 pub(crate) fn invalid(reason: &str) -> Error {
-    Error::new(ErrorCode::InvalidRequest).with_reason(reason)
+    ErrorCode::InvalidRequest.because(reason)
 }
 
 impl From<ErrorCode> for Error {
     fn from(code: ErrorCode) -> Self {
         Self::new(code)
+    }
+}
+
+impl fmt::Display for ErrorCode {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.serialize(formatter)
     }
 }
 
@@ -425,7 +420,7 @@ impl fmt::Debug for Error {
 
 impl fmt::Display for Error {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{:?}", self.code)
+        write!(formatter, "{}", self.code)
     }
 }
 

@@ -1,24 +1,34 @@
-//! Connection errors that are caused by a proxy or a reverse proxy.
+//! Errors of connections to relays, including those that a proxy or a reverse proxy causes.
 
-use sealpost_engine::link::RelayUrl;
+use sealpost_engine::core::status::{ConnectFailure, Connection};
+use sealpost_engine::link::{LinkFailure, RelayUrl};
 use sealpost_engine::net::{PathFault, path_fault};
 use sealpost_protocol::address::RelayAddress;
 
-use super::{Error, ErrorCode};
+use super::{Error, ErrorCode as E};
 
 /// The port that sessions fall back to.
 const HTTPS_PORT: u16 = 443;
 
+impl From<ConnectFailure> for Error {
+    fn from(failure: ConnectFailure) -> Self {
+        E::RelayUnreachable.because(failure.code())
+    }
+}
+
+impl From<LinkFailure> for Error {
+    fn from(failure: LinkFailure) -> Self {
+        E::CodeRelayUnreached.of_kind(failure.code())
+    }
+}
+
 impl From<PathFault> for Error {
     fn from(fault: PathFault) -> Self {
-        let side = if fault.is_of_proxy() {
-            "proxy"
-        } else {
-            "server"
-        };
-        Self::new(ErrorCode::PathBlocked)
-            .with_word("kind", fault.code())
-            .with_reason(&format!("{side}.{}", fault.code()))
+        let error = E::PathBlocked.of_kind(fault.code());
+        match fault.is_of_proxy() {
+            true => error.within("proxy"),
+            false => error.within("server"),
+        }
     }
 }
 
@@ -26,8 +36,8 @@ impl Error {
     /// Replaces an error about the web port at `url` with its cause, if a proxy is known to be it.
     #[must_use]
     pub fn at_web_port(self, url: &RelayUrl) -> Self {
-        let is_about_path = self.code == ErrorCode::CodeRelayUnreached
-            || (self.code == ErrorCode::LinkProblem && self.reason == "misbehaves");
+        let is_about_path = self.code == E::CodeRelayUnreached
+            || (self.code == E::LinkProblem && self.reason == "misbehaves");
         let fault = path_fault(url.host(), url.port()).filter(|_| is_about_path);
         fault.map_or(self, Self::from)
     }
@@ -35,10 +45,30 @@ impl Error {
     /// The same for an error about a session with `relay`.
     #[must_use]
     pub(crate) fn at_relay(self, relay: &RelayAddress) -> Self {
-        let is_unreached = self.code == ErrorCode::RelayUnreachable
+        let is_unreached = self.code == E::RelayUnreachable
             && matches!(self.reason.as_str(), "noAnswer" | "refused");
         let fault = session_fault(relay, self.reason == "noAnswer").filter(|_| is_unreached);
         fault.map_or(self, Self::from)
+    }
+}
+
+/// Why a connection to a relay isn't there, unless it is only starting.
+pub(crate) fn connection_error(
+    connection: Connection,
+    relay: Option<&RelayAddress>,
+) -> Option<Error> {
+    match connection {
+        Connection::Connecting
+        | Connection::Connected
+        | Connection::Disconnected(None | Some(ConnectFailure::NoHandler)) => None,
+        Connection::Disconnected(Some(failure)) => Some(match relay {
+            Some(relay) => Error::from(failure).at_relay(relay),
+            None => failure.into(),
+        }),
+        Connection::RelayVersionUnsupported { min, max } => {
+            let error = E::RelayUnreachable.because("version");
+            Some(error.with_number("min", min).with_number("max", max))
+        }
     }
 }
 

@@ -1,53 +1,23 @@
-//! Errors of file transfers. Each uses the same string as its `kind` argument and its reason.
+//! Errors of file transfers, in a group or by a short code.
 
 use std::io;
 use std::path::PathBuf;
 
 use sealpost_engine::core::error::StorageFault;
+use sealpost_engine::transfer::by_code::FileFailure;
 use sealpost_engine::transfer::{Failure, SaveCause, SaveFault, SourceError, TransferError};
 use sealpost_protocol::limit;
 
-use super::{Error, ErrorCode};
-
-fn of_kind(code: ErrorCode, kind: &str) -> Error {
-    Error::new(code).with_word("kind", kind).with_reason(kind)
-}
-
-fn source(kind: &str) -> Error {
-    of_kind(ErrorCode::FileSourceUnusable, kind)
-}
-
-fn refused(kind: &str) -> Error {
-    of_kind(ErrorCode::FileRefused, kind)
-}
-
-fn unavailable(kind: &str) -> Error {
-    of_kind(ErrorCode::FileUnavailable, kind)
-}
+use super::{Error, ErrorCode as E};
 
 /// The session has no such spool, or a piece of it is missing.
 pub(crate) fn spool_lost() -> Error {
-    source("spoolLost")
-}
-
-/// The group has no relay to download from.
-pub(crate) fn no_relay() -> Error {
-    unavailable("noRelay")
+    E::FileSourceUnusable.of_kind("spoolLost")
 }
 
 /// The path to save to isn't valid Unicode, and so can't be recorded.
 pub(crate) fn destination_not_unicode() -> Error {
-    of_kind(ErrorCode::FileNotSaved, "nameNotUnicode")
-}
-
-/// The folder for automatic saving can't be used; `kind` says why.
-pub(crate) fn folder_unusable(kind: &str) -> Error {
-    of_kind(ErrorCode::FileNotSaved, kind)
-}
-
-/// A message's files can't be forwarded; `kind` says why.
-pub(crate) fn not_forwarded(kind: &str) -> Error {
-    unavailable(kind)
+    E::FileNotSaved.of_kind("nameNotUnicode")
 }
 
 /// A file in the profile can't be written.
@@ -60,10 +30,8 @@ pub(crate) fn write_error(error: io::Error) -> Error {
 
 impl From<SourceError> for Error {
     fn from(error: SourceError) -> Self {
-        let at = |kind, path: PathBuf| Self {
-            path: Some(path.display().to_string()),
-            ..source(kind)
-        };
+        let source = |kind| E::FileSourceUnusable.of_kind(kind);
+        let at = |kind, path: PathBuf| source(kind).with_path(path.display());
         match error {
             SourceError::Missing(path) => at("missing", path),
             SourceError::Unreadable(path, kind) => at("unreadable", path).with_system(kind),
@@ -83,53 +51,38 @@ impl From<SourceError> for Error {
     }
 }
 
-impl Error {
-    /// Why a transfer waits for a relay that answers.
-    pub(crate) fn relay_storage() -> Self {
-        refused("storage")
-    }
-
-    /// Names the member from which a transfer is to come.
-    pub(crate) fn awaited_member(name: &str) -> Self {
-        unavailable("awaitedMember").with_word("name", name)
-    }
-}
-
 impl From<SaveFault> for Error {
     fn from(fault: SaveFault) -> Self {
-        let not_saved = |kind| of_kind(ErrorCode::FileNotSaved, kind);
+        let not_saved = |kind| E::FileNotSaved.of_kind(kind);
         let error = match fault.cause {
             SaveCause::Unmounted => not_saved("driveUnmounted"),
             SaveCause::Full => not_saved("driveFull"),
             SaveCause::NoInodes => not_saved("noInodes"),
             SaveCause::TooLarge => not_saved("tooLargeForDrive"),
-            SaveCause::System(words) => not_saved("refused").with_word("system", words),
-            _ => ErrorCode::FileNotSaved.into(),
+            SaveCause::System(words) => not_saved("refused").with_system(words),
+            _ => E::FileNotSaved.into(),
         };
-        Self {
-            path: Some(fault.path),
-            ..error
-        }
+        error.with_path(fault.path)
     }
 }
 
 impl From<Failure> for Error {
     fn from(failure: Failure) -> Self {
         match failure {
-            Failure::SourceChanged => source("changed"),
-            Failure::SourceMissing => source("missing"),
-            Failure::SourceUnreadable => source("unreadable"),
-            Failure::Damaged => unavailable("damaged"),
-            Failure::Expired => unavailable("expired"),
-            Failure::Cancelled => unavailable("cancelled"),
-            Failure::Released => unavailable("released"),
-            Failure::Removed => unavailable("removed"),
-            Failure::RelayTooOld => refused("relayTooOld"),
-            Failure::FilesDisabled => refused("disabled"),
-            Failure::TooLarge => refused("tooLarge"),
-            Failure::Destination => ErrorCode::FileNotSaved.into(),
+            Failure::SourceChanged => E::FileSourceUnusable.of_kind("changed"),
+            Failure::SourceMissing => E::FileSourceUnusable.of_kind("missing"),
+            Failure::SourceUnreadable => E::FileSourceUnusable.of_kind("unreadable"),
+            Failure::Damaged => E::FileUnavailable.of_kind("damaged"),
+            Failure::Expired => E::FileUnavailable.of_kind("expired"),
+            Failure::Cancelled => E::FileUnavailable.of_kind("cancelled"),
+            Failure::Released => E::FileUnavailable.of_kind("released"),
+            Failure::Removed => E::FileUnavailable.of_kind("removed"),
+            Failure::RelayTooOld => E::FileRefused.of_kind("relayTooOld"),
+            Failure::FilesDisabled => E::FileRefused.of_kind("disabled"),
+            Failure::TooLarge => E::FileRefused.of_kind("tooLarge"),
+            Failure::Destination => E::FileNotSaved.into(),
             Failure::Storage => StorageFault::Unavailable.into(),
-            _ => Self::new(ErrorCode::Internal).caused_by(failure),
+            _ => E::Internal.into(),
         }
     }
 }
@@ -137,20 +90,41 @@ impl From<Failure> for Error {
 impl From<TransferError> for Error {
     fn from(error: TransferError) -> Self {
         match error {
-            TransferError::Unknown => ErrorCode::FileUnknown.into(),
+            TransferError::Unknown => E::FileUnknown.into(),
             TransferError::Failed(failure) => failure.into(),
             TransferError::Source(error) => error.into(),
-            TransferError::Destination(kind) => {
-                Self::new(ErrorCode::FileNotSaved).with_system(kind)
-            }
+            TransferError::Destination(kind) => Self::new(E::FileNotSaved).with_system(kind),
             TransferError::DiskFull => StorageFault::Full.into(),
             TransferError::CaptionTooLong => {
-                Self::new(ErrorCode::CaptionTooLong).with_number("max", limit::CAPTION_BYTES_MAX)
+                E::CaptionTooLong.with_number("max", limit::CAPTION_BYTES_MAX)
             }
-            TransferError::NotHere => unavailable("notHere"),
+            TransferError::NotHere => E::FileUnavailable.of_kind("notHere"),
             TransferError::Engine(error) => error.into(),
-            TransferError::RepliedMessageUnknown => ErrorCode::MessageUnknown.into(),
-            _ => Self::new(ErrorCode::Internal).caused_by(error),
+            TransferError::RepliedMessageUnknown => E::MessageUnknown.into(),
+            _ => E::Internal.into(),
+        }
+    }
+}
+
+impl From<FileFailure> for Error {
+    fn from(failure: FileFailure) -> Self {
+        match failure {
+            FileFailure::Declined => E::CodeRefusedThere.because("declined"),
+            FileFailure::CancelledByPeer => E::CodeRefusedThere.because("cancelledByPeer"),
+            FileFailure::FailedAtPeer => E::CodeRefusedThere.because("failedAtPeer"),
+            FileFailure::PeerDiskFull => E::CodeRefusedThere.because("peerDiskFull"),
+            FileFailure::Unreachable => E::CodeSilent.because("unreachable"),
+            FileFailure::ConnectionLost => E::CodeSilent.because("connectionLost"),
+            FileFailure::DiskFull => E::FileNotSaved.because("diskFull"),
+            FileFailure::Destination => E::FileNotSaved.because("destination"),
+            FileFailure::Source => Failure::SourceChanged.into(),
+            FileFailure::Damaged => E::CodeUnusable.because("filesDamaged"),
+            FileFailure::WrongDigest => E::CodeUnusable.because("wrongDigest"),
+            FileFailure::TooLarge => E::CodeUnusable
+                .because("tooLarge")
+                .with_number("max", limit::TRANSFER_ENTRIES_MAX)
+                .with_number("maxGib", limit::TRANSFER_BYTES_MAX >> 30),
+            _ => E::CodeUnusable.into(),
         }
     }
 }

@@ -5,9 +5,7 @@ use std::io;
 use sealpost_engine::core::conversation::ConversationError;
 use sealpost_engine::core::error::{EngineError, StorageFault};
 use sealpost_engine::core::relay_list::RelayListError;
-use sealpost_engine::core::status::ConnectFailure;
 use sealpost_engine::group::OpenError;
-use sealpost_engine::keys::KeyStoreError;
 use sealpost_protocol::address::AddressError;
 use sealpost_protocol::invitation::InvitationError;
 use sealpost_protocol::limit;
@@ -15,17 +13,11 @@ use sealpost_protocol::token::{TEXT_CHARS, TokenError};
 use sealpost_relay::key_file::KeyFileError;
 use sealpost_relay::{StartError, StoreOpenError};
 
-use super::{Error, ErrorCode};
-
-pub(super) fn storage_error(code: ErrorCode, fault: StorageFault) -> Error {
-    Error::new(code)
-        .with_word("kind", fault.code())
-        .caused_by(fault)
-}
+use super::{Error, ErrorCode as E, KeychainTrouble};
 
 impl From<StorageFault> for Error {
     fn from(fault: StorageFault) -> Self {
-        storage_error(ErrorCode::Storage, fault)
+        E::Storage.of_kind(fault.code())
     }
 }
 
@@ -33,43 +25,45 @@ impl From<OpenError> for Error {
     fn from(error: OpenError) -> Self {
         match error {
             OpenError::KeyStore(error) => error.into(),
-            OpenError::KeysMissing => Self::from(KeyStoreError::Damaged).with_reason(error.code()),
+            OpenError::KeysMissing => {
+                Self::from(KeychainTrouble::Damaged).with_reason("keysMissing")
+            }
             OpenError::Storage(fault) => fault.into(),
-            OpenError::StoreTooNew { found, known } => Self::new(ErrorCode::StoreTooNew)
-                .with_word("kind", "named")
-                .with_versions(found, known),
+            OpenError::StoreTooNew { found, known } => E::StoreTooNew
+                .with_versions(found, known)
+                .with_word("kind", "named"),
         }
     }
 }
 
 impl From<EngineError> for Error {
     fn from(error: EngineError) -> Self {
-        let with_max = |code, max: usize| Self::new(code).with_number("max", max);
         match error {
-            EngineError::InvalidRelayAddress => ErrorCode::RelayAddressInvalid.into(),
+            EngineError::InvalidRelayAddress => E::RelayAddressInvalid.into(),
             EngineError::Storage(fault) => fault.into(),
-            EngineError::Closed => ErrorCode::Closed.into(),
+            EngineError::Closed => E::Closed.into(),
             EngineError::NotMember { status } => {
-                Self::new(ErrorCode::NotMember).with_word("status", status.code())
+                Self::new(E::NotMember).with_word("status", status.code())
             }
-            EngineError::AlreadyInGroup => ErrorCode::AlreadyInGroup.into(),
-            EngineError::InvalidPairingToken => ErrorCode::InvitationIsOwn.into(),
-            EngineError::PairingClosed => ErrorCode::PairingClosed.into(),
-            EngineError::RemovedBefore => ErrorCode::RemovedBefore.into(),
-            EngineError::KeysMismatch => ErrorCode::KeysMismatch.into(),
-            EngineError::GroupFull { max } => with_max(ErrorCode::GroupFull, max),
-            EngineError::GroupWornOut { max } => with_max(ErrorCode::GroupWornOut, max),
-            EngineError::NotListed => ErrorCode::NotListed.into(),
-            EngineError::ManifestAwaited => ErrorCode::ManifestAwaited.into(),
-            EngineError::VersionsExhausted => ErrorCode::VersionsExhausted.into(),
-            EngineError::PayloadTooLarge { max } => with_max(ErrorCode::MessageTooLarge, max),
-            EngineError::StoreTooNew => Self::new(ErrorCode::StoreTooNew).caused_by(error),
+            EngineError::AlreadyInGroup => E::AlreadyInGroup.into(),
+            EngineError::InvalidPairingToken => E::InvitationIsOwn.into(),
+            EngineError::PairingClosed => E::PairingClosed.into(),
+            EngineError::RemovedBefore => E::RemovedBefore.into(),
+            EngineError::KeysMismatch => E::KeysMismatch.into(),
+            EngineError::GroupFull { max } => E::GroupFull.with_number("max", max),
+            EngineError::GroupWornOut { max } => E::GroupWornOut.with_number("max", max),
+            EngineError::NotListed => E::NotListed.into(),
+            EngineError::ManifestAwaited => E::ManifestAwaited.into(),
+            EngineError::VersionsExhausted => E::VersionsExhausted.into(),
+            EngineError::PayloadTooLarge { max } => E::MessageTooLarge.with_number("max", max),
+            EngineError::StoreTooNew => E::StoreTooNew.because("storeTooNew"),
             EngineError::GroupNameEmpty => {
-                with_max(ErrorCode::GroupNameInvalid, limit::NAME_BYTES_MAX)
+                E::GroupNameInvalid.with_number("max", limit::NAME_BYTES_MAX)
             }
-            EngineError::MemberNotFound => ErrorCode::MemberUnknown.into(),
-            EngineError::InvalidNamespace | EngineError::MessageHandlerAlreadySet => {
-                Self::new(ErrorCode::Internal).caused_by(error)
+            EngineError::MemberNotFound => E::MemberUnknown.into(),
+            EngineError::InvalidNamespace => E::Internal.because("invalidNamespace"),
+            EngineError::MessageHandlerAlreadySet => {
+                E::Internal.because("messageHandlerAlreadySet")
             }
         }
     }
@@ -79,37 +73,30 @@ impl From<ConversationError> for Error {
     fn from(error: ConversationError) -> Self {
         match error {
             ConversationError::Engine(error) => error.into(),
-            ConversationError::MessageUnknown => ErrorCode::MessageUnknown.into(),
-            ConversationError::NotAuthor => ErrorCode::MessageNotOwn.into(),
-            ConversationError::NotText => ErrorCode::MessageNotText.into(),
-            ConversationError::NotEmoji => ErrorCode::ReactionInvalid.into(),
-            ConversationError::NameTaken => ErrorCode::NameTaken.into(),
-            ConversationError::LifetimeOutOfRange => Self::new(ErrorCode::TimerInvalid)
+            ConversationError::MessageUnknown => E::MessageUnknown.into(),
+            ConversationError::NotAuthor => E::MessageNotOwn.into(),
+            ConversationError::NotText => E::MessageNotText.into(),
+            ConversationError::NotEmoji => E::ReactionInvalid.into(),
+            ConversationError::NameTaken => E::NameTaken.into(),
+            ConversationError::LifetimeOutOfRange => E::TimerInvalid
                 .with_number("min", limit::LIFETIME_S_MIN)
                 .with_number("max", limit::LIFETIME_S_MAX),
-            _ => Self::new(ErrorCode::Internal).caused_by(error),
+            _ => E::Internal.into(),
         }
     }
 }
 
 impl From<RelayListError> for Error {
     fn from(error: RelayListError) -> Self {
-        let needed = |reason| Self::new(ErrorCode::RelayNeeded).with_reason(reason);
-        let refused = |reason| Self::new(ErrorCode::NotAvailable).with_reason(reason);
+        let refused = |reason| E::NotAvailable.because(reason);
         match error {
             RelayListError::Engine(error) => error.into(),
-            RelayListError::Unknown => needed("notListed"),
-            RelayListError::LastRelay => needed("last"),
+            RelayListError::Unknown => E::RelayNeeded.because("notListed"),
+            RelayListError::LastRelay => E::RelayNeeded.because("last"),
             RelayListError::Hosted => refused("relayHosted"),
             RelayListError::Full { max } => refused("relaysFull").with_number("max", max),
-            _ => Self::new(ErrorCode::Internal).caused_by(error),
+            _ => E::Internal.into(),
         }
-    }
-}
-
-impl From<ConnectFailure> for Error {
-    fn from(failure: ConnectFailure) -> Self {
-        Self::new(ErrorCode::RelayUnreachable).caused_by(failure)
     }
 }
 
@@ -117,41 +104,48 @@ impl From<KeyFileError> for Error {
     fn from(error: KeyFileError) -> Self {
         match error {
             KeyFileError::Write(_) | KeyFileError::Read(io::ErrorKind::NotADirectory) => {
-                ErrorCode::RelayDataNotWritable.into()
+                E::RelayDataNotWritable.into()
             }
-            _ => Self::new(ErrorCode::RelayStoreUnusable)
-                .with_word("system", error)
-                .with_reason("key"),
+            _ => E::RelayStoreUnusable.because("key").with_system(error),
         }
+    }
+}
+
+impl From<StoreOpenError> for Error {
+    fn from(error: StoreOpenError) -> Self {
+        let reason = match error {
+            StoreOpenError::NotWritable(_) => return E::RelayDataNotWritable.into(),
+            StoreOpenError::InUse => "inUse",
+            StoreOpenError::Newer { .. } => "newer",
+            StoreOpenError::Outdated { .. } => "outdated",
+            StoreOpenError::Foreign => "foreign",
+            StoreOpenError::Damaged => "damaged",
+            StoreOpenError::Thread(_) => "thread",
+            StoreOpenError::Panicked => "panicked",
+            StoreOpenError::Database(_) => "database",
+        };
+        E::RelayStoreUnusable.because(reason).with_system(error)
     }
 }
 
 impl From<StartError> for Error {
     fn from(error: StartError) -> Self {
         let at = |code, port| Self::new(code).with_word("listener", port);
+        let listen = |code, port| at(code, port).with_reason("listen").with_system(&error);
         match error {
             StartError::PortInUse { port, number } => {
-                at(ErrorCode::RelayPortInUse, port).with_number("port", number)
+                at(E::RelayPortInUse, port).with_number("port", number)
             }
             StartError::PortForbidden { port, number } => {
-                at(ErrorCode::RelayPortForbidden, port).with_number("port", number)
+                at(E::RelayPortForbidden, port).with_number("port", number)
             }
-            StartError::Store(StoreOpenError::NotWritable(_)) => {
-                ErrorCode::RelayDataNotWritable.into()
-            }
-            StartError::Store(error) => Self::new(ErrorCode::RelayStoreUnusable)
-                .with_word("system", error)
-                .caused_by(error),
+            StartError::Store(error) => error.into(),
             StartError::AddressUnavailable { port } => {
-                let unavailable =
-                    at(ErrorCode::RelayAddressInvalid, port).with_word("part", "host");
-                unavailable.with_word("system", error).with_reason("listen")
+                listen(E::RelayAddressInvalid, port).with_word("part", "host")
             }
-            StartError::Listen { port, .. } => at(ErrorCode::Internal, port)
-                .with_word("system", error)
-                .with_reason("listen"),
+            StartError::Listen { port, .. } => listen(E::Internal, port),
             StartError::Config(_) | StartError::Certificate(_) | StartError::WebOpen => {
-                Self::new(ErrorCode::Internal).with_word("system", error)
+                Self::new(E::Internal).with_system(error)
             }
         }
     }
@@ -159,44 +153,47 @@ impl From<StartError> for Error {
 
 impl From<AddressError> for Error {
     fn from(error: AddressError) -> Self {
-        let part = match error {
-            AddressError::Empty => "empty",
-            AddressError::Scheme => "scheme",
-            AddressError::KeyMissing | AddressError::Key | AddressError::WeakKey => "key",
-            AddressError::Host => "host",
-            AddressError::ReceivePort | AddressError::PushPort => "port",
-            AddressError::Character => "wrapped",
-            AddressError::Path
-            | AddressError::PercentEncoding
-            | AddressError::Query
-            | AddressError::Fragment => "query",
-            AddressError::TooLong { .. } => "length",
+        let (reason, part) = match error {
+            AddressError::Empty => ("empty", "empty"),
+            AddressError::TooLong { .. } => ("tooLong", "length"),
+            AddressError::Character => ("character", "wrapped"),
+            AddressError::PercentEncoding => ("percentEncoding", "query"),
+            AddressError::Scheme => ("scheme", "scheme"),
+            AddressError::KeyMissing => ("keyMissing", "key"),
+            AddressError::Key => ("key", "key"),
+            AddressError::WeakKey => ("weakKey", "key"),
+            AddressError::Host => ("host", "host"),
+            AddressError::ReceivePort => ("receivePort", "port"),
+            AddressError::PushPort => ("pushPort", "port"),
+            AddressError::Path => ("path", "query"),
+            AddressError::Query => ("query", "query"),
+            AddressError::Fragment => ("fragment", "query"),
         };
-        Self::new(ErrorCode::RelayAddressInvalid)
-            .with_word("part", part)
-            .caused_by(error)
+        E::RelayAddressInvalid.in_part(part, reason)
     }
 }
 
 impl From<InvitationError> for Error {
     fn from(error: InvitationError) -> Self {
-        let code = ErrorCode::InvitationInvalid;
-        let part = |part| Self::new(code).with_word("part", part);
-        let found = match error {
-            InvitationError::Empty => part("empty"),
-            InvitationError::TooLong { .. } => part("length"),
-            InvitationError::TokenMissing => part("token"),
+        use InvitationError::Token;
+        let fault = |part, reason| E::InvitationInvalid.in_part(part, reason);
+        match error {
+            InvitationError::Empty => fault("empty", "empty"),
+            InvitationError::TooLong { .. } => fault("length", "tooLong"),
+            InvitationError::TokenMissing => fault("token", "tokenMissing"),
             InvitationError::Address(error) => Self {
-                code,
-                ..error.into()
+                code: E::InvitationInvalid,
+                ..Self::from(error).within("address")
             },
-            InvitationError::Token(error @ TokenError::Appended) => part("query").caused_by(error),
-            InvitationError::Token(error @ TokenError::Length { chars }) => part("token")
+            Token(TokenError::Empty) => fault("token", "token.empty"),
+            Token(TokenError::Prefix) => fault("token", "token.prefix"),
+            Token(TokenError::Appended) => fault("query", "token.appended"),
+            Token(TokenError::Character) => fault("token", "token.character"),
+            Token(TokenError::Length { chars }) => fault("token", "token.length")
                 .with_number("found", chars)
-                .with_number("needed", TEXT_CHARS)
-                .caused_by(error),
-            InvitationError::Token(error) => part("token").caused_by(error),
-        };
-        found.caused_by(error)
+                .with_number("needed", TEXT_CHARS),
+            Token(TokenError::Check) => fault("token", "token.check"),
+            Token(TokenError::WeakKey) => fault("token", "token.weakKey"),
+        }
     }
 }

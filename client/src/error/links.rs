@@ -1,95 +1,80 @@
 //! Errors of links, typed codes and wormholes.
 
-use std::fmt;
-
 use sealpost_engine::core::error::StorageFault;
 use sealpost_engine::core::hand_over::HandOverEnd;
 use sealpost_engine::core::wormhole::WormholeTrouble;
-use sealpost_engine::link::{
-    LinkEnd, LinkFailure, LinkTrouble, LinksError, LinksOpenError, RelayUrlError,
-};
+use sealpost_engine::link::{LinkEnd, LinkTrouble, LinksError, LinksOpenError, RelayUrlError};
+use sealpost_engine::transfer::by_code::Status;
 use sealpost_engine::wormhole::{WormholesError, WormholesOpenError, WormholesTrouble};
 use sealpost_protocol::link::code::CodeError as LinkCodeError;
 use sealpost_protocol::wormhole::code::CodeError;
+use sealpost_protocol::wormhole::uri::UriError;
 
-use super::groups::storage_error;
-use super::{Error, ErrorCode};
-
-fn link_problem(cause: impl fmt::Debug) -> Error {
-    Error::new(ErrorCode::LinkProblem).caused_by(cause)
-}
-
-fn wormhole_problem(cause: impl fmt::Debug) -> Error {
-    Error::new(ErrorCode::WormholeProblem).caused_by(cause)
-}
+use super::{Error, ErrorCode as E};
 
 impl From<LinksOpenError> for Error {
     fn from(error: LinksOpenError) -> Self {
-        let named = |code, kind| Self::new(code).with_word("kind", kind).caused_by(error);
         match error {
             LinksOpenError::KeyStore(error) => error.into(),
-            LinksOpenError::KeyMissing => named(ErrorCode::PhonesLost, "keyMissing"),
-            LinksOpenError::Storage(fault @ StorageFault::Damaged) => {
-                storage_error(ErrorCode::PhonesLost, fault)
-            }
-            LinksOpenError::Storage(fault) => storage_error(ErrorCode::PhonesUnusable, fault),
-            LinksOpenError::StoreTooNew { .. } => named(ErrorCode::PhonesUnusable, "tooNew"),
+            LinksOpenError::KeyMissing => E::PhonesLost.of_kind("keyMissing"),
+            LinksOpenError::Storage(StorageFault::Damaged) => E::PhonesLost.of_kind("damaged"),
+            LinksOpenError::Storage(fault) => E::PhonesUnusable.of_kind(fault.code()),
+            LinksOpenError::StoreTooNew { .. } => E::PhonesUnusable
+                .because("storeTooNew")
+                .with_word("kind", "tooNew"),
         }
     }
 }
 
 impl From<LinksError> for Error {
     fn from(error: LinksError) -> Self {
+        let problem = |reason| E::LinkProblem.because(reason);
         match error {
-            LinksError::Storage(fault) => storage_error(ErrorCode::PhonesUnusable, fault),
-            LinksError::Closed => ErrorCode::Closed.into(),
-            LinksError::UnknownLink | LinksError::Ended => {
-                Self::new(ErrorCode::PhoneUnknown).caused_by(error)
-            }
-            LinksError::StillPairing | LinksError::NotPairing | LinksError::NoDigits => {
-                Self::new(ErrorCode::PhonePairingOver).caused_by(error)
-            }
-            LinksError::TooMany { max } => {
-                Self::new(ErrorCode::PhonesTooMany).with_number("max", max)
-            }
-            LinksError::NameEmpty => ErrorCode::NameEmpty.into(),
+            LinksError::Storage(fault) => E::PhonesUnusable.of_kind(fault.code()),
+            LinksError::Closed => E::Closed.into(),
+            LinksError::UnknownLink => E::PhoneUnknown.because("unknownLink"),
+            LinksError::Ended => E::PhoneUnknown.because("ended"),
+            LinksError::StillPairing => E::PhonePairingOver.because("stillPairing"),
+            LinksError::NotPairing => E::PhonePairingOver.because("notPairing"),
+            LinksError::NoDigits => E::PhonePairingOver.because("noDigits"),
+            LinksError::TooMany { max } => E::PhonesTooMany.with_number("max", max),
+            LinksError::NameEmpty => E::NameEmpty.into(),
             LinksError::Code(error) => error.into(),
             LinksError::RelayUrl(error) => error.into(),
-            LinksError::NotEnded => link_problem(error),
-            LinksError::OutboxFull { max } => link_problem(error).with_number("max", max),
-            LinksError::TooLarge { max } => {
-                Self::new(ErrorCode::MessageTooLarge).with_number("max", max)
-            }
+            LinksError::NotEnded => problem("notEnded"),
+            LinksError::OutboxFull { max } => problem("outboxFull").with_number("max", max),
+            LinksError::TooLarge { max } => E::MessageTooLarge.with_number("max", max),
         }
     }
 }
 
 impl From<LinkCodeError> for Error {
     fn from(error: LinkCodeError) -> Self {
-        link_problem(error).caused_by(format_args!("code"))
+        E::LinkProblem.because(match error {
+            LinkCodeError::Empty => "code.empty",
+            LinkCodeError::Address => "code.address",
+            LinkCodeError::Page => "code.page",
+            LinkCodeError::NoFragment => "code.noFragment",
+            LinkCodeError::Version => "code.version",
+            LinkCodeError::Id => "code.id",
+            LinkCodeError::Key => "code.key",
+            LinkCodeError::Expiry => "code.expiry",
+            LinkCodeError::Repeated => "code.repeated",
+        })
     }
 }
 
 impl From<RelayUrlError> for Error {
     fn from(error: RelayUrlError) -> Self {
-        Self::new(ErrorCode::CodeRelayInvalid).with_word("part", error.code())
-    }
-}
-
-impl From<LinkFailure> for Error {
-    fn from(failure: LinkFailure) -> Self {
-        Self::new(ErrorCode::CodeRelayUnreached)
-            .with_word("kind", failure.code())
-            .caused_by(failure)
+        Self::new(E::CodeRelayInvalid).with_word("part", error.code())
     }
 }
 
 impl From<LinkEnd> for Error {
     fn from(end: LinkEnd) -> Self {
         match end {
-            LinkEnd::ByPeer | LinkEnd::ClaimsClosed => link_problem(end),
-            LinkEnd::Pairing(failure) => link_problem(failure),
-            LinkEnd::Storage(fault) => storage_error(ErrorCode::PhonesUnusable, fault),
+            LinkEnd::Storage(fault) => E::PhonesUnusable.of_kind(fault.code()),
+            _ => E::LinkProblem.because(end.code()),
         }
     }
 }
@@ -98,88 +83,112 @@ impl From<LinkTrouble> for Error {
     fn from(trouble: LinkTrouble) -> Self {
         match trouble {
             LinkTrouble::NotReached(failure) => failure.into(),
-            LinkTrouble::Storage(fault) => storage_error(ErrorCode::PhonesUnusable, fault),
-            _ => link_problem(trouble),
+            LinkTrouble::Storage(fault) => E::PhonesUnusable.of_kind(fault.code()),
+            LinkTrouble::Refused => E::LinkProblem.because("refused"),
+            _ => E::LinkProblem.because(trouble.code()),
         }
     }
 }
 
 impl From<CodeError> for Error {
     fn from(error: CodeError) -> Self {
-        let found = Self::new(ErrorCode::CodeInvalid)
-            .with_word("part", error.code())
-            .caused_by(&error);
+        let invalid = E::CodeInvalid.in_part(error.code(), error.code());
         match error {
-            CodeError::WordCount { found: count } => found.with_number("found", count),
-            CodeError::Word { place, near } => found
+            CodeError::WordCount { found } => invalid.with_number("found", found),
+            CodeError::Word { place, near } => invalid
                 .with_number("place", place.saturating_add(1))
                 .with_word("near", near.first().unwrap_or(&"none")),
-            _ => found,
+            _ => invalid,
+        }
+    }
+}
+
+impl From<UriError> for Error {
+    fn from(error: UriError) -> Self {
+        match error {
+            UriError::Code(error) => error.into(),
+            _ => E::CodeInvalid.because("link"),
+        }
+    }
+}
+
+impl Error {
+    /// Why an exchange by code failed. Returns `None` while it runs, and after its success.
+    pub fn of_exchange(status: &Status) -> Option<Self> {
+        let end = status.standing.end()?;
+        match (status.failure(), status.standing.relay_failure()) {
+            (Some(failure), _) => Some(failure.into()),
+            (None, Some(failure)) => Some(failure.into()),
+            (None, None) => (end != HandOverEnd::Done).then(|| end.into()),
         }
     }
 }
 
 impl From<HandOverEnd> for Error {
     fn from(end: HandOverEnd) -> Self {
-        let refused = |kind| {
-            Self::new(ErrorCode::CodeRelayRefuses)
-                .with_word("kind", kind)
-                .caused_by(end)
-        };
         match end {
-            HandOverEnd::Done | HandOverEnd::Cancelled => ErrorCode::CodeCancelled.into(),
-            HandOverEnd::TimedOut => ErrorCode::CodeExpired.into(),
-            HandOverEnd::Silent => ErrorCode::CodeSilent.into(),
-            HandOverEnd::WrongCode => ErrorCode::CodeWrong.into(),
-            HandOverEnd::Crowded => ErrorCode::CodeCrowded.into(),
-            HandOverEnd::RefusedThere => ErrorCode::CodeRefusedThere.into(),
-            HandOverEnd::NotAText => ErrorCode::CodeNotAText.into(),
-            HandOverEnd::TooLarge => ErrorCode::CodeTextTooLarge.into(),
-            HandOverEnd::UnusableHere | HandOverEnd::Damaged => {
-                Self::new(ErrorCode::CodeUnusable).caused_by(end)
-            }
-            HandOverEnd::Unwelcome => refused("unwelcome"),
-            HandOverEnd::RefusedByRelay => refused("refused"),
+            HandOverEnd::Done | HandOverEnd::Cancelled => E::CodeCancelled.into(),
+            HandOverEnd::TimedOut => E::CodeExpired.into(),
+            HandOverEnd::Silent => E::CodeSilent.into(),
+            HandOverEnd::WrongCode => E::CodeWrong.into(),
+            HandOverEnd::Crowded => E::CodeCrowded.into(),
+            HandOverEnd::RefusedThere => E::CodeRefusedThere.into(),
+            HandOverEnd::NotAText => E::CodeNotAText.into(),
+            HandOverEnd::TooLarge => E::CodeTextTooLarge.into(),
+            HandOverEnd::UnusableHere => E::CodeUnusable.because("unusableHere"),
+            HandOverEnd::Damaged => E::CodeUnusable.because("damaged"),
+            HandOverEnd::Unwelcome => E::CodeRelayRefuses.of_kind("unwelcome"),
+            HandOverEnd::RefusedByRelay => E::CodeRelayRefuses
+                .because("refusedByRelay")
+                .with_word("kind", "refused"),
         }
     }
+}
+
+fn wormholes_storage(fault: StorageFault) -> Error {
+    E::WormholeProblem.because(fault.code()).within("storage")
 }
 
 impl From<WormholesOpenError> for Error {
     fn from(error: WormholesOpenError) -> Self {
         match error {
             WormholesOpenError::KeyStore(error) => error.into(),
-            WormholesOpenError::Storage(fault) => wormhole_problem(fault).caused_by(error),
-            WormholesOpenError::KeyMissing | WormholesOpenError::StoreTooNew { .. } => {
-                wormhole_problem(error)
-            }
+            WormholesOpenError::Storage(fault) => wormholes_storage(fault),
+            WormholesOpenError::KeyMissing => E::WormholeProblem.because("keyMissing"),
+            WormholesOpenError::StoreTooNew { .. } => E::WormholeProblem.because("storeTooNew"),
         }
     }
 }
 
 impl From<WormholesError> for Error {
     fn from(error: WormholesError) -> Self {
+        let problem = |reason| E::WormholeProblem.because(reason);
         match error {
-            WormholesError::Closed => ErrorCode::Closed.into(),
-            WormholesError::Storage(fault) => wormhole_problem(fault).caused_by(error),
-            WormholesError::Full { max } | WormholesError::TooMany { max } => {
-                wormhole_problem(error).with_number("max", max)
-            }
-            _ => wormhole_problem(error),
+            WormholesError::Closed => E::Closed.into(),
+            WormholesError::Storage(fault) => wormholes_storage(fault),
+            WormholesError::Unknown => problem("unknown"),
+            WormholesError::NotMade => problem("notMade"),
+            WormholesError::Ended => problem("ended"),
+            WormholesError::Stopped => problem("stopped"),
+            WormholesError::NotEnded => problem("notEnded"),
+            WormholesError::TooLarge => problem("tooLarge"),
+            WormholesError::Full { max } => problem("full").with_number("max", max),
+            WormholesError::TooMany { max } => problem("tooMany").with_number("max", max),
+            WormholesError::NameEmpty => problem("nameEmpty"),
         }
     }
 }
 
 impl From<WormholesTrouble> for Error {
     fn from(trouble: WormholesTrouble) -> Self {
+        let at_relay = || E::WormholeProblem.because(trouble.code()).within("relay");
         match trouble {
             WormholesTrouble::NotReached(failure) => failure.into(),
-            WormholesTrouble::Storage(fault) => wormhole_problem(fault).caused_by(trouble),
-            WormholesTrouble::Relay(cause @ WormholeTrouble::TooLarge { number }) => {
-                wormhole_problem(cause)
-                    .caused_by(trouble)
-                    .with_number("number", number)
+            WormholesTrouble::Storage(fault) => wormholes_storage(fault),
+            WormholesTrouble::Relay(WormholeTrouble::TooLarge { number }) => {
+                at_relay().with_number("number", number)
             }
-            WormholesTrouble::Relay(cause) => wormhole_problem(cause).caused_by(trouble),
+            WormholesTrouble::Relay(_) => at_relay(),
         }
     }
 }

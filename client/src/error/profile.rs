@@ -4,31 +4,22 @@ use sealpost_engine::backup::{BackupError, GROUPS_MAX};
 use sealpost_engine::keys::KeyStoreError;
 use sealpost_engine::profile::{NotWritable, ProfileError};
 
-use super::{Error, ErrorCode, KeychainTrouble};
+use super::{Error, ErrorCode as E, KeychainTrouble};
 
 impl From<ProfileError> for Error {
     fn from(error: ProfileError) -> Self {
+        let not_writable = |kind| Self::new(E::ProfileNotWritable).with_word("kind", kind);
         match error {
-            ProfileError::InvalidName => ErrorCode::ProfileNameInvalid.into(),
-            ProfileError::InUse { pid: None } => ErrorCode::ProfileInUse.into(),
-            ProfileError::InUse { pid: Some(pid) } => {
-                Self::new(ErrorCode::ProfileInUse).with_number("pid", pid)
+            ProfileError::InvalidName => E::ProfileNameInvalid.into(),
+            ProfileError::InUse { pid: None } => E::ProfileInUse.into(),
+            ProfileError::InUse { pid: Some(pid) } => E::ProfileInUse.with_number("pid", pid),
+            ProfileError::NotWritable(cause @ NotWritable::Other(kind)) => {
+                not_writable(cause.code()).with_system(kind)
             }
-            ProfileError::NotWritable(reason) => {
-                let error =
-                    Self::new(ErrorCode::ProfileNotWritable).with_word("kind", reason.code());
-                match reason {
-                    NotWritable::Other(kind) => error.with_system(kind),
-                    _ => error,
-                }
-            }
-            ProfileError::TooNew { found, known } => {
-                Self::new(ErrorCode::ProfileTooNew).with_versions(found, known)
-            }
-            ProfileError::Damaged => ErrorCode::ProfileDamaged.into(),
-            ProfileError::Io(kind) => Self::new(ErrorCode::ProfileDamaged)
-                .with_system(kind)
-                .caused_by(error),
+            ProfileError::NotWritable(cause) => not_writable(cause.code()),
+            ProfileError::TooNew { found, known } => E::ProfileTooNew.with_versions(found, known),
+            ProfileError::Damaged => E::ProfileDamaged.into(),
+            ProfileError::Io(kind) => E::ProfileDamaged.because("io").with_system(kind),
         }
     }
 }
@@ -47,61 +38,56 @@ impl From<KeyStoreError> for KeychainTrouble {
 
 impl From<KeychainTrouble> for Error {
     fn from(trouble: KeychainTrouble) -> Self {
-        let error = Self::new(ErrorCode::KeychainUnusable).caused_by(trouble);
-        let kind = error.reason.clone();
-        error.with_word("kind", kind)
+        E::KeychainUnusable.of_kind(match trouble {
+            KeychainTrouble::Missing => "missing",
+            KeychainTrouble::Locked => "locked",
+            KeychainTrouble::Dismissed => "dismissed",
+            KeychainTrouble::Damaged => "damaged",
+            KeychainTrouble::OtherProfile => "otherProfile",
+        })
     }
 }
 
 impl From<KeyStoreError> for Error {
     fn from(error: KeyStoreError) -> Self {
-        let key_file = Self::new(ErrorCode::KeyFileUnusable).caused_by(error);
         match error {
-            KeyStoreError::TooNew { found, known } => {
-                Self::new(ErrorCode::KeysTooNew).with_versions(found, known)
-            }
-            KeyStoreError::WrongPassphrase => ErrorCode::PassphraseWrong.into(),
-            KeyStoreError::Exposed { mode } => key_file
-                .with_word("kind", "exposed")
+            KeyStoreError::TooNew { found, known } => E::KeysTooNew.with_versions(found, known),
+            KeyStoreError::WrongPassphrase => E::PassphraseWrong.into(),
+            KeyStoreError::Exposed { mode } => E::KeyFileUnusable
+                .of_kind("exposed")
                 .with_word("mode", format!("{mode:o}")),
-            KeyStoreError::Io(kind) => key_file.with_system(kind),
-            KeyStoreError::AlreadyThere => key_file,
-            _ => Self::from(KeychainTrouble::from(error)).with_reason(&key_file.reason),
+            KeyStoreError::Io(kind) => E::KeyFileUnusable.because("io").with_system(kind),
+            KeyStoreError::AlreadyThere => E::KeyFileUnusable.because("alreadyThere"),
+            KeyStoreError::Failed => Self::from(KeychainTrouble::Missing).with_reason("failed"),
+            _ => KeychainTrouble::from(error).into(),
         }
     }
 }
 
 impl From<BackupError> for Error {
     fn from(error: BackupError) -> Self {
-        let damaged = |kind| {
-            Self::new(ErrorCode::BackupDamaged)
-                .with_word("kind", kind)
-                .caused_by(error)
-        };
         match error {
-            BackupError::NotABackup => ErrorCode::BackupForeign.into(),
-            BackupError::TooNew { found, known } => {
-                Self::new(ErrorCode::BackupTooNew).with_versions(found, known)
-            }
-            BackupError::WrongPassphrase => ErrorCode::BackupPassphraseWrong.into(),
-            BackupError::Damaged => damaged("changed"),
-            BackupError::Truncated => damaged("truncated"),
-            BackupError::Reordered => damaged("reordered"),
-            BackupError::Appended => damaged("appended"),
-            BackupError::Occupied => ErrorCode::BackupOccupied.into(),
-            BackupError::WouldReplaceWhole => ErrorCode::BackupWouldReplace.into(),
-            BackupError::TooManyGroups => {
-                Self::new(ErrorCode::BackupTooManyGroups).with_number("max", GROUPS_MAX)
-            }
-            BackupError::NotSynced(kind) => Self::new(ErrorCode::BackupNotSynced).with_system(kind),
-            BackupError::Full => ErrorCode::BackupNoRoom.into(),
-            BackupError::Unwritable(kind) => Self::new(ErrorCode::FileUnwritable).with_system(kind),
-            BackupError::Unreadable(kind) => Self::new(ErrorCode::FileUnreadable).with_system(kind),
+            BackupError::NotABackup => E::BackupForeign.into(),
+            BackupError::TooNew { found, known } => E::BackupTooNew.with_versions(found, known),
+            BackupError::WrongPassphrase => E::BackupPassphraseWrong.into(),
+            BackupError::Damaged => E::BackupDamaged
+                .because("damaged")
+                .with_word("kind", "changed"),
+            BackupError::Truncated => E::BackupDamaged.of_kind("truncated"),
+            BackupError::Reordered => E::BackupDamaged.of_kind("reordered"),
+            BackupError::Appended => E::BackupDamaged.of_kind("appended"),
+            BackupError::Occupied => E::BackupOccupied.into(),
+            BackupError::WouldReplaceWhole => E::BackupWouldReplace.into(),
+            BackupError::TooManyGroups => E::BackupTooManyGroups.with_number("max", GROUPS_MAX),
+            BackupError::NotSynced(kind) => Self::new(E::BackupNotSynced).with_system(kind),
+            BackupError::Full => E::BackupNoRoom.into(),
+            BackupError::Unwritable(kind) => Self::new(E::FileUnwritable).with_system(kind),
+            BackupError::Unreadable(kind) => Self::new(E::FileUnreadable).with_system(kind),
             BackupError::Storage(fault) => fault.into(),
-            BackupError::Closed | BackupError::Cancelled => ErrorCode::Closed.into(),
+            BackupError::Closed | BackupError::Cancelled => E::Closed.into(),
             BackupError::KeyStore(error) => error.into(),
             BackupError::Profile(error) => error.into(),
-            BackupError::NoMemory => ErrorCode::NoMemory.into(),
+            BackupError::NoMemory => E::NoMemory.into(),
         }
     }
 }
