@@ -1,53 +1,29 @@
 //! A failed command: a code and an exit code for scripts, three sentences for people.
 
-pub(crate) mod codes;
 #[cfg(test)]
 mod tests;
 
 use std::{fmt, io};
 
+pub(crate) use sealpost_client::Exit;
+use sealpost_client::texts::{error_keys, separate_words};
 use sealpost_client::view::{Obstacle, RelayTestCause};
 use sealpost_client::{Error, ErrorCode};
 use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::output::to_json;
-use crate::texts::{self, Fields, separate_words};
+use crate::texts::{self, Fields};
 
-/// What a script learns from the exit code. The numbers are never reused.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Exit {
-    /// Something failed that has no code of its own.
-    Other = 1,
-    /// The command line was not understood.
-    Usage = 2,
-    /// What was given can't be used.
-    Input = 3,
-    /// The answer was no, or nobody was there to answer.
-    Refused = 4,
-    /// The profile is missing or in use.
-    Profile = 5,
-    /// The data can't be read or written.
-    Data = 6,
-    /// The keys can't be reached.
-    Keys = 7,
-    /// The relay can't be used.
-    Relay = 8,
-    /// The group can't do this now.
-    Group = 9,
-    /// Timed out.
-    TimedOut = 10,
-    /// Interrupted by the person.
-    Interrupted = 130,
-}
-
-/// Why a command failed. Its sentences are `error-<code>` in `locales/cli/en.ftl`.
+/// Why a command failed. The client's errors take their code and exit code from its table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Failure {
     /// The stable name, for scripts and for support.
     pub(crate) code: String,
     pub(crate) exit: Exit,
     fields: Fields,
+    /// The keys of its sentences among the window's texts, the most exact first.
+    shared_keys: Vec<String>,
 }
 
 /// The JSON form of a failure.
@@ -66,6 +42,7 @@ impl Failure {
             code: code.to_owned(),
             exit,
             fields: Fields::new(),
+            shared_keys: Vec::new(),
         }
     }
 
@@ -92,29 +69,17 @@ impl Failure {
         self.with("cause", error.map(|error| Self::from(error).cause()))
     }
 
-    /// What happened, why, and what to do. For a client's error, each is looked up under this code,
-    /// then under the client's code, and then in the window's texts by kind, reason and code.
+    /// What happened, why, and what to do. Each is taken from the window's texts, unless
+    /// `locales/cli/en.ftl` has it under `error-<code>` or `source-<the client's code>`.
     pub(crate) fn sentences(&self) -> [String; 3] {
-        let word = |name| self.fields.get(name).and_then(Value::as_str);
-        let source = word("source").unwrap_or_default();
-        let variant = separate_words(word("kind").or(word("part")).unwrap_or_default(), '-');
-        let reason = separate_words(word("reason").unwrap_or_default(), '-').replace('.', "-");
+        let source = self.fields.get("source").and_then(Value::as_str);
+        let source = source.unwrap_or_default();
+        let own_keys = [format!("error-{}", self.code), format!("source-{source}")];
         [None, Some("why"), Some("action")].map(|part| {
-            let own = [format!("error-{}", self.code), format!("source-{source}")];
-            let shared = [
-                format!("error-{source}-{variant}"),
-                format!("error-{source}-{reason}"),
-                format!("error-{source}"),
-            ];
-            let own = own
-                .iter()
-                .find_map(|id| texts::find(id, part, &self.fields));
-            let found = own.or_else(|| {
-                shared
-                    .iter()
-                    .find_map(|id| texts::find_shared(id, part, &self.fields))
-            });
-            let sentence = found.unwrap_or_default();
+            let own = (own_keys.iter()).filter_map(|id| texts::find(id, part, &self.fields));
+            let shared = (self.shared_keys.iter())
+                .filter_map(|id| texts::find_shared(id, part, &self.fields));
+            let sentence = own.chain(shared).next().unwrap_or_default();
             if sentence.ends_with(['.', '?']) {
                 sentence
             } else {
@@ -155,19 +120,18 @@ impl Failure {
 
 impl From<Error> for Failure {
     fn from(error: Error) -> Self {
-        let source = json!(error.code);
-        let (code, exit) =
-            codes::of(&error).unwrap_or_else(|| (source.as_str().unwrap_or_default(), Exit::Other));
-        let mut failure = Self::new(code, exit);
-        failure.fields.extend(
-            error
-                .args
-                .into_iter()
-                .map(|(name, value)| (name, json!(value))),
-        );
+        let mut failure = Self::new(error.row().script_code, error.row().exit);
+        failure.shared_keys = error_keys(&error);
+        if error.code == ErrorCode::RelayTestFailed {
+            let cause = format!("cause-{}", separate_words(&error.reason, '-'));
+            failure.shared_keys.insert(0, cause);
+        }
+        for (name, value) in error.args {
+            failure.fields.insert(name, json!(value));
+        }
         failure
             .with("reason", error.reason)
-            .with("source", source)
+            .with("source", error.code.to_string())
             .with("path", error.path)
     }
 }

@@ -6,7 +6,7 @@
 use std::sync::LazyLock;
 
 use fluent_bundle::FluentArgs;
-use sealpost_client::texts::Catalogue;
+use sealpost_client::texts::{Catalogue, separate_words};
 use serde_json::{Map, Value};
 
 use crate::terminal_text::{self, one_line};
@@ -24,13 +24,10 @@ pub(crate) fn find(id: &str, attribute: Option<&str>, fields: &Fields) -> Option
     OWN.find(id, attribute, &arguments(id, fields))
 }
 
-/// The same of the window's texts.
+/// The same of the window's texts, with plain quotation marks.
 pub(crate) fn find_shared(id: &str, attribute: Option<&str>, fields: &Fields) -> Option<String> {
-    Some(
-        SHARED
-            .find(id, attribute, &arguments(id, fields))?
-            .replace('’', "'"),
-    )
+    let text = SHARED.find(id, attribute, &arguments(id, fields))?;
+    Some(text.replace('’', "'").replace(['“', '”'], "\""))
 }
 
 /// A text of the command line; `fields` is a JSON object, or null.
@@ -56,18 +53,6 @@ pub(crate) fn junk_text(newest: &str, count: Option<u64>) -> String {
         "junk",
         &serde_json::json!({ "count": count, "too_old": too_old }),
     )
-}
-
-/// Turns camelCase into lower-case words with a separator.
-pub(crate) fn separate_words(name: &str, separator: char) -> String {
-    let word_start = |letter: char| letter.is_ascii_uppercase().then_some(separator);
-    name.chars()
-        .flat_map(|letter| {
-            word_start(letter)
-                .into_iter()
-                .chain([letter.to_ascii_lowercase()])
-        })
-        .collect()
 }
 
 /// Each field `name` becomes `$name` and, unless it is null, `$has_name`. A time becomes UTC, a

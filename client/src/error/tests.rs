@@ -32,7 +32,7 @@ use sealpost_relay::key_file::KeyFileError;
 use sealpost_relay::{Port, StartError, StoreOpenError};
 use serde_json::json;
 
-use super::{Error, ErrorArgument, KeychainTrouble};
+use super::{Error, ErrorArgument, ErrorCode, KeychainTrouble};
 
 /// `CODE/REASON` and the names of the arguments, with their value if it is a fixed word.
 fn describe(error: impl Into<Error>) -> String {
@@ -40,8 +40,15 @@ fn describe(error: impl Into<Error>) -> String {
     let mut text = json!(error.code).as_str().unwrap().to_owned();
     if !error.reason.is_empty() {
         text += &format!("/{}", error.reason);
+        let is_listed = error.row().reasons.contains(&error.reason.as_str());
+        assert!(is_listed, "the table lacks {text}");
     }
+    let (_, arguments) = ErrorCode::ALL[error.code as usize];
     for (name, value) in &error.args {
+        assert!(
+            arguments.contains(&name.as_str()),
+            "the table lacks {text} {name}"
+        );
         text += &match value {
             ErrorArgument::Word(word) if name != "system" => format!(" {name}={word}"),
             _ => format!(" {name}"),
