@@ -1149,7 +1149,8 @@ report-kept-ended = { $told ->
 report-kept-moved = The wormhole uses that address from now on.
 
 ## Errors: what happened, why, and what to do. A part that is missing under `error-<code>` is taken
-## from `source-<the client's code>`, and then from the window's texts in ../en.ftl.
+## from `source-<the client's code>`, and then from the window's texts in ../en.ftl. Write a part
+## here only if the window has none for this error, or if the command line's has to differ.
 
 error-internal = Something went wrong in Sealpost.
     .why = { $has_system ->
@@ -1190,16 +1191,6 @@ error-not-confirmed = Nothing was done.
 error-data-dir-unknown = There is no place for the data.
     .why = This user has no home folder.
     .action = Name a folder with --data-dir.
-error-data-not-writable = The data directory can't be written.
-    .why = { $kind ->
-            [permissionDenied] This user may not write there.
-            [readOnly] The disk is read-only.
-            [notADirectory] A part of its path is not a folder.
-            [full] The disk is full.
-            [other] { system-says }
-           *[relay] The relay keeps its key and its messages there.
-        }
-    .action = Make it writable for you, or name another one with --data-dir. { -unchanged }
 error-profile-missing = There is no profile called { $profile }.
     .why = None was made in this data directory.
     .action = Make it with `sealpost init`, or check --profile and --data-dir.
@@ -1297,7 +1288,7 @@ error-backup-incomplete = The backup doesn't hold every group.
 error-backup-running = The backup can't be restored now.
     .why = This profile is being backed up.
     .action = Wait for that backup to end, or restore into another profile. { -unchanged }
-error-backup-unreadable = The backup can't be read.
+error-backup-unreadable =
     .why = { system-says }
     .action = Check the file's name and permissions. { -unchanged }
 error-backup-unwritable =
@@ -1323,11 +1314,10 @@ error-group-none = There is no group yet.
 error-group-unknown = There is no such group.
     .why = No group of this profile has this name or number.
     .action = `sealpost group list` shows the groups.
-error-group-needed = It isn't clear which group is meant.
+error-group-needed =
     .why = This profile has { $count } groups.
     .action = Name one with --group; `sealpost group list` shows them.
-error-group-ambiguous = It isn't clear which group is meant.
-    .why = More than one group has this name.
+error-group-ambiguous =
     .action = Use its number with --group; `sealpost group list` shows it.
 error-group-full =
     .action = Remove a device first with `sealpost remove`.
@@ -1359,12 +1349,10 @@ error-manifest-awaited =
 error-member-unknown = There is no such member.
     .why = Nobody else in the group has this id or name.
     .action = `sealpost members` shows the members. { -unchanged }
-error-addressee-unknown = There is no device called "{ $name }".
-    .why = No other computer or phone in the group has this name.
-    .action = `sealpost members` shows the devices. Nothing was sent.
-error-addressee-ambiguous = Several devices are called "{ $name }".
-    .why = It isn't clear which one is meant.
-    .action = Name a phone as COMPUTER/PHONE, or a computer by its id; `sealpost members` shows both. Nothing was sent.
+error-addressee-unknown =
+    .action = `sealpost members` shows the devices.
+error-addressee-ambiguous =
+    .action = Name a phone as COMPUTER/PHONE, or a computer by its id; `sealpost members` shows both.
 error-holder-cannot-address = The running app or daemon can't send to chosen devices.
     .why = It is of an older version than this command.
     .action = Restart it. Nothing was sent.
@@ -1466,7 +1454,7 @@ error-history-not-sent = The device is in the group, but gets no earlier message
 error-message-unknown = There is no such message.
     .why = It was deleted or has disappeared, or the ID is from another group.
     .action = Give a position from `sealpost messages`, or a whole Message ID.
-error-message-not-own = Another device wrote this message.
+error-message-not-own =
     .why = Only its author can edit a message or delete it for everybody. A device that leaves and joins again counts as another one.
     .action = `sealpost delete --local` deletes it on this device.
 error-words-open = The message is not on the relay yet.
@@ -1491,35 +1479,16 @@ error-file-unreadable = { the-file } can't be read.
            *[no] Check its permissions or pass --skip-unreadable
         }, { then-retry }.
 error-file-changed = { the-file } changed while it was being sent.
-    .why = Files are read in place, so the copy would be a mix of two versions.
-    .action = Send it again once it has stopped changing.
 error-file-not-regular = { the-file } is not a regular file or a folder.
-    .why = Devices, pipes and sockets have no fixed size.
     .action = Pipe its contents into `sealpost send --file - --name NAME`.
 error-file-name-not-unicode = { the-file } has a name that isn't valid Unicode.
-    .why = Other devices couldn't show or save it.
     .action = Rename it, for example with convmv, send an archive, or pass --skip-unreadable. Nothing was sent.
-error-files-too-many = There are too many files.
-    .why = One message holds up to { $max } files and folders.
-    .action = Send them in parts, or as an archive. Nothing was sent.
-error-files-too-large = The files are too large.
-    .why = One message holds up to { $maxGib } GiB.
-    .action = Send them in parts. Nothing was sent.
-error-files-too-deep = The folders are nested too deeply.
+error-files-too-deep =
     .why = { the-file } is inside more folders than other devices would create.
-    .action = Send an inner folder, or an archive. Nothing was sent.
-error-input-lost = The input was lost.
-    .why = The Sealpost program that held it has stopped.
-    .action = Run the command again.
-error-relay-no-files = The relay doesn't take files.
-    .why = Its operator hasn't switched on file storage.
+error-relay-no-files =
     .action = Ask the operator to make it private or to give files a quota: `files.max_bytes`, or `--files-max-bytes` for `sealpost relay run`.
-error-relay-too-old-for-files = The relay is too old for files.
-    .why = It runs a version that carries only text.
+error-relay-too-old-for-files =
     .action = Ask its operator to update it, or move the group with `sealpost group relay`.
-error-relay-files-too-large = The files are too large for this relay.
-    .why = Its operator has limited the space for files.
-    .action = Send them in parts, or ask the operator to raise the limit.
 error-relay-files-full = The relay has no room for the files.
     .why = Its space for files, or this group's share of it, is used up.
     .action = Wait until the others have downloaded earlier files, or ask its operator for more space; { then-retry }.
@@ -1545,17 +1514,10 @@ error-transfer-cancelled = { the-transfer } was cancelled.
            *[no] `sealpost save { $position }` starts it again.
         }
 error-transfer-damaged = { the-transfer } is damaged.
-    .why = A part of it isn't what the sender signed, so it was discarded.
-    .action = Try again. If that fails too, ask the sender to send the files again.
 error-transfer-expired = { the-transfer } has expired.
-    .why = A relay keeps files only for a limited time.
-    .action = The files have to be sent again.
 error-transfer-released = { the-transfer } is no longer on the relay.
-    .why = The relay deletes files once every device has downloaded them.
     .action = Use the copy that `sealpost files` names, or ask for the files again.
 error-transfer-member-removed = { the-transfer } was ended.
-    .why = The sender or the recipient is no longer in the group.
-    .action = If the files are still needed, a member has to send them again.
 error-transfer-unknown = There are no files at this position.
     .why = The message holds none, was deleted or hasn't arrived.
     .action = `sealpost files` lists the positions.
@@ -1756,12 +1718,6 @@ error-code-too-long =
     .why = It is too long.
 error-code-blanks =
     .why = It contains spaces.
-error-code-wrong = The code was wrong.
-    .why = Somebody mistyped or guessed it, and a code allows one attempt. Nothing was shared.
-    .action = Start again with a new code.
-error-code-crowded = More than two devices used this code.
-    .why = The code is used up.
-    .action = Start again with a new code, and tell it to one person only.
 error-code-expired = The code is no longer valid.
     .why = { $gives ->
             [yes] Nobody used it in time.
@@ -1836,21 +1792,17 @@ error-relay-wrong-key = { $hosted ->
             [member] Make sure that Sealpost runs there. This device keeps looking for it, and has sent nothing to the other relay.
            *[server] Ask whoever runs the relay for its address. Nothing was sent to this relay.{ doctor-hint }
         }
-error-relay-missed = Some members don't reach this computer's relay.
+error-relay-missed =
     .why = They haven't approved its addresses, a firewall here blocks them, or they are in another network.
     .action = Run `sealpost doctor` on their computers. If this one has a firewall, open the relay's ports in it.
-error-relay-needs-approval = This device hasn't tried all of the relay's addresses.
+error-relay-needs-approval =
     .why = They came from another member, and may be in a private network.
     .action = Check and approve them with `sealpost group relays approve NAME`.
 error-relay-not-found = The relay wasn't found.
     .why = It doesn't announce itself on this network, and its computer has stated no address.
-    .action = Make sure that Sealpost runs there and is up to date.
 error-relay-unavailable = The relay accepts no more devices at the moment.
     .why = It answers, but refuses new connections for now.
     .action = Wait a moment; Sealpost tries again.{ doctor-hint }
-error-relay-busy = The relay is busy.
-    .why = It has reached its connection limit, overall or for this network.
-    .action = Wait a minute; Sealpost tries again.
 error-relay-lost = The connection to the relay was lost.
     .why = The network or the relay went away.
     .action = No action is needed: Sealpost tries again.{ doctor-hint }
@@ -1881,56 +1833,38 @@ error-relays-none = No relay was found on this network.
            *[no] No relay announces itself, or this network isolates its devices.
         }
     .action = Use a relay's address or an invitation instead.
-error-relay-no-network = This computer has no route to the relay.
+error-relay-no-network =
     .why = It is on no network, or on none from which the relay can be reached.
-    .action = Turn on Wi-Fi or plug in the network cable.
 error-relay-wrong-port = The { port-name } in the address is not the relay's.
     .why = The relay answers on its other port.
-    .action = Compare both ports with the address that the relay prints when it starts.
 error-relay-firewall = A firewall blocks the relay's { port-name }.
     .why = The relay's computer is there, but connections to this port are dropped or rejected.
-    .action = Open the relay's ports in the firewall of its computer.
-error-relay-firewall-here = This computer blocks Sealpost's connections.
+error-relay-firewall-here =
     .why = The system refused the connection before anything was sent.
     .action = Allow outgoing connections for Sealpost in this computer's firewall. On a Mac, turn on Sealpost or the terminal in System Settings, under Privacy & Security, Local Network.
-error-relay-isolated = The relay's computer can't be reached on this network.
+error-relay-isolated =
     .why = It is off or asleep, or the network isolates its devices, as guest networks do.
     .action = Wake that computer. If it is awake, use another network on both, or switch “client isolation” off in the router.
-error-relay-no-answer-near = The relay's computer is on this network and doesn't answer.
+error-relay-no-answer-near =
     .why = It is off or asleep, its firewall drops connections, or the network isolates its devices.
     .action = Wake that computer. If it is awake, open the relay's ports in its firewall, and avoid guest networks.
-error-relay-vpn = A VPN diverts traffic meant for the relay.
+error-relay-vpn =
     .why = The relay's address is on a local network, but the route there goes into a VPN.
-    .action = Turn off the VPN, or allow the local network in its settings.
-error-relay-behind-vpn = The relay's computer doesn't answer through the VPN.
+error-relay-behind-vpn =
     .why = It is off, or isn't on the network behind the VPN.
     .action = Make sure that it is on. If it is near you, turn off the VPN.
-error-relay-shared-address = The relay's address is behind carrier-grade NAT or in a Tailscale network.
+error-relay-shared-address =
     .why = Addresses from 100.64.0.0 to 100.127.255.255 can't be reached from the internet.
-    .action = With Tailscale, turn it on for both computers. Otherwise the relay needs a public IPv4 address from its provider, a VPN, or a server.
-error-access-token-needed = This relay is private.
-    .why = It only serves groups that have an access token.
+error-access-token-needed =
     .action = { -ask-operator } Pass it with --token-file or in SEALPOST_ACCESS_TOKEN.
-error-access-token-invalid = This is not an access token.
-    .why = An access token is spa1_ and 43 more characters; this one is missing, incomplete or damaged.
-    .action = Copy all of it again. If that doesn't help: { -ask-operator }
-error-access-token-unknown = The relay doesn't know this access token.
-    .why = It was revoked or mistyped, or belongs to another relay.
-    .action = { -ask-operator }
 error-token-file = The access token can't be read.
     .why = { system-says }
     .action = Check the file named by --token-file. { -unchanged }
-error-token-name-invalid = That name can't be used.
-    .why = A name needs 1 to { $max } bytes of visible text.
-    .action = Choose another name.
-error-token-name-taken = That name is taken.
-    .why = Another access token of this relay has it.
+error-token-name-taken =
     .action = Choose another name, or run `sealpost relay revoke` first.
-error-token-name-unknown = This relay has no access token of that name.
-    .why = It may have been revoked already.
+error-token-name-unknown =
     .action = `sealpost relay users` lists the names.
-error-invitation-upstream = This is a TrueSeal pairing token.
-    .why = Sealpost can use a TrueSeal relay, but its groups are in Sealpost's own format, so it can't pair with TrueSeal's apps.
+error-invitation-upstream =
     .action = Ask for an invitation from a device that runs Sealpost.
 error-relay-rejects = { rejection }
     .why = Messages wait on the sending device and are retried; none is lost.
@@ -1943,12 +1877,10 @@ error-relay-rejects = { rejection }
             [relayFull] Ask the relay's operator to make room.
            *[other] Wait a moment. If it goes on, ask the relay's operator.
         }
-error-relay-takes-nothing = The relay is full.
+error-relay-takes-nothing =
     .why = Its disk or one of its limits is used up.
-    .action = Ask whoever runs it to make room. Your messages wait on this device until then.
-error-relay-delivers-nothing = The relay took a message and didn't deliver it.
+error-relay-delivers-nothing =
     .why = The test's message was refused or did not come back in time.
-    .action = Test again. If this continues, ask whoever runs the relay to check its log.
 error-relay-web-off = The relay's web port is not open.
     .why = Its other ports answer, but nothing listens on its web port.
     .action = Start the relay with `--web-port`, or with `listen_web` in its settings.
@@ -1967,15 +1899,13 @@ error-clock-off = This computer's clock is { $count } { $unit }{ $count ->
             [relay] The relay's clock shows a time before this program existed.
            *[either] One of the two is wrong.
         }
-    .action = Correct the clock that is wrong, and switch on automatic time. Messages that seem older than 60 days are not accepted.
 error-port-in-use = The relay can't start: port { $port } is in use.
     .why = Another program listens on its { $listener } port.
     .action = { $has_standalone ->
             [yes] End that program, or choose another port with --{ $listener }-port.
            *[no] End that program. A running app or daemon then starts the relay by itself.
         }
-error-port-forbidden = The relay can't start: port { $port } is not allowed.
-    .why = The system reserves this port.
+error-port-forbidden =
     .action = Choose a port above 1023 with --{ $listener }-port.
 error-port-unavailable = The relay can't start: its { $listener } port can't be opened.
     .why = { system-says }
@@ -1984,7 +1914,6 @@ error-relay-key = The relay can't start: its key can't be used.
     .why = { system-says }
     .action = Restore the relay's keypair.hex from a backup: no device would know a new key.
 error-relay-running =
-    .why = Another relay uses the same data.
     .action = Stop that relay, or use another profile with --profile.
 error-relay-store =
     .why = { system-says }

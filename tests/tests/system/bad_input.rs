@@ -230,17 +230,16 @@ fn a_port_that_is_in_use() {
 #[test]
 fn a_data_directory_that_cannot_be_written() {
     let device = Device::bare("device").unwrap();
-    let text = "exit code 6\n\
-                Error: The data directory can't be written.\n\
-                Why:   WHY\n\
-                To do: Make it writable for you, or name another one with --data-dir. Nothing was changed.\n\
-                \x20      (data-not-writable)\n";
 
     // A file where a folder is expected: also root can't write there.
     std::fs::write(device.data(), "a file").unwrap();
     assert_eq!(
         read(&mut typed(&device, &["init", "--key-store", "file"])),
-        text.replace("WHY", "A part of its path is not a folder.")
+        "exit code 6\n\
+         Error: There is no folder where the data should be.\n\
+         Why:   Part of that path is a file.\n\
+         To do: Move the file away, or choose another folder with --data-dir. Nothing was changed.\n\
+         \x20      (data-not-writable)\n"
     );
     assert_eq!(std::fs::read(device.data()).unwrap(), b"a file");
 
@@ -265,7 +264,11 @@ fn a_data_directory_that_cannot_be_written() {
     }
     assert_eq!(
         read(&mut command),
-        text.replace("WHY", "This user may not write there.")
+        "exit code 6\n\
+         Error: You can't write to the data folder.\n\
+         Why:   It belongs to someone else, or its permissions forbid it.\n\
+         To do: Fix its permissions, or choose another one with --data-dir. Nothing was changed.\n\
+         \x20      (data-not-writable)\n"
     );
     assert_eq!(content(device.folder()), BTreeMap::new());
 }
