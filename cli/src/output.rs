@@ -5,6 +5,7 @@
 
 use std::io::{self, IsTerminal as _, Write as _};
 
+use sealpost_client::texts::separate_words;
 use sealpost_client::view::DataWorkBytes;
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -13,7 +14,7 @@ use crate::failure::{Exit, Failure};
 use crate::progress::above_bars;
 use crate::report::{Report, size_text};
 use crate::terminal_text::is_unsafe;
-use crate::texts::{self, separate_words};
+use crate::texts;
 
 /// The code of the failure to write to a pipe whose reader has ended.
 pub(crate) const OUTPUT_CLOSED: &str = "output-closed";

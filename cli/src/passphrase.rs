@@ -91,7 +91,7 @@ pub(crate) fn choose(
 ) -> Result<Zeroizing<String>, Failure> {
     let is_typed = given.is_none();
     let passphrase = given.map_or_else(|| ask("new"), Ok)?;
-    sealpost_client::passphrase::prepare(&passphrase)?;
+    sealpost_client::profile::passphrase::prepare(&passphrase)?;
     if is_typed && ask("again")? != passphrase {
         return Err(Failure::new("passphrase-differs", Exit::Input));
     }

@@ -68,7 +68,7 @@ pub use sealpost_engine::core::timing::PAIRING_WINDOW_MS;
 pub use sealpost_engine::net::authority;
 pub use sealpost_engine::{settle_cipher, utc};
 
-pub use self::error::{Error, ErrorArgument, ErrorCode};
+pub use self::error::{Error, ErrorArgument, ErrorCode, ErrorRow, Exit};
 pub use self::groups::invitation::parse_invitation;
 pub use self::groups::read_address;
 pub use self::links::read_link_code;

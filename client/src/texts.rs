@@ -110,27 +110,12 @@ impl Catalogue {
                 ErrorArgument::Word(word) => arguments.set(name, word),
             }
         }
-        let code = serde_json::to_value(error.code).unwrap_or_default();
-        let general = format!("error-{}", code.as_str().unwrap_or("internal"));
-        let specific = |word: &str| {
-            let word = word.chars().flat_map(|letter| {
-                let dash = letter.is_ascii_uppercase().then_some('-');
-                dash.into_iter().chain([letter.to_ascii_lowercase()])
-            });
-            format!("{general}-{}", String::from_iter(word))
-        };
         let line = |key: &str| {
             let part = |attribute| self.find(key, attribute, &arguments);
             Some(format!("{}. {}", part(None)?, part(Some("action"))?))
         };
-        let of_kind = match error.args.get("kind") {
-            Some(ErrorArgument::Word(kind)) => line(&specific(kind)),
-            _ => None,
-        };
-        of_kind
-            .or_else(|| line(&specific(&error.reason)))
-            .or_else(|| line(&general))
-            .unwrap_or(general)
+        let found = error_keys(error).iter().find_map(|key| line(key));
+        found.unwrap_or_else(|| error.to_string())
     }
 
     /// A text or one of its attributes, if there is one.
@@ -177,6 +162,30 @@ impl CurrentCatalogue {
     pub(crate) fn set(&self, language: Language) {
         *lock(&self.0) = language;
     }
+}
+
+/// The keys that an error's sentences may have, the most exact first: `error-CODE` with the
+/// argument `part`, with the argument `kind`, with the reason, and alone.
+pub fn error_keys(error: &Error) -> Vec<String> {
+    let word = |name| match error.args.get(name) {
+        Some(ErrorArgument::Word(word)) => word.as_str(),
+        _ => "",
+    };
+    let keys = [word("part"), word("kind"), &error.reason]
+        .into_iter()
+        .filter(|detail| !detail.is_empty())
+        .map(|detail| separate_words(detail, '-').replace('.', "-"))
+        .map(|detail| format!("error-{}-{detail}", error.code));
+    keys.chain([format!("error-{}", error.code)]).collect()
+}
+
+/// Turns camelCase into lower-case words with a separator.
+pub fn separate_words(name: &str, separator: char) -> String {
+    let letters = name.chars().flat_map(|letter| {
+        let word_start = letter.is_ascii_uppercase().then_some(separator);
+        word_start.into_iter().chain([letter.to_ascii_lowercase()])
+    });
+    letters.collect()
 }
 
 fn read(language: Language, source: &str) -> FluentBundle<FluentResource> {

@@ -162,9 +162,10 @@ fn wormhole_view(info: &WormholeInfo, now_ms: u64) -> WormholeView {
                     .with_reason("untaken"),
             ),
         ),
-        state @ (WormholeState::Ended(end) | WormholeState::Stopped(end)) => {
-            (Some(end), Some(problem.caused_by(end).caused_by(state)))
-        }
+        state @ (WormholeState::Ended(end) | WormholeState::Stopped(end)) => (
+            Some(end),
+            Some(problem.with_reason(end.code()).within(state.code())),
+        ),
         _ => {
             let error = info.trouble.map(Error::from);
             (None, error.map(|error| error.at_web_port(&info.relay)))

@@ -16,7 +16,6 @@ use sealpost_engine::transfer::by_code::FileFailure;
 use sealpost_protocol::invitation::Invitation;
 use sealpost_protocol::link::code::CodeError;
 
-use crate::failure::codes::CODES;
 use crate::failure::{Exit, Failure};
 use crate::texts::{self, issue_text};
 
@@ -26,7 +25,7 @@ fn of(error: impl Into<Error>) -> Failure {
 
 /// The values of every argument that some sentence needs.
 fn with_arguments(failure: Failure) -> Failure {
-    let names = "cause count entry failed found known line listener max maxGib min mode name names needed number of path place port position profile progress rejection server system unit variable";
+    let names = "cause count entry failed found known line listener max maxGib min mode name names near needed number of path place port position profile progress rejection server system unit variable";
     names
         .split(' ')
         .fold(failure, |failure, name| failure.with(name, 7))
@@ -73,17 +72,13 @@ fn the_catalogue_parses() {
 }
 
 #[test]
-fn every_error_of_the_client_has_its_row_and_three_sentences() {
-    for &(source, reason, code, exit) in CODES {
-        let failure = of(Error::new(source).with_reason(reason));
-        assert_eq!(
-            (failure.code.as_str(), failure.exit),
-            (code, exit),
-            "an earlier row hides it"
-        );
-        assert_complete(failure);
+fn every_error_of_the_client_has_three_sentences() {
+    for &(code, _) in ErrorCode::ALL {
+        let reasons = code.rows().iter().flat_map(|row| row.reasons);
+        for reason in reasons.chain([&""]) {
+            assert_complete(of(Error::new(code).with_reason(reason)));
+        }
     }
-    assert_complete(of(ErrorCode::PhoneNameUnresolved));
 }
 
 #[test]

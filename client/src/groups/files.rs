@@ -26,7 +26,7 @@ use self::view::transfer_view;
 use super::Groups;
 use super::conversation::message_at;
 use super::scope::Scope;
-use crate::error::{Error, destination_not_unicode, invalid, no_relay};
+use crate::error::{Error, ErrorCode, destination_not_unicode, invalid};
 use crate::profile::settings::FETCH_ALL_GROUPS;
 use crate::view::event::Event;
 use crate::view::{FileSpace, SaveFile, TransferChanged, TransferView};
@@ -221,7 +221,7 @@ impl Files {
         if self.scope.engine.relay().is_none()
             && !self.transfers.status(position).await?.is_readable
         {
-            return Err(no_relay());
+            return Err(ErrorCode::FileUnavailable.of_kind("noRelay"));
         }
         Ok(())
     }

@@ -97,7 +97,7 @@ pub(crate) fn create_key_file(profile: &Profile) -> Result<(), Error> {
 /// A damaged key file is not the keychain's fault.
 fn key_file_error(error: KeyStoreError) -> Error {
     match error {
-        KeyStoreError::Damaged => Error::new(ErrorCode::KeyFileUnusable).caused_by(error),
+        KeyStoreError::Damaged => ErrorCode::KeyFileUnusable.because("damaged"),
         other => other.into(),
     }
 }

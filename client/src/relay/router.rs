@@ -67,9 +67,14 @@ impl MapError {
 
 impl From<MapError> for Error {
     fn from(error: MapError) -> Self {
-        let error = Self::new(ErrorCode::OutsideUnavailable).caused_by(error);
-        let kind = error.reason.clone();
-        error.with_word("kind", kind)
+        ErrorCode::OutsideUnavailable.of_kind(match error {
+            MapError::NoRouter => "noRouter",
+            MapError::Unsupported => "unsupported",
+            MapError::Refused => "refused",
+            MapError::NoPublicAddress => "noPublicAddress",
+            MapError::DoubleNat => "doubleNat",
+            MapError::CarrierNat => "carrierNat",
+        })
     }
 }
 

@@ -11,7 +11,7 @@ import type { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { onTestFinished, vi } from "vitest";
-import type { AppView, MessagePageJson, OpenedGroup, PhonesView } from "../../src/bindings";
+import type { AppView, MessagePage, OpenedGroup, PhonesView } from "../../src/bindings";
 import { PATIENCE_MS } from "../../tests/browser";
 import { built } from "./relay";
 
@@ -148,8 +148,8 @@ export class Daemon {
     await this.call("send_message", { group: this.group, text });
   }
 
-  async messages(): Promise<MessagePageJson["messages"]> {
-    return (await this.call<MessagePageJson>("messages", { group: this.group, limit: 100 })).messages;
+  async messages(): Promise<MessagePage["messages"]> {
+    return (await this.call<MessagePage>("messages", { group: this.group, limit: 100 })).messages;
   }
 
   #until<Found>(find: (phones: PhonesView) => Found | false | null | undefined): Promise<Found> {

@@ -66,8 +66,7 @@ impl Api {
 
     pub(crate) fn send_file(&self, path: &Path) -> Result<()> {
         let params = json!({ "items": [{ "path": path }] });
-        // Release 0.3 lacks `send_transfer`.
-        self.call("send_files", params).map(drop)
+        self.call("send_transfer", params).map(drop)
     }
 
     /// Returns the latest messages, oldest first.

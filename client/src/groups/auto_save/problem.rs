@@ -5,7 +5,7 @@ use std::path::Path;
 
 use sealpost_engine::transfer::{SaveFault, TransferError};
 
-use crate::error::{Error, folder_unusable};
+use crate::error::{Error, ErrorCode};
 
 /// A problem with the destination folder that delays saving.
 #[derive(Clone, PartialEq, Eq)]
@@ -24,11 +24,15 @@ impl FolderProblem {
     /// The API has three reasons, so the others are kinds of one of them.
     pub(super) fn to_error(&self, folder: &Path) -> Error {
         let mut error = match self {
-            Self::Missing => folder_unusable("folderMissing"),
-            Self::Unmounted => folder_unusable("folderUnmounted").with_reason("folderMissing"),
-            Self::Silent => folder_unusable("folderSilent").with_reason("folderUnwritable"),
-            Self::Full => folder_unusable("folderFull"),
-            Self::Unwritable(None) => folder_unusable("folderUnwritable"),
+            Self::Missing => ErrorCode::FileNotSaved.of_kind("folderMissing"),
+            Self::Unmounted => ErrorCode::FileNotSaved
+                .of_kind("folderMissing")
+                .with_word("kind", "folderUnmounted"),
+            Self::Silent => ErrorCode::FileNotSaved
+                .of_kind("folderUnwritable")
+                .with_word("kind", "folderSilent"),
+            Self::Full => ErrorCode::FileNotSaved.of_kind("folderFull"),
+            Self::Unwritable(None) => ErrorCode::FileNotSaved.of_kind("folderUnwritable"),
             Self::Unwritable(Some(fault)) => {
                 Error::from(fault.clone()).with_reason("folderUnwritable")
             }

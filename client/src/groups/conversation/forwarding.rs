@@ -10,7 +10,7 @@ use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::transfer::{EntrySet, FileOffer, Listing};
 
 use super::{Conversation, message_at};
-use crate::error::{Error, ErrorCode, not_forwarded, write_error};
+use crate::error::{Error, ErrorCode, write_error};
 use crate::groups::files::spools::SPOOLS_MAX;
 use crate::runtime::blocking;
 use crate::view::{PIECE_BYTES_MAX, SendMessage, new_client_id, read_client_id};
@@ -87,12 +87,14 @@ impl Conversation {
 /// Returns a transfer's listing, or an error if the transfer can't be forwarded.
 async fn forwardable(transfers: &Transfers, position: u64) -> Result<Listing, Error> {
     if !transfers.status(position).await?.is_readable {
-        return Err(not_forwarded("forwardNotHere"));
+        return Err(ErrorCode::FileUnavailable.of_kind("forwardNotHere"));
     }
     let listing = transfers.listing(position).await?;
     let entries = listing.entries();
     if entries.len() > SPOOLS_MAX || entries.iter().any(|entry| entry.size.is_none()) {
-        return Err(not_forwarded("forwardFolder").with_number("max", SPOOLS_MAX));
+        return Err(ErrorCode::FileUnavailable
+            .of_kind("forwardFolder")
+            .with_number("max", SPOOLS_MAX));
     }
     Ok(listing)
 }

@@ -126,8 +126,14 @@ pub(super) fn transfer_view(status: Status) -> TransferView {
             wait = Some(wait_view(cause));
             // `TransferWait` has no variant for these causes, so report them here.
             failure = match &status.awaited_member {
-                Some(name) => Some(Error::awaited_member(name.as_str())),
-                None => (cause == Wait::RelayStorage).then(Error::relay_storage),
+                Some(name) => Some(
+                    ErrorCode::FileUnavailable
+                        .of_kind("awaitedMember")
+                        .with_word("name", name.as_str()),
+                ),
+                None => {
+                    (cause == Wait::RelayStorage).then(|| ErrorCode::FileRefused.of_kind("storage"))
+                }
             };
             TransferState::Waiting
         }

@@ -93,7 +93,19 @@ pub(in crate::tests) fn types() -> Types {
     let views = fs::read_dir(folder.join("view")).unwrap();
     let views = views.map(|entry| format!("view/{}", entry.unwrap().file_name().display()));
     let others = ["error.rs", "view.rs", "window/view.rs"].map(str::to_owned);
-    let mut types = Types::new();
+    // A macro declares this type, so its source can't be parsed.
+    let codes = crate::ErrorCode::ALL.iter().map(|(code, _)| Item {
+        name: code.to_string(),
+        ..Item::default()
+    });
+    let error_code = Item {
+        name: "ErrorCode".into(),
+        is_enum: true,
+        children: codes.collect(),
+        file: "error/table.rs".into(),
+        ..Item::default()
+    };
+    let mut types = Types::from([(error_code.name.clone(), error_code)]);
     // Events have their own page, which isn't generated.
     let has_types = |file: &String| file.ends_with(".rs") && file != "view/event.rs";
     for file in views.chain(others).filter(has_types) {
