@@ -1,6 +1,8 @@
 //! Data of every version that was kept, opened by the programs of today.
 
+mod schema;
 mod since_0_3;
+mod since_0_4;
 
 use sealpost_protocol::address::RelayAddress;
 use sealpost_tests::fixtures::counting_proxy::CountingProxy;
@@ -10,7 +12,7 @@ use sealpost_tests::fixtures::kept_data::{
     texts,
 };
 use sealpost_tests::fixtures::relay_process::RelayProcess;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// For later versions, `finish_transfer` makes the same checks.
 #[test]
@@ -31,7 +33,7 @@ fn links_and_wormholes_of_every_kept_version_deliver_what_was_under_way() {
 
 #[test]
 fn kept_edits_reactions_timers_and_files_are_read_without_a_relay() {
-    for kept in KeptData::since_0_2().unwrap() {
+    for kept in KeptData::since("0.2.0").unwrap() {
         let phone = kept.device("phone").unwrap();
         let then = Value::from(kept.contents().unwrap().phone_messages);
         let now = Value::from(phone.run_well(&["messages"]).unwrap());
@@ -47,7 +49,7 @@ fn kept_edits_reactions_timers_and_files_are_read_without_a_relay() {
 
 #[test]
 fn kept_group_delivers_what_was_under_way_and_finishes_its_transfer() {
-    for kept in KeptData::since_0_2().unwrap() {
+    for kept in KeptData::since("0.2.0").unwrap() {
         finish_transfer(&kept, open_devices(&kept), &kept.relay().unwrap());
     }
 }
@@ -55,7 +57,7 @@ fn kept_group_delivers_what_was_under_way_and_finishes_its_transfer() {
 #[test]
 #[ignore = "slow"]
 fn kept_postgres_dump_stays_private_and_delivers_what_was_under_way() {
-    for kept in KeptData::since_0_2().unwrap() {
+    for kept in KeptData::since("0.2.0").unwrap() {
         let devices = open_devices(&kept);
         let database = kept.database().unwrap();
         let relay = kept.relay_with_web_port(Some(&database)).unwrap();
@@ -88,7 +90,7 @@ fn finish_transfer(kept: &KeptData, devices: [Device; 2], relay: &RelayProcess) 
 
 fn transfer(device: &Device, file: KeptFile) -> Value {
     let mut all = device
-        .run_well(&["files", "--group", GROUP])
+        .run_well(&["files", "--group", "1"])
         .unwrap()
         .into_iter();
     all.find(|one| one["items"][0]["name"] == file.name)
@@ -100,7 +102,7 @@ fn assert_saves(device: &Device, file: KeptFile) {
     let folder = device.folder().to_str().unwrap();
     device
         .run_well(&[
-            "save", &position, "--group", GROUP, "--to", folder, "--wait", "50",
+            "save", &position, "--group", "1", "--to", folder, "--wait", "50",
         ])
         .unwrap();
     let saved = std::fs::read(device.folder().join(file.name)).unwrap();
@@ -206,9 +208,14 @@ fn a_backup_of_every_kept_version_is_restored() {
             .unwrap();
         assert_eq!(texts(&device, GROUP).unwrap(), contents.laptop, "{kept:?}");
         assert_eq!(texts(&device, NOTES).unwrap(), contents.notes, "{kept:?}");
-        if kept.is_since_0_3() {
+        if kept.is_since("0.3.0") {
             assert_saves(&device, KEPT_FILE);
             assert_saves(&device, UNFINISHED_FILE);
+        }
+        if kept.is_since("0.4.0") {
+            let messages = device.run_well(&["messages", "--group", GROUP]).unwrap();
+            let addressed = messages.iter().find(|one| one["text"] == "For the phone");
+            assert_eq!(addressed.unwrap()["to"], json!([{ "name": "Phone" }]));
         }
     }
 }

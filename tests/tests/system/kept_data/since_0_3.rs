@@ -7,7 +7,7 @@ use sealpost_tests::fixtures::stolen_profile::{StolenProfile, find_prekey_secret
 
 #[test]
 fn kept_prekey_opens_the_waiting_wrapper_and_wraps_the_unsent_text() -> Result<()> {
-    for kept in KeptData::since_0_3()? {
+    for kept in KeptData::since("0.3.0")? {
         let under_way = kept.contents()?.under_way;
         let (laptop, phone) = (kept.device("laptop")?, kept.device("phone")?);
         let (author, recipient) = (StolenProfile::of(&laptop)?, StolenProfile::of(&phone)?);
@@ -32,7 +32,7 @@ fn kept_prekey_opens_the_waiting_wrapper_and_wraps_the_unsent_text() -> Result<(
 
 #[test]
 fn kept_second_relay_serves_the_group_while_the_first_is_off() -> Result<()> {
-    for kept in KeptData::since_0_3()? {
+    for kept in KeptData::since("0.3.0")? {
         let contents = kept.contents()?;
         let (laptop, phone) = (kept.device("laptop")?, kept.device("phone")?);
         for (index, device) in [&laptop, &phone].into_iter().enumerate() {
