@@ -34,6 +34,7 @@ mod nearby_codes;
 mod network_change;
 mod pairing;
 mod phone_commands;
+mod pinned;
 mod platforms;
 mod private_relay;
 mod reachability;
