@@ -55,7 +55,7 @@ test-windows: setup ## the Windows builds of everything but the app, and the dem
 journeys: setup ## the real app, operated by mouse, keyboard and clipboard; screenshots in target/journeys
 	@scripts/test full build journeys
 
-compat: setup ## check this version against the programs, data and API of earlier releases
+compat: setup ## run the command lines of earlier releases in a group with this one
 	@scripts/compat
 
 wormhole: setup ## the tests of Magic Wormhole's client and server, Python and Rust clients, against the relay

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { launch } from "../../tests/browser";
 import { CIPHER_PREFIX } from "../offline";
 import { Desktop } from "./desktop";
-import { lastReleasePage } from "./last_release";
+import { baselinePage } from "./baseline";
 import { message } from "./messages";
 import { BROWSER_OPTIONS, TestPhone } from "./page";
 import { type Relay, startRelay } from "./relay";
@@ -92,9 +92,9 @@ async function unpaired(files: ReadonlyMap<string, Buffer>): Promise<Page> {
   return page;
 }
 
-it("loads for the first time as fast as release 0.3", async () => {
+it("loads for the first time as fast as the baseline", async () => {
   // Both pages come from the proxy's memory, and each goes first in turn.
-  const released = lastReleasePage();
+  const released = baselinePage();
   const files = new Map([...released.keys()].map((path) => [path, readFileSync(PAGE + (path.slice("/p/".length) || "index.html"))]));
   const [old, current] = [await unpaired(released), await unpaired(files)];
   const [before, now]: [number[], number[]] = [[], []];
@@ -102,7 +102,7 @@ it("loads for the first time as fast as release 0.3", async () => {
     for (const page of load % 2 === 0 ? [old, current] : [current, old]) (page === old ? before : now).push(await usableMs(page, "dead-end"));
   }
   const ratio = median(now) / median(before);
-  tell(`first load, ${SLOWDOWN}× slower`, `${Math.round(median(now))} ms, release 0.3 ${Math.round(median(before))} ms (${ratio.toFixed(2)})`);
+  tell(`first load, ${SLOWDOWN}× slower`, `${Math.round(median(now))} ms, baseline ${Math.round(median(before))} ms (${ratio.toFixed(2)})`);
   expect(ratio).toBeLessThanOrEqual(NOISE);
 });
 

@@ -1,4 +1,4 @@
-// Sends a file from the page to a daemon and back, beside the page of release 0.3, and fails on a
+// Sends a file from the page to a daemon and back, beside the baseline page, and fails on a
 // missed goal. Where the network is the limit, a plain HTTP upload and download run too.
 //
 // `make bench NAME=phone` runs it on a loopback that is limited to 300 Mbit/s. ROUNDS overrides each
@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { expect, it } from "vitest";
 import { Daemon } from "./daemon";
-import { lastReleasePage } from "./last_release";
+import { baselinePage } from "./baseline";
 import { HOST } from "./page";
 import { listen, temporaryFolder } from "./system/servers";
 import { openChromium } from "./transfer_bench/chromium";
@@ -33,7 +33,7 @@ interface Case {
   host: string;
   megabytes: number;
   rounds: number;
-  /** How many times as fast as release 0.3 each direction has to be. */
+  /** How many times as fast as the baseline each direction has to be. */
   goal?: number;
   hasPlainPeer?: true;
 }
@@ -91,7 +91,7 @@ async function plainHttp(tab: Tab, host: string): Promise<Contender> {
 
 /** The current page, or the one in `files`, with a daemon of its own. */
 async function sealpost(tab: Tab, host: string, files?: Map<string, Buffer>): Promise<Contender> {
-  const daemon = await Daemon.start(undefined, host);
+  const daemon = await Daemon.start(host);
   await daemon.pair(async (link) => {
     await tab.visit(link, files);
     const isIphone = await tab.evaluate(() => navigator.userAgent.includes("iPhone"), null);
@@ -149,7 +149,7 @@ it.for(CASES)("carries a file there and back: $name", { timeout: TIMEOUT_MS }, a
   const path = join(temporaryFolder(), "recording.bin");
   writeFileSync(path, randomBytes(megabytes * 1e6));
   const contenders = new Map([
-    ["release 0.3", await sealpost(await open(), host, lastReleasePage())],
+    ["baseline", await sealpost(await open(), host, baselinePage())],
     ["now", await sealpost(await open(), host)],
   ]);
   if (hasPlainPeer) contenders.set("plain HTTP", await plainHttp(await open(), host));
@@ -161,9 +161,9 @@ it.for(CASES)("carries a file there and back: $name", { timeout: TIMEOUT_MS }, a
     const { up, down, pauseMs } = summarise(taken);
     print(`${label}: up ${up.toFixed(2)}, down ${down.toFixed(2)} MB/s, longest pause ${Math.round(pauseMs)} ms`);
   }
-  const [before, now] = [summarise(samples.get("release 0.3") ?? []), summarise(samples.get("now") ?? [])];
+  const [before, now] = [summarise(samples.get("baseline") ?? []), summarise(samples.get("now") ?? [])];
   const [up, down] = [now.up / before.up, now.down / before.down];
-  print(`times as fast as release 0.3: up ${up.toFixed(2)}, down ${down.toFixed(2)}`);
+  print(`times as fast as the baseline: up ${up.toFixed(2)}, down ${down.toFixed(2)}`);
   expect.soft(now.pauseMs).toBeLessThanOrEqual(PAUSE_MS_MAX);
   if (goal !== undefined) expect.soft(Math.min(up, down)).toBeGreaterThanOrEqual(goal);
 });

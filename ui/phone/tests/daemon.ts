@@ -56,10 +56,10 @@ export class Daemon {
   }
 
   /** Starts a daemon that ends with the current test. Its pairing codes name `host`. */
-  static async start(program = built("sealpost"), host = "127.0.0.1"): Promise<Daemon> {
+  static async start(host = "127.0.0.1"): Promise<Daemon> {
     const daemon = new Daemon(host);
-    await promisify(execFile)(program, ["init", "--name", DEVICE_NAME, "--key-store", "file"], { env: daemon.#env });
-    await daemon.restart(program);
+    await daemon.run("init", "--name", DEVICE_NAME, "--key-store", "file");
+    await daemon.restart();
     const relay = { kind: "thisComputer" };
     daemon.group = (await daemon.call<OpenedGroup>("start_group", { deviceName: DEVICE_NAME, relay })).group;
     await daemon.call("rename_group", { group: daemon.group, name: GROUP_NAME });
@@ -95,9 +95,10 @@ export class Daemon {
     cpSync(this.#data, folder, { recursive: true, force: false, errorOnExist: true, filter });
   }
 
-  /** Stops the daemon, and starts `program` on its profile. */
-  async restart(program = built("sealpost")): Promise<void> {
+  /** Stops the daemon, and starts it again. */
+  async restart(): Promise<void> {
     await this.#stop();
+    const program = built("sealpost");
     const child = spawn(program, ["--json", "daemon"], { env: this.#env, stdio: ["ignore", "pipe", "inherit"] });
     const exited = once(child, "exit");
     this.#stop = () => (child.kill(), exited);
@@ -121,7 +122,7 @@ export class Daemon {
 
   /**
    * Waits until the daemon has handled all that has reached it and can do nothing more. What a page has yet to send,
-   * and the grace period before a push, need a wait of their own. Earlier releases can't settle.
+   * and the grace period before a push, need a wait of their own.
    */
   async settle(): Promise<void> {
     let [lastSteps, leftMs] = [-1, QUIET_MS];
