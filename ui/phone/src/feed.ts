@@ -19,16 +19,11 @@ export interface Group {
   trouble: GroupTrouble | null;
 }
 
-/** What only some versions of the computer can do. */
-export type Ability = "push" | "wholeText";
-
 export interface Groups {
   desktop: string;
   phone: string;
   language: string;
   groups: Group[];
-  /** Absent if an older computer wrote this, or an older page stored it. */
-  abilities?: string[];
   /** The mailboxes of this phone's earlier pairings, in hex. */
   earlierMailboxes?: string[];
   /** Messages from before this time are this phone's if they have its name. */
@@ -139,8 +134,7 @@ function readGroups(fields: Record<string, unknown>): FromDesktop | null {
     const known = (["notConnected", "needsYou", "ended"] as const).find((word) => word === trouble);
     return [{ id, name, members: numberOrNull(members) ?? 0, unread: numberOrNull(unread) ?? 0, last: numberOrNull(last), trouble: isText(trouble) ? (known ?? "other") : null }];
   });
-  const abilities = elements(fields["abilities"]).filter(isText);
-  return { type: "groups", desktop: textOr(desktop, ""), phone: textOr(phone, ""), language: textOr(language, "en"), groups: read, ...(abilities.length === 0 ? {} : { abilities }), ...readIdentity(fields) };
+  return { type: "groups", desktop: textOr(desktop, ""), phone: textOr(phone, ""), language: textOr(language, "en"), groups: read, ...readIdentity(fields) };
 }
 
 function readIdentity(fields: Record<string, unknown>): Pick<Groups, "earlierMailboxes" | "namedUntil"> {

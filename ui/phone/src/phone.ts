@@ -9,7 +9,7 @@ import { Drafts } from "./drafts/drafts";
 import type { TextDraft } from "./drafts/store";
 import { isEqual } from "./link/bytes";
 import { type CodeFault, parseCode, type PairingCode } from "./link/code";
-import type { Ability, FromPhone, Groups, TextPart, Transient } from "./feed";
+import type { FromPhone, Groups, TextPart, Transient } from "./feed";
 import type { Draft } from "./files/outgoing";
 import { ChunkRoutes } from "./files/routes";
 import { Transfers } from "./files/transfers";
@@ -237,11 +237,6 @@ export class Phone {
     this.#update({ read: new Map([...this.read, [group, position]]) });
     const known = this.groups?.groups.find(({ id }) => id === group);
     if (known !== undefined && known.unread > 0) void this.#client?.queue({ type: "read", group, position });
-  }
-
-  /** Whether the computer has listed an ability. */
-  can(ability: Ability): boolean {
-    return this.groups?.abilities?.includes(ability) === true;
   }
 
   /** The devices that this phone can address in a group. */

@@ -9,8 +9,7 @@ import { TEXT_BYTES_MAX } from "../src/limit";
 import { ATTIC, choose, DESK, DEVICES, PIXEL, STUDY, tick } from "./addressing_scene";
 import { detailed, Talk } from "./conversation_scene";
 import { Desktop } from "./desktop";
-import { useScenes } from "./files_scene";
-import { LAST_RELEASE } from "./last_release";
+import { RELEASE_0_3, useScenes } from "./files_scene";
 import { holds } from "./looks";
 import { message } from "./messages";
 import type { PhoneLook } from "./page";
@@ -106,10 +105,6 @@ it("holds a draft back while a chosen device has left or is outdated, or none is
   await type(talk, "private");
   await list(talk, [STUDY, { ...DESK, isOutdated: true }]);
   await isHeldBack(talk, "private", "Desk is unavailable");
-  // An older computer lists no devices.
-  delete talk.conversation.devices;
-  await talk.post();
-  await isHeldBack(talk, "private", "Desk has left");
   // Another device with the same name is no substitute.
   await list(talk, [STUDY, { ...DESK, id: "00000000000000d1" }]);
   await scene.reload();
@@ -314,7 +309,7 @@ it("pages, checks and counts unread messages across hidden positions", async () 
 });
 
 it("asks for the devices and addressees that an older page has dropped, and applies them to a draft", async () => {
-  const talk = new Talk(await open({ release: LAST_RELEASE }));
+  const talk = new Talk(await open({ release: RELEASE_0_3 }));
   const { scene } = talk;
   talk.conversation.devices = DEVICES;
   await talk.post(fromDesk(1, "secret"));

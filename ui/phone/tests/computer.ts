@@ -30,7 +30,7 @@ export class Computer {
   cutFrom = Number.POSITIVE_INFINITY;
   /** This chunk of an upload is held up until the next one overtakes it, which resets this. */
   overtaken: number | null = null;
-  /** Release 0.3 drops a chunk that is early. */
+  /** Otherwise it drops an early chunk, as a computer does once its wait has timed out. */
   waitsForPrevious = true;
   /** What keeps it from serving chunks. */
   blocked: FileState | null = null;

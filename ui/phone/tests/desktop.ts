@@ -5,7 +5,7 @@ import { randomBytes } from "node:crypto";
 import { PATIENCE_MS } from "../../tests/browser";
 import type { Addressed } from "../src/addressing/feed";
 import type { Answer, LinkRequest } from "../src/link/answer";
-import type { Ability, FromDesktop, FromPhone, Message } from "../src/feed";
+import type { FromDesktop, FromPhone, Message } from "../src/feed";
 import { fixedFromBase64url, toBase64url, utf8 } from "../src/link/bytes";
 import { seal } from "../src/link/envelope";
 import { Link } from "../src/link/link";
@@ -143,9 +143,9 @@ export class Desktop {
   }
 
   /** Shares empty groups whose ids are their names. */
-  tellGroups(names: readonly string[], abilities: Ability[] = []): Promise<void> {
+  tellGroups(names: readonly string[]): Promise<void> {
     const groups = names.map((name) => ({ id: name, name, members: 2, unread: 0, last: null, trouble: null }));
-    return this.tell({ type: "groups", desktop: this.name, phone: "Pocket", language: "en", groups, abilities });
+    return this.tell({ type: "groups", desktop: this.name, phone: "Pocket", language: "en", groups });
   }
 
   /** The newest twenty of what was written so far. */

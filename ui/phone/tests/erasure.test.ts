@@ -5,11 +5,10 @@ import { itFull } from "../../tests/tier";
 import { MISSING_QUOTE, type Quote } from "../src/conversation/feed";
 import type { Message } from "../src/feed";
 import { detailed, Talk } from "./conversation_scene";
-import { useScenes } from "./files_scene";
+import { RELEASE_0_1, useScenes } from "./files_scene";
 import { message } from "./messages";
 
 const MARKER = "hunter2-marker";
-const RELEASE_0_1 = "f16e9c3";
 const HOUR_MS = 3_600_000;
 const open = useScenes();
 
@@ -121,7 +120,6 @@ it("a long message is read and copied whole, is never stored whole, and goes wit
   await talk.post(message(1, beginning, { cut: true }));
   await page.getByTestId("show-all").tap();
   expect(await page.getByTestId("copy-message").count()).toBe(0);
-  await scene.share(["home"], ["wholeText"]);
   await answer(0, beginning, 16_000);
   await answer(0, MARKER, null);
   await until(talk, ["page"]);
@@ -163,7 +161,7 @@ it("a phone whose clock is ahead expires nothing early", async () => {
   await until(talk, ["page", "messages"]);
 });
 
-itFull("the page of release 0.1 keeps working, and its store catches up after a reload", async () => {
+itFull("what the page of release 0.1 stored catches up after a reload", async () => {
   // The old page has to do the pairing too, because it stops at a link whose keys have moved.
   const talk = new Talk(await open({ release: RELEASE_0_1 }));
   const { page, scene } = talk;

@@ -9,10 +9,12 @@ import type { FromDesktop, Message } from "../src/feed";
 import type { Files, Offer } from "../src/files/feed";
 import { Computer } from "./computer";
 import { Desktop } from "./desktop";
-import { LAST_RELEASE } from "./last_release";
 import { message } from "./messages";
 import { BROWSER_OPTIONS, type PhoneLook, TestPhone } from "./page";
 import { type Relay, startRelay } from "./relay";
+
+/** The commits of earlier pages, for the tests of what those have stored. */
+export const [RELEASE_0_1, RELEASE_0_3] = ["f16e9c3", "6a4cbfd3"];
 
 const SCRIPT_AND_STYLE = /\/p\/page\.(js|css)\?/;
 
@@ -47,8 +49,8 @@ export class Scene {
     const [desktop, computer] = [new Desktop(relay.base), await Computer.serve(phone.context)];
     const scene = new Scene(phone, await phone.pair(desktop), desktop, computer);
     await scene.share(["home"]);
-    // Pages before release 0.3 don't open an only group by themselves.
-    if (look.release !== undefined && look.release !== LAST_RELEASE) await scene.page.getByTestId("group").tap();
+    // That page doesn't open an only group by itself.
+    if (look.release === RELEASE_0_1) await scene.page.getByTestId("group").tap();
     await scene.page.getByTestId("conversation").waitFor();
     return scene;
   }
@@ -58,7 +60,7 @@ export class Scene {
     return this.phone.context.unroute(SCRIPT_AND_STYLE);
   }
 
-  share(ids: string[], abilities: string[] = []): Promise<void> {
+  share(ids: string[]): Promise<void> {
     const groups = ids.map((id) => ({ id, name: "Home", members: 3, unread: 0, last: null, trouble: null }));
     return this.desktop.tell({
       type: "groups",
@@ -66,7 +68,6 @@ export class Scene {
       phone: "Pocket",
       language: "en",
       groups,
-      abilities,
     });
   }
 
@@ -131,7 +132,6 @@ export class Scene {
     return this.page.evaluate(async () => {
       const ask = <Result>(request: IDBRequest<Result>): Promise<Result> =>
         new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
-      // The version of release 0.1, whose page has to open it too.
       const database = await ask(indexedDB.open("sealpost-phone", 1));
       const keys = await ask(database.transaction("single").objectStore("single").getAllKeys());
       database.close();

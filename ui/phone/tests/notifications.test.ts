@@ -61,7 +61,7 @@ beforeEach(async () => {
   await phone.context.grantPermissions(["notifications"]);
   desktop = new Desktop(relay.base);
   page = await installed(await phone.pair(desktop));
-  await desktop.tellGroups(["Home", "Work"], ["push"]);
+  await desktop.tellGroups(["Home", "Work"]);
   await page.getByTestId("notifications-offer").waitFor();
 });
 
@@ -177,7 +177,7 @@ it("a push shows with the page closed, a tap opens its group, and unpairing leav
   await sees(page, "conversation", "Work");
 
   await push(payload("Home", "four"));
-  await desktop.tellGroups(["Work"], ["push"]);
+  await desktop.tellGroups(["Work"]);
   await expect.poll(shown).toEqual(["Sealpost: "]);
   await tap("back", "this-phone", "unpair", "unpair-confirm");
   await expect.poll(async () => [await shown(), await endpoint()]).toEqual([[], null]);
@@ -263,8 +263,6 @@ itFull("the page says what keeps notifications off", async () => {
   await sees(page, "notifications-note", "The browser couldn’t");
   await page.addInitScript(() => Object.defineProperty(Notification, "permission", { value: "denied" }));
   await says("blocked for this page");
-  await desktop.tellGroups(["Home", "Work"]);
-  await says("Update Sealpost on Study");
   await page.addInitScript(() => Reflect.deleteProperty(window, "PushManager"));
   await says("This browser has no push");
   await page.addInitScript(() => Object.defineProperty(navigator, "userAgent", { value: "iPhone" }));

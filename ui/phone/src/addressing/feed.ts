@@ -34,7 +34,7 @@ export interface Addressed<Request> {
   request: Request;
 }
 
-/** An older computer ignores the wrapper, whereas it would send a request with an unknown field to everyone. */
+/** A wrapper and not a field, because a reader skips unknown fields and would then send to everyone. */
 export function addressed<Request>(request: Request, address?: Address): Request | Addressed<Request> {
   if (address?.chosen === undefined) return request;
   return { type: "addressed", to: address.chosen.map(({ id }) => id), request };

@@ -12,7 +12,7 @@ export interface Conversation {
   /** The members whose version ignores edits, deletions and timers. */
   outdated: string[];
   lines: MemberLine[];
-  /** What this phone can address. Absent if an older computer wrote this, or an older page stored it. */
+  /** What this phone can address. Absent if an older page stored it. */
   devices?: Device[];
 }
 

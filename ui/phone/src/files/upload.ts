@@ -96,7 +96,7 @@ export class Upload extends Job {
       this.advance(this.doneBytes);
       outcome = await answer;
       if ("value" in outcome && wasEarly && outcome.value <= index) {
-        // The chunk overtook an earlier one and was dropped, as release 0.3 always does.
+        // The chunk overtook an earlier one by so long that the computer dropped it.
         this.#mayOverlap = false;
         return routes.count(files.transfer);
       }

@@ -14,7 +14,8 @@ const vectors = JSON.parse(readFileSync(path, "utf8")) as {
 const read = (body: object): unknown => readBody(utf8(JSON.stringify(body)));
 
 it("reads the computer's vectors", () => {
-  const bodies = [vectors.groups, ...vectors.answers, ...vectors.textParts];
+  expect(read(vectors.groups)).toEqual({ ...vectors.groups, abilities: undefined });
+  const bodies = [...vectors.answers, ...vectors.textParts];
   expect(bodies.map(read)).toEqual(bodies);
 });
 

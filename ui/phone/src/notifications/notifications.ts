@@ -12,7 +12,7 @@ import { DEFAULT_RECORD, type NotificationRecord, type NotificationStore, type V
 const LOCK = "sealpost-push";
 
 /** It is `pending` until the computer has confirmed the subscription. */
-export type NotificationState = Obstacle | "oldComputer" | "denied" | "off" | "pending" | "on";
+export type NotificationState = Obstacle | "denied" | "off" | "pending" | "on";
 
 export type Note = Outcome | "testing" | "notPermitted" | "browserFailed";
 
@@ -51,14 +51,13 @@ export class Notifications {
   get state(): NotificationState {
     const obstacle = findObstacle();
     if (obstacle !== null) return obstacle;
-    if (this.phone.groups !== null && !this.phone.can("push")) return "oldComputer";
     if (Notification.permission === "denied") return "denied";
     if (this.record.keys === null) return "off";
     return this.record.status?.push === true ? "on" : "pending";
   }
 
   get canTurnOn(): boolean {
-    return this.state === "off" && this.phone.can("push") && this.#nextKeys !== null && !this.#isSubscribing;
+    return this.state === "off" && this.phone.groups !== null && this.#nextKeys !== null && !this.#isSubscribing;
   }
 
   /** Must be called directly from a tap's handler. */
@@ -176,7 +175,7 @@ export class Notifications {
 
   async #queue(subscription: Subscription | null): Promise<void> {
     const json = JSON.stringify(subscription);
-    if (json === this.#queued || !this.phone.can("push")) return;
+    if (json === this.#queued || this.phone.groups === null) return;
     if (await this.phone.ask({ type: "push", subscription })) this.#queued = json;
   }
 

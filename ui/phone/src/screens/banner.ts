@@ -32,7 +32,7 @@ export function withBanner(phone: Phone, screen: Screen): Screen {
 
 function isOffered(phone: Phone, { canTurnOn, state, record }: Notifications): boolean {
   if (record.isDeclined || record.status?.ntfy === true) return false;
-  return canTurnOn || (state === "needsHomeScreen" && phone.can("push"));
+  return canTurnOn || (state === "needsHomeScreen" && phone.groups !== null);
 }
 
 function offer(phone: Phone, notifications: Notifications): HTMLElement {

@@ -142,7 +142,7 @@ class ConversationScreen implements Screen {
     if (!("message" in row)) return "";
     const { isReached, isStuck, isOpen } = this.#conditions;
     const gap = row.kept?.afterGap === true && [isReached, this.phone.upkeep?.generation(this.id)];
-    const cut = row.kept?.cut === true && [isReached, this.phone.can("wholeText"), this.#wholeTexts.get(row.kept.position)?.length];
+    const cut = row.kept?.cut === true && [isReached, this.#wholeTexts.get(row.kept.position)?.length];
     return [isOpen, gap, cut, stateOf(row, "")?.tone === "waiting" && isStuck].join();
   }
 
@@ -178,7 +178,7 @@ class ConversationScreen implements Screen {
     const { kept } = row;
     // What isn't here is asked for when somebody comes near it.
     if (kept?.afterGap === true) this.phone.askOlder(kept.group, kept.position);
-    if (kept !== null && kept.files === undefined && this.#conditions.isReached && this.phone.can("wholeText")) this.#wholeTexts.fetch(kept);
+    if (kept !== null && kept.files === undefined && this.#conditions.isReached) this.#wholeTexts.fetch(kept);
     const context: RowContext = {
       ...this.#conditions,
       phone: this.phone,

@@ -14,7 +14,6 @@ const stateKeys: Record<NotificationState, string> = {
   needsHomeScreen: "page-notify.home",
   needsHttps: "page-notify.https",
   off: "page-notify.off",
-  oldComputer: "page-notify.old",
   on: "page-notify.on",
   pending: "page-notify.pending",
   unsupported: "page-notify.unsupported",
