@@ -126,7 +126,7 @@ impl Transcript {
         let mut text = String::new();
         for (subject, facts) in &observed {
             let facts = Vec::from_iter(facts.iter().map(String::as_str));
-            text.extend([subject, " -> ", &facts.join(" "), "\n"]);
+            text.extend([subject, " -> ", &facts.join(", "), "\n"]);
         }
         std::fs::write(Path::new(env!("CARGO_TARGET_TMPDIR")).join(file), text).unwrap();
 
@@ -134,7 +134,7 @@ impl Transcript {
         for line in lines(&format!("output/{file}")) {
             let (subject, facts) = line.split_once(" -> ").unwrap();
             let found = observed.get(subject).cloned().unwrap_or_default();
-            let lost = facts.split(' ').filter(|fact| !found.contains(*fact));
+            let lost = facts.split(", ").filter(|fact| !found.contains(*fact));
             breaks.extend(lost.map(|fact| format!("{subject} lacks {fact} in {found:?}")));
         }
         assert_no_breaks(&breaks);
