@@ -113,15 +113,17 @@ it("a long message is read and copied whole, is never stored whole, and goes wit
   const talk = new Talk(await open());
   const { page, scene } = talk;
   const beginning = "Grüße\n".repeat(2000);
-  const answer = async (tag: number, text: string, next: number | null): Promise<void> => {
-    const { position, offset } = await scene.desktop.hearBody("wholeText");
-    await scene.desktop.tell({ type: "textPart", group: "home", position, tag, offset, text, next });
+  const answer = async (tag: number, offset: number, text: string, next: number | null): Promise<void> => {
+    // The page repeats a request that was waiting when a check finished.
+    let request = await scene.desktop.hearBody("wholeText");
+    while (request.offset !== offset) request = await scene.desktop.hearBody("wholeText");
+    await scene.desktop.tell({ type: "textPart", group: "home", position: request.position, tag, offset, text, next });
   };
   await talk.post(message(1, beginning, { cut: true }));
   await page.getByTestId("show-all").tap();
   expect(await page.getByTestId("copy-message").count()).toBe(0);
-  await answer(0, beginning, 16_000);
-  await answer(0, MARKER, null);
+  await answer(0, 0, beginning, 16_000);
+  await answer(0, 16_000, MARKER, null);
   await until(talk, ["page"]);
   await page.getByTestId("copy-message").tap();
   await page.getByTestId("composer").press("Control+V");
@@ -131,7 +133,7 @@ it("a long message is read and copied whole, is never stored whole, and goes wit
   talk.messages = [detailed(1, beginning, { edited: true }, { cut: true })];
   await talk.revise();
   await until(talk, []);
-  await answer(1, `${beginning}another end`, null);
+  await answer(1, 0, `${beginning}another end`, null);
   await scene.sees("message-text", "another end");
 });
 
