@@ -6,7 +6,6 @@
 pub(crate) mod actor;
 pub(crate) mod handle;
 mod notices;
-mod shorthands;
 pub(crate) mod store;
 
 pub use self::actor::open::{OpenError, OpenOptions};

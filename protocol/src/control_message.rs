@@ -305,19 +305,17 @@ impl Capabilities {
     /// The member understands [file notices](crate::conversation::FileNotice).
     pub const FILE_NOTICES: u64 = 1 << 4;
 
-    /// The member uses [all relays of its group](crate::relay_statement). A program has to switch
-    /// that on, so it isn't part of [`Self::HERE`].
+    /// The member uses [all relays of its group](crate::relay_statement).
     pub const SEVERAL_RELAYS: u64 = 1 << 5;
 
-    /// The member uses [prekeys](crate::wrapper). A program has to switch that on too.
+    /// The member uses [prekeys](crate::wrapper).
     pub const PREKEYS: u64 = 1 << 6;
 
     /// The member compares the group's state with the others, and repairs differences. It needs
     /// [`Self::SEVERAL_RELAYS`].
     pub const REPAIR: u64 = 1 << 7;
 
-    /// The member keeps a message that is addressed to some devices from all others. It is
-    /// announced together with [`Self::PREKEYS`], so a program for an earlier mode gets none.
+    /// The member keeps a message that is addressed to some devices from all others.
     pub const ADDRESSING: u64 = 1 << 8;
 
     /// The capabilities of this build.
@@ -326,7 +324,11 @@ impl Capabilities {
             | Self::FILES
             | Self::CONVERSATION
             | Self::RECEIPTS
-            | Self::FILE_NOTICES,
+            | Self::FILE_NOTICES
+            | Self::SEVERAL_RELAYS
+            | Self::PREKEYS
+            | Self::REPAIR
+            | Self::ADDRESSING,
         end_to_end_version: END_TO_END_VERSION as u32,
     };
 }

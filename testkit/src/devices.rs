@@ -16,13 +16,22 @@ use sealpost_engine::core::event::Event;
 use sealpost_engine::core::history::Content;
 use sealpost_engine::core::namespace::Namespace;
 use sealpost_engine::core::status::Status;
-use sealpost_engine::keys::{KeyItemName, KeyStore, MemoryStore};
+use sealpost_engine::keys::{GroupKeys, KeyItemName, KeyStore, MemoryStore};
 use sealpost_engine::profile::ProfileId;
 use sealpost_engine::{Engine, OpenError, OpenOptions, Protection};
 use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
+use sealpost_protocol::control_message::{ControlMessage, MemberAnnouncement};
+use sealpost_protocol::key::DeviceSecrets;
 
 pub use self::paired::paired_group;
 use crate::wait::{until, until_async};
+
+/// Returns a text for [`Engine::send`]. It requests no receipts, and so causes no further traffic.
+#[must_use]
+pub fn text_body(text: &str) -> Vec<u8> {
+    AppMessage::new(AppMessageKind::Text(text.to_owned()), &mut OsRng).encode()
+}
 
 /// What of a device survives its process.
 pub struct Home {
@@ -68,6 +77,13 @@ impl Home {
         Self { keys, ..copy }
     }
 
+    /// The secret keys of a device that has been opened.
+    pub fn secrets(&self) -> DeviceSecrets {
+        let item = self.keys.load(&self.key_item()).unwrap().unwrap();
+        let keys = GroupKeys::decode(&item, &self.profile_id).unwrap();
+        keys.identities().first().unwrap().secrets.clone()
+    }
+
     fn key_item(&self) -> KeyItemName {
         KeyItemName::group(&self.profile_id, &Namespace::parse("group").unwrap())
     }
@@ -92,9 +108,9 @@ impl Home {
         }
     }
 
-    /// Opens its engine with the builder's defaults. It needs a handler to receive or push.
+    /// Opens its engine with the defaults. It needs a handler to receive or push.
     pub async fn try_open(&self, relay: Option<RelayAddress>) -> Result<Engine, OpenError> {
-        Engine::builder(self.options(relay)).open().await
+        Engine::open(self.options(relay)).await
     }
 
     /// Starts the device: engine, message handler, listener of events.
@@ -112,6 +128,15 @@ pub struct Device {
 }
 
 impl Device {
+    /// Tells the members that this device lacks `features`. That holds until its next announcement.
+    pub async fn announce_without(&self, features: u64) {
+        let me = self.engine.me();
+        let mut stated = MemberAnnouncement::new(me.keys.noise, me.name);
+        stated.capabilities.features &= !features;
+        let body = ControlMessage::Announcement(stated).encode(&mut OsRng);
+        self.engine.send(body).await.unwrap();
+    }
+
     /// Registers a message handler and a listener of events with `engine`.
     pub fn new(engine: Engine) -> Self {
         let handled = Arc::new(Mutex::new(Vec::new()));
@@ -226,7 +251,7 @@ pub async fn admit(admitter: &Device, joiner: &Device) {
     let words = || joiner.engine.pairing().join.and_then(|join| join.words);
     until("the joiner knows its words", || words().is_some()).await;
     assert_eq!(Some(request.words), words(), "both screens show the same");
-    admitter.engine.accept(request.id).await.unwrap();
+    admitter.engine.admit(request.id).await.unwrap();
     until("the joiner is a member", || {
         joiner.engine.status() == Status::Member
     })

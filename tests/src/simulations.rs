@@ -19,12 +19,10 @@
 pub mod delivery;
 pub mod link;
 pub mod membership;
-mod mode;
 pub mod receipt;
 pub mod relays;
 pub mod transfer;
 mod world;
 pub mod wormhole;
 
-pub use mode::Mode;
 pub use world::History;

@@ -5,7 +5,6 @@
 //!
 //! | In the context | Owns |
 //! |---|---|
-//! | `features` | which protocol features the shell has enabled |
 //! | `identity`, `lifecycle` | the keys and sequence numbers; the phase |
 //! | `members` | the [`membership`] machine, and each member's pinned key and name |
 //! | `inbox`, `outbox` | the delivered blobs; the copies to push, with their relays |
@@ -24,7 +23,6 @@ mod context;
 pub mod conversation;
 pub mod device;
 pub mod event;
-mod features;
 pub mod group_name;
 pub mod history;
 mod identity;

@@ -470,7 +470,7 @@ async fn stand_in_is_used_where_it_is_announced_and_proves_its_key() {
         .unwrap();
     let request = || stage.engine.pairing().window?.requests.first().cloned();
     until("a request arrives", || request().is_some()).await;
-    stage.engine.accept(request().unwrap().id).await.unwrap();
+    stage.engine.admit(request().unwrap().id).await.unwrap();
     until("the host has joined", || host.engine.members().len() == 1).await;
     let words = || host.engine.pairing().join?.words;
     until("the host shows its words", || words().is_some()).await;

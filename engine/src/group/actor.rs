@@ -46,7 +46,7 @@ use self::call::{Answer, Flushed, Input, Query, Shared, StoredCall};
 use self::group::Group;
 use self::runs::Runs;
 use self::sessions::Sessions;
-pub(crate) use self::start::{Delivery, Mode, start};
+pub(crate) use self::start::{Choices, start};
 use self::view::View;
 pub(crate) use self::view::with_sending;
 use super::store::Applied;
@@ -515,8 +515,7 @@ impl Actor {
     fn update_goals(&mut self) {
         let device = &self.group.device;
         self.sessions.release_permits(device);
-        let relay = self.relay.as_ref().map(RelayPlaces::current);
-        self.sessions.update_goals(relay, device);
+        self.sessions.update_goals(device);
     }
 
     fn acknowledge(&self, step: &Step) {
@@ -531,7 +530,7 @@ impl Actor {
     fn run_effects(&mut self, step: Step, applied: &Applied) {
         let written: Vec<DeliveryIssue> =
             step.changes.into_iter().filter_map(written_issue).collect();
-        if !step.effects.is_empty() || !step.batches.is_empty() {
+        if !step.effects.is_empty() {
             self.shared.tasks.note_step();
         }
         let mut has_stored_issue = false;
@@ -550,9 +549,7 @@ impl Actor {
                     self.sessions
                         .command(session, ReceiveCommand::Restart(session));
                 }
-                Effect::Push(push) => self
-                    .sessions
-                    .push(self.group.device.home_slot(), vec![push]),
+                Effect::Push(batch) => self.sessions.push(batch.relay, batch.pushes),
                 Effect::StartHandler { run, message } => self.start_run(run, message),
                 Effect::AbandonHandler(run) => self.runs.abandon(run),
                 Effect::ComputeWords(request) => {
@@ -562,9 +559,6 @@ impl Actor {
                 // `commit` has already run these effects.
                 Effect::RestartIdentity | Effect::Acknowledge { .. } => {}
             }
-        }
-        for batch in step.batches {
-            self.sessions.push(Some(batch.relay), batch.pushes);
         }
         self.shared.notices.report(applied);
         if has_stored_issue {

@@ -86,7 +86,7 @@ redacted_debug!(LeavingWarning(..));
 
 /// A handle to one group on this device. It is cheap to clone, and clones share the group.
 ///
-/// Open it with [`Self::builder`], and register a handler with [`Self::on_message`]. Pair devices
+/// Open it with [`Self::open`], and register a handler with [`Self::on_message`]. Pair devices
 /// with [`Self::start_pairing`] and [`Self::join`], then send with [`Self::write_text`].
 ///
 /// Each stored message has a *position*, which orders the history on this device only. Methods that
@@ -678,10 +678,7 @@ impl Engine {
     /// [`EngineError::Storage`] or [`EngineError::Closed`].
     pub async fn outbox_copies(&self) -> Result<u64, EngineError> {
         self.actor
-            .query(|store, device| match device.uses_several_relays() {
-                true => Ok(device.waiting_copies()),
-                false => store.outbox_copies(),
-            })
+            .query(|_, device| Ok(device.waiting_copies()))
             .await
     }
 }

@@ -15,7 +15,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, bail};
 use sealpost_tests::fixtures::terminal::say;
-use sealpost_tests::simulations::{History, Mode, delivery, receipt, relays, transfer};
+use sealpost_tests::simulations::{History, delivery, receipt, relays, transfer};
 
 const PROGRESS: Duration = Duration::from_secs(10);
 
@@ -141,7 +141,7 @@ fn simulate() -> anyhow::Result<u64> {
 
 /// Whether receipts add at most a fifth to the pushes of a burst in a full group.
 fn is_burst_cheap() -> bool {
-    let Some(burst) = receipt::burst(Mode::Shipped, 32, 100, 100) else {
+    let Some(burst) = receipt::burst(32, 100, 100) else {
         say("burst: not all messages were confirmed");
         return false;
     };

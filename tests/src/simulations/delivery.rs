@@ -1,7 +1,7 @@
 //! Message delivery in whole groups. The engine's state machines and the relay's logic run in one
 //! thread on simulated clocks, networks and disks, and are checked against a reference model.
 //!
-//! Devices run [`Mode::Shipped`] on one relay, unless a test names another mode.
+//! The devices share one relay.
 //!
 //! The seed determines a history and every byte of its log. A history can contain these faults:
 //!
@@ -11,7 +11,7 @@
 //! - Messages expire, or arrive at the exact millisecond of their expiry.
 //! - Clocks are wrong by days, and are adjusted.
 //! - Message handlers fail, hang, send messages, or run ahead of a batched commit.
-//! - Devices are upgraded at different times, and some run release 0.1 or 0.2.
+//! - Devices are upgraded at different times, and some start from a store without prekeys.
 //! - Stores are restored from backups, and devices are copied.
 //! - Devices crash before a commit, after it, or between two effects.
 //! - Inboxes are flooded with distinct or identical blobs, or by strangers and a removed member.
@@ -45,10 +45,10 @@ use rand_core::SeedableRng as _;
 pub use self::mutation::Mutation;
 use self::plan::Plan;
 use self::scenario::World;
-use super::{History, Mode};
+use super::History;
 
-/// Seeds of histories that failed once in [`Mode::Roster`], in which the tests run them again. What
-/// a seed draws changes with the simulation, so `scripted` also keeps what failed, step by step.
+/// Seeds of histories that failed once, which the tests run again. What a seed draws changes with
+/// the simulation, so `scripted` also keeps what failed, step by step.
 pub const SEEDS_THAT_FAILED: [u64; 12] = [
     10,
     35,
@@ -64,33 +64,27 @@ pub const SEEDS_THAT_FAILED: [u64; 12] = [
     1_883_295_057_982_716,
 ];
 
-/// Runs the history of a seed in the shipped mode.
+/// Runs the history of a seed.
 #[must_use]
 pub fn run(seed: u64) -> History {
-    run_in(Mode::Shipped, seed)
-}
-
-/// Runs the history of a seed with devices in any mode.
-#[must_use]
-pub fn run_in(mode: Mode, seed: u64) -> History {
-    run_with(seed, mode, None, false)
+    run_with(seed, None, false)
 }
 
 /// Runs the history of a seed and keeps its log.
 #[must_use]
 pub fn run_logged(seed: u64) -> History {
-    run_with(seed, Mode::Shipped, None, true)
+    run_with(seed, None, true)
 }
 
 /// Runs the history of a seed with one check switched off.
 #[must_use]
 pub fn run_mutated(seed: u64, mutation: Mutation) -> History {
-    run_with(seed, Mode::Shipped, Some(mutation), false)
+    run_with(seed, Some(mutation), false)
 }
 
-fn run_with(seed: u64, mode: Mode, mutation: Option<Mutation>, is_logged: bool) -> History {
+fn run_with(seed: u64, mutation: Option<Mutation>, is_logged: bool) -> History {
     let mut rng = ChaCha8Rng::seed_from_u64(seed);
-    let mut world = World::of_plan(Plan::draw(mode, &mut rng), rng, mutation);
+    let mut world = World::of_plan(Plan::draw(&mut rng), rng, mutation);
     world.is_logged = is_logged;
     world.play(World::run);
     world.history

@@ -2,10 +2,10 @@
 //! has acknowledged, in one thread.
 //!
 //! Devices write, delete, go offline for days and crash between a commit and its effects, and whole
-//! inboxes expire. Some run release 0.1 or send no receipts. Then only the losses go on.
+//! inboxes expire. Some send no receipts. Then only the losses go on.
 //!
 //! Checked at every commit: a message counts as delivered only to a device that has stored it.
-//! Checked at the end: between up-to-date devices with receipts on, each message was stored exactly
+//! Checked at the end: between devices with receipts on, each message was stored exactly
 //! once and is confirmed, and each deletion has arrived. The same seed gives the same history.
 
 mod scenario;
@@ -17,59 +17,47 @@ use sealpost_engine::core::message::{AppMessageId, MessageHandle};
 use sealpost_protocol::conversation::MessageRef;
 
 use self::scenario::World;
+use super::History;
 use super::world::Verdict;
 use super::world::clock::{DAY_MS, MINUTE_MS};
 use super::world::disk::Disk;
 use super::world::network::Reach;
-use super::{History, Mode};
 
 const TEXT_BYTES: usize = 5;
 
 /// The author of each message, and whether it has deleted it for everyone.
 type Written = BTreeMap<AppMessageId, (usize, bool)>;
 
-/// Runs the history of `seed` in the shipped mode.
+/// Runs the history of `seed`.
 #[must_use]
 pub fn run(seed: u64) -> History {
-    run_in(Mode::Shipped, seed)
+    run_with(seed, false)
 }
 
-/// Runs the history of `seed` with up-to-date devices in `mode`, which needs a roster.
-#[must_use]
-pub fn run_in(mode: Mode, seed: u64) -> History {
-    run_with(seed, mode, false)
-}
-
-/// Runs the history of `seed` in the shipped mode, and keeps its trace.
+/// Runs the history of `seed`, and keeps its trace.
 #[must_use]
 pub fn run_logged(seed: u64) -> History {
-    run_with(seed, Mode::Shipped, true)
+    run_with(seed, true)
 }
 
-fn run_with(seed: u64, mode: Mode, is_logged: bool) -> History {
+fn run_with(seed: u64, is_logged: bool) -> History {
     let mut world = World::of_seed(seed);
     world.is_logged = is_logged;
-    world.play(|world| play(world, mode, 2 + (seed % 4) as usize));
+    world.play(|world| play(world, 2 + (seed % 4) as usize));
     world.history
 }
 
-fn play(world: &mut World, mode: Mode, count: usize) -> Verdict {
+fn play(world: &mut World, count: usize) -> Verdict {
     world.found_group(count)?;
-    // The first two devices always take part. Their announcements may be lost too.
     world.loss_percent = 10;
     let mut confirming = Vec::new();
     for device in 0..count {
-        match if device < 2 { 2 } else { world.below(4) } {
-            0 => continue,
-            1 => {
-                world.upgrade(device, mode)?;
-                world.nodes[device].device.handle_receipts(Receipts::Off);
-                world.drive(device)?;
-            }
-            _ => {
-                world.upgrade(device, mode)?;
-                confirming.push(device);
-            }
+        // The first two devices always send receipts.
+        if device >= 2 && world.hits(33) {
+            world.nodes[device].device.handle_receipts(Receipts::Off);
+            world.drive(device)?;
+        } else {
+            confirming.push(device);
         }
     }
     let mut written = Written::new();
@@ -97,12 +85,9 @@ pub struct Burst {
 ///
 /// The messages are written `interval_ms` apart. `None` unless all are confirmed by everybody.
 #[must_use]
-pub fn burst(mode: Mode, members: usize, messages: u64, interval_ms: u64) -> Option<Burst> {
+pub fn burst(members: usize, messages: u64, interval_ms: u64) -> Option<Burst> {
     let mut world = World::of_seed(1);
     world.found_group(members).ok()?;
-    for device in 0..members {
-        world.upgrade(device, mode).ok()?;
-    }
     world.run_for(MINUTE_MS).ok()?;
     world.pushes = 0;
     world.receipts = Some(0);
@@ -167,7 +152,7 @@ fn write(world: &mut World, author: usize) -> Verdict<AppMessageId> {
 fn delete(world: &mut World, author: usize) -> Option<AppMessageId> {
     let node = &world.nodes[author];
     let mut rows = node.disk.rows.iter();
-    let (&position, row) = rows.rfind(|(_, row)| row.own && node.mode.has_roster())?;
+    let (&position, row) = rows.rfind(|(_, row)| row.own)?;
     let message = MessageHandle {
         failed: Vec::new(),
         has_left: true,

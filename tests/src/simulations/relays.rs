@@ -1,8 +1,8 @@
 //! A group with several relays: real devices and up to four relays, in one thread.
 //!
 //! A relay is a server or is hosted by a member. It may lack batches, have small limits, or accept
-//! and discard everything. Users write, change the list of relays, and admit, remove and upgrade
-//! devices, some of which run release 0.1 or 0.2. Meanwhile connections are cut or fall silent,
+//! and discard everything. Users write, change the list of relays, and admit and remove
+//! devices. Meanwhile connections are cut or fall silent,
 //! relays refuse pushes, devices quit or crash, and commits fail. Every other group keeps its
 //! members and relays, and suffers the faults in `mishaps.rs` instead. All traffic is recorded, and
 //! the stores are stolen at a random moment.

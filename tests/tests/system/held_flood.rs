@@ -1,8 +1,10 @@
 //! A flood of identical newer-version blobs must not lock a connected device's inbox.
 
+use sealpost_engine::core::relay_list::AddedServers;
 use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::HELD_BLOBS_MAX;
+use sealpost_testkit::devices::text_body;
 use sealpost_testkit::settle::settle;
 use sealpost_testkit::{TestClock, TestRelay, wait};
 use sealpost_tests::fixtures::engine_device::EngineDevice;
@@ -59,17 +61,21 @@ async fn a_removal_reaches_a_device_flooded_with_identical_newer_blobs() {
     let mallory = start("Mallory", &relay).await;
     alice.admit(&bob).await.unwrap();
     alice.admit(&mallory).await.unwrap();
-    bob.engine.send_text("before").await.unwrap();
+    bob.engine.send(text_body("before")).await.unwrap();
     settle().await;
 
     flood(&relay, bob.engine.me().keys.noise).await;
     settle().await;
     assert!(relay.stats().blobs <= HELD_BLOBS_MAX as u64 + RUN_MARKERS);
 
-    alice.engine.remove(mallory.engine.me().id).await.unwrap();
+    alice
+        .engine
+        .remove_with(mallory.engine.me().id, AddedServers::Drop)
+        .await
+        .unwrap();
     settle().await;
     assert_eq!(bob.engine.members().len(), 1);
-    let id = bob.engine.send_text("after").await.unwrap();
+    let id = bob.engine.send(text_body("after")).await.unwrap();
     settle().await;
     assert_eq!(alice.received(), ["before", "after"]);
     let sent = bob.engine.message(id).await.unwrap().unwrap();

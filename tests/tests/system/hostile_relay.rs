@@ -3,11 +3,13 @@
 
 use std::sync::Arc;
 
-use sealpost_engine::clock::SteppedClock;
-use sealpost_engine::{Engine, OpenError, OpenOptions};
+use rand_core::OsRng;
+use sealpost_engine::Engine;
+use sealpost_engine::clock::{Clock as _, SteppedClock};
+use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::wrapper::Wrapper;
-use sealpost_testkit::devices::{self, Home, pair, until_quiet};
+use sealpost_testkit::devices::{Home, pair, text_body, until_quiet};
 use sealpost_testkit::wait::until_async;
 use sealpost_tests::fixtures::hostile_relay::{Answer, Disturbance, HostileRelay};
 
@@ -42,7 +44,7 @@ fn frozen_home(name: &str) -> (Home, Arc<SteppedClock>) {
 struct Device {
     engine: Engine,
     clock: Arc<SteppedClock>,
-    _home: Home,
+    home: Home,
 }
 
 impl Device {
@@ -97,18 +99,13 @@ struct Scene {
 
 impl Scene {
     async fn new() -> Self {
-        Self::with_author(async |options| Engine::builder(options).open().await).await
-    }
-
-    /// Opens `a` with `open`, and `b` with the defaults.
-    async fn with_author(open: impl AsyncFn(OpenOptions) -> Result<Engine, OpenError>) -> Self {
         let relay = HostileRelay::start().await.unwrap();
         let address = || Some(relay.address().unwrap());
         let [(home_a, clock_a), (home_b, clock_b)] = ["Laptop", "Phone"].map(frozen_home);
-        let a = devices::Device::new(open(home_a.options(address())).await.unwrap());
+        let a = home_a.start(address()).await;
         let b = home_b.start(address()).await;
         pair(&a, &b).await;
-        a.engine.send_text("first").await.unwrap();
+        a.engine.send(text_body("first")).await.unwrap();
         b.until_received(1).await;
         until_quiet(&[&a.engine, &b.engine]).await;
         Self {
@@ -116,12 +113,12 @@ impl Scene {
             a: Device {
                 engine: a.engine,
                 clock: clock_a,
-                _home: home_a,
+                home: home_a,
             },
             b: Device {
                 engine: b.engine,
                 clock: clock_b,
-                _home: home_b,
+                home: home_b,
             },
         }
     }
@@ -130,7 +127,7 @@ impl Scene {
     async fn caught_blob(&self, text: &str) -> Vec<u8> {
         self.relay.forward(false);
         let before = self.relay.pushed().len();
-        self.a.engine.send_text(text).await.unwrap();
+        self.a.engine.send(text_body(text)).await.unwrap();
         until_async("it is pushed", async || self.relay.pushed().len() > before).await;
         self.relay.forward(true);
         self.relay.pushed().last().unwrap().1.clone()
@@ -141,6 +138,20 @@ impl Scene {
         let blob = self.caught_blob(text).await;
         assert!(Wrapper::parse(&blob).is_some());
         blob
+    }
+
+    /// Seals a text without a wrapper, as the author does before it has the reader's prekey.
+    fn bare_text(&self, number: u64, text: &str) -> Vec<u8> {
+        let now_ms = self.a.clock.now_ms();
+        let sealing = Sealing {
+            author: &self.a.home.secrets().signing,
+            recipient: &self.b.engine.me().keys.noise,
+            sequence: number,
+            timestamp_ms: now_ms,
+            tag: MessageTag::Sync,
+            body: &text_body(text),
+        };
+        seal(&sealing, &mut OsRng).unwrap()
     }
 
     /// Returns the reader's admission, which is an envelope without a wrapper.
@@ -184,10 +195,9 @@ async fn what_is_repeated_is_shown_once_and_what_is_changed_never() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_plain_engines_repeated_envelope_is_shown_once_and_a_changed_one_never() {
-    let scene = Scene::with_author(Engine::open).await;
-    let second = scene.caught_blob("second").await;
-    let third = scene.caught_blob("third").await;
+async fn a_repeated_bare_envelope_is_shown_once_and_a_changed_one_never() {
+    let scene = Scene::new().await;
+    let (second, third) = (scene.bare_text(1, "second"), scene.bare_text(2, "third"));
     for _ in 0..3 {
         scene.deliver(second.clone()).await;
     }
@@ -249,14 +259,14 @@ async fn an_invented_ack_delays_that_message_and_no_other() {
     let scene = Scene::new().await;
     scene.relay.answer_with(Answer::AckAndDrop);
     let before = scene.relay.pushed().len();
-    scene.a.engine.send_text("dropped").await.unwrap();
+    scene.a.engine.send(text_body("dropped")).await.unwrap();
     until_async("it is pushed", async || scene.relay.pushed().len() > before).await;
     until_async("the outbox is empty", async || {
         scene.a.engine.outbox_copies().await.unwrap() == 0
     })
     .await;
     scene.relay.answer_with(Answer::HangUp);
-    scene.a.engine.send_text("later").await.unwrap();
+    scene.a.engine.send(text_body("later")).await.unwrap();
     scene.relay.answer_with(Answer::Refuse(Refusal::InboxFull));
     scene.a.engine.reconnect();
     scene.relay.answer_with(Answer::Ack);
@@ -268,7 +278,7 @@ async fn an_invented_ack_delays_that_message_and_no_other() {
     // An Ack too many confirms nothing that wasn't pushed. It is the last one: a push that
     // followed in time would take it for its own, and be the message that it delays.
     scene.relay.answer_with(Answer::TwoAcks);
-    scene.a.engine.send_text("twice").await.unwrap();
+    scene.a.engine.send(text_body("twice")).await.unwrap();
     scene.b.until_shown(&["first", "later", "twice"]).await;
     scene.relay.answer_with(Answer::Ack);
     until_async("a query finds the dropped copy missing", async || {
@@ -334,7 +344,7 @@ async fn wrong_frames_and_great_lengths_cost_a_session_and_no_message() {
             })
             .await;
         let text = format!("after {disturbance:?}");
-        scene.a.engine.send_text(&text).await.unwrap();
+        scene.a.engine.send(text_body(&text)).await.unwrap();
         texts.push(text);
         let texts: Vec<_> = texts.iter().map(String::as_str).collect();
         scene.b.until_shown(&texts).await;
@@ -398,7 +408,7 @@ async fn what_is_delivered_in_every_session_is_shown_once() {
             })
             .await;
     }
-    scene.a.engine.send_text("third").await.unwrap();
+    scene.a.engine.send(text_body("third")).await.unwrap();
     scene.b.until_shown(&["first", "second", "third"]).await;
 }
 
@@ -416,7 +426,7 @@ async fn answers_that_are_none_leave_a_message_in_the_outbox() {
         scene.relay.answer_with(answer);
         let before = scene.relay.pushed().len();
         let text = format!("under {answer:?}");
-        scene.a.engine.send_text(&text).await.unwrap();
+        scene.a.engine.send(text_body(&text)).await.unwrap();
         until_async("it is pushed", async || scene.relay.pushed().len() > before).await;
         assert_eq!(scene.a.engine.outbox_copies().await.unwrap(), 1);
         scene.relay.answer_with(Answer::Ack);
@@ -437,10 +447,15 @@ async fn an_ack_before_its_push_is_an_invented_one() {
     // A new session, which begins with the Ack.
     scene.a.engine.reconnect();
     let before = scene.relay.pushed().len();
-    scene.a.engine.send_text("dropped or late").await.unwrap();
+    scene
+        .a
+        .engine
+        .send(text_body("dropped or late"))
+        .await
+        .unwrap();
     until_async("it is pushed", async || scene.relay.pushed().len() > before).await;
     scene.relay.answer_with(Answer::Ack);
-    scene.a.engine.send_text("later").await.unwrap();
+    scene.a.engine.send(text_body("later")).await.unwrap();
     until_reconnected(&scene.a.engine, "the other arrives", async || {
         scene.b.shown().await.iter().any(|text| text == "later")
     })
@@ -464,13 +479,13 @@ async fn a_refusal_that_lies_is_said_to_the_sender() {
         (Refusal::Malformed, "sendFailed.malformed"),
     ] {
         scene.relay.answer_with(Answer::Refuse(refusal));
-        scene.a.engine.send_text("refused").await.unwrap();
+        scene.a.engine.send(text_body("refused")).await.unwrap();
         until_async("the sender is told", async || {
             scene.a.issues(code).await == 1
         })
         .await;
         scene.relay.answer_with(Answer::Ack);
     }
-    scene.a.engine.send_text("second").await.unwrap();
+    scene.a.engine.send(text_body("second")).await.unwrap();
     scene.b.until_shown(&["first", "second"]).await;
 }

@@ -3,6 +3,7 @@
 use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::extension::Rejection;
 use sealpost_testkit::TestRelay;
+use sealpost_testkit::devices::text_body;
 use sealpost_testkit::settle::settle;
 use sealpost_tests::fixtures::engine_device::EngineDevice;
 
@@ -25,7 +26,7 @@ async fn device(name: &str, relay: &TestRelay) -> EngineDevice {
 
 async fn exchange(first: &EngineDevice, second: &EngineDevice, text: &str) {
     for device in [first, second] {
-        device.engine.send_text(text).await.unwrap();
+        device.engine.send(text_body(text)).await.unwrap();
     }
     settle().await;
     for device in [first, second] {
@@ -40,7 +41,7 @@ async fn a_revoked_token_stops_at_once_and_a_new_one_releases_what_waited() {
 
     relay.operator().revoke(TOKEN_NAME).unwrap();
     for device in [&alice, &bob] {
-        device.engine.send_text("after").await.unwrap();
+        device.engine.send(text_body("after")).await.unwrap();
     }
     settle().await;
     for device in [&alice, &bob] {

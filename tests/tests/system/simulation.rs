@@ -4,10 +4,10 @@ use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use sealpost_testkit::tier::{by_tier, number_from};
+use sealpost_tests::simulations::History;
 use sealpost_tests::simulations::delivery::{
-    Mutation, SEEDS_THAT_FAILED, run_in, run_logged, run_mutated,
+    Mutation, SEEDS_THAT_FAILED, run, run_logged, run_mutated,
 };
-use sealpost_tests::simulations::{History, Mode};
 
 use crate::histories::Histories;
 
@@ -16,18 +16,15 @@ const HISTORIES: Histories = Histories {
     full: 2_000,
 };
 
-/// Histories in each of the older modes.
-const OLDER_HISTORIES: Histories = Histories { gate: 1, full: 100 };
-
 /// Histories in which a mutation must be found.
 const HISTORIES_PER_MUTATION: u64 = 500;
 
 /// Runs the seeds on every core, asserts that none has a violation, and returns the histories.
-fn assert_unbroken(mode: Mode, seeds: Range<u64>) -> Vec<History> {
+fn assert_unbroken(seeds: Range<u64>) -> Vec<History> {
     let next = AtomicU64::new(seeds.start);
     let run_one = |seed| {
-        let history = run_in(mode, seed);
-        assert_eq!(history.violation, None, "{mode:?}, SEALPOST_SEED={seed}");
+        let history = run(seed);
+        assert_eq!(history.violation, None, "SEALPOST_SEED={seed}");
         history
     };
     let run_some = || {
@@ -54,9 +51,9 @@ fn seeds(histories: &Histories) -> Range<u64> {
 
 #[test]
 fn no_history_breaks_a_promise() {
-    let all = assert_unbroken(Mode::Shipped, seeds(&HISTORIES));
+    let all = assert_unbroken(seeds(&HISTORIES));
     let histories = all.len() as u64;
-    // A single history may have no two up-to-date devices.
+    // The means say little about a single history.
     if histories >= HISTORIES.gate {
         let mean = |count: fn(&History) -> u64| all.iter().map(count).sum::<u64>() / histories;
         assert!(mean(|of| of.wrapped) > 30, "too few wrapped messages");
@@ -69,41 +66,11 @@ fn no_history_breaks_a_promise() {
     }
 }
 
-fn assert_older_mode_unbroken(mode: Mode) {
-    let histories = assert_unbroken(mode, seeds(&OLDER_HISTORIES));
-    assert!(histories.iter().all(|of| of.wrapped == 0));
-}
-
-#[test]
-fn no_history_breaks_a_promise_without_prekeys() {
-    assert_older_mode_unbroken(Mode::SeveralRelays);
-}
-
-#[test]
-fn no_history_breaks_a_promise_on_demand() {
-    assert_older_mode_unbroken(Mode::OnDemand);
-}
-
-#[test]
-fn no_history_breaks_a_promise_with_a_plain_engine() {
-    assert_older_mode_unbroken(Mode::Plain);
-}
-
-#[test]
-fn no_history_breaks_a_promise_without_catching_up() {
-    assert_older_mode_unbroken(Mode::Roster);
-}
-
-#[test]
-fn no_history_breaks_a_promise_without_a_roster() {
-    assert_older_mode_unbroken(Mode::NoRoster);
-}
-
 #[test]
 #[ignore = "slow"]
 fn no_history_that_failed_once_fails_again() {
     for seed in SEEDS_THAT_FAILED {
-        assert_unbroken(Mode::Roster, seed..seed + 1);
+        assert_unbroken(seed..seed + 1);
     }
 }
 
@@ -162,7 +129,7 @@ const fn known_case(mutation: Mutation) -> Option<(u64, &'static str)> {
     })
 }
 
-/// Each mutation must cause its violation in a group whose devices all run the shipped mode. If its
+/// Each mutation must cause its violation in a group whose devices all have prekeys. If its
 /// known seed no longer does, the test searches for another one and prints it.
 #[test]
 #[ignore = "slow"]

@@ -18,6 +18,7 @@ use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::limit::BODY_BYTES_MAX;
 use sealpost_protocol::version::{Dialect, PREFIX_ACCEPTED, Prefix};
+use sealpost_testkit::devices::text_body;
 use sealpost_testkit::settle::{pass, settle};
 use sealpost_testkit::{TestRelay, TestRelayBuilder};
 use sealpost_tests::fixtures::engine_device::EngineDevice;
@@ -152,7 +153,7 @@ async fn devices_pair_and_talk_and_remember_the_dialect_across_a_restart() {
     alice.reopen().await.unwrap();
     bob.reopen().await.unwrap();
     for (from, to) in [(&alice, &bob), (&bob, &alice)] {
-        from.engine.send_text("hello").await.unwrap();
+        from.engine.send(text_body("hello")).await.unwrap();
         settle().await;
         assert_eq!(to.received(), ["hello"]);
         assert_eq!(from.engine.relay_state().rejection, None);
@@ -188,7 +189,7 @@ async fn a_full_inbox_is_named_and_its_texts_are_retried() {
     bob.engine.close().await;
     let texts: Vec<_> = (0..=INBOX_BLOBS).map(|n| format!("text {n}")).collect();
     for text in &texts {
-        alice.engine.send_text(text).await.unwrap();
+        alice.engine.send(text_body(text)).await.unwrap();
     }
     settle().await;
     let mut waiting = alice.engine.relay_state().waiting.into_iter();

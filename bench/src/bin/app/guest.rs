@@ -19,6 +19,7 @@ use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::invitation::Invitation;
 use sealpost_protocol::key::{DeviceSecrets, NoisePublic};
+use sealpost_testkit::devices::text_body;
 use sealpost_tests::fixtures::relay_session::RelaySession;
 use tempfile::TempDir;
 use tokio::task::JoinSet;
@@ -147,7 +148,7 @@ impl Guest {
             let numbers = (first..end).step_by(usize::try_from(WRITERS).unwrap_or(1));
             writing.spawn(async move {
                 for number in numbers {
-                    engine.send_text(&text(number)).await?;
+                    engine.send(text_body(&text(number))).await?;
                 }
                 Ok(())
             });

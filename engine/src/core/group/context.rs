@@ -7,7 +7,6 @@ use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 
 use super::conversation::Resendable;
 use super::event::{Event, Member};
-use super::features::{Features, add_pushes};
 use super::identity::Identity;
 use super::inbox::Inbox;
 use super::lifecycle::Lifecycle;
@@ -15,14 +14,12 @@ use super::members::Members;
 use super::members::roster::MemberChange;
 use super::outbox::Outbox;
 use super::repair::Records;
-use super::sessions::catch_up::RelaySlot;
-use super::step::{Change, Effect, OutboxKind, OutboxMessage, Push, Step};
+use super::step::{Change, Effect, OutboxKind, OutboxMessage, Push, PushBatch, Step};
 use crate::core::error::EngineError;
 use crate::core::status::{Phase, StatusReason};
 
 /// The basic parts of a device, which it lends to the others. It has no state of its own.
 pub(in crate::core) struct Context {
-    pub(super) features: Features,
     pub(super) identity: Identity,
     pub(super) lifecycle: Lifecycle,
     pub(super) members: Members,
@@ -56,10 +53,9 @@ impl Context {
         })
     }
 
-    /// Whether both devices send summaries, if the member's announcement has arrived.
+    /// Whether the member sends summaries, if its announcement has arrived.
     pub(crate) fn compares_with(&self, member: &SigningPublic) -> Option<bool> {
-        let is_capable = self.members.has_feature(member, Capabilities::REPAIR)?;
-        Some(is_capable && self.features.has(Features::SEVERAL_RELAYS))
+        self.members.has_feature(member, Capabilities::REPAIR)
     }
 }
 
@@ -160,10 +156,16 @@ impl Context {
         self.outbox.add(message, id, body, &to, &mut self.step);
     }
 
+    pub(crate) fn push(&mut self, relay: NoisePublic, pushes: Vec<Push>) {
+        self.step
+            .effects
+            .push(Effect::Push(PushBatch { relay, pushes }));
+    }
+
     /// Pushes a `Sync` once, without the outbox. Returns its sequence number if it was sealed.
     pub(crate) fn push_untracked(
         &mut self,
-        relay: RelaySlot,
+        relay: NoisePublic,
         recipient: NoisePublic,
         body: &[u8],
         now_ms: u64,
@@ -175,7 +177,7 @@ impl Context {
             recipient,
             envelope,
         };
-        add_pushes(relay, vec![push], &mut self.step);
+        self.push(relay, vec![push]);
         Some(sequence)
     }
 

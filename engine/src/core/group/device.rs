@@ -26,14 +26,12 @@ use thiserror::Error;
 use super::context::Context;
 use super::conversation::GroupOptions;
 use super::event::Member;
-use super::features::Features;
 use super::group_name::Naming;
 use super::identity::Identity;
 use super::inbox::held::HeldBlobs;
 use super::inbox::{Deferred, Inbox};
 use super::lifecycle::Lifecycle;
 use super::members::Members;
-use super::members::roster::Roster;
 use super::membership::Membership;
 use super::outbox::Outbox;
 use super::pairing::invitations::Invitations;
@@ -61,7 +59,6 @@ mod relays;
 mod repairing;
 mod sending;
 mod sessions;
-mod shorthands;
 #[cfg(test)]
 mod tests;
 
@@ -124,47 +121,8 @@ impl Device {
     /// # Errors
     ///
     /// If the rows contradict each other.
-    pub fn restore_with(
-        snapshot: Snapshot,
-        roster: Roster,
-        settings: Settings,
-        now_ms: u64,
-    ) -> Result<Self, RestoreError> {
-        Self::build(snapshot, roster, Features::WITH_ROSTER, settings, now_ms)
-    }
-
-    /// Makes the device use all relays of its group. Call it after [`Device::restore_with`] and
-    /// before the first drain. It has no effect after [`Device::restore`].
-    pub fn enable_several_relays(&mut self) {
-        self.cx.features.enable(Features::SEVERAL_RELAYS);
-        self.relays.follow_features(&self.cx);
-    }
-
-    /// Gives the messages between up-to-date members forward secrecy. It implies, and is called
-    /// like, [`Device::enable_several_relays`], whose kept copies make up for a lost prekey.
-    pub fn enable_prekeys(&mut self) {
-        self.enable_several_relays();
-        self.cx.features.enable(Features::PREKEYS);
-        self.cx.members.schedule_announcement();
-    }
-
-    /// Moves in-memory state over from `last`, the machine that this one replaces. An open pairing
-    /// window is kept only if the keys are unchanged and the current phase allows pairing.
-    pub fn take_over(&mut self, last: &mut Self) {
-        let cx = &mut self.cx;
-        cx.features.enable(last.cx.features);
-        let is_joining = self.joining.is_active();
-        self.invitations
-            .take_over(cx, &mut last.invitations, is_joining);
-        self.runs = std::mem::take(&mut last.runs);
-        self.sessions.set_receiving(last.sessions.receiving());
-        self.relays.take_over(cx, &last.relays);
-    }
-
-    fn build(
+    pub fn restore(
         stored: Snapshot,
-        roster: Roster,
-        mut features: Features,
         settings: Settings,
         now_ms: u64,
     ) -> Result<Self, RestoreError> {
@@ -177,25 +135,20 @@ impl Device {
         if phase == Phase::PendingJoin && stored.join.is_none() {
             return Err(RestoreError::JoinMissing);
         }
-        // A store that has prekeys uses them unasked, because the members go on wrapping.
-        if !roster.prekeys.is_empty() {
-            features.enable(Features::PREKEYS);
-        }
-        let (conversation, repair) = (roster.conversation, roster.repair.unwrap_or_default());
+        let (conversation, repair) = (stored.conversation, stored.repair.unwrap_or_default());
         let mut cx = Context {
-            features,
             identity: Identity::restore(stored.secrets, stored.name, stored.last_sequence),
             lifecycle: Lifecycle::restore(phase, stored.was_member, stored.wants_leave),
-            members: Members::restore(membership, roster.pins),
+            members: Members::restore(membership, stored.pins),
             records: repair.records.clone(),
             inbox: Inbox::default(),
             outbox: Outbox::restore(&keys.signing, stored.outbox_messages, stored.outbox_entries),
             step: Step::default(),
         };
-        cx.outbox.restore_marks(roster.marks);
+        cx.outbox.restore_marks(stored.marks);
         let limit = settings.max_payload_bytes.unwrap_or(BODY_BYTES_MAX);
         let mut device = Self {
-            relays: Relays::restore(roster.relays, roster.access, now_ms),
+            relays: Relays::restore(&cx, stored.relays, stored.access, now_ms),
             registrations: Registrations::default(),
             sessions: Sessions::restore(stored.seen_ms),
             runs: OwnRuns::default(),
@@ -203,11 +156,11 @@ impl Device {
             deferred: Deferred::default(),
             invitations: Invitations::default(),
             joining: Joining::restore(&mut cx, stored.join, stored.buffered),
-            exchanges: Exchanges::restore(roster.prekeys, &cx.identity),
+            exchanges: Exchanges::restore(stored.prekeys, &cx.identity),
             peers: Peers::restore(conversation.peers, conversation.last_counted),
             options: GroupOptions::restore(conversation.options, repair.timer),
             naming: Naming::restore(stored.group_name, stored.gave_name, repair.group_name),
-            infos: DeviceInfos::restore(roster.device_infos),
+            infos: DeviceInfos::restore(stored.device_infos),
             comparisons: Comparisons::restore(repair),
             owed_answers: BTreeMap::new(),
             body_bytes_max: limit.min(BODY_BYTES_MAX),
@@ -217,9 +170,20 @@ impl Device {
             next_sweep_ms: now_ms,
             cx,
         };
-        device.sessions.update_sources(&device.cx, &device.relays);
         device.run_membership_effects(None, now_ms);
         Ok(device)
+    }
+
+    /// Moves in-memory state over from `last`, the machine that this one replaces. An open pairing
+    /// window is kept only if the keys are unchanged and the current phase allows pairing.
+    pub fn take_over(&mut self, last: &mut Self) {
+        let cx = &mut self.cx;
+        let is_joining = self.joining.is_active();
+        self.invitations
+            .take_over(cx, &mut last.invitations, is_joining);
+        self.runs = std::mem::take(&mut last.runs);
+        self.relays.take_over(cx, &last.relays);
+        self.sessions.take_over(cx, &self.relays, &last.sessions);
     }
 }
 

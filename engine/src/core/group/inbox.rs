@@ -20,7 +20,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use sealpost_protocol::envelope::{MessageTag, OpenedEnvelope, Received};
-use sealpost_protocol::key::{NoiseSecret, SigningPublic};
+use sealpost_protocol::key::{NoisePublic, NoiseSecret, SigningPublic};
 use sealpost_protocol::limit::{HANDLER_ATTEMPTS_MAX, REPLAY_WINDOW_MS};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::wrapper::PrekeyId;
@@ -31,7 +31,6 @@ pub(in crate::core) use self::duplicates::Novelty;
 use super::issue::{DeliveryIssue, HandlerError, Unreadable};
 use super::message::Message;
 use super::receipts::member_clock::is_too_old;
-use super::sessions::catch_up::RelaySlot;
 use super::step::{Change, Effect, HandlerRun, Lookup, LookupError, SessionId, Step};
 use crate::core::timing;
 
@@ -43,7 +42,7 @@ pub(super) mod held;
 pub(in crate::core) struct Inbox {
     has_handler: bool,
     /// The sessions that are up.
-    sessions: BTreeMap<RelaySlot, SessionId>,
+    sessions: BTreeMap<NoisePublic, SessionId>,
     waiting: VecDeque<Blob>,
     /// How many blobs at the front of `waiting` have been checked by `check_redelivery`.
     searched: usize,
@@ -72,7 +71,7 @@ struct Running {
     /// The blob to acknowledge, or `None` once the session that delivered it has ended.
     at: Option<BlobRef>,
     /// The relay that delivered the message.
-    relay: RelaySlot,
+    relay: Option<NoisePublic>,
     message: Message,
     attempts: u32,
     /// When to retry after a failed attempt. `None` while an attempt is running.
@@ -161,7 +160,7 @@ impl Inbox {
     }
 
     /// Starts a session with `relay`, which replaces any earlier one.
-    pub(super) fn start_session(&mut self, relay: RelaySlot, session: SessionId) {
+    pub(super) fn start_session(&mut self, relay: NoisePublic, session: SessionId) {
         if let Some(earlier) = self.session_on(relay) {
             self.end_session(earlier);
         }
@@ -222,7 +221,8 @@ impl Inbox {
         let Some(running) = self.running.as_mut().filter(|running| running.at.is_none()) else {
             return;
         };
-        let (id, session) = (running.message.id, self.sessions.get(&running.relay));
+        let id = running.message.id;
+        let session = running.relay.and_then(|relay| self.sessions.get(&relay));
         let is_match = |blob: &Blob| match &blob.outcome {
             ReadOutcome::Opened(opened, _) => {
                 session == Some(&blob.at.session) && opened.message_id() == id
@@ -261,7 +261,7 @@ impl Inbox {
         self.running = Some(Running {
             run,
             at: Some(at),
-            relay: self.relay_of(at.session).flatten(),
+            relay: self.relay_of(at.session),
             message,
             attempts: 1,
             retry_at_ms: None,
@@ -463,13 +463,16 @@ impl Inbox {
     }
 
     /// Like [`Self::waiting`], for the blobs of one relay.
-    pub(super) fn waiting_on(&self, relay: RelaySlot) -> usize {
+    pub(super) fn waiting_on(&self, relay: NoisePublic) -> usize {
         let session = self.session_on(relay);
         let queued = self
             .waiting
             .iter()
             .filter(|blob| Some(blob.at.session) == session);
-        let running = self.running.iter().filter(|running| running.relay == relay);
+        let running = self
+            .running
+            .iter()
+            .filter(|running| running.relay == Some(relay));
         queued.count().saturating_add(running.count())
     }
 
@@ -477,16 +480,16 @@ impl Inbox {
         self.relay_of(session).is_some()
     }
 
-    pub(super) fn is_connected_to(&self, relay: RelaySlot) -> bool {
+    pub(super) fn is_connected_to(&self, relay: NoisePublic) -> bool {
         self.sessions.contains_key(&relay)
     }
 
-    pub(super) fn session_on(&self, relay: RelaySlot) -> Option<SessionId> {
+    pub(super) fn session_on(&self, relay: NoisePublic) -> Option<SessionId> {
         self.sessions.get(&relay).copied()
     }
 
     /// Returns the relay of `session`, or `None` if the session has ended.
-    pub(super) fn relay_of(&self, session: SessionId) -> Option<RelaySlot> {
+    pub(super) fn relay_of(&self, session: SessionId) -> Option<NoisePublic> {
         let mut sessions = self.sessions.iter();
         sessions.find_map(|(relay, up)| (*up == session).then_some(*relay))
     }

@@ -32,7 +32,7 @@ impl Members {
         Self {
             membership,
             pins,
-            may_announce: false,
+            may_announce: true,
         }
     }
 

@@ -41,7 +41,7 @@ use sealpost_protocol::message_id::MessageId;
 use self::marks::Cursor;
 use self::pushing::InFlight;
 pub(in crate::core) use self::pushing::Ready;
-use self::queue::{LaneKey, Queue};
+use self::queue::Queue;
 pub(in crate::core) use self::routing::{Recipient, Relay, Stage, Support, Topology};
 pub(in crate::core) use self::undelivered::Unconfirmed;
 use super::inbox;
@@ -56,7 +56,7 @@ pub(in crate::core) struct Outbox {
     /// The keys of `messages` by Message ID.
     sequences: BTreeMap<MessageId, u64>,
     queues: BTreeMap<NoisePublic, Queue>,
-    /// The relays and members of the last step, if the device uses several relays.
+    /// The relays and members of the last step that had any relay.
     topology: Option<Topology>,
     /// The relays that take ordered batches.
     batching: BTreeSet<NoisePublic>,
@@ -72,7 +72,7 @@ pub(in crate::core) struct Outbox {
     /// Bodies by sequence number, cached for one step so that uncommitted ones can be sealed.
     bodies: BTreeMap<u64, Vec<u8>>,
     /// The relays that refused the Transport Version, and until when pushes to them are paused.
-    refused_version_until_ms: BTreeMap<LaneKey, u64>,
+    refused_version_until_ms: BTreeMap<NoisePublic, u64>,
     /// The sent messages whose delivery states have changed since the last drain.
     changed: BTreeSet<MessageId>,
     /// The copies that have expired or been released unconfirmed since the last drain.
@@ -410,7 +410,7 @@ impl Outbox {
             is_leaving && (stays_full || queue.lacks_room_for_leave())
         };
         let mut queues = self.queues.values().filter(|queue| !is_skipped(queue));
-        queues.any(|queue| queue.has_waiting() && !queue.is_stranded())
+        queues.any(|queue| queue.has_waiting() && !queue.is_stranded)
     }
 
     pub(super) fn waiting_copies(&self, counts: impl Fn(&DeviceKeys) -> bool) -> usize {
@@ -495,7 +495,6 @@ impl Outbox {
         if let Some(message) = self.sync_id(sequence).filter(|_| changes_state) {
             self.note_delivery(recipient, message, state, step);
         }
-        self.drop_idle_queue(recipient);
         let Some(queued) = self.messages.get_mut(&sequence) else {
             return;
         };
@@ -522,13 +521,6 @@ impl Outbox {
                 state,
             });
             self.changed.insert(message);
-        }
-    }
-
-    /// With several relays, a queue outlives its copies, and [`Self::save_marks`] drops it.
-    fn drop_idle_queue(&mut self, recipient: &NoisePublic) {
-        if self.topology.is_none() && self.queues.get(recipient).is_some_and(Queue::is_idle) {
-            self.queues.remove(recipient);
         }
     }
 

@@ -54,8 +54,6 @@ pub enum Protection {
         /// When the new prekey was made, in Unix ms.
         since_ms: u64,
     },
-    /// This engine wasn't asked for forward secrecy.
-    Off,
     /// The member hasn't answered for a day, so one prekey opens all that it was sent since.
     Silent {
         /// Since when it hasn't been heard, in Unix ms.

@@ -16,8 +16,6 @@ use self::relay_list::{Hosting, ListedState, RelayList, RelayRole, RelayRoute, S
 pub(crate) use self::stated::LocalNetworks;
 use self::stated::Stated;
 use super::context::Context;
-use super::features::Features;
-use super::sessions::catch_up::RelaySlot;
 use super::step::Change;
 use crate::core::timing::UNANNOUNCED_MEMBER_MS;
 
@@ -39,8 +37,6 @@ const ENDED_RELAYS_MAX: usize = GROUP_SERVERS_MAX + GROUP_HOSTS_MAX;
 #[derive(Default)]
 pub(in crate::core) struct Relays {
     list: RelayList,
-    /// The stored list, until the shell enables several relays. Meanwhile `list` is empty.
-    unused_list: Option<RelayList>,
     /// The access token for home. It is also kept outside the list, where it outlives the group.
     access: Option<(NoisePublic, AccessToken)>,
     home: Option<RelayAddress>,
@@ -67,25 +63,19 @@ pub(in crate::core) struct Relays {
 /// Inputs.
 impl Relays {
     pub(crate) fn restore(
+        cx: &Context,
         list: RelayList,
         access: Option<(NoisePublic, AccessToken)>,
         now_ms: u64,
     ) -> Self {
-        Self {
-            unused_list: Some(list),
+        let mut relays = Self {
+            list,
             access,
             now_ms,
             ..Self::default()
-        }
-    }
-
-    /// Starts to use the stored list, if the device now has that feature.
-    pub(crate) fn follow_features(&mut self, cx: &Context) {
-        let is_enabled = cx.features.has(Features::SEVERAL_RELAYS);
-        if let Some(list) = self.unused_list.take_if(|_| is_enabled) {
-            self.list = list;
-        }
-        self.update_routes(cx);
+        };
+        relays.update_routes(cx);
+        relays
     }
 
     /// Adopts the inputs that the shell gave to the machine that this one replaces.
@@ -93,12 +83,12 @@ impl Relays {
         self.home.clone_from(&last.home);
         self.hosting.clone_from(&last.hosting);
         self.local_networks.clone_from(&last.local_networks);
-        self.follow_features(cx);
+        self.update_routes(cx);
     }
 
     /// Clears the list in memory, as [`Change::GroupWiped`] does in the store.
     pub(crate) fn wipe(&mut self, cx: &Context) {
-        *self.stored_list() = RelayList::NEW;
+        self.list = RelayList::NEW;
         self.refused.clear();
         self.update_routes(cx);
     }
@@ -148,14 +138,14 @@ impl Relays {
 
     /// Saves an access token with its relay's listing, and as home's if it is or has no listing.
     pub(crate) fn save_token(&mut self, cx: &mut Context, relay: NoisePublic, token: AccessToken) {
-        self.change_if_used(cx, self.now_ms, |list| {
+        self.change(cx, self.now_ms, |list| {
             if let Some(listing) = list.relays.get_mut(&relay) {
                 listing.access = Some(token.clone());
             }
         });
         let is_other = self.list.relays.contains_key(&relay) && self.home() != Some(relay);
         let access = (relay, token);
-        if !is_other && self.access.as_ref() != Some(&access) && cx.features != Features::PLAIN {
+        if !is_other && self.access.as_ref() != Some(&access) {
             cx.save(Change::AccessTokenSaved(access.clone()));
             self.access = Some(access);
             cx.members.schedule_announcement();
@@ -163,7 +153,7 @@ impl Relays {
         }
     }
 
-    /// Runs `change` on the stored list, saves the result if it differs, and updates the routes.
+    /// Runs `change` on the list, saves the result if it differs, and updates the routes.
     pub(crate) fn change<T>(
         &mut self,
         cx: &mut Context,
@@ -171,7 +161,7 @@ impl Relays {
         change: impl FnOnce(&mut RelayList) -> T,
     ) -> T {
         let (home, home_address) = (self.home(), self.home.clone());
-        let list = self.stored_list();
+        let list = &mut self.list;
         let before = list.clone();
         let result = change(list);
         list.approve_used(home_address.as_ref());
@@ -188,22 +178,6 @@ impl Relays {
         self.update_routes(cx);
         result
     }
-
-    /// Like [`Self::change`], but leaves a list alone that isn't in use.
-    fn change_if_used(
-        &mut self,
-        cx: &mut Context,
-        now_ms: u64,
-        change: impl FnOnce(&mut RelayList),
-    ) {
-        if self.uses_list() {
-            self.change(cx, now_ms, change);
-        }
-    }
-
-    fn stored_list(&mut self) -> &mut RelayList {
-        self.unused_list.as_mut().unwrap_or(&mut self.list)
-    }
 }
 
 /// Queries.
@@ -216,22 +190,12 @@ impl Relays {
         self.home.as_ref().map(|home| *home.public_key())
     }
 
-    pub(crate) fn home_slot(&self, cx: &Context) -> RelaySlot {
-        cx.features.slot_of(self.home()?)
-    }
-
     pub(crate) fn routes(&self) -> &[RelayRoute] {
         &self.routes
     }
 
     pub(crate) fn route(&self, relay: NoisePublic) -> Option<&RelayRoute> {
         self.routes.iter().find(|route| route.key == relay)
-    }
-
-    /// The routes that get sessions and kept copies under their own keys. Without any, the device
-    /// has one unnamed relay.
-    pub(crate) fn named_routes(&self) -> &[RelayRoute] {
-        if self.uses_list() { &self.routes } else { &[] }
     }
 
     /// Whether a present or former member is served on all relays, and not only on home.
@@ -246,7 +210,7 @@ impl Relays {
             record.is_none_or(|of| now_ms.saturating_sub(of.since_ms) < UNANNOUNCED_MEMBER_MS)
         };
         let announced = cx.members.has_feature(member, Capabilities::SEVERAL_RELAYS);
-        self.uses_list() && cx.members.pin(member).is_some() && announced.unwrap_or_else(is_recent)
+        cx.members.pin(member).is_some() && announced.unwrap_or_else(is_recent)
     }
 
     /// Sorts `routes`, which are in the group's order of preference, by their use to a newcomer.
@@ -324,10 +288,6 @@ impl Relays {
             approvals: &self.list.relays.get(&relay.key)?.approvals,
             local_networks: &self.local_networks,
         })
-    }
-
-    const fn uses_list(&self) -> bool {
-        self.unused_list.is_none()
     }
 }
 

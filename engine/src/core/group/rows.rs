@@ -9,9 +9,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::conversation::Action;
-use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, NoisePublic};
+use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, NoisePublic, SigningPublic};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 
@@ -19,10 +20,13 @@ use super::conversation::{Confirmation, Conversation, HiddenMessage, Resendable,
 use super::group_name::GroupName;
 use super::inbox::control_key;
 use super::issue::DeliveryIssue;
-use super::members::roster::{MemberChange, Roster};
+use super::members::roster::{MemberChange, Pin};
 use super::membership::MembershipSnapshot;
 use super::message::{AppMessageId, DeliveryState, NewMessage};
+use super::outbox::marks::Marks;
+use super::prekeys::Prekeys;
 use super::relays::relay_list::RelayList;
+use super::repair::RepairState;
 use super::step::{
     BufferedManifest, Change, HeldBlob, JoinRecord, Lookup, LookupError, OutboxEntry,
     OutboxMessage, Snapshot, StoredContent,
@@ -76,8 +80,20 @@ pub struct Rows {
     pub held: BTreeMap<[u8; 32], HeldBlob>,
     /// The membership state, if the device is in a group.
     pub membership: Option<MembershipSnapshot>,
-    /// The pins and the access token.
-    pub roster: Roster,
+    /// The members' pins.
+    pub pins: BTreeMap<SigningPublic, Pin>,
+    /// A private relay's key and the token for it.
+    pub access: Option<(NoisePublic, AccessToken)>,
+    /// The conversation settings and the receipt state.
+    pub conversation: Conversation,
+    /// Which relays hold each recipient's unconfirmed copies.
+    pub marks: BTreeMap<NoisePublic, Marks>,
+    /// What the members have said about the group's relays.
+    pub relays: RelayList,
+    /// The prekeys for each member.
+    pub prekeys: Prekeys,
+    /// The state of comparing and repairing.
+    pub repair: Option<RepairState>,
     /// The log of member changes, such as renames, oldest first.
     pub member_changes: Vec<MemberChange>,
     /// The checksum and content of each sent message and action, by receipt counter.
@@ -113,16 +129,13 @@ impl Rows {
             issues: Vec::new(),
             held: BTreeMap::new(),
             membership: None,
-            roster: Roster {
-                pins: BTreeMap::new(),
-                access: None,
-                repair: None,
-                conversation: Conversation::NEW,
-                marks: BTreeMap::new(),
-                relays: RelayList::NEW,
-                prekeys: BTreeMap::new(),
-                device_infos: BTreeMap::new(),
-            },
+            pins: BTreeMap::new(),
+            access: None,
+            repair: None,
+            conversation: Conversation::NEW,
+            marks: BTreeMap::new(),
+            relays: RelayList::NEW,
+            prekeys: BTreeMap::new(),
             member_changes: Vec::new(),
             counted: BTreeMap::new(),
             delivered: BTreeSet::new(),
@@ -155,6 +168,14 @@ impl Rows {
                 .collect(),
             held: self.held.values().copied().collect(),
             membership: self.membership.clone(),
+            pins: self.pins.clone(),
+            access: self.access.clone(),
+            conversation: self.conversation.clone(),
+            marks: self.marks.clone(),
+            relays: self.relays.clone(),
+            prekeys: self.prekeys.clone(),
+            repair: self.repair.clone(),
+            device_infos: BTreeMap::new(),
         }
     }
 
@@ -222,8 +243,8 @@ impl Rows {
             }
             Change::MarksSaved(recipient, marks) => {
                 match marks {
-                    Some(marks) => self.roster.marks.insert(recipient, *marks),
-                    None => self.roster.marks.remove(&recipient),
+                    Some(marks) => self.marks.insert(recipient, *marks),
+                    None => self.marks.remove(&recipient),
                 };
             }
             Change::OutboxFailureReported { sequence, failure } => {
@@ -273,17 +294,17 @@ impl Rows {
             Change::GroupWiped => self.wipe(),
             Change::IdentityReplaced(secrets) => self.secrets = secrets,
             Change::PinSaved(pin) => {
-                self.roster.pins.insert(pin.member.keys.signing, *pin);
+                self.pins.insert(pin.member.keys.signing, *pin);
             }
             Change::PinRemoved(member) => {
-                self.roster.pins.remove(&member);
+                self.pins.remove(&member);
             }
             Change::MemberChangeNoted(change) => self.member_changes.push(change),
-            Change::AccessTokenSaved(access) => self.roster.access = Some(access),
-            Change::PrekeysSaved { prekeys, .. } => self.roster.prekeys = prekeys,
-            Change::RepairSaved(state) => self.roster.repair = Some(state),
-            Change::RelayListSaved(list) => self.roster.relays = list,
-            Change::ConversationSaved(options) => self.roster.conversation.options = options,
+            Change::AccessTokenSaved(access) => self.access = Some(access),
+            Change::PrekeysSaved { prekeys, .. } => self.prekeys = prekeys,
+            Change::RepairSaved(state) => self.repair = Some(state),
+            Change::RelayListSaved(list) => self.relays = list,
+            Change::ConversationSaved(options) => self.conversation.options = options,
             Change::ActionStored(action) => self.act(&action),
             Change::HistoryOffered(offer) if offer.is_own => self.count(None, &offer.body),
             Change::HistoryNoticeSent(body) => self.count(None, &body),
@@ -298,7 +319,7 @@ impl Rows {
             | Change::FileNoticeReceived(_) => {}
             Change::Confirmed(confirmation) => self.confirm(confirmation),
             Change::PeerSaved(member, peer) => {
-                let peers = &mut self.roster.conversation.peers;
+                let peers = &mut self.conversation.peers;
                 match peer {
                     Some(peer) => peers.insert(member, *peer),
                     None => peers.remove(&member),
@@ -326,7 +347,7 @@ impl Rows {
             let body = body.to_vec();
             self.counted
                 .insert(counter, (checksum, Resendable { position, body }));
-            self.roster.conversation.last_counted = (counter, checksum);
+            self.conversation.last_counted = (counter, checksum);
         }
     }
 
@@ -407,15 +428,15 @@ impl Rows {
         self.buffered.clear();
         self.bodies.clear();
         self.entries.clear();
-        self.roster.marks.clear();
+        self.marks.clear();
         self.handled.clear();
         self.held.clear();
         self.membership = None;
-        self.roster.pins.clear();
-        self.roster.prekeys.clear();
-        self.roster.repair = None;
-        self.roster.relays = RelayList::NEW;
-        self.roster.conversation.wipe();
+        self.pins.clear();
+        self.prekeys.clear();
+        self.repair = None;
+        self.relays = RelayList::NEW;
+        self.conversation.wipe();
         self.counted.clear();
         for state in self.deliveries.values_mut() {
             if *state == DeliveryState::Waiting {

@@ -6,7 +6,7 @@
 use sealpost_protocol::key::NoisePublic;
 
 use self::absence::Absence;
-use self::catch_up::{CatchUp, InboxState, Receiving, RelaySlot};
+use self::catch_up::{CatchUp, InboxState, Receiving};
 use self::connections::{Connections, RelayConnection, Source};
 use super::context::Context;
 use super::event::Event;
@@ -24,6 +24,7 @@ pub mod run_marker;
 
 pub(in crate::core) struct Sessions {
     receiving: Receiving,
+    sends_without_handler: bool,
     connections: Connections,
     /// The combined state of `connections` in the last `ConnectionChanged` event.
     connection: Connection,
@@ -37,11 +38,19 @@ impl Sessions {
     pub(crate) fn restore(seen_ms: Option<u64>) -> Self {
         Self {
             receiving: Receiving::default(),
+            sends_without_handler: false,
             connections: Connections::default(),
             connection: Connection::Disconnected(None),
             absence: Absence::restore(seen_ms),
             is_closing: false,
         }
+    }
+
+    /// Adopts the choices that the shell made for the machine that this one replaces.
+    pub(crate) fn take_over(&mut self, cx: &Context, relays: &Relays, last: &Self) {
+        self.receiving = last.receiving;
+        self.sends_without_handler = last.sends_without_handler;
+        self.update_sources(cx, relays);
     }
 
     pub(crate) fn wipe(&mut self) {
@@ -50,6 +59,10 @@ impl Sessions {
 
     pub(crate) const fn set_receiving(&mut self, receiving: Receiving) {
         self.receiving = receiving;
+    }
+
+    pub(crate) const fn allow_sending_without_handler(&mut self) {
+        self.sends_without_handler = true;
     }
 
     pub(crate) const fn handle_closing(&mut self) {
@@ -67,21 +80,20 @@ impl Sessions {
         &mut self,
         cx: &mut Context,
         relays: &Relays,
-        relay: RelaySlot,
+        relay: NoisePublic,
         session: SessionId,
     ) {
         cx.inbox.start_session(relay, session);
         let state = self.connections.entry(relay);
         state.catch_up.handle_session_started(session);
         (state.session, state.silent_since_ms) = (Some(session), None);
-        // The relay is evidently reachable. The unnamed one may be any.
-        cx.outbox
-            .clear_backoff_on(|lane| lane == relay || lane.is_none() || relay.is_none());
+        // The relay is evidently reachable.
+        cx.outbox.clear_backoff_on(|lane| lane == relay);
         self.absence.begin();
         self.set_connection(cx, relays, relay, Connection::Connected);
     }
 
-    pub(crate) fn handle_delivery(&mut self, relay: RelaySlot) {
+    pub(crate) fn handle_delivery(&mut self, relay: NoisePublic) {
         self.connections.entry(relay).silent_since_ms = None;
     }
 
@@ -100,8 +112,7 @@ impl Sessions {
         connection: Connection,
     ) {
         cx.inbox.end_session(session);
-        let relay = self.connections.relay_of(session).flatten();
-        if !cx.inbox.is_connected_to(relay) {
+        if let Some(relay) = self.connections.relay_of(session) {
             self.handle_no_session(cx, relays, relay, connection);
         }
     }
@@ -110,11 +121,11 @@ impl Sessions {
         &mut self,
         cx: &mut Context,
         relays: &Relays,
-        relay: RelaySlot,
+        relay: NoisePublic,
         connection: Connection,
     ) {
         // The check of a relay's former address can finish after a session at its new one started.
-        if relay.is_none() || !cx.inbox.is_connected_to(relay) {
+        if !cx.inbox.is_connected_to(relay) {
             let state = self.connections.entry(relay);
             state.catch_up.handle_no_session(connection);
             self.set_connection(cx, relays, relay, connection);
@@ -122,7 +133,7 @@ impl Sessions {
     }
 
     /// Starts catching up on a relay again, because it is now dialled at another address.
-    pub(crate) fn handle_moved(&mut self, relay: RelaySlot) {
+    pub(crate) fn handle_moved(&mut self, relay: NoisePublic) {
         let state = self.connections.entry(relay);
         (state.catch_up, state.silent_since_ms) = (CatchUp::default(), None);
     }
@@ -152,10 +163,11 @@ impl Sessions {
     /// Updates the connection state when a push shows whether the only relay supports our version.
     /// With several relays, each one's Receive Session reports that.
     pub(crate) fn handle_push(&mut self, cx: &mut Context, relays: &Relays, outcome: PushOutcome) {
-        let relay = relays.home_slot(cx);
+        let [RelayRoute { key: relay, .. }] = *relays.routes() else {
+            return;
+        };
         let was_refused = matches!(self.connection, Connection::RelayVersionUnsupported { .. });
         let connection = match outcome {
-            _ if relays.named_routes().len() > 1 => return,
             PushOutcome::VersionUnsupported { min, max } => {
                 Connection::RelayVersionUnsupported { min, max }
             }
@@ -171,7 +183,7 @@ impl Sessions {
         &mut self,
         cx: &mut Context,
         relays: &Relays,
-        relay: RelaySlot,
+        relay: NoisePublic,
         connection: Connection,
     ) {
         self.connections.entry(relay).connection = connection;
@@ -203,32 +215,26 @@ impl Sessions {
             self.handle_demand(cx);
         }
         self.update_sources(cx, relays);
-        if self.receiving != Receiving::Untracked {
-            self.connections.advance(&cx.inbox, now_ms);
-            // A relay that was only being read to the end must stop being a source before the shell
-            // closes its session. Otherwise it would count as unread, and be dialled again.
-            self.update_sources(cx, relays);
-        }
+        self.connections.advance(&cx.inbox, now_ms);
+        // A relay that was only being read to the end must stop being a source before the shell
+        // closes its session. Otherwise it would count as unread, and be dialled again.
+        self.update_sources(cx, relays);
         self.report(cx);
     }
 
     /// Derives from the routes which relays the device reads.
     pub(crate) fn update_sources(&mut self, cx: &Context, relays: &Relays) {
-        let routes = relays.named_routes();
-        let read = routes.iter().filter(|of| self.is_source(cx, relays, of));
+        let read = relays
+            .routes()
+            .iter()
+            .filter(|of| self.is_source(cx, relays, of));
         let mut sources = Vec::from_iter(read.map(|route| Source {
-            relay: Some(route.key),
+            relay: route.key,
             counts: !route.is_own || route.is_home || cx.outbox.is_heard_on(route.key),
         }));
         // Front ends explain a failure with the configured address, so report that relay's.
-        sources.sort_by_key(|source| source.relay != relays.home());
-        if routes.is_empty() {
-            sources.push(Source {
-                relay: None,
-                counts: true,
-            });
-        }
-        let initial = if !routes.is_empty() && self.wants_session(cx) {
+        sources.sort_by_key(|source| Some(source.relay) != relays.home());
+        let initial = if self.wants_session(cx) {
             Connection::Connecting
         } else {
             Connection::Disconnected(None)
@@ -260,19 +266,19 @@ impl Sessions {
         self.connection
     }
 
-    pub(crate) fn connection_to(&self, relay: RelaySlot) -> Connection {
+    pub(crate) fn connection_to(&self, relay: NoisePublic) -> Connection {
         let state = self.connections.get(relay);
         state.map_or(Connection::Disconnected(None), |state| state.connection)
     }
 
     /// Whether the relay is read or being dialled, and the last attempt hasn't failed.
-    pub(crate) fn may_connect_to(&self, relay: RelaySlot) -> bool {
+    pub(crate) fn may_connect_to(&self, relay: NoisePublic) -> bool {
         let state = self.connections.get(relay);
         state.is_some_and(|state| state.catch_up.state() != InboxState::Offline)
     }
 
     /// Whether the blobs that were waiting on the relay have been read, so that any other is new.
-    pub(crate) fn has_caught_up_on(&self, relay: RelaySlot) -> bool {
+    pub(crate) fn has_caught_up_on(&self, relay: NoisePublic) -> bool {
         let state = self.connections.get(relay);
         state.is_some_and(|state| state.catch_up.state() == InboxState::Current)
     }
@@ -288,19 +294,12 @@ impl Sessions {
     }
 
     pub(crate) fn inbox_state(&self) -> InboxState {
-        match self.receiving {
-            Receiving::Untracked => InboxState::default(),
-            _ => self.connections.inbox_state(),
-        }
+        self.connections.inbox_state()
     }
 
     /// Whether `Sync` messages wait until the inbox is read.
     pub(crate) fn awaits_inbox(&self, cx: &Context) -> bool {
-        let reads_first = match self.receiving {
-            Receiving::Untracked => false,
-            Receiving::WithHandler => cx.inbox.has_handler(),
-            Receiving::OnDemand | Receiving::ForSending | Receiving::Always => true,
-        };
+        let reads_first = cx.inbox.has_handler() || !self.sends_without_handler;
         reads_first && cx.is_member() && !self.connections.allows_sending()
     }
 
@@ -315,7 +314,7 @@ impl Sessions {
     }
 
     /// The relays whose inboxes the device reads whenever it receives.
-    pub(crate) fn sources(&self) -> impl ExactSizeIterator<Item = RelaySlot> {
+    pub(crate) fn sources(&self) -> impl ExactSizeIterator<Item = NoisePublic> {
         self.connections.sources().iter().map(|source| source.relay)
     }
 
@@ -324,11 +323,11 @@ impl Sessions {
     }
 
     fn is_source(&self, cx: &Context, relays: &Relays, route: &RelayRoute) -> bool {
-        let is_read = || self.sources().any(|relay| relay == Some(route.key));
+        let is_read = || self.sources().any(|relay| relay == route.key);
         // Catching up is finished even if the relay is no longer needed, as it may hold a removal.
         let is_fetching = || {
-            let state = self.connections.get(Some(route.key));
-            self.receiving != Receiving::Untracked && state.is_some_and(RelayConnection::is_pending)
+            let state = self.connections.get(route.key);
+            state.is_some_and(RelayConnection::is_pending)
         };
         route.address.is_some()
             && match route.role {

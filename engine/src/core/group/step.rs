@@ -13,8 +13,10 @@
 //!   message handler may start before the commit ([`super::device::Device::run_ahead`]).
 //! - A change that refers to a row that no longer exists does nothing.
 
+use std::collections::BTreeMap;
+
 use sealpost_protocol::access::AccessToken;
-use sealpost_protocol::control_message::RefusalReason;
+use sealpost_protocol::control_message::{DeviceInfo, RefusalReason};
 use sealpost_protocol::conversation::HistoryNotice;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, NoisePublic, SigningPublic};
 use sealpost_protocol::manifest::{self, SignedManifest};
@@ -22,7 +24,9 @@ use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::token::PairingSecret;
 
-use super::conversation::{Confirmation, HiddenMessage, Options, Resendable, StoredFileNotice};
+use super::conversation::{
+    Confirmation, Conversation, HiddenMessage, Options, Resendable, StoredFileNotice,
+};
 use super::event::{Event, JoinRequestId};
 use super::group_name::GroupName;
 use super::issue::{DeliveryIssue, SendFailure};
@@ -43,16 +47,13 @@ pub struct Step {
     pub changes: Vec<Change>,
     /// What to do after the commit, in this order.
     pub effects: Vec<Effect>,
-    /// What to push to particular relays after the effects, in this order. These aren't effects
-    /// because released shells match on [`Effect`] exhaustively.
-    pub batches: Vec<PushBatch>,
 }
 
 impl Step {
     /// Whether there is nothing to write and nothing to do.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
-        self.changes.is_empty() && self.effects.is_empty() && self.batches.is_empty()
+        self.changes.is_empty() && self.effects.is_empty()
     }
 
     /// Whether the step writes only handled messages, and cancels no handler run or session.
@@ -86,7 +87,6 @@ impl Step {
         !self.changes.is_empty()
             && self.changes.iter().all(is_of_send)
             && self.effects.iter().all(is_stored_event)
-            && self.batches.is_empty()
     }
 
     /// Whether the step only records that relays have accepted copies. Losing it in a power failure
@@ -103,7 +103,6 @@ impl Step {
         !self.changes.is_empty()
             && self.changes.iter().all(is_outcome)
             && self.effects.iter().all(is_event)
-            && self.batches.is_empty()
     }
 
     /// Whether the step may delete a text. A [`Lookup`] still finds that, so a resend could revive it.
@@ -343,9 +342,10 @@ pub enum Effect {
     /// processed, and the new session redelivers it ahead of the later ones, which preserves their
     /// order.
     RestartSession(SessionId),
-    /// Push an envelope, then pass the result to [`super::device::Device::handle_push_outcome`].
+    /// Push envelopes, and pass each result to [`super::device::Device::handle_push_outcome`]. Those
+    /// behind the first that wasn't stored go to [`super::device::Device::handle_push_skipped`].
     /// The result of a [`PushId::UNTRACKED`] push affects no message's delivery state.
-    Push(Push),
+    Push(PushBatch),
     /// Run the message handler, then call [`super::device::Device::handle_handler_outcome`].
     StartHandler {
         /// Identifies this call of the handler when its result is reported.
@@ -362,12 +362,8 @@ pub enum Effect {
     RestartIdentity,
 }
 
-/// Envelopes to push for one recipient to one of several relays, in order.
-///
-/// Report each as for [`Effect::Push`], but those behind the first that wasn't stored with
-/// [`super::device::Device::handle_push_skipped`].
+/// Envelopes to push for one recipient to one relay, in order.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct PushBatch {
     /// The relay's key.
     pub relay: NoisePublic,
@@ -476,33 +472,25 @@ pub struct Snapshot {
     pub held: Vec<HeldBlob>,
     /// The membership state. It exists in the phases `Member` and `Ending`, and in no others.
     pub membership: Option<MembershipSnapshot>,
+    /// One pin for each present or recent member, including this device.
+    pub pins: BTreeMap<SigningPublic, Pin>,
+    /// A private relay's key and the token for it. It outlives the group.
+    pub access: Option<(NoisePublic, AccessToken)>,
+    /// The conversation settings and the receipt state.
+    pub conversation: Conversation,
+    /// Which relays hold each recipient's unconfirmed copies.
+    pub marks: BTreeMap<NoisePublic, Marks>,
+    /// What the members have said about the group's relays.
+    pub relays: RelayList,
+    /// The prekeys that this device has exchanged with each member.
+    pub prekeys: Prekeys,
+    /// The signed records, and the state of the comparison with each member, once there is any.
+    pub repair: Option<RepairState>,
+    /// The latest device info of each member, including this device.
+    pub device_infos: BTreeMap<MemberId, DeviceInfo>,
 }
 
 redacted_debug!(Snapshot { phase });
-
-impl Snapshot {
-    /// The snapshot of a namespace that was just created.
-    #[must_use]
-    pub const fn fresh(secrets: DeviceSecrets, name: DeviceName) -> Self {
-        Self {
-            secrets,
-            name,
-            group_name: None,
-            gave_name: false,
-            phase: Phase::NotJoined,
-            was_member: false,
-            wants_leave: false,
-            seen_ms: None,
-            last_sequence: 0,
-            join: None,
-            buffered: Vec::new(),
-            outbox_messages: Vec::new(),
-            outbox_entries: Vec::new(),
-            held: Vec::new(),
-            membership: None,
-        }
-    }
-}
 
 /// A join in progress. It ends once the device is admitted **and** the user confirms the words.
 #[derive(Clone, Debug)]

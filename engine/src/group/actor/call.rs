@@ -21,7 +21,6 @@ use crate::core::group::message::Message;
 use crate::core::group::prekeys::keyring::Keyring;
 use crate::core::group::relays::relay_access::RelayState;
 use crate::core::group::relays::relay_list::{GroupRelays, RelayRoute};
-use crate::core::group::sessions::catch_up::RelaySlot;
 use crate::core::group::step::{HandlerRun, WordsRequest};
 use crate::core::status::{ConnectFailure, Connection};
 use crate::group::notices::Notices;
@@ -84,7 +83,7 @@ pub(super) enum Input {
     /// A report from a relay session.
     Session {
         generation: u64,
-        relay: RelaySlot,
+        relay: NoisePublic,
         report: Report,
     },
     /// The address that a member gave for a relay was checked.

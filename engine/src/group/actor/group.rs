@@ -309,8 +309,7 @@ impl Opening {
     fn device(&self, store: &Store, own: &Identity, now_ms: u64) -> Result<Device, StorageFault> {
         let name = DeviceName::clean(&self.name, &own.secrets.keys().signing);
         let snapshot = store.snapshot(own.secrets.clone(), name)?;
-        Device::restore_with(snapshot, store.roster()?, self.settings, now_ms)
-            .map_err(|_| StorageFault::Damaged)
+        Device::restore(snapshot, self.settings, now_ms).map_err(|_| StorageFault::Damaged)
     }
 
     fn repair(&self, keys: &GroupKeys, now_ms: u64) -> Result<(), OpenError> {

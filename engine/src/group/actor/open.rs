@@ -12,7 +12,7 @@ use crate::db::OpenFault;
 use crate::keys::{KeyStore, KeyStoreError};
 use crate::os::clock::Clock;
 
-/// The options for [`Engine::builder`](crate::Engine::builder).
+/// The options for [`Engine::open`](crate::Engine::open).
 pub struct OpenOptions {
     /// The profile's directory, which holds the group's database. It is created if it is missing.
     pub directory: PathBuf,

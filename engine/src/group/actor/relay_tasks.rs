@@ -5,6 +5,7 @@ use std::sync::{Arc, mpsc};
 use std::time::{Duration, Instant};
 
 use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::key::NoisePublic;
 use tokio::runtime::Handle;
 use tokio::sync::mpsc::{UnboundedSender, unbounded_channel};
 use tokio::sync::{Notify, oneshot, watch};
@@ -14,7 +15,6 @@ use super::call::{Input, Shared};
 use crate::core::group::device::Device;
 use crate::core::group::relays::relay_access::AccessPlan;
 use crate::core::group::relays::relay_list::RelayRoute;
-use crate::core::group::sessions::catch_up::RelaySlot;
 use crate::core::group::step::{Push, SessionId};
 use crate::core::status::ConnectFailure;
 use crate::net::dial::Dialler;
@@ -43,7 +43,7 @@ impl Spawner {
         self.runtime.spawn(self.shared.tasks.track(task))
     }
 
-    pub(super) fn reporter(&self, relay: RelaySlot) -> Reporter {
+    pub(super) fn reporter(&self, relay: NoisePublic) -> Reporter {
         let (shared, generation) = (Arc::clone(&self.shared), self.generation);
         Arc::new(move |mut report| {
             // This runs in the session's task, beside the actor, like the rest of the decryption.
@@ -106,13 +106,12 @@ pub(super) struct RelayTasks {
 }
 
 impl RelayTasks {
-    /// Spawns the tasks for `route`, or for the only relay of a plain engine. They stay idle until
-    /// [`Self::set_target`] gives them an address.
-    pub(super) fn start(spawner: &Spawner, route: Option<&RelayRoute>) -> Self {
+    /// Spawns the tasks for `route`. They stay idle until [`Self::set_target`] gives them an address.
+    pub(super) fn start(spawner: &Spawner, route: &RelayRoute) -> Self {
         let Spawner {
             runtime, shared, ..
         } = spawner;
-        let report = spawner.reporter(route.map(|route| route.key));
+        let report = spawner.reporter(route.key);
         let (goals, goals_rx) = watch::channel(ReceiveGoal::Idle(None));
         let (commands, commands_rx) = unbounded_channel();
         let (addresses, addresses_rx) = watch::channel(None);
@@ -123,14 +122,14 @@ impl RelayTasks {
             goals: goals_rx,
             commands: commands_rx,
             hurry: Arc::clone(&hurry),
-            failures: match route {
-                Some(route) if !route.is_home => Failures::default(),
-                _ => shared.receive_failures.clone(),
+            failures: match route.is_home {
+                true => shared.receive_failures.clone(),
+                false => Failures::default(),
             },
             report: Arc::clone(&report),
             dialler: Dialler::Network,
             dialect: shared.dialect.clone(),
-            timing: route.map_or_else(Timing::default, timing_of),
+            timing: timing_of(route),
         };
         let registrar = Registrar::new(Arc::clone(&report), Dialler::Network, Timing::default());
         let pusher = Pusher {

@@ -8,25 +8,24 @@ use tokio::sync::oneshot;
 
 use super::call::Input;
 use super::{Actor, End};
-use crate::core::group::sessions::catch_up::RelaySlot;
 use crate::core::group::step::PushOutcome;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::net::session::Report;
 use crate::net::vetting::VetError;
 
 impl Actor {
-    pub(super) fn feed_report(&mut self, relay: RelaySlot, report: Report, now_ms: u64) {
+    pub(super) fn feed_report(&mut self, relay: NoisePublic, report: Report, now_ms: u64) {
         let (device, mut tasks) = (&mut self.group.device, self.sessions.get(relay));
         if let (Some(tasks), Some(is_answer)) = (&mut tasks, is_push_answered(&report)) {
             tasks.handle_push_report(is_answer);
         }
         match report {
             // A receiver that is idle for no reason is new, retired or waiting for its address.
-            Report::Connection(Connection::Disconnected(None)) if relay.is_some() => {}
-            Report::Connection(connection) => device.handle_no_session(relay, connection),
+            Report::Connection(Connection::Disconnected(None)) => {}
+            Report::Connection(connection) => device.handle_connection(relay, connection),
             Report::Started(session) => {
                 let Some(tasks) = tasks else { return };
-                device.handle_new_session(relay, session);
+                device.handle_session_started(relay, session);
                 // Detect copies of this device by sending a run marker to its own inbox. A program
                 // that only sends skips this, because it would exit before the marker comes back.
                 if !device.receives_for_sending() {
@@ -55,15 +54,8 @@ impl Actor {
                 device.handle_push_rejection(push, rejection, now_ms, &mut OsRng);
             }
             Report::Skipped(push) => device.handle_push_skipped(push),
-            Report::BatchSupport(has_batches) => {
-                if let Some(relay) = relay {
-                    device.handle_batch_support(relay, has_batches);
-                }
-            }
-            Report::Registration(rejection) => match relay {
-                Some(relay) => device.handle_registration_on(relay, rejection),
-                None => device.handle_registration(rejection),
-            },
+            Report::BatchSupport(has_batches) => device.handle_batch_support(relay, has_batches),
+            Report::Registration(rejection) => device.handle_registration(relay, rejection),
             Report::TrueSealRelay(key) => {
                 // This is only a cache. Without it, the next start probes both relay dialects.
                 let _ = self.group.store.set_trueseal_relay(key);
@@ -81,7 +73,7 @@ impl Actor {
             Err(VetError::NeedsApproval) => Connection::Disconnected(Some(ConnectFailure::NoRelay)),
             Err(VetError::Unreachable(connection)) => connection,
         };
-        device.handle_connection_on(relay, connection);
+        device.handle_connection(relay, connection);
     }
 
     /// Spreads the unconfirmed copies over all relays and finishes registering, for up to
@@ -91,30 +83,27 @@ impl Actor {
             closed: vec![closed],
         };
         let deadline = Instant::now() + self.close_timeout;
-        if self.group.device.uses_several_relays() {
-            self.group.device.handle_closing(self.clock.now_ms());
-            self.commit(Vec::new());
-            while self.sessions.expects_answers(&self.group.device)
-                && let Some(left) = deadline.checked_duration_since(Instant::now())
-                && let Ok(first) = self.inputs.recv_timeout(left)
-            {
-                let inputs = std::iter::once(first).chain(self.inputs.try_iter());
-                for input in Vec::from_iter(inputs) {
-                    match input {
-                        Input::Abandon => return end,
-                        Input::Close(closed) => end.closed.push(closed),
-                        // A drained inbox must not count as read, as its blobs are ignored.
-                        Input::Session {
-                            report:
-                                Report::Started(_) | Report::Delivered { .. } | Report::Drained(_),
-                            ..
-                        } => {}
-                        Input::Session { .. } => drop(self.feed(input)),
-                        _ => {}
-                    }
+        self.group.device.handle_closing(self.clock.now_ms());
+        self.commit(Vec::new());
+        while self.sessions.expects_answers(&self.group.device)
+            && let Some(left) = deadline.checked_duration_since(Instant::now())
+            && let Ok(first) = self.inputs.recv_timeout(left)
+        {
+            let inputs = std::iter::once(first).chain(self.inputs.try_iter());
+            for input in Vec::from_iter(inputs) {
+                match input {
+                    Input::Abandon => return end,
+                    Input::Close(closed) => end.closed.push(closed),
+                    // A drained inbox must not count as read, as its blobs are ignored.
+                    Input::Session {
+                        report: Report::Started(_) | Report::Delivered { .. } | Report::Drained(_),
+                        ..
+                    } => {}
+                    Input::Session { .. } => drop(self.feed(input)),
+                    _ => {}
                 }
-                self.commit(Vec::new());
             }
+            self.commit(Vec::new());
         }
         self.sessions
             .finish_registering(deadline, &self.group.device);

@@ -14,7 +14,7 @@ use super::relay_tasks::{RelayTasks, Spawner, Target, timing_of};
 use super::vetting::Vetting;
 use crate::core::group::device::Device;
 use crate::core::group::relays::relay_list::RelayRoute;
-use crate::core::group::sessions::catch_up::{InboxState, RelaySlot};
+use crate::core::group::sessions::catch_up::InboxState;
 use crate::core::group::step::{Push, PushOutcome, SessionId};
 use crate::core::status::{ConnectFailure, Connection};
 use crate::net::session::Report;
@@ -27,7 +27,7 @@ const REDIAL_INTERVAL_MIN: Duration = Duration::from_secs(30);
 /// two identities never share a connection and old reports never reach a new state machine.
 pub(super) struct Sessions {
     spawner: Spawner,
-    relays: BTreeMap<RelaySlot, RelayTasks>,
+    relays: BTreeMap<NoisePublic, RelayTasks>,
     vettings: BTreeMap<NoisePublic, Vetting>,
     /// Whether, at the last [`Self::update_goals`], outgoing copies waited for the inbox to be
     /// read.
@@ -56,13 +56,10 @@ impl Sessions {
         }
     }
 
-    /// Starts, redirects and stops tasks as `device` requires. `home` is the configured relay.
-    pub(super) fn update_goals(&mut self, home: Option<&RelayAddress>, device: &Device) {
-        let routes = device.session_routes();
-        let is_unused = |relay: &RelaySlot| match relay {
-            Some(key) => routes.iter().all(|route| route.key != *key),
-            None => !routes.is_empty(),
-        };
+    /// Starts, redirects and stops tasks as `device` requires.
+    pub(super) fn update_goals(&mut self, device: &Device) {
+        let routes = device.relay_routes();
+        let is_unused = |relay: &NoisePublic| device.relay_route(*relay).is_none();
         for (_, tasks) in self.relays.extract_if(.., |relay, _| is_unused(relay)) {
             tasks.retire_after_reports();
         }
@@ -74,16 +71,6 @@ impl Sessions {
                 && (vetting.vetted().is_some() || wants_to_dial(*key, device))
         });
         self.skip_backoffs(device);
-        if routes.is_empty() {
-            let target = Target {
-                address: home.cloned(),
-                listens: device.wants_receive_session(),
-                idle_reason: Some(
-                    home.map_or(ConnectFailure::NoRelay, |_| ConnectFailure::NoHandler),
-                ),
-            };
-            self.tasks_for(None).set_target(target, device);
-        }
         for route in routes {
             self.follow_route(route, device);
         }
@@ -95,16 +82,12 @@ impl Sessions {
             listens: device.listens_on(route.key),
             idle_reason: (!device.wants_receive_session()).then_some(ConnectFailure::NoHandler),
         };
-        let tasks = self.tasks_for(Some(route));
+        let start = || RelayTasks::start(&self.spawner, route);
+        let tasks = self.relays.entry(route.key).or_insert_with(start);
         tasks.set_target(target, device);
-        if device.is_connected_to(Some(route.key)) && device.has_backlog(route.key) {
+        if device.is_connected_to(route.key) && device.has_backlog(route.key) {
             tasks.ask_for_batches();
         }
-    }
-
-    fn tasks_for(&mut self, route: Option<&RelayRoute>) -> &mut RelayTasks {
-        let entry = self.relays.entry(route.map(|route| route.key));
-        entry.or_insert_with(|| RelayTasks::start(&self.spawner, route))
     }
 
     /// Returns the route's address if it is trusted or vetted. Starts vetting it once it is needed.
@@ -147,7 +130,7 @@ impl Sessions {
 
 /// Commands.
 impl Sessions {
-    pub(super) fn get(&mut self, relay: RelaySlot) -> Option<&mut RelayTasks> {
+    pub(super) fn get(&mut self, relay: NoisePublic) -> Option<&mut RelayTasks> {
         self.relays.get_mut(&relay)
     }
 
@@ -206,7 +189,7 @@ impl Sessions {
     }
 
     pub(super) fn hurry_relay(&self, relay: NoisePublic) {
-        if let Some(tasks) = self.relays.get(&Some(relay)) {
+        if let Some(tasks) = self.relays.get(&relay) {
             tasks.hurry();
         }
         if let Some(vetting) = self.vettings.get(&relay) {
@@ -227,7 +210,7 @@ impl Sessions {
     }
 
     /// Pushes one recipient's copies in order. They fail if the relay is no longer in use.
-    pub(super) fn push(&mut self, relay: RelaySlot, pushes: Vec<Push>) {
+    pub(super) fn push(&mut self, relay: NoisePublic, pushes: Vec<Push>) {
         if let Some(tasks) = self.get(relay) {
             tasks.push(pushes);
         } else if let Some((first, rest)) = pushes.split_first() {

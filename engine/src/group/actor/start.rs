@@ -30,46 +30,35 @@ use crate::os::tasks::Tasks;
 /// is on only one relay, or before it has revoked the tokens of a member that it removed.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// When a group receives, how it delivers its messages, and how long it may take to close.
+/// What a program has chosen with the builder.
 #[derive(Clone, Copy)]
-pub(crate) struct Mode {
+pub(crate) struct Choices {
     pub(crate) receiving: Receiving,
-    pub(crate) delivery: Delivery,
+    pub(crate) sends_without_handler: bool,
     pub(crate) close_timeout: Duration,
 }
 
-impl Default for Mode {
+impl Default for Choices {
     fn default() -> Self {
         Self {
             receiving: Receiving::Always,
-            delivery: Delivery::ForwardSecrecy,
+            sends_without_handler: false,
             close_timeout: CLOSE_TIMEOUT,
         }
     }
 }
 
-/// How a group delivers its messages.
-#[derive(Clone, Copy)]
-pub(crate) enum Delivery {
-    /// Through the configured relay. A copy is deleted once that relay has it.
-    OneRelay,
-    /// Through all relays of the group. A copy is kept until its recipient confirms it.
-    SeveralRelays,
-    /// As [`Self::SeveralRelays`], with prekeys.
-    ForwardSecrecy,
-}
-
 /// Opens the group on a thread of its own and returns its handle.
 pub(crate) async fn start(
     options: OpenOptions,
-    mode: Mode,
+    choices: Choices,
     on_upgrade: impl Fn(u8) + Send + 'static,
 ) -> Result<ActorHandle, OpenError> {
     let (inputs, inputs_rx) = mpsc::channel();
     let runtime = Handle::current();
     ActorHandle::spawn("sealpost-group", move || {
         let mut actor = Actor::build(options, runtime, inputs, inputs_rx, &on_upgrade)?;
-        actor.set_mode(mode);
+        actor.apply(choices);
         Ok((Arc::clone(&actor.shared), move || actor.run()))
     })
     .await
@@ -88,17 +77,14 @@ impl Actor {
         Self::of(group, options, runtime, inputs, inputs_rx)
     }
 
-    /// Applies `mode`. Call it once, before the first commit.
-    pub(super) fn set_mode(&mut self, mode: Mode) {
-        self.close_timeout = mode.close_timeout;
-        let device = &mut self.group.device;
-        device.handle_receiving(mode.receiving);
-        match mode.delivery {
-            Delivery::OneRelay => {}
-            Delivery::SeveralRelays => device.enable_several_relays(),
-            Delivery::ForwardSecrecy => device.enable_prekeys(),
+    /// Call it before the first commit.
+    fn apply(&mut self, choices: Choices) {
+        self.close_timeout = choices.close_timeout;
+        self.group.device.handle_receiving(choices.receiving);
+        if choices.sends_without_handler {
+            self.group.device.allow_sending_without_handler();
+            self.publish_view();
         }
-        self.publish_view();
     }
 
     /// Builds the actor for a group that is already open.

@@ -10,7 +10,7 @@ use std::sync::mpsc;
 
 use sealpost_testkit::wait::{TIMEOUT, until};
 
-use self::members::{SESSION, connect, connected_actor, manual_member, manual_member_of};
+use self::members::{RELAY, SESSION, connect, connected_actor, manual_member, manual_member_of};
 use super::*;
 use crate::actor::backoff::BACKOFF_MAX_MS;
 use crate::actor::handle::INPUT_TIMEOUT_MAX;
@@ -55,7 +55,7 @@ impl Home {
     }
 
     async fn open(&self) -> Result<ActorHandle, OpenError> {
-        start(options(self), Mode::default(), drop).await
+        start(options(self), Choices::default(), drop).await
     }
 
     fn item(&self) -> KeyItemName {
@@ -279,7 +279,7 @@ async fn unreported_issues_reach_the_first_listener_after_a_restart() {
     let actor = home.open().await.unwrap();
     let bad_frame = || Input::Session {
         generation: 0,
-        relay: None,
+        relay: RELAY,
         report: Report::BadFrame,
     };
     actor.shared_input(bad_frame());
@@ -312,7 +312,7 @@ async fn session_reports_of_another_generation_are_ignored() {
     let actor = home.open().await.unwrap();
     actor.shared_input(Input::Session {
         generation: 9,
-        relay: None,
+        relay: RELAY,
         report: Report::BadFrame,
     });
     assert!(
@@ -393,7 +393,6 @@ fn manual_actor(home: &Home) -> Actor {
     let (inputs, inputs_rx) = mpsc::channel();
     let mut actor =
         Actor::build(options(home), Handle::current(), inputs, inputs_rx, &|_| {}).unwrap();
-    actor.set_mode(Mode::default());
     actor.commit(Vec::new());
     // Disable idle maintenance, which these tests don't cover.
     actor.tidy_at = None;
@@ -485,7 +484,7 @@ async fn rebuild_keeps_the_pairing_window_and_emits_state_events() {
         .device
         .handle_start_pairing(now_ms, &mut OsRng)
         .unwrap();
-    actor.group.device.handle_connection(Connection::Connected);
+    connect(&mut actor);
     actor.commit(Vec::new());
     let before = window(&actor);
     assert!(before.is_some());
@@ -515,7 +514,7 @@ async fn session_reports_of_a_replaced_identity_are_ignored() {
     assert_ne!(actor.group.device.keys(), before);
     actor.turn(Some(Input::Session {
         generation: old,
-        relay: None,
+        relay: RELAY,
         report: Report::BadFrame,
     }));
     assert_eq!(actor.group.store.issues(None, 9).unwrap(), Vec::new());

@@ -34,7 +34,7 @@ pub(crate) struct View {
     pub(crate) relay: Option<RelayPlaces>,
     /// The connection to the configured relay alone, whereas `connection` covers all relays.
     pub(crate) home_connection: Connection,
-    /// Every relay with its connection. Empty unless the engine uses several relays.
+    /// Every relay with its connection.
     pub(crate) relays: Vec<(RelayRoute, Connection)>,
     /// The relay for an invitation, unless that is the configured one.
     pub(crate) invitation_relay: Option<RelayAddress>,
@@ -64,11 +64,7 @@ impl View {
             home_connection: device
                 .home()
                 .map_or(device.connection(), |home| device.relay_connection(home)),
-            relays: device
-                .session_routes()
-                .iter()
-                .map(with_connection)
-                .collect(),
+            relays: device.relay_routes().iter().map(with_connection).collect(),
             invitation_relay: device.invitation_relay(),
             max_payload_bytes: device.max_payload_bytes(),
             own_returns: device.own_returns(),

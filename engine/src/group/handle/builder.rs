@@ -6,17 +6,17 @@ use std::time::Duration;
 
 use super::Engine;
 use crate::core::group::sessions::catch_up::Receiving;
-use crate::group::actor::{self, Delivery, Mode};
+use crate::group::actor::{self, Choices};
 use crate::group::{OpenError, OpenOptions};
 
 /// Keeps the deadline of closing within what an `Instant` can hold.
 const CLOSE_TIMEOUT_MAX: Duration = Duration::from_secs(3600);
 
-/// Configures and opens an [`Engine`]. [`Engine::builder`] describes the defaults.
+/// Configures and opens an [`Engine`]. [`Engine::open`] describes the defaults.
 #[must_use = "a builder does nothing until `open` is called"]
 pub struct EngineBuilder {
     options: OpenOptions,
-    mode: Mode,
+    choices: Choices,
     on_upgrade: Option<Box<dyn Fn(u8) + Send + Sync>>,
 }
 
@@ -28,8 +28,19 @@ impl EngineBuilder {
     ///
     /// This suits a short-lived program that may only read the history. Pairing needs
     /// [`Engine::keep_receiving`].
-    pub const fn receive_on_demand(self) -> Self {
-        self.receiving(Receiving::OnDemand)
+    pub const fn receive_on_demand(mut self) -> Self {
+        self.choices.receiving = Receiving::OnDemand;
+        self
+    }
+
+    /// Lets the engine send while it has no handler, for a program that never receives.
+    ///
+    /// Such an engine doesn't read its inbox, so it never learns of a change of members or prekeys.
+    /// **It goes on sending to a member that another has removed**, a new member gets nothing, and
+    /// one prekey opens all that it sends. Once it has a handler, it reads before it sends again.
+    pub const fn send_without_handler(mut self) -> Self {
+        self.choices.sends_without_handler = true;
+        self
     }
 
     /// Sets how long [`Engine::close`] may wait for the relays to store unconfirmed copies. The
@@ -38,7 +49,7 @@ impl EngineBuilder {
     /// Closing ends as soon as the relays have answered, so a longer timeout delays it only on a slow
     /// or silent connection. Copies that were not stored in time are pushed after the next start.
     pub fn close_timeout(mut self, timeout: Duration) -> Self {
-        self.mode.close_timeout = timeout.min(CLOSE_TIMEOUT_MAX);
+        self.choices.close_timeout = timeout.min(CLOSE_TIMEOUT_MAX);
         self
     }
 
@@ -62,23 +73,13 @@ impl EngineBuilder {
     pub async fn open(self) -> Result<Engine, OpenError> {
         let clock = Arc::new(AssertUnwindSafe(Arc::clone(&self.options.clock)));
         let on_upgrade = self.on_upgrade.unwrap_or_else(|| Box::new(drop));
-        let actor = Arc::new(actor::start(self.options, self.mode, on_upgrade).await?);
+        let actor = Arc::new(actor::start(self.options, self.choices, on_upgrade).await?);
         Ok(Engine { actor, clock })
-    }
-
-    pub(in crate::group) const fn receiving(mut self, receiving: Receiving) -> Self {
-        self.mode.receiving = receiving;
-        self
-    }
-
-    pub(in crate::group) const fn delivery(mut self, delivery: Delivery) -> Self {
-        self.mode.delivery = delivery;
-        self
     }
 }
 
 impl Engine {
-    /// Returns a builder for an engine that works as in the app:
+    /// Opens a group, creating its keys and database on first use. The engine works as in the app:
     ///
     /// - It encrypts each message to a prekey that its recipient replaces and erases. Members
     ///   without prekeys get ordinary envelopes; see [`Self::protection`].
@@ -87,10 +88,19 @@ impl Engine {
     /// - It receives as soon as [`Self::on_message`] has registered a handler.
     /// - It reads its inbox before it sends, to learn of removed members. Without a handler,
     ///   messages therefore stay in the outbox.
+    ///
+    /// # Errors
+    ///
+    /// As [`EngineBuilder::open`].
+    pub async fn open(options: OpenOptions) -> Result<Self, OpenError> {
+        Self::builder(options).open().await
+    }
+
+    /// Returns a builder for changing the defaults of [`Self::open`].
     pub fn builder(options: OpenOptions) -> EngineBuilder {
         EngineBuilder {
             options,
-            mode: Mode::default(),
+            choices: Choices::default(),
             on_upgrade: None,
         }
     }

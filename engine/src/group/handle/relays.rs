@@ -1,7 +1,6 @@
 //! The group's relays: their addresses, access to private ones, and the list that members share.
 //!
-//! [`Engine::open`] and [`Engine::open_on_demand`] don't use the list. Every change is durable on
-//! return.
+//! Every change is durable on return.
 
 use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::address::RelayAddress;
@@ -133,7 +132,7 @@ impl Engine {
     ///
     /// # Errors
     ///
-    /// [`RelayListError::Hosted`], [`RelayListError::Full`], [`RelayListError::Disabled`] or
+    /// [`RelayListError::Hosted`], [`RelayListError::Full`] or
     /// [`RelayListError::Engine`].
     pub async fn add_server(
         &self,
@@ -227,7 +226,7 @@ impl Engine {
         servers: AddedServers,
     ) -> Result<(), EngineError> {
         self.actor
-            .call(move |device, now_ms, _| device.handle_remove_with(&member, servers, now_ms))
+            .call(move |device, now_ms, _| device.handle_remove(&member, servers, now_ms))
             .await
     }
 }

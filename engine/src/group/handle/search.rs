@@ -9,9 +9,22 @@ use crate::core::group::history::{PAGE_ROWS_MAX, SearchHit};
 use crate::group::store::{Query, Store};
 
 impl Engine {
-    /// Returns up to `limit` messages before position `before` (`None`: the newest) that have every
-    /// word of `text` in their content or in the name of their sending device or phone, ignoring
-    /// case and accents. The newest comes first, and a short page is the last one.
+    /// Returns up to `limit` messages before position `before` (`None`: the newest) that contain every
+    /// word of `text`, ignoring case and accents. The newest comes first, and a short page is the last.
+    ///
+    /// # Errors
+    ///
+    /// [`EngineError::Storage`] or [`EngineError::Closed`].
+    pub async fn search(
+        &self,
+        text: &str,
+        before: Option<u64>,
+        limit: usize,
+    ) -> Result<Vec<SearchHit>, EngineError> {
+        self.run_query(Query::parse(text), before, limit).await
+    }
+
+    /// Like [`Self::search`], but a word may also be in the name of the sending device or phone.
     ///
     /// # Errors
     ///
@@ -26,7 +39,7 @@ impl Engine {
         self.run_query(query, before, limit).await
     }
 
-    pub(in crate::group) async fn run_query(
+    async fn run_query(
         &self,
         query: Option<Query>,
         before: Option<u64>,

@@ -42,7 +42,7 @@ impl Engine {
     ///
     /// As [`Self::send`].
     pub async fn write_text(&self, text: &str) -> Result<MessageId, EngineError> {
-        let body = body_of(text);
+        let body = AppMessage::new(AppMessageKind::Text(text.to_owned()), &mut OsRng).encode();
         self.actor()
             .call(move |device, now_ms, _| device.handle_compose(body, None, now_ms))
             .await
@@ -152,8 +152,4 @@ fn compose_each(
         });
     }
     Ok(ids)
-}
-
-pub(in crate::group) fn body_of(text: &str) -> Vec<u8> {
-    AppMessage::new(AppMessageKind::Text(text.to_owned()), &mut OsRng).encode()
 }

@@ -57,7 +57,12 @@ mod tests {
         for marks in [Some(with_member(1)), Some(with_member(2)), None] {
             let change = Change::MarksSaved(recipient, marks.clone().map(Box::new));
             store.apply(&[change], None).unwrap();
-            assert_eq!(store.roster().unwrap().marks.remove(&recipient), marks);
+            assert_eq!(
+                crate::group::store::tests::snapshot(&store)
+                    .marks
+                    .remove(&recipient),
+                marks
+            );
         }
     }
 }

@@ -185,7 +185,10 @@ mod tests {
                     has_erased,
                 };
                 store.apply(&[change], None).unwrap();
-                assert_eq!(store.roster().unwrap().prekeys, prekeys);
+                assert_eq!(
+                    crate::group::store::tests::snapshot(&store).prekeys,
+                    prekeys
+                );
                 assert_eq!((has("C"), has("P")), (true, !has_erased));
                 prekeys.values_mut().for_each(|of| of.previous = None);
             }

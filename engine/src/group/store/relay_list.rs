@@ -298,9 +298,12 @@ mod tests {
             .apply(&[Change::RelayListSaved(list.clone())], None)
             .unwrap();
         let mut store = home.open();
-        assert_eq!(store.roster().unwrap().relays, list);
+        assert_eq!(crate::group::store::tests::snapshot(&store).relays, list);
         store.apply(&[Change::GroupWiped], None).unwrap();
-        assert_eq!(store.roster().unwrap().relays, RelayList::default());
+        assert_eq!(
+            crate::group::store::tests::snapshot(&store).relays,
+            RelayList::default()
+        );
     }
 
     #[test]

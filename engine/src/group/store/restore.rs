@@ -1,6 +1,7 @@
 //! Loads the [`Snapshot`] from which the state machine is rebuilt.
 
 use rusqlite::Connection;
+use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::control_message::RefusalReason;
 use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, NoisePublic, SigningPublic};
 use sealpost_protocol::manifest::SignedManifest;
@@ -8,10 +9,11 @@ use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::token::PairingSecret;
 
 use super::apply::{KIND_GROUP_MANIFEST, KIND_PAIR, KIND_REVOKE, KIND_SYNC};
-use super::{Store, membership};
+use super::{Store, marks, membership, prekeys};
 use crate::core::error::StorageFault;
 use crate::core::group::group_name::GroupName;
 use crate::core::group::issue::SendFailure;
+use crate::core::group::repair::RepairState;
 use crate::core::group::step::{
     BufferedManifest, HeldBlob, JoinRecord, OutboxEntry, OutboxKind, OutboxMessage, Snapshot,
 };
@@ -36,6 +38,11 @@ impl Store {
             Phase::Member | Phase::Ending(_) => Some(membership::read(connection)?),
             Phase::NotJoined | Phase::PendingJoin => None,
         };
+        let sql = "SELECT access_relay, access_token FROM device";
+        let (relay, token): (Option<_>, Option<_>) = connection.tuple(sql, [])?;
+        let sql = "SELECT (SELECT state FROM repair_state)";
+        let repair: Option<Vec<u8>> = connection.value(sql, [])?;
+        let infos = self.device_infos()?.into_iter();
         let mut snapshot = Snapshot {
             secrets,
             name,
@@ -52,6 +59,16 @@ impl Store {
             outbox_entries: outbox_entries(connection)?,
             held: held(connection)?,
             membership,
+            pins: self.pins()?,
+            access: relay
+                .map(NoisePublic::from_bytes)
+                .zip(token.map(AccessToken::from_bytes)),
+            conversation: self.conversation()?,
+            marks: marks::read(connection)?,
+            relays: self.relay_list()?,
+            prekeys: prekeys::read(connection)?,
+            repair: repair.as_deref().map(RepairState::decode),
+            device_infos: infos.map(|(id, stored)| (id, stored.info)).collect(),
         };
         self.add_pending_sends(&mut snapshot)?;
         Ok(snapshot)

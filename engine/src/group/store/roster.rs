@@ -1,7 +1,8 @@
 //! Stores the members' pinned keys and names, the log of their changes, and the relay access token.
 
+use std::collections::BTreeMap;
+
 use rusqlite::{Row, Transaction, params};
-use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
@@ -12,8 +13,7 @@ use sealpost_protocol::name::DeviceName;
 use super::{Store, change_limits};
 use crate::core::error::StorageFault;
 use crate::core::group::history::PAGE_ROWS_MAX;
-use crate::core::group::members::roster::{MemberChange, MemberChangeKind, Pin, Roster};
-use crate::core::group::repair::RepairState;
+use crate::core::group::members::roster::{MemberChange, MemberChangeKind, Pin};
 use crate::db::{Queries as _, fault, integer};
 
 pub(super) fn save_pin(transaction: &Transaction<'_>, pin: &Pin) -> Result<(), StorageFault> {
@@ -60,33 +60,14 @@ pub(super) fn note(
 }
 
 impl Store {
-    /// Reads the pins, the access token and the conversation state.
-    pub(crate) fn roster(&self) -> Result<Roster, StorageFault> {
+    pub(super) fn pins(&self) -> Result<BTreeMap<SigningPublic, Pin>, StorageFault> {
         let sql = "SELECT member, noise, name, listed_noise, listed_name, announcement, sequence,
                        sent FROM pin";
         let pins = self
             .connection
             .all(sql, [], |row| read_pin(row).map_err(fault))?;
-        let sql = "SELECT access_relay, access_token FROM device";
-        let (relay, token): (Option<_>, Option<_>) = self.connection.tuple(sql, [])?;
-        let sql = "SELECT (SELECT state FROM repair_state)";
-        let repair: Option<Vec<u8>> = self.connection.value(sql, [])?;
-        let infos = self.device_infos()?.into_iter();
-        Ok(Roster {
-            pins: pins
-                .into_iter()
-                .map(|pin| (pin.member.keys.signing, pin))
-                .collect(),
-            access: relay
-                .map(NoisePublic::from_bytes)
-                .zip(token.map(AccessToken::from_bytes)),
-            conversation: self.conversation()?,
-            marks: super::marks::read(&self.connection)?,
-            relays: self.relay_list()?,
-            prekeys: super::prekeys::read(&self.connection)?,
-            repair: repair.as_deref().map(RepairState::decode),
-            device_infos: infos.map(|(id, stored)| (id, stored.info)).collect(),
-        })
+        let by_member = |pin: Pin| (pin.member.keys.signing, pin);
+        Ok(pins.into_iter().map(by_member).collect())
     }
 
     /// Returns up to `limit` entries of the member history, at most one page, newest first.

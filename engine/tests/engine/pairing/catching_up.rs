@@ -5,6 +5,7 @@ use std::sync::Arc;
 use sealpost_engine::Engine;
 use sealpost_engine::core::catch_up::InboxState;
 use sealpost_engine::core::message::DeliveryState;
+use sealpost_testkit::devices::text_body;
 use sealpost_testkit::wait::until_async;
 use sealpost_testkit::{TestClock, TestRelay};
 use tokio::sync::Semaphore;
@@ -46,13 +47,13 @@ async fn device_that_wakes_holds_its_copies_until_it_has_read_its_inbox() {
     });
     handler.unwrap();
     assert_eq!(bob.wait_for_inbox().await, InboxState::Current);
-    alice.engine.send_text("goodbye").await.unwrap();
+    alice.engine.send(text_body("goodbye")).await.unwrap();
     flush(&alice.engine).await;
     alice.engine.leave().await.unwrap();
     flush(&alice.engine).await;
 
     clock.advance(HOUR_MS);
-    let id = bob.send_text("after the sleep").await.unwrap();
+    let id = bob.send(text_body("after the sleep")).await.unwrap();
     asleep.close();
     flush(&bob).await;
     let copies = bob.message(id).await.unwrap().unwrap().deliveries;
@@ -60,14 +61,19 @@ async fn device_that_wakes_holds_its_copies_until_it_has_read_its_inbox() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn plain_engine_without_a_handler_sends_without_reading_its_inbox() {
+async fn engine_that_may_send_without_a_handler_does_not_read_its_inbox() {
     let relay = TestRelay::start().await;
     let (alice, homes, _) = alice_and_closed_bob(&relay).await;
-    alice.engine.send_text("stays on the relay").await.unwrap();
+    alice
+        .engine
+        .send(text_body("stays on the relay"))
+        .await
+        .unwrap();
     flush(&alice.engine).await;
-    let bob = Engine::open(homes[1].options(None)).await.unwrap();
+    let bob = Engine::builder(homes[1].options(None)).send_without_handler();
+    let bob = bob.open().await.unwrap();
     assert_eq!(bob.wait_for_inbox().await, InboxState::Offline);
-    bob.send_text("hello").await.unwrap();
+    bob.send(text_body("hello")).await.unwrap();
     alice.until_received(1).await;
     assert_eq!(bob.unread().await, Ok(0));
 }

@@ -64,7 +64,7 @@ async fn a_used_or_closed_code_is_reported_on_both_sides() {
         let token = a.engine.start_pairing().await.unwrap();
         b.engine.join(token.clone()).await.unwrap();
         until("it asks", || !requests(&a).is_empty()).await;
-        a.engine.accept(requests(&a)[0].id).await.unwrap();
+        a.engine.admit(requests(&a)[0].id).await.unwrap();
         token
     };
     let closed = a.engine.start_pairing().await.unwrap();
@@ -111,7 +111,7 @@ async fn a_joiner_knows_whether_the_relay_has_its_request() {
     })
     .await;
     until("it asks", || !requests(&a).is_empty()).await;
-    a.engine.accept(requests(&a)[0].id).await.unwrap();
+    a.engine.admit(requests(&a)[0].id).await.unwrap();
     until("it is in", || {
         progress(&b) == Some(JoinProgress::Admitted) && b.engine.status() == Status::Member
     })

@@ -4,6 +4,7 @@ use std::fs;
 
 use sealpost_engine::Engine;
 use sealpost_engine::core::issue::DeliveryIssue;
+use sealpost_testkit::devices::text_body;
 use sealpost_testkit::wait::{until, until_async};
 
 use super::devices::{Home, paired_group};
@@ -27,14 +28,14 @@ async fn a_restored_store_is_reported_and_its_new_messages_are_delivered() {
     a.engine.close().await;
     let backup = fs::read(home_a.database()).unwrap();
     let a = home_a.start(None).await;
-    a.engine.send_text("before").await.unwrap();
+    a.engine.send(text_body("before")).await.unwrap();
     b.until_received(1).await;
     a.engine.close().await;
     assert!(!has_restored(&home_a).await, "nothing happened yet");
     fs::write(home_a.database(), backup).unwrap();
     let a = home_a.start(None).await;
     assert!(has(&a.engine, &DeliveryIssue::StoreRestored).await);
-    a.engine.send_text("after").await.unwrap();
+    a.engine.send(text_body("after")).await.unwrap();
     b.until_received(2).await;
     assert_eq!(b.history().await.1, ["before", "after"]);
 }
@@ -62,9 +63,9 @@ async fn concurrent_profile_copies_are_detected_with_shared_or_copied_keys() {
         assert_eq!(is_behind, !with_keys, "keys in common tell at once");
         until_either_has([&a.engine, &copy.engine], &DeliveryIssue::DeviceCopied).await;
         // Both copies can send, and the peer receives the messages of both.
-        a.engine.send_text("from the first").await.unwrap();
+        a.engine.send(text_body("from the first")).await.unwrap();
         b.until_received(1).await;
-        copy.engine.send_text("from the copy").await.unwrap();
+        copy.engine.send(text_body("from the copy")).await.unwrap();
         b.until_received(2).await;
         assert_eq!(b.history().await.1, ["from the first", "from the copy"]);
     }

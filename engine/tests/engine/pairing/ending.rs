@@ -6,8 +6,10 @@ use sealpost_engine::clock::{Clock as _, SystemClock};
 use sealpost_engine::core::event::Event;
 use sealpost_engine::core::history::NoteKind;
 use sealpost_engine::core::membership::Cohesion;
+use sealpost_engine::core::relay_list::AddedServers;
 use sealpost_engine::core::status::{Status, StatusReason};
 use sealpost_engine::core::timing::LEAVING_WARNING_MS;
+use sealpost_testkit::devices::text_body;
 use sealpost_testkit::wait::until;
 use sealpost_testkit::{TestClock, TestRelay};
 
@@ -42,7 +44,7 @@ async fn group_of_three(relay: &TestRelay, homes: &[Home]) -> [Device; 3] {
 async fn a_device_that_was_offline_for_29_days_is_wiped_when_it_comes_back() {
     let (clock, relay, homes) = relay_and_homes(&["Laptop", "Tablet", "Phone"]).await;
     let [a, b, c] = group_of_three(&relay, &homes).await;
-    a.engine.send_text("remember this").await.unwrap();
+    a.engine.send(text_body("remember this")).await.unwrap();
     c.until_received(1).await;
     let before = c.engine.me().keys;
     c.engine.close().await;
@@ -101,7 +103,10 @@ async fn membership_history_stays_readable_after_the_group_ends() {
     assert_eq!(a.engine.manifest(), b.engine.manifest());
     assert_eq!(a.engine.cohesion().await.unwrap(), Some(Cohesion::Whole));
     let tablet = b.engine.me().id;
-    a.engine.remove(tablet).await.unwrap();
+    a.engine
+        .remove_with(tablet, AddedServers::Drop)
+        .await
+        .unwrap();
     until("it is wiped", || b.engine.status() == Status::NotJoined).await;
     c.engine.leave().await.unwrap();
     until("the last but one has left", || {

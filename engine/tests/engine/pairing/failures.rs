@@ -11,6 +11,7 @@ use sealpost_engine::core::status::{ConnectFailure, Connection, Status, StatusRe
 use sealpost_engine::keys::KeyStoreError;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::NoiseSecret;
+use sealpost_testkit::devices::text_body;
 use sealpost_testkit::wait::until;
 use sealpost_testkit::{TestClock, TestRelay};
 use tokio::net::TcpListener;
@@ -62,17 +63,20 @@ async fn each_wrong_address_has_its_own_reason() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn plain_engine_without_a_handler_pushes_but_opens_no_receive_session() {
+async fn engine_that_may_send_without_a_handler_opens_no_receive_session() {
     let relay = TestRelay::start().await;
     let (home_a, home_b) = (Home::new("Laptop"), Home::new("Phone"));
-    let open = |home: &Home| Engine::open(home.options(Some(relay.address())));
+    let open = |home: &Home| {
+        let builder = Engine::builder(home.options(Some(relay.address())));
+        builder.send_without_handler().open()
+    };
     let a = Device::new(open(&home_a).await.unwrap());
     let b = Device::new(open(&home_b).await.unwrap());
     pair(&a, &b).await;
     a.engine.close().await;
     let sender = open(&home_a).await.unwrap();
     sender
-        .send_text("from a program that only sends")
+        .send(text_body("from a program that only sends"))
         .await
         .unwrap();
     b.until_received(1).await;
@@ -90,7 +94,7 @@ async fn a_device_that_leaves_keeps_its_history_and_rejoins_with_new_keys() {
     let a = home_a.start(Some(relay.address())).await;
     let b = home_b.start(Some(relay.address())).await;
     pair(&a, &b).await;
-    a.engine.send_text("remember this").await.unwrap();
+    a.engine.send(text_body("remember this")).await.unwrap();
     b.until_received(1).await;
     let before = b.engine.me();
     // While the key store is locked, the wipe must be postponed as a whole.
@@ -115,7 +119,7 @@ async fn a_device_that_leaves_keeps_its_history_and_rejoins_with_new_keys() {
     .await;
     let status = Status::NotJoined;
     assert_eq!(
-        b.engine.send_text("x").await,
+        b.engine.send(text_body("x")).await,
         Err(EngineError::NotMember { status })
     );
     let fresh = b.engine.me();
@@ -123,6 +127,6 @@ async fn a_device_that_leaves_keeps_its_history_and_rejoins_with_new_keys() {
     let b = home_b.start(None).await;
     assert_eq!(b.engine.me().keys, fresh.keys);
     pair(&a, &b).await;
-    a.engine.send_text("welcome back").await.unwrap();
+    a.engine.send(text_body("welcome back")).await.unwrap();
     b.until_received(2).await;
 }

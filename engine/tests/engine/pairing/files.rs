@@ -16,6 +16,7 @@ use std::sync::Arc;
 
 use rand_core::{OsRng, RngCore as _};
 use sealpost_engine::clock::{Clock as _, SteppedClock, SystemClock};
+use sealpost_engine::core::relay_list::AddedServers;
 use sealpost_engine::transfer::{
     Destination, Failure, Item, Outgoing, State, Status, TransferError, Transfers, Wait,
 };
@@ -127,7 +128,11 @@ impl Member {
 
     async fn remove(&self, other: &Self) {
         let id = other.device.engine.me().id;
-        self.device.engine.remove(id).await.unwrap();
+        self.device
+            .engine
+            .remove_with(id, AddedServers::Drop)
+            .await
+            .unwrap();
         self.transfers.refresh().await;
     }
 

@@ -9,6 +9,7 @@ use sealpost_engine::core::history::DRAFT_BYTES_MAX;
 use sealpost_engine::core::issue::SendFailure;
 use sealpost_engine::core::message::DeliveryState;
 use sealpost_protocol::message_id::MessageId;
+use sealpost_testkit::devices::text_body;
 use sealpost_testkit::wait::until;
 use sealpost_testkit::{TestClock, TestRelay};
 
@@ -37,7 +38,7 @@ async fn history_supports_search_paging_and_local_deletion() {
     let (_relay, [(_home_a, a), (_home_b, b)]) = paired_group().await;
     for number in 0..30 {
         let text = format!("Straße {number} 東京");
-        a.engine.send_text(&text).await.unwrap();
+        a.engine.send(text_body(&text)).await.unwrap();
     }
     b.until_received(30).await;
     for device in [&a, &b] {
@@ -77,7 +78,7 @@ async fn a_retried_message_is_delivered_and_a_deleted_queued_one_is_not() {
     let b = home_b.start(Some(relay.address())).await;
     pair(&a, &b).await;
     relay.stop().await;
-    let failed = a.engine.send_text("once more").await.unwrap();
+    let failed = a.engine.send(text_body("once more")).await.unwrap();
     let early = a.engine.retry(failed).await;
     assert_eq!(early, Err(EngineError::MemberNotFound), "it waits still");
     clock.advance(31 * DAY_MS);
@@ -89,7 +90,7 @@ async fn a_retried_message_is_delivered_and_a_deleted_queued_one_is_not() {
         a.engine.wake();
         tokio::task::yield_now().await;
     }
-    let taken_back = a.engine.send_text("never mind").await.unwrap();
+    let taken_back = a.engine.send(text_body("never mind")).await.unwrap();
     let position = a
         .engine
         .message(taken_back)
@@ -175,7 +176,10 @@ async fn the_wal_stays_small_in_a_day_of_traffic() {
         clock.advance(HOUR_MS / SENDS_PER_HOUR);
         a.engine.wake();
         b.engine.wake();
-        a.engine.send_text(&"x".repeat(TEXT_BYTES)).await.unwrap();
+        a.engine
+            .send(text_body(&"x".repeat(TEXT_BYTES)))
+            .await
+            .unwrap();
         sent += 1;
         a.engine.set_draft("y".repeat(TEXT_BYTES)).await.unwrap();
         b.engine.mark_read(sent).await.unwrap();

@@ -1,5 +1,7 @@
 //! Nothing identifying reaches the log, at the most verbose level.
 
+use sealpost_engine::core::relay_list::AddedServers;
+use sealpost_testkit::devices::text_body;
 use sealpost_testkit::wait::until;
 use sealpost_testkit::{CapturedLog, TestRelay};
 
@@ -28,15 +30,18 @@ async fn the_log_contains_no_text_name_key_token_or_address() {
         .rename_group("CanaryLabel".to_owned())
         .await
         .unwrap();
-    let id = a.engine.send_text("CanaryText").await.unwrap();
+    let id = a.engine.send(text_body("CanaryText")).await.unwrap();
     b.until_received(1).await;
     relay.stop().await;
     let offline =
         |device: &super::devices::Device| device.engine.connection().code() != "connected";
     until("both lose the relay", || offline(&a) && offline(&b)).await;
-    a.engine.send_text("CanaryText").await.unwrap();
+    a.engine.send(text_body("CanaryText")).await.unwrap();
     // Force a push: a text is held until the inbox is read, but a manifest is pushed at once.
-    a.engine.remove(b.engine.me().id).await.unwrap();
+    a.engine
+        .remove_with(b.engine.me().id, AddedServers::Drop)
+        .await
+        .unwrap();
     // Wait for a failed connection attempt in the log. A push can also fail on the broken session,
     // before any such attempt.
     let has_tried = || log.text().contains("no push session");

@@ -9,7 +9,7 @@ mod failures;
 mod files;
 mod history;
 mod log_canary;
-mod modes;
+mod opening;
 mod phone;
 mod several_relays;
 
@@ -23,6 +23,7 @@ use sealpost_engine::core::status::{Connection, Status, StatusReason};
 use sealpost_engine::keys::KeyStoreError;
 use sealpost_protocol::message_id::MessageId;
 use sealpost_testkit::TestRelay;
+use sealpost_testkit::devices::text_body;
 use sealpost_testkit::devices::{self, Device, Home, pair, paired_group};
 use sealpost_testkit::wait::{until, within};
 
@@ -35,7 +36,7 @@ fn numbered(prefix: &str, count: usize) -> Vec<String> {
 async fn send_all(device: &Device, texts: &[String]) -> Vec<MessageId> {
     let mut ids = Vec::new();
     for text in texts {
-        ids.push(device.engine.send_text(text).await.unwrap());
+        ids.push(device.engine.send(text_body(text)).await.unwrap());
     }
     ids
 }
@@ -108,7 +109,7 @@ async fn a_message_sent_while_the_relay_is_down_is_delivered_when_it_is_back() {
             .all(|device| device.engine.connection() != Connection::Connected)
     })
     .await;
-    let id = a.engine.send_text("later").await.unwrap();
+    let id = a.engine.send(text_body("later")).await.unwrap();
     assert!(!is_on_relay(&a, id).await);
     // The queued message also survives a restart of the sender.
     a.engine.close().await;

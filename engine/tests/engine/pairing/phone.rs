@@ -3,24 +3,33 @@
 use sealpost_engine::core::error::EngineError;
 use sealpost_engine::core::history::StoredMessage;
 use sealpost_engine::core::status::Status;
+use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
+use sealpost_protocol::name::DeviceName;
 use sealpost_testkit::TestRelay;
+use sealpost_testkit::devices::text_body;
 use sealpost_testkit::wait::until;
 
 use super::devices::{Home, pair, paired_group, until_quiet};
 
-const ID: [u8; 16] = [7; 16];
+fn phone_text(phone: &str, text: String) -> AppMessage {
+    AppMessage {
+        id: [7; 16],
+        kind: AppMessageKind::Text(text),
+        via: DeviceName::of_phone(phone),
+    }
+}
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_phones_text_is_sent_once_and_names_the_phone_everywhere() {
     let (relay, [(home_a, a), (_home_b, b)]) = paired_group().await;
     let send = |text: &str| {
         a.engine
-            .write_phone_text(ID, "Mo\u{202e}to\n", text.to_owned())
+            .write_once(phone_text("Mo\u{202e}to\n", text.to_owned()))
     };
     let first = send("from the sofa").await.unwrap();
     // Repeat the send, as if the program had crashed before acknowledging the phone's message.
     assert_eq!(send("from the sofa").await, Ok(first));
-    a.engine.send_text("from the desk").await.unwrap();
+    a.engine.send(text_body("from the desk")).await.unwrap();
     b.until_received(2).await;
     for device in [&a, &b] {
         let rows = device.engine.messages_before(None, 10).await.unwrap();
@@ -39,7 +48,7 @@ async fn a_phones_text_is_sent_once_and_names_the_phone_everywhere() {
     let again = home_a.start(Some(relay.address())).await;
     let sent = again
         .engine
-        .write_phone_text(ID, "Moto", "from the sofa".to_owned());
+        .write_once(phone_text("Moto", "from the sofa".to_owned()));
     assert_eq!(sent.await, Ok(first));
     assert_eq!(again.engine.outbox_copies().await, Ok(0));
     assert_eq!(again.engine.message_count().await, Ok(2));
@@ -50,13 +59,17 @@ async fn a_phones_text_is_refused_after_leaving_or_when_too_large() {
     let (_relay, [(_home_a, a), (_home_b, b)]) = paired_group().await;
     b.engine.leave().await.unwrap();
     until("it has left", || b.engine.status() == Status::NotJoined).await;
-    let late = b.engine.write_phone_text(ID, "Moto", "hello?".to_owned());
+    let late = b.engine.write_once(phone_text("Moto", "hello?".to_owned()));
     assert!(matches!(late.await, Err(EngineError::NotMember { .. })));
     let max = a.engine.max_payload_bytes();
     // The message id and the phone's name count towards the size limit.
-    let long = a.engine.write_phone_text(ID, "Moto", "x".repeat(max - 24));
+    let long = a
+        .engine
+        .write_once(phone_text("Moto", "x".repeat(max - 24)));
     assert_eq!(long.await, Err(EngineError::PayloadTooLarge { max }));
-    let fits = a.engine.write_phone_text(ID, "Moto", "x".repeat(max - 28));
+    let fits = a
+        .engine
+        .write_once(phone_text("Moto", "x".repeat(max - 28)));
     assert!(fits.await.is_ok());
 }
 
@@ -76,14 +89,14 @@ async fn a_group_of_one_stores_texts_from_the_computer_and_its_phone() {
     let a = home_a.start(Some(relay.address())).await;
     assert!(a.engine.is_group_of_one());
     a.engine.write_text("from the desk").await.unwrap();
-    let send = |text: &str| a.engine.write_phone_text(ID, "Moto", text.to_owned());
+    let send = |text: &str| a.engine.write_once(phone_text("Moto", text.to_owned()));
     let first = send("from the sofa").await;
     assert_eq!(send("from the sofa").await, first, "taken once");
     a.engine.close().await;
     let a = home_a.start(None).await;
     let again = a
         .engine
-        .write_phone_text(ID, "Moto", "from the sofa".to_owned());
+        .write_once(phone_text("Moto", "from the sofa".to_owned()));
     assert_eq!(again.await, first, "after a restart neither");
     let rows = a.engine.messages_before(None, 10).await.unwrap();
     let written = [("from the desk", None), ("from the sofa", Some("Moto"))];

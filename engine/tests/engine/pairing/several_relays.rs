@@ -6,6 +6,7 @@ use sealpost_engine::Engine;
 use sealpost_engine::core::status::Connection;
 use sealpost_protocol::address::RelayAddress;
 use sealpost_testkit::TestRelay;
+use sealpost_testkit::devices::text_body;
 use sealpost_testkit::wait::{until, until_async, within};
 use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
@@ -106,7 +107,7 @@ async fn device_joins_on_the_server_while_home_is_down() {
     let tablet = Home::new("Tablet");
     let c = tablet.start(b.engine.invitation_relay()).await;
     pair(&b, &c).await;
-    c.engine.send_text("hello").await.unwrap();
+    c.engine.send(text_body("hello")).await.unwrap();
     a.until_received(1).await;
     assert_eq!(a.engine.connection(), Connection::Connected);
 }

@@ -38,7 +38,7 @@ impl World {
         }
         for _ in 0..self.plan.events {
             self.happen()?;
-            if self.plan.mode.catches_up() && self.hits_per_mille(EXCHANGES_PER_MILLE) {
+            if self.hits_per_mille(EXCHANGES_PER_MILLE) {
                 self.exchange()?;
             }
         }

@@ -8,7 +8,6 @@ use rand_core::SeedableRng as _;
 use sealpost_engine::core::step::{Effect, Push, SessionId};
 
 use super::plan::{Kind, Plan};
-use crate::simulations::Mode;
 use crate::simulations::world::clock::START_MS;
 use crate::simulations::world::disk::Disk;
 use crate::simulations::world::network::{Path, Report, Route};
@@ -19,32 +18,34 @@ const SESSION: SessionId = SessionId(1);
 
 /// The disks of a plan's devices, followed by that of its flooder.
 pub(super) fn disks(plan: &Plan) -> Vec<Disk> {
-    static GROUPS: Mutex<BTreeMap<Vec<Mode>, Vec<Disk>>> = Mutex::new(BTreeMap::new());
+    static GROUPS: Mutex<BTreeMap<usize, Vec<Disk>>> = Mutex::new(BTreeMap::new());
     let count = plan.devices + usize::from(plan.kind == Kind::JunkFlood);
-    // Only a device that keeps copies delivers according to what a member has announced.
-    let modes = match plan.mode.keeps_copies() {
-        true => (0..count).map(|device| plan.mode_of(device)).collect(),
-        false => vec![plan.mode; count],
-    };
     let mut groups = GROUPS.lock().unwrap_or_else(PoisonError::into_inner);
-    groups
-        .entry(modes)
-        .or_insert_with_key(|modes| pair_all(modes))
-        .clone()
+    let mut disks = groups
+        .entry(count)
+        .or_insert_with(|| pair_all(count))
+        .clone();
+    let keys = Vec::from_iter(disks.iter().map(|disk| disk.secrets.keys()));
+    for (device, disk) in disks.iter_mut().enumerate() {
+        for other in (0..count).filter(|other| *other != device && plan.predates(device, *other)) {
+            disk.predate(&keys[other], plan.were_announced);
+        }
+    }
+    disks
 }
 
-fn pair_all(modes: &[Mode]) -> Vec<Disk> {
-    let rng = ChaCha8Rng::seed_from_u64(modes.len() as u64);
+fn pair_all(count: usize) -> Vec<Disk> {
+    let rng = ChaCha8Rng::seed_from_u64(count as u64);
     let mut world = World::with_relay(Pairing::default(), rng, RelayPlan::default());
-    for (index, mode) in modes.iter().enumerate() {
+    for index in 0..count {
         let disk = Disk::generate(index, &mut world.rng);
-        world.install(disk, *mode, 0, vec![Route::new(0)]);
+        world.install(disk, 0, vec![Route::new(0)]);
         world.open_session(world.home(index), SESSION);
         world.nodes[index].device.handle_inbox_drained(SESSION);
     }
-    (1..modes.len()).for_each(|joiner| world.admit(joiner));
+    (1..count).for_each(|joiner| world.admit(joiner));
     // A program that closes has its kept copies confirmed without delay.
-    for index in 0..modes.len() {
+    for index in 0..count {
         world.nodes[index].device.handle_closing(START_MS);
         world.settle(index);
     }
@@ -63,7 +64,6 @@ impl Scenario for Pairing {
 
     fn run_effect(world: &mut World<Self>, node: usize, effect: Effect) -> Verdict<bool> {
         match effect {
-            Effect::Push(_) => return world.run_effect(node, effect),
             Effect::ComputeWords(request) => {
                 let words = ["one", "two", "three", "four"].map(str::to_owned);
                 world.nodes[node].device.handle_words(request.target, words);

@@ -119,7 +119,7 @@ impl World {
             Change::PrekeysSaved { prekeys, .. } => Some(prekeys),
             _ => None,
         });
-        let prekeys = saved.unwrap_or(&self.nodes[index].disk.roster.prekeys);
+        let prekeys = saved.unwrap_or(&self.nodes[index].disk.prekeys);
         let mut secrets = prekeys.values().flat_map(Exchange::secrets);
         known
             .prekey
@@ -209,9 +209,7 @@ impl World {
             Some(known) if !self.is_ending => {
                 // A kept copy that the relay has lost can arrive behind later ones
                 // (`docs/wire/several-relays.md`).
-                if let Some(id) = known.id
-                    && self.plan.mode.keeps_copies()
-                {
+                if let Some(id) = known.id {
                     self.model.fate(id, known.recipient)?.may_be_late = true;
                 }
                 self.model.note_gone(&known, true)

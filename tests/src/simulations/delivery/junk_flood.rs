@@ -3,6 +3,7 @@
 //! The flood wins every race: before a member's push is answered, it has taken all the room that
 //! the relay has, both anonymously and with its own delivery token.
 
+use sealpost_engine::core::relay_list::AddedServers;
 use std::collections::BTreeSet;
 
 use sealpost_protocol::access::DeliveryToken;
@@ -116,7 +117,10 @@ impl World {
 
     fn pass_removal(&mut self, flood: JunkFlood) -> Verdict {
         let (flooder, clock_ms) = (self.flooder_id(), self.clock_ms(SENDER));
-        let removed = self.nodes[SENDER].device.handle_remove(&flooder, clock_ms);
+        let removed =
+            self.nodes[SENDER]
+                .device
+                .handle_remove(&flooder, AddedServers::Drop, clock_ms);
         removed.map_err(|error| format!("remove fails: {error}"))?;
         self.step(SENDER)?;
         self.pass_in_time("a removal", flood, |world| {

@@ -104,9 +104,6 @@ pub(super) struct Model {
     next_place: usize,
     /// The device that exists twice.
     copied: Option<usize>,
-    /// The ids and recipients of that device's control messages for release 0.1, which takes them
-    /// for texts. If the other instance uses such an id for a text, only the first is handled.
-    contested: BTreeSet<(MessageId, usize)>,
     /// The device that is sent junk.
     pub(super) flooded: Option<usize>,
     /// Devices whose stores went back: they don't know all their runs any more.
@@ -219,13 +216,6 @@ impl Model {
         Ok(())
     }
 
-    /// A control message goes out to release 0.1.
-    pub(super) fn note_control(&mut self, id: MessageId, author: usize, recipient: usize) {
-        if self.is_copied(author) {
-            self.contested.insert((id, recipient));
-        }
-    }
-
     /// The relay stored a copy.
     pub(super) fn note_stored(&mut self, known: &Known) -> Verdict {
         if let Some(id) = known.id {
@@ -325,8 +315,7 @@ impl Model {
                 if self
                     .sent
                     .get(message)
-                    .is_some_and(|sent| !sent.others.is_empty())
-                    || self.contested.contains(&(*message, device)) =>
+                    .is_some_and(|sent| !sent.others.is_empty()) =>
             {
                 Ok(())
             }
@@ -403,14 +392,13 @@ impl Model {
         };
         if let Some(id) = known.id {
             let is_shown = self.is_shown(id, known.recipient);
-            let is_contested = self.contested.contains(&(id, known.recipient));
             let fate = self.fate(id, known.recipient)?;
             match issue {
                 Some(_) => {
                     fate.is_reported = true;
                     fate.may_be_late = true;
                 }
-                None if !fate.is_shown && !fate.has_given_up && !is_shown && !is_contested => {
+                None if !fate.is_shown && !fate.has_given_up && !is_shown => {
                     return Err("acknowledged, and neither shown nor reported".to_owned());
                 }
                 None => {}
@@ -486,7 +474,7 @@ impl Model {
             ) {
                 return Err("a copy still waits in the outbox".to_owned());
             }
-            if fate.is_taken_back || self.contested.contains(&(*id, *reader)) {
+            if fate.is_taken_back {
                 continue;
             }
             let has_failed = matches!(state, Some(DeliveryState::Failed(_)))

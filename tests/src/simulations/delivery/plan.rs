@@ -3,7 +3,6 @@
 use rand_chacha::ChaCha8Rng;
 use rand_core::RngCore;
 
-use crate::simulations::Mode;
 use crate::simulations::world::relay::RelayPlan;
 
 /// A store that strangers fill with a few hundred large pushes.
@@ -62,28 +61,26 @@ impl Faults {
 pub(super) struct Plan {
     pub(super) kind: Kind,
     pub(super) devices: usize,
-    pub(super) mode: Mode,
-    /// One bit for each device that runs `legacy_mode` instead.
-    pub(super) legacy: u32,
-    pub(super) legacy_mode: Mode,
+    /// One bit for each device that starts from a store without prekeys and marks.
+    pub(super) upgraded: u32,
+    /// Whether those devices have exchanged announcements with the others.
+    pub(super) were_announced: bool,
     pub(super) events: usize,
     pub(super) faults: Faults,
     pub(super) relay: RelayPlan,
 }
 
 impl Plan {
-    pub(super) const fn mode_of(&self, device: usize) -> Mode {
-        match self.legacy & (1 << device) {
-            0 => self.mode,
-            _ => self.legacy_mode,
-        }
+    /// Whether two devices start without prekeys for each other.
+    pub(super) const fn predates(&self, one: usize, other: usize) -> bool {
+        self.upgraded & (1 << one | 1 << other) != 0
     }
 
-    pub(super) fn draw(mode: Mode, rng: &mut ChaCha8Rng) -> Self {
+    pub(super) fn draw(rng: &mut ChaCha8Rng) -> Self {
         let mut below = |count: u32| rng.next_u32() % count;
         let kind = match below(40) {
-            6 if mode.has_roster() => Kind::JunkFlood,
-            0..=6 => Kind::Busy,
+            0..=5 => Kind::Busy,
+            6 => Kind::JunkFlood,
             7 => Kind::Duplicates,
             8..=16 => Kind::Days,
             17..=21 => Kind::Upgrade,
@@ -121,28 +118,23 @@ impl Plan {
         if !has_room && below(3) == 0 {
             relay.push_burst = 2 + below(6);
         }
-        let mut legacy = if below(3) == 0 {
+        let mut upgraded = if below(3) == 0 {
             below(1 << devices)
         } else {
             0
         };
         if kind == Kind::JunkFlood {
-            // Only up-to-date devices resist a flood, so its sender and its victim are.
-            legacy &= !0b11;
+            // The flood is measured between devices that have their prekeys from the start.
+            upgraded &= !0b11;
             relay.inbox_blobs_max = [100, 300, 10_000][below(3) as usize];
             relay.push_burst = [50, 500][below(2) as usize];
             relay.total_bytes_max = SMALL_STORE_BYTES;
         }
-        let legacy_mode = match mode.keeps_copies() && below(2) == 0 {
-            true => Mode::OnDemand,
-            false => Mode::NoRoster,
-        };
         Self {
             kind,
             devices,
-            mode,
-            legacy,
-            legacy_mode,
+            upgraded,
+            were_announced: below(2) == 0,
             events: 90 + 30 * devices,
             faults,
             relay,

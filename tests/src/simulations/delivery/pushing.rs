@@ -11,7 +11,6 @@ use super::blob::{set_version, tag_of};
 use super::model::Known;
 use super::mutation::Mutation;
 use super::scenario::{RELAY, World};
-use crate::simulations::Mode;
 use crate::simulations::world::Verdict;
 use crate::simulations::world::network::{Report, reports};
 
@@ -44,14 +43,10 @@ impl World {
             self.keys.encapsulations.push(first_part);
         }
         self.judge_life(index, is_message, opened.timestamp_ms)?;
-        if !is_message && !self.nodes[to].mode.has_roster() {
-            let author = self.nodes[index].device_of;
-            self.model.note_control(opened.message_id(), author, to);
-        } else if is_message && !self.is_ending {
+        if is_message && !self.is_ending {
             self.model.judge_pushed(opened.message_id(), to)?;
-            // The devices have exchanged prekeys while they were paired.
-            let have_prekeys = [index, to].map(|node| self.nodes[node].mode) == [Mode::Shipped; 2];
-            if have_prekeys && prekey.is_none() {
+            // All other devices have exchanged prekeys while they were paired.
+            if !self.predates(index, to) && prekey.is_none() {
                 return Err("a message leaves unwrapped".to_owned());
             }
             self.history.wrapped += u64::from(prekey.is_some());

@@ -83,7 +83,6 @@ impl World {
                     && node.in_flight.is_empty()
                     && node.runs.is_empty()
                     && node.device.waiting_copies() == 0
-                    && (node.mode.keeps_copies() || node.disk.entries.is_empty())
                     && !node.disk.has_sends_left()
                     && node.device.inbox_waiting() == 0
                     && self.relays[RELAY]
@@ -92,8 +91,8 @@ impl World {
             })
     }
 
-    /// Whether a device keeps a copy that should be confirmed. Release 0.1 answers no query, and
-    /// the two instances of a copied device take each other's queries and answers.
+    /// Whether a device keeps a copy that should be confirmed. The two instances of a copied device
+    /// take each other's queries and answers.
     fn awaits_confirmation(&self) -> bool {
         self.nodes.iter().enumerate().any(|(from, node)| {
             node.disk.entries.keys().any(|(_, recipient)| {
@@ -101,9 +100,7 @@ impl World {
                     .nodes
                     .iter()
                     .position(|node| node.keys.noise == *recipient);
-                to.is_none_or(|to| {
-                    self.nodes[to].mode.has_roster() && !self.has_copied_end(from, to)
-                })
+                to.is_none_or(|to| !self.has_copied_end(from, to))
             })
         })
     }
@@ -118,8 +115,9 @@ impl World {
                 .copied()
         };
         self.model.judge_end(state, |from, to| {
-            let keeps_copies = |index: usize| self.nodes[index].mode.keeps_copies();
-            keeps_copies(from) && keeps_copies(to) && !self.has_copied_end(from, to)
+            // No copies are kept for a member that has announced nothing for 30 days.
+            let may_be_unannounced = self.predates(from, to) && !self.plan.were_announced;
+            !may_be_unannounced && !self.has_copied_end(from, to)
         })?;
         self.judge_failed()?;
         self.judge_given_up()?;

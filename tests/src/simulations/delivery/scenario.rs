@@ -8,7 +8,6 @@ use rand_core::{RngCore as _, SeedableRng as _};
 use sealpost_engine::core::issue::{DeliveryIssue, Unreadable};
 use sealpost_engine::core::message::Message;
 use sealpost_engine::core::step::{Change, Effect, HandlerRun, Push, SessionId, Step};
-use sealpost_protocol::body::Body;
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::{APP_MESSAGE_ID_BYTES, HANDLER_ATTEMPTS_MAX, REPLAY_WINDOW_MS};
 use sealpost_protocol::message_id::MessageId;
@@ -21,7 +20,6 @@ use super::model::{Known, Model, Sent};
 use super::mutation::Mutation;
 use super::node::{NodeState, Run};
 use super::plan::{Faults, Kind, Plan};
-use crate::simulations::Mode;
 use crate::simulations::world::clock::DAY_MS;
 use crate::simulations::world::disk::Disk;
 use crate::simulations::world::network::{Path, Reach, Route};
@@ -143,27 +141,33 @@ impl World {
             unwritten: Vec::new(),
         };
         let mut world = Self::with_relay(scenario, rng, plan.relay);
-        world.history.is_mixed = plan.legacy != 0;
+        world.history.is_mixed = plan.upgraded != 0;
         for (device, mut disk) in disks.into_iter().enumerate() {
             disk.forgets_app_ids = mutation == Some(Mutation::AppMessageIdsForgotten);
             // The group was paired at the true time; for a restored store see `step_clock`.
             let least = if plan.kind == Kind::Rewound { 0 } else { -5 };
             let error_days = world.below(11) as i64 + least;
             let error_ms = error_days * DAY_MS.cast_signed();
-            world.add_node(device, disk, plan.mode_of(device), error_ms);
+            world.add_node(device, disk, error_ms);
         }
         world
     }
 
     /// Starts an instance of the paired `device`, whose clock is ahead by `error_ms`.
-    pub(super) fn add_node(&mut self, device: usize, disk: Disk, mode: Mode, error_ms: i64) {
-        let index = self.install(disk, mode, RELAY, vec![Route::new(0)]);
+    pub(super) fn add_node(&mut self, device: usize, disk: Disk, error_ms: i64) {
+        let index = self.install(disk, RELAY, vec![Route::new(0)]);
         let node = &mut self.nodes[index];
         node.rng = Some(ChaCha8Rng::seed_from_u64(self.rng.next_u64()));
         node.clock_error_ms = error_ms;
         node.device_of = device;
         node.version = 1;
         self.start(index);
+    }
+
+    /// Whether two instances have started without prekeys for each other.
+    pub(super) fn predates(&self, one: usize, other: usize) -> bool {
+        self.plan
+            .predates(self.nodes[one].device_of, self.nodes[other].device_of)
     }
 
     /// Whether devices decide by another time than they keep: markers would wait for days.
@@ -353,7 +357,6 @@ impl World {
 
     fn act(&mut self, index: usize, effect: Effect) -> Verdict {
         match effect {
-            Effect::Push(_) => _ = self.run_effect(index, effect)?,
             Effect::Acknowledge { session, blob } => match self.mutation {
                 Some(Mutation::AckBeforeCommit) => {}
                 Some(Mutation::HeldOverflowNotAcknowledged) if self.drops_held => {}
@@ -381,6 +384,7 @@ impl World {
                 node.keys.noise = node.device.keys().noise;
                 node.secret = node.device.secrets().noise.clone();
             }
+            Effect::Push(_) => unreachable!("the world sends the pushes itself"),
             Effect::RestartSession(_) => return Err("a look-up failed".to_owned()),
             Effect::Raise(issue) => {
                 self.drops_held = issue == DeliveryIssue::Unreadable(Unreadable::DroppedWhileHeld);
@@ -395,10 +399,7 @@ impl World {
 
     fn start_handler(&mut self, index: usize, run: HandlerRun, message: Message) -> Verdict {
         let device = self.nodes[index].device_of;
-        // Release 0.1 passes the control messages of later releases to its handler.
-        let is_control =
-            !self.nodes[index].mode.has_roster() && Body::decode(&message.body).kind.is_hidden();
-        if !self.is_ending && !is_control && !self.model.is_copied(device) {
+        if !self.is_ending && !self.model.is_copied(device) {
             self.model.judge_run(message.id, device)?;
         }
         let is_hung = self.hits_per_mille(self.faults.hang) && self.may_fail(index, &message.id);

@@ -10,22 +10,16 @@ use super::junk_flood::JunkFlood;
 use super::mutation::Mutation;
 use super::plan::{Faults, Kind, Plan, SMALL_STORE_BYTES};
 use super::scenario::{RELAY, World};
-use crate::simulations::Mode;
 use crate::simulations::world::Verdict;
 use crate::simulations::world::clock::DAY_MS;
 use crate::simulations::world::relay::RelayPlan;
 
 fn world(kind: Kind, devices: usize, faults: Faults, relay: RelayPlan) -> World {
-    world_in(Mode::Shipped, kind, devices, faults, relay)
-}
-
-fn world_in(mode: Mode, kind: Kind, devices: usize, faults: Faults, relay: RelayPlan) -> World {
     let plan = Plan {
         kind,
         devices,
-        mode,
-        legacy: 0,
-        legacy_mode: mode,
+        upgraded: 0,
+        were_announced: true,
         events: 0,
         faults,
         relay,
@@ -76,21 +70,12 @@ fn a_copy_that_waited_behind_its_message_for_weeks_is_too_old() {
 /// full, which nobody empties any more. The relay does, after 30 days.
 #[test]
 fn the_end_of_a_group_outlasts_a_full_inbox_that_nobody_reads() {
-    end_group_despite_full_inbox(Mode::Shipped);
-}
-
-#[test]
-fn the_end_of_a_group_outlasts_a_full_inbox_without_a_roster() {
-    end_group_despite_full_inbox(Mode::NoRoster);
-}
-
-fn end_group_despite_full_inbox(mode: Mode) {
     let relay = RelayPlan {
         inbox_blobs_max: 4,
         ..RelayPlan::default()
     };
     // With delivery tokens, a reserved share would take the Revoke.
-    let mut world = world_in(mode, Kind::Destroyed, 3, Faults::NONE, relay);
+    let mut world = world(Kind::Destroyed, 3, Faults::NONE, relay);
     world.mutation = Some(Mutation::NoDeliveryTokens);
     world.is_ending = true;
     world.go_offline(1).expect("it is away");

@@ -131,13 +131,10 @@ impl World {
         Ok(self.inbox(1).into_values().collect())
     }
 
-    /// Connects a device, and lets it read its inbox if it sends only after that.
+    /// Connects a device, and lets it read its inbox, which it does before it sends.
     fn connect_to_send(&mut self, index: usize) -> Verdict {
         self.connect(index)?;
-        if self.nodes[index].mode.catches_up() {
-            self.read_inbox(index)?;
-        }
-        Ok(())
+        self.read_inbox(index)
     }
 
     /// Delivers the inbox to a device, and reconnects it once if it isn't connected.
@@ -232,7 +229,7 @@ impl World {
         self.model.copy(index);
         let (original, copy) = (&self.nodes[index], self.nodes.len());
         let (disk, version) = (original.disk.clone(), original.version);
-        self.add_node(index, disk, original.mode, original.clock_error_ms);
+        self.add_node(index, disk, original.clock_error_ms);
         self.nodes[copy].version = version;
         // The copy has had one run of its own before it first connects.
         self.start(copy);

@@ -15,7 +15,7 @@ impl World {
     pub(super) fn register(&mut self, index: usize) -> Verdict {
         let ignores_changes = self.is(Mutation::DeliveryTokenNotRevoked);
         let node = &mut self.nodes[index];
-        if !node.mode.has_roster() || !node.is_up() || node.is_cut() {
+        if !node.is_up() || node.is_cut() {
             return Ok(());
         }
         let plan = node.device.access_plan(RELAY_KEY);
@@ -26,7 +26,7 @@ impl World {
         let tokens = plan.delivery_tokens(&node.device.secrets().noise);
         let registered = self.relays[RELAY].set_delivery_tokens(node.keys.noise, &tokens);
         registered.map_err(|rejection| format!("delivery tokens are rejected: {rejection}"))?;
-        node.device.handle_registration(None);
+        node.device.handle_registration(RELAY_KEY, None);
         node.registered = Some(plan);
         Ok(())
     }
@@ -41,7 +41,7 @@ impl World {
     ) -> Verdict<Option<Report>> {
         let node = &self.nodes[index];
         let is_temporary = matches!(first, Report::Refused(why) if !why.is_permanent());
-        if !is_temporary || !node.mode.has_roster() || self.is(Mutation::NoDeliveryTokens) {
+        if !is_temporary || self.is(Mutation::NoDeliveryTokens) {
             return Ok(None);
         }
         let sender = &node.device.secrets().noise;

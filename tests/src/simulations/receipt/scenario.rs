@@ -12,7 +12,6 @@ use sealpost_protocol::key::MemberId;
 use sealpost_protocol::limit::BODY_BYTES_MAX;
 use sealpost_protocol::wrapper::Wrapper;
 
-use crate::simulations::Mode;
 use crate::simulations::world::key_log::open;
 use crate::simulations::world::network::{Path, Reach};
 use crate::simulations::world::relay::RelayPlan;
@@ -49,7 +48,6 @@ impl Scenario for Losses {
             return Ok(Fate::Survives);
         }
         step.effects.clear();
-        step.batches.clear();
         Ok(Fate::CrashesAfterEffects)
     }
 
@@ -91,18 +89,11 @@ impl World {
         Self::with_relay(Losses::default(), ChaCha8Rng::seed_from_u64(seed), plan)
     }
 
-    /// Pairs devices that run release 0.1.
     pub(super) fn found_group(&mut self, count: usize) -> Verdict {
         for _ in 0..count {
-            self.add_device(Mode::NoRoster, 0, LATENCY_MS_MAX);
+            self.add_device(0, LATENCY_MS_MAX);
         }
         self.pair_founders()
-    }
-
-    pub(super) fn upgrade(&mut self, node: usize, mode: Mode) -> Verdict {
-        self.nodes[node].mode = mode;
-        self.start(node);
-        self.drive(node)
     }
 
     /// Ends a device's session. It opens another one if it can reach the relay.
@@ -127,7 +118,6 @@ impl World {
             Change::Confirmed(confirmation) => Some(confirmation.member.clone()),
             _ => None,
         };
-        self.history.resent += u64::from(matches!(change, Change::MessageResent { .. }));
         self.write_changes(index, vec![change]);
         let node = &mut self.nodes[index];
         let added = node.disk.rows.get(&position).and_then(|row| row.app_id);

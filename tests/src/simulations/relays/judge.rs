@@ -8,7 +8,7 @@
 //!
 //! Once the faults have stopped:
 //! - Two members that share a reliable relay have all of each other's texts.
-//! - Any two members share one, unless a relay was dropped or both were old.
+//! - Any two members share one, unless a relay was dropped.
 //! - The members agree on who they are and on their relays, if any two share one.
 //! - Kept copies are deleted, and then nothing is pushed any more.
 //!
@@ -62,8 +62,6 @@ struct Text {
     written_ms: u64,
     /// The recipients to which it is promised.
     recipients: Vec<usize>,
-    /// The recipients for which its author keeps no copy, because one of them is old.
-    unkept: Vec<usize>,
     /// The recipients whose restore may have let later texts pass it.
     overtaken: Vec<usize>,
     is_long: bool,
@@ -105,16 +103,12 @@ impl World {
     }
 
     fn record_text(&mut self, author: usize, row: &NewMessage) {
-        let (device, now_ms) = (&self.nodes[author].device, self.clock_ms(author));
-        let keeps = |to: &usize| device.follows_relays(&self.nodes[*to].keys.signing, now_ms);
-        let is_promised = |to: &usize| !self.may_be_lost((author, *to));
         let all = row.recipients.iter().map(|to| self.node_of(to.keys.noise));
         let text = Text {
             id: row.id,
             author,
             written_ms: self.now_ms,
-            recipients: all.clone().filter(is_promised).collect(),
-            unkept: all.filter(|to| !keeps(to)).collect(),
+            recipients: all.collect(),
             overtaken: Vec::new(),
             is_long: row.body.len() > BODY_BYTES_LIMIT_MIN,
             may_be_split: row.body.len() + WHOLE_OVERHEAD_BYTES_MAX > BODY_BYTES_LIMIT_MIN,
@@ -190,21 +184,17 @@ impl World {
     pub(super) fn judge_agreement(&self) -> Verdict {
         let (members, pairs) = (self.members(), self.pairs());
         for &pair @ (a, b) in pairs.iter().filter(|_| !self.account.has_dropped) {
-            let is_promised = self.was_never_old(a) || self.was_never_old(b);
-            if is_promised && !(0..self.relays.len()).any(|relay| self.share(pair, relay)) {
+            if !(0..self.relays.len()).any(|relay| self.share(pair, relay)) {
                 return Err(format!("d{a}>d{b}: they are cut off without a removal"));
             }
         }
         if pairs.iter().any(|pair| self.is_stranded(*pair)) {
             return Ok(());
         }
-        let is_current = |node: usize| self.nodes[node].is_current();
         if let Some(node) = members.iter().find(|node| self.view_of(**node) != members) {
             return Err(format!("d{node} disagrees about the members {members:?}"));
         }
-        let differ =
-            |(a, b): &Pair| is_current(*a) && is_current(*b) && self.lists_differ((*a, *b));
-        match pairs.into_iter().find(differ) {
+        match pairs.into_iter().find(|pair| self.lists_differ(*pair)) {
             Some((a, b)) => Err(format!("d{a}>d{b}: their lists of relays differ")),
             None => Ok(()),
         }
@@ -213,14 +203,14 @@ impl World {
     /// Checks that no copy is kept for a member that can confirm it.
     pub(super) fn judge_confirmations(&self) -> Verdict {
         for pair @ (from, to) in self.pairs() {
-            if self.nodes[to].is_current() && !self.is_stranded(pair) && self.keeps_copy(pair) {
+            if !self.is_stranded(pair) && self.keeps_copy(pair) {
                 return Err(format!("d{from}>d{to}: a copy is never confirmed"));
             }
         }
         Ok(())
     }
 
-    /// Checks that members have nothing left to send, not even to old or removed devices.
+    /// Checks that members have nothing left to send, not even to removed devices.
     pub(super) fn judge_idleness(&self, since_ms: u64) -> Verdict {
         let members = self.members();
         let is_split = self.pairs().into_iter().any(|pair| self.is_stranded(pair));

@@ -45,7 +45,7 @@ impl World {
     /// then repeat them, with or without prekeys.
     pub(super) fn back_up(&mut self, index: usize) {
         let node = &mut self.nodes[index];
-        if node.is_current() && node.disk.sequence <= self.now_ms {
+        if node.disk.sequence <= self.now_ms {
             node.backup = Some(Rows::clone(&node.disk));
             self.note(|_| format!("* d{index} is backed up"));
         }
@@ -85,11 +85,11 @@ impl World {
             )
     }
 
-    /// Pushes a whole and a split wrapper with an unknown prekey to each up-to-date device.
+    /// Pushes a whole and a split wrapper with an unknown prekey to each device.
     pub(super) fn push_junk(&mut self) {
         self.note(|_| "* a stranger pushes junk".to_owned());
         let unknown = PrekeySecret::generate(&mut self.rng);
-        for node in self.nodes.iter().filter(|node| node.is_current()) {
+        for node in &self.nodes {
             let (to, author) = (node.keys.noise, self.nodes[0].keys.signing);
             let junk = wrap(b"junk", unknown.public(), &to, &author, &mut self.rng);
             let junk = junk.expect("it is small");

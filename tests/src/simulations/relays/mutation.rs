@@ -93,12 +93,7 @@ impl World {
             _ => return Ok(()),
         };
         for node in 0..self.nodes.len() {
-            self.nodes[node]
-                .disk
-                .roster
-                .prekeys
-                .values_mut()
-                .for_each(alter);
+            self.nodes[node].disk.prekeys.values_mut().for_each(alter);
             self.start(node);
         }
         self.apply_reach()
@@ -106,7 +101,7 @@ impl World {
 
     /// Alters the changes that a device is about to commit.
     pub(super) fn mutate_changes(&self, node: usize, changes: &mut [Change]) {
-        let stored = &self.nodes[node].disk.roster.prekeys;
+        let stored = &self.nodes[node].disk.prekeys;
         for change in changes {
             if let (Some(Mutation::NeverErases), Change::PrekeysSaved { prekeys, .. }) =
                 (self.mutation, change)

@@ -2,8 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use sealpost_engine::core::catch_up::Receiving;
-use sealpost_engine::core::device::Device;
 use sealpost_engine::core::rows::Rows;
 use sealpost_engine::core::step::{Change, Push, Step};
 use sealpost_protocol::extension::Rejection;
@@ -15,7 +13,6 @@ use super::Mutation;
 use super::judge::Account;
 use super::wiretap::Wiretap;
 use super::year::Ledger;
-use crate::simulations::Mode;
 use crate::simulations::world::network::Path;
 use crate::simulations::world::relay::Relay;
 use crate::simulations::world::{self, Fate, Scenario, Verdict};
@@ -55,7 +52,6 @@ pub(super) enum Ending {
 
 #[derive(Default)]
 pub(super) struct NodeState {
-    pub(super) was_upgraded: bool,
     pub(super) backup: Option<Rows>,
     /// How many prekeys the key log had when the backup was last restored.
     pub(super) prekeys_before_restore: usize,
@@ -63,11 +59,6 @@ pub(super) struct NodeState {
 
 impl Scenario for Relays {
     type NodeState = NodeState;
-
-    /// Every release catches up here, even 0.1.
-    fn prepare(device: &mut Device) {
-        device.handle_receiving(Receiving::Always);
-    }
 
     fn review(world: &mut World, _node: usize, step: &mut Step) -> Verdict<Fate> {
         if step.is_empty() || !world.hits(world.crash_percent) {
@@ -79,9 +70,8 @@ impl Scenario for Relays {
                 false => Fate::FailsToCommit,
             });
         }
-        let done = world.below(step.effects.len() + step.batches.len() + 1);
+        let done = world.below(step.effects.len() + 1);
         step.effects.truncate(done);
-        step.batches.truncate(done - step.effects.len());
         Ok(Fate::CrashesAfterEffects)
     }
 
@@ -131,10 +121,6 @@ impl Scenario for Relays {
 }
 
 impl Node {
-    pub(super) fn is_current(&self) -> bool {
-        self.mode == Mode::Shipped
-    }
-
     /// Whether its store holds the removal of `other`.
     pub(super) fn knows_removal_of(&self, other: &Self) -> bool {
         let membership = self.disk.membership.as_ref();

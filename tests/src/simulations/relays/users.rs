@@ -11,16 +11,12 @@ use sealpost_protocol::key::NoiseSecret;
 use sealpost_protocol::limit::{BODY_BYTES_LIMIT_MIN, BODY_BYTES_MAX, TEXT_BYTES_MAX};
 
 use super::scenario::World;
-use crate::simulations::Mode;
 use crate::simulations::world::Verdict;
 use crate::simulations::world::relay::{Relay, RelayPlan};
 use crate::simulations::world::users::SETUP_MS;
 
 const DEVICES_MAX: usize = 5;
 const LATENCY_MS_MAX: u64 = 80;
-
-/// The only device that may run an earlier release in a year, whose rules are for the others.
-const OLD_DEVICE_OF_A_YEAR: usize = 3;
 
 /// The size of a text that fits the lowest limit of a relay, while its whole wrapper doesn't.
 const MEDIUM_TEXT_BYTES: usize = BODY_BYTES_LIMIT_MIN - 100;
@@ -56,7 +52,7 @@ impl World {
             let node = self.relays[relay]
                 .host
                 .unwrap_or_else(|| self.below(founders));
-            if self.nodes[node].is_current() && self.hits(75) {
+            if self.hits(75) {
                 self.change_list(node, relay);
                 self.drive(node)?;
             }
@@ -101,17 +97,10 @@ impl World {
 
     pub(super) fn add_node(&mut self, home: usize) -> usize {
         let number = self.nodes.len();
-        let is_host = self.relays.iter().any(|relay| relay.host == Some(number));
-        let mode = match self.below(10) {
-            _ if self.is_year && number != OLD_DEVICE_OF_A_YEAR => Mode::Shipped,
-            0 if !is_host => Mode::NoRoster,
-            1 if !is_host => Mode::OnDemand,
-            _ => Mode::Shipped,
-        };
-        self.note(|_| format!("* d{number}: mode {mode:?}, home r{home}"));
-        self.add_device(mode, home, LATENCY_MS_MAX);
+        self.note(|_| format!("* d{number}: home r{home}"));
+        self.add_device(home, LATENCY_MS_MAX);
         if self.hits(50) {
-            self.nodes[number].disk.roster.conversation.options.receipts = Receipts::Off;
+            self.nodes[number].disk.conversation.options.receipts = Receipts::Off;
         }
         number
     }
@@ -123,18 +112,12 @@ impl World {
             return Ok(());
         };
         let relay = self.below(self.relays.len());
-        match (self.below(40), self.nodes[node].is_current()) {
-            (0..11, _) if self.has_mishaps => self.write(node),
-            (0 | 1, _) => self.invite(node)?,
-            (2, _) => self.remove(node),
-            (3..11, true) => self.change_list(node, relay),
-            (3..6, false) => {
-                self.note(|_| format!("* d{node} is upgraded"));
-                self.nodes[node].mode = Mode::Shipped;
-                self.nodes[node].was_upgraded = true;
-                self.start(node);
-            }
-            (11, _) => (0..12).for_each(|_| self.write(node)),
+        match self.below(40) {
+            0..11 if self.has_mishaps => self.write(node),
+            0 | 1 => self.invite(node)?,
+            2 => self.remove(node),
+            3..11 => self.change_list(node, relay),
+            11 => (0..12).for_each(|_| self.write(node)),
             _ => (0..=self.below(2)).for_each(|_| self.write(node)),
         }
         self.apply_reach()
@@ -218,7 +201,7 @@ impl World {
         let servers = [AddedServers::Drop, AddedServers::Keep][self.below(2)];
         let (now_ms, device) = (self.clock_ms(node), &mut self.nodes[node].device);
         if !device.removal_impact(&id, servers).leaves_no_relay {
-            let result = device.handle_remove_with(&id, servers, now_ms);
+            let result = device.handle_remove(&id, servers, now_ms);
             self.note(|_| format!("* d{node} removes d{target}, servers {servers:?}: {result:?}"));
         }
     }

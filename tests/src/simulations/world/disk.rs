@@ -5,7 +5,7 @@ use std::ops::{Deref, DerefMut};
 
 use rand_chacha::ChaCha8Rng;
 use sealpost_engine::core::conversation::Resendable;
-use sealpost_engine::core::device::Device;
+use sealpost_engine::core::device::{Device, Settings};
 use sealpost_engine::core::message::{AppMessageId, DeliveryState, MessageHandle, NewMessage};
 use sealpost_engine::core::rows::Rows;
 use sealpost_engine::core::run_marker::RunMarker;
@@ -13,11 +13,9 @@ use sealpost_engine::core::step::{
     Change, Lookup, LookupError, OutboxBody, OutboxEntry, OutboxKind, OutboxMessage, StoredContent,
 };
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::key::{DeviceSecrets, MemberId, SigningPublic};
+use sealpost_protocol::key::{DeviceKeys, DeviceSecrets, MemberId, SigningPublic};
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
-
-use crate::simulations::Mode;
 
 /// The rows of one device.
 #[derive(Clone)]
@@ -134,14 +132,28 @@ impl Disk {
     }
 
     /// Starts a machine from these rows.
-    pub(crate) fn start(&self, mode: Mode, home: &RelayAddress, now_ms: u64) -> Device {
+    pub(crate) fn start(&self, home: &RelayAddress, now_ms: u64) -> Device {
         if !self.sent.is_empty() {
             // What is left of a `send` is sent, though it isn't written.
             let mut finished = self.clone();
             finished.finish_sends_left();
-            return finished.start(mode, home, now_ms);
+            return finished.start(home, now_ms);
         }
-        mode.start(&self.tables, home, now_ms)
+        let device = Device::restore(self.snapshot(), Settings::default(), now_ms);
+        let mut device = device.expect("the rows are consistent after every commit");
+        device.handle_handler_set(true);
+        device.handle_home(Some(home));
+        device
+    }
+
+    /// Drops what earlier releases didn't store about a member: its prekeys and marks, and unless
+    /// it `was_announced`, its announcement.
+    pub(crate) fn predate(&mut self, member: &DeviceKeys, was_announced: bool) {
+        self.prekeys.remove(&member.signing);
+        self.marks.remove(&member.noise);
+        let pin = self.pins.get_mut(&member.signing).expect("it is a member");
+        pin.announcement.take_if(|_| !was_announced);
+        pin.sent = None;
     }
 
     /// Gives every waiting message another number: what a mutation does at a restart.

@@ -30,9 +30,7 @@ pub struct History {
     pub shown_under_faults: u64,
     /// Blobs that a relay acknowledged and lost.
     pub lost: u64,
-    /// Copies of messages that were sent again because a receipt lacked them.
-    pub resent: u64,
-    /// Whether the delivery simulation gave some devices an earlier release than the others.
+    /// Whether the delivery simulation started some devices from the store of an earlier release.
     pub is_mixed: bool,
     /// How often each fault, outcome and exception of a year occurred.
     pub counts: BTreeMap<&'static str, u64>,

@@ -25,7 +25,7 @@ impl KeyLog {
     /// Records the new secrets in a device's store. Returns how many of them replace another.
     pub(crate) fn record(&mut self, owner: NoisePublic, rows: &Rows) -> u64 {
         let mut rotations = 0;
-        for (member, exchange) in &rows.roster.prekeys {
+        for (member, exchange) in &rows.prekeys {
             let id = exchange.current.secret.public().id();
             if self.place_of(id).is_none() {
                 self.prekeys.push(LoggedPrekey {

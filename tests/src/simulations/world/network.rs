@@ -150,7 +150,7 @@ impl<S: Scenario> World<S> {
 
     /// Reports a hosted relay's address or a relay's support for batches, if the machine needs it.
     fn discover(&mut self, path: Path) -> bool {
-        if self.reach(path) != Reach::Up || !self.nodes[path.node].mode.keeps_copies() {
+        if self.reach(path) != Reach::Up {
             return false;
         }
         let (node, relay) = (&mut self.nodes[path.node], &self.relays[path.relay]);
@@ -174,11 +174,7 @@ impl<S: Scenario> World<S> {
 
     fn follow_route(&mut self, path: Path) -> bool {
         let (node, key) = (&self.nodes[path.node], self.relays[path.relay].key());
-        let is_wanted = if node.mode.keeps_copies() {
-            node.device.listens_on(key)
-        } else {
-            path.relay == node.home
-        };
+        let is_wanted = node.device.listens_on(key);
         match (self.route(path).state, is_wanted) {
             (State::Closed, true) => {
                 let delay_ms = match self.reach(path) {
@@ -202,7 +198,7 @@ impl<S: Scenario> World<S> {
         let key = self.relays[path.relay].key();
         self.nodes[path.node]
             .device
-            .handle_connection_on(key, connection);
+            .handle_connection(key, connection);
     }
 
     fn dial(&mut self, path: Path, delay_ms: u64) {
@@ -232,7 +228,7 @@ impl<S: Scenario> World<S> {
         (route.cursor, route.is_drained) = (BlobId::START, false);
         let looks_for_copies = S::looks_for_copies(self);
         let device = &mut self.nodes[path.node].device;
-        device.handle_session_started_on(self.relays[path.relay].key(), session);
+        device.handle_session_started(self.relays[path.relay].key(), session);
         if looks_for_copies {
             device.handle_look_for_copy();
         }

@@ -10,7 +10,6 @@ use sealpost_protocol::key::{DeviceKeys, NoiseSecret};
 use super::disk::Disk;
 use super::network::Route;
 use super::{Scenario, World};
-use crate::simulations::Mode;
 
 /// One device. It dereferences to the state that its scenario keeps for it.
 pub(crate) struct Node<T> {
@@ -20,7 +19,6 @@ pub(crate) struct Node<T> {
     /// The keys under which the world knows it. The device replaces its own when it is removed.
     pub(crate) keys: DeviceKeys,
     pub(crate) secret: NoiseSecret,
-    pub(crate) mode: Mode,
     /// Its own source of randomness, if it doesn't draw from the world's.
     pub(crate) rng: Option<ChaCha8Rng>,
     /// How far its clock is ahead.
@@ -70,14 +68,8 @@ impl<T> DerefMut for Node<T> {
 
 impl<S: Scenario> World<S> {
     /// Adds a device whose program isn't running yet, and returns its number.
-    pub(crate) fn install(
-        &mut self,
-        disk: Disk,
-        mode: Mode,
-        home: usize,
-        routes: Vec<Route>,
-    ) -> usize {
-        let device = disk.start(mode, &self.relays[home].address, self.now_ms);
+    pub(crate) fn install(&mut self, disk: Disk, home: usize, routes: Vec<Route>) -> usize {
+        let device = disk.start(&self.relays[home].address, self.now_ms);
         self.keys.record(device.keys().noise, &disk);
         self.nodes.push(Node {
             state: S::NodeState::default(),
@@ -85,7 +77,6 @@ impl<S: Scenario> World<S> {
             secret: disk.secrets.noise.clone(),
             disk,
             device,
-            mode,
             rng: None,
             clock_error_ms: 0,
             home,

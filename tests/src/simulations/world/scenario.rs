@@ -1,6 +1,5 @@
 //! The points at which a simulation adds its faults, mutations and judges to the world.
 
-use sealpost_engine::core::device::Device;
 use sealpost_engine::core::step::{Change, Effect, Push, Step};
 use sealpost_protocol::extension::Rejection;
 
@@ -22,9 +21,6 @@ pub(crate) enum Fate {
 pub(crate) trait Scenario: Sized {
     /// What the scenario keeps for each device.
     type NodeState: Default;
-
-    /// Configures a machine that has just been built.
-    fn prepare(_device: &mut Device) {}
 
     /// The time that a device is told when it is drained.
     fn drain_clock_ms(world: &World<Self>, node: usize) -> u64 {

@@ -38,8 +38,7 @@ impl<S: Scenario> World<S> {
         let marker = RunMarker::generate(self.machine(index).2);
         let (now_ms, node) = (self.clock_ms(index), &mut self.nodes[index]);
         let home = &self.relays[node.home].address;
-        let mut device = node.disk.start(node.mode, home, now_ms);
-        S::prepare(&mut device);
+        let mut device = node.disk.start(home, now_ms);
         device.handle_runs(marker, node.disk.markers.clone());
         node.disk.markers.insert(marker);
         node.close_connections();
@@ -91,22 +90,21 @@ impl<S: Scenario> World<S> {
         Ok(StepEnd::Lost)
     }
 
-    fn finish_step(&mut self, node: usize, step: Step, fate: Fate) -> Verdict<StepEnd> {
+    fn finish_step(&mut self, node: usize, mut step: Step, fate: Fate) -> Verdict<StepEnd> {
         S::commit(self, node, step.changes)?;
         let mut end = StepEnd::Idle;
+        // The actor hands pushes to other tasks, so they leave after its own effects.
+        step.effects
+            .sort_by_key(|effect| matches!(effect, Effect::Push(_)));
         for effect in step.effects {
             if S::interrupts(self) {
                 return self.crash_after_commit(node);
             }
-            if S::run_effect(self, node, effect)? {
+            if let Effect::Push(batch) = effect {
+                self.push(node, self.relay_of(batch.relay), batch.pushes)?;
+            } else if S::run_effect(self, node, effect)? {
                 end = StepEnd::HasInput;
             }
-        }
-        for batch in step.batches {
-            if S::interrupts(self) {
-                return self.crash_after_commit(node);
-            }
-            self.push(node, self.relay_of(batch.relay), batch.pushes)?;
         }
         match fate {
             Fate::CrashesAfterEffects => self.crash_after_commit(node),
@@ -149,7 +147,6 @@ impl<S: Scenario> World<S> {
                 }
                 return Ok(true);
             }
-            Effect::Push(push) => self.push(node, self.nodes[node].home, vec![push])?,
             Effect::Acknowledge { session, blob } => self.delete_blob(node, session, blob),
             Effect::RestartIdentity => self.nodes[node].close_connections(),
             Effect::Tell(DeviceEvent::JoinRequested(request)) => {

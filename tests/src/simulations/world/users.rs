@@ -8,18 +8,17 @@ use super::disk::Disk;
 use super::network::Route;
 use super::node::Node;
 use super::{Scenario, Verdict, World};
-use crate::simulations::Mode;
 
 /// Enough time for a pairing or a change of the list of relays while there are no faults.
 pub(crate) const SETUP_MS: u64 = 10_000;
 
 impl<S: Scenario> World<S> {
     /// Installs a device with new keys, and with a random latency to each relay.
-    pub(crate) fn add_device(&mut self, mode: Mode, home: usize, latency_ms_max: u64) -> usize {
+    pub(crate) fn add_device(&mut self, home: usize, latency_ms_max: u64) -> usize {
         let routes = (0..self.relays.len()).map(|_| Route::new(self.delay_ms(latency_ms_max)));
         let routes = routes.collect();
         let disk = Disk::generate(self.nodes.len(), &mut self.rng);
-        self.install(disk, mode, home, routes)
+        self.install(disk, home, routes)
     }
 
     /// Starts the first device and lets it admit all others, one after the other.

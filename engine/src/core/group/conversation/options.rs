@@ -8,7 +8,6 @@ use sealpost_protocol::limit::{LIFETIME_S_MAX, LIFETIME_S_MIN};
 use super::{Options, Receipts};
 use crate::core::group::context::Context;
 use crate::core::group::event::Member;
-use crate::core::group::features::Features;
 use crate::core::group::members::roster::{MemberChange, MemberChangeKind};
 use crate::core::group::repair::{Source, Verdict};
 use crate::core::group::step::Change;
@@ -169,7 +168,7 @@ impl GroupOptions {
     fn change(&mut self, cx: &mut Context, change: impl FnOnce(&mut Options)) {
         let mut options = self.options;
         change(&mut options);
-        if options != self.options && cx.features != Features::PLAIN {
+        if options != self.options {
             self.options = options;
             cx.save(Change::ConversationSaved(options));
         }

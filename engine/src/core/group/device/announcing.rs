@@ -13,7 +13,6 @@ use sha2::{Digest as _, Sha256};
 
 use super::Device;
 use crate::core::group::conversation::ConversationError;
-use crate::core::group::features::Features;
 use crate::core::group::members::roster::Update;
 use crate::core::group::prekeys::Protection;
 use crate::core::group::prekeys::keyring::Keyring;
@@ -21,7 +20,7 @@ use crate::core::group::prekeys::keyring::Keyring;
 /// What the members announce about themselves.
 impl Device {
     /// Returns the capabilities that the other members have announced. A member is absent from the
-    /// map if it runs release 0.1 or its announcement hasn't arrived yet.
+    /// map until its announcement has arrived.
     #[must_use]
     pub fn capabilities(&self) -> BTreeMap<MemberId, Capabilities> {
         let announced = |Member { keys, .. }: &Member| {
@@ -123,7 +122,7 @@ impl Device {
         if let Some(offer) = offer {
             self.exchanges.handle_announcement(cx, from, offer, status);
         }
-        // A member that is new, or just upgraded from 0.1, lacks the disappearing-message timer.
+        // A member that has announced nothing so far may lack the disappearing-message timer.
         if let Some(member) = cx.members.get(&from).filter(|_| is_first) {
             self.options.pass_on_timer(cx, member.keys, now_ms);
         }
@@ -147,12 +146,6 @@ impl Device {
         if recipients.is_empty() || cx.identity.next_sequence(now_ms).is_err() {
             return;
         }
-        if !cx.features.has(Features::PREKEYS) {
-            let body = cx
-                .records
-                .add_own(&cx.own_key(), common.encode(rng), [None]);
-            cx.send(body, &recipients, now_ms);
-        }
         for to in recipients {
             self.exchanges.announce(cx, stated.clone(), to, now_ms, rng);
             cx.members.note_announced(&to.signing, digest, &mut cx.step);
@@ -167,9 +160,6 @@ impl Device {
         change: impl FnOnce(&mut Update<'_>),
     ) -> bool {
         let cx = &mut self.cx;
-        if cx.features == Features::PLAIN {
-            return false;
-        }
         let has_noted = cx.members.update_pins(change, now_ms, &mut cx.step);
         let pinned = |member: &_| Some(cx.members.pin(member)?.member.keys);
         cx.outbox.redirect(pinned, &mut cx.step);

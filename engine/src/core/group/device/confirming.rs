@@ -12,7 +12,6 @@ use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic};
 use super::Device;
 use crate::core::group::outbox::holds::Holds;
 use crate::core::group::relays::relay_list::RelayRole;
-use crate::core::group::sessions::catch_up::RelaySlot;
 use crate::core::group::step::Lookup;
 use crate::core::timing::HELD_ANSWERS_MAX;
 
@@ -26,7 +25,7 @@ pub(super) struct OwedAnswer {
 /// A query or an answer, with its destination and the repair fields that it carries.
 pub(super) struct Outgoing {
     to: DeviceKeys,
-    relay: RelaySlot,
+    relay: NoisePublic,
     message: CopyControl,
     fields: RepairFields,
 }
@@ -40,7 +39,7 @@ impl Outgoing {
     ) -> Self {
         Self {
             to,
-            relay: Some(relay),
+            relay,
             message: CopyControl::Query(Vec::new(), None),
             fields,
         }
@@ -110,7 +109,7 @@ impl Device {
                 let request = answer.request.filter(is_allowed);
                 let outgoing = Outgoing {
                     to,
-                    relay: Some(answer.relay),
+                    relay: answer.relay,
                     message: answer.message,
                     fields: self
                         .shared_state()
@@ -168,8 +167,8 @@ impl Device {
     }
 
     pub(crate) fn relays_being_read(&self) -> Vec<NoisePublic> {
-        let mut relays = Vec::from_iter(self.session_routes().iter().map(|route| route.key));
-        relays.retain(|relay| self.is_connected_to(Some(*relay)) && self.listens_on(*relay));
+        let mut relays = Vec::from_iter(self.relay_routes().iter().map(|route| route.key));
+        relays.retain(|relay| self.is_connected_to(*relay) && self.listens_on(*relay));
         relays
     }
 

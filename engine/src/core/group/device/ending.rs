@@ -100,7 +100,7 @@ impl Device {
         matches!(
             self.cx.phase(),
             Phase::Ending(Ending::Left | Ending::Destroyed)
-        ) && self.relays.is_routing()
+        )
     }
 
     /// Clears the group's state in memory and in the store. The message history is kept.

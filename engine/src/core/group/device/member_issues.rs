@@ -77,11 +77,9 @@ impl Device {
     }
 
     pub(super) fn check_contacts(&mut self, now_ms: u64) {
-        if self.relays.is_routing() {
-            let has_read = self.inbox_state() == InboxState::Current;
-            let differs = |of: &DeviceKeys| self.peers.clock_difference(&of.signing).is_some();
-            self.cx.outbox.check_contacts(has_read, differs, now_ms);
-        }
+        let has_read = self.inbox_state() == InboxState::Current;
+        let differs = |of: &DeviceKeys| self.peers.clock_difference(&of.signing).is_some();
+        self.cx.outbox.check_contacts(has_read, differs, now_ms);
     }
 
     fn contacts(&self) -> impl Iterator<Item = (SigningPublic, Contact)> {
@@ -100,7 +98,7 @@ impl Device {
             let at_ms = opened.timestamp_ms.min(now_ms);
             self.cx.outbox.note_active(&member.keys.noise, at_ms);
         }
-        if self.follows_clocks() {
+        if self.cx.is_member() {
             self.peers.read_clock(&mut self.cx, opened, now_ms);
         }
     }
@@ -114,7 +112,7 @@ impl Device {
         message: &CopyControl,
         now_ms: u64,
     ) {
-        let (is_enabled, cx) = (self.follows_clocks(), &mut self.cx);
+        let (is_enabled, cx) = (self.cx.is_member(), &mut self.cx);
         if is_enabled
             && self
                 .peers
@@ -132,7 +130,7 @@ impl Device {
     pub(super) fn follow_clocks(&mut self, holds: &Holds, now_ms: u64, lookup: &impl Lookup) {
         // Routing may have released copies unconfirmed, which may be resent at once.
         self.note_undelivered(now_ms, lookup);
-        if self.follows_clocks() {
+        if self.cx.is_member() {
             self.peers
                 .follow_clocks(&mut self.cx, holds.reachable(), now_ms, lookup);
         }
@@ -141,14 +139,10 @@ impl Device {
     /// Remembers the copies that this step has removed unconfirmed.
     pub(super) fn note_undelivered(&mut self, now_ms: u64, lookup: &impl Lookup) {
         for copy in self.cx.outbox.take_unconfirmed() {
-            if self.follows_clocks() {
+            if self.cx.is_member() {
                 self.peers
                     .note_undelivered(&mut self.cx, &copy, now_ms, lookup);
             }
         }
-    }
-
-    fn follows_clocks(&self) -> bool {
-        self.cx.is_member() && self.relays.is_routing()
     }
 }

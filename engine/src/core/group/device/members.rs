@@ -32,7 +32,7 @@ impl Device {
     /// # Errors
     ///
     /// `notMember` outside a group; `memberNotFound` for an unknown id or this device's own.
-    pub fn handle_remove_with(
+    pub fn handle_remove(
         &mut self,
         member: &MemberId,
         servers: AddedServers,

@@ -5,6 +5,7 @@
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::ControlMessage;
 use sealpost_protocol::envelope::{MessageTag, OpenedEnvelope};
+use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::manifest::SignedManifest;
 use sealpost_protocol::pair::PairBody;
 use sealpost_protocol::wrapper::Wrapper;
@@ -12,7 +13,6 @@ use sha2::{Digest, Sha256};
 
 use super::Device;
 use crate::core::group::conversation::StoredFileNotice;
-use crate::core::group::features::Features;
 use crate::core::group::inbox::{
     self, Blob, BlobRef, Handled, Novelty, ReadOutcome, acknowledge, reject,
 };
@@ -152,7 +152,7 @@ impl Device {
         let (cx, outcome) = (&mut self.cx, outcome.check_age(now_ms));
         let digest = || Sha256::digest(&blob.envelope).into();
         if let ReadOutcome::Newer { version } = outcome
-            && !(cx.features.has(Features::PREKEYS) && Wrapper::parse(&blob.envelope).is_some())
+            && Wrapper::parse(&blob.envelope).is_none()
         {
             self.held
                 .hold(digest(), version, blob.at, now_ms, &mut cx.step);
@@ -165,8 +165,8 @@ impl Device {
             ReadOutcome::Opened(opened, _) => return Some(opened),
             ReadOutcome::Unusable(reason) => Some(DeliveryIssue::Unreadable(reason)),
             // A wrapper that no prekey opens is junk, a stale copy, or a copy that its author will
-            // wrap again. So it is worth an issue only if this device's copies aren't kept.
-            ReadOutcome::Newer { .. } => (!self.uses_several_relays()).then_some(MALFORMED),
+            // wrap again. None of those is worth an issue.
+            ReadOutcome::Newer { .. } => None,
         };
         self.conclude(blob.at, issue.map_or(Ok(()), Err), now_ms);
         None
@@ -179,18 +179,19 @@ impl Device {
         now_ms: u64,
         lookup: &impl Lookup,
     ) {
-        if let Some(relay) = self.relay_of(at.session) {
-            self.relays
-                .note_heard(&mut self.cx, &opened.author, relay, now_ms);
-            if opened.author != self.cx.own_key() && self.sessions.has_caught_up_on(Some(relay)) {
-                self.relays.note_reached(relay);
-            }
+        let Some(relay) = self.relay_of(at.session) else {
+            return;
+        };
+        self.relays
+            .note_heard(&mut self.cx, &opened.author, relay, now_ms);
+        if opened.author != self.cx.own_key() && self.sessions.has_caught_up_on(relay) {
+            self.relays.note_reached(relay);
         }
         let verdict = match opened.tag {
-            MessageTag::Sync => return self.receive_sync(at, opened, now_ms, lookup),
+            MessageTag::Sync => return self.receive_sync(at, relay, opened, now_ms, lookup),
             MessageTag::GroupManifest if self.skips_repeat(at, &opened, lookup) => return,
             MessageTag::GroupManifest => self.receive_manifest(&opened, now_ms),
-            MessageTag::Pair => self.receive_pair(at, &opened),
+            MessageTag::Pair => self.receive_pair(relay, &opened),
             MessageTag::Revoke => self.receive_revoke(&opened, now_ms),
         };
         self.conclude(at, verdict, now_ms);
@@ -205,6 +206,7 @@ impl Device {
     fn receive_sync(
         &mut self,
         at: BlobRef,
+        relay: NoisePublic,
         opened: OpenedEnvelope,
         now_ms: u64,
         lookup: &impl Lookup,
@@ -213,11 +215,8 @@ impl Device {
         if author == cx.own_key() {
             return self.runs.receive(at, &opened, now_ms, &mut cx.step);
         }
-        let body = cx.features.decode(&opened.body, cx.phase());
-        let relay = cx.inbox.relay_of(at.session).flatten();
-        if cx.features.has(Features::PREKEYS)
-            && let BodyKind::Control(ControlMessage::Encapsulation(first_part)) = body.kind
-        {
+        let body = Body::decode(&opened.body);
+        if let BodyKind::Control(ControlMessage::Encapsulation(first_part)) = body.kind {
             self.exchanges
                 .handle_encapsulation(cx, &author, relay, first_part);
             return acknowledge(at, &mut cx.step);
@@ -256,8 +255,6 @@ impl Device {
             BodyKind::Control(ControlMessage::Copies(message)) => {
                 if let Some(from) = from {
                     self.compare_sequences(&from, &opened, &message, now_ms);
-                }
-                if let Some((from, relay)) = from.zip(relay) {
                     self.receive_copy_control(&from, relay, message, request, lookup);
                 }
             }
@@ -330,9 +327,13 @@ impl Device {
         }
     }
 
-    fn receive_pair(&mut self, at: BlobRef, opened: &OpenedEnvelope) -> Result<(), DeliveryIssue> {
+    fn receive_pair(
+        &mut self,
+        relay: NoisePublic,
+        opened: &OpenedEnvelope,
+    ) -> Result<(), DeliveryIssue> {
         let body = PairBody::decode(&opened.body).map_err(|_| MALFORMED)?;
-        let (relay, cx) = (self.relay_of(at.session), &mut self.cx);
+        let cx = &mut self.cx;
         let is_valid = self.invitations.handle_pair(cx, opened.author, body, relay);
         is_valid.then_some(()).ok_or(DeliveryIssue::Unauthorized)
     }
@@ -388,9 +389,6 @@ impl Device {
     /// Acknowledges a copy of a message that another relay has delivered already, and returns
     /// whether the blob is dealt with. Membership doesn't matter, as it may have ended since.
     fn skips_repeat(&mut self, at: BlobRef, opened: &OpenedEnvelope, lookup: &impl Lookup) -> bool {
-        if !self.uses_several_relays() {
-            return false;
-        }
         let (inbox, step) = (&mut self.cx.inbox, &mut self.cx.step);
         let is_repeat = match (opened.tag, self.cx.members.contains(&opened.author)) {
             (MessageTag::Sync, false) => inbox.has_arrived(&opened.message_id(), lookup),
@@ -406,10 +404,8 @@ impl Device {
 
     /// Records a message that needs no handler, so that its author can learn that it has arrived.
     fn record_copy(&mut self, opened: &OpenedEnvelope, now_ms: u64) {
-        if self.uses_several_relays() {
-            let cx = &mut self.cx;
-            cx.inbox.record_control(opened, now_ms, &mut cx.step);
-        }
+        let cx = &mut self.cx;
+        cx.inbox.record_control(opened, now_ms, &mut cx.step);
     }
 
     /// Like [`Self::record_copy`], for a message that has no effect unless a member sent it.

@@ -6,7 +6,6 @@ use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::{MemberId, NoisePublic, SigningPublic};
 
 use super::Device;
-use crate::core::group::features::Features;
 use crate::core::group::relays::relay_access::{AccessPlan, RelayState, WaitingCopies};
 use crate::core::group::relays::relay_list::{
     AddedServers, GroupRelays, Hosting, RelayListError, RelayRoute, RemovalImpact,
@@ -19,6 +18,7 @@ impl Device {
     /// Reports the current address of the configured relay, which is called *home*.
     pub fn handle_home(&mut self, home: Option<&RelayAddress>) {
         self.relays.set_home(&mut self.cx, home);
+        self.sessions.update_sources(&self.cx, &self.relays);
     }
 
     /// Like [`Device::handle_home`]. If the shell has to dial another address, nothing is sent
@@ -28,9 +28,8 @@ impl Device {
         let address = |device: &Self| device.relay_route(key)?.address.clone();
         let before = address(self);
         self.handle_home(Some(home));
-        self.sessions.update_sources(&self.cx, &self.relays);
         if address(self) != before {
-            self.sessions.handle_moved(self.home_slot());
+            self.sessions.handle_moved(key);
         }
     }
 
@@ -61,8 +60,7 @@ impl Device {
     ///
     /// # Errors
     ///
-    /// [`RelayListError::Hosted`], [`RelayListError::Full`], [`RelayListError::Disabled`], or
-    /// `notMember`.
+    /// [`RelayListError::Hosted`], [`RelayListError::Full`] or `notMember`.
     pub fn handle_add_server(
         &mut self,
         address: RelayAddress,
@@ -118,12 +116,6 @@ impl Device {
             .set_approval(&mut self.cx, addresses, is_approved)
     }
 
-    /// Returns whether [`Device::enable_several_relays`] has taken effect.
-    #[must_use]
-    pub const fn uses_several_relays(&self) -> bool {
-        self.cx.features.has(Features::SEVERAL_RELAYS)
-    }
-
     /// The key of the configured relay.
     #[must_use]
     pub fn home(&self) -> Option<NoisePublic> {
@@ -142,11 +134,6 @@ impl Device {
         self.relays.route(relay)
     }
 
-    /// The relays that get sessions under their own keys. A plain device has none.
-    pub(crate) fn session_routes(&self) -> &[RelayRoute] {
-        self.relays.named_routes()
-    }
-
     /// Returns whether a present or former member is served on all relays, and not only on home.
     /// One that has announced nothing is for 30 days, because its announcement may be stranded.
     #[must_use]
@@ -160,7 +147,7 @@ impl Device {
         self.overview().group_relays()
     }
 
-    /// Returns what [`Device::handle_remove_with`] would do to the relays.
+    /// Returns what [`Device::handle_remove`] would do to the relays.
     #[must_use]
     pub fn removal_impact(&self, member: &MemberId, servers: AddedServers) -> RemovalImpact {
         self.overview().removal_impact(member, servers)
@@ -184,10 +171,9 @@ impl Device {
     }
 
     /// Reports a relay's answer to an [`AccessPlan`]. Success after a rejection clears backoffs.
-    pub fn handle_registration_on(&mut self, relay: NoisePublic, rejection: Option<Rejection>) {
-        let other = self.home().filter(|home| *home != relay).map(|_| relay);
+    pub fn handle_registration(&mut self, relay: NoisePublic, rejection: Option<Rejection>) {
         self.registrations
-            .handle_answer(other, rejection, &mut self.cx.outbox);
+            .handle_answer(relay, rejection, &mut self.cx.outbox);
     }
 
     /// Returns the keys and tokens to register with the relay whose key is `relay`.

@@ -4,12 +4,11 @@ use rand_core::CryptoRngCore;
 use sealpost_protocol::envelope::OpenedEnvelope;
 use sealpost_protocol::internal::repair::{RepairFields, Request, Summary, digest};
 use sealpost_protocol::internal::signed_record::{Record, SignedRecord};
-use sealpost_protocol::key::DeviceKeys;
+use sealpost_protocol::key::{DeviceKeys, NoisePublic};
 
 use super::Device;
 use super::confirming::Outgoing;
 use crate::core::group::repair::SharedState;
-use crate::core::group::sessions::catch_up::RelaySlot;
 
 impl Device {
     pub(super) const fn shared_state(&self) -> SharedState<'_> {
@@ -27,7 +26,7 @@ impl Device {
     pub(super) fn receive_repair_fields(
         &mut self,
         opened: &OpenedEnvelope,
-        relay: RelaySlot,
+        relay: NoisePublic,
         now_ms: u64,
     ) -> Option<Request> {
         let (from, fields) = (&opened.author, RepairFields::of_body(&opened.body));
@@ -40,10 +39,8 @@ impl Device {
             return None;
         }
         self.receive_records(&fields.records, now_ms);
-        if let Some(relay) = relay {
-            self.comparisons
-                .handle_summary(&self.cx.members, from, relay, &fields, now_ms);
-        }
+        self.comparisons
+            .handle_summary(&self.cx.members, from, relay, &fields, now_ms);
         fields.request
     }
 

@@ -7,20 +7,25 @@ use sealpost_protocol::extension::Rejection;
 use sealpost_protocol::key::{NoisePublic, SigningPublic};
 
 use super::Device;
-use crate::core::group::sessions::catch_up::{InboxState, Receiving, RelaySlot};
+use crate::core::group::sessions::catch_up::{InboxState, Receiving};
 use crate::core::group::sessions::run_marker::{OwnRuns, RunMarker};
 use crate::core::group::step::{PushId, PushOutcome, SessionId};
 use crate::core::status::{ConnectFailure, Connection, Phase};
 
 /// Receive Sessions.
 impl Device {
-    /// Sets the receive mode. The shell must then report to [`Self::handle_inbox_drained`].
+    /// Sets when the device reads its inbox.
     pub fn handle_receiving(&mut self, receiving: Receiving) {
         // A session opened only for sending skipped the check for a copied profile, so run it now.
         if self.receives_for_sending() && self.sessions.is_online(&self.cx) {
             self.handle_look_for_copy();
         }
         self.sessions.set_receiving(receiving);
+    }
+
+    /// Lets the device send without reading its inbox for as long as it has no handler.
+    pub(crate) const fn allow_sending_without_handler(&mut self) {
+        self.sessions.allow_sending_without_handler();
     }
 
     /// Clears every backoff, because the user has asked to reconnect now.
@@ -30,14 +35,17 @@ impl Device {
     }
 
     /// Reports the state of the connection to `relay` while no session is up.
-    pub fn handle_connection_on(&mut self, relay: NoisePublic, connection: Connection) {
-        self.handle_no_session(self.cx.features.slot_of(relay), connection);
+    pub fn handle_connection(&mut self, relay: NoisePublic, connection: Connection) {
+        self.sessions
+            .handle_no_session(&mut self.cx, &self.relays, relay, connection);
     }
 
     /// Reports a new Receive Session with `relay`, and so clears that relay's backoffs. The session
     /// replaces the relay's earlier one, and its id must be unique across all relays.
-    pub fn handle_session_started_on(&mut self, relay: NoisePublic, session: SessionId) {
-        self.handle_new_session(self.cx.features.slot_of(relay), session);
+    pub fn handle_session_started(&mut self, relay: NoisePublic, session: SessionId) {
+        self.sessions
+            .handle_started(&mut self.cx, &self.relays, relay, session);
+        self.forget_ended_sessions();
     }
 
     /// Reports that the relay has delivered every blob that it held when `session` started.
@@ -57,17 +65,6 @@ impl Device {
     pub fn handle_closing(&mut self, now_ms: u64) {
         self.sessions.handle_closing();
         self.relays.route_copies(&mut self.cx, true, now_ms);
-    }
-
-    pub(crate) fn handle_no_session(&mut self, relay: RelaySlot, connection: Connection) {
-        self.sessions
-            .handle_no_session(&mut self.cx, &self.relays, relay, connection);
-    }
-
-    pub(crate) fn handle_new_session(&mut self, relay: RelaySlot, session: SessionId) {
-        self.sessions
-            .handle_started(&mut self.cx, &self.relays, relay, session);
-        self.forget_ended_sessions();
     }
 
     /// Makes an on-demand member start receiving, because it must read its inbox before it sends.
@@ -95,7 +92,7 @@ impl Device {
 
 /// Pushes.
 impl Device {
-    /// Reports the result of an [`Effect::Push`](crate::core::group::step::Effect::Push).
+    /// Reports the result of one push of an [`Effect::Push`](crate::core::group::step::Effect::Push).
     pub fn handle_push_outcome(
         &mut self,
         push: PushId,
@@ -174,7 +171,7 @@ impl Device {
     }
 
     /// Like [`Device::handle_look_for_copy`], for one relay.
-    pub(crate) fn handle_look_for_copy_on(&mut self, relay: RelaySlot) {
+    pub(crate) fn handle_look_for_copy_on(&mut self, relay: NoisePublic) {
         self.runs.schedule_send_on(relay);
     }
 
@@ -197,13 +194,13 @@ impl Device {
     /// Returns the state of the connection to one relay.
     #[must_use]
     pub fn relay_connection(&self, relay: NoisePublic) -> Connection {
-        self.sessions.connection_to(self.cx.features.slot_of(relay))
+        self.sessions.connection_to(relay)
     }
 
-    /// Returns the relay of a session that is up, if the device uses several relays.
+    /// Returns the relay of a session that is up.
     #[must_use]
     pub fn relay_of(&self, session: SessionId) -> Option<NoisePublic> {
-        self.cx.inbox.relay_of(session).flatten()
+        self.cx.inbox.relay_of(session)
     }
 
     /// Returns whether the shell should keep a Receive Session open. That requires a message
@@ -252,21 +249,17 @@ impl Device {
         self.cx.outbox.needs(relay)
     }
 
-    pub(crate) fn home_slot(&self) -> RelaySlot {
-        self.relays.home_slot(&self.cx)
-    }
-
-    pub(crate) fn is_connected_to(&self, relay: RelaySlot) -> bool {
+    pub(crate) fn is_connected_to(&self, relay: NoisePublic) -> bool {
         self.cx.inbox.is_connected_to(relay)
     }
 
     /// Whether the device reads this relay's inbox whenever it receives.
-    pub(crate) fn reads_from(&self, relay: RelaySlot) -> bool {
+    pub(crate) fn reads_from(&self, relay: NoisePublic) -> bool {
         self.sessions.sources().any(|source| source == relay)
     }
 
     /// Like [`Device::inbox_waiting`], for one relay.
-    pub(crate) fn inbox_waiting_on(&self, relay: RelaySlot) -> usize {
+    pub(crate) fn inbox_waiting_on(&self, relay: NoisePublic) -> usize {
         self.cx.inbox.waiting_on(relay)
     }
 
@@ -284,8 +277,11 @@ impl Device {
         self.sessions.awaits_inbox(&self.cx) && self.cx.outbox.has_waiting()
     }
 
-    /// Returns the connection failure that prevents catching up, if the outbox is waiting for that.
+    /// Returns the connection failure that keeps the waiting copies from being pushed at all.
     pub(crate) fn catch_up_failure(&self) -> Option<ConnectFailure> {
-        self.sessions.failure().filter(|_| self.has_held_copies())
+        let lacks_relay = self.relay_routes().is_empty() && self.cx.outbox.has_waiting();
+        self.sessions
+            .failure()
+            .filter(|_| lacks_relay || self.has_held_copies())
     }
 }

@@ -76,7 +76,7 @@ fn may_become_member(cx: &Context, relays: &Relays, device: &SigningPublic) -> b
     let is_unknown = || !cx.members.contains(device) && !cx.members.is_removed(device);
     match cx.phase() {
         Phase::PendingJoin => true,
-        Phase::Member => relays.named_routes().len() > 1 && is_unknown(),
+        Phase::Member => relays.routes().len() > 1 && is_unknown(),
         _ => false,
     }
 }

@@ -2,24 +2,18 @@
 //!
 //! Any member can issue a manifest that gives another member a new key or name. So the first entry
 //! seen for a member is pinned, and only that member's own announcement changes it. Pins decide
-//! sealing and display, never whether a manifest is valid, so devices with and without them agree
+//! sealing and display, never whether a manifest is valid, so devices with different pins agree
 //! on who is a member. The rules are in `docs/wire/extensions.md`.
 
 use std::collections::BTreeMap;
 
-use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::control_message::{DeviceInfo, MemberAnnouncement};
-use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic, SigningPublic};
+use sealpost_protocol::control_message::MemberAnnouncement;
+use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 use sealpost_protocol::manifest::Member;
 use sealpost_protocol::name::DeviceName;
 use sha2::{Digest as _, Sha256};
 
-use crate::core::group::conversation::Conversation;
-use crate::core::group::outbox::marks::Marks;
-use crate::core::group::prekeys::Prekeys;
-use crate::core::group::relays::relay_list::RelayList;
-use crate::core::group::repair::RepairState;
 use crate::core::group::step::{Change, Step};
 
 /// Above this many pins, those of former members are deleted.
@@ -27,28 +21,6 @@ const PINS_MAX: usize = 256;
 
 /// The members according to the manifests.
 pub(in crate::core) type Listed = BTreeMap<SigningPublic, Member>;
-
-/// A group's stored state beyond the snapshot: its pins, access token and conversation state.
-#[derive(Clone, Debug, Default)]
-#[non_exhaustive]
-pub struct Roster {
-    /// One pin for each present or recent member, including this device.
-    pub pins: BTreeMap<SigningPublic, Pin>,
-    /// A private relay's key and the token for it. It outlives the group.
-    pub access: Option<(NoisePublic, AccessToken)>,
-    /// The conversation settings and the receipt state.
-    pub conversation: Conversation,
-    /// Which relays hold each recipient's unconfirmed copies.
-    pub marks: BTreeMap<NoisePublic, Marks>,
-    /// What the members have said about the group's relays.
-    pub relays: RelayList,
-    /// The prekeys that this device has exchanged with each member.
-    pub prekeys: Prekeys,
-    /// The signed records, and the state of the comparison with each member, once there is any.
-    pub repair: Option<RepairState>,
-    /// The latest device info of each member, including this device.
-    pub(crate) device_infos: BTreeMap<MemberId, DeviceInfo>,
-}
 
 /// The key and name that this device trusts for a member, even if a later manifest differs.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -68,7 +68,7 @@ impl Outbox {
             .relays
             .iter()
             .filter(|relay| Some(relay.key) != own_relay && relay.role != RelayRole::Dropped)
-            .filter_map(|relay| Some(queue.lanes.get(&Some(relay.key))?.stored))
+            .filter_map(|relay| Some(queue.lanes.get(&relay.key)?.stored))
             .fold(Cursor::START, Cursor::max);
         let behind = |cursor| {
             let copies = queue.copies.between(cursor, Cursor::END);
@@ -86,7 +86,7 @@ impl Outbox {
             false => queue.marked(),
         });
         let manifest = unconfirmed.find(|(_, queued)| queued.kind == OutboxKind::GroupManifest);
-        let own_lane = own_relay.and_then(|own| queue.lanes.get(&Some(own)));
+        let own_lane = own_relay.and_then(|own| queue.lanes.get(&own));
         Backlog {
             heard_ms: queue.active_ms.or(queue.contact.last_heard_ms()),
             confirms,

@@ -89,9 +89,9 @@ impl Outbox {
 impl Queue {
     /// Whether copies wait, and a relay that counts has refused the last for lack of room in the inbox.
     pub(super) fn is_inbox_full(&self) -> bool {
-        let is_refused = self.lanes.iter().any(|(relay, lane)| {
-            relay.is_some() && lane.counts && lane.rejection == Some(Rejection::InboxFull)
-        });
+        let mut lanes = self.lanes.values();
+        let is_refused =
+            lanes.any(|lane| lane.counts && lane.rejection == Some(Rejection::InboxFull));
         is_refused && self.has_waiting()
     }
 

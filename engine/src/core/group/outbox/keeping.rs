@@ -33,7 +33,7 @@ impl Outbox {
                     queries: marks.queries,
                     ..Lane::default()
                 };
-                Some((Some(relay_key(&marks.relay)?), lane))
+                Some((relay_key(&marks.relay)?, lane))
             }));
             let deleted = marks.deleted.iter().copied();
             queue.deleted = deleted.filter(|of| queue.copies.contains(*of)).collect();
@@ -131,7 +131,7 @@ impl Queue {
             });
             self.copies.first(Cursor::START, concerned)?;
             Some(RelayMarks {
-                relay: relay.as_ref()?.as_bytes().to_vec(),
+                relay: relay.as_bytes().to_vec(),
                 stored: lane.stored,
                 removal: lane.removal,
                 queries: lane.queries,
@@ -158,7 +158,7 @@ impl Queue {
             return lane.stored;
         }
         let unfinished = topology.relays.iter().filter_map(|relay| {
-            let lane = self.lanes.get(&Some(relay.key))?;
+            let lane = self.lanes.get(&relay.key)?;
             let is_owed = relay.role != RelayRole::Dropped || lane.stored.control < lane.removal;
             is_owed.then_some(lane.stored)
         });

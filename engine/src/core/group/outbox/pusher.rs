@@ -7,7 +7,6 @@ use sealpost_protocol::limit::{BATCH_BYTES_MAX, BATCH_COPIES_MAX};
 use super::holds::Holds;
 use super::{Ready, is_expired};
 use crate::core::group::context::Context;
-use crate::core::group::features::add_pushes;
 use crate::core::group::issue::SendFailure;
 use crate::core::group::prekeys::Exchanges;
 use crate::core::group::step::{Lookup, OutboxKind, Push};
@@ -86,7 +85,7 @@ impl<R: CryptoRngCore, L: Lookup> Pusher<'_, R, L> {
             pushes.push(self.start(&next, blob));
             copy = next;
         }
-        add_pushes(copy.relay, pushes, &mut self.cx.step);
+        self.cx.push(copy.relay, pushes);
         true
     }
 

@@ -9,7 +9,7 @@ use sealpost_protocol::key::{DeviceKeys, NoisePublic};
 use sealpost_protocol::message_id::MessageId;
 
 use super::Outbox;
-use super::queue::{Lane, LaneKey, Queue, Timeout};
+use super::queue::{Lane, Queue, Timeout};
 use crate::core::group::issue::SendFailure;
 use crate::core::group::message::DeliveryState;
 use crate::core::group::step::{Lookup, OutboxKind, PushId, PushOutcome, Step};
@@ -21,7 +21,7 @@ pub(in crate::core) struct Ready {
     pub(in crate::core) sequence: u64,
     pub(in crate::core) recipient: DeviceKeys,
     pub(in crate::core) kind: OutboxKind,
-    pub(in crate::core) relay: LaneKey,
+    pub(in crate::core) relay: NoisePublic,
 }
 
 pub(super) struct InFlight {
@@ -44,7 +44,7 @@ impl Outbox {
         let heads = self.heads(holds_sync);
         // All recipients share one connection to a relay. When one lane is due to retry after a
         // connection failure, the others that failed that way retry with it.
-        let redialled: BTreeSet<LaneKey> = heads
+        let redialled: BTreeSet<NoisePublic> = heads
             .iter()
             .filter(|(_, lane)| lane.is_unanswered && lane.is_due(now_ms))
             .map(|(copy, _)| copy.relay)
@@ -72,13 +72,10 @@ impl Outbox {
 
     /// Returns the copy that may follow `last` in a batch, if its relay takes batches.
     pub(in crate::core) fn follower(&self, last: &Ready, holds_sync: bool) -> Option<Ready> {
-        let relay = last.relay.filter(|relay| self.batching.contains(relay))?;
+        let relay = self.batching.get(&last.relay)?;
         let queue = self.queues.get(&last.recipient.noise)?;
         // After a failure, one copy is enough to find out whether the relay takes any.
-        let lane = queue
-            .lanes
-            .get(&Some(relay))
-            .filter(|lane| lane.failures == 0)?;
+        let lane = queue.lanes.get(relay).filter(|lane| lane.failures == 0)?;
         let sequence = lane.next(&queue.copies, last.sequence, holds_sync)?;
         self.copy(queue, sequence, last.relay)
             .filter(|copy| self.is_turn_of(copy))
@@ -185,7 +182,6 @@ impl Outbox {
                 self.refused_version_until_ms.insert(copy.relay, until_ms);
             }
         }
-        self.drop_idle_queue(&copy.recipient.noise);
     }
 
     /// Leaves a copy queued that its batch didn't get to.
@@ -215,7 +211,7 @@ impl Outbox {
 
     /// Makes the lanes of some relays due immediately. A relay may have been reconfigured, so
     /// copies that it refused permanently are tried again too.
-    pub(in crate::core) fn clear_backoff_on(&mut self, is_match: impl Fn(LaneKey) -> bool) {
+    pub(in crate::core) fn clear_backoff_on(&mut self, is_match: impl Fn(NoisePublic) -> bool) {
         self.refused_version_until_ms
             .retain(|relay, _| !is_match(*relay));
         let lanes = self.queues.values_mut().flat_map(|queue| &mut queue.lanes);
@@ -252,7 +248,7 @@ impl Outbox {
     }
 
     /// Returns every lane with its queue and relay.
-    pub(super) fn lanes(&self) -> impl Iterator<Item = (&Queue, LaneKey, &Lane)> {
+    pub(super) fn lanes(&self) -> impl Iterator<Item = (&Queue, NoisePublic, &Lane)> {
         self.queues.values().flat_map(|queue| {
             queue
                 .lanes
@@ -282,7 +278,7 @@ impl Outbox {
         heads
     }
 
-    fn copy(&self, queue: &Queue, sequence: u64, relay: LaneKey) -> Option<Ready> {
+    fn copy(&self, queue: &Queue, sequence: u64, relay: NoisePublic) -> Option<Ready> {
         Some(Ready {
             sequence,
             recipient: queue.recipient,
@@ -292,7 +288,7 @@ impl Outbox {
     }
 
     /// Counts the unanswered batches of each relay.
-    fn busy_lanes(&self) -> BTreeMap<LaneKey, usize> {
+    fn busy_lanes(&self) -> BTreeMap<NoisePublic, usize> {
         let mut busy = BTreeMap::new();
         for (_, relay, _) in self.lanes().filter(|(_, _, lane)| !lane.pushing.is_empty()) {
             *busy.entry(relay).or_default() += 1;
@@ -362,7 +358,7 @@ impl Outbox {
             || !self.admissions.range(..=copy.sequence).any(is_awaited)
     }
 
-    fn is_version_refused(&self, relay: LaneKey, now_ms: u64) -> bool {
+    fn is_version_refused(&self, relay: NoisePublic, now_ms: u64) -> bool {
         // A deadline more than one retry interval away means that the clock was set back.
         self.refused_version_until_ms
             .get(&relay)
@@ -377,7 +373,7 @@ impl Outbox {
 fn is_on_its_way(queue: &Queue, sequence: u64) -> bool {
     let is_refused =
         |lane: &Lane| !lane.is_unanswered && lane.failures >= timing::FIRST_COPY_REFUSALS_MAX;
-    let invited = queue.lanes.get(&queue.heard_on).filter(|lane| {
+    let invited = queue.lane(queue.heard_on).filter(|lane| {
         lane.is_up
             && !lane.is_unanswered
             && lane.stall != Timeout::Expired

@@ -18,7 +18,7 @@ use crate::core::timing;
 /// A query that is due.
 pub(in crate::core) struct Query {
     pub(in crate::core) recipient: DeviceKeys,
-    pub(in crate::core) relay: Option<NoisePublic>,
+    pub(in crate::core) relay: NoisePublic,
     pub(in crate::core) sequences: Vec<u64>,
     /// For a timed query, its number among those since the last answer, counted from 1.
     pub(in crate::core) attempt: Option<u32>,
@@ -81,7 +81,7 @@ impl Outbox {
             // The query was behind every copy that wasn't kept.
             queue.sole = None;
         }
-        let Some(lane) = queue.lanes.get_mut(&Some(relay)) else {
+        let Some(lane) = queue.lanes.get_mut(&relay) else {
             return;
         };
         let before = lane.stored;

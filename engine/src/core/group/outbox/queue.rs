@@ -11,9 +11,6 @@ use crate::core::group::contact::Contact;
 use crate::core::group::issue::SendFailure;
 use crate::core::timing;
 
-/// A relay's key, or `None` for the one relay of a device that has no list of relays.
-pub(super) type LaneKey = Option<NoisePublic>;
-
 pub(super) struct Queue {
     pub(super) recipient: DeviceKeys,
     pub(super) copies: Copies,
@@ -27,8 +24,10 @@ pub(super) struct Queue {
     pub(super) confirmed: BTreeSet<u64>,
     /// The waiting copies whose message the user has deleted. They are sent, but not kept.
     pub(super) deleted: BTreeSet<u64>,
-    pub(super) lanes: BTreeMap<LaneKey, Lane>,
+    pub(super) lanes: BTreeMap<NoisePublic, Lane>,
     pub(super) sole: Option<SoleRelay>,
+    /// Whether the recipient reads only a relay that has been dropped.
+    pub(super) is_stranded: bool,
     pub(super) contact: Contact,
     /// The time of the recipient's latest envelope in this run, more precise than `contact`.
     pub(super) active_ms: Option<u64>,
@@ -46,12 +45,6 @@ pub(super) struct Queue {
 
 impl Queue {
     pub(super) fn new(recipient: DeviceKeys) -> Self {
-        let only = Lane {
-            reach: Cursor::END,
-            counts: true,
-            is_final: true,
-            ..Lane::default()
-        };
         Self {
             recipient,
             copies: Copies::default(),
@@ -60,8 +53,9 @@ impl Queue {
             wants_query: false,
             confirmed: BTreeSet::new(),
             deleted: BTreeSet::new(),
-            lanes: BTreeMap::from([(None, only)]),
+            lanes: BTreeMap::new(),
             sole: None,
+            is_stranded: false,
             contact: Contact::default(),
             active_ms: None,
             heard_on: None,
@@ -88,15 +82,14 @@ impl Queue {
             .fold(self.kept, Cursor::max)
     }
 
-    /// Whether the recipient reads only a relay that has been dropped.
-    pub(super) fn is_stranded(&self) -> bool {
-        self.sole.is_some() && self.lanes.values().all(|lane| lane.reach != Cursor::END)
+    pub(super) fn lane(&self, relay: Option<NoisePublic>) -> Option<&Lane> {
+        self.lanes.get(&relay?)
     }
 
     /// Counts the copies that are worth waiting for. For a stranded recipient, that is only the
     /// first attempt to push the removal, because its relay may never return.
     pub(super) fn waiting_copies(&self) -> usize {
-        let through = if self.is_stranded() {
+        let through = if self.is_stranded {
             let lanes = self.lanes.values();
             let untried = lanes.filter(|lane| lane.is_newly_dropped && lane.failures == 0);
             untried.fold(Cursor::START, |through, lane| through.max(lane.reach))

@@ -39,9 +39,7 @@ impl Outbox {
     /// relay is known doesn't count.
     pub(in crate::core) fn is_everybody_heard_on(&self, relays: &[NoisePublic]) -> bool {
         let is_heard = |queue: &Queue| {
-            let mut lanes = relays
-                .iter()
-                .filter_map(|relay| queue.lanes.get(&Some(*relay)));
+            let mut lanes = relays.iter().filter_map(|relay| queue.lanes.get(relay));
             lanes.any(|lane| lane.heard_ms.is_some())
         };
         let topology = self.topology.as_ref();
@@ -89,6 +87,6 @@ impl Outbox {
     fn lanes_on(&self, relay: NoisePublic) -> impl Iterator<Item = (&Queue, &Lane)> {
         self.queues
             .values()
-            .filter_map(move |queue| Some((queue, queue.lanes.get(&Some(relay))?)))
+            .filter_map(move |queue| Some((queue, queue.lanes.get(&relay)?)))
     }
 }

@@ -93,7 +93,7 @@ impl Relay {
 }
 
 impl Outbox {
-    /// Directs every queue to its relays. Without this call, all copies go to one unnamed relay.
+    /// Directs every queue to its relays. A queue pushes nothing before that.
     pub(in crate::core) fn route(&mut self, topology: Topology, now_ms: u64) {
         for member in topology.members.values() {
             self.queue_for(member.keys);
@@ -126,14 +126,14 @@ impl Outbox {
         // Copies that were spread arrive through several relays at once. The preferred one wins.
         let rank = |key| topology?.relays.iter().position(|relay| relay.key == key);
         let stays = queue.heard_on.is_some_and(|last| {
-            let heard_ms = queue.lanes.get(&Some(last)).and_then(|lane| lane.heard_ms);
+            let heard_ms = queue.lanes.get(&last).and_then(|lane| lane.heard_ms);
             rank(last) < rank(relay)
                 && heard_ms.is_some_and(|at_ms| at_ms.abs_diff(now_ms) <= timing::HEARD_TOGETHER_MS)
         });
         if !stays {
             queue.heard_on = Some(relay);
         }
-        let lane = queue.lanes.entry(Some(relay)).or_default();
+        let lane = queue.lanes.entry(relay).or_default();
         lane.heard_ms = Some(now_ms);
         let recipient = topology.and_then(|known| known.members.get(&member.noise));
         if recipient.is_some_and(|member| member.support == Support::Announced) {
@@ -147,10 +147,10 @@ impl Queue {
     fn update_lanes(&mut self, topology: &Topology, now_ms: u64) {
         self.lanes.retain(|key, lane| {
             (lane.reach, lane.is_up, lane.is_final) = (Cursor::START, false, false);
-            key.and_then(|key| topology.relay(key)).is_some() || !lane.pushing.is_empty()
+            topology.relay(*key).is_some() || !lane.pushing.is_empty()
         });
         for relay in &topology.relays {
-            let lane = self.lanes.entry(Some(relay.key)).or_default();
+            let lane = self.lanes.entry(relay.key).or_default();
             lane.is_up = relay.is_up && relay.role != RelayRole::Dropped;
             lane.heard_ms
                 .take_if(|at_ms| at_ms.abs_diff(now_ms) > timing::HEARD_LATELY_MS);
@@ -178,7 +178,7 @@ impl Queue {
         let is_dropped = |relay: &Relay| relay.role == RelayRole::Dropped;
         for relay in last.relays.iter().filter(|relay| !is_dropped(relay)) {
             if next.relay(relay.key).is_some_and(is_dropped) {
-                let lane = self.lanes.entry(Some(relay.key)).or_default();
+                let lane = self.lanes.entry(relay.key).or_default();
                 (lane.removal, lane.is_newly_dropped) = (*removal, true);
             }
         }
@@ -220,7 +220,7 @@ impl Queue {
                 Some(_) => is_primary,
                 None => is_reachable && (is_primary || spreads),
             };
-            let lane = self.lanes.entry(Some(relay.key)).or_default();
+            let lane = self.lanes.entry(relay.key).or_default();
             lane.reach = match relay.role {
                 RelayRole::Dropped if sole.is_none() || is_primary => Cursor {
                     control: lane.removal,
@@ -237,6 +237,8 @@ impl Queue {
                 None => relay.counts || own_relay_counts || lane.heard_ms.is_some(),
             };
         }
+        self.is_stranded =
+            self.sole.is_some() && self.lanes.values().all(|lane| lane.reach != Cursor::END);
     }
 
     /// Whether the recipient is a member that reads only one of several relays, and hasn't shown
@@ -252,7 +254,7 @@ impl Queue {
     /// Whether the primary relay has failed, or has brought no confirmation in time.
     fn is_held_up(&self) -> bool {
         let has_failed = |lane: &Lane| lane.failures > 0 || lane.refused.is_some();
-        self.silence == Timeout::Expired || self.lanes.get(&self.primary).is_none_or(has_failed)
+        self.silence == Timeout::Expired || self.lane(self.primary).is_none_or(has_failed)
     }
 
     /// Notices when the recipient falls silent, and then forgets where it was heard before.

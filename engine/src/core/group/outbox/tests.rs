@@ -10,7 +10,9 @@ use sealpost_protocol::key::{DeviceKeys, DeviceSecrets};
 use sealpost_testkit::tier::by_tier;
 
 use super::*;
+use crate::core::group::relays::relay_list::RelayRole;
 use crate::core::group::step::{Effect, PushOutcome};
+use crate::core::group::tests::rig::HOME;
 
 const AUTHOR: SigningPublic = SigningPublic::from_bytes([1; 32]);
 
@@ -43,9 +45,29 @@ fn rng() -> ChaCha8Rng {
     ChaCha8Rng::seed_from_u64(7)
 }
 
+/// Directs all queues to one relay, whose acknowledgement removes a copy.
+fn routed(outbox: &mut Outbox, now_ms: u64) -> &mut Outbox {
+    let home = Relay {
+        key: HOME,
+        role: RelayRole::Active,
+        may_dial: true,
+        is_up: true,
+        is_home: true,
+        counts: true,
+    };
+    let topology = Topology {
+        relays: vec![home],
+        members: BTreeMap::new(),
+        stage: Stage::Joining,
+        last_sequence: 0,
+    };
+    outbox.route(topology, now_ms);
+    outbox
+}
+
 /// Starts everything that is ready.
 fn start_all(outbox: &mut Outbox, now_ms: u64) -> Vec<(PushId, Ready)> {
-    let ready = outbox.ready(now_ms, |_| false);
+    let ready = routed(outbox, now_ms).ready(now_ms, |_| false);
     ready
         .into_iter()
         .map(|copy| (outbox.start(&copy), copy))
@@ -219,13 +241,13 @@ fn only_control_copies_overtake_held_sync_copies() {
     add(&mut outbox, 1, sync(0), &to, &mut step);
     add(&mut outbox, 2, OutboxKind::GroupManifest, &to, &mut step);
     add(&mut outbox, 3, sync(0), &to, &mut step);
-    let held: Vec<_> = outbox
+    let held: Vec<_> = routed(&mut outbox, 0)
         .ready(0, |_| true)
         .iter()
         .map(|copy| copy.sequence)
         .collect();
     assert_eq!(held, vec![2]);
-    let free: Vec<_> = outbox
+    let free: Vec<_> = routed(&mut outbox, 0)
         .ready(0, |_| false)
         .iter()
         .map(|copy| copy.sequence)
@@ -348,7 +370,7 @@ fn no_manifest_overtakes_the_admission_of_an_earlier_newcomer() {
 #[test]
 fn restore_skips_orphaned_rows() {
     let to = recipients(1);
-    let outbox = Outbox::restore(
+    let mut outbox = Outbox::restore(
         &AUTHOR,
         vec![message(1, sync(0)), message(2, sync(0))],
         vec![
@@ -362,7 +384,7 @@ fn restore_skips_orphaned_rows() {
             },
         ],
     );
-    let ready: Vec<_> = outbox
+    let ready: Vec<_> = routed(&mut outbox, 0)
         .ready(0, |_| false)
         .iter()
         .map(|copy| copy.sequence)
@@ -558,7 +580,7 @@ impl Trial {
     }
 
     fn push(&mut self) {
-        for copy in self.outbox.ready(self.now_ms, |_| false) {
+        for copy in routed(&mut self.outbox, self.now_ms).ready(self.now_ms, |_| false) {
             let noise = copy.recipient.noise;
             let waiting = &self.model.waiting[&noise];
             assert_eq!(

@@ -21,7 +21,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::control_message::{JoinRefusal, RefusalReason};
-use sealpost_protocol::key::{DeviceKeys, SigningPublic};
+use sealpost_protocol::key::{DeviceKeys, NoisePublic, SigningPublic};
 use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::pair::PairBody;
 use sealpost_protocol::token::{PairingSecret, PairingToken};
@@ -31,7 +31,6 @@ use crate::core::group::event::{Event, JoinRequest, JoinRequestId, PairingWindow
 use crate::core::group::relays::Relays;
 use crate::core::group::relays::relay_list::{RelayRole, RelayRoute};
 use crate::core::group::sessions::Sessions;
-use crate::core::group::sessions::catch_up::RelaySlot;
 use crate::core::group::step::{Effect, WordsRequest, WordsTarget};
 use crate::core::status::Phase;
 use crate::core::timing;
@@ -46,8 +45,8 @@ pub(in crate::core) struct Invitations {
     /// Refusals that are yet to be sent, with their recipients.
     refusals: Vec<(DeviceKeys, JoinRefusal)>,
     last_request: u64,
-    /// The relay that an invitation names, if the device uses several.
-    relay: RelaySlot,
+    /// The relay that an invitation names, once one is usable.
+    relay: Option<NoisePublic>,
 }
 
 /// A closed pairing window, remembered so that late requests can be answered with a refusal.
@@ -83,7 +82,7 @@ struct Request {
     looks_like: Option<DeviceName>,
     is_dismissed: bool,
     /// The relay that brought it, which is the only one that the device reads.
-    relay: RelaySlot,
+    relay: NoisePublic,
 }
 
 impl Invitations {
@@ -208,7 +207,7 @@ impl Invitations {
         cx: &mut Context,
         author: SigningPublic,
         body: PairBody,
-        relay: RelaySlot,
+        relay: NoisePublic,
     ) -> bool {
         let keys = body.keys;
         let shared_keys = |of: DeviceKeys| (of.noise == keys.noise, of.signing == keys.signing);
@@ -297,9 +296,9 @@ impl Invitations {
         }
     }
 
-    /// Returns the relay through which a request has arrived, if the device uses several.
-    pub(in crate::core) fn relay_of(&self, id: JoinRequestId) -> RelaySlot {
-        self.window.as_ref()?.requests.get(&id)?.relay
+    /// Returns the relay through which a request has arrived.
+    pub(in crate::core) fn relay_of(&self, id: JoinRequestId) -> Option<NoisePublic> {
+        Some(self.window.as_ref()?.requests.get(&id)?.relay)
     }
 
     /// Returns the requester's keys and name, unless the request is dismissed or has no words yet.
@@ -334,33 +333,34 @@ impl Invitations {
         relays: &Relays,
         sessions: &Sessions,
     ) {
-        let is_up = |relay: &RelaySlot| cx.inbox.is_connected_to(*relay);
+        let is_up = |relay: &NoisePublic| cx.inbox.is_connected_to(*relay);
         let is_active = |route: &&RelayRoute| route.role == RelayRole::Active;
-        let active = relays.named_routes().iter().filter(is_active);
+        let active = relays.routes().iter().filter(is_active);
         // The newcomer trusts the address, and only a session shows that it has passed vetting.
         let usable = active
             .filter(|route| route.is_home || !route.has_zone())
-            .filter(|route| route.is_address_trusted || is_up(&Some(route.key)));
+            .filter(|route| route.is_address_trusted || is_up(&route.key));
         let mut usable = Vec::from_iter(usable);
         relays.sort_for_newcomer(cx, &mut usable);
-        let mut active = usable.iter().map(|route| Some(route.key));
+        let mut active = usable.iter().map(|route| route.key);
         let is_open = self.is_open();
-        let current = active.clone().find(|relay| is_open && *relay == self.relay);
-        let has_not_failed = |relay: &RelaySlot| sessions.may_connect_to(*relay);
+        let current = active
+            .clone()
+            .find(|relay| is_open && Some(*relay) == self.relay);
+        let has_not_failed = |relay: &NoisePublic| sessions.may_connect_to(*relay);
         let chosen = current
             .filter(has_not_failed)
             .or_else(|| active.clone().find(is_up))
             .or(current)
-            .or_else(|| active.find(has_not_failed))
-            .flatten();
+            .or_else(|| active.find(has_not_failed));
         let before = std::mem::replace(&mut self.relay, chosen);
         if is_open && before.or(relays.home()) != chosen.or(relays.home()) {
             cx.emit(Event::PairingChanged);
         }
     }
 
-    /// The relay that an invitation names, if the device uses several.
-    pub(in crate::core) const fn relay(&self) -> RelaySlot {
+    /// The relay that an invitation names, once one is usable.
+    pub(in crate::core) const fn relay(&self) -> Option<NoisePublic> {
         self.relay
     }
 

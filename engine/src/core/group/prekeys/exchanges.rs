@@ -5,15 +5,13 @@ use std::sync::Arc;
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::control_message::{Capabilities, ControlMessage, MemberAnnouncement};
-use sealpost_protocol::key::{DeviceKeys, MemberId, SigningPublic};
+use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic, SigningPublic};
 use sealpost_protocol::wrapper::{Encapsulation, Prekey, PrekeyId, PrekeyStatus};
 
 use super::keyring::Keyring;
 use super::{Activity, Exchange, Prekeys, Protection, Reaction};
 use crate::core::group::context::Context;
-use crate::core::group::features::Features;
 use crate::core::group::identity::Identity;
-use crate::core::group::sessions::catch_up::RelaySlot;
 use crate::core::group::step::{Change, Lookup, Step};
 
 #[cfg(test)]
@@ -56,7 +54,7 @@ impl Exchanges {
             self.react(cx, &from, |exchange, activity| {
                 exchange.handle_announcement(offer, status, activity)
             });
-        } else if cx.features.has(Features::PREKEYS) {
+        } else {
             self.early.push((from, offer, status));
         }
     }
@@ -104,11 +102,11 @@ impl Exchanges {
         &mut self,
         cx: &Context,
         from: &SigningPublic,
-        relay: RelaySlot,
+        relay: NoisePublic,
         first_part: Encapsulation,
     ) {
         self.change(cx, from, |exchange, _| {
-            exchange.handle_encapsulation(relay, first_part)
+            exchange.handle_encapsulation(Some(relay), first_part)
         });
     }
 
@@ -167,7 +165,7 @@ impl Exchanges {
         now_ms: u64,
         rng: &mut impl CryptoRngCore,
     ) {
-        if !cx.features.has(Features::PREKEYS) || !cx.is_member() {
+        if !cx.is_member() {
             return;
         }
         let (count, members) = (self.stored.len(), &cx.members);
@@ -307,8 +305,7 @@ impl Exchanges {
             let is_capable = cx.members.has_feature(&keys.signing, Capabilities::PREKEYS);
             let protection = match self.stored.get(&keys.signing) {
                 Some(exchange) => exchange.protection(is_capable, now_ms),
-                None if cx.features.has(Features::PREKEYS) => Protection::Waiting,
-                None => Protection::Off,
+                None => Protection::Waiting,
             };
             let unheard_ms = cx.outbox.contact(&keys.noise).unheard_since_ms();
             let protection = match (protection, unheard_ms) {

@@ -11,7 +11,6 @@ use sealpost_protocol::key::{DeviceKeys, SigningPublic};
 use super::Peer;
 use crate::core::group::context::Context;
 use crate::core::group::conversation::{Confirmation, Receipts, Resendable};
-use crate::core::group::features::Features;
 use crate::core::group::members::Members;
 use crate::core::group::step::{Change, Lookup, LookupError, Step};
 
@@ -47,7 +46,7 @@ impl Peers {
         let mut serial = Serial::after(self.last_counted);
         // Receipts would fill the inbox of a program that only sends.
         serial.defers_receipt = !cx.inbox.has_handler();
-        (cx.is_member() && cx.features != Features::PLAIN).then_some(serial)
+        cx.is_member().then_some(serial)
     }
 
     /// Records the counter and checksum of a message that was sent, if it has a serial.

@@ -17,10 +17,10 @@ const ADDRESS_CHANGES_MAX: usize = 12;
 
 impl Relays {
     pub(crate) fn set_hosting(&mut self, cx: &mut Context, hosting: Option<Hosting>, now_ms: u64) {
-        self.hosting = hosting.filter(|_| self.uses_list());
+        self.hosting = hosting;
         if self.hosting.is_none() {
             let me = cx.own_key();
-            self.change_if_used(cx, now_ms, |list| list.set_hosted(me, None));
+            self.change(cx, now_ms, |list| list.set_hosted(me, None));
         }
         self.list_own_relay(cx, now_ms);
         self.schedule_statement();
@@ -34,7 +34,7 @@ impl Relays {
         token: Option<AccessToken>,
         now_ms: u64,
     ) -> Result<(), RelayListError> {
-        self.check_may_choose(cx)?;
+        cx.lifecycle.require_member_or_alone()?;
         let key = *address.public_key();
         let state = match self.selected(key).filter(|relay| !relay.state.has_ended()) {
             Some(relay) if relay.is_owned => return Err(RelayListError::Hosted),
@@ -214,7 +214,7 @@ impl Relays {
         cx: &Context,
         key: NoisePublic,
     ) -> Result<(ListedState, RelayAddress), RelayListError> {
-        self.check_may_choose(cx)?;
+        cx.lifecycle.require_member_or_alone()?;
         let address = self.list.address(key, self.home.as_ref());
         match (self.selected(key), address) {
             (Some(relay), _) if relay.is_owned => Err(RelayListError::Hosted),
@@ -223,13 +223,6 @@ impl Relays {
             }
             _ => Err(RelayListError::Unknown),
         }
-    }
-
-    fn check_may_choose(&self, cx: &Context) -> Result<(), RelayListError> {
-        if !self.uses_list() {
-            return Err(RelayListError::Disabled);
-        }
-        Ok(cx.lifecycle.require_member_or_alone()?)
     }
 
     fn check_server_room(&self) -> Result<(), RelayListError> {

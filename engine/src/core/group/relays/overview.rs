@@ -75,7 +75,7 @@ impl<F: Fn(NoisePublic) -> Connection> Overview<'_, F> {
         let members = &self.cx.members;
         members.others().map(Member::of).filter(|member| {
             let announced = members.has_feature(&member.keys.signing, Capabilities::SEVERAL_RELAYS);
-            self.relays.uses_list() && announced != Some(true)
+            announced != Some(true)
         })
     }
 

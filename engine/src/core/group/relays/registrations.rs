@@ -13,15 +13,15 @@ use crate::core::group::context::Context;
 use crate::core::group::outbox::Outbox;
 use crate::core::status::{Ending, Phase};
 
-/// The rejections by relay. Home's has the key `None`, because a shell needn't name home.
+/// The rejections by relay.
 #[derive(Default)]
-pub(in crate::core) struct Registrations(BTreeMap<Option<NoisePublic>, Rejection>);
+pub(in crate::core) struct Registrations(BTreeMap<NoisePublic, Rejection>);
 
 impl Registrations {
     /// Records a relay's answer. Success after a rejection clears the backoffs.
     pub(crate) fn handle_answer(
         &mut self,
-        relay: Option<NoisePublic>,
+        relay: NoisePublic,
         rejection: Option<Rejection>,
         outbox: &mut Outbox,
     ) {
@@ -33,14 +33,14 @@ impl Registrations {
     }
 
     pub(crate) fn rejection(&self, route: &RelayRoute) -> Option<Rejection> {
-        self.0.get(&(!route.is_home).then_some(route.key)).copied()
+        self.0.get(&route.key).copied()
     }
 
     /// Returns home's rejection, unless the group has left that relay. The list still shows it.
     pub(crate) fn obstacle(&self, relays: &Relays) -> Option<Rejection> {
-        let home = relays.home().and_then(|home| relays.route(home));
-        let is_in_use = home.is_none_or(|home| home.role == RelayRole::Active);
-        self.0.get(&None).copied().filter(|_| is_in_use)
+        let home = relays.route(relays.home()?)?;
+        self.rejection(home)
+            .filter(|_| home.role == RelayRole::Active)
     }
 }
 

@@ -13,14 +13,9 @@ use crate::core::group::step::OutboxKind;
 use crate::core::status::Phase;
 
 impl Relays {
-    /// Whether copies are directed to named relays and kept.
-    pub(crate) fn is_routing(&self) -> bool {
-        !self.named_routes().is_empty()
-    }
-
     /// Whether some member answers on no active relay.
     pub(crate) fn wants_fallback(&self, cx: &Context) -> bool {
-        let is_up = |route: &&RelayRoute| cx.inbox.is_connected_to(Some(route.key));
+        let is_up = |route: &&RelayRoute| cx.inbox.is_connected_to(route.key);
         let active = self.routes.iter().filter(|of| of.role == RelayRole::Active);
         let active = Vec::from_iter(active.filter(is_up).map(|route| route.key));
         !cx.outbox.is_everybody_heard_on(&active)
@@ -36,8 +31,7 @@ impl Relays {
         relay: NoisePublic,
         now_ms: u64,
     ) {
-        let member = cx.members.get(author).filter(|_| *author != cx.own_key());
-        let Some(member) = member.filter(|_| self.is_routing()) else {
+        let Some(member) = cx.members.get(author).filter(|_| *author != cx.own_key()) else {
             return;
         };
         cx.outbox.note_heard(member.keys, relay, now_ms);
@@ -54,7 +48,8 @@ impl Relays {
 
     /// Directs the queues to their relays, and applies the marks and answers since the last call.
     pub(crate) fn route_copies(&mut self, cx: &mut Context, is_closing: bool, now_ms: u64) {
-        if !self.is_routing() {
+        // Without any relay, the copies and their marks stay as they are.
+        if self.routes.is_empty() {
             return;
         }
         let recipient = |keys: DeviceKeys| (keys.noise, self.recipient(cx, keys, now_ms));
@@ -93,14 +88,12 @@ impl Relays {
     ) {
         let is_usable = |route: &&RelayRoute| {
             route.role != RelayRole::Dropped
-                && (route.is_home || cx.inbox.is_connected_to(Some(route.key)))
+                && (route.is_home || cx.inbox.is_connected_to(route.key))
         };
-        let relays = if !self.is_routing() {
-            vec![None]
-        } else if cx.members.all().any(|of| of.keys.noise == recipient) {
-            Vec::from_iter(cx.outbox.primary_of(&recipient).map(Some))
+        let relays = if cx.members.all().any(|of| of.keys.noise == recipient) {
+            Vec::from_iter(cx.outbox.primary_of(&recipient))
         } else {
-            Vec::from_iter(self.routes.iter().filter(is_usable).map(|of| Some(of.key)))
+            Vec::from_iter(self.routes.iter().filter(is_usable).map(|of| of.key))
         };
         for relay in relays {
             cx.push_untracked(relay, recipient, body, now_ms, rng);
@@ -108,7 +101,7 @@ impl Relays {
     }
 
     fn outbox_relay(&self, cx: &Context, route: &RelayRoute) -> Relay {
-        let is_up = cx.inbox.is_connected_to(Some(route.key));
+        let is_up = cx.inbox.is_connected_to(route.key);
         // A relay that was retired long ago is probably gone, and would be retried for ever.
         let is_gone = route.role == RelayRole::Fallback && self.has_lapsed(route.key) && !is_up;
         Relay {

@@ -27,20 +27,18 @@ impl Relays {
 
     /// Sends the statement to `member` again, because it may have ignored the last one.
     pub(crate) fn repeat_statement(&mut self, cx: &mut Context, to: SigningPublic, now_ms: u64) {
-        self.change_if_used(cx, now_ms, |list| list.record(to, now_ms).sent = None);
+        self.change(cx, now_ms, |list| list.record(to, now_ms).sent = None);
     }
 
     /// Makes the next drain pass the relays on to a device that this one has admitted.
     pub(crate) fn schedule_passing_on(&mut self, newcomer: NoisePublic) {
-        if self.uses_list() {
-            self.newcomers.push(newcomer);
-        }
+        self.newcomers.push(newcomer);
     }
 
     /// Brings the list up to date, and queues the statement for the members that lack it.
     pub(crate) fn share(&mut self, cx: &mut Context, now_ms: u64) {
         let is_recent = |at_ms: u64| at_ms.abs_diff(now_ms) < SWEEP_INTERVAL_MS;
-        if !self.uses_list() || !cx.is_member() || self.shared_ms.is_some_and(is_recent) {
+        if !cx.is_member() || self.shared_ms.is_some_and(is_recent) {
             return;
         }
         let members = Vec::from_iter(cx.members.all().map(|member| member.keys.signing));
@@ -182,7 +180,7 @@ impl Relays {
         now_ms: u64,
     ) {
         let (from, me) = (opened.author, cx.own_key());
-        if !self.uses_list() || !cx.is_member() || !cx.members.contains(&from) {
+        if !cx.is_member() || !cx.members.contains(&from) {
             return;
         }
         let RelayStatement {
@@ -245,8 +243,7 @@ impl Relays {
     /// Whether the choices that `author` has signed count. As in the list, they outlast its leave.
     pub(crate) fn accepts_choices_of(&self, cx: &Context, author: &SigningPublic) -> bool {
         let has_left = |of: &Membership| self.list.has_left(*author) || of.has_left(author);
-        self.uses_list()
-            && (cx.members.contains(author) || cx.members.membership().is_some_and(has_left))
+        cx.members.contains(author) || cx.members.membership().is_some_and(has_left)
     }
 
     /// Whether all members should have a signed choice. One about a dropped server would lead a
@@ -297,19 +294,18 @@ impl Relays {
         relay: NoisePublic,
         now_ms: u64,
     ) {
-        self.change_if_used(cx, now_ms, |list| list.claim(from, relay));
+        self.change(cx, now_ms, |list| list.claim(from, relay));
     }
 
     /// Starts the list afresh on admission, so that choices made alone don't affect the group.
     pub(crate) fn enter_group(&mut self, cx: &mut Context, admitter: SigningPublic, now_ms: u64) {
-        self.change_if_used(cx, now_ms, |list| {
+        self.change(cx, now_ms, |list| {
             *list = RelayList::NEW;
             list.record(admitter, now_ms).is_admitter = true;
         });
     }
 
-    /// Records whether another device is still a member. A stored list is kept up to date even
-    /// while it isn't in use, because each change is reported only once.
+    /// Records whether another device is still a member.
     pub(crate) fn note_departure(&mut self, cx: &mut Context, note: &MembershipNote) {
         let (member, now_ms) = (note.member.keys.signing, note.seen_ms);
         let departure = match &note.by {
@@ -318,15 +314,12 @@ impl Relays {
             Some(_) => Some(Departure::Removed),
             None => Some(Departure::Void),
         };
-        if self.uses_list() && departure == Some(Departure::Removed) {
+        if departure == Some(Departure::Removed) {
             self.newly_removed.push(member);
         }
-        let unused = self.unused_list.as_ref();
-        if unused.is_none_or(|list| !list.members.is_empty()) {
-            self.change(cx, now_ms, |list| {
-                list.record(member, now_ms).departure = departure
-            });
-        }
+        self.change(cx, now_ms, |list| {
+            list.record(member, now_ms).departure = departure
+        });
     }
 }
 

@@ -2,7 +2,7 @@ use sealpost_protocol::key::NoiseSecret;
 
 use super::relay_list::{AddedServers, RelayListError};
 use super::*;
-use crate::core::group::tests::rig::{Mode, START_MS, context, take_writes};
+use crate::core::group::tests::rig::{START_MS, context, take_writes};
 
 fn key(relay: u8) -> NoisePublic {
     NoiseSecret::from_bytes([relay; 32]).public()
@@ -14,8 +14,7 @@ fn address(relay: u8) -> RelayAddress {
 
 /// Returns the relays of a device whose home is relay 1.
 fn restore(cx: &mut Context, list: RelayList) -> Relays {
-    let mut relays = Relays::restore(list, None, START_MS);
-    relays.follow_features(cx);
+    let mut relays = Relays::restore(cx, list, None, START_MS);
     relays.set_home(cx, Some(&address(1)));
     relays
 }
@@ -26,7 +25,7 @@ fn roles(relays: &Relays) -> Vec<(NoisePublic, RelayRole)> {
 
 #[test]
 fn retired_server_becomes_a_fallback_unless_it_is_the_last() {
-    let cx = &mut context(Mode::Shipped, 2);
+    let cx = &mut context(2);
     let mut relays = restore(cx, RelayList::NEW);
     let retired = relays.retire_server(cx, key(1), START_MS);
     assert_eq!(retired, Err(RelayListError::LastRelay));
@@ -37,27 +36,19 @@ fn retired_server_becomes_a_fallback_unless_it_is_the_last() {
 }
 
 #[test]
-fn stored_list_is_unused_until_several_relays_are_enabled() {
-    let cx = &mut context(Mode::Shipped, 2);
+fn stored_list_gives_the_same_routes() {
+    let cx = &mut context(2);
     let mut earlier = restore(cx, RelayList::NEW);
     earlier.add_server(cx, address(2), None, START_MS).unwrap();
 
-    cx.features = Features::WITH_ROSTER;
-    let mut relays = restore(cx, earlier.list.clone());
-    assert_eq!(roles(&relays), [(key(1), RelayRole::Active)]);
-    assert!(relays.named_routes().is_empty());
-    let added = relays.add_server(cx, address(3), None, START_MS);
-    assert_eq!(added, Err(RelayListError::Disabled));
-
-    cx.features.enable(Features::SEVERAL_RELAYS);
-    relays.follow_features(cx);
+    let relays = restore(cx, earlier.list.clone());
     assert_eq!(roles(&relays), roles(&earlier));
-    assert_eq!(relays.named_routes().len(), 2);
+    assert_eq!(relays.routes().len(), 2);
 }
 
 #[test]
 fn several_changes_in_a_step_save_the_list_once() {
-    let cx = &mut context(Mode::Shipped, 2);
+    let cx = &mut context(2);
     let mut relays = restore(cx, RelayList::NEW);
     relays.add_server(cx, address(2), None, START_MS).unwrap();
     relays.prefer_server(cx, key(2), START_MS).unwrap();
@@ -70,7 +61,7 @@ fn several_changes_in_a_step_save_the_list_once() {
 
 #[test]
 fn statement_queued_after_adding_once_until_the_list_changes() {
-    let cx = &mut context(Mode::Shipped, 2);
+    let cx = &mut context(2);
     let mut relays = restore(cx, RelayList::NEW);
     let mut queued_after_adding = |relays: &mut Relays, server| {
         relays
@@ -90,7 +81,7 @@ fn statement_queued_after_adding_once_until_the_list_changes() {
 
 #[test]
 fn removing_a_member_that_lists_no_relay_writes_nothing() {
-    let cx = &mut context(Mode::Shipped, 2);
+    let cx = &mut context(2);
     let mut relays = restore(cx, RelayList::NEW);
     let member = cx.members.other_keys()[0].signing;
     relays.remove_member(cx, member, AddedServers::Drop, START_MS);

@@ -12,7 +12,6 @@ use super::peer::{Activity, Peer};
 use super::shared_state::is_small;
 use super::{RepairState, Source};
 use crate::core::group::context::Context;
-use crate::core::group::features::Features;
 use crate::core::group::members::Members;
 use crate::core::group::relays::Relays;
 use crate::core::group::step::Change;
@@ -53,7 +52,7 @@ impl Comparisons {
         let saved = &self.saved;
         let is_same = (&self.peers, &cx.records) == (&saved.peers, &saved.records)
             && (timer, group_name) == (saved.timer, saved.group_name);
-        if !is_same && cx.features != Features::PLAIN {
+        if !is_same {
             self.saved = RepairState {
                 peers: self.peers.clone(),
                 records: cx.records.clone(),

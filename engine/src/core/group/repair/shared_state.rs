@@ -32,7 +32,6 @@ impl SharedState<'_> {
         let cx = self.cx;
         let mut stated = MemberAnnouncement::new(cx.identity.keys().noise, cx.me().name);
         stated.member_token = self.relays.own_member_token(cx);
-        stated.capabilities.features = cx.features.bits();
         if self.options.get().receipts == Receipts::Off {
             stated.capabilities.features &= !Capabilities::RECEIPTS;
         }

@@ -3,15 +3,9 @@
 //! The inbox may hold a member's removal. A device that pushed first would seal its messages for
 //! that member. The rule is in `docs/wire/delivery.md`.
 
-use sealpost_protocol::key::NoisePublic;
-
 use crate::core::group::step::SessionId;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::timing::CATCH_UP_MS_MAX;
-
-/// Identifies one of a device's relays by its key. It is `None` for a device that doesn't use
-/// several relays, whose state machine never learns the key, and for a group without a relay.
-pub(crate) type RelaySlot = Option<NoisePublic>;
 
 /// A device's progress in reading the blobs that were waiting on its relays.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -30,21 +24,16 @@ pub enum InboxState {
     Overdue,
 }
 
-/// The receive mode: when a device reads its inbox, and whether outgoing messages wait for that.
+/// When a device that has a handler reads its inbox.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Receiving {
-    /// Receives while it has a handler. Sending never waits, as the shell reports no drained inbox.
+    /// Receives all the time.
     #[default]
-    Untracked,
-    /// Receives while it has a handler. Without a handler, it sends without catching up.
-    WithHandler,
+    Always,
     /// Doesn't receive until it has something to send, and then switches to [`Self::ForSending`].
     OnDemand,
     /// Receives only to catch up before sending, so the user doesn't see the incoming messages yet.
     ForSending,
-    /// As [`Self::WithHandler`], but messages also wait while there is no handler.
-    Always,
 }
 
 /// The progress of one relay's Receive Session. Every session starts from the beginning.

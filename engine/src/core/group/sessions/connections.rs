@@ -7,7 +7,9 @@
 
 use std::collections::BTreeMap;
 
-use super::catch_up::{CatchUp, InboxState, RelaySlot};
+use sealpost_protocol::key::NoisePublic;
+
+use super::catch_up::{CatchUp, InboxState};
 use crate::core::group::inbox::Inbox;
 use crate::core::group::step::SessionId;
 use crate::core::status::{ConnectFailure, Connection};
@@ -16,7 +18,7 @@ use crate::core::timing::{CATCH_UP_MS_MAX, CONNECTING_RELAY_WAIT_MS, SILENT_RELA
 /// A relay whose inbox the device reads.
 #[derive(Clone, Copy)]
 pub(super) struct Source {
-    pub(super) relay: RelaySlot,
+    pub(super) relay: NoisePublic,
     /// Whether a session with it shows that the device is online. That isn't so for the device's
     /// own relay, which is always up, unless other members use it.
     pub(super) counts: bool,
@@ -56,7 +58,7 @@ impl RelayConnection {
 /// The connections to all relays.
 #[derive(Default)]
 pub(super) struct Connections {
-    relays: BTreeMap<RelaySlot, RelayConnection>,
+    relays: BTreeMap<NoisePublic, RelayConnection>,
     /// The relays that the device reads. If none is connected, the first one's failure is reported.
     sources: Vec<Source>,
     /// Since when some relay's inbox has been read while another one's is awaited.
@@ -83,7 +85,7 @@ impl Connections {
         self.sources = sources;
     }
 
-    pub(super) fn entry(&mut self, relay: RelaySlot) -> &mut RelayConnection {
+    pub(super) fn entry(&mut self, relay: NoisePublic) -> &mut RelayConnection {
         self.relays.entry(relay).or_default()
     }
 
@@ -120,12 +122,12 @@ impl Connections {
 
 /// Queries.
 impl Connections {
-    pub(super) fn get(&self, relay: RelaySlot) -> Option<&RelayConnection> {
+    pub(super) fn get(&self, relay: NoisePublic) -> Option<&RelayConnection> {
         self.relays.get(&relay)
     }
 
     /// Returns the relay on which `session` is the latest, even if it has ended.
-    pub(super) fn relay_of(&self, session: SessionId) -> Option<RelaySlot> {
+    pub(super) fn relay_of(&self, session: SessionId) -> Option<NoisePublic> {
         let mut relays = self.relays.iter();
         relays.find_map(|(relay, state)| (state.session == Some(session)).then_some(*relay))
     }

@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rand_core::{CryptoRng, CryptoRngCore, RngCore};
 use sealpost_protocol::envelope::OpenedEnvelope;
+use sealpost_protocol::key::NoisePublic;
 
-use super::catch_up::RelaySlot;
 use crate::core::group::context::Context;
 use crate::core::group::inbox::{BlobRef, acknowledge, reject};
 use crate::core::group::issue::DeliveryIssue;
@@ -49,14 +49,14 @@ pub(in crate::core) struct OwnRuns {
     /// Whether the marker is to be sent to all relays in use.
     is_due: bool,
     /// The individual relays to which the marker is to be sent.
-    due_on: BTreeSet<RelaySlot>,
+    due_on: BTreeSet<NoisePublic>,
     /// The last used sequence number at start-up. Numbers are committed before they are used, so no
     /// earlier run on this store can have sent a higher one, regardless of its clock.
     startup_sequence: u64,
     /// The sequence number with which this run's marker was last sent to each relay.
-    last_sent: BTreeMap<RelaySlot, u64>,
+    last_sent: BTreeMap<NoisePublic, u64>,
     /// The blob in which each relay returned this run's marker, and when to acknowledge it.
-    held: BTreeMap<RelaySlot, (BlobRef, u64)>,
+    held: BTreeMap<NoisePublic, (BlobRef, u64)>,
     /// How many times this run's latest marker message has come back from the relay.
     returns: u64,
 }
@@ -88,7 +88,7 @@ impl OwnRuns {
         self.is_due = true;
     }
 
-    pub(in crate::core) fn schedule_send_on(&mut self, relay: RelaySlot) {
+    pub(in crate::core) fn schedule_send_on(&mut self, relay: NoisePublic) {
         self.due_on.insert(relay);
     }
 
@@ -97,7 +97,7 @@ impl OwnRuns {
     pub(in crate::core) fn push_marker(
         &mut self,
         cx: &mut Context,
-        sources: impl ExactSizeIterator<Item = RelaySlot>,
+        sources: impl ExactSizeIterator<Item = NoisePublic>,
         now_ms: u64,
         rng: &mut impl CryptoRngCore,
     ) {
@@ -137,8 +137,8 @@ impl OwnRuns {
     /// clears that request.
     fn take_due(
         &mut self,
-        in_use: impl IntoIterator<Item = RelaySlot>,
-    ) -> Option<(RunMarker, BTreeSet<RelaySlot>)> {
+        in_use: impl IntoIterator<Item = NoisePublic>,
+    ) -> Option<(RunMarker, BTreeSet<NoisePublic>)> {
         let mut relays = std::mem::take(&mut self.due_on);
         if std::mem::take(&mut self.is_due) {
             relays.extend(in_use);
@@ -147,7 +147,7 @@ impl OwnRuns {
     }
 
     /// Records the sequence number with which the marker was sent to `relay`.
-    fn sent(&mut self, relay: RelaySlot, sequence: u64) {
+    fn sent(&mut self, relay: NoisePublic, sequence: u64) {
         self.last_sent.insert(relay, sequence);
     }
 
@@ -208,6 +208,7 @@ mod tests {
 
     use super::*;
     use crate::core::group::step::SessionId;
+    use crate::core::group::tests::rig::HOME;
 
     #[test]
     fn marker_round_trips_and_other_bodies_are_not_markers() {
@@ -234,11 +235,11 @@ mod tests {
         let [own, earlier, unknown] = markers();
         let mut runs = OwnRuns::new(own, BTreeSet::from([earlier]), 4);
         assert!(runs.check_marker(own, 5) && runs.check_marker(earlier, 4));
-        assert!(runs.take_due([None]).is_none());
+        assert!(runs.take_due([HOME]).is_none());
         assert!(!runs.check_marker(unknown, 4));
-        assert!(runs.take_due([None]) == Some((own, [None].into())));
+        assert!(runs.take_due([HOME]) == Some((own, [HOME].into())));
         assert!(runs.check_marker(unknown, 4));
-        assert!(runs.take_due([None]).is_none());
+        assert!(runs.take_due([HOME]).is_none());
     }
 
     #[test]
@@ -249,13 +250,13 @@ mod tests {
         for sent in [None, Some(10), Some(1_000_000)] {
             let mut runs = OwnRuns::new(own, BTreeSet::from([earlier]), 9);
             if let Some(sequence) = sent {
-                runs.sent(None, sequence);
+                runs.sent(HOME, sequence);
                 assert_eq!(runs.hold(own, AT, sequence, 0), None);
             }
             assert!(runs.check_marker(earlier, 8));
             assert!(runs.check_marker(earlier, 9), "it may be from before");
             assert!(!runs.check_marker(earlier, 10));
-            assert!(runs.take_due([None]) == Some((own, [None].into())));
+            assert!(runs.take_due([HOME]) == Some((own, [HOME].into())));
             assert!(runs.check_marker(earlier, 11), "said once");
         }
     }
@@ -264,7 +265,7 @@ mod tests {
     fn other_marker_with_the_same_sequence_does_not_replace_the_held_one() {
         let [own, earlier, _] = markers();
         let mut runs = OwnRuns::new(own, BTreeSet::from([earlier]), 9);
-        runs.sent(None, 10);
+        runs.sent(HOME, 10);
         assert_eq!(runs.hold(own, AT, 10, 0), None);
         let other = BlobRef { blob: 2, ..AT };
         assert_eq!(runs.hold(earlier, other, 10, 1), Some(other));

@@ -13,20 +13,18 @@ mod world;
 use sealpost_testkit::tier::{by_tier, number_from};
 use world::{Departure, Faults, World};
 
-use super::rig::Mode;
-
 /// The number of random events in one history before the faults stop.
 const EVENTS: usize = 300;
 
-fn history(mode: Mode, seed: u64, members: usize, newcomers: usize, faults: &Faults) {
-    let mut world = World::new(mode, seed, members, newcomers, *faults);
+fn history(seed: u64, members: usize, newcomers: usize, faults: &Faults) {
+    let mut world = World::new(seed, members, newcomers, *faults);
     world.run(EVENTS);
     world.run_until_idle();
     world.check();
 }
 
 fn history_with(seed: u64, departure: Departure) {
-    let mut world = World::new(Mode::Shipped, seed, 3, 0, Faults::ALL);
+    let mut world = World::new(seed, 3, 0, Faults::ALL);
     world.run(EVENTS / 3);
     world.depart(departure);
     world.run(EVENTS / 3);
@@ -35,9 +33,7 @@ fn history_with(seed: u64, departure: Departure) {
 }
 
 fn run(first_seed: u64, members: usize, newcomers: usize, faults: &Faults) {
-    run_each(first_seed, |seed| {
-        history(Mode::Shipped, seed, members, newcomers, faults)
-    });
+    run_each(first_seed, |seed| history(seed, members, newcomers, faults));
 }
 
 /// Runs a history for each seed, and prints the seed if it fails.
@@ -98,26 +94,14 @@ fn a_group_is_destroyed_under_every_fault() {
 }
 
 #[test]
-#[ignore = "slow"]
-fn a_third_device_joins_under_every_fault_in_each_older_mode() {
-    for mode in Mode::OLDER {
-        println!("{mode:?}");
-        run_each(700_000, |seed| history(mode, seed, 2, 1, &Faults::ALL));
-    }
-}
-
-#[test]
-fn one_history_of_two_joins_passes_in_the_shipped_and_each_older_mode() {
-    for mode in Mode::OLDER.into_iter().chain([Mode::Shipped]) {
-        println!("{mode:?}");
-        history(mode, 301_679, 2, 2, &Faults::NO_CRASHES);
-    }
+fn one_history_of_two_joins_passes() {
+    history(301_679, 2, 2, &Faults::NO_CRASHES);
 }
 
 #[test]
 fn the_same_seed_gives_the_same_history() {
     let logged = || {
-        let mut world = World::new(Mode::Shipped, 7, 2, 1, Faults::ALL);
+        let mut world = World::new(7, 2, 1, Faults::ALL);
         world.keep_log();
         world.run(EVENTS);
         world.run_until_idle();

@@ -11,7 +11,7 @@ const BURST: u64 = 60;
 fn bad_frame(actor: &Actor) -> Input {
     Input::Session {
         generation: actor.generation,
-        relay: None,
+        relay: RELAY,
         report: Report::BadFrame,
     }
 }

@@ -7,6 +7,7 @@ use sealpost_testkit::tier::by_tier;
 use super::*;
 use crate::core::group::issue::SendFailure;
 use crate::core::group::message::{DeliveryState, NewMessage};
+use crate::core::group::relays::relay_list::AddedServers;
 use crate::core::group::step::{OutboxBody, OutboxEntry, OutboxKind, OutboxMessage};
 use crate::core::timing::COPIES_REMOVED_AT_ONCE_MAX;
 
@@ -129,7 +130,9 @@ async fn copies_for_a_removed_member_are_withdrawn_in_batches() {
     let mut actor = full_actor(&home);
     let device = &mut actor.group.device;
     let peer = device.members().remove(0).id;
-    device.handle_remove(&peer, NOW_MS).unwrap();
+    device
+        .handle_remove(&peer, AddedServers::Drop, NOW_MS)
+        .unwrap();
     let turns = run_until_idle(&home, &mut actor);
     check_taken(&actor, turns, DeliveryState::Withdrawn, 0);
 }
@@ -174,7 +177,9 @@ async fn withdrawn_and_expired_copies_share_one_batch_limit() {
     home.clock.advance(OUTBOX_LIFE_MS);
     let device = &mut actor.group.device;
     let peer = device.members().remove(0).id;
-    device.handle_remove(&peer, home.clock.now_ms()).unwrap();
+    device
+        .handle_remove(&peer, AddedServers::Drop, home.clock.now_ms())
+        .unwrap();
     let turns = run_until_idle(&home, &mut actor);
     let half = usize::try_from(backlog()).unwrap() / 2;
     let states = states(&actor.group.store);

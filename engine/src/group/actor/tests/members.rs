@@ -11,6 +11,7 @@ use crate::core::group::step::{Push, PushOutcome, SessionId};
 use crate::core::group::tests::rig::words;
 use crate::core::timing::RECEIPT_INTERVAL_MS;
 
+pub(super) const RELAY: NoisePublic = NoisePublic::from_bytes([9; 32]);
 pub(super) const SESSION: SessionId = SessionId(1);
 
 /// Pairing happens earlier than the test, so that its copies are confirmed by [`NOW_MS`].
@@ -39,22 +40,22 @@ pub(super) fn manual_member_of(home: &Home, devices: usize) -> Actor {
     actor
 }
 
-/// Reports a handler, and a session that has found the inbox empty.
+/// Gives the device a relay, a handler, and a session that has found the inbox empty.
 pub(super) fn connect(actor: &mut Actor) {
-    let device = &mut actor.group.device;
-    device.handle_handler_set(true);
-    device.handle_session_started(SESSION);
-    device.handle_inbox_drained(SESSION);
-}
-
-pub(super) fn connected_actor(home: &Home) -> Actor {
-    let mut actor = manual_actor(home);
-    let relay = RelayAddress::new(NoisePublic::from_bytes([9; 32]), "127.0.0.1", 1, 2);
+    let relay = RelayAddress::new(RELAY, "127.0.0.1", 1, 2);
     let places = RelayPlaces {
         given: relay.unwrap(),
         found: None,
     };
     actor.set_relay(places).unwrap();
+    let device = &mut actor.group.device;
+    device.handle_handler_set(true);
+    device.handle_session_started(RELAY, SESSION);
+    device.handle_inbox_drained(SESSION);
+}
+
+pub(super) fn connected_actor(home: &Home) -> Actor {
+    let mut actor = manual_actor(home);
     connect(&mut actor);
     actor
 }
@@ -99,12 +100,14 @@ fn take_pushes(group: &mut Group, now_ms: u64) -> Vec<Push> {
     let step = group.device.drain(now_ms, &mut OsRng, &group.store);
     group.commit(&step).unwrap();
     let device = &mut group.device;
+    let mut pushes = Vec::new();
     for effect in step.effects {
-        if let Effect::ComputeWords(request) = effect {
-            device.handle_words(request.target, words());
+        match effect {
+            Effect::ComputeWords(request) => device.handle_words(request.target, words()),
+            Effect::Push(batch) => pushes.extend(batch.pushes),
+            _ => {}
         }
     }
-    let pushes = Vec::from_iter(step.batches.into_iter().flat_map(|batch| batch.pushes));
     for push in &pushes {
         device.handle_push_outcome(push.id, PushOutcome::Stored, now_ms, &mut OsRng);
     }

@@ -216,8 +216,7 @@ async fn outdated_store_is_reset_with_a_new_identity_and_reported() {
     assert!(group.is_reset);
     let (inputs, inputs_rx) = mpsc::channel();
     let runtime = Handle::current();
-    let mut actor = Actor::of(group, options(&home), runtime, inputs, inputs_rx).unwrap();
-    actor.set_mode(Mode::default());
+    let actor = Actor::of(group, options(&home), runtime, inputs, inputs_rx).unwrap();
     // The event was emitted without a listener, so it is queued for the first one.
     let (told, tells) = mpsc::channel();
     let _subscription = actor

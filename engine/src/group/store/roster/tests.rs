@@ -1,3 +1,4 @@
+use sealpost_protocol::access::AccessToken;
 use sealpost_protocol::control_message::MemberAnnouncement;
 
 use super::*;
@@ -59,11 +60,11 @@ fn a_wipe_deletes_the_pins_and_keeps_their_history_and_the_access_token() {
 
     let mut store = home.open();
     assert_eq!(
-        store.roster().unwrap().pins,
+        crate::group::store::tests::snapshot(&store).pins,
         [(keys(3).signing, pin)].into()
     );
     store.apply(&[Change::GroupWiped], None).unwrap();
-    let roster = store.roster().unwrap();
+    let roster = crate::group::store::tests::snapshot(&store);
     assert_eq!(
         (roster.pins.len(), roster.access),
         (0, Some((relay, token)))

@@ -1,6 +1,7 @@
 //! A deleted message leaves nothing in a partial save or a prepared history.
 
 use super::*;
+use sealpost_testkit::devices::text_body;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_partial_save_is_discarded_when_its_message_was_deleted_between_two_runs() {
@@ -34,7 +35,7 @@ async fn a_deleted_text_is_erased_from_a_history_that_waits_for_the_relay() {
     // The deleted texts reach into the second chunk.
     let (engine, long) = (&a.device.engine, "hunter2 ".repeat(7_000));
     for text in [&["first"][..], &[long.as_str(); 20], &["late", "last"]].concat() {
-        engine.send_text(text).await.unwrap();
+        engine.send(text_body(text)).await.unwrap();
     }
     let c = third(&a, &b, &relay).await;
     relay.stop().await;

@@ -3,6 +3,7 @@
 use sealpost_engine::core::conversation::Receipts;
 use sealpost_engine::keys::{GroupKeys, KeyItemName};
 use sealpost_protocol::conversation::Attributes;
+use sealpost_testkit::devices::text_body;
 use sealpost_testkit::{TestClock, sqlcipher};
 
 use super::*;
@@ -47,7 +48,7 @@ impl Member {
 async fn uploaded_history(receipts: Receipts) -> (TestRelay, [Member; 2], FileOffer) {
     let (mut relay, [a, b]) = members().await;
     b.device.engine.set_receipts(receipts).await.unwrap();
-    a.device.engine.send_text("hunter2").await.unwrap();
+    a.device.engine.send(text_body("hunter2")).await.unwrap();
     until_quiet(&[&a.device.engine, &b.device.engine]).await;
     b.switch_off().await;
     // The offer can be read only until its upload ends.

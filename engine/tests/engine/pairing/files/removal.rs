@@ -1,11 +1,12 @@
 //! A removal ends the transfers and histories from and to the removed member.
 
 use super::*;
+use sealpost_testkit::devices::text_body;
 
 /// Two members, and a third to which the first has uploaded a history of one message.
 async fn with_uploaded_history() -> (TestRelay, [Member; 3]) {
     let (relay, [a, b]) = members().await;
-    a.device.engine.send_text("earlier").await.unwrap();
+    a.device.engine.send(text_body("earlier")).await.unwrap();
     let c = third(&a, &b, &relay).await;
     a.offer_history(&c).await;
     a.until_histories(0).await;

@@ -1,9 +1,10 @@
 //! Transfers in a group with two relays, while one of them is retired, silent or off.
 
-use sealpost_engine::Engine;
 use sealpost_engine::core::status::Connection;
 use sealpost_protocol::address::RelayAddress;
+use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::key::NoiseSecret;
+use sealpost_testkit::devices::until_quiet;
 use tokio::io::{AsyncReadExt as _, copy};
 use tokio::net::{TcpListener, TcpStream};
 use tokio_util::sync::CancellationToken;
@@ -62,13 +63,6 @@ impl Member {
         Self::new(home.start(Some(relay)).await, home)
     }
 
-    /// Starts a member that uses only `relay`, as release 0.2 does.
-    async fn start_plain(name: &str, relay: RelayAddress) -> Self {
-        let home = Home::new(name);
-        let engine = Engine::open(home.options(Some(relay))).await.unwrap();
-        Self::new(Device::new(engine), home)
-    }
-
     /// Connects to a listed server. Its loopback address needs each member's approval.
     async fn approve(&self, server: &RelayAddress) {
         let engine = &self.device.engine;
@@ -110,6 +104,20 @@ async fn group(home: RelayAddress) -> (Member, Member) {
     let b = Member::start_at("B", home).await;
     pair(&a.device, &b.device).await;
     (a, b)
+}
+
+/// Like [`group`], but the second member has announced that it uses only `home`.
+async fn group_with_old_member(home: RelayAddress) -> (Member, Member) {
+    let (a, old) = group(home).await;
+    let lacking = Capabilities::SEVERAL_RELAYS | Capabilities::REPAIR;
+    until_quiet(&[&a.device.engine, &old.device.engine]).await;
+    old.device.announce_without(lacking).await;
+    until_async("the announcement arrives", async || {
+        let announced = a.device.engine.capabilities().await.unwrap();
+        announced.values().all(|of| of.features & lacking == 0)
+    })
+    .await;
+    (a, old)
 }
 
 async fn two_relays() -> (TestRelay, TestRelay) {
@@ -203,9 +211,7 @@ async fn member_uploads_again_to_the_relay_that_the_requester_uses() {
 #[tokio::test(flavor = "multi_thread")]
 async fn upload_goes_to_home_while_a_member_uses_only_that() {
     let (home, server) = two_relays().await;
-    let a = Member::start_at("A", home.address()).await;
-    let old = Member::start_plain("B", home.address()).await;
-    pair(&a.device, &old.device).await;
+    let (a, old) = group_with_old_member(home.address()).await;
     a.device
         .engine
         .add_server(server.address(), None)
@@ -221,9 +227,7 @@ async fn upload_goes_to_home_while_a_member_uses_only_that() {
 #[tokio::test(flavor = "multi_thread")]
 async fn upload_is_repeated_when_an_old_members_relay_returns() {
     let (mut home, server) = two_relays().await;
-    let a = Member::start_at("A", home.address()).await;
-    let old = Member::start_plain("B", home.address()).await;
-    pair(&a.device, &old.device).await;
+    let (a, old) = group_with_old_member(home.address()).await;
     let engine = &a.device.engine;
     engine.add_server(server.address(), None).await.unwrap();
     a.approve(&server.address()).await;

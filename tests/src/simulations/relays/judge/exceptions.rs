@@ -5,11 +5,9 @@ use std::collections::BTreeSet;
 
 use sealpost_engine::core::issue::{DeliveryIssue, SendFailure};
 use sealpost_engine::core::message::DeliveryState;
-use sealpost_engine::core::status::Phase;
 use sealpost_protocol::limit::OUTBOX_LIFE_MS;
 
 use super::{Pair, Text, number_of};
-use crate::simulations::Mode;
 use crate::simulations::relays::scenario::{Ending, World};
 
 impl World {
@@ -67,40 +65,16 @@ impl World {
         text.is_long && self.nodes[text.author].disk.delivery(&text.id, &member()) == failed
     }
 
-    /// Whether a text that is written now is outside the promise: an old device rejects the texts
-    /// of authors that it doesn't know yet, and two old devices need the same home.
-    pub(super) fn may_be_lost(&self, (from, to): Pair) -> bool {
-        let (author, recipient) = (&self.nodes[from], &self.nodes[to]);
-        let defers = match recipient.mode {
-            Mode::NoRoster => false,
-            Mode::OnDemand => recipient.disk.phase == Phase::PendingJoin,
-            _ => true,
-        };
-        let were_both_old = !self.was_never_old(from) && !self.was_never_old(to);
-        (!defers && !self.view_of(to).contains(&from))
-            || (were_both_old && author.home != recipient.home)
-    }
-
-    /// A kept copy that has expired is sent again if a receipt lacks it. A copy from before an
-    /// upgrade can be overtaken once its relay is out of use.
+    /// A kept copy that has expired is sent again if a receipt lacks it.
     pub(super) fn may_be_late(&self, text: &Text, to: usize) -> bool {
-        let mut homes = self.upgraded_homes((text.author, to));
         !self.is_owed(text, to)
             || text.overtaken.contains(&to)
             || self.now_ms >= text.written_ms + OUTBOX_LIFE_MS
-            || (text.unkept.contains(&to) && homes.any(|home| self.account.ended.contains(&home)))
     }
 
-    /// Whether they share one of the `reachable` relays, and each upgraded device's home. Its
-    /// queues stay there until a query is answered.
+    /// Whether they share one of the `reachable` relays.
     pub(super) fn can_talk(&self, pair: Pair, reachable: &[usize]) -> bool {
-        let works = |relay: usize| reachable.contains(&relay) && self.share(pair, relay);
-        reachable.iter().copied().any(works) && self.upgraded_homes(pair).all(works)
-    }
-
-    fn upgraded_homes(&self, (a, b): Pair) -> impl Iterator<Item = usize> {
-        let nodes = [&self.nodes[a], &self.nodes[b]].into_iter();
-        nodes.filter(|node| node.was_upgraded).map(|node| node.home)
+        reachable.iter().any(|relay| self.share(pair, *relay))
     }
 
     /// Whether nobody is left to tell the device about the relay. Only an admitter passes on the
@@ -108,8 +82,7 @@ impl World {
     pub(super) fn was_not_told(&self, node: usize, relay: usize) -> bool {
         let Some(listed) = self.listing(node, relay).filter(|listed| listed.is_home) else {
             let missed_it = |(joiner, admitter): (&usize, &usize)| {
-                self.nodes[*joiner].home != relay
-                    && (!self.was_never_old(*joiner) || self.account.removed.contains(admitter))
+                self.nodes[*joiner].home != relay && self.account.removed.contains(admitter)
             };
             return self.is_original_server(relay) && self.account.admitted.iter().any(missed_it);
         };
@@ -122,18 +95,12 @@ impl World {
         relay == 0 && self.relays[relay].host.is_none()
     }
 
-    /// A copy for a device that can't confirm it waits for every relay, even one that is off.
+    /// A copy for a removed device, which confirms nothing, waits for every relay, even one that is off.
     pub(super) fn may_keep_copy(&self, (from, to): Pair) -> bool {
         let is_awaited = |relay: usize| {
             let listed = self.listing(from, relay);
             listed.is_some() && !self.is_serving(relay)
         };
-        let is_mute = self.nodes[to].mode == Mode::NoRoster || self.account.removed.contains(&to);
-        is_mute && (0..self.relays.len()).any(is_awaited)
-    }
-
-    /// Whether the device has run the current release from the start.
-    pub(super) fn was_never_old(&self, node: usize) -> bool {
-        self.nodes[node].is_current() && !self.nodes[node].was_upgraded
+        self.account.removed.contains(&to) && (0..self.relays.len()).any(is_awaited)
     }
 }

@@ -82,11 +82,9 @@ impl World {
     pub(super) fn judge_wrapping(&self, first: usize) -> Verdict {
         for blob in &self.wiretap.blobs[first..] {
             let (from, to) = blob.pair;
-            // An old release ignores a prekey. One with a confirmation follows the upgrade.
-            let counts = |confirms: Option<usize>| confirms.is_some() || self.was_never_old(from);
             if blob.is_text
                 && blob.prekey.is_none()
-                && self.handled_announcements((to, from)).any(counts)
+                && self.handled_announcements((to, from)).next().is_some()
             {
                 return Err(format!("d{from}>d{to}: a text leaves unwrapped"));
             }
@@ -147,9 +145,7 @@ impl World {
     }
 
     fn can_rotate(&self, pair @ (a, b): Pair) -> bool {
-        let is_ready = |node: usize, other| {
-            self.nodes[node].is_current() && self.view_of(node).contains(&other)
-        };
+        let is_ready = |node: usize, other| self.view_of(node).contains(&other);
         is_ready(a, b) && is_ready(b, a) && !self.is_stranded(pair)
     }
 
@@ -157,12 +153,7 @@ impl World {
     fn opens(&self, theft: &Theft, blob: &Recorded) -> bool {
         let (from, to) = blob.pair;
         let author = &self.nodes[from].keys.signing;
-        let mut secrets = theft
-            .rows
-            .roster
-            .prekeys
-            .values()
-            .flat_map(Exchange::secrets);
+        let mut secrets = theft.rows.prekeys.values().flat_map(Exchange::secrets);
         to == theft.node
             && (open(&self.nodes[to].secret, &blob.bytes).is_some()
                 || secrets

@@ -60,7 +60,7 @@ impl World {
 
     pub(super) fn judge_shared_state(&mut self) -> Verdict {
         let survivors = self.survivors();
-        for node in (0..self.nodes.len()).filter(|node| self.nodes[*node].is_current()) {
+        for node in 0..self.nodes.len() {
             if self.is_in_use(node) && !survivors.contains(&node) {
                 return Err(format!("d{node} is no member, although nobody removed it"));
             }
@@ -154,7 +154,7 @@ impl World {
             let other = &self.nodes[node];
             witnesses.any(|witness| witness.knows_removal_of(other) || holds_leave(witness, other))
         };
-        let survives = |node: &usize| self.nodes[*node].is_current() && !is_removed(*node);
+        let survives = |node: &usize| !is_removed(*node);
         able.iter().copied().filter(survives).collect()
     }
 

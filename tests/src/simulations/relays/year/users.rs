@@ -22,7 +22,6 @@ impl World {
         };
         let is_dismissed = self.ledger.dismissed.contains(&node);
         match self.below(24) {
-            _ if !self.nodes[node].is_current() => _ = self.write_text(node, 1),
             0..3 if !is_dismissed => self.admit(node)?,
             3 | 4 if !is_dismissed => {
                 let view = self.view_of(node);
@@ -101,7 +100,7 @@ impl World {
         }
         let (what, result) = match target == node {
             true => ("leaves", device.handle_leave(now_ms)),
-            false => ("removals", device.handle_remove_with(&id, servers, now_ms)),
+            false => ("removals", device.handle_remove(&id, servers, now_ms)),
         };
         self.note(|_| format!("* d{node} removes d{target}, servers {servers:?}: {result:?}"));
         self.ledger.dismissed.insert(target);

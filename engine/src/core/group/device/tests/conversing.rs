@@ -17,7 +17,7 @@ use crate::core::group::conversation::{
 };
 use crate::core::group::message::{DeliveryState, MessageHandle};
 use crate::core::group::step::{Change, Effect};
-use crate::core::group::tests::rig::{Mode, Post, Rig, SECOND_MS, START_MS, issues};
+use crate::core::group::tests::rig::{Announces, Post, Rig, SECOND_MS, START_MS, issues, pushes};
 use crate::core::timing::{RECEIPT_PROBES_MAX, RECEIPT_REQUEST_MAX_MS, RESEND_ATTEMPTS_MAX};
 
 fn compose(rig: &mut Rig) {
@@ -105,14 +105,17 @@ fn a_member_that_keeps_missing_a_message_gets_it_a_bounded_number_of_times() {
     post.run_until_idle(0);
     for sequence in 0..30 {
         confirm_without_receipts(&mut post);
-        for effect in deliver(&mut post, 1, sequence, &receipt(Vec::new(), u64::MAX)) {
-            if let Effect::Push(push) = effect {
-                let rig = &mut post.rigs[0];
-                let stored = crate::core::group::step::PushOutcome::Stored;
-                rig.device
-                    .handle_push_outcome(push.id, stored, rig.now_ms, &mut rig.rng);
-                rig.drain();
-            }
+        for push in pushes(&deliver(
+            &mut post,
+            1,
+            sequence,
+            &receipt(Vec::new(), u64::MAX),
+        )) {
+            let rig = &mut post.rigs[0];
+            let stored = crate::core::group::step::PushOutcome::Stored;
+            rig.device
+                .handle_push_outcome(push.id, stored, rig.now_ms, &mut rig.rng);
+            rig.drain();
         }
     }
     assert_eq!(
@@ -166,7 +169,7 @@ fn only_deletions_are_resent_from_before_a_member_joined() {
         .handle_delete_for_everyone(MessageRef { author, id }, &handle, START_MS)
         .unwrap();
     rig.drain();
-    post.restart_as_shipped(0);
+    post.restart(0);
     post.admit(0, 2);
     let resent: Vec<_> = resent_to(&mut post, 2)
         .iter()
@@ -210,13 +213,8 @@ fn an_edit_is_sealed_only_for_the_recipients_of_its_message() {
     post.run_until_idle(0);
     post.admit(0, 2);
     edit_first(&mut post);
-    let sealed_for = post.rigs[0]
-        .drain()
-        .into_iter()
-        .filter_map(|effect| match effect {
-            Effect::Push(push) => Some(push.recipient),
-            _ => None,
-        });
+    let effects = post.rigs[0].drain();
+    let sealed_for = pushes(&effects).into_iter().map(|push| push.recipient);
     assert_eq!(Vec::from_iter(sealed_for), [post.rigs[1].noise()]);
     assert_eq!(resent_to(&mut post, 2).len(), 0);
 }
@@ -274,20 +272,20 @@ fn resending_begins_with_the_first_message_after_receipts_are_switched_on() {
             compose(&mut post.rigs[0]);
             post.run_until_idle(0);
         }
-        post.restart_as_shipped(0);
+        post.restart(0);
         assert_eq!(resent_to(&mut post, 1).len(), resent);
     }
 }
 
 #[test]
 fn a_member_that_was_offline_until_its_first_announcement_is_resent_what_it_lost() {
-    let mut post = Post::group_in(&[Mode::Shipped, Mode::WithoutRoster]);
+    let mut post = Post::group_of(&[Announces::Everything, Announces::Nothing]);
     compose(&mut post.rigs[0]);
     post.run_until_idle(0);
     for _ in 0..=RECEIPT_PROBES_MAX {
         post.rigs[0].advance(RECEIPT_REQUEST_MAX_MS);
     }
-    post.restart_as_shipped(1);
+    post.upgrade(1);
     assert_eq!(resent_to(&mut post, 1).len(), 1);
 }
 
@@ -304,18 +302,19 @@ fn receipts_queue_nothing_more_while_resent_copies_wait() {
 }
 
 #[test]
-fn a_member_that_missed_the_timer_gets_it_when_it_upgrades_or_writes() {
-    let mut post = Post::group_in(&[Mode::Shipped, Mode::WithoutRoster]);
+fn a_member_that_missed_the_timer_gets_it_when_it_first_announces_itself_or_writes() {
+    let mut post = Post::group_of(&[Announces::Everything, Announces::Nothing]);
     post.rigs[0]
         .device
         .handle_set_timer(Some(60), START_MS)
         .unwrap();
     post.run_until_idle(0);
-    post.restart_as_shipped(1);
+    post.rigs[1].store.conversation.options = Options::default();
+    post.upgrade(1);
     assert_eq!(post.rigs[1].device.options().lifetime_s, Some(60));
 
-    post.rigs[1].store.roster.conversation.options = Options::default();
-    post.restart_as_shipped(1);
+    post.rigs[1].store.conversation.options = Options::default();
+    post.restart(1);
     compose(&mut post.rigs[1]);
     post.run_until_idle(1);
     assert_eq!(post.rigs[1].device.options().lifetime_s, Some(60));

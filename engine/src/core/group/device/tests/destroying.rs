@@ -9,6 +9,7 @@ use super::ending::revoke;
 use super::mail::{Mail, Moment, group};
 use crate::core::error::EngineError;
 use crate::core::group::issue::DeliveryIssue;
+use crate::core::group::relays::relay_list::AddedServers;
 use crate::core::group::step::{OutboxKind, PushOutcome};
 use crate::core::group::tests::rig::{Post, Rig, acknowledged, issues, pushes};
 use crate::core::status::{Ending, Phase, Status};
@@ -36,7 +37,9 @@ fn device_in(status: Status) -> (Post, DeviceSecrets, NoisePublic) {
         Status::Destroying => rig.device.handle_destroy(rig.now_ms).expect("a member"),
         Status::NotJoined | Status::PendingJoin => {
             let rig = &mut post.rigs[0];
-            rig.device.handle_remove(&id, rig.now_ms).expect("a member");
+            rig.device
+                .handle_remove(&id, AddedServers::Drop, rig.now_ms)
+                .expect("a member");
             post.run_until_idle(0);
         }
     }
@@ -195,7 +198,9 @@ fn leave_and_removal_complete_after_a_crash_at_any_commit() {
     let remove = |mail: &mut Mail| {
         let target = mail.rigs[2].device.me().id;
         let rig = &mut mail.rigs[1];
-        let _ = rig.device.handle_remove(&target, rig.now_ms);
+        let _ = rig
+            .device
+            .handle_remove(&target, AddedServers::Drop, rig.now_ms);
     };
     for_each_crash_point(3, remove, |mail, before| {
         assert!(is_wiped(&mail.rigs[2], &before[2]));
@@ -213,13 +218,15 @@ fn a_removed_device_pushes_its_manifests_before_it_is_wiped() {
     // Device 1 removes a member, and the pushes of that manifest stay unanswered.
     let rig = &mut post.rigs[1];
     rig.device
-        .handle_remove(&third, rig.now_ms)
+        .handle_remove(&third, AddedServers::Drop, rig.now_ms)
         .expect("a member");
     let held = rig.drain();
     let held: Vec<_> = pushes(&held).iter().map(|push| push.id).collect();
     assert_eq!(held.len(), 2);
     let rig = &mut post.rigs[0];
-    rig.device.handle_remove(&me, rig.now_ms).expect("a member");
+    rig.device
+        .handle_remove(&me, AddedServers::Drop, rig.now_ms)
+        .expect("a member");
     let effects = rig.drain();
     let to = before.keys().noise;
     let news = pushes(&effects)

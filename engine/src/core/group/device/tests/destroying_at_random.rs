@@ -16,6 +16,7 @@ use sealpost_testkit::tier::by_tier;
 
 use super::mail::{Mail, group};
 use crate::core::group::membership::Membership;
+use crate::core::group::relays::relay_list::AddedServers;
 use crate::core::group::tests::rig::{Rig, SECOND_MS, Store};
 use crate::core::status::{Ending, Phase};
 
@@ -153,7 +154,9 @@ impl History {
         if !members.is_empty() {
             let target = members[self.below(members.len())].keys.signing.member_id();
             let rig = &mut self.mail.rigs[index];
-            let _ = rig.device.handle_remove(&target, rig.now_ms);
+            let _ = rig
+                .device
+                .handle_remove(&target, AddedServers::Drop, rig.now_ms);
         }
     }
 

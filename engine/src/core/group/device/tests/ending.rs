@@ -9,6 +9,7 @@ use crate::core::group::event::Event;
 use crate::core::group::issue::DeliveryIssue;
 use crate::core::group::membership::IssueError;
 use crate::core::group::message::DeliveryState;
+use crate::core::group::relays::relay_list::AddedServers;
 use crate::core::group::step::{Change, Effect, OutboxKind, PushOutcome};
 use crate::core::group::tests::rig::{Post, Rig, acknowledged, issues, pushes};
 use crate::core::status::{Ending, Phase, Status, StatusReason};
@@ -59,7 +60,7 @@ fn a_removed_device_is_wiped_and_keeps_its_history() {
     let target = post.rigs[2].device.me().id;
     let rig = &mut post.rigs[0];
     rig.device
-        .handle_remove(&target, rig.now_ms)
+        .handle_remove(&target, AddedServers::Drop, rig.now_ms)
         .expect("a member");
     post.run_until_idle(0);
     assert_wiped(&post.rigs[2], &before);
@@ -79,7 +80,7 @@ fn a_wiped_device_can_pair_again() {
     let target = post.rigs[1].device.me().id;
     let rig = &mut post.rigs[0];
     rig.device
-        .handle_remove(&target, rig.now_ms)
+        .handle_remove(&target, AddedServers::Drop, rig.now_ms)
         .expect("a member");
     post.run_until_idle(0);
     post.pair(0, 1);
@@ -107,7 +108,7 @@ fn nothing_more_is_sent_to_a_removed_device() {
         .expect("one is in flight")
         .id;
     rig.device
-        .handle_remove(&target.id, rig.now_ms)
+        .handle_remove(&target.id, AddedServers::Drop, rig.now_ms)
         .expect("a member");
     let effects = rig.drain();
     assert!(issues(&effects).is_empty(), "in silence");
@@ -133,14 +134,16 @@ fn removing_fails_for_self_for_a_stranger_and_outside_a_group() {
     let rig = &mut post.rigs[0];
     for id in [&me, &stranger] {
         assert_eq!(
-            rig.device.handle_remove(id, rig.now_ms),
+            rig.device.handle_remove(id, AddedServers::Drop, rig.now_ms),
             Err(EngineError::MemberNotFound)
         );
     }
     assert!(rig.take_step().is_empty());
     let mut alone = Rig::new(71, "alone");
     assert_eq!(
-        alone.device.handle_remove(&me, alone.now_ms),
+        alone
+            .device
+            .handle_remove(&me, AddedServers::Drop, alone.now_ms),
         Err(EngineError::NotMember {
             status: Status::NotJoined
         })
@@ -303,7 +306,7 @@ fn a_former_member_may_revoke_and_a_stranger_may_not() {
     let target = post.rigs[2].device.me().id;
     let rig = &mut post.rigs[0];
     rig.device
-        .handle_remove(&target, rig.now_ms)
+        .handle_remove(&target, AddedServers::Drop, rig.now_ms)
         .expect("a member");
     post.run_until_idle(0);
     let stranger = Rig::new(72, "stranger").store.secrets.clone();
@@ -491,7 +494,7 @@ fn many_copies_are_withdrawn_in_batches_and_none_is_pushed_meanwhile() {
         |rig| {
             let peer = rig.device.members().remove(0).id;
             rig.device
-                .handle_remove(&peer, rig.now_ms)
+                .handle_remove(&peer, AddedServers::Drop, rig.now_ms)
                 .expect("a member");
         },
         |rig| rig.device.handle_leave(rig.now_ms).expect("a member"),

@@ -8,6 +8,7 @@ use sealpost_protocol::message_id::MessageId;
 use super::pairing::open_window;
 use crate::core::error::{EngineError, StorageFault};
 use crate::core::group::message::MessageHandle;
+use crate::core::group::relays::relay_list::AddedServers;
 use crate::core::group::step::{Change, Effect, OutboxKind, Step};
 use crate::core::group::tests::rig::{Post, Rig, SECOND_MS, pushes};
 use crate::core::status::{Status, StatusReason};
@@ -31,9 +32,7 @@ fn leaves(step: &Step) -> bool {
         Change::OutboxEntryAdded(_) => true,
         _ => false,
     };
-    step.changes.iter().any(is_sync)
-        || !pushes(&step.effects).is_empty()
-        || !step.batches.is_empty()
+    step.changes.iter().any(is_sync) || !pushes(&step.effects).is_empty()
 }
 
 #[test]
@@ -162,7 +161,9 @@ fn local_messages_are_refused_once_the_device_has_been_in_a_group() {
             |post| {
                 let id = post.rigs[1].device.me().id;
                 let rig = &mut post.rigs[0];
-                rig.device.handle_remove(&id, rig.now_ms).expect("a member");
+                rig.device
+                    .handle_remove(&id, AddedServers::Drop, rig.now_ms)
+                    .expect("a member");
                 post.run_until_idle(0);
             },
             StatusReason::Removed,

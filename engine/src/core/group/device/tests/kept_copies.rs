@@ -11,7 +11,8 @@ use sealpost_protocol::message_id::MessageId;
 use self::network::{Behaviour, Network, key};
 use crate::core::group::issue::SendFailure;
 use crate::core::group::message::{DeliveryState, MessageHandle};
-use crate::core::group::tests::rig::Mode;
+use crate::core::group::relays::relay_list::AddedServers;
+use crate::core::group::tests::rig::Announces;
 use crate::core::status::Status;
 
 fn state(network: &Network, id: &MessageId) -> DeliveryState {
@@ -97,8 +98,16 @@ fn burst_goes_in_batches_and_is_not_spread_while_a_slow_recipient_reads_it() {
 
 #[test]
 fn burst_without_prekeys_goes_in_batches_of_64() {
-    let network = Network::in_modes([Mode::WithoutPrekeys; 2]);
-    assert_eq!(batches_of_burst(network), [64, 64, 64, 8]);
+    let mut network = Network::new();
+    network.forget_prekey(0);
+    network.rigs[0].device.handle_batch_support(key(0), true);
+    for _ in 0..200 {
+        network.send();
+    }
+    network.run_steps(0);
+    assert_eq!(network.relays[0].batches, [64, 64, 64, 8]);
+    network.run(15);
+    assert!(network.has_all_arrived());
 }
 
 #[test]
@@ -206,7 +215,7 @@ fn leaving_spreads_marked_copies_first_and_does_not_wait_long_for_a_silent_relay
     assert_eq!(network.rigs[1].bodies(), network.sent[..1]);
     assert!(network.rigs[1].device.members().is_empty());
     assert_eq!(network.rigs[0].device.status(), Status::NotJoined);
-    assert!(network.rigs[0].store.roster.marks.is_empty());
+    assert!(network.rigs[0].store.marks.is_empty());
 }
 
 #[test]
@@ -216,7 +225,9 @@ fn dropped_relay_gets_the_removal_even_after_a_restart_and_nothing_else() {
     network.blobs_per_tick = 0;
     network.send();
     let (removed, rig) = (network.rigs[1].device.me().id, &mut network.rigs[0]);
-    rig.device.handle_remove(&removed, rig.now_ms).unwrap();
+    rig.device
+        .handle_remove(&removed, AddedServers::Drop, rig.now_ms)
+        .unwrap();
     network.run_steps(0);
     network.relays = Default::default();
     network.restart(0);
@@ -249,7 +260,7 @@ fn retired_relay_gets_the_copies_of_a_member_that_is_off() {
 
 #[test]
 fn old_member_is_served_on_home_and_nothing_is_kept() {
-    let mut network = Network::in_modes([Mode::Shipped, Mode::OneRelay]);
+    let mut network = Network::with_second(Announces::OneRelay);
     network.blobs_per_tick = 0;
     network.send();
     network.run(10);
@@ -263,7 +274,7 @@ fn old_member_is_served_on_home_and_nothing_is_kept() {
 #[test]
 fn queue_from_before_an_upgrade_stays_on_home_until_a_query_is_answered_there() {
     let mut network = Network::new();
-    network.rigs[0].store.roster.marks.clear();
+    network.rigs[0].store.marks.clear();
     network.restart(0);
     network.relays[2].behaviour = Behaviour::Withholds;
     network.send();
@@ -279,12 +290,10 @@ fn queue_from_before_an_upgrade_stays_on_home_until_a_query_is_answered_there() 
 
 #[test]
 fn upgraded_member_is_reached_without_home_even_if_nothing_was_sent_to_it_since() {
-    let mut network = Network::in_modes([Mode::Shipped, Mode::WithoutPrekeys]);
-    for mode in [Mode::OneRelay, Mode::Shipped] {
-        network.rigs[1].mode = mode;
-        network.restart(1);
-        network.run(10);
-    }
+    let mut network = Network::with_second(Announces::OneRelay);
+    network.rigs[1].upgrade();
+    network.restart(1);
+    network.run(10);
     network.relays[2].behaviour = Behaviour::Silent;
     network.send();
     network.run(6);
@@ -318,7 +327,9 @@ fn removal_waits_until_a_relay_that_is_not_dropped_has_it() {
     set_all(&mut network, Behaviour::Refuses(Refusal::InboxFull));
     (network.relays[0].behaviour, network.blobs_per_tick) = (Behaviour::Works, 0);
     let (removed, rig) = (network.rigs[1].device.me().id, &mut network.rigs[0]);
-    rig.device.handle_remove(&removed, rig.now_ms).unwrap();
+    rig.device
+        .handle_remove(&removed, AddedServers::Drop, rig.now_ms)
+        .unwrap();
     network.run(1);
     assert_eq!(network.relays[0].inboxes[1].len(), 1);
     assert_eq!(network.rigs[0].device.waiting_copies(), 1);

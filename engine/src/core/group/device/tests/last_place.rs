@@ -8,6 +8,7 @@ use sealpost_protocol::manifest::SignedManifest;
 
 use super::pairing::{ask, confirm_words, open_window, stranger};
 use crate::core::group::event::{AdmissionDropped, Event};
+use crate::core::group::relays::relay_list::AddedServers;
 use crate::core::group::step::{Effect, PushOutcome};
 use crate::core::group::tests::rig::{Post, Rig, SECOND_MS, Store, pushes};
 use crate::core::status::{Status, StatusReason};
@@ -268,7 +269,7 @@ fn dropped_joiner_reports_group_full_once_and_can_pair_again() {
         let rig = &mut post.rigs[0];
         let leaver = leaver.expect("strangers filled it").id;
         rig.device
-            .handle_remove(&leaver, rig.now_ms)
+            .handle_remove(&leaver, AddedServers::Drop, rig.now_ms)
             .expect("it may");
         post.run_until_idle(0);
         post.pair(0, place.lost);

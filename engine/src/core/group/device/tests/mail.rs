@@ -98,10 +98,8 @@ impl Mail {
         match moment {
             None => self.act(index, step.effects),
             Some(Moment::AfterThePushes) => {
-                for effect in step.effects {
-                    if let Effect::Push(push) = effect {
-                        self.store(push.recipient, push.envelope);
-                    }
+                for push in crate::core::group::tests::rig::pushes(&step.effects) {
+                    self.store(push.recipient, push.envelope.clone());
                 }
                 self.restart(index);
             }
@@ -226,7 +224,10 @@ impl Mail {
     fn act(&mut self, index: usize, effects: Vec<Effect>) {
         for effect in effects {
             match effect {
-                Effect::Push(push) => self.in_flight.push((index, push)),
+                Effect::Push(batch) => {
+                    self.in_flight
+                        .extend(batch.pushes.into_iter().map(|push| (index, push)));
+                }
                 Effect::Acknowledge { blob, .. } => self.blobs.retain(|kept| kept.id != blob),
                 Effect::StartHandler { run, .. } => {
                     let rig = &mut self.rigs[index];

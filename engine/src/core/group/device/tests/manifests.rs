@@ -6,6 +6,7 @@ use sealpost_protocol::manifest::{GroupId, Manifest, Member, SignedManifest};
 use sealpost_protocol::name::DeviceName;
 
 use crate::core::group::issue::{DeliveryIssue, Unreadable};
+use crate::core::group::relays::relay_list::AddedServers;
 use crate::core::group::step::Effect;
 use crate::core::group::tests::rig::{Post, Rig, acknowledged, issues, pushes};
 use crate::core::status::Status;
@@ -113,7 +114,7 @@ fn manifest_with_32_members_fits_in_one_envelope() {
     // A removal is pushed to all 31 other members, though 30 have never contacted this device.
     let target = rig.device.members()[0].id.clone();
     rig.device
-        .handle_remove(&target, rig.now_ms)
+        .handle_remove(&target, AddedServers::Drop, rig.now_ms)
         .expect("a member");
     let effects = rig.drain();
     assert_eq!(

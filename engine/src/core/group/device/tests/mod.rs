@@ -13,7 +13,6 @@ mod last_place;
 mod mail;
 mod manifests;
 mod naming;
-mod older_modes;
 mod pairing;
 mod pairing_adversaries;
 mod pairing_refusals;
@@ -29,6 +28,7 @@ mod running_ahead;
 mod sending;
 mod several_sessions;
 mod silence;
+mod upgrading;
 mod void;
 
 impl super::Device {

@@ -308,7 +308,8 @@ fn blob_for_the_keys_of_a_cancelled_join_is_ignored() {
     rig.connect();
     rig.device.handle_cancel_join(&mut rig.rng);
     let mut deliver = |session| {
-        rig.device.handle_session_started(session);
+        rig.device
+            .handle_session_started(*rig.home.public_key(), session);
         rig.device.handle_deliver(session, 1, vec![0]);
         acknowledged(&rig.drain())
     };

@@ -13,6 +13,7 @@ use sha2::{Digest as _, Sha256};
 use super::pairing::{ask, open_window, pair, stranger};
 use crate::core::group::event::{Event, JoinProgress, Spent};
 use crate::core::group::issue::{DeliveryIssue, Unreadable};
+use crate::core::group::relays::relay_list::AddedServers;
 use crate::core::group::step::{Effect, WordsTarget};
 use crate::core::group::tests::rig::{Post, Rig, SECOND_MS, acknowledged, issues, pushes, words};
 use crate::core::status::Status;
@@ -586,7 +587,9 @@ fn full_group_refuses_admission_and_keeps_the_window_open() {
     assert_eq!(rig.store.entries.len(), before);
     // A member that was removed makes room for the same request.
     let gone = rig.device.members()[0].id.clone();
-    rig.device.handle_remove(&gone, rig.now_ms).expect("it may");
+    rig.device
+        .handle_remove(&gone, AddedServers::Drop, rig.now_ms)
+        .expect("it may");
     rig.drain();
     rig.device
         .handle_accept(request, rig.now_ms, &mut rig.rng)

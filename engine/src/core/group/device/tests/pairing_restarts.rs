@@ -133,8 +133,8 @@ impl Scene {
         for effect in effects {
             let rig = &mut self.rigs[side];
             match effect {
-                Effect::Push(push) => {
-                    let stored = PushOutcome::Stored;
+                Effect::Push(batch) => batch.pushes.into_iter().for_each(|push| {
+                    let (rig, stored) = (&mut self.rigs[side], PushOutcome::Stored);
                     rig.device
                         .handle_push_outcome(push.id, stored, rig.now_ms, &mut rig.rng);
                     self.blobs += 1;
@@ -146,7 +146,7 @@ impl Scene {
                             .handle_deliver(to.session, self.blobs, push.envelope);
                         self.waiting.push(1 - side);
                     }
-                }
+                }),
                 Effect::Acknowledge { session, blob } if session == rig.session => {
                     let inbox = self.inboxes.entry(rig.noise()).or_default();
                     inbox.remove(&blob);

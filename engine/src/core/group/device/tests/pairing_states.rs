@@ -8,6 +8,7 @@ use super::pairing::{ask, confirm_words, open_window, stranger};
 use crate::core::error::{EngineError, StorageFault};
 use crate::core::group::event::{Event, JoinProgress, JoinRequestId};
 use crate::core::group::issue::{DeliveryIssue, SendFailure};
+use crate::core::group::relays::relay_list::AddedServers;
 use crate::core::group::step::{Change, Effect, PushId, PushOutcome};
 use crate::core::group::tests::rig::{Post, Rig, SECOND_MS, issues, pushes, words};
 use crate::core::status::Status;
@@ -218,7 +219,7 @@ fn cancelled_join_replaces_the_keys_so_the_device_can_join_later() {
         let ghost = before.signing.member_id();
         let rig = &mut post.rigs[0];
         rig.device
-            .handle_remove(&ghost, rig.now_ms)
+            .handle_remove(&ghost, AddedServers::Drop, rig.now_ms)
             .expect("it may");
         post.run_until_idle(0);
         assert_eq!(post.rigs[2].device.status(), Status::NotJoined);
@@ -263,7 +264,9 @@ fn admitting_removed_keys_fails_with_removed_before() {
     let gone = post.rigs[2].store.secrets.clone();
     let rig = &mut post.rigs[0];
     let id = gone.keys().signing.member_id();
-    rig.device.handle_remove(&id, rig.now_ms).expect("it may");
+    rig.device
+        .handle_remove(&id, AddedServers::Drop, rig.now_ms)
+        .expect("it may");
     rig.drain();
     let token = open_window(rig);
     let request = ask(rig, &token, &gone).expect("new");
@@ -309,7 +312,9 @@ fn an_acceptance_that_is_not_written_leaves_its_window_open() {
         assert_eq!(rig.device.members().len(), members.len() + 1);
         // A committed acceptance doesn't reopen the window, even once its member has been removed.
         let id = stranger(9).keys().signing.member_id();
-        rig.device.handle_remove(&id, rig.now_ms).expect("it may");
+        rig.device
+            .handle_remove(&id, AddedServers::Drop, rig.now_ms)
+            .expect("it may");
         rig.drain();
         rig.recover();
         assert!(rig.device.pairing().window.is_none());

@@ -11,16 +11,17 @@ use crate::core::group::event::Event;
 use crate::core::group::members::roster::MemberChangeKind::{
     self, KeyChanged, KeyIgnored, NameIgnored, Renamed,
 };
+use crate::core::group::relays::relay_list::AddedServers;
 use crate::core::group::step::{Effect, PushId};
 use crate::core::group::tests::rig::{
-    Mode, Post, Rig, START_MS, acknowledged, issues, pushes, words,
+    Announces, Post, Rig, START_MS, acknowledged, issues, pushes, words,
 };
 
-/// A group that was paired with release 0.1, and in which the `upgraded` devices have pins by now.
+/// A group in which only the `upgraded` devices have announced themselves.
 fn group(count: usize, upgraded: &[usize]) -> Post {
-    let mut post = Post::group_in(&vec![Mode::WithoutRoster; count]);
+    let mut post = Post::group_of(&vec![Announces::Nothing; count]);
     for index in upgraded {
-        post.restart_as_shipped(*index);
+        post.upgrade(*index);
     }
     post
 }
@@ -81,12 +82,9 @@ pub(super) fn deliver_sync(from: &Rig, to: &mut Rig, sequence: u64, body: &[u8])
 fn members_learn_each_others_capabilities_whenever_they_upgrade() {
     let mut post = group(3, &[0]);
     assert!(post.rigs[0].device.capabilities().is_empty());
-    post.restart_as_shipped(1);
-    let mut shipped = Capabilities::HERE;
-    shipped.features |= Capabilities::SEVERAL_RELAYS | Capabilities::PREKEYS | Capabilities::REPAIR;
-    shipped.features |= Capabilities::ADDRESSING;
+    post.upgrade(1);
     for (viewer, member) in [(0, 1), (1, 0)] {
-        let expected = [(post.rigs[member].device.me().id, shipped)];
+        let expected = [(post.rigs[member].device.me().id, Capabilities::HERE)];
         assert_eq!(post.rigs[viewer].device.capabilities(), expected.into());
     }
     for rig in &mut post.rigs {
@@ -113,20 +111,15 @@ fn a_newcomer_exchanges_announcements_with_every_member() {
 
 #[test]
 fn a_manifest_that_swaps_names_changes_none_and_is_recorded_once() {
-    // Device 2 runs release 0.1, so its name is the first one seen.
+    // Device 2 announces nothing, so its name is the first one seen.
     let mut post = group(4, &[1, 3]);
     tamper(&mut post, |members| swap_names(members));
-    post.restart_as_shipped(3);
+    post.restart(3);
     post.rigs[1]
         .device
         .handle_send(b"text".to_vec(), START_MS)
         .unwrap();
     post.run_until_idle(1);
-    assert_eq!(
-        seen_by(&post, 2, 1).1,
-        "device 2",
-        "release 0.1 follows the manifest"
-    );
     let row = post.rigs[3].store.rows.values().next().unwrap();
     assert_eq!(row.author_name, name("device 1"));
     assert_eq!(seen_by(&post, 3, 2).1, "device 2");
@@ -146,7 +139,8 @@ fn a_manifest_that_replaces_a_key_diverts_neither_texts_nor_the_removal() {
     let mut post = group(4, &[1, 2]);
     let (real, other) = (post.rigs[2].noise(), Rig::new(90, "other").noise());
     tamper(&mut post, |members| members[2].keys.noise = other);
-    assert_eq!(seen_by(&post, 3, 2).0, other);
+    let listed = current(&post.rigs[3]);
+    assert!(listed.members().iter().any(|of| of.keys.noise == other));
     assert_eq!(
         [1, 2].map(|viewer| history(&post, viewer, 2)),
         [[KeyIgnored], [KeyIgnored]]
@@ -159,7 +153,9 @@ fn a_manifest_that_replaces_a_key_diverts_neither_texts_nor_the_removal() {
     post.run_until_idle(1);
     assert_eq!(post.rigs[2].bodies(), [b"text"]);
     let rig = &mut post.rigs[1];
-    rig.device.handle_remove(&victim, rig.now_ms).unwrap();
+    rig.device
+        .handle_remove(&victim, AddedServers::Drop, rig.now_ms)
+        .unwrap();
     assert!(
         pushes(&rig.drain())
             .iter()
@@ -175,7 +171,7 @@ fn announcements_undo_a_swap_that_was_seen_first() {
         swap_names(members);
         (members[1].keys.noise, members[2].keys.noise) = (keys[1], keys[0]);
     });
-    post.rigs[3].mode = Mode::Shipped;
+    post.rigs[3].upgrade();
     post.rigs[3].restart_online();
     assert_eq!(seen_by(&post, 3, 1), (keys[1], "device 2".to_owned()));
     post.rigs[3]
@@ -259,14 +255,14 @@ fn a_new_member_cannot_share_a_pinned_key() {
 fn a_strangers_announcement_is_acknowledged_and_ignored() {
     let mut post = Post::group(2);
     let (stranger, to) = (Rig::new(90, "stranger"), &mut post.rigs[1]);
-    let pins = to.store.roster.pins.clone();
+    let pins = to.store.pins.clone();
     let stated = MemberAnnouncement::new(stranger.noise(), name("device 0"));
     let effects = announce(&stranger, to, 1, stated);
     assert_eq!(
         (acknowledged(&effects).len(), issues(&effects)),
         (1, vec![])
     );
-    assert_eq!(to.store.roster.pins, pins);
+    assert_eq!(to.store.pins, pins);
 }
 
 #[test]

@@ -7,6 +7,7 @@ use sealpost_protocol::limit::{
 use crate::core::group::event::Event;
 use crate::core::group::issue::{DeliveryIssue, HandlerError, Unreadable};
 use crate::core::group::message::MessageHandle;
+use crate::core::group::relays::relay_list::AddedServers;
 use crate::core::group::step::{Effect, HandlerRun, SessionId};
 use crate::core::group::tests::rig::{Post, Rig, SECOND_MS, acknowledged, issues};
 use crate::core::status::Connection;
@@ -530,7 +531,9 @@ fn message_from_a_removed_member_is_unauthorized() {
     let after = rig.envelope_from(&removed, MessageTag::Sync, 2, now, b"after");
     let wrapped = rig.wrapper_from(&removed, 3, now, b"wrapped");
     assert!(issues(&rig.receive(&before)).is_empty());
-    rig.device.handle_remove(&id, now).expect("a member");
+    rig.device
+        .handle_remove(&id, AddedServers::Drop, now)
+        .expect("a member");
     rig.drain();
     let effects = rig.receive(&after);
     assert_eq!(issues(&effects), vec![DeliveryIssue::Unauthorized]);
@@ -605,7 +608,8 @@ fn unchanged_connection_state_is_not_emitted_again() {
     let rig = &mut post.rigs[1];
     let connection = Connection::Connecting;
     rig.device.handle_session_ended(rig.session, connection);
-    rig.device.handle_connection(connection);
+    rig.device
+        .handle_connection(*rig.home.public_key(), connection);
     let told = rig.drain();
     assert!(matches!(
         told[..],

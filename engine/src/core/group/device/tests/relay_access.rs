@@ -5,6 +5,7 @@ use sealpost_protocol::extension::{Rejection, Request};
 use sealpost_protocol::key::NoisePublic;
 
 use crate::core::group::relays::relay_access::RelayState;
+use crate::core::group::relays::relay_list::AddedServers;
 use crate::core::group::sessions::catch_up::InboxState;
 use crate::core::group::step::PushOutcome;
 use crate::core::group::tests::rig::{HOME, Post, Rig, SECOND_MS, pushes};
@@ -19,7 +20,9 @@ fn member_tokens(rig: &Rig, relay: NoisePublic) -> Vec<MemberToken> {
 fn remove_last(post: &mut Post, by: usize) {
     let member = post.rigs.last().unwrap().device.me().id;
     let rig = &mut post.rigs[by];
-    rig.device.handle_remove(&member, rig.now_ms).unwrap();
+    rig.device
+        .handle_remove(&member, AddedServers::Drop, rig.now_ms)
+        .unwrap();
 }
 
 #[test]
@@ -29,7 +32,7 @@ fn members_get_a_token_that_adds_keys_and_a_removal_replaces_it() {
         .device
         .handle_access_token(HOME, AccessToken::from_bytes([1; 32]));
     post.run_until_idle(0);
-    post.restart_as_shipped(1);
+    post.restart(1);
     let first = member_tokens(&post.rigs[0], HOME);
     assert_eq!(first.len(), 1);
     let plan = post.rigs[1].device.access_plan(HOME);

@@ -10,8 +10,8 @@ use sealpost_protocol::relay_statement::{
 use crate::core::group::device::Device;
 use crate::core::group::relays::relay_list::RelayRole::{Active, Dropped, Fallback};
 use crate::core::group::relays::relay_list::{AddedServers, Hosting, RelayListError, RelayRole};
-use crate::core::group::step::{Effect, SessionId};
-use crate::core::group::tests::rig::{Mode, Post, Rig, START_MS};
+use crate::core::group::step::SessionId;
+use crate::core::group::tests::rig::{Announces, Post, Rig, START_MS, pushes};
 use crate::core::status::{ConnectFailure, Connection, Status};
 use crate::core::timing::{RETIRED_RELAY_MS, UNANNOUNCED_MEMBER_MS};
 
@@ -35,13 +35,13 @@ fn address(relay: u8) -> RelayAddress {
     address_at(relay, "203.0.113.9")
 }
 
-/// At least three devices, of which the first `members` form a group. Those in `old` use a single relay.
+/// At least three devices, of which the first `members` form a group. Those in `old` announce one relay.
 fn group(members: usize, old: &[usize]) -> Post {
-    let mode = |index| match old.contains(&index) {
-        true => Mode::OneRelay,
-        false => Mode::Shipped,
+    let announces = |index| match old.contains(&index) {
+        true => Announces::OneRelay,
+        false => Announces::Everything,
     };
-    let mut post = Post::new_in(&Vec::from_iter((0..members.max(3)).map(mode)));
+    let mut post = Post::of(&Vec::from_iter((0..members.max(3)).map(announces)));
     post.rigs.iter_mut().for_each(connect_to_home);
     (1..members).for_each(|joiner| admit(&mut post, joiner));
     post
@@ -70,9 +70,9 @@ fn act<T>(post: &mut Post, index: usize, input: impl FnOnce(&mut Device) -> T) -
 
 /// Reports that only home can be read, so that the device doesn't wait for the other inboxes.
 fn fail_other_sessions(device: &mut Device) {
-    for route in device.session_routes().to_vec() {
+    for route in device.relay_routes().to_vec() {
         if !route.is_home {
-            device.handle_connection_on(
+            device.handle_connection(
                 route.key,
                 Connection::Disconnected(Some(ConnectFailure::Refused)),
             );
@@ -108,7 +108,7 @@ fn send(post: &mut Post, index: usize, message: &ControlMessage) {
 fn remove(post: &mut Post, by: usize, member: usize, servers: AddedServers) {
     let member = post.rigs[member].device.me().id;
     act(post, by, |device| {
-        device.handle_remove_with(&member, servers, START_MS)
+        device.handle_remove(&member, servers, START_MS)
     })
     .unwrap();
 }
@@ -166,15 +166,6 @@ fn choices_reach_every_member_with_their_author_and_a_member_token() {
     post.rigs[0].now_ms += RETIRED_RELAY_MS;
     post.rigs[0].drain();
     assert_routes(&post, 0, &[(HOME, Active)]);
-}
-
-#[test]
-fn device_with_one_relay_cannot_add_a_server() {
-    let mut post = Post::new_in(&[Mode::OneRelay]);
-    assert_eq!(
-        add(&mut post, 0, address(OTHER)),
-        Err(RelayListError::Disabled)
-    );
 }
 
 #[test]
@@ -372,14 +363,15 @@ fn passed_on_relay_is_retired_unless_its_host_confirms_it() {
 /// Makes device 0 remove `member`, and loses every copy except those for device 1.
 fn remove_unheard(post: &mut Post, member: usize) {
     let (lost, reached) = (post.rigs[member].device.me().id, post.rigs[1].noise());
-    post.rigs[0].device.handle_remove(&lost, START_MS).unwrap();
-    for effect in post.rigs[0].drain() {
-        if let Effect::Push(push) = effect
-            && push.recipient == reached
-        {
+    post.rigs[0]
+        .device
+        .handle_remove(&lost, AddedServers::Drop, START_MS)
+        .unwrap();
+    for push in pushes(&post.rigs[0].drain()) {
+        if push.recipient == reached {
             let rig = &mut post.rigs[1];
             rig.device
-                .handle_deliver(rig.session, push.id.0, push.envelope);
+                .handle_deliver(rig.session, push.id.0, push.envelope.clone());
         }
     }
     post.run_until_idle(1);
@@ -476,7 +468,7 @@ fn the_impact_of_a_removal_counts_only_servers_that_work() {
         }
         let (laptop, rig) = (post.rigs[1].device.me().id, &mut post.rigs[0]);
         if is_new_up {
-            rig.device.handle_session_started_on(key(OTHER), SESSION);
+            rig.device.handle_session_started(key(OTHER), SESSION);
         }
         if !is_old_up {
             let refused = Connection::Disconnected(Some(ConnectFailure::Refused));
@@ -562,7 +554,7 @@ fn an_invitation_names_a_received_address_only_while_it_is_connected() {
     assert_eq!(named(0), Some(address(OTHER)));
     assert_eq!(named(1), None);
     let rig = &mut post.rigs[1];
-    rig.device.handle_session_started_on(key(OTHER), SESSION);
+    rig.device.handle_session_started(key(OTHER), SESSION);
     rig.drain();
     let vetted = address(OTHER).public_only();
     assert_eq!(rig.device.invitation_relay(), Some(vetted));
@@ -598,7 +590,7 @@ fn a_dropped_home_is_not_dialled_for_ever() {
 fn rejection_by_home_is_an_obstacle_only_until_home_is_retired() {
     let (mut post, revoked) = (group(2, &[]), Some(Rejection::TokenUnknown));
     add(&mut post, 0, address(OTHER)).unwrap();
-    post.rigs[1].device.handle_registration(revoked);
+    post.rigs[1].device.handle_registration(key(HOME), revoked);
     assert_eq!(post.rigs[1].device.relay_state().rejection, revoked);
     retire(&mut post, 0, HOME).unwrap();
     assert_eq!(post.rigs[1].device.relay_state().rejection, None);

@@ -6,6 +6,7 @@ use sealpost_protocol::limit::{BODY_BYTES_MAX, OUTBOX_LIFE_MS, SEQUENCE_MAX};
 use crate::core::error::{EngineError, StorageFault};
 use crate::core::group::issue::{DeliveryIssue, SendFailure};
 use crate::core::group::message::{DeliveryState, MessageHandle};
+use crate::core::group::relays::relay_list::AddedServers;
 use crate::core::group::step::{Change, PushId, PushOutcome};
 use crate::core::group::tests::rig::{Post, Rig, SECOND_MS, issues, pushes};
 use crate::core::status::{Connection, Status};
@@ -312,7 +313,7 @@ fn a_sync_expires_after_thirty_days_and_a_manifest_never() {
         Some(DeliveryState::Failed(SendFailure::Expired))
     );
     rig.device
-        .handle_remove(&peer.id, rig.now_ms)
+        .handle_remove(&peer.id, AddedServers::Drop, rig.now_ms)
         .expect("a member");
     rig.drain();
     rig.advance(400 * 24 * 3_600 * SECOND_MS);
@@ -519,7 +520,7 @@ fn drain_sends_returns_the_writes_and_the_next_drain_seals() {
         .handle_send(b"two".to_vec(), rig.now_ms)
         .expect("a member");
     let step = rig.device.drain_sends().expect("two sends");
-    assert!(pushes(&step.effects).is_empty() && step.batches.is_empty());
+    assert!(pushes(&step.effects).is_empty());
     rig.store.commit(step.changes);
     assert!(rig.device.drain_sends().is_none());
     let effects = rig.drain();

@@ -10,6 +10,7 @@ use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 
 use crate::core::group::event::Event;
+use crate::core::group::relays::relay_list::AddedServers;
 use crate::core::group::relays::relay_list::Hosting;
 use crate::core::group::sessions::catch_up::InboxState;
 use crate::core::group::sessions::run_marker::RunMarker;
@@ -69,7 +70,7 @@ impl Reader {
 
     /// Starts a session whose inbox is empty.
     fn read(&mut self, relay: NoisePublic, session: SessionId) -> Vec<Effect> {
-        self.rig.device.handle_session_started_on(relay, session);
+        self.rig.device.handle_session_started(relay, session);
         self.rig.device.handle_inbox_drained(session);
         self.rig.drain()
     }
@@ -174,7 +175,7 @@ fn removed_members_stale_copy_raises_no_issue_but_its_new_message_does() {
     reader
         .rig
         .device
-        .handle_remove(&author, reader.rig.now_ms)
+        .handle_remove(&author, AddedServers::Drop, reader.rig.now_ms)
         .unwrap();
     let effects = reader.receive(ON_SERVER, &one);
     assert_eq!(
@@ -253,10 +254,12 @@ fn run_marker_is_sent_and_held_on_each_relay() {
         .device
         .handle_runs(RunMarker::from_bytes([1; 16]), [].into());
     reader.rig.device.handle_look_for_copy();
-    let step = reader.rig.take_batched_step();
+    let step = reader.rig.take_step();
     reader.rig.store.commit(step.changes);
-    for PushBatch { relay, pushes } in step.batches {
-        if pushes[0].recipient == reader.rig.noise() {
+    for effect in step.effects {
+        if let Effect::Push(PushBatch { relay, pushes }) = effect
+            && pushes[0].recipient == reader.rig.noise()
+        {
             let session = if relay == HOME { ON_HOME } else { ON_SERVER };
             reader.deliver(session, &pushes[0].envelope);
         }
@@ -278,7 +281,7 @@ fn relay_that_never_connects_or_never_delivers_delays_sending_briefly() {
     );
     assert_eq!(reader.state_after(1), InboxState::Current);
 
-    reader.rig.device.handle_session_started_on(HOME, ON_HOME);
+    reader.rig.device.handle_session_started(HOME, ON_HOME);
     reader.rig.drain();
     assert_eq!(
         reader.state_after(SILENT_RELAY_WAIT_MS - 1),
@@ -296,7 +299,7 @@ fn relay_that_keeps_delivering_is_awaited_for_30_seconds_even_across_sessions() 
     for second in 0..CATCH_UP_MS_MAX / SECOND_MS {
         let session = SessionId(100 + second / 10);
         if second % 10 == 0 {
-            reader.rig.device.handle_session_started_on(HOME, session);
+            reader.rig.device.handle_session_started(HOME, session);
         }
         reader.deliver(session, b"junk");
         assert!(reader.awaits_inbox(), "{second}");
@@ -314,7 +317,7 @@ fn flapping_relay_causes_no_event_while_another_is_connected() {
     reader
         .rig
         .device
-        .handle_connection_on(HOME, Connection::Connecting);
+        .handle_connection(HOME, Connection::Connecting);
     let is_change = |effect: &Effect| matches!(effect, Effect::Tell(Event::ConnectionChanged(_)));
     assert!(!reader.read(HOME, LATER).iter().any(is_change));
     for session in [LATER, ON_SERVER] {
@@ -334,7 +337,7 @@ fn own_relay_allows_sending_but_counts_only_once_a_member_is_heard_there() {
         .device
         .handle_hosting(Some(hosting), reader.rig.now_ms);
     for relay in [HOME, SERVER] {
-        reader.rig.device.handle_connection_on(relay, LOST);
+        reader.rig.device.handle_connection(relay, LOST);
     }
     reader.read(own, LATER);
     assert_eq!(reader.state_after(0), InboxState::Offline);
@@ -430,7 +433,9 @@ fn unreachable_retired_relay_is_pushed_to_for_only_30_days() {
     for (since_ms, is_tried) in [(SECOND_MS, true), (RETIRED_RELAY_MS, false)] {
         let Reader { mut rig, author } = with_retired_home(since_ms);
         let member = author.keys().signing.member_id();
-        rig.device.handle_remove(&member, rig.now_ms).unwrap();
+        rig.device
+            .handle_remove(&member, AddedServers::Drop, rig.now_ms)
+            .unwrap();
         rig.drain();
         assert_eq!(rig.device.needs_relay(HOME), is_tried);
     }

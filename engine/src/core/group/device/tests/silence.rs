@@ -5,8 +5,9 @@ use sealpost_protocol::frame::Refusal;
 
 use crate::core::group::contact::{Contact, MemberIssue};
 use crate::core::group::prekeys::Protection;
+use crate::core::group::relays::relay_list::AddedServers;
 use crate::core::group::step::{Change, PushOutcome};
-use crate::core::group::tests::rig::{Mode, Post, Rig, START_MS, pushes};
+use crate::core::group::tests::rig::{Announces, Post, Rig, START_MS, pushes};
 use crate::core::status::Status;
 
 const HOUR_MS: u64 = 3_600_000;
@@ -103,7 +104,7 @@ fn own_absence_or_a_clock_jump_makes_nobody_silent() {
 
 #[test]
 fn older_member_is_silent_only_with_a_full_inbox() {
-    let rig = &mut Post::group_in(&[Mode::Shipped, Mode::OneRelay]).rigs[0];
+    let rig = &mut Post::group_of(&[Announces::Everything, Announces::OneRelay]).rigs[0];
     for (outcome, expected) in [(STORED, 0), (FULL, 1)] {
         send(rig, outcome);
         pass_days(rig, 8, outcome);
@@ -185,7 +186,9 @@ fn leave_skips_a_full_inbox_but_not_an_unavailable_relay() {
 fn leave_waits_a_day_for_a_full_inbox_that_also_lacks_a_removal() {
     let rig = &mut Post::group(3).rigs[0];
     let removed = rig.device.members().remove(0).id;
-    rig.device.handle_remove(&removed, rig.now_ms).unwrap();
+    rig.device
+        .handle_remove(&removed, AddedServers::Drop, rig.now_ms)
+        .unwrap();
     rig.device.handle_leave(rig.now_ms).unwrap();
     for _ in 0..20 {
         pass(rig, HOUR_MS, FULL);
@@ -201,7 +204,9 @@ fn leave_counts_its_day_from_the_full_inbox_and_not_from_the_silence() {
     send(rig, STORED);
     pass_days(rig, 2, STORED);
     let removed = rig.device.members().remove(0).id;
-    rig.device.handle_remove(&removed, rig.now_ms).unwrap();
+    rig.device
+        .handle_remove(&removed, AddedServers::Drop, rig.now_ms)
+        .unwrap();
     rig.device.handle_leave(rig.now_ms).unwrap();
     for _ in 0..20 {
         pass(rig, HOUR_MS, FULL);

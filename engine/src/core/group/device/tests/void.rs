@@ -6,6 +6,7 @@ use sealpost_protocol::envelope::{MessageTag, Sealing, seal};
 
 use crate::core::group::event::Event;
 use crate::core::group::membership::Cohesion;
+use crate::core::group::relays::relay_list::AddedServers;
 use crate::core::group::tests::rig::{Post, Rig, pushes};
 use crate::core::status::{Ending, Status, StatusReason};
 
@@ -22,7 +23,7 @@ fn torn() -> Post {
     let rig = &mut post.rigs[2];
     // The removal is pushed only at the next drain, which the admission's manifest triggers.
     rig.device
-        .handle_remove(&second, rig.now_ms)
+        .handle_remove(&second, AddedServers::Drop, rig.now_ms)
         .expect("a member");
     post.pair(1, 3);
     post.rigs[3].device.handle_confirm_words();

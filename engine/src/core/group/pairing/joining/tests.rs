@@ -1,7 +1,7 @@
 use sealpost_protocol::token::PairingSecret;
 
 use super::*;
-use crate::core::group::tests::rig::{Mode, Rig, START_MS, context, take_writes};
+use crate::core::group::tests::rig::{Rig, START_MS, context, take_writes};
 
 fn token(seed: u64) -> PairingToken {
     let mut inviter = Rig::new(seed, "inviter");
@@ -14,7 +14,7 @@ fn words() -> [String; 4] {
 }
 
 fn started(token: &PairingToken) -> (Context, Joining) {
-    let (mut cx, mut joining) = (context(Mode::Shipped, 1), Joining::default());
+    let (mut cx, mut joining) = (context(1), Joining::default());
     joining.start(&mut cx, token, START_MS).unwrap();
     take_writes(&mut cx);
     (cx, joining)
@@ -56,7 +56,7 @@ fn only_the_refusal_of_this_invitation_withdraws_the_request() {
 
 #[test]
 fn member_cannot_start_a_join() {
-    let (mut cx, mut joining) = (context(Mode::Shipped, 2), Joining::default());
+    let (mut cx, mut joining) = (context(2), Joining::default());
     let started = joining.start(&mut cx, &token(7), START_MS);
     assert_eq!(started, Err(EngineError::AlreadyInGroup));
     assert!(!joining.is_active() && cx.step.is_empty());

@@ -3,7 +3,7 @@ use rand_core::SeedableRng as _;
 
 use super::*;
 use crate::core::group::members::Members;
-use crate::core::group::tests::rig::{Mode, START_MS, context, take_writes};
+use crate::core::group::tests::rig::{START_MS, context, take_writes};
 
 fn rng() -> ChaCha8Rng {
     ChaCha8Rng::seed_from_u64(1)
@@ -17,7 +17,7 @@ fn started(cx: &mut Context) -> Exchanges {
 
 #[test]
 fn each_other_member_gets_a_prekey_that_is_saved_once() {
-    let cx = &mut context(Mode::Shipped, 3);
+    let cx = &mut context(3);
     let mut exchanges = started(cx);
     let others = cx.members.others().map(|member| &member.keys.signing);
     assert!(exchanges.stored.keys().eq(others));
@@ -30,14 +30,8 @@ fn each_other_member_gets_a_prekey_that_is_saved_once() {
 }
 
 #[test]
-fn device_without_the_feature_makes_no_prekey() {
-    let exchanges = started(&mut context(Mode::WithoutPrekeys, 2));
-    assert!(exchanges.stored.is_empty() && exchanges.keyring().is_none());
-}
-
-#[test]
 fn announcement_that_arrives_before_the_own_prekey_is_made_counts_afterwards() {
-    let cx = &mut context(Mode::Shipped, 2);
+    let cx = &mut context(2);
     let member = cx.members.other_keys()[0].signing;
     let theirs = Exchange::new(START_MS, &mut ChaCha8Rng::seed_from_u64(2));
     let mut exchanges = Exchanges::default();
@@ -48,7 +42,7 @@ fn announcement_that_arrives_before_the_own_prekey_is_made_counts_afterwards() {
 
 #[test]
 fn prekey_of_a_device_that_cannot_return_leaves_the_keyring_and_the_store() {
-    let cx = &mut context(Mode::Shipped, 2);
+    let cx = &mut context(2);
     let mut exchanges = started(cx);
     cx.members = Members::default();
     exchanges.follow_members(cx, START_MS, &mut rng());
@@ -62,7 +56,7 @@ fn prekey_of_a_device_that_cannot_return_leaves_the_keyring_and_the_store() {
 
 #[test]
 fn history_offer_is_held_only_for_a_member_that_has_not_announced_itself() {
-    let cx = &mut context(Mode::Shipped, 2);
+    let cx = &mut context(2);
     let member = cx.members.other_keys()[0].signing;
     let mut exchanges = started(cx);
     assert!(!exchanges.hold_offer(cx, &member, 7));

@@ -17,7 +17,6 @@ use sealpost_protocol::wrapper::{Prekey, WHOLE_OVERHEAD_BYTES_MAX, Wrapping};
 use super::Exchanges;
 use crate::core::group::context::Context;
 use crate::core::group::outbox::{Outbox, Ready};
-use crate::core::group::sessions::catch_up::RelaySlot;
 use crate::core::group::step::{OutboxKind, PushId, PushOutcome};
 
 /// The largest envelope whose whole wrapper fits a relay with the default limit.
@@ -121,7 +120,7 @@ impl Exchanges {
 
 /// The last split copy of each lane, by recipient and relay.
 #[derive(Default)]
-pub(super) struct Splits(BTreeMap<(NoisePublic, RelaySlot), (Ready, Split)>);
+pub(super) struct Splits(BTreeMap<(NoisePublic, NoisePublic), (Ready, Split)>);
 
 enum Split {
     /// The copy's next push is a new encapsulation.

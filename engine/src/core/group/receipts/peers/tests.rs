@@ -1,12 +1,12 @@
 use sealpost_protocol::conversation::{Action, Attributes, CounterRange};
 
 use super::*;
-use crate::core::group::tests::rig::{Mode, Rig, START_MS, context, take_writes};
+use crate::core::group::tests::rig::{Rig, START_MS, context, take_writes};
 use crate::core::timing::RECEIPT_DELAY_MS;
 
 /// Returns a device of a group of two, and the other member.
 fn pair() -> (Context, Peers, DeviceKeys) {
-    let cx = context(Mode::Shipped, 2);
+    let cx = context(2);
     let (mut peers, member) = (Peers::default(), cx.members.other_keys()[0]);
     peers.follow_members(&cx.members);
     (cx, peers, member)
@@ -54,7 +54,7 @@ fn serials_count_up_and_defer_receipts_without_a_handler() {
     assert_eq!(peers.next_serial(&cx), Some(Serial::after((4, 9))));
     cx.inbox.set_handler(false);
     assert!(peers.next_serial(&cx).unwrap().defers_receipt);
-    assert_eq!(peers.next_serial(&context(Mode::Shipped, 1)), None);
+    assert_eq!(peers.next_serial(&context(1)), None);
 }
 
 #[test]

@@ -236,9 +236,6 @@ pub enum RelayListError {
     /// The group would be left without a relay.
     #[error("the relay is the last one")]
     LastRelay,
-    /// The engine was opened for a single relay.
-    #[error("several relays are not enabled")]
-    Disabled,
     /// The engine refused the operation, or the group is closed.
     #[error(transparent)]
     Engine(#[from] EngineError),

@@ -1,12 +1,12 @@
 //! The [`Context`] of a device, for the tests of a single part.
 
-use super::{Mode, Post};
+use super::Post;
 use crate::core::group::context::Context;
 use crate::core::group::step::Change;
 
 /// Returns the context of the first of `count` devices, which form a group if there are several.
-pub(in crate::core) fn context(mode: Mode, count: usize) -> Context {
-    let mut post = Post::group_in(&vec![mode; count]);
+pub(in crate::core) fn context(count: usize) -> Context {
+    let mut post = Post::group(count);
     post.rigs.swap_remove(0).device.into_context()
 }
 

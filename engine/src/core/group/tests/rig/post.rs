@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use super::{Mode, Rig, START_MS, words};
+use super::{Announces, Rig, START_MS, words};
 use crate::core::group::event::Event;
 use crate::core::group::prekeys::Protection;
 use crate::core::group::step::{Effect, Push, PushOutcome};
@@ -28,19 +28,20 @@ pub(crate) struct Post {
 impl Post {
     /// Unpaired devices, each with a session up.
     pub(crate) fn new(count: usize) -> Self {
-        Self::new_in(&vec![Mode::Shipped; count])
+        Self::of(&vec![Announces::Everything; count])
     }
 
-    /// Like [`Self::new`], with one device for each of the `modes`.
-    pub(crate) fn new_in(modes: &[Mode]) -> Self {
+    /// Like [`Self::new`], with one device for each of `devices`.
+    pub(crate) fn of(devices: &[Announces]) -> Self {
         let mut post = Self {
             rigs: Vec::new(),
             effects: Vec::new(),
             unacknowledged: BTreeMap::new(),
             last_blob: BLOB_ID_BASE,
         };
-        for (number, mode) in (0..).zip(modes) {
-            let mut rig = Rig::new_in(*mode, number + 1, &format!("device {number}"));
+        for (number, announces) in (0..).zip(devices) {
+            let mut rig = Rig::new(number + 1, &format!("device {number}"));
+            rig.announces = *announces;
             post.effects.push(rig.connect());
             post.rigs.push(rig);
         }
@@ -50,7 +51,7 @@ impl Post {
     /// Devices in one group, admitted one after another by the first. They have exchanged their
     /// announcements and prekeys, their outboxes are empty, and their clocks show [`START_MS`].
     pub(crate) fn group(count: usize) -> Self {
-        let post = Self::group_in(&vec![Mode::Shipped; count]);
+        let post = Self::group_of(&vec![Announces::Everything; count]);
         for rig in &post.rigs {
             let protection = Vec::from_iter(rig.device.protection(rig.now_ms).into_values());
             assert_eq!(protection, vec![Protection::Protected; count - 1]);
@@ -59,13 +60,13 @@ impl Post {
         post
     }
 
-    /// Like [`Self::group`], with one device for each of the `modes`.
-    pub(crate) fn group_in(modes: &[Mode]) -> Self {
-        let mut post = Self::new_in(modes);
+    /// Like [`Self::group`], with one device for each of `devices`.
+    pub(crate) fn group_of(devices: &[Announces]) -> Self {
+        let mut post = Self::of(devices);
         for rig in &mut post.rigs {
             rig.now_ms = START_MS - CONFIRMATION_ROUNDS * RECEIPT_INTERVAL_MS;
         }
-        for joiner in 1..modes.len() {
+        for joiner in 1..devices.len() {
             post.admit(0, joiner);
         }
         post.confirm_copies();
@@ -115,9 +116,14 @@ impl Post {
         }
     }
 
-    /// Restarts a device in the shipped mode, connects it, and runs until all devices are idle.
-    pub(crate) fn restart_as_shipped(&mut self, index: usize) {
-        self.rigs[index].mode = Mode::Shipped;
+    /// Like [`Self::restart`], after [`Rig::upgrade`].
+    pub(crate) fn upgrade(&mut self, index: usize) {
+        self.rigs[index].upgrade();
+        self.restart(index);
+    }
+
+    /// Restarts a device, connects it, and runs until all devices are idle.
+    pub(crate) fn restart(&mut self, index: usize) {
         self.rigs[index].rebuild();
         self.reconnect(index);
         self.run_until_idle(index);
@@ -161,30 +167,33 @@ impl Post {
         rig.device.handle_inbox_drained(rig.session);
     }
 
+    /// Acknowledges a push, and delivers it. Returns its recipient if anything has arrived there.
+    fn deliver(&mut self, from: usize, mut push: Push) -> Option<usize> {
+        let rig = &mut self.rigs[from];
+        rig.device
+            .handle_push_outcome(push.id, PushOutcome::Stored, rig.now_ms, &mut rig.rng);
+        let to = self
+            .rigs
+            .iter()
+            .position(|rig| rig.noise() == push.recipient)?;
+        if let Ok([from, to]) = self.rigs.get_disjoint_mut([from, to]) {
+            push.envelope = to.filter_from(from, push.envelope)?;
+        }
+        let rig = &mut self.rigs[to];
+        self.last_blob += 1;
+        rig.device
+            .handle_deliver(rig.session, self.last_blob, push.envelope.clone());
+        self.unacknowledged.insert(self.last_blob, push);
+        Some(to)
+    }
+
     /// Runs one effect, and returns the devices that now need to be drained.
     fn run_effect(&mut self, index: usize, effect: Effect) -> Vec<usize> {
         match effect {
-            Effect::Push(push) => {
-                let rig = &mut self.rigs[index];
-                rig.device.handle_push_outcome(
-                    push.id,
-                    PushOutcome::Stored,
-                    rig.now_ms,
-                    &mut rig.rng,
-                );
-                let recipient = self
-                    .rigs
-                    .iter()
-                    .position(|rig| rig.noise() == push.recipient);
-                if let Some(recipient) = recipient {
-                    let rig = &mut self.rigs[recipient];
-                    self.last_blob += 1;
-                    rig.device
-                        .handle_deliver(rig.session, self.last_blob, push.envelope.clone());
-                    self.unacknowledged.insert(self.last_blob, push);
-                    return vec![index, recipient];
-                }
-                vec![index]
+            Effect::Push(batch) => {
+                let pushes = batch.pushes.into_iter();
+                let recipients = pushes.filter_map(|push| self.deliver(index, push));
+                std::iter::once(index).chain(recipients).collect()
             }
             Effect::StartHandler { run, .. } => {
                 let rig = &mut self.rigs[index];

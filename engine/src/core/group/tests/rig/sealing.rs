@@ -49,7 +49,7 @@ impl Rig {
     ) -> Vec<u8> {
         let envelope = self.envelope_from(author, MessageTag::Sync, sequence, timestamp_ms, body);
         let (author, recipient) = (author.keys().signing, self.noise());
-        let prekey = self.store.roster.prekeys[&author].current.secret.public();
+        let prekey = self.store.prekeys[&author].current.secret.public();
         let mut wrapping = Wrapping::new(prekey, &recipient, &author, &mut self.rng).unwrap();
         wrapping.wrap(&envelope).unwrap().whole()
     }

@@ -6,7 +6,7 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::key::{DeviceSecrets, NoisePublic};
 use sealpost_protocol::name::DeviceName;
 
-use super::{Mode, Store};
+use super::{Announces, Store};
 use crate::core::group::device::{Device, Settings};
 use crate::core::group::issue::DeliveryIssue;
 use crate::core::group::sessions::catch_up::Receiving;
@@ -27,8 +27,8 @@ pub(crate) struct Rig {
     pub(crate) now_ms: u64,
     pub(crate) rng: ChaCha8Rng,
     pub(crate) session: SessionId,
-    /// The mode, the settings and the configured relay take effect at the next restart.
-    pub(crate) mode: Mode,
+    pub(crate) announces: Announces,
+    /// The settings and the configured relay take effect at the next restart.
     pub(crate) settings: Settings,
     pub(crate) home: RelayAddress,
     last_blob: u64,
@@ -36,37 +36,35 @@ pub(crate) struct Rig {
 
 impl Rig {
     pub(crate) fn new(seed: u64, name: &str) -> Self {
-        Self::new_in(Mode::Shipped, seed, name)
-    }
-
-    pub(crate) fn new_in(mode: Mode, seed: u64, name: &str) -> Self {
         let mut rng = ChaCha8Rng::seed_from_u64(seed);
         let secrets = DeviceSecrets::generate(&mut rng);
         let name = DeviceName::clean(name, &secrets.keys().signing);
-        Self::with_store_in(mode, seed, Store::new(secrets, name))
+        Self::with_store(seed, Store::new(secrets, name))
     }
 
     /// Restores a device from an existing store.
     pub(crate) fn with_store(seed: u64, store: Store) -> Self {
-        Self::with_store_in(Mode::Shipped, seed, store)
-    }
-
-    pub(crate) fn with_store_in(mode: Mode, seed: u64, store: Store) -> Self {
         let settings = Settings::default();
         let mut rig = Self {
-            device: mode.restore(&store, settings, START_MS),
+            device: restore(&store, settings, START_MS),
             store,
             now_ms: START_MS,
             rng: ChaCha8Rng::seed_from_u64(seed),
             session: SessionId(0),
-            mode,
+            announces: Announces::Everything,
             settings,
             home: RelayAddress::new(HOME, "home.example", 1, 2).unwrap(),
             last_blob: 0,
         };
-        mode.set_up(&mut rig.device, &rig.home);
+        rig.set_up();
         rig.advance(0);
         rig
+    }
+
+    /// Makes the calls with which the actor starts a device that receives on demand.
+    fn set_up(&mut self) {
+        self.device.handle_home(Some(&self.home));
+        self.device.handle_receiving(Receiving::OnDemand);
     }
 
     pub(crate) fn noise(&self) -> NoisePublic {
@@ -75,22 +73,14 @@ impl Rig {
 
     /// Drains without committing. Like the actor, the shell then turns on batches for each
     /// connected relay that has a backlog.
-    pub(crate) fn take_batched_step(&mut self) -> Step {
+    pub(crate) fn take_step(&mut self) -> Step {
         let device = &mut self.device;
         let step = device.drain(self.now_ms, &mut self.rng, &self.store);
-        for relay in Vec::from_iter(device.session_routes().iter().map(|route| route.key)) {
-            if device.is_connected_to(Some(relay)) && device.has_backlog(relay) {
+        for relay in Vec::from_iter(device.relay_routes().iter().map(|route| route.key)) {
+            if device.is_connected_to(relay) && device.has_backlog(relay) {
                 device.handle_batch_support(relay, true);
             }
         }
-        step
-    }
-
-    /// Drains without committing, and moves the pushes of all batches to the end of the effects.
-    pub(crate) fn take_step(&mut self) -> Step {
-        let mut step = self.take_batched_step();
-        let pushes = step.batches.drain(..).flat_map(|batch| batch.pushes);
-        step.effects.extend(pushes.map(Effect::Push));
         step
     }
 
@@ -103,13 +93,13 @@ impl Rig {
 
     /// Drops the machine and builds it from the store. Its first step is left to be drained.
     pub(crate) fn rebuild(&mut self) {
-        self.device = self.mode.restore(&self.store, self.settings, self.now_ms);
-        self.mode.set_up(&mut self.device, &self.home);
+        self.device = restore(&self.store, self.settings, self.now_ms);
+        self.set_up();
     }
 
     /// Replaces the machine as the actor does after a failed commit.
     pub(crate) fn recover(&mut self) {
-        let mut device = self.mode.restore(&self.store, self.settings, self.now_ms);
+        let mut device = restore(&self.store, self.settings, self.now_ms);
         device.take_over(&mut self.device);
         self.device = device;
     }
@@ -130,16 +120,15 @@ impl Rig {
     /// Sets a handler, and asks a device that receives on demand to keep receiving.
     pub(crate) fn listen(&mut self) {
         self.device.handle_handler_set(true);
-        if self.mode >= Mode::WithoutPrekeys {
-            self.device.handle_receiving(Receiving::Always);
-        }
+        self.device.handle_receiving(Receiving::Always);
     }
 
     /// Starts a Receive Session on home, whose inbox has yet to be read.
     pub(crate) fn start_session(&mut self) {
         self.listen();
         self.session = SessionId(self.session.0 + 1);
-        self.device.handle_session_started(self.session);
+        self.device
+            .handle_session_started(*self.home.public_key(), self.session);
     }
 
     /// Starts a Receive Session on home that finds the inbox empty.
@@ -199,6 +188,11 @@ impl Rig {
     }
 }
 
+fn restore(store: &Store, settings: Settings, now_ms: u64) -> Device {
+    let device = Device::restore(store.snapshot(), settings, now_ms);
+    device.expect("a store is consistent after every commit")
+}
+
 /// Fixed pairing words, which stand in for the slow key derivation.
 pub(crate) fn words() -> [String; 4] {
     ["one", "two", "three", "four"].map(str::to_owned)
@@ -209,9 +203,10 @@ pub(crate) fn pushes(effects: &[Effect]) -> Vec<&Push> {
     effects
         .iter()
         .filter_map(|effect| match effect {
-            Effect::Push(push) => Some(push),
+            Effect::Push(batch) => Some(&batch.pushes),
             _ => None,
         })
+        .flatten()
         .collect()
 }
 

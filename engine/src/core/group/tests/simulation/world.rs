@@ -12,8 +12,9 @@ use super::relay::Relay;
 use crate::core::group::issue::{DeliveryIssue, HandlerError};
 use crate::core::group::message::DeliveryState;
 use crate::core::group::prekeys::Protection;
+use crate::core::group::relays::relay_list::AddedServers;
 use crate::core::group::step::{Effect, HandlerRun, Push, PushOutcome, WordsTarget};
-use crate::core::group::tests::rig::{Mode, Post, Rig, Store, words};
+use crate::core::group::tests::rig::{Post, Rig, Store, words};
 use crate::core::status::{Connection, Status};
 
 /// The probability of each fault, in parts per thousand.
@@ -95,38 +96,26 @@ pub(super) struct World {
 
 /// Returns the stores of a paired group. They are cached, as pairing is slower than a whole
 /// history.
-fn group(mode: Mode, members: usize) -> Vec<Store> {
-    static GROUPS: Mutex<BTreeMap<(Mode, usize), Vec<Store>>> = Mutex::new(BTreeMap::new());
+fn group(members: usize) -> Vec<Store> {
+    static GROUPS: Mutex<BTreeMap<usize, Vec<Store>>> = Mutex::new(BTreeMap::new());
     let mut groups = GROUPS.lock().unwrap();
-    let stores = groups.entry((mode, members)).or_insert_with(|| {
-        let post = Post::group_in(&vec![mode; members]);
+    let stores = groups.entry(members).or_insert_with(|| {
+        let post = Post::group(members);
         post.rigs.into_iter().map(|rig| rig.store).collect()
     });
     stores.clone()
 }
 
 impl World {
-    pub(super) fn new(
-        mode: Mode,
-        seed: u64,
-        members: usize,
-        newcomers: usize,
-        faults: Faults,
-    ) -> Self {
-        let mut nodes: Vec<Node> = group(mode, members)
+    pub(super) fn new(seed: u64, members: usize, newcomers: usize, faults: Faults) -> Self {
+        let mut nodes: Vec<Node> = group(members)
             .into_iter()
             .zip(1..)
-            .map(|(store, number)| {
-                Node::new(Rig::with_store_in(mode, seed ^ (number << 40), store))
-            })
+            .map(|(store, number)| Node::new(Rig::with_store(seed ^ (number << 40), store)))
             .collect();
         for number in 0..newcomers {
             let number = u64::try_from(number).expect("a small number");
-            nodes.push(Node::new(Rig::new_in(
-                mode,
-                seed ^ (number + 1) << 50,
-                "newcomer",
-            )));
+            nodes.push(Node::new(Rig::new(seed ^ (number + 1) << 50, "newcomer")));
         }
         let mut world = Self {
             nodes,
@@ -178,7 +167,10 @@ impl World {
             let rig = &mut self.nodes[index].rig;
             match departure {
                 Departure::Leave => rig.device.handle_leave(rig.now_ms),
-                Departure::Remove => rig.device.handle_remove(&target, rig.now_ms),
+                Departure::Remove => {
+                    rig.device
+                        .handle_remove(&target, AddedServers::Drop, rig.now_ms)
+                }
                 Departure::Destroy => rig.device.handle_destroy(rig.now_ms),
             }
             .expect("it may");
@@ -228,10 +220,8 @@ impl World {
             }
             assert_eq!(node.rig.device.status(), Status::Member);
             assert_eq!(node.rig.device.members().len(), self.remaining() - 1);
-            if node.rig.mode == Mode::Shipped {
-                for protection in node.rig.device.protection(node.rig.now_ms).into_values() {
-                    assert_eq!(protection, Protection::Protected);
-                }
+            for protection in node.rig.device.protection(node.rig.now_ms).into_values() {
+                assert_eq!(protection, Protection::Protected);
             }
             for state in states {
                 let is_withdrawn = *state == DeliveryState::Withdrawn && self.departed.is_some();
@@ -485,7 +475,7 @@ impl World {
 
     /// Drains a device, commits and runs the effects. It may crash before the commit or any effect.
     fn step(&mut self, index: usize) {
-        let step = self.nodes[index].rig.take_batched_step();
+        let step = self.nodes[index].rig.take_step();
         if self.is_logged {
             self.log.push(format!("{index} {step:?}"));
         }
@@ -500,13 +490,6 @@ impl World {
                 return;
             }
             self.act(index, effect);
-        }
-        for batch in step.batches {
-            if self.hits(self.faults.crash / 2) {
-                self.crash(index);
-                return;
-            }
-            self.nodes[index].in_flight.push(batch.pushes);
         }
     }
 
@@ -534,7 +517,7 @@ impl World {
         let is_lost = self.hits(self.faults.lose);
         let node = &mut self.nodes[index];
         match effect {
-            Effect::Push(push) => node.in_flight.push(vec![push]),
+            Effect::Push(batch) => node.in_flight.push(batch.pushes),
             Effect::Acknowledge { session, blob } => {
                 if node.is_up && session == node.rig.session && !is_lost {
                     self.relay.delete(&node.rig.noise(), blob);

@@ -14,7 +14,8 @@ use crate::core::group::contact::MemberIssue;
 use crate::core::group::conversation::Receipts;
 use crate::core::group::issue::{DeliveryIssue, SendFailure};
 use crate::core::group::message::{DeliveryState, MessageHandle};
-use crate::core::group::tests::rig::{Mode, Post};
+use crate::core::group::relays::relay_list::AddedServers;
+use crate::core::group::tests::rig::{Announces, Post};
 use crate::core::timing::RESENDS_AT_ONCE_MAX;
 
 const DAY_MS: u64 = 86_400_000;
@@ -151,7 +152,8 @@ fn replayed_blobs_name_no_clock_and_cause_no_loop() {
 
 #[test]
 fn text_is_not_shown_again_after_a_clock_jump_has_purged_its_record() {
-    let mut network = Network::in_modes([Mode::WithoutPrekeys; 2]);
+    let mut network = Network::new();
+    network.forget_prekey(0);
     let id = write(&mut network, 0, "one");
     network.run(5);
     let old = network.recorded.clone();
@@ -241,7 +243,7 @@ fn text_that_a_clock_jump_expires_is_resent_unasked() {
 #[test]
 fn member_that_announces_itself_after_more_than_30_days_gets_what_it_missed() {
     let mut network = Network::new();
-    network.rigs = Post::group_in(&[Mode::Shipped, Mode::WithoutRoster]).rigs;
+    network.rigs = Post::group_of(&[Announces::Everything, Announces::Nothing]).rigs;
     network.restart(0);
     network.restart(1);
     set_all(&mut network, Behaviour::Discards);
@@ -249,11 +251,11 @@ fn member_that_announces_itself_after_more_than_30_days_gets_what_it_missed() {
     lose_a_month(&mut network);
     set_all(&mut network, Behaviour::Discards);
     write(&mut network, 0, "not kept");
-    assert!(is_on_relay(&network, &early), "it may run release 0.1");
+    assert!(is_on_relay(&network, &early), "it may confirm nothing");
 
     set_all(&mut network, Behaviour::Works);
-    network.rigs[1].mode = Mode::Shipped;
-    network.rigs[1].store.roster.conversation.options.receipts = Receipts::Off;
+    network.rigs[1].upgrade();
+    network.rigs[1].store.conversation.options.receipts = Receipts::Off;
     network.restart(1);
     network.run(20);
     assert_eq!(received(&network), ["kept", "not kept"]);
@@ -284,7 +286,7 @@ fn removal_and_text_that_share_a_number_both_take_effect_in_either_order() {
         let now_ms = author.now_ms;
         author
             .device
-            .handle_remove(&removed.device.me().id, now_ms)
+            .handle_remove(&removed.device.me().id, AddedServers::Drop, now_ms)
             .unwrap();
         let manifest = author.device.cx.members.membership().unwrap().current();
         let mut bodies = [
@@ -383,7 +385,8 @@ fn refused_text_raises_an_issue_if_the_correction_ends_its_timer() {
 
 #[test]
 fn replay_releases_no_resends() {
-    let mut network = Network::in_modes([Mode::WithoutPrekeys; 2]);
+    let mut network = Network::new();
+    network.forget_prekey(1);
     write(&mut network, 1, "old");
     let old = network.recorded.clone();
     network.run(5);

@@ -8,7 +8,7 @@ use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::message_id::MessageId;
 
 use crate::core::group::step::{Effect, Push, PushId, PushOutcome, SessionId};
-use crate::core::group::tests::rig::{HOME, Mode, Post, Rig, SECOND_MS};
+use crate::core::group::tests::rig::{Announces, HOME, Post, Rig, SECOND_MS};
 
 const TICK_MS: u64 = 100;
 
@@ -62,13 +62,13 @@ fn session(relay: usize) -> SessionId {
 
 impl Network {
     pub(super) fn new() -> Self {
-        Self::in_modes([Mode::Shipped; 2])
+        Self::with_second(Announces::Everything)
     }
 
     /// Builds an idle group whose servers the second device has added, unless it is old.
-    pub(super) fn in_modes(modes: [Mode; 2]) -> Self {
+    pub(super) fn with_second(announces: Announces) -> Self {
         let mut network = Self {
-            rigs: Post::group_in(&modes).rigs,
+            rigs: Post::group_of(&[Announces::Everything, announces]).rigs,
             relays: Default::default(),
             blobs_per_tick: usize::MAX,
             sent: Vec::new(),
@@ -78,7 +78,7 @@ impl Network {
         network.restart(0);
         network.restart(1);
         network.run(5);
-        let rig = &mut network.rigs[usize::from(modes[1] >= Mode::WithoutPrekeys)];
+        let rig = &mut network.rigs[usize::from(announces == Announces::Everything)];
         for relay in [0, 1] {
             rig.device
                 .handle_add_server(address(relay), None, rig.now_ms)
@@ -101,6 +101,14 @@ impl Network {
         rig.rebuild();
         rig.listen();
         self.run_steps(index);
+    }
+
+    /// Restarts a device without the other's prekey, so that it wraps nothing until that is repeated.
+    pub(super) fn forget_prekey(&mut self, index: usize) {
+        for exchange in self.rigs[index].store.prekeys.values_mut() {
+            exchange.theirs = None;
+        }
+        self.restart(index);
     }
 
     /// Sends a message from the first device.
@@ -158,7 +166,7 @@ impl Network {
             for (relay, state) in self.relays.iter().enumerate() {
                 if rig.device.listens_on(key(relay)) && !rig.device.cx.inbox.is_up(session(relay)) {
                     rig.device
-                        .handle_session_started_on(key(relay), session(relay));
+                        .handle_session_started(key(relay), session(relay));
                 }
                 let is_read = match state.behaviour {
                     Behaviour::Works => state.inboxes[index].is_empty(),
@@ -169,23 +177,20 @@ impl Network {
                     rig.device.handle_inbox_drained(session(relay));
                 }
             }
-            let step = rig.take_batched_step();
+            let step = rig.take_step();
             if step.is_empty() {
                 return;
             }
             rig.store.commit(step.changes);
             for effect in step.effects {
                 match effect {
-                    Effect::Push(push) => self.push(index, key(2), vec![push]),
+                    Effect::Push(batch) => self.push(index, batch.relay, batch.pushes),
                     Effect::StartHandler { run, .. } => {
                         let rig = &mut self.rigs[index];
                         rig.device.handle_handler_outcome(run, Ok(()), rig.now_ms);
                     }
                     _ => {}
                 }
-            }
-            for batch in step.batches {
-                self.push(index, batch.relay, batch.pushes);
             }
         }
     }
@@ -195,7 +200,7 @@ impl Network {
         if from == 0 && pushes[0].id != PushId::UNTRACKED {
             relay.batches.push(pushes.len());
         }
-        let rig = &mut self.rigs[from];
+        let [rig, other] = self.rigs.get_disjoint_mut([from, 1 - from]).unwrap();
         let mut has_refused = false;
         for push in pushes {
             let outcome = match relay.behaviour {
@@ -211,7 +216,7 @@ impl Network {
                 Behaviour::Discards => PushOutcome::Stored,
                 Behaviour::Works | Behaviour::Withholds => {
                     self.recorded.push(push.envelope.clone());
-                    relay.inboxes[1 - from].push_back(push.envelope);
+                    relay.inboxes[1 - from].extend(other.filter_from(rig, push.envelope));
                     PushOutcome::Stored
                 }
             };

@@ -7,7 +7,8 @@ use super::network::{Behaviour, Network, key};
 use crate::core::group::device::tests::conversing::offer;
 use crate::core::group::device::tests::pairing::confirm_words;
 use crate::core::group::prekeys::Protection;
-use crate::core::group::tests::rig::{Mode, Post};
+use crate::core::group::relays::relay_list::AddedServers;
+use crate::core::group::tests::rig::{Announces, Post};
 
 const HOUR_MS: u64 = 3_600_000;
 
@@ -53,15 +54,13 @@ fn assert_done(network: &mut Network) {
 }
 
 #[test]
-fn group_without_prekeys_is_protected_once_both_members_have_asked_for_them() {
-    let mut network = Network::in_modes([Mode::WithoutPrekeys; 2]);
-    assert_eq!(protection(&network, 0), Protection::Off);
-    for (index, expected) in [(0, Protection::TooOld), (1, Protection::Protected)] {
-        network.rigs[index].device.enable_prekeys();
-        network.run(10);
-        assert_eq!(protection(&network, 0), expected);
-    }
-    // These restarts don't ask for prekeys again.
+fn member_without_prekeys_is_protected_once_it_announces_one() {
+    let mut network = Network::with_second(Announces::OneRelay);
+    assert_eq!(protection(&network, 0), Protection::TooOld);
+    network.rigs[1].upgrade();
+    network.restart(1);
+    network.run(20);
+    assert_eq!(protection(&network, 0), Protection::Protected);
     network.restart(0);
     network.restart(1);
     send_and_rotate(&mut network);
@@ -102,10 +101,13 @@ fn rotation_does_not_make_the_author_push_a_backlog_again() {
 fn either_side_recovers_from_a_restore_and_keeps_the_order() {
     for restored in [0, 1] {
         let mut network = protected();
-        let saved = network.rigs[restored].store.roster.clone();
+        let saved = network.rigs[restored].store.snapshot();
         send_and_rotate(&mut network);
         send_and_rotate(&mut network);
-        network.rigs[restored].store.roster = saved;
+        let rows = &mut *network.rigs[restored].store;
+        (rows.pins, rows.prekeys, rows.marks) = (saved.pins, saved.prekeys, saved.marks);
+        (rows.conversation, rows.relays, rows.repair) =
+            (saved.conversation, saved.relays, saved.repair);
         network.restart(restored);
         for _ in 0..10 {
             network.send();
@@ -133,7 +135,7 @@ fn expired_announcement_is_repeated_after_the_next_message() {
     super::set_all(&mut network, Behaviour::Works);
     network.restart(1);
     let store = &network.rigs[1].store;
-    let (_, exchange) = store.roster.prekeys.first_key_value().unwrap();
+    let (_, exchange) = store.prekeys.first_key_value().unwrap();
     assert!(!store.bodies.contains_key(&exchange.announcement));
     network.send();
     network.run(10);
@@ -161,16 +163,18 @@ fn full_bodies_pass_every_limit_although_the_recipient_restarts_between_their_pa
 #[test]
 fn removal_needs_no_prekey_and_erases_all() {
     let mut network = protected();
-    network.rigs[1].store.roster.prekeys.clear();
+    network.rigs[1].store.prekeys.clear();
     network.restart(1);
     network.send();
     network.run_steps(0);
     let (removed, rig) = (network.rigs[1].device.me().id, &mut network.rigs[0]);
-    rig.device.handle_remove(&removed, rig.now_ms).unwrap();
+    rig.device
+        .handle_remove(&removed, AddedServers::Drop, rig.now_ms)
+        .unwrap();
     network.run(10);
     for rig in &network.rigs {
         assert!(rig.device.members().is_empty());
-        assert!(rig.store.roster.prekeys.is_empty() && rig.device.keyring().is_none());
+        assert!(rig.store.prekeys.is_empty() && rig.device.keyring().is_none());
     }
 }
 

@@ -9,6 +9,7 @@ use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::limit::RELAY_LIFE_MS_MAX;
 
 use crate::core::group::device::Device;
+use crate::core::group::relays::relay_list::AddedServers;
 use crate::core::group::step::{Effect, Push, PushOutcome};
 use crate::core::group::tests::rig::{Post, Rig, SECOND_MS, Store, words};
 
@@ -56,7 +57,9 @@ impl Household {
     pub(super) fn remove(&mut self, remover: usize, removed: usize) {
         self.switch_off(removed);
         let id = self.rigs[removed].device.me().id;
-        self.act(remover, |device, now| device.handle_remove(&id, now));
+        self.act(remover, |device, now| {
+            device.handle_remove(&id, AddedServers::Drop, now)
+        });
     }
 
     /// Adds a device to the group, and returns its index.
@@ -153,14 +156,22 @@ impl Household {
         let (device, now_ms, is_busy) = (&mut rig.device, rig.now_ms, !effects.is_empty());
         for effect in effects {
             match effect {
-                Effect::Push(push) if self.full.contains(&push.recipient) => {
-                    let refusal = PushOutcome::Refused(Refusal::InboxFull);
-                    device.handle_push_outcome(push.id, refusal, now_ms, &mut rig.rng);
-                }
-                Effect::Push(push) => {
-                    device.handle_push_outcome(push.id, PushOutcome::Stored, now_ms, &mut rig.rng);
-                    self.blobs.push((now_ms, push));
-                    self.pushes += 1;
+                Effect::Push(batch) => {
+                    for push in batch.pushes {
+                        if self.full.contains(&push.recipient) {
+                            let refusal = PushOutcome::Refused(Refusal::InboxFull);
+                            device.handle_push_outcome(push.id, refusal, now_ms, &mut rig.rng);
+                            continue;
+                        }
+                        device.handle_push_outcome(
+                            push.id,
+                            PushOutcome::Stored,
+                            now_ms,
+                            &mut rig.rng,
+                        );
+                        self.blobs.push((now_ms, push));
+                        self.pushes += 1;
+                    }
                 }
                 Effect::StartHandler { run, .. } => {
                     device.handle_handler_outcome(run, Ok(()), now_ms)
