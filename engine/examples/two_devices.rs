@@ -7,17 +7,14 @@
 
 use std::path::Path;
 use std::sync::Arc;
-use std::time::Duration;
 
 use sealpost_engine::clock::SystemClock;
 use sealpost_engine::core::issue::HandlerError;
 use sealpost_engine::core::namespace::Namespace;
-use sealpost_engine::core::status::Status;
 use sealpost_engine::keys::KeyFileStore;
 use sealpost_engine::profile::Profile;
 use sealpost_engine::{Engine, OpenOptions};
 use sealpost_protocol::address::RelayAddress;
-use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::token::PairingToken;
 use sealpost_relay::{Config, Options, Relay, key_file};
 use tokio::sync::mpsc;
@@ -50,8 +47,6 @@ async fn main() -> Result<()> {
 }
 
 async fn start_relay(folder: &Path) -> Result<Relay> {
-    // SQLCipher must be initialised before the relay opens its own SQLite database.
-    sealpost_engine::settle_cipher();
     let config = Config {
         store_path: folder.join("relay.db"),
         listen_receive: "127.0.0.1:0".parse()?,
@@ -66,12 +61,7 @@ async fn start_relay(folder: &Path) -> Result<Relay> {
 
 async fn open(folder: &Path, name: &str, relay: &RelayAddress) -> Result<(Profile, Engine)> {
     let profile = Profile::open(folder, name)?;
-    let key_path = profile.key_file_path();
-    let key_store = if key_path.exists() {
-        KeyFileStore::open(&key_path)?
-    } else {
-        KeyFileStore::create(&key_path)?
-    };
+    let key_store = KeyFileStore::open_or_create(&profile.key_file_path())?;
     let options = OpenOptions {
         directory: profile.directory().to_owned(),
         profile_id: profile.id(),
@@ -82,7 +72,7 @@ async fn open(folder: &Path, name: &str, relay: &RelayAddress) -> Result<(Profil
         clock: Arc::new(SystemClock),
         max_payload_bytes: None,
     };
-    Ok((profile, Engine::builder(options).open().await?))
+    Ok((profile, Engine::open(options).await?))
 }
 
 fn receive(engine: &Engine) -> Result<mpsc::Receiver<String>> {
@@ -90,7 +80,7 @@ fn receive(engine: &Engine) -> Result<mpsc::Receiver<String>> {
     engine.on_message(move |message| {
         let sender = sender.clone();
         Box::pin(async move {
-            let BodyKind::Text(text) = Body::decode(&message.body).kind else {
+            let Some(text) = message.text() else {
                 return Ok(());
             };
             let line = format!("{}: {text}", message.from.name.as_str());
@@ -105,9 +95,8 @@ async fn pair(inviter: &Engine, joiner: &Engine) -> Result<()> {
     let token = inviter.start_pairing().await?.to_text();
     joiner.join(PairingToken::parse(&token)?).await?;
 
-    let request = wait_for(async || inviter.pairing().window?.requests.pop()).await?;
-    let words = wait_for(async || joiner.pairing().join?.words).await?;
-    if request.words != words {
+    let request = inviter.wait_for_join_request().await?;
+    if request.words != joiner.wait_for_words().await? {
         inviter.dismiss(request.id).await?;
         joiner.refuse_words().await?;
         return Err("the pairing words differ".into());
@@ -115,27 +104,13 @@ async fn pair(inviter: &Engine, joiner: &Engine) -> Result<()> {
 
     inviter.admit(request.id).await?;
     joiner.confirm_words().await?;
-    wait_for(async || (joiner.status() == Status::Member).then_some(())).await
-}
-
-/// Polls until `check` returns a value, for at most 30 seconds.
-async fn wait_for<T>(check: impl AsyncFn() -> Option<T>) -> Result<T> {
-    for _ in 0..600 {
-        if let Some(value) = check().await {
-            return Ok(value);
-        }
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
-    Err("timed out".into())
+    Ok(joiner.wait_for_admission().await?)
 }
 
 async fn send_and_confirm(engine: &Engine, text: &str) -> Result<()> {
     let id = engine.write_text(text).await?;
-    let message = engine.message(id).await?.ok_or("the message was deleted")?;
-    wait_for(async || {
-        let details = engine.details(vec![message.position]).await.ok()?;
-        let receipts = &details.get(&message.position)?.receipts;
-        (receipts.len() == message.deliveries.len()).then_some(())
-    })
-    .await
+    if !engine.wait_for_receipts(id).await? {
+        return Err("the text can't be delivered".into());
+    }
+    Ok(())
 }

@@ -8,7 +8,7 @@
 //! | To | Use |
 //! |---|---|
 //! | keep a device's data and keys | [`profile::Profile`], and a store from [`keys`] |
-//! | open a group | [`Engine::builder`] with [`OpenOptions`] |
+//! | open a group | [`Engine::open`] with [`OpenOptions`] |
 //! | receive | [`Engine::on_message`], which pairing and sending need too |
 //! | pair two devices | [`Engine::start_pairing`], [`Engine::join`], [`Engine::admit`] |
 //! | send a text; read the history | [`Engine::write_text`]; [`Engine::messages_after`] |
@@ -18,7 +18,7 @@
 //! use sealpost_engine::{Engine, OpenOptions};
 //!
 //! async fn greet(options: OpenOptions) -> Result<(), Box<dyn std::error::Error>> {
-//!     let engine = Engine::builder(options).open().await?;
+//!     let engine = Engine::open(options).await?;
 //!     engine.on_message(|message| {
 //!         println!("a message from {}", message.from.name.as_str());
 //!         Box::pin(async { Ok(()) })

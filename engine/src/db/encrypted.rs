@@ -32,8 +32,8 @@ const WAL_BYTES_MAX: i64 = 4 * 1024 * 1024;
 /// Initializes SQLCipher, once per process. SQLCipher finishes its setup after SQLite reports being
 /// initialized, so threads that race to open the first databases could otherwise find no cipher.
 ///
-/// Every store of this crate calls this before it opens. If your program has another user of
-/// SQLite, such as an embedded relay, call this before starting it.
+/// Every store of this crate calls this before it opens. A program needs it only if it opens its
+/// first group while another thread may be making the process's first use of SQLite.
 pub fn settle_cipher() {
     static INITIALIZED: Once = Once::new();
     INITIALIZED.call_once(|| {

@@ -500,7 +500,7 @@ impl Actor {
 
     /// Counts a write as a step, and postpones idle maintenance.
     fn note_rows(&mut self) {
-        self.shared.tasks.note_step();
+        self.shared.note_change();
         self.tidy_at = Instant::now().checked_add(TIDY_AFTER);
     }
 
@@ -531,7 +531,7 @@ impl Actor {
         let written: Vec<DeliveryIssue> =
             step.changes.into_iter().filter_map(written_issue).collect();
         if !step.effects.is_empty() {
-            self.shared.tasks.note_step();
+            self.shared.note_change();
         }
         let mut has_stored_issue = false;
         for effect in step.effects {
@@ -676,6 +676,7 @@ impl Actor {
                 let has_handler = self.shared.handler().is_some();
                 self.group.device.handle_handler_set(has_handler);
                 self.publish_view();
+                self.shared.note_change();
                 // The rebuild ended the sessions and may have changed the pairing state. The new
                 // state machine emits no events for that.
                 let connection = self.group.device.connection();

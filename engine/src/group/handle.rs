@@ -48,6 +48,7 @@ pub(crate) mod roll_call;
 mod roster;
 mod search;
 pub(crate) mod text;
+mod waiting;
 
 /// The versions of this crate and of its two protocols, which are numbered independently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -249,7 +250,7 @@ impl Engine {
     }
 
     /// Opens a pairing window, during which other devices can ask to join, and returns the token
-    /// that they pass to [`Self::join`]. Each request arrives as [`Event::JoinRequested`].
+    /// that they pass to [`Self::join`]. [`Self::wait_for_join_request`] returns a request.
     ///
     /// The window replaces any open one. It has no timeout: [`Self::admit`] or
     /// [`Self::cancel_pairing`] closes it.
@@ -314,8 +315,8 @@ impl Engine {
     }
 
     /// Asks to join the group of the device that created `token`, and returns once the request is
-    /// queued. Show the user the words from [`Self::pairing`], then call [`Self::confirm_words`].
-    /// The status becomes [`Status::Member`] after the other device accepts.
+    /// queued. Show the user the words from [`Self::wait_for_words`], then call
+    /// [`Self::confirm_words`]. The status becomes [`Status::Member`] after the other device accepts.
     ///
     /// # Errors
     ///

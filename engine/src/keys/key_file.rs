@@ -119,6 +119,18 @@ impl KeyFileStore {
         let file = Mutex::new(ItemFile::open(path, None)?);
         Ok(Self { file })
     }
+
+    /// Opens a key file, or makes an empty one if there is none.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::open`].
+    pub fn open_or_create(path: &Path) -> Result<Self, KeyStoreError> {
+        match Self::create(path) {
+            Err(KeyStoreError::AlreadyThere) => Self::open(path),
+            created => created,
+        }
+    }
 }
 
 impl KeyStore for PassphraseFileStore {
@@ -409,6 +421,19 @@ mod tests {
 
     fn item(text: &str) -> KeyItem {
         KeyItem::from_bytes(text.as_bytes().to_vec())
+    }
+
+    #[test]
+    fn open_or_create_keeps_an_existing_file_even_if_it_is_damaged() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("keys");
+        let store = KeyFileStore::open_or_create(&path).unwrap();
+        store.save(&name("a"), &item("one")).unwrap();
+        let store = KeyFileStore::open_or_create(&path).unwrap();
+        assert!(store.load(&name("a")).unwrap().is_some());
+        fs::write(&path, b"damaged").unwrap();
+        let refused = KeyFileStore::open_or_create(&path).err();
+        assert_eq!(refused, Some(KeyStoreError::Damaged));
     }
 
     #[test]

@@ -2,6 +2,7 @@
 //!
 //! Message bodies never appear in `Debug` output.
 
+use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::key::MemberId;
 use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
@@ -26,6 +27,17 @@ pub struct Message {
 }
 
 redacted_debug!(Message(..));
+
+impl Message {
+    /// Returns the message's text, or `None` for any other kind of body, such as a file offer.
+    #[must_use]
+    pub fn text(&self) -> Option<String> {
+        match Body::decode(&self.body).kind {
+            BodyKind::Text(text) => Some(text),
+            _ => None,
+        }
+    }
+}
 
 /// A new row of the message history. The store gives it its position.
 #[derive(Clone, PartialEq, Eq)]

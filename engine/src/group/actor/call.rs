@@ -128,6 +128,8 @@ pub(crate) struct Shared {
     route: watch::Sender<Routes>,
     relay_state: watch::Sender<RelayState>,
     group_relays: watch::Sender<GroupRelays>,
+    /// Notifies the callers that wait for a change of the view or the store.
+    changes: watch::Sender<()>,
     handler: Mutex<Option<MessageHandler>>,
     is_closed: AtomicBool,
     pub(super) notices: Notices,
@@ -146,6 +148,7 @@ impl Shared {
             view: Mutex::new(Arc::new(view)),
             relay_state: watch::Sender::default(),
             group_relays: watch::Sender::default(),
+            changes: watch::Sender::default(),
             handler: Mutex::new(None),
             is_closed: AtomicBool::new(false),
             notices,
@@ -180,11 +183,18 @@ impl Shared {
         publish(&self.relay_state, device.relay_state());
     }
 
+    /// Counts a step that has changed the view or the store, and wakes those that wait for one.
+    pub(super) fn note_change(&self) {
+        self.tasks.note_step();
+        self.changes.send_replace(());
+    }
+
     /// Marks the group as closed, drops the message handler and stops the listener thread.
     pub(super) fn end(&self) {
         self.is_closed.store(true, Ordering::SeqCst);
         drop(lock(&self.handler).take());
         self.notices.close();
+        self.changes.send_replace(());
     }
 
     fn is_closed(&self) -> bool {
@@ -238,6 +248,15 @@ impl ActorHandle {
     /// Returns the group's state as of the last commit, without waiting for the actor.
     pub(crate) fn view(&self) -> Arc<View> {
         Arc::clone(&lock(&self.shared.view))
+    }
+
+    /// Subscribes to the changes of the view and the store. Closing counts as one.
+    pub(crate) fn changes(&self) -> watch::Receiver<()> {
+        self.shared.changes.subscribe()
+    }
+
+    pub(crate) fn is_closed(&self) -> bool {
+        self.shared.is_closed()
     }
 
     /// Subscribes to changes of the relay's addresses and of the connection state.

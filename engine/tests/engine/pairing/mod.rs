@@ -12,6 +12,7 @@ mod log_canary;
 mod opening;
 mod phone;
 mod several_relays;
+mod waiting;
 
 use std::fs;
 
