@@ -2,14 +2,12 @@
 //!
 //! An actor is a thread that owns a store and its state machines, and takes calls from a channel.
 
-pub(crate) mod backoff;
 pub(crate) mod channel;
 pub(crate) mod handle;
 pub(crate) mod listeners;
 pub mod subscription;
 mod thread;
 
-pub(crate) use self::backoff::Backoff;
 pub(crate) use self::handle::{ActorRef, Control, timeout_until};
 
 /// A future that a handler returns.

@@ -13,6 +13,7 @@
 //! | finding and testing a relay | [`finding`], [`neighbourhood`], [`diagnosis`] | [`relay_url`] |
 //! | shared by all | [`error`], [`status`], [`timing`] | [`namespace`] |
 
+pub(crate) mod backoff;
 pub(crate) mod backup_record;
 pub(crate) mod discovery;
 pub mod error;

@@ -319,6 +319,10 @@ pub(crate) const COPY_KEPT_MS: u64 = 30 * 24 * 60 * 60 * 1_000;
 /// How often the copies that couldn't be dropped are looked at again.
 pub(crate) const COPY_SWEEP_INTERVAL_MS: u64 = COPY_KEPT_MS;
 
+/// How long an actor pauses after the first failure of its store, and at most.
+pub(crate) const STORE_BACKOFF_FIRST_MS: u64 = 1_000;
+pub(crate) const STORE_BACKOFF_MAX_MS: u64 = 60_000;
+
 /// Exponential backoff: `first_ms` doubled `times` times, but at most `most_ms`.
 pub(crate) fn doubled_ms(first_ms: u64, times: u32, most_ms: u64) -> u64 {
     let factor = 1_u64.checked_shl(times).unwrap_or(u64::MAX);

@@ -50,7 +50,8 @@ pub(crate) use self::start::{Choices, start};
 use self::view::View;
 pub(crate) use self::view::with_sending;
 use super::store::Applied;
-use crate::actor::{Backoff, timeout_until};
+use crate::actor::timeout_until;
+use crate::core::backoff::Backoff;
 use crate::core::discovery::finding::RelayPlaces;
 use crate::core::discovery::uplink::NetworkChange;
 use crate::core::error::{EngineError, StorageFault};
@@ -60,6 +61,7 @@ use crate::core::group::message::Message;
 use crate::core::group::sessions::catch_up::Receiving;
 use crate::core::group::step::{Change, Effect, HandlerRun, Step, WordsRequest};
 use crate::core::status::Connection;
+use crate::core::timing::{STORE_BACKOFF_FIRST_MS, STORE_BACKOFF_MAX_MS};
 use crate::net::monitor::{ClockJumps, MonitorGuard, Notice};
 use crate::net::session::receive::ReceiveCommand;
 use crate::net::vetting::local_networks;
@@ -112,7 +114,7 @@ struct Actor {
     generation: u64,
     /// The backoff after a storage failure. Only a successful write clears it, so a disk that stays
     /// full is retried at growing intervals.
-    backoff: Option<Backoff>,
+    backoff: Backoff,
     jumps: ClockJumps,
     _monitor: MonitorGuard,
     /// Whether the message handler was started early, before the current batch's commit.
@@ -493,7 +495,7 @@ impl Actor {
 
     fn note_write(&mut self, applied: &Applied) {
         if applied.has_written {
-            self.backoff = None;
+            self.backoff.reset();
             self.note_rows();
         }
     }
@@ -696,24 +698,23 @@ impl Actor {
     }
 
     fn back_off(&mut self) {
-        let failures = self.backoff.map_or(0, |backoff| backoff.failures);
-        self.backoff = Some(Backoff::after(failures, self.clock.now_ms()));
+        let now_ms = self.clock.now_ms();
+        self.backoff
+            .fail(STORE_BACKOFF_FIRST_MS, STORE_BACKOFF_MAX_MS, now_ms);
     }
 
     fn is_backing_off(&self) -> bool {
-        let now_ms = self.clock.now_ms();
-        self.backoff.is_some_and(|backoff| backoff.lasts(now_ms))
+        self.backoff
+            .lasts(STORE_BACKOFF_MAX_MS, self.clock.now_ms())
     }
 
     /// When the backoff ends, or else when the next timer or expiry is due.
     fn next_timer_ms(&self, now_ms: u64) -> Option<u64> {
-        match self.backoff {
-            Some(backoff) if backoff.lasts(now_ms) => Some(backoff.until_ms),
-            _ => {
-                let wakeup = self.group.device.next_wakeup();
-                wakeup.into_iter().chain(self.next_expiry_ms()).min()
-            }
+        if self.backoff.lasts(STORE_BACKOFF_MAX_MS, now_ms) {
+            return self.backoff.until_ms;
         }
+        let wakeup = self.group.device.next_wakeup();
+        wakeup.into_iter().chain(self.next_expiry_ms()).min()
     }
 
     /// The time until the next timer or maintenance.

@@ -39,7 +39,8 @@ use self::traffic::{Traffic, Transports};
 use super::store::LinkStore;
 use super::transport::LinkTransport;
 use crate::actor::channel::{Input, Shared};
-use crate::actor::{Backoff, timeout_until};
+use crate::actor::timeout_until;
+use crate::core::backoff::Backoff;
 use crate::core::discovery::uplink::NetworkChange;
 use crate::core::link::pairing::LinkPairing;
 use crate::core::link::{Answer, ClockJump, Link, LinkName, RequestId, WatchClose, WatchEvent};
@@ -72,9 +73,7 @@ pub(super) struct Actor {
     erasing: Vec<Erasing>,
     is_watching: bool,
     /// After the store failed: until when machines aren't built anew.
-    backoff: Option<Backoff>,
-    /// How often in a row the store failed.
-    failures: u32,
+    backoff: Backoff,
     jumps: ClockJumps,
     /// The last reading of the clock, which was looked at for a jump. Machines get no other: the
     /// clock may be set between any two readings, and what it makes old is given up.
@@ -109,7 +108,7 @@ impl Actor {
         let links = self.links.values().filter_map(Entry::next_timer);
         let pairings = self.pairings.values().filter_map(PairingEntry::next_timer);
         let erasing = self.erasing.iter().filter_map(Erasing::next_timer);
-        let backoff = self.backoff.map(|backoff| backoff.until_ms);
+        let backoff = self.backoff.until_ms;
         links.chain(pairings).chain(erasing).chain(backoff).min()
     }
 
@@ -150,7 +149,7 @@ impl Actor {
                 Input::Abandon => return Some(None),
                 Input::Call(call) => {
                     // Somebody who asks is worth a try at any time.
-                    self.backoff = None;
+                    self.backoff.hurry();
                     self.revive();
                     call(self);
                 }
@@ -317,7 +316,7 @@ impl Actor {
     /// Everything that waits is tried at once, over new connections.
     fn hurry(&mut self) {
         self.transports.renew();
-        self.backoff = None;
+        self.backoff.hurry();
         self.hurry_those(|_| true);
     }
 

@@ -35,7 +35,8 @@ use super::error::WormholesError;
 use super::name::WormholeName;
 use super::store::WormholeStore;
 use crate::actor::channel::{Input, Shared};
-use crate::actor::{Backoff, timeout_until};
+use crate::actor::timeout_until;
+use crate::core::backoff::Backoff;
 use crate::core::discovery::uplink::NetworkChange;
 use crate::core::wormhole::Wormhole;
 use crate::net::LinkFailure;
@@ -72,9 +73,7 @@ pub(super) struct Actor {
     /// Sends that are answered with the next commit.
     sends: Vec<Sent>,
     /// After the store failed: until when machines aren't built anew.
-    backoff: Option<Backoff>,
-    /// How often in a row the store failed.
-    failures: u32,
+    backoff: Backoff,
     jumps: ClockJumps,
     _monitor: MonitorGuard,
 }
@@ -106,7 +105,7 @@ impl Actor {
     fn input_timeout(&self) -> Duration {
         let now_ms = self.now_ms();
         let timers = self.wormholes.values().filter_map(Entry::next_timer);
-        let backoff = self.backoff.map(|backoff| backoff.until_ms);
+        let backoff = self.backoff.until_ms;
         let next = timers.chain(backoff).min();
         timeout_until(next, now_ms, TIMER_MIN)
     }
@@ -126,7 +125,7 @@ impl Actor {
                 Input::Abandon => return Some(None),
                 Input::Call(call) => {
                     // Somebody who asks is worth a try at any time.
-                    self.backoff = None;
+                    self.backoff.hurry();
                     self.revive();
                     // What was fed before is committed before: a call's failure is its own.
                     self.commit_all();
@@ -206,7 +205,7 @@ impl Actor {
     /// Ends the backoff and gives every machine the same input.
     fn retry_all(&mut self, feed: impl Fn(&mut Wormhole, u64, &mut OsRng)) {
         let now_ms = self.now_ms();
-        self.backoff = None;
+        self.backoff.hurry();
         for entry in self.wormholes.values_mut() {
             for machine in entry.machines_mut() {
                 feed(&mut machine.wormhole, now_ms, &mut OsRng);

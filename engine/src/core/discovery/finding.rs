@@ -36,12 +36,13 @@ pub(crate) use self::near::{OwnNetwork, is_near, is_outside};
 pub(crate) use self::stand_in::StandInFinding;
 pub(crate) use self::stated::StatedFinding;
 use super::neighbourhood::AnnouncedService;
+use crate::core::backoff::Backoff;
 use crate::core::status::{ConnectFailure, Connection};
 use crate::core::timing::{
     FINDING_AFTER_CHANGE_MS, FINDING_ANY_PAUSE_FIRST_MS, FINDING_ANY_PAUSE_MAX_MS,
     FINDING_CHANGE_LASTS_MS, FINDING_DOUBT_AGAIN_MS, FINDING_DOUBT_TRIALS_MAX, FINDING_DOUBTS,
     FINDING_DOUBTS_APART_MS, FINDING_FAILED_MAX, FINDING_LOCAL_TRIAL_MS, FINDING_PAUSE_FIRST_MS,
-    FINDING_PAUSE_MAX_MS, FINDING_PUBLIC_MAX, SILENT_BEFORE_FINDING_MS, doubled_ms,
+    FINDING_PAUSE_MAX_MS, FINDING_PUBLIC_MAX, SILENT_BEFORE_FINDING_MS,
 };
 
 /// The addresses of one relay.
@@ -144,9 +145,9 @@ pub(crate) struct Finding {
     is_by_vpn: bool,
     /// Whether the program has started, or the network changed, since the given address last failed.
     may_be_home: bool,
-    failed: BTreeMap<RelayAddress, Failed>,
+    failed: BTreeMap<RelayAddress, Backoff>,
     /// Announced addresses, all of them together.
-    backoff: Failed,
+    backoff: Backoff,
     trying: Option<RelayAddress>,
     probe: LivenessProbe,
     /// No liveness probe begins before.
@@ -155,24 +156,9 @@ pub(crate) struct Finding {
     changed_ms: Option<u64>,
 }
 
-/// Trials that came to nothing.
-#[derive(Clone, Copy, Default)]
-struct Failed {
-    times: u32,
-    again_ms: u64,
-}
-
-impl Failed {
-    fn handle_failed(&mut self, first_ms: u64, max_ms: u64, now_ms: u64) {
-        let pause = doubled_ms(first_ms, self.times, max_ms);
-        self.times = self.times.saturating_add(1);
-        self.again_ms = now_ms.saturating_add(pause);
-    }
-
-    /// When the next trial may follow; a clock that was set back makes that no longer.
-    const fn due_ms(self, max_ms: u64, now_ms: u64) -> u64 {
-        due_ms(self.again_ms, max_ms, now_ms)
-    }
+/// When the next trial may follow; a clock that was set back makes that no longer.
+fn next_trial_ms(backoff: Backoff, max_ms: u64, now_ms: u64) -> u64 {
+    due_ms(backoff.until_ms.unwrap_or(0), max_ms, now_ms)
 }
 
 const fn due_ms(again_ms: u64, max_ms: u64, now_ms: u64) -> u64 {
@@ -195,7 +181,7 @@ impl Finding {
             is_by_vpn: false,
             may_be_home: true,
             failed: BTreeMap::new(),
-            backoff: Failed::default(),
+            backoff: Backoff::default(),
             trying: None,
             probe: LivenessProbe::No,
             probe_again_ms: 0,
@@ -229,7 +215,7 @@ impl Finding {
             Connection::Connected => {
                 self.reach = Reach::Reached;
                 self.failed.clear();
-                self.backoff.times = 0;
+                self.backoff.failures = 0;
                 self.changed_ms = None;
                 return;
             }
@@ -359,7 +345,7 @@ impl Finding {
         self.places = places.clone();
         self.reach = Reach::Unknown;
         self.failed.clear();
-        self.backoff.times = 0;
+        self.backoff.failures = 0;
         self.probe = LivenessProbe::No;
         self.changed_ms = None;
         self.may_be_home = false;
@@ -404,9 +390,9 @@ impl Finding {
     fn remember_failed(&mut self, address: RelayAddress, now_ms: u64) {
         let (first, max) = (FINDING_PAUSE_FIRST_MS, FINDING_PAUSE_MAX_MS);
         let failed = self.failed.entry(address).or_default();
-        failed.handle_failed(first, max, now_ms);
+        failed.fail(first, max, now_ms);
         if self.failed.len() > FINDING_FAILED_MAX {
-            let oldest = self.failed.iter().min_by_key(|(_, failed)| failed.again_ms);
+            let oldest = self.failed.iter().min_by_key(|(_, failed)| failed.until_ms);
             if let Some(oldest) = oldest.map(|(address, _)| address.clone()) {
                 self.failed.remove(&oldest);
             }
@@ -415,7 +401,7 @@ impl Finding {
 
     fn back_off(&mut self, now_ms: u64) {
         let (first, max) = (FINDING_ANY_PAUSE_FIRST_MS, FINDING_ANY_PAUSE_MAX_MS);
-        self.backoff.handle_failed(first, max, now_ms);
+        self.backoff.fail(first, max, now_ms);
     }
 
     /// The address to try now, if there is one and none is being tried.
@@ -541,7 +527,7 @@ impl Finding {
                 // Those that failed less often first, and else the most likely one.
                 let times = |address: &&RelayAddress| {
                     let failed = self.failed.get(*address);
-                    failed.map_or(0, |failed| failed.times)
+                    failed.map_or(0, |failed| failed.failures)
                 };
                 let due = |address: &RelayAddress| begins.max(self.again_ms(address, now_ms));
                 let others = || service.addresses.iter().filter(|one| self.is_other(one));
@@ -603,12 +589,14 @@ impl Finding {
     }
 
     fn backoff_until(&self, now_ms: u64) -> u64 {
-        self.backoff.due_ms(FINDING_ANY_PAUSE_MAX_MS, now_ms)
+        next_trial_ms(self.backoff, FINDING_ANY_PAUSE_MAX_MS, now_ms)
     }
 
     fn again_ms(&self, address: &RelayAddress, now_ms: u64) -> u64 {
         let failed = self.failed.get(address);
-        failed.map_or(0, |failed| failed.due_ms(FINDING_PAUSE_MAX_MS, now_ms))
+        failed.map_or(0, |failed| {
+            next_trial_ms(*failed, FINDING_PAUSE_MAX_MS, now_ms)
+        })
     }
 
     /// What was given, where the relay was found elsewhere.

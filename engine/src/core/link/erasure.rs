@@ -6,9 +6,10 @@
 use rand_core::CryptoRngCore;
 
 use super::clock::ClockJump;
-use super::retry::{Retry, Verdict};
+use super::retry::Verdict;
 use super::step::{Answer, EraseRow, LinkChange, LinkEffect, LinkRequest, LinkStep, RequestId};
 use super::timing;
+use crate::core::backoff::Backoff;
 
 /// One erasure under way.
 pub struct Erasure {
@@ -16,7 +17,7 @@ pub struct Erasure {
     has_sent_bye: bool,
     asked: Option<RequestId>,
     last_request: u64,
-    retry: Retry,
+    retry: Backoff,
     is_over: bool,
     now_ms: u64,
     step: LinkStep,
@@ -31,7 +32,7 @@ impl Erasure {
             row,
             asked: None,
             last_request: 0,
-            retry: Retry::default(),
+            retry: Backoff::default(),
             is_over: false,
             now_ms,
             step: LinkStep::default(),
@@ -54,7 +55,8 @@ impl Erasure {
         }
         match Verdict::from(answer) {
             Verdict::Backoff | Verdict::Unreadable => {
-                self.retry.fail(timing::BACKOFF_MAX_MS, now_ms, rng);
+                self.retry
+                    .fail_with_jitter(timing::BACKOFF_MAX_MS, now_ms, rng);
             }
             Verdict::Wait(wait_ms) => self.retry.wait_as_asked(wait_ms, now_ms, rng),
             Verdict::Configuration => self.retry.wait(timing::CONFIGURATION_RETRY_MS, now_ms),

@@ -17,7 +17,7 @@ use super::condition::{LinkCondition, LinkError, RowProgress};
 use super::epochs::{Agreement, Epochs};
 use super::outbox::LinkOutbox;
 use super::receiving::Fetch;
-use super::retry::{Retry, Verdict};
+use super::retry::Verdict;
 use super::sending::{Owed, Sending};
 use super::step::{
     Answer, Done, EraseRow, Farewell, LinkChange, LinkEffect, LinkEvent, LinkRequest, LinkRow,
@@ -25,6 +25,7 @@ use super::step::{
 };
 use super::timing;
 use super::watching::Watch;
+use crate::core::backoff::Backoff;
 
 /// The machine of one link.
 pub struct Link {
@@ -59,7 +60,7 @@ pub struct Link {
     created_ms: Option<u64>,
     asked: Option<(RequestId, Asked)>,
     last_request: u64,
-    retry: Retry,
+    retry: Backoff,
     /// How often in a row a claimed mailbox wasn't there.
     misses: u32,
     unreadable: u32,
@@ -159,7 +160,7 @@ impl Link {
             created_ms: None,
             asked: None,
             last_request: 0,
-            retry: Retry::default(),
+            retry: Backoff::default(),
             misses: 0,
             unreadable: 0,
             watches: (Watch::default(), Watch::default()),
@@ -412,7 +413,8 @@ impl Link {
     }
 
     fn back_off(&mut self, asked: Asked, now_ms: u64, rng: &mut impl CryptoRngCore) {
-        self.retry.fail(timing::BACKOFF_MAX_MS, now_ms, rng);
+        self.retry
+            .fail_with_jitter(timing::BACKOFF_MAX_MS, now_ms, rng);
         self.request_head();
         self.give_up(asked);
     }
@@ -441,7 +443,8 @@ impl Link {
         self.request_head();
         self.misses = self.misses.saturating_add(1);
         if self.misses > 1 {
-            self.retry.fail(timing::BACKOFF_MAX_MS, now_ms, rng);
+            self.retry
+                .fail_with_jitter(timing::BACKOFF_MAX_MS, now_ms, rng);
         }
     }
 

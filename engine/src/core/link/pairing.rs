@@ -35,12 +35,13 @@ use self::a::ShowingA;
 use self::b::JoiningB;
 pub(crate) use self::b::{HELLO_BODY, HELLO_KEY};
 use self::mail::Mail;
-use super::retry::{Retry, Verdict};
+use super::retry::Verdict;
 use super::step::{
     Answer, EraseRow, LinkChange, LinkRequest, LinkRow, NewLink, OutboxRow, RequestId, WatchClose,
     WatchEvent,
 };
 use super::timing;
+use crate::core::backoff::Backoff;
 
 pub use step::{
     PairingEffect, PairingFailure, PairingMailbox, PairingPhase, PairingStep, PairingView,
@@ -66,8 +67,8 @@ pub struct LinkPairing {
     errand: Option<Errand>,
     asked: Option<(RequestId, Asked)>,
     last_request: u64,
-    retry: Retry,
-    watch_retry: Retry,
+    retry: Backoff,
+    watch_retry: Backoff,
     is_watching: bool,
     is_unanswered: bool,
     now_ms: u64,
@@ -151,8 +152,8 @@ impl LinkPairing {
             errand: Some(Errand::ClaimCode),
             asked: None,
             last_request: 0,
-            retry: Retry::default(),
-            watch_retry: Retry::default(),
+            retry: Backoff::default(),
+            watch_retry: Backoff::default(),
             is_watching: false,
             is_unanswered: false,
             now_ms,
@@ -205,7 +206,8 @@ impl LinkPairing {
                 }
             }
             Verdict::Backoff | Verdict::Unreadable => {
-                self.retry.fail(timing::WATCH_BACKOFF_MAX_MS, now_ms, rng);
+                self.retry
+                    .fail_with_jitter(timing::WATCH_BACKOFF_MAX_MS, now_ms, rng);
             }
             Verdict::Wait(wait_ms) => self.retry.wait_as_asked(wait_ms, now_ms, rng),
             Verdict::Configuration => {
@@ -264,7 +266,7 @@ impl LinkPairing {
             WatchEvent::Closed(_) => {
                 self.is_watching = false;
                 let cap_ms = timing::WATCH_BACKOFF_MAX_MS;
-                self.watch_retry.fail(cap_ms, now_ms, rng);
+                self.watch_retry.fail_with_jitter(cap_ms, now_ms, rng);
                 self.mail.wants_fetch = true;
             }
         }

@@ -1,13 +1,14 @@
 //! Whether a request is retried after a response, and after which delay.
 //!
-//! Owns the [`Verdict`]s and the single backoff of a link. Every request is safe to repeat, so no
+//! Owns the [`Verdict`]s and the jitter of a link's backoff. Every request is safe to repeat, so no
 //! verdict is needed for "it may have happened".
 
 use rand_core::RngCore;
 
 use super::step::{Answer, Done, RefusedError};
 use super::timing;
-use crate::core::timing::{doubled_ms, jittered_ms};
+use crate::core::backoff::Backoff;
+use crate::core::timing::jittered_ms;
 
 /// What an answer means.
 #[derive(Debug, PartialEq, Eq)]
@@ -71,30 +72,10 @@ impl From<Answer> for Verdict {
     }
 }
 
-/// How often in a row something got no answer, and until when it waits.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Retry {
-    failures: u32,
-    until_ms: Option<u64>,
-}
-
-impl Retry {
-    /// It worked: nothing waits, and the next delay is the first again.
-    pub(super) const fn reset(&mut self) {
-        self.failures = 0;
-        self.until_ms = None;
-    }
-
-    /// Tries at once, once; the next delay goes on from where it was.
-    pub(super) const fn hurry(&mut self) {
-        self.until_ms = None;
-    }
-
-    /// It got no answer: waits `rand(0.5 … 1.0) × min(cap, 1 s × 2^n)`.
-    pub(super) fn fail(&mut self, cap_ms: u64, now_ms: u64, rng: &mut impl RngCore) {
-        let doubled = doubled_ms(timing::BACKOFF_FIRST_MS, self.failures, cap_ms);
-        self.failures = self.failures.saturating_add(1).min(u32::BITS);
-        let half = doubled / 2;
+impl Backoff {
+    /// Counts a request without an answer, and waits `rand(0.5 … 1.0) × min(cap, 1 s × 2^n)`.
+    pub(super) fn fail_with_jitter(&mut self, cap_ms: u64, now_ms: u64, rng: &mut impl RngCore) {
+        let half = self.next_pause_ms(timing::BACKOFF_FIRST_MS, cap_ms) / 2;
         self.wait(half.saturating_add(below(half, rng)), now_ms);
     }
 
@@ -102,21 +83,6 @@ impl Retry {
     pub(super) fn wait_as_asked(&mut self, asked_ms: u64, now_ms: u64, rng: &mut impl RngCore) {
         let wait_ms = jittered_ms(asked_ms, timing::RETRY_AFTER_JITTER_PERCENT, rng.next_u64());
         self.wait(wait_ms, now_ms);
-    }
-
-    /// Waits for so long.
-    pub(super) const fn wait(&mut self, wait_ms: u64, now_ms: u64) {
-        self.until_ms = Some(now_ms.saturating_add(wait_ms));
-    }
-
-    /// Whether it has worked, or wasn't tried.
-    pub(super) const fn is_well(&self) -> bool {
-        self.failures == 0
-    }
-
-    /// Until when it waits, if it does.
-    pub(super) fn until(&self, now_ms: u64) -> Option<u64> {
-        self.until_ms.filter(|until_ms| *until_ms > now_ms)
     }
 }
 
@@ -198,15 +164,15 @@ mod tests {
     #[test]
     fn delays_double_to_their_cap_and_are_moved_at_random() {
         let mut rng = ChaCha12Rng::seed_from_u64(7);
-        let mut retry = Retry::default();
+        let mut retry = Backoff::default();
         for n in 0..40_u32 {
             let full = (1_000 << n.min(20)).min(timing::BACKOFF_MAX_MS);
-            retry.fail(timing::BACKOFF_MAX_MS, 0, &mut rng);
+            retry.fail_with_jitter(timing::BACKOFF_MAX_MS, 0, &mut rng);
             let waited = retry.until(0).unwrap();
             assert!((full / 2..=full).contains(&waited), "{n}: {waited}");
         }
         retry.reset();
-        retry.fail(timing::BACKOFF_MAX_MS, 0, &mut rng);
+        retry.fail_with_jitter(timing::BACKOFF_MAX_MS, 0, &mut rng);
         assert!(retry.until(0).unwrap() <= 1_000);
         for _ in 0..100 {
             retry.wait_as_asked(10_000, 5, &mut rng);

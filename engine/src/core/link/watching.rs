@@ -8,9 +8,9 @@ use sealpost_protocol::limit::LINK_SLOTS;
 use sealpost_protocol::link::key::Direction;
 
 use super::machine::Link;
-use super::retry::Retry;
 use super::step::{LinkEffect, WatchClose, WatchEvent};
 use super::timing;
+use crate::core::backoff::Backoff;
 
 /// One watch.
 #[derive(Default)]
@@ -22,7 +22,7 @@ pub(super) struct Watch {
     was_lost: bool,
     /// The relay takes no more of them: waits for its time.
     is_limited: bool,
-    retry: Retry,
+    retry: Backoff,
     /// Another watch took its place: not again before somebody looks.
     is_held: bool,
 }
@@ -37,8 +37,9 @@ impl Watch {
 
     fn fail(&mut self, now_ms: u64, rng: &mut impl CryptoRngCore) {
         let open_ms = now_ms.saturating_sub(self.opened_ms);
-        self.was_lost = self.retry.is_well() && open_ms >= timing::BACKOFF_FIRST_MS;
-        self.retry.fail(timing::WATCH_BACKOFF_MAX_MS, now_ms, rng);
+        self.was_lost = self.retry.failures == 0 && open_ms >= timing::BACKOFF_FIRST_MS;
+        self.retry
+            .fail_with_jitter(timing::WATCH_BACKOFF_MAX_MS, now_ms, rng);
     }
 
     /// The clock was set back: nothing may wait for the old time.

@@ -15,6 +15,7 @@ use super::sessions::Sessions;
 use super::view::View;
 use super::{Actor, TIDY_AFTER, words_of};
 use crate::actor::handle::Control as _;
+use crate::core::backoff::Backoff;
 use crate::core::discovery::finding::RelayPlaces;
 use crate::core::error::StorageFault;
 use crate::core::group::event::Event;
@@ -127,7 +128,7 @@ impl Actor {
             close_timeout: CLOSE_TIMEOUT,
             runs: Runs::default(),
             generation: 0,
-            backoff: None,
+            backoff: Backoff::default(),
             jumps: ClockJumps::new(Instant::now(), opened_ms),
             _monitor: monitor,
             is_ahead: false,

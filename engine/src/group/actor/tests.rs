@@ -12,7 +12,6 @@ use sealpost_testkit::wait::{TIMEOUT, until};
 
 use self::members::{RELAY, SESSION, connect, connected_actor, manual_member, manual_member_of};
 use super::*;
-use crate::actor::backoff::BACKOFF_MAX_MS;
 use crate::actor::handle::INPUT_TIMEOUT_MAX;
 use crate::actor::subscription::Subscription;
 use crate::core::group::issue::Unreadable;
@@ -435,7 +434,7 @@ async fn unreadable_store_is_retried_with_backoff_and_on_every_call() {
     let (call, answer) = naming_call("taken");
     actor.turn(Some(call));
     assert_eq!(answer.recv_timeout(TIMEOUT).unwrap(), Ok(()));
-    assert_eq!((actor.backoff, actor.stale), (None, None));
+    assert_eq!((actor.backoff, actor.stale), (Backoff::default(), None));
 }
 
 #[tokio::test]
@@ -444,21 +443,15 @@ async fn only_a_successful_write_resets_the_backoff() {
     let mut actor = manual_actor(&home);
     for failures in 1..4 {
         actor.rebuild(StorageFault::Full);
-        assert_eq!(
-            actor.backoff.map(|backoff| backoff.failures),
-            Some(failures)
-        );
-        home.clock.advance(BACKOFF_MAX_MS);
+        assert_eq!(actor.backoff.failures, failures);
+        home.clock.advance(STORE_BACKOFF_MAX_MS);
         // Neither a purge that deletes no rows nor an empty step counts as a write.
         for _ in 0..2 {
             actor.turn(None);
         }
         assert!(actor.stale.is_none());
         assert!(!actor.is_backing_off());
-        assert_eq!(
-            actor.backoff.map(|backoff| backoff.failures),
-            Some(failures)
-        );
+        assert_eq!(actor.backoff.failures, failures);
         assert!(
             actor.input_timeout() > Duration::from_secs(1),
             "no spinning"
@@ -467,7 +460,7 @@ async fn only_a_successful_write_resets_the_backoff() {
     let (call, answer) = naming_call("written");
     actor.turn(Some(call));
     assert_eq!(answer.recv_timeout(TIMEOUT).unwrap(), Ok(()));
-    assert_eq!(actor.backoff, None);
+    assert_eq!(actor.backoff, Backoff::default());
 }
 
 #[tokio::test]
@@ -661,7 +654,7 @@ async fn confirmed_send_survives_a_failure_to_write_its_remaining_rows() {
     assert_eq!(answer.recv_timeout(TIMEOUT).unwrap(), Ok(()));
     assert!(actor.stale.is_some());
     actor.group.store.hide_tables(false);
-    home.clock.advance(BACKOFF_MAX_MS);
+    home.clock.advance(STORE_BACKOFF_MAX_MS);
     actor.turn(None);
     assert_eq!(actor.stale, None);
     let rows = actor.group.store.messages_after(0, 9).unwrap();

@@ -10,7 +10,7 @@ use tokio_util::task::AbortOnDropHandle;
 use super::call::Input;
 use super::relay_tasks::Spawner;
 use crate::core::status::{ConnectFailure, Connection};
-use crate::net::session::backoff::{Backoff, Failures};
+use crate::net::session::backoff::Failures;
 use crate::net::timing::Timing;
 use crate::net::vetting::{VetError, vet};
 use crate::os::tasks::timeout;
@@ -65,7 +65,7 @@ async fn run(
     hurry: Arc<Notify>,
 ) {
     let (generation, relay) = (spawner.generation, *received.public_key());
-    let mut backoff = Backoff::new(timing, Failures::default());
+    let failures = Failures::default();
     loop {
         let outcome = vet(&received)
             .await
@@ -81,6 +81,10 @@ async fn run(
             // A retry is unlikely to help, so this selects the longest backoff.
             Err(_) => ConnectFailure::SomethingElse,
         };
-        timeout(backoff.delay(failure.into(), &mut OsRng), hurry.notified()).await;
+        timeout(
+            failures.delay(timing, failure.into(), &mut OsRng),
+            hurry.notified(),
+        )
+        .await;
     }
 }

@@ -8,12 +8,12 @@ use super::call::View;
 use super::entry::{Entry, Machine, address};
 use super::pairing::PairingEntry;
 use super::traffic::Traffic;
-use crate::actor::Backoff;
 use crate::core::error::StorageFault;
 use crate::core::link::pairing::{HELLO_BODY, HELLO_KEY, LinkPairing};
 use crate::core::link::{
     LinkChange, LinkEffect, LinkEvent, LinkName, LinkStep, RowFailure, RowKind,
 };
+use crate::core::timing::{STORE_BACKOFF_FIRST_MS, STORE_BACKOFF_MAX_MS};
 use crate::link::error::LinksError;
 use crate::link::event::LinksEvent;
 use crate::link::info::LinkEnd;
@@ -103,7 +103,7 @@ impl Actor {
             return Err(fault.into());
         }
         if !step.changes.is_empty() {
-            self.failures = 0;
+            self.backoff.failures = 0;
         }
         self.count_arrived(name, &step);
         self.run_effects(name, step, end);
@@ -224,18 +224,18 @@ impl Actor {
             entry.machine = Machine::Stale(fault);
             entry.traffic = Traffic::new(self.transports.count());
         }
-        self.backoff = Some(Backoff::after(self.failures, self.now_ms));
-        self.failures = self.failures.saturating_add(1);
+        self.backoff
+            .fail(STORE_BACKOFF_FIRST_MS, STORE_BACKOFF_MAX_MS, self.now_ms);
         self.changed(name);
     }
 
     /// Builds those machines anew whose backoff is over.
     pub(super) fn revive(&mut self) {
         let now_ms = self.now_ms;
-        if self.backoff.is_some_and(|backoff| backoff.lasts(now_ms)) {
+        if self.backoff.lasts(STORE_BACKOFF_MAX_MS, now_ms) {
             return;
         }
-        self.backoff = None;
+        self.backoff.hurry();
         let stale = self.names_where(|entry| matches!(entry.machine, Machine::Stale(_)));
         for name in stale {
             match self.rebuild(&name) {

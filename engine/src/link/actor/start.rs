@@ -11,6 +11,7 @@ use super::call::ActorHandle;
 use super::traffic::Transports;
 use crate::actor::Control as _;
 use crate::actor::channel::Shared;
+use crate::core::backoff::Backoff;
 use crate::db;
 use crate::keys::{KeyItem, KeyItemName, database_key};
 use crate::link::error::LinksOpenError;
@@ -57,8 +58,7 @@ impl Actor {
             pairings: BTreeMap::new(),
             erasing: Vec::new(),
             is_watching: true,
-            backoff: None,
-            failures: 0,
+            backoff: Backoff::default(),
             jumps: ClockJumps::new(Instant::now(), now_ms),
             now_ms,
             _monitor: monitor,

@@ -13,7 +13,7 @@ use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::sync::{Notify, Semaphore, oneshot, watch};
 use tokio::time::{Instant, MissedTickBehavior, interval_at, timeout};
 
-use super::backoff::{Backoff, Failures};
+use super::backoff::Failures;
 use super::dialect::DialectMemory;
 use super::drain::{Drain, Echo};
 use super::fallback::Port;
@@ -62,7 +62,6 @@ pub(crate) struct Receiver {
 impl Receiver {
     /// Runs until the actor drops its end of the channels.
     pub(crate) async fn run(mut self) {
-        let mut backoff = Backoff::new(self.timing, self.failures.clone());
         let mut last = None;
         loop {
             let goal = self.goals.borrow_and_update().clone();
@@ -72,7 +71,7 @@ impl Receiver {
                     self.emit(Connection::Disconnected(reason));
                     // `Idle(None)` is the initial goal. A restarted task must keep its backoff.
                     if reason.is_some() {
-                        backoff.reset();
+                        self.failures.reset();
                     }
                     last = None;
                     if idle(self.wait_for_goal()).await.is_err() {
@@ -87,22 +86,22 @@ impl Receiver {
             let session = SessionId(NEXT_SESSION.fetch_add(1, Ordering::Relaxed));
             let Some(end) = self.run_session(&route, session).await else {
                 // The goal or the network changed, so start over without a delay.
-                backoff.reset();
+                self.failures.reset();
                 last = None;
                 continue;
             };
             let fault = end.fault;
             if end.lived >= self.timing.stable_after {
-                backoff.reset();
+                self.failures.reset();
             }
             last = Some(fault);
-            let delay = backoff.delay(fault, &mut OsRng);
+            let delay = self.failures.delay(self.timing, fault, &mut OsRng);
             let hurry = Arc::clone(&self.hurry);
             tokio::select! {
                 () = sleep(delay) => {}
                 () = hurry.notified() => {}
                 changed = self.wait_for_goal() => match changed {
-                    Ok(()) => backoff.reset(),
+                    Ok(()) => self.failures.reset(),
                     Err(Gone) => return,
                 },
             }

@@ -14,7 +14,7 @@ use sealpost_protocol::frame::Refusal;
 use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::time::{Instant, sleep_until};
 
-use super::backoff::{Backoff, Failures};
+use super::backoff::Failures;
 use super::extension::ExtensionSession;
 use super::{Report, Reporter, Route, SessionFault, batch};
 use crate::core::group::relays::relay_access::AccessPlan;
@@ -45,7 +45,7 @@ pub(crate) struct Registrar {
     report: Reporter,
     dialler: Dialler,
     timing: Timing,
-    backoff: Backoff,
+    failures: Failures,
     target: Option<Box<(Route, AccessPlan)>>,
     session: Option<ExtensionSession>,
     /// Whether the relay turned out to have no extensions. Each [`Job::Register`] resets this.
@@ -65,7 +65,7 @@ impl Registrar {
             report,
             dialler,
             timing,
-            backoff: Backoff::new(timing, Failures::default()),
+            failures: Failures::default(),
             target: None,
             session: None,
             is_unsupported: false,
@@ -147,9 +147,11 @@ impl Registrar {
 
     fn retry_later(&mut self) {
         self.is_registered = false;
-        let delay = self
-            .backoff
-            .delay(ConnectFailure::SomethingElse.into(), &mut OsRng);
+        let delay = self.failures.delay(
+            self.timing,
+            ConnectFailure::SomethingElse.into(),
+            &mut OsRng,
+        );
         self.register_at = Some(Instant::now() + delay);
     }
 
@@ -241,7 +243,7 @@ impl Registrar {
             self.retry_later();
         } else {
             self.is_registered = true;
-            self.backoff.reset();
+            self.failures.reset();
             self.register_at = Some(Instant::now() + RENEWAL_INTERVAL);
         }
         Ok(())

@@ -9,9 +9,9 @@ use sealpost_protocol::wormhole::Application;
 use super::Actor;
 use super::connection::{Connection, Reporter};
 use super::entry::{Entry, Machine};
-use crate::actor::Backoff;
 use crate::core::discovery::relay_url::RelayUrl;
 use crate::core::error::StorageFault;
+use crate::core::timing::{STORE_BACKOFF_FIRST_MS, STORE_BACKOFF_MAX_MS};
 use crate::core::wormhole::{
     Start, Wormhole, WormholeChange, WormholeEffect, WormholeEnd, WormholeEvent, WormholeStep,
 };
@@ -77,7 +77,7 @@ impl Actor {
         let position = self.store.apply(&entry.of, &batches, ended, now_ms)?;
         entry.of.position = position;
         if batches.iter().any(|batch| !batch.changes.is_empty()) {
-            self.failures = 0;
+            self.backoff.failures = 0;
         }
         entry.ended = entry.ended.or(ended);
         note_changes(entry, &batches);
@@ -192,8 +192,8 @@ impl Actor {
             (entry.code, entry.lasting) = (None, None);
             entry.stale = Some(fault);
         }
-        self.backoff = Some(Backoff::after(self.failures, self.now_ms()));
-        self.failures = self.failures.saturating_add(1);
+        self.backoff
+            .fail(STORE_BACKOFF_FIRST_MS, STORE_BACKOFF_MAX_MS, self.now_ms());
         let changed = WormholesEvent::Changed(name.clone());
         self.shared.listeners.emit(&changed);
     }
@@ -201,10 +201,10 @@ impl Actor {
     /// Builds those machines anew whose backoff is over.
     pub(super) fn revive(&mut self) {
         let now_ms = self.now_ms();
-        if self.backoff.is_some_and(|backoff| backoff.lasts(now_ms)) {
+        if self.backoff.lasts(STORE_BACKOFF_MAX_MS, now_ms) {
             return;
         }
-        self.backoff = None;
+        self.backoff.hurry();
         let stale = self.wormholes.iter().filter(|(_, e)| e.stale.is_some());
         let names: Vec<_> = stale.map(|(name, _)| name.clone()).collect();
         for name in names {

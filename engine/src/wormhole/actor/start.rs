@@ -12,6 +12,7 @@ use super::call::ActorHandle;
 use super::connection::ROOM_BYTES;
 use crate::actor::Control as _;
 use crate::actor::channel::Shared;
+use crate::core::backoff::Backoff;
 use crate::db;
 use crate::keys::{KeyItem, KeyItemName, database_key};
 use crate::net::monitor::ClockJumps;
@@ -57,8 +58,7 @@ impl Actor {
             wormholes: BTreeMap::new(),
             counted: 0,
             sends: Vec::new(),
-            backoff: None,
-            failures: 0,
+            backoff: Backoff::default(),
             jumps: ClockJumps::new(Instant::now(), now_ms),
             _monitor: monitor,
         };

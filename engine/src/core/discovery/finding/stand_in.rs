@@ -7,7 +7,8 @@ use std::collections::BTreeMap;
 
 use sealpost_protocol::address::RelayAddress;
 
-use super::{Failed, Look, search_delay_ms};
+use super::{Look, search_delay_ms};
+use crate::core::backoff::Backoff;
 use crate::core::status::Connection;
 use crate::core::timing::{
     FINDING_ANY_PAUSE_FIRST_MS, FINDING_ANY_PAUSE_MAX_MS, FINDING_PAUSE_FIRST_MS,
@@ -21,9 +22,9 @@ pub(crate) struct StandInFinding {
     start_ms: Option<u64>,
     /// The addresses to try, best first.
     candidates: Vec<RelayAddress>,
-    backoffs: BTreeMap<RelayAddress, Failed>,
+    backoffs: BTreeMap<RelayAddress, Backoff>,
     /// The backoff of all trials together, which a flood of announcements can't reset.
-    shared_backoff: Failed,
+    shared_backoff: Backoff,
     /// Whether the relay is connected, but at an address with an IPv6 zone.
     is_improving: bool,
 }
@@ -42,7 +43,7 @@ impl StandInFinding {
         let Some(delay_ms) = improving.or(search_delay_ms(connection)) else {
             self.start_ms = None;
             self.backoffs.clear();
-            self.shared_backoff.times = 0;
+            self.shared_backoff.failures = 0;
             return;
         };
         self.start_ms.get_or_insert(now_ms.saturating_add(delay_ms));
@@ -73,12 +74,9 @@ impl StandInFinding {
         let (_, address) = self.next().filter(|(due_ms, _)| *due_ms <= now_ms)?;
         let address = address.clone();
         let backoff = self.backoffs.entry(address.clone()).or_default();
-        backoff.handle_failed(FINDING_PAUSE_FIRST_MS, FINDING_PAUSE_MAX_MS, now_ms);
-        self.shared_backoff.handle_failed(
-            FINDING_ANY_PAUSE_FIRST_MS,
-            FINDING_ANY_PAUSE_MAX_MS,
-            now_ms,
-        );
+        backoff.fail(FINDING_PAUSE_FIRST_MS, FINDING_PAUSE_MAX_MS, now_ms);
+        self.shared_backoff
+            .fail(FINDING_ANY_PAUSE_FIRST_MS, FINDING_ANY_PAUSE_MAX_MS, now_ms);
         Some(address)
     }
 
@@ -108,8 +106,15 @@ impl StandInFinding {
 
     /// The next trial and its time. The address that has been due for longest goes first.
     fn next(&self) -> Option<(u64, &RelayAddress)> {
-        let earliest_ms = self.start_ms?.max(self.shared_backoff.again_ms);
-        let due_ms = |address| self.backoffs.get(address).map_or(0, |one| one.again_ms);
+        let earliest_ms = self
+            .start_ms?
+            .max(self.shared_backoff.until_ms.unwrap_or(0));
+        let due_ms = |address| {
+            self.backoffs
+                .get(address)
+                .and_then(|one| one.until_ms)
+                .unwrap_or(0)
+        };
         let address = self
             .candidates
             .iter()

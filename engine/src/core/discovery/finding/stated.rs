@@ -5,7 +5,8 @@
 
 use sealpost_protocol::address::RelayAddress;
 
-use super::{Failed, search_delay_ms};
+use super::search_delay_ms;
+use crate::core::backoff::Backoff;
 use crate::core::status::Connection;
 use crate::core::timing::{
     FINDING_ANY_PAUSE_FIRST_MS, FINDING_PAUSE_FIRST_MS, FINDING_PAUSE_MAX_MS,
@@ -17,7 +18,7 @@ pub(crate) struct StatedFinding {
     /// When the search starts or has started; `None` while the relay isn't missing.
     start_ms: Option<u64>,
     addresses: Vec<RelayAddress>,
-    backoff: Failed,
+    backoff: Backoff,
     /// No round starts earlier, however often the host changes its addresses.
     earliest_ms: u64,
 }
@@ -28,21 +29,21 @@ impl StatedFinding {
         if let Some(delay_ms) = search_delay_ms(connection) {
             self.start_ms.get_or_insert(now_ms.saturating_add(delay_ms));
         } else {
-            (self.start_ms, self.backoff) = (None, Failed::default());
+            (self.start_ms, self.backoff) = (None, Backoff::default());
         }
     }
 
     /// Replaces the addresses. A new one ends the backoff, because it may just have been approved.
     pub(crate) fn handle_addresses(&mut self, addresses: &[RelayAddress]) {
         if addresses.iter().any(|one| !self.addresses.contains(one)) {
-            self.backoff = Failed::default();
+            self.backoff = Backoff::default();
         }
         self.addresses = addresses.to_vec();
     }
 
     /// Ends the backoff, because what has failed may work in the new network.
     pub(crate) fn handle_network_change(&mut self) {
-        self.backoff = Failed::default();
+        self.backoff = Backoff::default();
     }
 
     /// Returns whether a round starts now. It counts as failed until a session is up.
@@ -50,7 +51,7 @@ impl StatedFinding {
         let is_due = self.next_wakeup().is_some_and(|due_ms| due_ms <= now_ms);
         if is_due {
             self.backoff
-                .handle_failed(FINDING_PAUSE_FIRST_MS, FINDING_PAUSE_MAX_MS, now_ms);
+                .fail(FINDING_PAUSE_FIRST_MS, FINDING_PAUSE_MAX_MS, now_ms);
             self.earliest_ms = now_ms.saturating_add(FINDING_ANY_PAUSE_FIRST_MS);
         }
         is_due
@@ -59,7 +60,11 @@ impl StatedFinding {
     /// When the next round is due, if no other input arrives first.
     pub(crate) fn next_wakeup(&self) -> Option<u64> {
         let start_ms = self.start_ms.filter(|_| !self.addresses.is_empty())?;
-        Some(start_ms.max(self.backoff.again_ms).max(self.earliest_ms))
+        Some(
+            start_ms
+                .max(self.backoff.until_ms.unwrap_or(0))
+                .max(self.earliest_ms),
+        )
     }
 }
 

@@ -30,9 +30,9 @@ pub(super) struct Peer {
     #[prost(fixed64, repeated, tag = "2")]
     unproven: Vec<u64>,
     #[prost(message, required, tag = "3")]
-    pub(super) requests: Backoff,
+    pub(super) requests: Attempts,
     #[prost(message, required, tag = "4")]
-    pub(super) repetitions: Backoff,
+    pub(super) repetitions: Attempts,
     /// When the last probe was sent, or else when the first summary arrived.
     #[prost(uint64, optional, tag = "5")]
     probed_ms: Option<u64>,
@@ -110,7 +110,7 @@ impl Peer {
 
 /// Slows down the attempts to repair a difference that doesn't change.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
-pub(super) struct Backoff {
+pub(super) struct Attempts {
     #[prost(fixed64, tag = "1")]
     difference: u64,
     #[prost(uint32, tag = "2")]
@@ -119,7 +119,7 @@ pub(super) struct Backoff {
     last_ms: u64,
 }
 
-impl Backoff {
+impl Attempts {
     /// Takes the digest of the present difference, if there is one. Returns the number of the
     /// attempt that is due, counted from 1.
     pub(super) fn take(&mut self, difference: Option<u64>, now_ms: u64) -> Option<u32> {
@@ -165,7 +165,7 @@ mod tests {
 
     #[test]
     fn lasting_difference_is_retried_daily_and_a_new_one_at_once() {
-        let mut backoff = Backoff::default();
+        let mut backoff = Attempts::default();
         let minutes = (0..10 * DAY_MS).step_by(MINUTE_MS as usize);
         let attempts = minutes.filter_map(|now_ms| backoff.take(Some(1), now_ms));
         assert_eq!(attempts.max(), Some(17));

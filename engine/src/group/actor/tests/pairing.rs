@@ -56,7 +56,7 @@ async fn failed_commit_of_an_accept_leaves_the_pairing_window_unchanged() {
     assert!(requests(&actor).unwrap() == before);
     assert!(actor.group.device.members().is_empty());
     actor.group.store.fill_disk(false);
-    actor.backoff = None;
+    actor.backoff.reset();
     let device = &mut actor.group.device;
     device
         .handle_accept(before.1[0].id, now_ms, &mut OsRng)
