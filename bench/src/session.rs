@@ -6,6 +6,7 @@ use rand_core::OsRng;
 use sealpost_protocol::channel::{self, Opener, RecordBuffer, Sealer};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
+use sealpost_protocol::version::Prefix;
 use sealpost_relay::Relay;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -23,7 +24,9 @@ impl Session {
     /// Opens a push session.
     pub async fn to_push(relay: &Relay) -> Self {
         let mut stream = connect(relay.ports().push).await;
-        let (state, hello) = channel::push_start(&relay.public_key(), &mut OsRng).unwrap();
+        let (state, hello) =
+            channel::push_start(Prefix::SEALPOST, &relay.public_key(), &mut OsRng).unwrap();
+        let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         stream.write_all(&hello).await.unwrap();
         let mut buffer = RecordBuffer::new();
         let mut scratch = vec![0; 65_537];
@@ -42,7 +45,9 @@ impl Session {
     pub async fn to_receive(relay: &Relay, device: &NoiseSecret) -> Self {
         let mut stream = connect(relay.ports().receive).await;
         let (state, hello) =
-            channel::receive_start(device, &relay.public_key(), &mut OsRng).unwrap();
+            channel::receive_start(Prefix::SEALPOST, device, &relay.public_key(), &mut OsRng)
+                .unwrap();
+        let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         stream.write_all(&hello).await.unwrap();
         let mut buffer = RecordBuffer::new();
         let mut scratch = vec![0; 65_537];

@@ -32,7 +32,7 @@ use crate::core::error::{EngineError, StorageFault};
 use crate::keys::KeyStoreError;
 use crate::profile::{NotWritable, ProfileError};
 
-pub use self::make::{BackupWriter, Contents, MissingTransfer, Written, make};
+pub use self::make::{BackupWriter, Contents, MissingTransfer, Written};
 pub(crate) use self::place::{Place, Unfinished};
 pub(crate) use self::restore::restore_plaintext;
 pub use self::restore::{Restored, clear_unfinished, restore, restore_stream};

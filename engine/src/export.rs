@@ -3,8 +3,6 @@
 //! The export reads a copy of the database, in a folder that the caller provides and removes. So a
 //! damaged database is never modified, and the export works even if the profile's disk is full.
 
-pub(crate) mod addressed;
-
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::{self, BufWriter, Write};
@@ -13,8 +11,8 @@ use std::path::{Path, PathBuf};
 use rand_core::{CryptoRng, OsRng, RngCore};
 use sealpost_protocol::internal::addressing::Addressing;
 
-use self::addressed::AddressedExportExt as _;
 use crate::backup::{BackupError, Place, Progress, Unfinished};
+use crate::core::group::conversation::addressed::Addressed;
 
 use crate::core::group::history::{Details, PAGE_ROWS_MAX, StoredMessage};
 use crate::core::group::members::roster::{MemberChange, MemberChangeKind};
@@ -37,6 +35,15 @@ pub struct Export {
 }
 
 impl Export {
+    /// Returns the participants of those messages at `positions` that are addressed.
+    ///
+    /// # Errors
+    ///
+    /// [`OpenError::Storage`].
+    pub fn participants(&self, positions: Vec<u64>) -> Result<BTreeMap<u64, Addressed>, OpenError> {
+        Ok(self.store.addressed_among(positions)?)
+    }
+
     /// Reads the group in `namespace` into `scratch`, an empty folder for its owner only.
     /// Blocks.
     ///

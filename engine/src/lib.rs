@@ -88,28 +88,20 @@ pub use self::os::{clock, utc};
 pub mod internal {
     pub use crate::core::discovery::diagnosis::remedy::firewall_remedies;
     pub use crate::core::group::conversation::addressed::Addressed;
-    pub use crate::core::link::phone_feed::states::offer_notification_status;
     pub use crate::core::transfer::drive_folders::MissingDrive;
     pub use crate::core::transfer::duplicates::CopyCursor;
-    pub use crate::discovery::locating::LocateExt;
-    pub use crate::export::addressed::AddressedExportExt;
     pub use crate::group::handle::addressed::AddressedMessages;
-    pub use crate::group::handle::backlog::{BacklogExt, MemberBacklog};
-    pub use crate::group::handle::issues::MemberIssuesExt;
-    pub use crate::group::handle::roll_call::RollCallExt;
-    pub use crate::group::handle::text::WriteBatchExt;
+    pub use crate::group::handle::backlog::MemberBacklog;
     pub use crate::net::posting::post_with_answer;
     pub use crate::net::timing::DRIVE_TIMEOUT;
     pub use crate::os::drive::{MountPoint, free_bytes, is_on_same_drive};
     pub use crate::os::drive_call::run as run_on_drive;
     pub use crate::os::tasks;
     pub use crate::profile::names::NameIndex;
-    pub use crate::transfer::backlog::{FinishedUpload, UploadBacklogExt};
+    pub use crate::transfer::backlog::FinishedUpload;
     pub use crate::transfer::caller::{CallerSave, ForCaller, Packed};
     pub use crate::transfer::duplicates::{CopyPass, Duplicate, VerifiedDuplicate};
-    pub use crate::transfer::lookup::TransferSearchExt;
-    pub use crate::transfer::sending::{AddressedFilesExt, SealedFiles};
-    pub use crate::transfer::special_saves::SpecialSavesExt;
+    pub use crate::transfer::sending::SealedFiles;
     pub use crate::wormhole::lookup::has_sender;
 }
 

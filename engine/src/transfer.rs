@@ -29,7 +29,7 @@ pub(crate) mod history;
 mod history_erasure;
 mod job;
 mod locating;
-pub(crate) mod lookup;
+mod lookup;
 mod notices;
 mod parallel;
 mod payload;
@@ -48,7 +48,6 @@ pub(crate) mod sending;
 mod serving;
 mod slots;
 mod source;
-pub(crate) mod special_saves;
 mod starting;
 mod storage;
 mod symlinks;
@@ -369,20 +368,6 @@ impl Transfers {
                 return Ok(rows);
             }
         }
-    }
-}
-
-/// # Shorthands from earlier releases
-impl Transfers {
-    /// [`Self::send_with`] with the default options.
-    pub async fn send(&self, outgoing: Outgoing) -> Result<Sent, TransferError> {
-        self.send_with(outgoing, SendOptions::default()).await
-    }
-
-    /// [`Self::send_with`], as a reply to the message at `position`.
-    pub async fn reply(&self, position: u64, outgoing: Outgoing) -> Result<Sent, TransferError> {
-        self.send_with(outgoing, SendOptions::new(Some(position)))
-            .await
     }
 }
 

@@ -3,14 +3,12 @@
 //! This module connects the state machines of [`crate::core::wormhole`] to a mailbox server.
 //!
 //! - A [`Meeting`] is an in-memory wormhole. Its caller stores or shows the data that it receives.
-//! - A [`Courier`] transfers a single item, following [`crate::core::wormhole::hand_over`].
 //! - [`Wormholes`] are a profile's lasting wormholes, which are stored and share one actor thread.
 //! - `transit` is the connection that carries files, which a [`Server`] helps to set up.
 //!
 //! Codes, nameplates, side ids, addresses and texts are never logged.
 
 mod actor;
-mod courier;
 pub(crate) mod course;
 mod error;
 mod event;
@@ -24,7 +22,6 @@ mod store;
 pub(crate) mod transit;
 mod wormholes;
 
-pub use courier::Courier;
 pub use course::Standing;
 pub use error::{WormholesError, WormholesOpenError};
 pub use event::{WormholesEvent, WormholesEvents};

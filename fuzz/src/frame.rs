@@ -2,11 +2,12 @@
 
 use sealpost_protocol::frame::{Frame, Refusal};
 use sealpost_protocol::key::NoisePublic;
+use sealpost_protocol::version::Dialect;
 
 /// What is a frame has one encoding, and a refusal that isn't understood destroys nothing.
 pub(crate) fn run(bytes: &[u8]) {
     if let Ok(frame) = Frame::decode(bytes) {
-        let encoded = frame.encode();
+        let encoded = frame.encode(Dialect::Sealpost);
         if let Frame::Error(refusal) = frame {
             // Any body that isn't known is a temporary internal error.
             assert_eq!(Frame::decode(&encoded), Ok(Frame::Error(refusal)));
@@ -39,7 +40,10 @@ pub(crate) fn seeds() -> Vec<Vec<u8>> {
         Frame::Error(Refusal::InboxFull),
         Frame::DeliverAck { blob_id: u64::MAX },
     ];
-    let mut seeds: Vec<_> = frames.iter().map(Frame::encode).collect();
+    let mut seeds: Vec<_> = frames
+        .iter()
+        .map(|frame| frame.encode(Dialect::Sealpost))
+        .collect();
     seeds.extend([
         vec![],
         vec![0x01, 0, 0, 0],

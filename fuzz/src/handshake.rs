@@ -8,7 +8,7 @@ use sealpost_protocol::channel::{
     Channel, ExpectPushHello, ExpectReceiveHello, RecordBuffer, push_start, receive_start,
 };
 use sealpost_protocol::frame::Frame;
-use sealpost_protocol::version::PREFIX;
+use sealpost_protocol::version::Prefix;
 
 use crate::seeded::{device_key, relay_key, rng};
 
@@ -110,28 +110,38 @@ fn assert_speaks(channel: Channel) {
 }
 
 fn push_responder() -> ExpectPushHello {
-    let Ok(state) = ExpectPushHello::new(&relay_key(), &mut rng(AT_RELAY)) else {
+    let Ok(state) =
+        ExpectPushHello::with_prefix(Prefix::SEALPOST, &relay_key(), &mut rng(AT_RELAY))
+    else {
         panic!("a relay can wait for a hello");
     };
     state
 }
 
 fn receive_responder() -> ExpectReceiveHello {
-    let Ok(state) = ExpectReceiveHello::new(&relay_key(), &mut rng(AT_RELAY)) else {
+    let Ok(state) =
+        ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &relay_key(), &mut rng(AT_RELAY))
+    else {
         panic!("a relay can wait for a hello");
     };
     state
 }
 
 fn start_push() -> (sealpost_protocol::channel::ExpectPushReply, Vec<u8>) {
-    let Ok(started) = push_start(&relay_key().public(), &mut rng(AT_DEVICE)) else {
+    let Ok(started) = push_start(Prefix::SEALPOST, &relay_key().public(), &mut rng(AT_DEVICE))
+    else {
         panic!("a device can start");
     };
     started
 }
 
 fn start_receive() -> (sealpost_protocol::channel::ExpectReceiveReply, Vec<u8>) {
-    let started = receive_start(&device_key(), &relay_key().public(), &mut rng(AT_DEVICE));
+    let started = receive_start(
+        Prefix::SEALPOST,
+        &device_key(),
+        &relay_key().public(),
+        &mut rng(AT_DEVICE),
+    );
     let Ok(started) = started else {
         panic!("a device can start");
     };
@@ -141,8 +151,8 @@ fn start_receive() -> (sealpost_protocol::channel::ExpectReceiveReply, Vec<u8>) 
 /// The true message of a kind.
 fn seed(kind: u8) -> Vec<u8> {
     match kind {
-        PUSH_HELLO => message_of(start_push().1.strip_prefix(&PREFIX).unwrap_or_default()),
-        RECEIVE_HELLO => message_of(start_receive().1.strip_prefix(&PREFIX).unwrap_or_default()),
+        PUSH_HELLO => message_of(&start_push().1),
+        RECEIVE_HELLO => message_of(&start_receive().1),
         PUSH_REPLY => {
             let Ok((_, reply)) = push_responder().handle_hello(&seed(PUSH_HELLO)) else {
                 panic!("the true hello is taken");

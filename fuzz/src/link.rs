@@ -59,15 +59,15 @@ fn read_chains(keys: &LinkKeys, bytes: &[u8]) {
 }
 
 fn read_payload(bytes: &[u8]) {
-    let Ok((payload, epoch)) = Payload::decode_with_epoch(bytes) else {
+    let Ok((payload, epoch)) = Payload::decode(bytes) else {
         return;
     };
     // A kind that isn't known has no word of its own; a longer way to write a header that was
     // read may not fit any more. The rest is read as it was written.
     if payload.header.kind != Kind::Unknown
-        && let Ok(written) = payload.encode_with_epoch(epoch)
+        && let Ok(written) = payload.encode(epoch)
     {
-        assert_eq!(Payload::decode_with_epoch(&written), Ok((payload, epoch)));
+        assert_eq!(Payload::decode(&written), Ok((payload, epoch)));
     }
 }
 

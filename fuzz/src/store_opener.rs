@@ -8,6 +8,7 @@ use std::sync::{Arc, LazyLock};
 
 use sealpost_protocol::channel::{RecordBuffer, push_start};
 use sealpost_protocol::frame::Frame;
+use sealpost_protocol::version::Prefix;
 use sealpost_relay::{Clock, Config, Relay, StartError, StoreOpenError};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
@@ -171,8 +172,9 @@ static WRITTEN: LazyLock<Files> = LazyLock::new(|| {
 
 async fn push(relay: &Relay) -> std::io::Result<()> {
     let mut stream = TcpStream::connect(("127.0.0.1", relay.ports().push)).await?;
-    let (state, hello) =
-        push_start(&relay.public_key(), &mut rng(3)).map_err(std::io::Error::other)?;
+    let (state, hello) = push_start(Prefix::SEALPOST, &relay.public_key(), &mut rng(3))
+        .map_err(std::io::Error::other)?;
+    let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
     stream.write_all(&hello).await?;
     let reply = read_record(&mut stream).await?;
     let (mut sealer, _) = state

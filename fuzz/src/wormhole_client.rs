@@ -49,6 +49,7 @@ pub(crate) fn run(bytes: &[u8]) {
             | ServerFrame::Closed
             | ServerFrame::Pong(_)
             | ServerFrame::Refused(_)
+            | ServerFrame::Nameplates(_)
             | ServerFrame::Other => {}
         }
     }

@@ -152,6 +152,13 @@ impl RelayAddress {
         self.push_port
     }
 
+    /// Whether the relay that has announced this address serves groups, and not only
+    /// [short codes](crate::announcement::AnnouncedPorts::of_code_relay).
+    #[must_use]
+    pub fn serves_groups(&self) -> bool {
+        self.receive_port() != self.push_port()
+    }
+
     /// Marks an address that another device has chosen, so that it is dialled only where it leads
     /// to a public host. The mark counts in comparisons, but isn't part of [`Self::to_text`].
     #[must_use]

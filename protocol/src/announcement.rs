@@ -37,6 +37,19 @@ pub struct Announcement {
     name: Option<String>,
 }
 
+impl AnnouncedPorts {
+    /// The ports of a relay that serves only short codes. It names its web port as its receive port
+    /// and its push port too, which no other relay can.
+    #[must_use]
+    pub const fn of_code_relay(web_port: u16) -> Self {
+        Self {
+            receive: web_port,
+            push: web_port,
+            web: Some(web_port),
+        }
+    }
+}
+
 impl Announcement {
     /// Makes an announcement; the name is cleaned, and left out where nothing visible remains.
     ///

@@ -19,7 +19,7 @@
 //! use sealpost_protocol::channel::{ExpectReceiveHello, RecordBuffer, receive_start};
 //! use sealpost_protocol::frame::Frame;
 //! use sealpost_protocol::key::NoiseSecret;
-//! use sealpost_protocol::version::PREFIX;
+//! use sealpost_protocol::version::Prefix;
 //!
 //! fn record(bytes: &[u8]) -> Vec<u8> {
 //!     let mut buffer = RecordBuffer::new();
@@ -29,10 +29,9 @@
 //!
 //! # fn main() -> Result<(), Box<dyn std::error::Error>> {
 //! let (device, relay) = (NoiseSecret::generate(&mut OsRng), NoiseSecret::generate(&mut OsRng));
-//! let (at_device, hello) = receive_start(&device, &relay.public(), &mut OsRng)?;
-//! let hello = hello.strip_prefix(&PREFIX).ok_or("no prefix")?;
-//! let at_relay = ExpectReceiveHello::new(&relay, &mut OsRng)?;
-//! let (at_relay, reply) = at_relay.handle_hello(&record(hello))?;
+//! let (at_device, hello) = receive_start(Prefix::SEALPOST, &device, &relay.public(), &mut OsRng)?;
+//! let at_relay = ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &relay, &mut OsRng)?;
+//! let (at_relay, reply) = at_relay.handle_hello(&record(&hello))?;
 //! let (at_device, finish) = at_device.handle_reply(&record(&reply))?;
 //! let (at_relay, inbox) = at_relay.handle_finish(&record(&finish))?;
 //! assert_eq!(inbox, device.public());
@@ -60,7 +59,7 @@ mod transport;
 pub use handshake::{
     ExpectPushHello, ExpectPushReply, ExpectReceiveFinish, ExpectReceiveHello, ExpectReceiveReply,
     HandshakeError, PUSH_HELLO_BYTES, PUSH_REPLY_BYTES, RECEIVE_FINISH_BYTES, RECEIVE_HELLO_BYTES,
-    RECEIVE_REPLY_BYTES, push_start, push_start_with, receive_start, receive_start_with,
+    RECEIVE_REPLY_BYTES, push_start, receive_start,
 };
 pub use record::{RecordBuffer, RecordError};
 pub use reply::{Reply, ReplyError};

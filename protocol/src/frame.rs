@@ -56,7 +56,7 @@ pub enum Frame<'a> {
 impl<'a> Frame<'a> {
     /// Encodes the frame as plaintext, using the refusal codes of `dialect` (Sealpost or TrueSeal).
     #[must_use]
-    pub fn encode_in(&self, dialect: Dialect) -> Vec<u8> {
+    pub fn encode(&self, dialect: Dialect) -> Vec<u8> {
         match self {
             Self::Push {
                 recipient,
@@ -127,15 +127,6 @@ impl<'a> Frame<'a> {
             HEARTBEAT | ACK => Err(wrong_body),
             _ => Err(FrameError::UnknownTag { tag }),
         }
-    }
-}
-
-/// # Shorthands from earlier releases
-impl Frame<'_> {
-    /// [`Self::encode_in`] with Sealpost's refusal codes.
-    #[must_use]
-    pub fn encode(&self) -> Vec<u8> {
-        self.encode_in(Dialect::Sealpost)
     }
 }
 
@@ -307,7 +298,7 @@ mod tests {
     #[test]
     fn each_frame_matches_its_test_vector() {
         for (frame, bytes) in table() {
-            assert_eq!(frame.encode(), bytes);
+            assert_eq!(frame.encode(Dialect::Sealpost), bytes);
             assert_eq!(Frame::decode(&bytes), Ok(frame));
         }
     }

@@ -2,11 +2,6 @@
 //! and can change in any release, but their wire formats can't.
 
 pub mod addressing;
-pub mod code_relay;
-pub mod copy_control;
-pub mod file_attributes;
-pub mod nameplate_list;
-pub mod notification_status;
 pub mod repair;
 pub mod signed_record;
 

@@ -6,6 +6,7 @@ use sealpost_protocol::address::RelayAddress;
 use sealpost_protocol::channel::{self, Opener, RecordBuffer, Sealer};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
+use sealpost_protocol::version::Prefix;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
@@ -20,7 +21,9 @@ pub(super) struct Session {
 impl Session {
     /// Opens a receive session.
     pub(super) async fn receive(relay: &RelayAddress, device: &NoiseSecret) -> Result<Self> {
-        let (state, hello) = channel::receive_start(device, relay.public_key(), &mut OsRng)?;
+        let (state, hello) =
+            channel::receive_start(Prefix::SEALPOST, device, relay.public_key(), &mut OsRng)?;
+        let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         let mut stream = connect(relay, relay.receive_port(), &hello).await?;
         let mut buffer = RecordBuffer::new();
         let reply = next_record(&mut stream, &mut buffer).await?;
@@ -37,7 +40,8 @@ impl Session {
 
     /// Opens a push session.
     pub(super) async fn push(relay: &RelayAddress) -> Result<Self> {
-        let (state, hello) = channel::push_start(relay.public_key(), &mut OsRng)?;
+        let (state, hello) = channel::push_start(Prefix::SEALPOST, relay.public_key(), &mut OsRng)?;
+        let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         let mut stream = connect(relay, relay.push_port(), &hello).await?;
         let mut buffer = RecordBuffer::new();
         let reply = next_record(&mut stream, &mut buffer).await?;

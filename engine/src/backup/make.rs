@@ -62,19 +62,6 @@ pub struct MissingTransfer {
     pub names: Vec<String>,
 }
 
-/// Shorthand for [`BackupWriter::write_file`], for a backup without files.
-pub fn make(
-    contents: &Contents,
-    path: &Path,
-    passphrase: &str,
-    progress: &Progress,
-    runtime: &Handle,
-    rng: &mut (impl RngCore + CryptoRng),
-) -> Result<Counts, BackupError> {
-    let writer = BackupWriter::new(contents, &[], progress, runtime);
-    Ok(writer.write_file(path, passphrase, rng)?.counts)
-}
-
 /// Writes a backup, with or without files, to a file or a stream.
 pub struct BackupWriter<'a> {
     contents: &'a Contents,

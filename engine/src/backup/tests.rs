@@ -171,14 +171,9 @@ async fn back_up_with(
     };
     let (to, runtime) = (to.to_owned(), Handle::current());
     let made = tokio::task::spawn_blocking(move || {
-        make(
-            &contents,
-            &to,
-            PASSPHRASE,
-            &progress,
-            &runtime,
-            &mut rand_core::OsRng,
-        )
+        let writer = BackupWriter::new(&contents, &[], &progress, &runtime);
+        let written = writer.write_file(&to, PASSPHRASE, &mut rand_core::OsRng);
+        written.map(|written| written.counts)
     });
     let made = made.await.unwrap();
     for group in groups {

@@ -20,15 +20,10 @@ use crate::core::timing::{FINDING_DOUBT_TRIALS_MAX, FINDING_ONCE_MS, FINDING_STA
 use crate::group::actor::Routes;
 use crate::net;
 
-/// A [`Finder`]'s search on request.
-pub trait LocateExt {
+impl Finder {
     /// Tries a member's relay at its stated and announced addresses, and returns whether it
     /// answers at one of them. The group uses that address from then on.
-    fn locate(&self, relay: NoisePublic) -> impl Future<Output = bool> + Send + use<Self>;
-}
-
-impl LocateExt for Finder {
-    fn locate(&self, relay: NoisePublic) -> impl Future<Output = bool> + Send + use<> {
+    pub fn locate(&self, relay: NoisePublic) -> impl Future<Output = bool> + Send + use<> {
         locate(self.search().clone(), relay)
     }
 }

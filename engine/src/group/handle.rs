@@ -40,14 +40,14 @@ pub(crate) mod backlog;
 mod builder;
 mod catch_up;
 mod conversation;
-pub(crate) mod issues;
+mod issues;
 mod offers;
 mod own_delivery;
 mod relays;
-pub(crate) mod roll_call;
+mod roll_call;
 mod roster;
 mod search;
-pub(crate) mod text;
+mod text;
 mod waiting;
 
 /// The versions of this crate and of its two protocols, which are numbered independently.

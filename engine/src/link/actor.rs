@@ -72,7 +72,7 @@ pub(super) struct Actor {
     pairings: BTreeMap<LinkName, PairingEntry>,
     erasing: Vec<Erasing>,
     is_watching: bool,
-    /// After the store failed: until when machines aren't built anew.
+    /// While it lasts after a failure of the store, no machine is rebuilt.
     backoff: Backoff,
     jumps: ClockJumps,
     /// The last reading of the clock, which was looked at for a jump. Machines get no other: the

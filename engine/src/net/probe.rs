@@ -89,6 +89,7 @@ mod tests {
     };
     use sealpost_protocol::key::NoiseSecret;
     use sealpost_protocol::version::PREFIX_BYTES;
+    use sealpost_protocol::version::Prefix;
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     use tokio::net::TcpListener;
 
@@ -117,7 +118,8 @@ mod tests {
     fn relay_answer(secret: NoiseSecret) -> impl FnOnce(Vec<u8>) -> Vec<u8> {
         move |hello| {
             let hello = hello.get(PREFIX_BYTES + 2..).unwrap();
-            let expected = ExpectReceiveHello::new(&secret, &mut OsRng).unwrap();
+            let expected =
+                ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &secret, &mut OsRng).unwrap();
             expected.handle_hello(hello).unwrap().1
         }
     }
@@ -154,7 +156,8 @@ mod tests {
         let pushed = |secret: NoiseSecret| {
             move |hello: Vec<u8>| {
                 let hello = hello.get(PREFIX_BYTES + 2..).unwrap();
-                let expected = ExpectPushHello::new(&secret, &mut OsRng).unwrap();
+                let expected =
+                    ExpectPushHello::with_prefix(Prefix::SEALPOST, &secret, &mut OsRng).unwrap();
                 expected.handle_hello(hello).unwrap().1
             }
         };

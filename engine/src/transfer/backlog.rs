@@ -21,29 +21,24 @@ pub struct FinishedUpload {
     pub tokens: BTreeMap<MemberId, TokenHash>,
 }
 
-/// The methods with which the client tells whether files have left this computer. They fail as
-/// [`Transfers::status`] does.
-pub trait UploadBacklogExt {
+impl Transfers {
     /// Returns the positions of this device's recent offers, once for each recipient that hasn't
     /// reported its download.
-    fn undownloaded(
-        &self,
-    ) -> impl Future<Output = Result<Vec<(u64, MemberId)>, TransferError>> + Send;
-
-    /// Describes the upload at `position`, whose status must say that it is uploaded.
-    fn finished_upload(
-        &self,
-        position: u64,
-    ) -> impl Future<Output = Result<FinishedUpload, TransferError>> + Send;
-}
-
-impl UploadBacklogExt for Transfers {
-    async fn undownloaded(&self) -> Result<Vec<(u64, MemberId)>, TransferError> {
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::status`].
+    pub async fn undownloaded(&self) -> Result<Vec<(u64, MemberId)>, TransferError> {
         let actor = self.group.engine.actor();
         Ok(actor.query(|store, _| store.undownloaded_offers()).await?)
     }
 
-    async fn finished_upload(&self, position: u64) -> Result<FinishedUpload, TransferError> {
+    /// Describes the upload at `position`, whose status must say that it is uploaded.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::status`].
+    pub async fn finished_upload(&self, position: u64) -> Result<FinishedUpload, TransferError> {
         let transfer = self.group.read_stored(position).await?;
         let (secret, engine) = (self.group.device_secret().await?, &self.group.engine);
         let id = *transfer.offer.access.id();

@@ -1,8 +1,7 @@
 //! Exchanges a text or files with any Magic Wormhole client, by a short code
 //! (`docs/wire/wormhole-files.md`).
 //!
-//! An [`Exchange`] needs no group and no profile. It does all that a
-//! [`Courier`](crate::wormhole::Courier) does, and also carries files. It is never resumed.
+//! An [`Exchange`] needs no group and no profile. It is never resumed.
 
 mod driver;
 mod job;

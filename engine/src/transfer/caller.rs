@@ -9,8 +9,8 @@ use std::path::PathBuf;
 
 use prost::Message;
 use rand_core::{OsRng, RngCore as _};
-use sealpost_protocol::internal::file_attributes;
 use sealpost_protocol::limit::LISTING_BYTES_MAX;
+use sealpost_protocol::transfer::FileAttributes;
 use sealpost_protocol::transfer::Listing;
 
 use super::folder::Modes;
@@ -67,7 +67,7 @@ impl ForCaller {
     pub async fn describe(&self, position: u64) -> Result<Vec<u8>, TransferError> {
         let description = Description {
             listing: self.0.listing(position).await?.encode(),
-            attributes: file_attributes::encode(&self.0.load(position).await?.offer.attributes),
+            attributes: self.0.load(position).await?.offer.attributes.encode(),
             changes: Vec::new(),
         };
         Ok(description.encode_to_vec())
@@ -114,7 +114,7 @@ impl Packed {
         let (source, findings) = Source::scan_for_sending(items, skips_unreadable)?;
         let description = Description {
             listing: source.listing().encode(),
-            attributes: file_attributes::encode(&findings.attributes),
+            attributes: findings.attributes.encode(),
             changes: serde_json::to_vec(&findings.changes).unwrap_or_default(),
         };
         let mut trailer = description.encode_to_vec();
@@ -167,7 +167,7 @@ fn read_trailer(spool: &Spool) -> Option<(Listing, Findings)> {
     let description = Description::decode(&*encoded).ok()?;
     let listing = Listing::decode(&description.listing).ok()?;
     let findings = Findings {
-        attributes: file_attributes::decode(&description.attributes),
+        attributes: FileAttributes::decode(&description.attributes),
         changes: serde_json::from_slice(&description.changes).ok()?,
     };
     (listing.content_bytes() == content_bytes).then_some((listing, findings))
@@ -190,7 +190,7 @@ impl CallerSave {
             let description = Description::decode(description).map_err(io::Error::other)?;
             let listing = Listing::decode(&description.listing).map_err(io::Error::other)?;
             let modes = Modes {
-                attributes: file_attributes::decode(&description.attributes),
+                attributes: FileAttributes::decode(&description.attributes),
                 is_manual: true,
                 umask: None,
             };

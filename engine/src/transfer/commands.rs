@@ -55,14 +55,31 @@ impl Transfers {
     ///
     /// # Errors
     ///
-    /// As [`Self::save`].
+    /// As [`Self::save`]. Unless a drive is mounted at `drive`, it creates nothing and fails with
+    /// `NotFound`.
     pub async fn save_automatically(
         &self,
         position: u64,
         destination: Destination,
+        drive: MountPoint,
     ) -> Result<(), TransferError> {
-        let kind = SaveKind::Automatic(MountPoint::default());
-        self.start_save(position, destination, kind).await
+        self.start_save(position, destination, SaveKind::Automatic(drive))
+            .await
+    }
+
+    /// Like [`Self::save`], for files that are only handed to another program. They never replace
+    /// the profile's copy.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::save`].
+    pub async fn save_for_opening(
+        &self,
+        position: u64,
+        destination: Destination,
+    ) -> Result<(), TransferError> {
+        self.start_save(position, destination, SaveKind::ForOpening)
+            .await
     }
 
     pub(super) async fn start_save(

@@ -22,17 +22,13 @@ impl Transfers {
     }
 }
 
-/// The method with which the client finds the files that a phone asks for.
-pub trait TransferSearchExt {
-    /// Like [`Transfers::positions_of`], but searches all offers in the group's store.
-    fn search(
-        &self,
-        id: TransferId,
-    ) -> impl Future<Output = Result<BTreeSet<u64>, TransferError>> + Send;
-}
-
-impl TransferSearchExt for Transfers {
-    async fn search(&self, id: TransferId) -> Result<BTreeSet<u64>, TransferError> {
+impl Transfers {
+    /// Like [`Self::positions_of`], but searches all offers in the group's store.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::status`].
+    pub async fn search(&self, id: TransferId) -> Result<BTreeSet<u64>, TransferError> {
         let found = self.group.store(move |store| store.offers_with_id(&id));
         Ok(found.await?.into_iter().collect())
     }

@@ -142,28 +142,6 @@ impl Transfers {
         self.send_to(outgoing, options, Addressing::default()).await
     }
 
-    /// Offers files that `phone` has sealed under `seed`; pass their chunks to [`Self::put_chunk`].
-    /// Durable on return. Repeating the call with the same `id` has no further effect.
-    ///
-    /// # Errors
-    ///
-    /// As [`Self::send_with`]. [`Failure::Damaged`] if `offer` doesn't belong to `seed`.
-    pub async fn relay_for_phone(
-        &self,
-        id: AppMessageId,
-        phone: &str,
-        seed: TransferSeed,
-        offer: FileOffer,
-    ) -> Result<Sent, TransferError> {
-        let files = SealedFiles {
-            id,
-            phone: DeviceName::of_phone(phone),
-            seed,
-            offer,
-        };
-        self.relay_to(files, Addressing::default()).await
-    }
-
     /// Stores a sealed chunk from the phone, unless `index` is not the next one expected. A chunk
     /// that is slightly early waits a few seconds for its turn. Returns how many chunks are durable.
     ///
@@ -280,26 +258,13 @@ pub struct SealedFiles {
 
 redacted_debug!(SealedFiles(..));
 
-/// The methods with which the client sends files to some devices. `to` is as for [`AddressedMessages`].
-pub trait AddressedFilesExt {
-    /// Like [`Transfers::send_with`], for the devices in `to`.
-    fn send_to(
-        &self,
-        outgoing: Outgoing,
-        options: SendOptions,
-        to: Addressing,
-    ) -> impl Future<Output = Result<Sent, TransferError>> + Send;
-
-    /// Like [`Transfers::relay_for_phone`], for the devices in `to`.
-    fn relay_to(
-        &self,
-        files: SealedFiles,
-        to: Addressing,
-    ) -> impl Future<Output = Result<Sent, TransferError>> + Send;
-}
-
-impl AddressedFilesExt for Transfers {
-    async fn send_to(
+impl Transfers {
+    /// Like [`Self::send_with`], for the devices in `to`.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::send_with`].
+    pub async fn send_to(
         &self,
         outgoing: Outgoing,
         options: SendOptions,
@@ -327,7 +292,17 @@ impl AddressedFilesExt for Transfers {
         .await
     }
 
-    async fn relay_to(&self, files: SealedFiles, to: Addressing) -> Result<Sent, TransferError> {
+    /// Offers files that `phone` has sealed under `seed`; pass their chunks to [`Self::put_chunk`].
+    /// Durable on return. Repeating the call with the same `id` has no further effect.
+    ///
+    /// # Errors
+    ///
+    /// As [`Self::send_with`]. [`Failure::Damaged`] if the offer doesn't belong to the seed.
+    pub async fn relay_to(
+        &self,
+        files: SealedFiles,
+        to: Addressing,
+    ) -> Result<Sent, TransferError> {
         let (seed, mut offer) = (files.seed, files.offer);
         let mut header = Header::new(&self.group, files.id, None, to).await?;
         header.via = files.phone;

@@ -55,7 +55,11 @@ impl Alone {
             caption: String::new(),
             thumbnail: None,
         };
-        self.transfers.send(outgoing).await.unwrap().position
+        self.transfers
+            .send_with(outgoing, SendOptions::default())
+            .await
+            .unwrap()
+            .position
     }
 
     async fn rename_table(&self, from: &'static str, to: &'static str) {

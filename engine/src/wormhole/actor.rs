@@ -72,7 +72,7 @@ pub(super) struct Actor {
     counted: u64,
     /// Sends that are answered with the next commit.
     sends: Vec<Sent>,
-    /// After the store failed: until when machines aren't built anew.
+    /// While it lasts after a failure of the store, no machine is rebuilt.
     backoff: Backoff,
     jumps: ClockJumps,
     _monitor: MonitorGuard,

@@ -48,7 +48,7 @@ impl Standing {
     }
 }
 
-/// Connects a [`HandOver`] to its [`Meeting`], for both a courier and an exchange.
+/// Connects a [`HandOver`] to its [`Meeting`].
 pub(crate) struct Course {
     hand_over: HandOver,
     pub(crate) meeting: Meeting,

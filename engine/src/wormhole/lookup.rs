@@ -3,9 +3,8 @@
 use std::time::Duration;
 
 use rand_core::OsRng;
-use sealpost_protocol::internal::nameplate_list;
 use sealpost_protocol::wormhole::code::Nameplate;
-use sealpost_protocol::wormhole::frame::ClientFrame;
+use sealpost_protocol::wormhole::frame::{ClientFrame, LIST_REQUEST, ServerFrame};
 use sealpost_protocol::wormhole::{Application, Side};
 use tokio::time::timeout;
 
@@ -28,12 +27,12 @@ async fn ask(url: &RelayUrl, nameplate: &Nameplate) -> Option<bool> {
         app: Application::Transfer,
         side: Side::generate(&mut OsRng),
     };
-    let frames = [bind.encode(1), nameplate_list::REQUEST.to_owned()];
+    let frames = [bind.encode(1), LIST_REQUEST.to_owned()];
     socket.send(frames).await.then_some(())?;
     while let Incoming::Text(frame) = socket.next().await {
-        if let Some(is_listed) = nameplate_list::contains(&frame, nameplate) {
+        if let Ok(ServerFrame::Nameplates(listed)) = ServerFrame::decode(&frame) {
             socket.close().await;
-            return Some(is_listed);
+            return Some(listed.contains(nameplate));
         }
     }
     None

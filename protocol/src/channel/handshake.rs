@@ -9,7 +9,7 @@ use super::noise::{self, PUSH_PATTERN, RECEIVE_PATTERN};
 use super::transport::Channel;
 use crate::key::{NoisePublic, NoiseSecret};
 use crate::limit::{KEY_BYTES, NOISE_MESSAGE_BYTES_MAX};
-use crate::version::{PREFIX, Prefix};
+use crate::version::Prefix;
 
 /// The size of the first handshake message of a Push Session, sent by the device.
 pub const PUSH_HELLO_BYTES: usize = 48;
@@ -62,21 +62,12 @@ impl From<snow::Error> for HandshakeError {
     }
 }
 
-/// Shorthand for [`push_start_with`] with Sealpost's prefix, which begins the returned bytes.
-pub fn push_start(
-    relay: &NoisePublic,
-    rng: &mut (impl RngCore + CryptoRng),
-) -> Result<(ExpectPushReply, Vec<u8>), HandshakeError> {
-    let (expect, hello) = push_start_with(Prefix::SEALPOST, relay, rng)?;
-    Ok((expect, [&PREFIX, hello.as_slice()].concat()))
-}
-
 /// Starts a push or extension session. The caller writes `prefix`, then the returned bytes.
 ///
 /// # Errors
 ///
 /// Fails if the relay's key is a low-order point.
-pub fn push_start_with(
+pub fn push_start(
     prefix: Prefix,
     relay: &NoisePublic,
     rng: &mut (impl RngCore + CryptoRng),
@@ -107,22 +98,12 @@ impl ExpectPushReply {
     }
 }
 
-/// Shorthand for [`receive_start_with`] with Sealpost's prefix, which begins the returned bytes.
-pub fn receive_start(
-    device: &NoiseSecret,
-    relay: &NoisePublic,
-    rng: &mut (impl RngCore + CryptoRng),
-) -> Result<(ExpectReceiveReply, Vec<u8>), HandshakeError> {
-    let (expect, hello) = receive_start_with(Prefix::SEALPOST, device, relay, rng)?;
-    Ok((expect, [&PREFIX, hello.as_slice()].concat()))
-}
-
 /// Starts a Receive Session. The caller writes `prefix`, then the returned handshake message.
 ///
 /// # Errors
 ///
 /// Fails if the relay's key is a low-order point.
-pub fn receive_start_with(
+pub fn receive_start(
     prefix: Prefix,
     device: &NoiseSecret,
     relay: &NoisePublic,
@@ -203,17 +184,6 @@ impl ExpectPushHello {
     }
 }
 
-/// # Shorthands from earlier releases
-impl ExpectPushHello {
-    /// [`Self::with_prefix`] for Sealpost's version prefix.
-    pub fn new(
-        relay: &NoiseSecret,
-        rng: &mut (impl RngCore + CryptoRng),
-    ) -> Result<Self, HandshakeError> {
-        Self::with_prefix(Prefix::SEALPOST, relay, rng)
-    }
-}
-
 /// A relay in a Receive Session, waiting for the first message.
 pub struct ExpectReceiveHello {
     state: HandshakeState,
@@ -250,17 +220,6 @@ impl ExpectReceiveHello {
         let bytes = write(&mut self.state)?;
         let Self { state, prefix } = self;
         Ok((ExpectReceiveFinish { state, prefix }, bytes))
-    }
-}
-
-/// # Shorthands from earlier releases
-impl ExpectReceiveHello {
-    /// [`Self::with_prefix`] for Sealpost's version prefix.
-    pub fn new(
-        relay: &NoiseSecret,
-        rng: &mut (impl RngCore + CryptoRng),
-    ) -> Result<Self, HandshakeError> {
-        Self::with_prefix(Prefix::SEALPOST, relay, rng)
     }
 }
 

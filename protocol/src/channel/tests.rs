@@ -6,6 +6,7 @@ use crate::key::{NoisePublic, NoiseSecret};
 use crate::limit::{ENVELOPE_BYTES_MAX, FRAME_BYTES_MAX, NOISE_MESSAGE_BYTES_MAX};
 use crate::vectors::{self, Given};
 use crate::version::PREFIX;
+use crate::version::Prefix;
 
 const RELAY: &str = "/inputs/relay/noise_private";
 const NK_CLIENT: &str = "/inputs/nk_client_ephemeral_private";
@@ -36,31 +37,57 @@ fn hello(written: &[u8]) -> Vec<u8> {
 }
 
 fn push_channels() -> (Channel, Channel) {
-    let (client, written) = push_start(&relay().public(), &mut Given::new(NK_CLIENT)).unwrap();
-    let server = ExpectPushHello::new(&relay(), &mut Given::new(NK_RELAY)).unwrap();
+    let (client, written) = push_start(
+        Prefix::SEALPOST,
+        &relay().public(),
+        &mut Given::new(NK_CLIENT),
+    )
+    .unwrap();
+    let written = [Prefix::SEALPOST.bytes(), &written].concat();
+    let server =
+        ExpectPushHello::with_prefix(Prefix::SEALPOST, &relay(), &mut Given::new(NK_RELAY))
+            .unwrap();
     let (server, reply) = server.handle_hello(&hello(&written)).unwrap();
     (client.handle_reply(&message(&reply)).unwrap(), server)
 }
 
 fn receive_start_b() -> (ExpectReceiveReply, Vec<u8>) {
-    receive_start(&device(), &relay().public(), &mut Given::new(XX_CLIENT)).unwrap()
+    let (client, written) = receive_start(
+        Prefix::SEALPOST,
+        &device(),
+        &relay().public(),
+        &mut Given::new(XX_CLIENT),
+    )
+    .unwrap();
+    let written = [Prefix::SEALPOST.bytes(), &written].concat();
+    (client, written)
 }
 
 fn receive_reply(relay: &NoiseSecret, hello: &[u8]) -> (ExpectReceiveFinish, Vec<u8>) {
-    let server = ExpectReceiveHello::new(relay, &mut Given::new(XX_RELAY)).unwrap();
+    let server =
+        ExpectReceiveHello::with_prefix(Prefix::SEALPOST, relay, &mut Given::new(XX_RELAY))
+            .unwrap();
     server.handle_hello(hello).unwrap()
 }
 
 #[test]
 fn push_handshake_matches_the_test_vector() {
-    let (client, written) = push_start(&relay().public(), &mut Given::new(NK_CLIENT)).unwrap();
+    let (client, written) = push_start(
+        Prefix::SEALPOST,
+        &relay().public(),
+        &mut Given::new(NK_CLIENT),
+    )
+    .unwrap();
+    let written = [Prefix::SEALPOST.bytes(), &written].concat();
     assert_eq!(
         written.first_chunk(),
         Some(&vectors::array::<6>("/inputs/prologue"))
     );
     assert_eq!(hello(&written), vectors::bytes("/noise_nk/message_1"));
     assert_eq!(hello(&written).len(), PUSH_HELLO_BYTES);
-    let server = ExpectPushHello::new(&relay(), &mut Given::new(NK_RELAY)).unwrap();
+    let server =
+        ExpectPushHello::with_prefix(Prefix::SEALPOST, &relay(), &mut Given::new(NK_RELAY))
+            .unwrap();
     let (server, reply) = server.handle_hello(&hello(&written)).unwrap();
     assert_eq!(message(&reply), vectors::bytes("/noise_nk/message_2"));
     assert_eq!(message(&reply).len(), PUSH_REPLY_BYTES);
@@ -112,8 +139,16 @@ fn an_impostor_is_refused_before_it_learns_the_device() {
     let refused = client.handle_reply(&message(&reply)).err();
     assert_eq!(refused, Some(HandshakeError::WrongRelayKey));
 
-    let (_, written) = push_start(&relay().public(), &mut Given::new(NK_CLIENT)).unwrap();
-    let server = ExpectPushHello::new(&impostor, &mut Given::new(NK_RELAY)).unwrap();
+    let (_, written) = push_start(
+        Prefix::SEALPOST,
+        &relay().public(),
+        &mut Given::new(NK_CLIENT),
+    )
+    .unwrap();
+    let written = [Prefix::SEALPOST.bytes(), &written].concat();
+    let server =
+        ExpectPushHello::with_prefix(Prefix::SEALPOST, &impostor, &mut Given::new(NK_RELAY))
+            .unwrap();
     assert_eq!(
         server.handle_hello(&hello(&written)).err(),
         Some(HandshakeError::Decryption)
@@ -153,7 +188,12 @@ fn handshake_message_of_wrong_length_is_rejected() {
         PUSH_REPLY_BYTES + 1,
         NOISE_MESSAGE_BYTES_MAX,
     ] {
-        let (client, _) = push_start(&relay().public(), &mut Given::new(NK_CLIENT)).unwrap();
+        let (client, _) = push_start(
+            Prefix::SEALPOST,
+            &relay().public(),
+            &mut Given::new(NK_CLIENT),
+        )
+        .unwrap();
         let refused = client.handle_reply(&vec![0; bytes]).err();
         let expected = PUSH_REPLY_BYTES;
         assert_eq!(refused, Some(HandshakeError::Length { bytes, expected }));
@@ -174,21 +214,31 @@ fn handshake_message_of_wrong_length_is_rejected() {
 #[test]
 fn low_order_relay_key_is_rejected() {
     let weak = NoisePublic::from_bytes([0; 32]);
-    let refused = push_start(&weak, &mut Given::new(NK_CLIENT)).err();
+    let refused = push_start(Prefix::SEALPOST, &weak, &mut Given::new(NK_CLIENT)).err();
     assert_eq!(refused, Some(HandshakeError::WeakKey));
-    let refused = receive_start(&device(), &weak, &mut Given::new(XX_CLIENT)).err();
+    let refused = receive_start(
+        Prefix::SEALPOST,
+        &device(),
+        &weak,
+        &mut Given::new(XX_CLIENT),
+    )
+    .err();
     assert_eq!(refused, Some(HandshakeError::WeakKey));
 }
 
 #[test]
 fn low_order_ephemeral_key_is_rejected() {
     // The message has the right length, but its ephemeral key is a low-order point.
-    let server = ExpectReceiveHello::new(&relay(), &mut Given::new(XX_RELAY)).unwrap();
+    let server =
+        ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &relay(), &mut Given::new(XX_RELAY))
+            .unwrap();
     assert_eq!(
         server.handle_hello(&[0; 32]).err(),
         Some(HandshakeError::WeakKey)
     );
-    let server = ExpectPushHello::new(&relay(), &mut Given::new(NK_RELAY)).unwrap();
+    let server =
+        ExpectPushHello::with_prefix(Prefix::SEALPOST, &relay(), &mut Given::new(NK_RELAY))
+            .unwrap();
     assert_eq!(
         server.handle_hello(&[0; 48]).err(),
         Some(HandshakeError::WeakKey)
@@ -207,7 +257,13 @@ fn altered_version_prefix_fails_the_handshake() {
         .unwrap()
         .build_responder()
         .unwrap();
-    let (_, written) = push_start(&relay().public(), &mut Given::new(NK_CLIENT)).unwrap();
+    let (_, written) = push_start(
+        Prefix::SEALPOST,
+        &relay().public(),
+        &mut Given::new(NK_CLIENT),
+    )
+    .unwrap();
+    let written = [Prefix::SEALPOST.bytes(), &written].concat();
     assert!(server.read_message(&hello(&written), &mut [0; 64]).is_err());
 }
 

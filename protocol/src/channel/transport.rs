@@ -89,7 +89,7 @@ impl Sealer {
         frame: &Frame<'_>,
         records: &mut Vec<u8>,
     ) -> Result<(), ChannelError> {
-        self.seal_bytes_into(&frame.encode_in(self.dialect), records)
+        self.seal_bytes_into(&frame.encode(self.dialect), records)
     }
 
     /// Seals one encoded message of an [extension session](crate::extension).

@@ -68,7 +68,7 @@ fn each_sealing_step_matches_the_test_vector() {
         recipient,
         envelope: &envelope,
     }
-    .encode();
+    .encode(crate::version::Dialect::Sealpost);
     assert_eq!(frame, vectors::bytes("/envelope/push_frame"));
 }
 
@@ -96,7 +96,7 @@ fn the_longest_body_has_the_published_sizes() {
         recipient,
         envelope: &envelope,
     }
-    .encode();
+    .encode(crate::version::Dialect::Sealpost);
     assert_eq!(frame.len(), vectors::number("/sizes/frame"));
     assert_eq!(open_as_b(&envelope).unwrap().body, body);
 

@@ -179,7 +179,7 @@ impl Payload {
     /// # Errors
     ///
     /// It doesn't fit an envelope.
-    pub fn encode_with_epoch(&self, epoch: Option<u32>) -> Result<Vec<u8>, PayloadError> {
+    pub fn encode(&self, epoch: Option<u32>) -> Result<Vec<u8>, PayloadError> {
         let header = self.header.encode(epoch)?;
         let length = u16::try_from(header.len()).map_err(|_| PayloadError::HeaderTooLong)?;
         let payload = [&length.to_be_bytes()[..], &header, &self.body].concat();
@@ -195,7 +195,7 @@ impl Payload {
     /// # Errors
     ///
     /// The bytes are no payload.
-    pub fn decode_with_epoch(bytes: &[u8]) -> Result<(Self, Option<u32>), PayloadError> {
+    pub fn decode(bytes: &[u8]) -> Result<(Self, Option<u32>), PayloadError> {
         let mut fields = FieldReader::new(bytes);
         let length = fields.array().map(u16::from_be_bytes).map(usize::from);
         let length = length.ok_or(PayloadError::Truncated)?;
@@ -206,19 +206,6 @@ impl Payload {
         let (header, epoch) = Header::decode(header)?;
         let body = fields.rest().to_vec();
         Ok((Self { header, body }, epoch))
-    }
-}
-
-/// # Shorthands from earlier releases
-impl Payload {
-    /// [`Self::encode_with_epoch`] without an epoch.
-    pub fn encode(&self) -> Result<Vec<u8>, PayloadError> {
-        self.encode_with_epoch(None)
-    }
-
-    /// [`Self::decode_with_epoch`], ignoring the epoch.
-    pub fn decode(bytes: &[u8]) -> Result<Self, PayloadError> {
-        Self::decode_with_epoch(bytes).map(|(payload, _)| payload)
     }
 }
 
@@ -303,8 +290,8 @@ mod tests {
         let header = r#"{"t":"msg","id":"p6enp6enp6enp6enp6enpw","ack":{"seq":17,"in":1795000000000},"ts":1795000001234,"k":"tail:home"}"#;
         let bytes = [&[0, 112][..], header.as_bytes(), b"hello"].concat();
         assert_eq!(header.len(), 112);
-        assert_eq!(payload().encode(), Ok(bytes.clone()));
-        assert_eq!(Payload::decode(&bytes), Ok(payload()));
+        assert_eq!(payload().encode(None), Ok(bytes.clone()));
+        assert_eq!(Payload::decode(&bytes), Ok((payload(), None)));
     }
 
     #[test]
@@ -312,10 +299,10 @@ mod tests {
         let mut short = payload();
         short.header.ack = None;
         short.header.collapse = None;
-        let bytes = short.encode().unwrap();
+        let bytes = short.encode(None).unwrap();
         let header = r#"{"t":"msg","id":"p6enp6enp6enp6enp6enpw","ts":1795000001234}"#;
         assert_eq!(&bytes[2..bytes.len() - 5], header.as_bytes());
-        assert_eq!(Payload::decode(&bytes), Ok(short));
+        assert_eq!(Payload::decode(&bytes), Ok((short, None)));
     }
 
     #[test]
@@ -325,7 +312,7 @@ mod tests {
             assert_eq!(Kind::parse(text), kind);
         }
         let later = with_header(r#"{"t":"wave","id":"p6enp6enp6enp6enp6enpw","z":[1]}"#);
-        let later = Payload::decode(&later).unwrap();
+        let later = Payload::decode(&later).unwrap().0;
         assert_eq!((later.header.kind, later.header.ts_ms), (Kind::Unknown, 0));
         assert_eq!(later.body, b"body");
     }
@@ -335,7 +322,7 @@ mod tests {
         let header =
             r#"{"t":"ack","id":"p6enp6enp6enp6enp6enpw","ack":{"seq":9007199254740992,"in":1}}"#;
         assert_eq!(
-            Payload::decode(&with_header(header)).unwrap().header.ack,
+            Payload::decode(&with_header(header)).unwrap().0.header.ack,
             None
         );
     }
@@ -343,8 +330,8 @@ mod tests {
     #[test]
     fn an_epoch_is_read_back_and_an_invalid_one_is_absent() {
         for epoch in [None, Some(0), Some(u32::MAX)] {
-            let bytes = payload().encode_with_epoch(epoch).unwrap();
-            assert_eq!(Payload::decode_with_epoch(&bytes), Ok((payload(), epoch)));
+            let bytes = payload().encode(epoch).unwrap();
+            assert_eq!(Payload::decode(&bytes), Ok((payload(), epoch)));
         }
         for (text, epoch) in [
             ("7", Some(7)),
@@ -353,7 +340,7 @@ mod tests {
             ("[]", None),
         ] {
             let header = format!(r#"{{"t":"ack","id":"p6enp6enp6enp6enp6enpw","e":{text}}}"#);
-            let decoded = Payload::decode_with_epoch(&with_header(&header));
+            let decoded = Payload::decode(&with_header(&header));
             assert_eq!(decoded.unwrap().1, epoch);
         }
     }
@@ -393,14 +380,16 @@ mod tests {
     fn what_does_not_fit_an_envelope_is_refused() {
         let mut payload = payload();
         payload.header.collapse = Some("k".repeat(LINK_COLLAPSE_BYTES_MAX + 1));
-        assert_eq!(payload.encode(), Err(PayloadError::HeaderTooLong));
+        assert_eq!(payload.encode(None), Err(PayloadError::HeaderTooLong));
         payload.header.collapse = Some("\u{1}".repeat(LINK_COLLAPSE_BYTES_MAX));
         payload.body = vec![0; LINK_BODY_BYTES_MAX];
-        let bytes = payload.encode().expect("any header leaves room for a body");
-        assert_eq!(Payload::decode(&bytes), Ok(payload.clone()));
+        let bytes = payload
+            .encode(None)
+            .expect("any header leaves room for a body");
+        assert_eq!(Payload::decode(&bytes), Ok((payload.clone(), None)));
         payload.body = vec![0; LINK_PAYLOAD_BYTES_MAX];
         assert!(matches!(
-            payload.encode(),
+            payload.encode(None),
             Err(PayloadError::TooLong { .. })
         ));
     }

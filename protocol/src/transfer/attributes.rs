@@ -170,12 +170,15 @@ impl FileAttributes {
         removed
     }
 
-    pub(crate) fn encode(&self) -> Vec<u8> {
+    /// Encodes the attributes as they stand in an offer.
+    #[must_use]
+    pub fn encode(&self) -> Vec<u8> {
         self.to_wire().encode_to_vec()
     }
 
     /// Malformed or oversized attributes count as truncated, so that no private file is exposed.
-    pub(crate) fn decode(bytes: &[u8]) -> Self {
+    #[must_use]
+    pub fn decode(bytes: &[u8]) -> Self {
         let wire = WireAttributes::decode(bytes).ok();
         let wire = wire.filter(|wire| wire.encoded_len() <= FILE_ATTRIBUTES_BYTES_MAX);
         wire.and_then(Self::from_wire).unwrap_or_else(|| Self {

@@ -24,6 +24,9 @@ const NUMBERS: &str = "message-seqnum-v1";
 /// The key of the welcome under which a Sealpost relay announces its transit relay's port.
 pub const TRANSIT_PORT: &str = "transit-port";
 
+/// The frame that asks for [`ServerFrame::Nameplates`].
+pub const LIST_REQUEST: &str = r#"{"type":"list"}"#;
+
 /// What this program calls itself in `bind`.
 const CLIENT: &str = "sealpost";
 
@@ -281,6 +284,8 @@ pub enum ServerFrame {
     Welcome(Welcome),
     /// A nameplate for this side.
     Allocated(Nameplate),
+    /// The nameplates that are in use.
+    Nameplates(Vec<Nameplate>),
     /// The mailbox of the claimed nameplate.
     Claimed(WormholeMailbox),
     /// The nameplate isn't this side's any more.
@@ -333,6 +338,7 @@ impl ServerFrame {
             "claimed" => field(&fields, "mailbox")
                 .and_then(WormholeMailbox::parse)
                 .map(Self::Claimed),
+            "nameplates" => nameplates(&fields).map(Self::Nameplates),
             "released" => Some(Self::Released),
             "opened" => Some(Self::Opened {
                 seqnums: numbers(fields.get("seqnums")),
@@ -358,6 +364,12 @@ pub fn transit_port(text: &str) -> Option<u16> {
 
 fn field<'a>(fields: &'a Map<String, Value>, name: &str) -> Option<&'a str> {
     fields.get(name).and_then(Value::as_str)
+}
+
+fn nameplates(fields: &Map<String, Value>) -> Option<Vec<Nameplate>> {
+    let parse = |one: &Value| Nameplate::parse(one.get("id")?.as_str()?);
+    let listed = fields.get("nameplates")?.as_array()?;
+    Some(listed.iter().filter_map(parse).collect())
 }
 
 fn welcome(value: &Value) -> Option<Welcome> {

@@ -4,7 +4,7 @@ use rand_chacha::ChaCha20Rng;
 use rand_core::SeedableRng as _;
 use sealpost_protocol::access::MemberToken;
 use sealpost_protocol::app_message::{AppMessage, AppMessageKind};
-use sealpost_protocol::channel::{ExpectPushHello, push_start_with};
+use sealpost_protocol::channel::{ExpectPushHello, push_start};
 use sealpost_protocol::control_message::{ControlMessage, MemberAnnouncement};
 use sealpost_protocol::envelope::Received;
 use sealpost_protocol::frame::Refusal;
@@ -55,7 +55,7 @@ fn handshake_succeeds_only_with_the_same_prefix() {
     );
     for sent in Prefix::ALL {
         for expected in Prefix::ALL {
-            let (_, record) = push_start_with(sent, &relay.public(), &mut rng).unwrap();
+            let (_, record) = push_start(sent, &relay.public(), &mut rng).unwrap();
             let responder = ExpectPushHello::with_prefix(expected, &relay, &mut rng).unwrap();
             assert_eq!(
                 responder.handle_hello(&record[2..]).is_ok(),

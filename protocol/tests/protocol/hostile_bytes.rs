@@ -23,6 +23,8 @@ use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::{self, DeviceName};
 use sealpost_protocol::pair::PairBody;
 use sealpost_protocol::token::{PairingSecret, PairingToken};
+use sealpost_protocol::version::Dialect;
+use sealpost_protocol::version::Prefix;
 use sealpost_protocol::version::{PREFIX, Unsupported, check_prefix};
 
 fn rng() -> ChaCha20Rng {
@@ -154,11 +156,11 @@ fn hostile_text(valid: String) -> impl Strategy<Value = String> {
 
 proptest! {
     #[test]
-    fn frames(bytes in hostile(Frame::Deliver { blob_id: 1, envelope: b"envelope" }.encode())) {
+    fn frames(bytes in hostile(Frame::Deliver { blob_id: 1, envelope: b"envelope" }.encode(Dialect::Sealpost))) {
         if let Ok(frame) = Frame::decode(&bytes) {
             // A refusal that isn't understood is the one thing that doesn't come back as it was.
             if frame != Frame::Error(Refusal::InternalError) {
-                prop_assert_eq!(frame.encode(), bytes);
+                prop_assert_eq!(frame.encode(Dialect::Sealpost), bytes);
             }
         }
     }
@@ -272,14 +274,14 @@ proptest! {
     #[test]
     fn handshakes(bytes in vec(any::<u8>(), 0..120), relay: [u8; 32]) {
         let relay = NoiseSecret::from_bytes(relay);
-        let (push, _) = channel::push_start(&relay.public(), &mut rng()).unwrap();
+        let (push, _) = channel::push_start(Prefix::SEALPOST, &relay.public(), &mut rng()).unwrap();
         prop_assert!(push.handle_reply(&bytes).is_err());
         let device = device().noise;
-        let (receive, _) = channel::receive_start(&device, &relay.public(), &mut rng()).unwrap();
+        let (receive, _) = channel::receive_start(Prefix::SEALPOST, &device, &relay.public(), &mut rng()).unwrap();
         prop_assert!(receive.handle_reply(&bytes).is_err());
-        let hello = ExpectPushHello::new(&relay, &mut rng()).unwrap();
+        let hello = ExpectPushHello::with_prefix(Prefix::SEALPOST, &relay, &mut rng()).unwrap();
         prop_assert!(hello.handle_hello(&bytes).is_err());
-        let hello = ExpectReceiveHello::new(&relay, &mut rng()).unwrap();
+        let hello = ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &relay, &mut rng()).unwrap();
         if let Ok((finish, _)) = hello.handle_hello(&bytes) {
             prop_assert!(finish.handle_finish(&bytes).is_err());
         }

@@ -19,6 +19,7 @@ use sealpost_protocol::message_id::MessageId;
 use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::pair::PairBody;
 use sealpost_protocol::token::{PairingSecret, PairingToken};
+use sealpost_protocol::version::Prefix;
 use sealpost_protocol::version::{PREFIX, Unsupported};
 
 fn rng(seed: [u8; 32]) -> ChaCha20Rng {
@@ -37,8 +38,9 @@ fn message_of(written: &[u8]) -> Vec<u8> {
 
 fn push_channels(relay: &NoiseSecret, seed: [u8; 32]) -> (Channel, Channel) {
     let mut rng = rng(seed);
-    let (client, hello) = push_start(&relay.public(), &mut rng).unwrap();
-    let server = ExpectPushHello::new(relay, &mut rng).unwrap();
+    let (client, hello) = push_start(Prefix::SEALPOST, &relay.public(), &mut rng).unwrap();
+    let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
+    let server = ExpectPushHello::with_prefix(Prefix::SEALPOST, relay, &mut rng).unwrap();
     let (server, reply) = server.handle_hello(&message_of(&hello)).unwrap();
     (client.handle_reply(&message_of(&reply)).unwrap(), server)
 }
@@ -49,8 +51,10 @@ fn receive_channels(
     seed: [u8; 32],
 ) -> (Channel, Channel) {
     let mut rng = rng(seed);
-    let (client, hello) = receive_start(device, &relay.public(), &mut rng).unwrap();
-    let server = ExpectReceiveHello::new(relay, &mut rng).unwrap();
+    let (client, hello) =
+        receive_start(Prefix::SEALPOST, device, &relay.public(), &mut rng).unwrap();
+    let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
+    let server = ExpectReceiveHello::with_prefix(Prefix::SEALPOST, relay, &mut rng).unwrap();
     let (server, reply) = server.handle_hello(&message_of(&hello)).unwrap();
     let (client, finish) = client.handle_reply(&message_of(&reply)).unwrap();
     let (server, inbox) = server.handle_finish(&message_of(&finish)).unwrap();

@@ -48,7 +48,7 @@ fn prefix_frames_and_message_id_match() {
         ("deliverAck", Frame::DeliverAck { blob_id }),
     ] {
         let expected = bytes(&format!("/frames/{name}/frameHex"));
-        assert_eq!(frame.encode_in(Dialect::TrueSeal), expected, "{name}");
+        assert_eq!(frame.encode(Dialect::TrueSeal), expected, "{name}");
         assert_eq!(Frame::decode(&expected), Ok(frame), "{name}");
     }
     // An Error without a code must count as temporary.

@@ -12,6 +12,7 @@ use rand_core::{OsRng, RngCore as _};
 use sealpost_protocol::channel::{self, Channel, Opener, RecordBuffer, Sealer};
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::key::{NoisePublic, NoiseSecret};
+use sealpost_protocol::version::Prefix;
 
 use super::super::line::Line;
 use super::super::load::Load;
@@ -310,7 +311,8 @@ impl Session {
     async fn push(relay: Sealpost) -> anyhow::Result<Self> {
         let mut line = Line::connect(relay.push).await?;
         let mut records = RecordBuffer::new();
-        let (state, hello) = channel::push_start(&relay.key, &mut OsRng)?;
+        let (state, hello) = channel::push_start(Prefix::SEALPOST, &relay.key, &mut OsRng)?;
+        let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         line.out.extend_from_slice(&hello);
         line.flush().await?;
         let reply = next_record(&mut line, &mut records).await?;
@@ -320,7 +322,9 @@ impl Session {
     async fn receive(relay: Sealpost, device: &NoiseSecret) -> anyhow::Result<Self> {
         let mut line = Line::connect(relay.receive).await?;
         let mut records = RecordBuffer::new();
-        let (state, hello) = channel::receive_start(device, &relay.key, &mut OsRng)?;
+        let (state, hello) =
+            channel::receive_start(Prefix::SEALPOST, device, &relay.key, &mut OsRng)?;
+        let hello = [Prefix::SEALPOST.bytes(), &hello].concat();
         line.out.extend_from_slice(&hello);
         line.flush().await?;
         let reply = next_record(&mut line, &mut records).await?;

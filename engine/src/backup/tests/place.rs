@@ -29,7 +29,10 @@ async fn made(contents: Contents, to: &Path, progress: Progress) -> Result<Count
     let (to, runtime) = (to.to_owned(), Handle::current());
     tokio::task::spawn_blocking(move || {
         let rng = &mut rand_core::OsRng;
-        make(&contents, &to, PASSPHRASE, &progress, &runtime, rng)
+        let writer = BackupWriter::new(&contents, &[], &progress, &runtime);
+        writer
+            .write_file(&to, PASSPHRASE, rng)
+            .map(|written| written.counts)
     })
     .await
     .unwrap()

@@ -168,7 +168,7 @@ impl Link {
 
     /// Decodes the payload of an authentic envelope, and applies the epochs that both name.
     fn read_payload(&mut self, bytes: &[u8], sealed_in: Option<u32>) -> Option<Payload> {
-        let (payload, peer_reads) = Payload::decode_with_epoch(bytes).ok()?;
+        let (payload, peer_reads) = Payload::decode(bytes).ok()?;
         if let Some((sealed_in, peer_reads)) = sealed_in.zip(peer_reads) {
             self.take_epochs(sealed_in, peer_reads);
         }

@@ -237,7 +237,7 @@ impl Link {
         sequence: u64,
         rng: &mut impl CryptoRngCore,
     ) -> Option<Vec<u8>> {
-        let payload = payload.encode_with_epoch(self.announced_epoch()).ok()?;
+        let payload = payload.encode(self.announced_epoch()).ok()?;
         envelope::seal(&self.keys, self.role.writes(), sequence, &payload, rng).ok()
     }
 

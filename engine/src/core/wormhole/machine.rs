@@ -170,7 +170,7 @@ impl Wormhole {
             }
             ServerFrame::Pong(number) => self.handle_pong(number, now_ms, rng),
             ServerFrame::Refused(refusal) => self.refused(refusal, now_ms, rng),
-            ServerFrame::Other => {}
+            ServerFrame::Nameplates(_) | ServerFrame::Other => {}
         }
     }
 

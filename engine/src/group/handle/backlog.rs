@@ -27,21 +27,13 @@ pub struct MemberBacklog {
     pub removals: Vec<String>,
 }
 
-/// The method with which the client shows the members' states. It sends nothing.
-pub trait BacklogExt {
+impl Engine {
     /// Returns each other member's backlog. `own_relay` is the relay on this computer.
     ///
     /// # Errors
     ///
     /// [`EngineError::Storage`] or [`EngineError::Closed`].
-    fn backlogs(
-        &self,
-        own_relay: Option<NoisePublic>,
-    ) -> impl Future<Output = Result<BTreeMap<MemberId, MemberBacklog>, EngineError>> + Send;
-}
-
-impl BacklogExt for Engine {
-    async fn backlogs(
+    pub async fn backlogs(
         &self,
         own_relay: Option<NoisePublic>,
     ) -> Result<BTreeMap<MemberId, MemberBacklog>, EngineError> {

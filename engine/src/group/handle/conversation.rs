@@ -102,7 +102,7 @@ impl Engine {
         emoji: Option<String>,
     ) -> Result<(), ConversationError> {
         self.act_on(position, |device, target, message, now_ms| {
-            device.handle_react_to(target, &message.body, emoji, now_ms)
+            device.handle_react(target, &message.body, emoji, now_ms)
         })
         .await
     }

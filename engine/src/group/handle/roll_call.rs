@@ -15,24 +15,16 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 type Answers = BTreeMap<NoisePublic, Vec<MemberId>>;
 
-/// A test of the paths between a group's members.
-pub trait RollCallExt {
+impl Engine {
     /// Sends every member a query through every connected relay, and returns the members that have
-    /// answered on each. Takes a few seconds unless all do. Releases 0.1 and 0.2 never answer.
+    /// answered on each. Takes a few seconds unless all do.
     ///
     /// It first connects to the `working` relays, which may still be in their backoff.
     ///
     /// # Errors
     ///
     /// [`EngineError::Storage`] or [`EngineError::Closed`].
-    fn roll_call(
-        &self,
-        working: &[NoisePublic],
-    ) -> impl Future<Output = Result<Answers, EngineError>> + Send;
-}
-
-impl RollCallExt for Engine {
-    async fn roll_call(&self, working: &[NoisePublic]) -> Result<Answers, EngineError> {
+    pub async fn roll_call(&self, working: &[NoisePublic]) -> Result<Answers, EngineError> {
         working
             .iter()
             .for_each(|relay| self.actor.hurry_relay(*relay));

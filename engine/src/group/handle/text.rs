@@ -99,22 +99,17 @@ impl Engine {
     }
 }
 
-/// The method with which the client sends a burst of texts.
-pub trait WriteBatchExt {
-    /// Like [`Engine::write_once`] for each message in turn, but with one commit for all of them.
+impl Engine {
+    /// Like [`Self::write_once`] for each message in turn, but with one commit for all of them.
     /// Stops before the first message that is refused, and returns the ids of those before it.
     ///
     /// # Errors
     ///
-    /// As [`Engine::send`], if the first message is refused or the commit fails.
-    fn write_batch(
+    /// As [`Self::send`], if the first message is refused or the commit fails.
+    pub async fn write_batch(
         &self,
         messages: Vec<AppMessage>,
-    ) -> impl Future<Output = Result<Vec<MessageId>, EngineError>> + Send;
-}
-
-impl WriteBatchExt for Engine {
-    async fn write_batch(&self, messages: Vec<AppMessage>) -> Result<Vec<MessageId>, EngineError> {
+    ) -> Result<Vec<MessageId>, EngineError> {
         let me = self.me().id;
         let app_ids = Vec::from_iter(messages.iter().map(|message| message.id));
         let find_written = move |store: &Store| {

@@ -93,7 +93,7 @@ pub(crate) async fn open_push(
     mut raw: RawConnection,
 ) -> Result<Open, HandshakeFault> {
     with_timeout(timing, async {
-        let (expect, hello) = channel::push_start_with(relay.prefix, &relay.key, &mut OsRng)?;
+        let (expect, hello) = channel::push_start(relay.prefix, &relay.key, &mut OsRng)?;
         let (message, rest) = raw
             .round_trip(relay.prefix, &hello, PUSH_REPLY_BYTES)
             .await?;
@@ -128,8 +128,7 @@ pub(crate) async fn greet(
     relay: Peer,
     mut raw: RawConnection,
 ) -> Result<Greeted, HandshakeFault> {
-    let (expect, hello) =
-        channel::receive_start_with(relay.prefix, device, &relay.key, &mut OsRng)?;
+    let (expect, hello) = channel::receive_start(relay.prefix, device, &relay.key, &mut OsRng)?;
     let (message, rest) = raw
         .round_trip(relay.prefix, &hello, RECEIVE_REPLY_BYTES)
         .await?;

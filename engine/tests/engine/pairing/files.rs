@@ -17,10 +17,14 @@ use std::sync::Arc;
 use rand_core::{OsRng, RngCore as _};
 use sealpost_engine::clock::{Clock as _, SteppedClock, SystemClock};
 use sealpost_engine::core::relay_list::AddedServers;
+use sealpost_engine::internal::SealedFiles;
 use sealpost_engine::transfer::{
-    Destination, Failure, Item, Outgoing, State, Status, TransferError, Transfers, Wait,
+    Destination, Failure, Item, Outgoing, SendOptions, State, Status, TransferError, Transfers,
+    Wait,
 };
+use sealpost_protocol::internal::addressing::Addressing;
 use sealpost_protocol::limit::{CHUNK_BYTES, TRANSFER_LIFE_MS};
+use sealpost_protocol::name::DeviceName;
 use sealpost_protocol::transfer::{
     ChunkError, ChunkSealer, Entry, FileOffer, Listing, TransferSeed,
 };
@@ -83,7 +87,11 @@ impl Member {
             caption: String::new(),
             thumbnail: None,
         };
-        Ok(self.transfers.send(outgoing).await?.position)
+        Ok(self
+            .transfers
+            .send_with(outgoing, SendOptions::default())
+            .await?
+            .position)
     }
 
     async fn upload(&self, content: &[u8]) -> u64 {
@@ -402,9 +410,15 @@ async fn a_save_fails_if_the_listing_does_not_match_the_offer() {
     let seed = TransferSeed::generate(&mut OsRng);
     let sealer = ChunkSealer::new(&seed, listing("photo.exe").encode(), 0).unwrap();
     let offer = FileOffer::new(sealer.access().clone(), &listing("photo.jpg"), 0);
+    let files = SealedFiles {
+        id: [1; 16],
+        phone: DeviceName::of_phone("Phone"),
+        seed,
+        offer,
+    };
     let sent = a
         .transfers
-        .relay_for_phone([1; 16], "Phone", seed, offer)
+        .relay_to(files, Addressing::default())
         .await
         .unwrap();
     let mut chunk = Vec::new();

@@ -1,8 +1,9 @@
-//! Things that are handed over by a code, each side a courier, at a real relay.
+//! Things that are handed over by a code, at a real relay.
 
 use sealpost_engine::core::hand_over::{Contents, HandOverEnd, Parcel, Stage};
 use sealpost_engine::link::LinkFailure;
-use sealpost_engine::wormhole::{Courier, Standing};
+use sealpost_engine::transfer::by_code::Exchange;
+use sealpost_engine::wormhole::Standing;
 use sealpost_testkit::TestClock;
 
 use super::*;
@@ -21,31 +22,32 @@ fn text(text: &str) -> Parcel {
     Parcel::Text(Zeroizing::new(text.to_owned()))
 }
 
-fn give(parcel: Parcel, url: &RelayUrl) -> Courier {
-    Courier::give(parcel, url.clone(), LIFE_MS, Arc::new(SystemClock))
+fn give(parcel: Parcel, url: &RelayUrl) -> Exchange {
+    Exchange::give(parcel, url.clone(), LIFE_MS, Arc::new(SystemClock))
 }
 
-fn take(contents: Contents, code: WormholeCode, url: &RelayUrl) -> Courier {
+fn take(contents: Contents, code: WormholeCode, url: &RelayUrl) -> Exchange {
     let clock = Arc::new(SystemClock);
-    Courier::take(contents, code, url.clone(), LIFE_MS, clock)
+    Exchange::take(contents, code, url.clone(), LIFE_MS, clock)
 }
 
-async fn until_standing(courier: &Courier, is_so: impl Fn(&Standing) -> bool) -> Standing {
-    let mut watch = courier.watch();
-    let seen = watch.wait_for(|standing| is_so(standing));
-    within("the courier's expected state", seen)
+async fn until_standing(exchange: &Exchange, is_so: impl Fn(&Standing) -> bool) -> Standing {
+    let mut watch = exchange.watch();
+    let seen = watch.wait_for(|status| is_so(&status.standing));
+    within("the exchange's expected state", seen)
         .await
         .unwrap()
+        .standing
         .clone()
 }
 
-async fn code(courier: &Courier) -> WormholeCode {
-    let out = until_standing(courier, |standing| standing.stage == Stage::Waiting).await;
+async fn code(exchange: &Exchange) -> WormholeCode {
+    let out = until_standing(exchange, |standing| standing.stage == Stage::Waiting).await;
     out.code.expect("a code that waits is known")
 }
 
-async fn end(courier: &Courier) -> HandOverEnd {
-    let over = until_standing(courier, |standing| standing.end().is_some()).await;
+async fn end(exchange: &Exchange) -> HandOverEnd {
+    let over = until_standing(exchange, |standing| standing.end().is_some()).await;
     over.end().unwrap()
 }
 
@@ -58,12 +60,12 @@ async fn invitations_and_texts_are_handed_over_once_they_are_kept() {
         let here = until_standing(&takes, |standing| standing.stage == Stage::Arrived).await;
         assert_eq!(here.arrived, Some(parcel));
         // Nobody was told yet.
-        assert_eq!(gives.standing().stage, Stage::Passing);
+        assert_eq!(gives.status().standing.stage, Stage::Passing);
         takes.keep();
         assert_eq!(end(&gives).await, HandOverEnd::Done);
         assert_eq!(end(&takes).await, HandOverEnd::Done);
         // What is kept elsewhere is in memory there only.
-        assert_eq!(takes.standing().arrived, None);
+        assert_eq!(takes.status().standing.arrived, None);
     }
 }
 
@@ -76,7 +78,7 @@ async fn a_wrong_code_is_said_on_both_sides_and_a_new_one_is_good() {
     let takes = take(Contents::Invitation, wrong.unwrap(), &url);
     assert_eq!(end(&gives).await, HandOverEnd::WrongCode);
     assert_eq!(end(&takes).await, HandOverEnd::WrongCode);
-    assert_eq!(takes.standing().arrived, None);
+    assert_eq!(takes.status().standing.arrived, None);
     // The spent one leads to nobody.
     let late = take(Contents::Invitation, right, &url);
     until_standing(&late, |standing| standing.stage == Stage::Waiting).await;
@@ -92,7 +94,7 @@ async fn a_code_for_one_use_opens_nothing_for_another() {
     let gives = give(invitation(), &url);
     let takes = take(Contents::Text, code(&gives).await, &url);
     until_standing(&takes, |standing| standing.stage == Stage::Waiting).await;
-    assert_eq!(gives.standing().stage, Stage::Waiting);
+    assert_eq!(gives.status().standing.stage, Stage::Waiting);
     takes.cancel();
     assert_eq!(end(&takes).await, HandOverEnd::Cancelled);
 }
@@ -108,7 +110,7 @@ async fn a_relay_that_is_not_reached_is_said_and_tried_again() {
     let at = ([127, 0, 0, 1], url.port()).into();
     relay.running().open_web(WebConfig::server(at)).unwrap();
     code(&gives).await;
-    assert_eq!(gives.standing().trouble, None);
+    assert_eq!(gives.status().standing.trouble, None);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -117,7 +119,8 @@ async fn a_side_that_falls_silent_is_told_from_one_that_never_came() {
     let life_ms = 1_500;
     // The codes expire only when the test says so, however long the exchange takes.
     let clock = TestClock::frozen_at(1_800_000_000_000);
-    let offer = |parcel| Courier::give(parcel, url.clone(), Some(life_ms), Arc::clone(&clock) as _);
+    let offer =
+        |parcel| Exchange::give(parcel, url.clone(), Some(life_ms), Arc::clone(&clock) as _);
     let (alone, gives) = (offer(text("nobody")), offer(text("somebody")));
     code(&alone).await;
     let takes = take(Contents::Text, code(&gives).await, &url);
@@ -135,8 +138,12 @@ async fn whoever_lets_go_gives_up() {
     let out = code(&gives).await;
     let mut watch = gives.watch();
     drop(gives);
-    let gone = watch.wait_for(|standing| standing.end().is_some());
-    let gone = within("the hand-over ends", gone).await.unwrap().end();
+    let gone = watch.wait_for(|status| status.standing.end().is_some());
+    let gone = within("the hand-over ends", gone)
+        .await
+        .unwrap()
+        .standing
+        .end();
     assert_eq!(gone, Some(HandOverEnd::Cancelled));
     let late = take(Contents::Text, out, &url);
     until_standing(&late, |standing| standing.stage == Stage::Waiting).await;
@@ -153,6 +160,6 @@ async fn a_text_that_is_longer_than_the_relay_takes_is_said_to_be() {
         let gives = give(text(&"x".repeat(bytes)), &url);
         let takes = take(Contents::Text, code(&gives).await, &url);
         assert_eq!(end(&gives).await, HandOverEnd::TooLarge);
-        assert_eq!(takes.standing().arrived, None);
+        assert_eq!(takes.status().standing.arrived, None);
     }
 }

@@ -38,6 +38,7 @@ pub enum NotificationAnswer {
         outcome: PushOutcome,
     },
     /// A `state`: how the desktop notifies this phone.
+    #[serde(rename_all = "camelCase")]
     Notifications {
         /// Whether it has a Web Push subscription.
         push: bool,
@@ -45,6 +46,15 @@ pub enum NotificationAnswer {
         ntfy: bool,
         /// Why the latest attempt failed, if it did.
         trouble: Option<PushOutcome>,
+        /// The status and reason with which the push service refused the latest request.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        push_answer: Option<String>,
+        /// The same for the ntfy server.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        ntfy_answer: Option<String>,
+        /// The URL of the ntfy topic, without credentials.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        ntfy_topic: Option<String>,
     },
 }
 

@@ -132,6 +132,10 @@ fn server_frames_are_read() {
         read(r#"{"type":"pong","pong":7}"#),
         ServerFrame::Pong(Some(7))
     );
+    assert_eq!(
+        read(r#"{"type":"nameplates","nameplates":[{"id":"7"},{"id":7}]}"#),
+        ServerFrame::Nameplates(vec![Nameplate::parse("7").unwrap()])
+    );
     for ignored in [r#"{"type":"ack","id":"1"}"#, r#"{"type":"news"}"#] {
         assert_eq!(read(ignored), ServerFrame::Other);
     }

@@ -39,7 +39,7 @@ pub(super) fn hide_epochs(
     let slot = found.sequence;
     found.envelope = envelope::open(keys, direction, slot, None, &found.envelope)
         .ok()
-        .and_then(|opened| Payload::decode(&opened.payload).ok()?.encode().ok())
+        .and_then(|opened| Payload::decode(&opened.payload).ok()?.0.encode(None).ok())
         .and_then(|payload| envelope::seal(keys, direction, slot, &payload, &mut rng.0).ok())
         .unwrap_or_default();
 }

@@ -39,7 +39,7 @@ impl Recording {
         let opened = envelope::open_forward(first_keys, direction, slot, None, bytes)
             .expect("every key follows from the first");
         let (payload, read_epoch) =
-            Payload::decode_with_epoch(&opened.payload).expect("a device writes valid payloads");
+            Payload::decode(&opened.payload).expect("a device writes valid payloads");
         self.note_epoch(writer, direction, epoch);
         self.note_epoch(writer, writer.reads(), read_epoch.unwrap_or(0));
         self.secrecy.announcing += u64::from(read_epoch.is_some());

@@ -4,8 +4,8 @@
 
 use rand_core::CryptoRngCore;
 use sealpost_protocol::control_message::ControlMessage;
+use sealpost_protocol::copy_control;
 use sealpost_protocol::copy_control::CopyControl;
-use sealpost_protocol::internal::copy_control;
 use sealpost_protocol::internal::repair::{RepairFields, Request};
 use sealpost_protocol::key::{DeviceKeys, MemberId, NoisePublic};
 

@@ -91,24 +91,13 @@ impl Device {
         Ok(id)
     }
 
-    /// Sets this device's reaction to a message, or removes it if `emoji` is `None`. It goes to all
-    /// members. Prefer [`Engine::react`](crate::Engine::react), which keeps a reaction to an
-    /// addressed message among the devices that have it.
+    /// Sets this device's reaction to a message, or removes it if `emoji` is `None`. `body` is the
+    /// message's stored body: a reaction to an addressed one stays among the devices that have it.
     ///
     /// # Errors
     ///
     /// [`ConversationError::NotEmoji`], or as [`Device::handle_send`].
     pub fn handle_react(
-        &mut self,
-        target: MessageRef,
-        emoji: Option<String>,
-        now_ms: u64,
-    ) -> Result<(), ConversationError> {
-        self.handle_react_to(target, &[], emoji, now_ms)
-    }
-
-    /// Like [`Device::handle_react`], for a message whose stored body is `body`.
-    pub(crate) fn handle_react_to(
         &mut self,
         target: MessageRef,
         body: &[u8],

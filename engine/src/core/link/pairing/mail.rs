@@ -77,7 +77,7 @@ impl LinkPairing {
             ts_ms: self.now_ms,
             collapse: None,
         };
-        let payload = Payload { header, body }.encode().ok()?;
+        let payload = Payload { header, body }.encode(None).ok()?;
         let sequence = self.mail.last.saturating_add(1);
         let direction = self.role.writes();
         let sealed = envelope::seal(&self.keys, direction, sequence, &payload, rng).ok()?;
@@ -116,7 +116,7 @@ impl LinkPairing {
             let opened = envelope::open(&self.keys, direction, slot, after, &found.envelope);
             let Ok(opened) = opened else { continue };
             self.mail.accepted = Some(opened.sequence);
-            if let Ok(payload) = Payload::decode(&opened.payload) {
+            if let Ok((payload, _)) = Payload::decode(&opened.payload) {
                 let Payload { header, body } = payload;
                 self.take_payload(header.kind, header.id, &body, rng);
             }

@@ -286,7 +286,7 @@ impl Table {
             ts_ms: 0,
             collapse: None,
         };
-        let payload = Payload { header, body }.encode().unwrap();
+        let payload = Payload { header, body }.encode(None).unwrap();
         let envelope = seal(&keys, direction, sequence, &payload, &mut self.rng).unwrap();
         let put = LinkRequest::Put {
             direction,

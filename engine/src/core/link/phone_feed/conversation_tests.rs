@@ -11,7 +11,7 @@ use sealpost_protocol::link::feed::{
 use sealpost_protocol::link::payload::PayloadId;
 use serde_json::json;
 
-use super::tests::row;
+use super::tests::{plain, row};
 use super::*;
 
 fn edited(position: u64) -> Details {
@@ -92,8 +92,8 @@ proptest! {
 fn forgotten_messages_are_not_handed_to_the_link() {
     let mut feed = PhoneFeed::default();
     for group in ["a", "b"] {
-        feed.offer_tail(group, &tail(group, &[row(9, "new")]));
-        feed.note_changed(group, message(&row(3, "old")));
+        feed.offer_tail(group, &plain(&tail(group, &[row(9, "new")])));
+        feed.note_changed(group, message(&row(3, "old")), &Annotations::default());
     }
     feed.forget_messages("a");
     let mut keys = Vec::new();

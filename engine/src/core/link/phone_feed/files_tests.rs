@@ -59,7 +59,7 @@ fn older_message_is_sent_again_only_when_its_transfer_changes() {
     let mut feed = PhoneFeed::default();
     let mut note = |state| {
         let all = with_files(vec![Files::new(3, &offer("a", ""), state)]);
-        feed.note_annotated_change("g", message(&row(3, "a")), &all);
+        feed.note_changed("g", message(&row(3, "a")), &all);
         let outgoing = feed.next()?;
         feed.handle_handed(&outgoing, PayloadId::from_bytes([1; 16]));
         Some(Annotated::decode(&outgoing.body)?.annotations.files[0].state)

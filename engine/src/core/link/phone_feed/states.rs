@@ -5,7 +5,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sealpost_protocol::internal::notification_status::NotificationStatus;
 use sealpost_protocol::link::feed::{
     Annotated, Annotations, FromDesktop, GROUPS_KEY, Message, NOTIFICATIONS_KEY,
     NotificationAnswer, changed_key, tail_key,
@@ -92,13 +91,8 @@ impl PhoneFeed {
         }
     }
 
-    /// Offers the list of the groups that are shared.
-    pub fn offer_groups(&mut self, groups: &FromDesktop) {
-        self.offer(GROUPS_KEY.to_owned(), groups.encode());
-    }
-
-    /// As [`Self::offer_groups`], with this device's abilities.
-    pub fn offer_annotated_groups(&mut self, groups: &Annotated) {
+    /// Offers the list of the groups that are shared, with this device's abilities.
+    pub fn offer_groups(&mut self, groups: &Annotated) {
         self.offer(GROUPS_KEY.to_owned(), groups.encode());
     }
 
@@ -108,12 +102,7 @@ impl PhoneFeed {
     }
 
     /// Offers the newest messages of a group that is shared.
-    pub fn offer_tail(&mut self, group: &str, tail: &FromDesktop) {
-        self.offer_annotated_tail(group, &Annotated::new(tail.clone(), Annotations::default()));
-    }
-
-    /// As [`Self::offer_tail`], with annotations.
-    pub fn offer_annotated_tail(&mut self, group: &str, tail: &Annotated) {
+    pub fn offer_tail(&mut self, group: &str, tail: &Annotated) {
         self.told.insert(group.to_owned());
         self.offer(tail_key(group), tail.encode());
         // What stands in the tail needn't be told beside it.
@@ -124,13 +113,8 @@ impl PhoneFeed {
         }
     }
 
-    /// Takes note of an older message of a shared group that moved on.
-    pub fn note_changed(&mut self, group: &str, message: Message) {
-        self.note_annotated_change(group, message, &Annotations::default());
-    }
-
-    /// As [`Self::note_changed`], with the message's entries in `all`.
-    pub fn note_annotated_change(&mut self, group: &str, message: Message, all: &Annotations) {
+    /// Takes note of an older message of a shared group that moved on, with its entries in `all`.
+    pub fn note_changed(&mut self, group: &str, message: Message, all: &Annotations) {
         self.told.insert(group.to_owned());
         let changed = self.changed.entry(group.to_owned()).or_default();
         changed
@@ -273,10 +257,4 @@ fn group_of(key: &str) -> Option<&str> {
 
 fn digest(body: &[u8]) -> [u8; 32] {
     Sha256::digest(body).into()
-}
-
-/// As [`PhoneFeed::offer_notifications`], with the fields that were added later.
-pub fn offer_notification_status(feed: &mut PhoneFeed, status: &NotificationStatus) {
-    let body = serde_json::to_vec(status).unwrap_or_default();
-    feed.offer(NOTIFICATIONS_KEY.to_owned(), body);
 }

@@ -4,12 +4,18 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
 use sealpost_protocol::key::MemberId;
-use sealpost_protocol::link::feed::{FromDesktop, GROUPS_KEY, Message, changed_key, tail_key};
+use sealpost_protocol::link::feed::{
+    Annotated, Annotations, FromDesktop, GROUPS_KEY, Message, changed_key, tail_key,
+};
 use sealpost_protocol::link::payload::PayloadId;
 use sealpost_protocol::message_id::MessageId;
 use sealpost_testkit::tier::by_tier;
 
 use super::*;
+
+pub(super) fn plain(body: &FromDesktop) -> Annotated {
+    Annotated::new(body.clone(), Annotations::default())
+}
 use crate::core::error::{EngineError, StorageFault};
 use crate::core::group::history::{Content, Delivery, StoredMessage};
 use crate::core::group::issue::SendFailure;
@@ -309,19 +315,19 @@ proptest! {
             match turn {
                 Turn::Groups(version) => {
                     let body = groups(&version.to_string());
-                    phone.feed.offer_groups(&body);
+                    phone.feed.offer_groups(&plain(&body));
                     newest.insert(GROUPS_KEY.to_owned(), body.encode());
                 }
                 Turn::Tail(group, version) => {
                     let group = format!("{group}");
                     let body = tail(&group, &[row(90, "before"), row(100, &version.to_string())]);
-                    phone.feed.offer_tail(&group, &body);
+                    phone.feed.offer_tail(&group, &plain(&body));
                     newest.insert(tail_key(&group), body.encode());
                 }
                 Turn::Moved(group, at, version) => {
                     let (group, at) = (format!("{group}"), u64::from(at));
                     let told = message(&row(at, &version.to_string()));
-                    phone.feed.note_changed(&group, told.clone());
+                    phone.feed.note_changed(&group, told.clone(), &Annotations::default());
                     moved.insert((group, at), told);
                 }
                 Turn::Withdraw(group) => {
@@ -356,7 +362,9 @@ fn what_has_not_left_is_replaced_and_costs_no_second_row() {
     let mut phone = Phone::default();
     for version in 0..200_u64 {
         phone.next_id = 0;
-        phone.feed.offer_tail("g", &tail("g", &[row(version, "x")]));
+        phone
+            .feed
+            .offer_tail("g", &plain(&tail("g", &[row(version, "x")])));
         phone.send_all();
     }
     assert_eq!(phone.outbox.len(), 1);
@@ -364,7 +372,9 @@ fn what_has_not_left_is_replaced_and_costs_no_second_row() {
     for version in 200..400 {
         phone.leave();
         phone.next_id = 0;
-        phone.feed.offer_tail("g", &tail("g", &[row(version, "x")]));
+        phone
+            .feed
+            .offer_tail("g", &plain(&tail("g", &[row(version, "x")])));
         phone.send_all();
     }
     assert_eq!(phone.outbox.len(), ROWS_OF_A_KEY_MAX);
@@ -379,28 +389,32 @@ fn what_has_not_left_is_replaced_and_costs_no_second_row() {
 fn nothing_is_said_twice() {
     let mut phone = Phone::default();
     let said = tail("g", &[row(1, "x")]);
-    phone.feed.offer_tail("g", &said);
-    phone.feed.offer_groups(&groups("en"));
+    phone.feed.offer_tail("g", &plain(&said));
+    phone.feed.offer_groups(&plain(&groups("en")));
     assert_eq!(
         phone.feed.next().unwrap().key,
         GROUPS_KEY,
         "the list comes first"
     );
     phone.send_all();
-    phone.feed.offer_tail("g", &said);
-    phone.feed.offer_groups(&groups("en"));
+    phone.feed.offer_tail("g", &plain(&said));
+    phone.feed.offer_groups(&plain(&groups("en")));
     assert!(phone.feed.next().is_none());
     phone.collect_all();
-    phone.feed.offer_tail("g", &said);
+    phone.feed.offer_tail("g", &plain(&said));
     assert!(phone.feed.next().is_none());
 }
 
 #[test]
 fn what_moved_on_is_told_beside_what_the_phone_has_not_said_that_it_has() {
     let mut phone = Phone::default();
-    phone.feed.note_changed("g", message(&row(1, "sent")));
+    phone
+        .feed
+        .note_changed("g", message(&row(1, "sent")), &Annotations::default());
     phone.send_all();
-    phone.feed.note_changed("g", message(&row(2, "sent")));
+    phone
+        .feed
+        .note_changed("g", message(&row(2, "sent")), &Annotations::default());
     phone.send_all();
     // The second took the place of the first, which had not left.
     assert_eq!(phone.outbox.len(), 1);
@@ -411,9 +425,11 @@ fn what_moved_on_is_told_beside_what_the_phone_has_not_said_that_it_has() {
     assert!(phone.outbox.is_empty());
     // More than one body holds goes in several.
     for at in 0..12 {
-        phone
-            .feed
-            .note_changed("g", message(&row(at, &"y".repeat(9_000))));
+        phone.feed.note_changed(
+            "g",
+            message(&row(at, &"y".repeat(9_000))),
+            &Annotations::default(),
+        );
     }
     phone.collect_all();
     assert_eq!(phone.changed.len(), 12);
@@ -447,18 +463,26 @@ fn a_group_that_was_shared_in_an_earlier_run_can_be_withdrawn() {
 fn what_expired_before_the_phone_looked_is_offered_again_though_it_is_the_same() {
     let mut phone = Phone::default();
     let newest = [row(9, "new")];
-    phone.feed.offer_groups(&groups("en"));
-    phone.feed.offer_tail("g", &tail("g", &newest));
-    phone.feed.offer_tail("gone", &tail("gone", &newest));
-    phone.feed.note_changed("g", message(&row(3, "old")));
+    phone.feed.offer_groups(&plain(&groups("en")));
+    phone.feed.offer_tail("g", &plain(&tail("g", &newest)));
+    phone
+        .feed
+        .offer_tail("gone", &plain(&tail("gone", &newest)));
+    phone
+        .feed
+        .note_changed("g", message(&row(3, "old")), &Annotations::default());
     phone.collect_all();
     let offered = |phone: &mut Phone, text: &str| {
-        phone.feed.offer_groups(&groups("de"));
-        phone.feed.offer_tail("g", &tail("g", &[row(9, text)]));
+        phone.feed.offer_groups(&plain(&groups("de")));
+        phone
+            .feed
+            .offer_tail("g", &plain(&tail("g", &[row(9, text)])));
         phone.send_all();
     };
     offered(&mut phone, "newer");
-    phone.feed.note_changed("g", message(&row(3, "older")));
+    phone
+        .feed
+        .note_changed("g", message(&row(3, "older")), &Annotations::default());
     phone.feed.withdraw("gone");
     phone.send_all();
     assert_eq!(phone.outbox.len(), 4);

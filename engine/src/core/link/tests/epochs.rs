@@ -54,7 +54,7 @@ impl Rig {
         for (direction, device) in [(Direction::AToB, &self.a), (Direction::BToA, &self.b)] {
             for (slot, bytes) in device.puts() {
                 if let Ok(opened) = envelope::open_forward(&keys, direction, slot, None, &bytes) {
-                    let payload = Payload::decode(&opened.payload).unwrap();
+                    let payload = Payload::decode(&opened.payload).unwrap().0;
                     count += usize::from(payload.header.kind == Kind::Msg);
                 }
             }
@@ -87,7 +87,7 @@ fn a_link_keeps_its_key_and_format_until_one_side_announces() {
         rig.exchange(role, "before");
         let (slot, bytes) = rig.device(role).puts().pop().unwrap();
         let opened = envelope::open(&rig.keys(), role.writes(), slot, None, &bytes).unwrap();
-        assert_eq!(Payload::decode_with_epoch(&opened.payload).unwrap().1, None);
+        assert_eq!(Payload::decode(&opened.payload).unwrap().1, None);
         assert_eq!(rig.device(role).link().protection(), Protection::TooOld);
     }
     assert_eq!(rig.exposed(rig.a.keys.as_ref()), 2);

@@ -24,7 +24,7 @@ fn sealed(rig: &mut Rig, sequence: u64, kind: Kind, id: u8) -> Vec<u8> {
         collapse: None,
     };
     let body = format!("by hand {id}").into_bytes();
-    let payload = Payload { header, body }.encode().unwrap();
+    let payload = Payload { header, body }.encode(None).unwrap();
     let keys = rig.keys();
     seal(&keys, Direction::AToB, sequence, &payload, &mut rig.rng).unwrap()
 }

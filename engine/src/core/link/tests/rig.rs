@@ -505,7 +505,7 @@ impl Rig {
         let keys = self.keys();
         let (sequence, bytes) = self.device(role).puts().pop().unwrap();
         let opened = envelope::open(&keys, role.writes(), sequence, None, &bytes).unwrap();
-        Payload::decode(&opened.payload).unwrap()
+        Payload::decode(&opened.payload).unwrap().0
     }
 
     /// The kinds of everything that a device put, repetitions included.
@@ -514,7 +514,7 @@ impl Rig {
         let puts = self.device(role).puts();
         let kind = |(sequence, bytes): &(u64, Vec<u8>)| {
             let opened = envelope::open(&keys, role.writes(), *sequence, None, bytes).unwrap();
-            Payload::decode(&opened.payload).unwrap().header.kind
+            Payload::decode(&opened.payload).unwrap().0.header.kind
         };
         puts.iter().map(kind).collect()
     }

@@ -92,7 +92,7 @@ fn message(text: &str) -> Vec<u8> {
         collapse: None,
     };
     let body = text.as_bytes().to_vec();
-    Payload { header, body }.encode().unwrap()
+    Payload { header, body }.encode(None).unwrap()
 }
 
 /// Wherever the process ends, no number went out that isn't durable as the floor.

@@ -17,6 +17,7 @@ use sealpost_protocol::channel::{
 };
 use sealpost_protocol::frame::Frame;
 use sealpost_protocol::version::PREFIX;
+use sealpost_protocol::version::Prefix;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{TcpListener, TcpStream};
@@ -97,7 +98,8 @@ impl FakeRelay {
 
     pub(crate) async fn accept_receive(&self) -> RelaySide {
         let mut raw = Raw::accept(&self.receive).await;
-        let expect = ExpectReceiveHello::new(&self.key, &mut OsRng).unwrap();
+        let expect =
+            ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &self.key, &mut OsRng).unwrap();
         let hello = raw.hello(RECEIVE_HELLO_BYTES).await;
         let (expect, answer) = expect.handle_hello(&hello).unwrap();
         raw.stream.write_all(&answer).await.unwrap();
@@ -109,7 +111,8 @@ impl FakeRelay {
     /// Answers a client that expects a different relay, and asserts that it doesn't send its key.
     pub(crate) async fn accept_and_see_no_key(&self) {
         let mut raw = Raw::accept(&self.receive).await;
-        let expect = ExpectReceiveHello::new(&self.key, &mut OsRng).unwrap();
+        let expect =
+            ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &self.key, &mut OsRng).unwrap();
         let hello = raw.hello(RECEIVE_HELLO_BYTES).await;
         let (_, answer) = expect.handle_hello(&hello).unwrap();
         raw.stream.write_all(&answer).await.unwrap();
@@ -120,7 +123,7 @@ impl FakeRelay {
 
     pub(crate) async fn accept_push(&self) -> RelaySide {
         let mut raw = Raw::accept(&self.push).await;
-        let expect = ExpectPushHello::new(&self.key, &mut OsRng).unwrap();
+        let expect = ExpectPushHello::with_prefix(Prefix::SEALPOST, &self.key, &mut OsRng).unwrap();
         let hello = raw.hello(PUSH_HELLO_BYTES).await;
         let (channel, answer) = expect.handle_hello(&hello).unwrap();
         raw.stream.write_all(&answer).await.unwrap();

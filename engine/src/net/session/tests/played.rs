@@ -6,6 +6,7 @@ use std::task::{Context, Wake, Waker};
 
 use sealpost_protocol::channel::ExpectReceiveHello;
 use sealpost_protocol::version::PREFIX_BYTES;
+use sealpost_protocol::version::Prefix;
 use tokio::io::{DuplexStream, duplex, split};
 use tokio::sync::mpsc::{UnboundedSender, error::TryRecvError};
 use tokio::sync::{Notify, oneshot, watch};
@@ -66,7 +67,7 @@ impl MockRelay {
         let key = self.key.lock().unwrap().clone();
         let mut hello = [0; PREFIX_BYTES + 2 + RECEIVE_HELLO_BYTES];
         stream.read_exact(&mut hello).await.unwrap();
-        let expect = ExpectReceiveHello::new(&key, &mut OsRng).unwrap();
+        let expect = ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &key, &mut OsRng).unwrap();
         let (expect, answer) = expect.handle_hello(&hello[PREFIX_BYTES + 2..]).unwrap();
         stream.write_all(&answer).await.unwrap();
         let mut finish = [0; 2 + RECEIVE_FINISH_BYTES];

@@ -5,6 +5,7 @@ use std::sync::Mutex;
 
 use sealpost_protocol::key::NoisePublic;
 use sealpost_protocol::version::PREFIX_BYTES;
+use sealpost_protocol::version::Prefix;
 use tokio::io::{DuplexStream, duplex, split};
 use tokio::sync::mpsc::UnboundedSender;
 use tokio::sync::watch;
@@ -85,7 +86,7 @@ impl Rig {
 async fn serve(key: NoiseSecret, mut stream: DuplexStream, is_alive: bool) {
     let mut hello = [0; PREFIX_BYTES + 2 + PUSH_HELLO_BYTES];
     stream.read_exact(&mut hello).await.unwrap();
-    let expect = ExpectPushHello::new(&key, &mut OsRng).unwrap();
+    let expect = ExpectPushHello::with_prefix(Prefix::SEALPOST, &key, &mut OsRng).unwrap();
     let (channel, answer) = expect.handle_hello(&hello[PREFIX_BYTES + 2..]).unwrap();
     stream.write_all(&answer).await.unwrap();
     let (mut sealer, _opener) = channel.split();

@@ -1,5 +1,6 @@
 use sealpost_protocol::frame::Refusal;
 use sealpost_protocol::key::NoisePublic;
+use sealpost_protocol::version::Prefix;
 use sealpost_protocol::version::Unsupported;
 use tokio::sync::mpsc::UnboundedSender;
 use tokio::sync::watch;
@@ -225,7 +226,8 @@ async fn wrong_key_is_distinguished_from_a_full_relay() {
         raw.hello(PUSH_HELLO_BYTES).await;
         drop(raw);
         let mut raw = Raw::accept(&relay.receive).await;
-        let expect = ExpectReceiveHello::new(&relay.key, &mut OsRng).unwrap();
+        let expect =
+            ExpectReceiveHello::with_prefix(Prefix::SEALPOST, &relay.key, &mut OsRng).unwrap();
         let hello = raw.hello(RECEIVE_HELLO_BYTES).await;
         let (_, answer) = expect.handle_hello(&hello).unwrap();
         raw.stream.write_all(&answer).await.unwrap();

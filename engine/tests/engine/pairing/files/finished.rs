@@ -1,7 +1,5 @@
 //! A start skips the transfers that have finished, and finds all others.
 
-use sealpost_engine::internal::TransferSearchExt as _;
-
 use super::*;
 
 #[tokio::test(flavor = "multi_thread")]

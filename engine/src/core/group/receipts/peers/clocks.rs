@@ -5,9 +5,9 @@
 use sealpost_protocol::body::{Body, BodyKind};
 use sealpost_protocol::control_message::Capabilities;
 use sealpost_protocol::conversation::Action;
+use sealpost_protocol::copy_control;
 use sealpost_protocol::copy_control::CopyControl;
 use sealpost_protocol::envelope::OpenedEnvelope;
-use sealpost_protocol::internal::copy_control;
 use sealpost_protocol::key::{DeviceKeys, SigningPublic};
 
 use super::{Peer, Peers};
